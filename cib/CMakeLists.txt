@@ -5,7 +5,7 @@ find_library(BZIP2_LIBRARY bz2 REQUIRED)
 # Apart, so that the load balancer reads durations without the CIB's libraries.
 component(cib_values SOURCES document/values.cc)
 component(cib
-  DIRECTORIES . document rules fencing schema ops acl journal replica WITHOUT document/values.cc
+  DIRECTORIES . document reading rules fencing schema ops acl journal replica WITHOUT document/values.cc
   USES cib_values base
   LINKS PkgConfig::PUGIXML SQLite::SQLite3 OpenSSL::Crypto Threads::Threads ${BZIP2_LIBRARY})
 microbench(cib_bench SOURCES testing/cib_bench.cc USES cib)

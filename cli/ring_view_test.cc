@@ -263,7 +263,7 @@ TEST_F(Health, ANodeThatShutDownIsStoppedNotLost) {
 
 TEST(FailedResources, EachNodeHasItsNewestReason) {
   ClusterView view;
-  view.resources.emplace_back().id = "svc";
+  view.status.resources.emplace_back().id = "svc";
   const auto failed = [&](const char* node, const char* task, const char* reason, std::int64_t when) {
     OperationView& failure = view.failures.emplace_back();
     failure.resource = "svc";
@@ -284,15 +284,15 @@ TEST(FailedResources, EachNodeHasItsNewestReason) {
 
 TEST(FailedResources, ABlockedInstanceIsWrongAlthoughOthersRun) {
   ClusterView view;
-  ResourceView& clone = view.resources.emplace_back();
-  clone.kind = ResourceView::Kind::kClone;
+  ResourceStatus& clone = view.status.resources.emplace_back();
+  clone.kind = ResourceStatus::Kind::kClone;
   clone.children = {{.id = "db",
-                     .role = Role::kPromoted,
-                     .alive = true,
+                     .role = pengine::Role::kPromoted,
                      .nodes = {"alpha"},
+                     .alive = true,
                      .failed = true,
                      .blocked = true},
-                    {.id = "db", .role = Role::kUnpromoted, .alive = true, .nodes = {"beta"}}};
+                    {.id = "db", .role = pengine::Role::kUnpromoted, .nodes = {"beta"}, .alive = true}};
   const auto findings = failed_resource_findings(view, healthy());
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);

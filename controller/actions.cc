@@ -1,5 +1,6 @@
 #include "controller/actions.h"
 
+#include "cib/document/values.h"
 #include "controller/messages.pb.h"
 #include "controller/records/digest.h"
 #include "controller/records/properties.h"
@@ -14,7 +15,7 @@ std::uint32_t milliseconds(std::int64_t value) {
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(value, 0, UINT32_MAX));
 }
 
-bool is_infinite(const std::string& offset) { return offset == "INFINITY" || offset == "+INFINITY"; }
+bool is_infinite(const std::string& offset) { return cib::parse_score(offset) == cib::kInfiniteScore; }
 
 }  // namespace
 

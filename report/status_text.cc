@@ -84,16 +84,15 @@ class StatusPrinter {
 }  // namespace
 
 std::string resource_line(const ResourceStatus& r) {
-  std::string text = r.shown_id.empty() ? r.id : r.shown_id;
+  std::string text = r.name();
   if (!r.address.empty()) text += " (" + r.address + ")";
   text += "\t(" + r.agent + "):\t ";
   if (r.orphaned) text += "ORPHANED ";
-  const bool changing = !r.pending.empty() && r.pending != "Monitoring";
   if (r.failed) {
     text += "FAILED";
-    if (r.role == "Promoted") text += " Promoted";
+    if (r.role == pengine::Role::kPromoted) text += " Promoted";
   } else {
-    text += changing ? r.pending : r.role;
+    text += r.role_text();
   }
   const bool several = r.nodes.size() > 1;
   const std::string node = several                ? ""

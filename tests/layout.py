@@ -2,7 +2,7 @@
 """Source checks: data goes one way, and no module touches the world by itself (docs/design.md, sections 1 to 3).
 
 Fails on an include against the direction of data, and on a clock, random source, socket, file, thread or process
-used outside the files that implement a port. Run by ./dev lint and ./dev test.
+used outside the files that implement a port, and on a second reader of the CIB. Run by ./dev lint and ./dev test.
 """
 import collections
 import pathlib
@@ -38,7 +38,7 @@ MAY_USE = {
 LAYERS = {
     "base": "os",
     "membership": "config crypto transport quorum totem node corosync",
-    "cib": "document rules fencing schema ops acl journal replica",
+    "cib": "document reading rules fencing schema ops acl journal replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis",
     "report": "format status availability",
     "lrmd": "execd secrets systemd",
@@ -64,6 +64,29 @@ SHARED = {
 APART = {f"pengine/{stage}": "verify" for stage in ("placement", "lifecycle", "dependencies")}
 FIXTURES = {"pengine/dependencies/scenario.h"}  # Only tests include them, so they may use everything.
 MOST_FILES = 48  # In one source directory.
+
+# One reading of the CIB (docs/design/admin.md). Each rule has the folders that it covers, what it refuses, what to use
+# instead, and the files that are excused. Those lists may only shrink.
+READERS = [
+    ("report web cli admin/findings", r'"(meta_attributes|instance_attributes|node_state)"',
+     "cib::rules::Resolver, pengine::ClusterStatus or cib/reading/nodes.h",
+     # These write sets, or look at every stored pair whatever its rule says.
+     """admin/findings/configuration.cc admin/findings/missing_secrets.cc cli/agent/local_subject.cc
+        cli/crm/bootstrap/cib_summary.cc cli/crm/commands/attribute_commands.cc cli/crm/commands/operations.cc
+        cli/crm/levels/level_node.cc cli/crm/levels/level_ra.cc cli/crm/levels/level_resource.cc
+        cli/crm/takeover/set_scores.cc cli/fencing/secrets.cc
+        cli/pacemaker/resource_operate.cc
+        cli/pacemaker/resource_parameters.cc
+        report/status/cluster_info.h web/api/resource_form.cc web/api/settings.cc web/api/sight.cc"""),
+    ("cib pengine report controller admin cli web", r"\b\w*(id|resource|instance)\.r?find\(':'\)",
+     "cib::without_instance()",
+     # These also cut KIND:ID or ID:ROLE. The schema must refuse on every release what it refuses on the others.
+     "admin/edit/configuration.cc cib/schema/schema.cc pengine/verify/timeline.cc web/api/sight.cc"),
+    ("pengine report controller admin cli web", r'[!=]= "[-+]?INFINITY"', "cib::parse_score()",
+     # These only spell a score in another way.
+     """admin/language/cursor.cc admin/language/kinds.cc admin/language/rules.cc report/change_text.cc
+        web/api/constraint_graph.cc"""),
+]
 
 WORLD = [
     (r"(steady|system|high_resolution)_clock::now", "reads a clock"),
@@ -154,6 +177,15 @@ def check_world(problems):
             problems.append(f"tests/ports.txt: {name} does not exist")
 
 
+def check_readers(problems):
+    for folders, pattern, instead, excused in READERS:
+        found = {name for folder in folders.split() for path, name in sources(folder)
+                 if not name.endswith("_test.cc") and "/testing/" not in name and re.search(pattern, path.read_text())}
+        problems += [f"{name}: has {pattern}; use {instead}" for name in sorted(found - set(excused.split()))]
+        problems += [f"{name}: no longer has {pattern}; take it out of READERS"
+                     for name in sorted(set(excused.split()) - found)]
+
+
 def check_heads(problems):
     for folder in MAY_USE:
         for path, name in sources(folder):
@@ -170,6 +202,7 @@ def main():
     check_layers(problems)
     check_sizes(problems)
     check_world(problems)
+    check_readers(problems)
     check_heads(problems)
     for problem in problems:
         print(problem)

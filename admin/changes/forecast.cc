@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 #include "admin/changes/difference.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
@@ -54,20 +55,20 @@ std::vector<pengine::Decision> feasible_decisions(const cib::Document& document,
     if (!pengine::FencingPaths(document, *options.now).possible(node, {})) faults.unfenceable.insert(node);
   if (faults.unfenceable.empty()) return std::move(plan.decisions);
 
-  const auto configured = [](const std::string& id) { return id.substr(0, id.find(':')); };
   using Counts = std::map<std::pair<std::string, std::string>, int>;  // By resource and node.
   const auto count_actions = [&](const pengine::SimulatedFaults& given) {
     Counts counts;
     for (const pengine::SimulatedStep& step : pengine::simulate(document, plan, *options.now, given).steps)
       if (step.kind == pengine::SimulatedStep::Kind::kResource && step.name != "monitor" &&
           step.name != "cancel" && step.name != "notify")
-        ++counts[{configured(step.resource), step.node}];
+        ++counts[{cib::configured_id(step.resource), step.node}];
     return counts;
   };
   Counts planned = count_actions({}), possible = count_actions(faults);
   for (pengine::Decision& step : plan.decisions) {
     const auto of = [&](Counts& counts) {
-      return counts[{configured(step.resource), step.from}] + counts[{configured(step.resource), step.to}];
+      return counts[{cib::configured_id(step.resource), step.from}] +
+             counts[{cib::configured_id(step.resource), step.to}];
     };
     if (step.blocked || (of(possible) == of(planned) && !faults.unfenceable.contains(step.from))) continue;
     step.blocked = of(possible) == 0;

@@ -11,6 +11,7 @@
 #include "cib/document.h"
 #include "cib/document/author.h"
 #include "cib/document/options.h"
+#include "cib/reading/resources.h"
 
 namespace systole::crm {
 namespace {
@@ -66,8 +67,7 @@ std::optional<std::string> agent_of(const Part& part, const Record& record, cons
       continue;
     if (!has_resource) return "";
     const std::string instance = part.name.substr(prefix.size(), part.name.size() - ends);
-    if (std::string id = instance.substr(0, instance.find(':')); a.find_resource(id) || b.find_resource(id))
-      return id;
+    if (std::string id = cib::configured_id(instance); a.find_resource(id) || b.find_resource(id)) return id;
   }
   return std::nullopt;
 }

@@ -242,12 +242,6 @@ std::string Configuration::missing(string_view what, string_view id) const {
   return fmt::format("{} {} does not exist{}", what, id, cib::did_you_mean(id, ids));
 }
 
-string_view Configuration::property(string_view name) const {
-  for (const auto set : elements(section("crm_config")))
-    if (const auto pair = find_nvpair(set, name)) return attr(pair, "value");
-  return {};
-}
-
 void resolve_shared_parts(pugi::xml_node tree, IdIndex& ids) {
   walk(tree, [&](pugi::xml_node part) {
     if (!part.attribute("id-ref")) return;

@@ -37,8 +37,6 @@ class Configuration {
   std::vector<pugi::xml_node> resources() const;          // Top ones.
   // "WHAT ID does not exist", with the nearest id if there is one. `what`: "resource", "object", "group"…
   std::string missing(std::string_view what, std::string_view id) const;
-  // A cluster property's value in any set; empty when not set.
-  std::string_view property(std::string_view name) const;
 
   enum class Put {
     kCreate,   // What is there stays: kExists. Attribute sets and nodes are merged.

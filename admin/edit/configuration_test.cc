@@ -8,6 +8,7 @@
 #include "admin/language/attributes.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
+#include "cib/rules/properties.h"
 
 namespace systole::crm {
 namespace {
@@ -136,7 +137,7 @@ TEST(Configuration, AttributeSetsAndNodesAreMerged) {
   cib.put("property no-quorum-policy=ignore stonith-enabled=true");
   EXPECT_EQ(cib.show("cib-bootstrap-options"),
             "property cib-bootstrap-options: \\\n\tstonith-enabled=true \\\n\tno-quorum-policy=ignore");
-  EXPECT_EQ(cib.configuration.property("no-quorum-policy"), "ignore");
+  EXPECT_EQ(cib::ClusterProperties(cib.configuration.cib(), {}).text("no-quorum-policy"), "ignore");
   cib.put("node node1 attributes rack=r1");
   cib.put("node 1: node1 attributes standby=on");
   EXPECT_EQ(cib.show("node1"), "node 1: node1 \\\n\tattributes rack=r1 standby=on");

@@ -4,6 +4,7 @@
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
 #include "cib/document/options.h"
+#include "cib/rules/properties.h"
 
 namespace systole::crm {
 namespace {
@@ -66,11 +67,11 @@ void keep_cluster_properties(const Configuration& before, const Configuration& a
     const cib::Option* option = cib::find_option(cib::OptionScope::kCluster, name);
     return option != nullptr && option->support == cib::OptionSupport::kSetByCluster;
   };
+  const cib::ClusterProperties old(before.cib(), {});
   for (const pugi::xml_node set : elements(after.section("crm_config")))
     for (const pugi::xml_node pair : set.children("nvpair"))
-      if (const std::string_view name = attr(pair, "name");
-          is_clusters(name) && !before.property(name).empty())
-        set_attr(pair, "value", before.property(name));
+      if (const std::string_view name = attr(pair, "name"); is_clusters(name) && old.configured(name))
+        set_attr(pair, "value", old.text(name));
   keep_pairs(before.section("crm_config"), after.section("crm_config"),
              [&](std::string_view name) { return name == "cluster-name" || is_clusters(name); });
 }

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
+#include "cib/reading/nodes.h"
 #include "cib/rules/properties.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/watchdogs.h"
@@ -125,7 +126,7 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
   for (const pugi::xpath_node& node : nodes) {
     const std::string name = node.node().attribute("uname").value();
     const auto obstacles = paths.obstacles(name, paths.peers_of(name));
-    const pugi::xml_node state = status.find_child_by_attribute("node_state", "uname", name.c_str());
+    const pugi::xml_node state = cib::node_state(document, name);
     if (!obstacles || (watchdogs && std::string_view(state.attribute("expected").value()) == "down"))
       continue;
     std::string text =
@@ -142,14 +143,15 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
   return findings;
 }
 
-Findings missing_colocation_findings(const cib::Document& document) {
+Findings missing_colocation_findings(const cib::Document& document, LocalTime now) {
+  cib::rules::Resolver resolver(document.root(), now);
   Findings findings;
   std::optional<Colocations> colocations;
   for (const pugi::xml_node order : document.section("constraints").children("rsc_order")) {
     for (const auto& [first, then] : starts_after_promotion(order)) {
       if (!colocations) colocations.emplace(document);
       const pugi::xml_node follower = colocations->top(then), clone = colocations->top(first);
-      if (!follower || !clone || !may_be_promoted(document, clone) || is_clone(follower) ||
+      if (!follower || !clone || !may_be_promoted(resolver, clone) || is_clone(follower) ||
           colocations->follows_primary(follower, clone))
         continue;
       const std::string id = order.attribute("id").value();
@@ -203,9 +205,9 @@ Findings lone_real_server_findings(const cib::Document& document) {
 
 Findings configuration_findings(const cib::Document& document, LocalTime now) {
   Findings findings = unfenceable_node_findings(document, now);
-  append(findings, missing_colocation_findings(document));
+  append(findings, missing_colocation_findings(document, now));
   append(findings, lone_real_server_findings(document));
-  append(findings, idle_constraint_findings(document));
+  append(findings, idle_constraint_findings(document, now));
   return findings;
 }
 
@@ -234,29 +236,24 @@ std::vector<std::string> lock_manager_users(const cib::Document& document) {
 }
 
 Findings remote_findings(const cib::Document& document, WallTime now) {
-  cib::ConfigurationIndex index(document.section("configuration"));
-  std::optional<ClusterView> view;
+  cib::rules::Resolver resolver(document.root(), local_time(now));
+  std::optional<pengine::ClusterStatus> status;
   Findings findings;
   for (const pugi::xml_node primitive : primitives_in(document.section("resources"))) {
-    const auto value = [&](const char* set, std::string_view name) {
-      const auto pairs = index.pairs(primitive, set);
-      const auto found = std::ranges::find(pairs, name, &cib::ConfigurationIndex::Pair::name);
-      return std::string(found == pairs.end() ? "" : found->value);
-    };
+    const cib::rules::AttributeMap meta = resolver.meta(primitive);
     const bool bundled = std::string_view(primitive.parent().name()) == "bundle";
-    const bool is_remote = index.agent_part(primitive, "type") == std::string_view("remote") &&
-                           index.agent_part(primitive, "provider") == std::string_view("pacemaker");
+    const bool is_remote = agent_name(document, primitive) == "ocf:pacemaker:remote";
     const std::string id = (bundled ? primitive.parent() : primitive).attribute("id").value();
-    const std::string node = is_remote ? id : value("meta_attributes", "remote-node");
+    const std::string node(is_remote ? id : meta.get("remote-node"));
     if (node.empty() && !bundled) continue;
-    const std::string address =
-        is_remote ? value("instance_attributes", "server") : value("meta_attributes", "remote-addr");
+    const std::string address(is_remote ? resolver.parameters(primitive, "").get("server")
+                                        : meta.get("remote-addr"));
     const std::string needs =
         bundled ? fmt::format("the image of {} needs no change", id)
                 : fmt::format("the host {} needs the package systole-remote and the key of {}",
                               address.empty() ? node : address, node);
-    if (!view) view = view_cluster(document, now);
-    const ResourceView* resource = find_view(view->resources, id);
+    if (!status) status = pengine::cluster_status(document, local_time(now));
+    const ResourceStatus* resource = find_status(status->resources, id);
     const bool down = resource != nullptr && resource->disabled && !resource->active();
     const std::string problem = down ? fmt::format("{} is stopped, and {}", id, needs)
                                      : fmt::format(

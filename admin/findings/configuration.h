@@ -11,7 +11,7 @@ namespace systole::cli {
 // a device nor a watchdog is configured: the scheduler reports that.
 Findings unfenceable_node_findings(const cib::Document& document, LocalTime now);
 // Resources that start after a promotion, and are not colocated with what is promoted.
-Findings missing_colocation_findings(const cib::Document& document);
+Findings missing_colocation_findings(const cib::Document& document, LocalTime now);
 // Resources of LVSRealServer whose stop does not stop a service, so that the director's checks go on passing.
 Findings lone_real_server_findings(const cib::Document& document);
 // Those three, and idle_constraint_findings().

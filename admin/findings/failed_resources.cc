@@ -19,8 +19,6 @@
 namespace systole::cli {
 namespace {
 
-std::string without_instance(const std::string& id) { return id.substr(0, id.find(':')); }
-
 using NewestFailures = std::map<std::string, const OperationView*>;  // By node.
 
 // "n1, n3 (start: disk full); n2 (monitor: query timed out)"
@@ -64,7 +62,7 @@ bool is_ban_by_failure(const pengine::Reason& reason, const ClusterView& view) {
   if (reason.cause == pengine::Cause::kThreshold) return true;
   return reason.cause == pengine::Cause::kFailure && reason.failure &&
          std::ranges::any_of(view.failures, [&](const OperationView& op) {
-           return op.node == reason.node && without_instance(op.resource) == reason.failure->resource &&
+           return op.node == reason.node && cib::configured_id(op.resource) == reason.failure->resource &&
                   (op.task != "monitor" || op.interval_ms > 0);
          });
 }
@@ -74,17 +72,18 @@ bool is_ban_by_failure(const pengine::Reason& reason, const ClusterView& view) {
 std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info) {
   std::set<std::string> wanted, working;
   std::map<std::string, std::set<std::string>> blocked_on;
-  for (const ResourceView& resource : view.resources) {
-    for (const ResourceView* primitive : primitives_of(resource)) {
-      if (!primitive->disabled && !primitive->orphaned) wanted.insert(without_instance(primitive->id));
-      if (primitive->active() && !primitive->failed) working.insert(without_instance(primitive->id));
+  for (const ResourceStatus& resource : view.status.resources) {
+    for (const ResourceStatus* primitive : resource.primitives()) {
+      if (!primitive->disabled && !primitive->orphaned) wanted.insert(cib::configured_id(primitive->id));
+      if (primitive->active() && !primitive->failed) working.insert(cib::configured_id(primitive->id));
       if (primitive->blocked && primitive->active() && (primitive->failed || primitive->nodes.size() > 1))
-        blocked_on[without_instance(primitive->id)].insert(primitive->nodes.begin(), primitive->nodes.end());
+        blocked_on[cib::configured_id(primitive->id)].insert(primitive->nodes.begin(),
+                                                             primitive->nodes.end());
     }
   }
   std::map<std::string, NewestFailures> failed_on;
   for (const OperationView& failure : view.failures) {
-    const OperationView*& newest = failed_on[without_instance(failure.resource)][failure.node];
+    const OperationView*& newest = failed_on[cib::configured_id(failure.resource)][failure.node];
     if (newest == nullptr ||
         std::tie(newest->last_change, newest->call) < std::tie(failure.last_change, failure.call))
       newest = &failure;
@@ -127,7 +126,7 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
 Findings stop_failure_findings(const cib::Document& document, LocalTime now) {
   Findings findings;
   for (const pengine::BlockedStop& stop : pengine::blocked_stops(document, now)) {
-    const std::string id = without_instance(stop.resource);
+    const std::string id = cib::configured_id(stop.resource);
     const bool blocked = stop.kind == pengine::BlockedStop::Kind::kBlocked;
     findings.push_back({Finding::Grade::kWrong,
                         "resource",
@@ -143,10 +142,10 @@ Findings stop_failure_findings(const cib::Document& document, LocalTime now) {
 std::vector<Finding> kept_off_findings(const cib::Document& document, const ClusterView& view,
                                        LocalTime now) {
   std::set<std::string> working;
-  for (const ResourceView& resource : view.resources)
-    for (const ResourceView* primitive : primitives_of(resource))
+  for (const ResourceStatus& resource : view.status.resources)
+    for (const ResourceStatus* primitive : resource.primitives())
       if (primitive->active() && !primitive->failed && !primitive->disabled && !primitive->orphaned)
-        working.insert(without_instance(primitive->id));
+        working.insert(cib::configured_id(primitive->id));
   const auto reasons =
       pengine::schedule(document, {.now = now, .reasons = true, .attributes = false}).reasons;
   cib::rules::Resolver resolver(document.root(), now);
@@ -154,12 +153,12 @@ std::vector<Finding> kept_off_findings(const cib::Document& document, const Clus
   std::vector<Finding> findings;
   for (const pengine::Reason& ban : reasons->records) {
     if (!is_ban_by_failure(ban, view)) continue;
-    const std::string id = without_instance(ban.failure ? ban.failure->resource : ban.other);
-    const NodeView* node = view.node(ban.node);
+    const std::string id = cib::configured_id(ban.failure ? ban.failure->resource : ban.other);
+    const NodeStatus* node = view.node(ban.node);
     if (!working.contains(id) || node == nullptr || !node->online || !told.emplace(id, ban.node).second)
       continue;
     const pugi::xml_node resource = find_resource(document, id);
-    const auto timeout = cib::parse_duration(resolver.meta(resource, "").get("failure-timeout"));
+    const auto timeout = cib::parse_duration(resolver.meta(resource).get("failure-timeout"));
     const bool fence_device = std::string_view(resource.attribute("class").value()) == "stonith";
     findings.push_back(kept_off_finding(id, ban, timeout && timeout->count() > 0, fence_device));
   }

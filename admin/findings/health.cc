@@ -26,6 +26,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
+#include "cib/reading/nodes.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/ring_view.h"
@@ -137,8 +138,7 @@ class Checks {
   // Fencing also leaves a node expected to be down, but erases its incarnation.
   bool shut_down_cleanly(const ClusterInfo::Node& node) const {
     if (in_.document == nullptr) return false;
-    const pugi::xml_node state = in_.document->section("status").find_child_by_attribute(
-        "node_state", "id", std::to_string(node.id).c_str());
+    const pugi::xml_node state = cib::node_state(*in_.document, NodeId{node.id});
     return std::string_view(state.attribute("expected").value()) == "down" &&
            !state.attribute("incarnation").empty();
   }
@@ -488,9 +488,9 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));
   append(findings_, option_findings(document));
-  append(findings_, missing_colocation_findings(document));
+  append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
-  append(findings_, idle_constraint_findings(document));
+  append(findings_, idle_constraint_findings(document, local_time(in_.now)));
 }
 
 void Checks::check_fencing(const pengine::ClusterStatus& status) {

@@ -37,8 +37,8 @@ bool is_listed_before(pugi::xml_node earlier, pugi::xml_node later) {
 
 class IdleConstraints {
  public:
-  explicit IdleConstraints(const cib::Document& document)
-      : document_(document), ids_(document.section("configuration")) {}
+  IdleConstraints(const cib::Document& document, LocalTime now)
+      : resolver_(document.root(), now), ids_(document.section("configuration")) {}
 
   // The first objection; empty if there is none.
   std::string objection(pugi::xml_node constraint) {
@@ -97,20 +97,18 @@ class IdleConstraints {
     }
   }
 
-  bool lacks_promotion(const NamedResource& each) const {
+  bool lacks_promotion(const NamedResource& each) {
     constexpr std::string_view kOfPromotables[] = {"Promoted", "Master", "promote", "demote"};
     return each.resource && std::ranges::count(kOfPromotables, each.manner) > 0 &&
-           !may_be_promoted(document_, each.resource);
+           !may_be_promoted(resolver_, each.resource);
   }
 
-  bool is_set_off(pugi::xml_node group, std::string_view option) const {
-    return std::ranges::any_of(effective_pairs(document_, group, "meta_attributes"), [&](const Found& pair) {
-      return pair.name == option && cib::is_false(pair.value);
-    });
+  bool is_set_off(pugi::xml_node group, std::string_view option) {
+    return cib::is_false(resolver_.meta(group).get(option));
   }
 
   // A resource that is ordered before itself is reported by the scheduler.
-  std::string against_order(pugi::xml_node constraint, const NamedPair& pair) const {
+  std::string against_order(pugi::xml_node constraint, const NamedPair& pair) {
     const auto& [first, then] = pair;
     if (attr(constraint, "kind") == "Serialize" || first.manner != then.manner ||
         first.resource == then.resource)
@@ -124,7 +122,7 @@ class IdleConstraints {
                        attr(first.resource, "id"), attr(then.resource, "id"), attr(group, "id"));
   }
 
-  std::string against_colocation(pugi::xml_node constraint, const NamedPair& pair) const {
+  std::string against_colocation(pugi::xml_node constraint, const NamedPair& pair) {
     const std::string_view id = attr(pair.first.resource, "id");
     if (pair.first.resource == pair.second.resource)
       return fmt::format("it colocates {} with itself, which has no effect", id);
@@ -136,7 +134,7 @@ class IdleConstraints {
         id, attr(pair.second.resource, "id"), attr(group, "id"));
   }
 
-  const cib::Document& document_;
+  cib::rules::Resolver resolver_;
   crm::IdIndex ids_;
   std::vector<NamedResource> named_;  // Of the constraint that is being judged.
   std::vector<NamedPair> pairs_;
@@ -144,18 +142,16 @@ class IdleConstraints {
 
 }  // namespace
 
-bool may_be_promoted(const cib::Document& document, pugi::xml_node resource) {
+bool may_be_promoted(cib::rules::Resolver& resolver, pugi::xml_node resource) {
   const pugi::xml_node top = top_resource(resource);
   if (name_of(top) != "clone") return name_of(top) == "master" || name_of(top) == "bundle";
-  return std::ranges::any_of(effective_pairs(document, top, "meta_attributes"), [](const Found& pair) {
-    return pair.name == "promotable" && cib::is_true(pair.value);
-  });
+  return cib::is_true(resolver.meta(top).get("promotable"));
 }
 
-Findings idle_constraint_findings(const cib::Document& document) {
+Findings idle_constraint_findings(const cib::Document& document, LocalTime now) {
   const pugi::xml_node constraints = document.section("constraints");
   if (!constraints.first_child()) return {};
-  IdleConstraints idle(document);
+  IdleConstraints idle(document, now);
   Findings findings;
   for (const pugi::xml_node constraint : crm::elements(constraints)) {
     const std::string text = idle.objection(constraint), id(attr(constraint, "id"));

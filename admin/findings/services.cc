@@ -31,12 +31,12 @@ void add_states(const pengine::ResourceStatus& resource, bool wants_primary, Ser
   }
   // A replica has the name of its primitive, but the node of its container.
   if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive || !resource.children.empty()) return;
-  ServiceState& state = states[resource.id.substr(0, resource.id.find(':'))];
+  ServiceState& state = states[cib::configured_id(resource.id)];
   state.wanted |= !resource.disabled && !resource.left_alone;
   state.active |= !resource.nodes.empty() && !resource.on_unclean;
   state.starting |= resource.pending == "Starting";
   state.wants_primary |= wants_primary;
-  state.promoted |= resource.role == "Promoted" && !resource.on_unclean;
+  state.promoted |= resource.role == pengine::Role::kPromoted && !resource.on_unclean;
 }
 
 ServiceStates states_of(const pengine::ClusterStatus& status) {
@@ -117,7 +117,7 @@ std::set<std::string> down_on_purpose(const cib::Document& document, const pengi
     if (reason.score <= -pengine::kInfinity &&
         (reason.cause == pengine::Cause::kTicket ||
          (reason.cause == pengine::Cause::kLocation && timed.contains(reason.id))))
-      down.insert(reason.resource.substr(0, reason.resource.find(':')));
+      down.insert(cib::configured_id(reason.resource));
   for (std::size_t known = 0; std::exchange(known, down.size()) != down.size();)
     for (const pengine::Need& need : reasons.needs)
       if (down.contains(need.needed)) down.insert(need.resource);
@@ -178,7 +178,7 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
   const auto first = pengine::schedule_with_status(after, {.now = now, .attributes = false});
   ServiceStates present = states_of(first.before);
   const auto takes_down = [&](const pengine::Decision& step) {
-    const ServiceState& state = present[step.resource.substr(0, step.resource.find(':'))];
+    const ServiceState& state = present[cib::configured_id(step.resource)];
     return state.wanted && state.active &&
            (step.action == "Stop" || step.action == "Demote" || step.blocked || !first.plan.fence.empty());
   };

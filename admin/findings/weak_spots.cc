@@ -3,6 +3,7 @@
 #include "admin/edit/configuration.h"
 #include "base/ocf.h"
 #include "base/shell_quoted.h"
+#include "cib/reading/nodes.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/observed/history.h"
@@ -70,11 +71,11 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
 Findings agent_findings(const cib::Document& document, LocalTime now) {
   Findings findings;
   std::set<std::string> nodes = pengine::living_nodes(document);
-  for (const pugi::xml_node state : document.section("status").children("node_state"))
+  for (const pugi::xml_node state : cib::all_node_states(document))
     if (state.attribute("remote_node").as_bool() && state.attribute("in_ccm").as_bool())
       nodes.insert(state.attribute("uname").value());
   for (const std::string& node : nodes) {
-    const pugi::xml_node state = document.section("status").find_child_by_attribute("uname", node.c_str());
+    const pugi::xml_node state = cib::node_state(document, node);
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources")) {
       for (const pugi::xml_node op : history) {
         auto finding = agent_finding(document, op, node);
@@ -119,7 +120,7 @@ Findings intervention_findings(const cib::Document& document, const pengine::Clu
   }
   const std::function<void(const pengine::ResourceStatus&)> look_at =
       [&](const pengine::ResourceStatus& resource) {
-        const std::string id = resource.id.substr(0, resource.id.find(':'));
+        const std::string id = cib::configured_id(resource.id);
         if (!resource.left_alone)
           std::ranges::for_each(resource.children, look_at);
         else if (!resource.orphaned && !has_finding(findings, kUnmanaged, id) &&

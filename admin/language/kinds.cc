@@ -132,11 +132,6 @@ const Kind* kind_of(pugi::xml_node element) {
   return nullptr;
 }
 
-bool is_resource(pugi::xml_node element) {
-  const Kind* kind = kind_of(element);
-  return kind != nullptr && kind->resource;
-}
-
 std::string_view default_set_id(std::string_view keyword) {
   if (keyword == "rsc_defaults") return "rsc-options";
   if (keyword == "op_defaults") return "op-options";

@@ -6,6 +6,8 @@
 #include <span>
 #include <string_view>
 
+#include "cib/reading/resources.h"
+
 namespace systole::crm {
 
 struct Kind {
@@ -24,7 +26,7 @@ std::span<const Kind> kinds();
 const Kind* kind_named(std::string_view keyword);
 // Of an element by its name and the section it stands in. Null when the shell has no keyword for it.
 const Kind* kind_of(pugi::xml_node element);
-bool is_resource(pugi::xml_node element);
+using cib::is_resource;
 // Of attribute sets: the id of one that is given without.
 std::string_view default_set_id(std::string_view keyword);
 

@@ -3,6 +3,7 @@
 #include "admin/state/votes.h"
 #include "base/ocf.h"
 #include "cib/document/fail_counts.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/whatif_events.h"
 #include "report/status/cluster_view_parts.h"
 
@@ -10,7 +11,7 @@ namespace systole::crm {
 namespace {
 
 bool is_within(const cib::Document& document, const std::string& history_id, const std::string& wanted) {
-  const std::string id = history_id.substr(0, history_id.find(':'));
+  const std::string id = cib::configured_id(history_id);
   if (wanted.empty() || id == wanted || history_id == wanted) return true;
   for (auto resource = Configuration(document.root()).find_resource(id); resource;
        resource = resource.parent())

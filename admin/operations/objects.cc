@@ -4,6 +4,7 @@
 #include "admin/operations/operations.h"
 #include "admin/state/running.h"
 #include "base/text.h"
+#include "cib/rules/properties.h"
 
 namespace systole::crm {
 namespace {
@@ -16,10 +17,11 @@ void keep_own_properties(const Configuration& before, Configuration& after) {
   auto set = after.find("cib-bootstrap-options");
   if (!set) return;
   auto used = ids_in(after.node());
+  const cib::ClusterProperties old(before.cib(), {}), fresh(after.cib(), {});
   for (const auto name : kOwnProperties) {
-    const std::string value(before.property(name));
+    const std::string_view value = old.all().get(name);
     // Only the cluster's name is the administrator's to change.
-    const auto now = after.property(name);
+    const auto now = fresh.all().get(name);
     if (!value.empty() && now != value && (now.empty() || name != "cluster-name"))
       set_nvpair(set, name, value, used);
   }

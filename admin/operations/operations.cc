@@ -6,6 +6,7 @@
 #include "admin/language/parse.h"
 #include "admin/state/running.h"
 #include "base/text.h"
+#include "cib/reading/resources.h"
 
 namespace systole::crm {
 namespace {
@@ -96,7 +97,7 @@ Result<void> add(Workspace&, const cli::Cleanup& request, Change& change) {
   const auto is_history = [&](pugi::xml_node node) {
     const std::string_view id = node.attribute("id").value();
     return std::string_view(node.name()) == "lrm_resource" &&
-           (id == what.resource || id.substr(0, id.rfind(':')) == what.resource);
+           (id == what.resource || cib::without_instance(id) == what.resource);
   };
   if (!what.resource.empty() && !configuration.find_resource(what.resource) &&
       !change.copy.base.section("status").find_node(is_history))

@@ -5,6 +5,7 @@
 #include "admin/session/host.h"
 #include "admin/state/running.h"
 #include "base/text.h"
+#include "cib/reading/resources.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {
@@ -45,14 +46,14 @@ int serving_parts(const pengine::ResourceStatus& r) {
   int parts = 0;
   for (const pengine::ResourceStatus& child : r.children) parts += serving_parts(child);
   if (!r.children.empty() || !r.alive || r.failed || r.on_unclean || r.pending == "Starting") return parts;
-  return r.role == "Promoted" && r.pending != "Promoting" ? 2 : 1;
+  return r.role == pengine::Role::kPromoted && r.pending != "Promoting" ? 2 : 1;
 }
 
 // Of the resource, or of all its instances.
 int serving_parts(const std::vector<pengine::ResourceStatus>& resources, std::string_view id) {
   int parts = 0;
   for (const pengine::ResourceStatus& r : resources)
-    parts += r.id.substr(0, r.id.find(':')) == id ? serving_parts(r) : serving_parts(r.children, id);
+    parts += cib::without_instance(r.id) == id ? serving_parts(r) : serving_parts(r.children, id);
   return parts;
 }
 

@@ -3,6 +3,7 @@
 #include "admin/session/host.h"
 #include "base/text.h"
 #include "cib/document/author.h"
+#include "cib/reading/resources.h"
 
 namespace systole::cli {
 namespace {
@@ -16,7 +17,7 @@ std::string value_after(std::string_view text, std::string_view separator, std::
 std::optional<std::string> agent_in(std::string_view environment) {
   const auto variable = [&](const char* prefix) { return value_after(environment, {"\0", 1}, prefix); };
   if (const std::string instance = variable("OCF_RESOURCE_INSTANCE="); !instance.empty())
-    return instance.substr(0, instance.find(':'));
+    return cib::configured_id(instance);
   if (!variable("CRM_alert_kind=").empty()) return cib::kAlertAgent;
   if (!variable("DRBD_RESOURCE=").empty()) return cib::kDrbdHandler;
   return std::nullopt;

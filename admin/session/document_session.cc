@@ -9,27 +9,21 @@
 #include "cib/document/agent_limits.h"
 #include "cib/document/fail_counts.h"
 #include "cib/ops/formats.h"
+#include "cib/reading/counting.h"
+#include "cib/reading/nodes.h"
+#include "cib/rules/properties.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {
-
-constexpr long kInfinity = 1'000'000;
-
-long number(std::string_view text) {
-  if (text == "INFINITY" || text == "+INFINITY") return kInfinity;
-  if (text == "-INFINITY") return -kInfinity;
-  if (text.starts_with('+')) text.remove_prefix(1);
-  const auto value = leading_number<long>(text);
-  return std::clamp(value, -kInfinity, kInfinity);
-}
 
 std::string attribute(const pugi::xml_node& node, const char* name) { return node.attribute(name).value(); }
 
 }  // namespace
 
 std::string property(const cib::Document& document, std::string_view name, std::string_view otherwise) {
-  return property(document, host_now(), name, otherwise);
+  const cib::ClusterProperties properties(document.root(), local_time(host_now()));
+  return std::string(properties.configured(name).value_or(otherwise));
 }
 
 std::string xpath_literal(std::string_view text) {
@@ -71,10 +65,7 @@ std::optional<std::string> increment_of(std::string_view value) {
 
 std::string counted_value(std::string_view current, std::string_view value) {
   const auto increment = increment_of(value);
-  if (!increment) return std::string(value);
-  const long by = number(increment->substr(2));
-  const long sum = std::clamp(number(current) + by, -kInfinity, kInfinity);
-  return sum == kInfinity ? "INFINITY" : sum == -kInfinity ? "-INFINITY" : std::to_string(sum);
+  return increment ? cib::counted(current, *increment) : std::string(value);
 }
 
 DocumentSession::DocumentSession(Place place, std::string name, Storage storage, Paths paths,
@@ -182,9 +173,7 @@ Result<std::string> DocumentSession::node_id(const std::string& node) {
   for (const pugi::xml_node entry : (*document)->section("nodes").children("node")) {
     if (node == entry.attribute("uname").value()) return attribute(entry, "id");
   }
-  for (const pugi::xml_node state : (*document)->section("status").children("node_state")) {
-    if (node == state.attribute("uname").value()) return attribute(state, "id");
-  }
+  if (const pugi::xml_node state = cib::node_state(**document, node)) return attribute(state, "id");
   return fail(Errc::kNotFound, "node {} is not known in {}: `crm_node -l` lists the nodes", node, name_);
 }
 
@@ -194,7 +183,8 @@ Result<void> DocumentSession::set_attribute(const std::string& given, const std:
   const auto id = node_id(node);
   if (!id) return fail(id.error());
   const auto before = attributes(name, node);
-  const std::string counted = counted_value(before && !before->empty() ? before->front().value : "0", value);
+  const std::string counted = cib::counted(before && !before->empty() ? before->front().value : "",
+                                           increment_of(value).value_or(value));
   pugi::xml_document xml;
   pugi::xml_node state = xml.append_child("node_state");
   state.append_attribute("id") = id->c_str();

@@ -3,11 +3,13 @@
 #include <filesystem>
 #include "admin/edit/attribute_sets.h"
 #include "admin/language/xml.h"
+#include "admin/session/host.h"
 #include "admin/state/running.h"
 #include "balancer/config/load.h"
 #include "balancer/config/parameter_table.h"
 #include "base/local_time.h"
 #include "base/text.h"
+#include "cib/rules/resolver.h"
 
 namespace systole::crm {
 namespace {
@@ -78,8 +80,10 @@ LvsJson configured_services(const balancer::Config& config) {
 }  // namespace
 
 std::string DirectorResource::parameter(const std::string& name) const {
-  const std::string value = read_attribute(primitive, "instance_attributes", name).value_or("");
-  const bool has_default_file = name == "configfile" && attr(primitive, "type") == "ldirectord";
+  cib::rules::Resolver resolver(primitive.root().child("cib"), local_time(cli::host_now()));
+  const std::string value(resolver.parameters(primitive, cli::host_name()).get(name));
+  const bool has_default_file =
+      name == "configfile" && attr(resolver.definition(primitive), "type") == "ldirectord";
   return value.empty() && has_default_file ? balancer::kDefaultConfigFile : value;
 }
 

@@ -22,12 +22,8 @@ std::vector<Place> places_of(const pengine::ClusterStatus& status, std::string_v
 // fail-count-RSC#op_interval attributes of a node, added up; "INFINITY" saturates (1,000,000).
 int fail_count(const cib::Document& document, std::string_view resource, std::string_view node);
 
-struct NodeState {
-  std::string name, id, type;
-  bool online = false, standby = false, maintenance = false, unclean = false;
-  bool lost = false;  // Not here, and neither stopped in order nor fenced: its services may still run there.
-};
-std::vector<NodeState> node_states(const cib::Document& document);
+// The nodes of the nodes section, in its order, as they are now.
+std::vector<pengine::NodeStatus> node_states(const cib::Document& document);
 // The lost nodes that starts have to wait for. None if fencing is disabled.
 std::set<std::string> unfenced_nodes(const cib::Document& document);
 

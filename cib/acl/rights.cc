@@ -4,6 +4,7 @@
 
 #include <set>
 #include "cib/document/path.h"
+#include "cib/reading/resources.h"
 
 namespace systole::cib::acl {
 namespace {
@@ -43,7 +44,7 @@ void remove_revealing_digests(const Rights& rights, const Document& document) {
         set.remove_child(set.find_child_by_attribute("name", name));
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
       if (const std::string_view id = history.attribute("id").value();
-          known.contains(id.substr(0, id.find(':'))))
+          known.contains(cib::without_instance(id)))
         continue;
       for (pugi::xml_node op : history.children())
         for (const char* name : {"op-digest", "op-restart-digest", "op-started-digest", "op-secure-digest"})

@@ -1,16 +1,14 @@
 // cibadmin's create, modify, replace and delete of objects: which element is meant, and what is done to it.
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 
 #include "cib/document/path.h"
 #include "cib/document/sections.h"
 #include "cib/ops/ops_detail.h"
+#include "cib/reading/counting.h"
 
 namespace systole::cib {
 namespace {
-
-constexpr long kInfinity = 1000000;
 
 // The object of an operation: the XML, and the part of it that is meant.
 struct Input {
@@ -87,27 +85,11 @@ Result<pugi::xml_node> first_at(Edit& edit, const std::string& xpath) {
   return (*found)[0];
 }
 
-long score(std::string_view text) {
-  if (text == "INFINITY" || text == "+INFINITY") return kInfinity;
-  if (text == "-INFINITY") return -kInfinity;
-  long value = 0;
-  if (text.starts_with('+')) text.remove_prefix(1);
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return std::clamp(value, -kInfinity, kInfinity);
-}
-
 // "value++" and "value+=3" of an attribute `value` count up what is there; anything else stands for itself.
 std::string counted_up(pugi::xml_node element, std::string_view name, std::string_view text) {
-  if (!text.starts_with(name) || text.size() < name.size() + 2 || text[name.size()] != '+')
-    return std::string(text);
-  const std::string_view rest = text.substr(name.size());
+  const std::string_view rest = text.starts_with(name) ? text.substr(name.size()) : "";
   if (rest != "++" && !rest.starts_with("+=")) return std::string(text);
-  const long by = rest == "++" ? 1 : score(rest.substr(2));
-  const long now = score(element.attribute(std::string(name).c_str()).value());
-  const long sum =
-      now >= kInfinity || by >= kInfinity ? kInfinity : std::clamp(now + by, -kInfinity, kInfinity);
-  if (sum >= kInfinity) return "INFINITY";
-  return sum <= -kInfinity ? "-INFINITY" : std::to_string(sum);
+  return counted(element.attribute(std::string(name).c_str()).value(), rest);
 }
 
 void merge(Edit& edit, pugi::xml_node target, pugi::xml_node update) {

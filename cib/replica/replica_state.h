@@ -144,7 +144,7 @@ struct Replica::State {
   // A view with a majority that an earlier life was in, and whose mark its disk refused. Zero: none, or this
   // life has been in such a view since.
   RingId missed_majority;
-  RingId noted_majority;                // What the journal was last given as its unsaved majority.
+  RingId noted_majority;  // What the journal was last given as its unsaved majority.
   struct Choice {
     Version version;
     MajorityMark mark;

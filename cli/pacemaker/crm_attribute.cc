@@ -3,6 +3,7 @@
 
 #include "admin/session/node_names.h"
 #include "admin/session/nvpairs.h"
+#include "cib/reading/resources.h"
 #include "cli/pacemaker/option_lists.h"
 #include "cli/tool/attributes.h"
 #include "cli/tool/options.h"
@@ -85,10 +86,9 @@ Result<AttributeCommand> common_command(const Parsed& parsed) {
 
 // Instances of an anonymous clone share one score: "r:0" is r. Those of a globally unique one have their own.
 std::string promotion_name(const Context& context, const std::string& resource) {
-  const std::size_t colon = resource.find(':');
   const bool own_instance = resource == context.variable("OCF_RESOURCE_INSTANCE");
   const bool anonymous = own_instance && !is_true(context.variable("OCF_RESKEY_CRM_meta_globally_unique"));
-  return "master-" + (anonymous ? resource.substr(0, colon) : resource);
+  return "master-" + (anonymous ? cib::configured_id(resource) : resource);
 }
 
 Result<std::string> scope_of(const Parsed& parsed, const AttributeCommand& command) {

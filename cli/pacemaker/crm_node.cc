@@ -100,7 +100,7 @@ int remove_node(const Context& context, Answer& answer, Session& session, const 
   const auto document = session.document();
   if (!document) return answer.fail(document.error());
   const ClusterView view = view_cluster(*document, context.now());
-  if (const NodeView* known = view.node(node); known != nullptr && !known->online && known->expected_up)
+  if (const NodeStatus* known = view.node(node); known != nullptr && !known->online && known->expected_up)
     return answer.fail(
         exit_status::kUnsafe,
         fmt::format("{0} was lost and not fenced: its resources may still run there, and would be "

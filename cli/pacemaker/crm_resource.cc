@@ -156,10 +156,8 @@ const Task* chosen_task(const Parsed& parsed) {
 void collect_instances(const pengine::ResourceStatus& resource, std::string_view id, bool inside,
                        std::vector<const pengine::ResourceStatus*>& found) {
   // A replica shows its primitive, but also has the container and the connection in it.
-  const bool is_replica =
-      resource.kind == pengine::ResourceStatus::Kind::kPrimitive && !resource.children.empty();
-  inside = inside || (!is_replica && (resource.id == id || resource.shown_id == id ||
-                                      std::string_view(resource.id).substr(0, resource.id.find(':')) == id));
+  inside = inside || (!resource.is_replica() && (resource.id == id || resource.shown_id == id ||
+                                                 cib::without_instance(resource.id) == id));
   if (inside && resource.kind == pengine::ResourceStatus::Kind::kPrimitive && resource.children.empty())
     found.push_back(&resource);
   for (const pengine::ResourceStatus& child : resource.children) collect_instances(child, id, inside, found);

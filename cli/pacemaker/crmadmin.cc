@@ -88,11 +88,11 @@ int print_nodes(Answer& answer, Session& session, const Parsed& parsed, WallTime
   if (!document) return answer.fail(document.error());
   const pugi::xml_node list = add(answer.root(), "nodes");
   const ClusterView view = view_cluster(*document, now);
-  for (const NodeView& node : view.nodes) {
+  for (const NodeStatus& node : view.status.nodes) {
     const std::string name = printable(node.name), id = printable(node.id);
-    const char* type = node.kind == NodeView::Kind::kRemote  ? "remote"
-                       : node.kind == NodeView::Kind::kGuest ? "guest"
-                                                             : "cluster";
+    const char* type = node.kind == NodeStatus::Kind::kRemote  ? "remote"
+                       : node.kind == NodeStatus::Kind::kGuest ? "guest"
+                                                               : "cluster";
     const auto names_it = [&](const std::string& given) { return given == "all" || given == type; };
     if (!types.empty() && std::ranges::none_of(types, names_it)) continue;
     answer.text(parsed.has("bash-export") ? fmt::format("export {}={}\n", name, id)

@@ -17,7 +17,7 @@ namespace {
 std::vector<std::string> nodes_for(const ResourceCall& call, const ClusterView& view) {
   if (!call.node.empty()) return {call.node};
   std::vector<std::string> nodes;
-  for (const NodeView& node : view.nodes) {
+  for (const NodeStatus& node : view.status.nodes) {
     if (node.online) nodes.push_back(node.name);
   }
   return nodes;
@@ -48,7 +48,7 @@ int forget(const ResourceCall& call, bool refresh) {
   const bool whole = !call.force && resource != top_resource(resource);
   if (whole) resource = top_resource(resource);
   const std::string id = whole ? resource.attribute("id").value() : call.resource;
-  const bool orphan = !resource && find_view(view.resources, call.resource) != nullptr;
+  const bool orphan = !resource && find_status(view.status.resources, call.resource) != nullptr;
   if (!resource && !orphan) return call.not_found();
   std::size_t replies = 0;
   // The daemon knows what belongs to a resource, a bundle's containers too.

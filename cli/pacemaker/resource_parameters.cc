@@ -52,17 +52,12 @@ std::string only_node_of(const ResourceCall& call, const cib::Document& document
 
 int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
         const std::string& name) {
-  const PairPlace place = place_of(call, resource);
-  if (place.set_tag != "utilization") {
-    cib::rules::Resolver resolver(document.root(), local_time(call.context.now()));
-    const std::string node = only_node_of(call, document);
-    const auto values = is_meta(call) ? resolver.meta(resource, node) : resolver.parameters(resource, node);
-    const auto found = values.find(name);
-    return print_value(call, name, found == values.end() ? std::nullopt : std::optional(found->second));
-  }
-  for (const Found& found : effective_pairs(document, resource, place.set_tag.c_str()))
-    if (found.name == name) return print_value(call, name, found.value);
-  return print_value(call, name, std::nullopt);
+  cib::rules::Resolver resolver(document.root(), local_time(call.context.now()));
+  const auto values = set_option(call) == "utilization" ? resolver.utilization(resource)
+                      : is_meta(call) ? resolver.meta(resource, only_node_of(call, document))
+                                      : resolver.parameters(resource, only_node_of(call, document));
+  const auto found = values.find(name);
+  return print_value(call, name, found == values.end() ? std::nullopt : std::optional(found->second));
 }
 
 // Where a meta attribute has to be changed to hold for `resource`: a clone's child leaves it to the clone,

@@ -105,10 +105,10 @@ std::vector<std::string> places(const ResourceCall& call, const cib::Document& d
                                 const std::string& id) {
   const ClusterView view = view_cluster(document, call.context.now());
   std::set<std::string> all, promoted;
-  if (const ResourceView* resource = find_view(view.resources, id); resource != nullptr) {
-    for (const ResourceView* p : primitives_of(*resource)) {
+  if (const ResourceStatus* resource = find_status(view.status.resources, id); resource != nullptr) {
+    for (const ResourceStatus* p : resource->primitives()) {
       all.insert(p->nodes.begin(), p->nodes.end());
-      if (p->role == Role::kPromoted) promoted.insert(p->nodes.begin(), p->nodes.end());
+      if (p->role == pengine::Role::kPromoted) promoted.insert(p->nodes.begin(), p->nodes.end());
     }
   }
   const std::set<std::string>& meant = all.size() > 1 && promoted.size() == 1 ? promoted : all;

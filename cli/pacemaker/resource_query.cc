@@ -26,15 +26,10 @@ struct Seen {
 
 // -- Lists
 
-void raw_ids(const pengine::ResourceStatus& resource, std::vector<std::string>& ids) {
-  if (resource.kind == pengine::ResourceStatus::Kind::kPrimitive && resource.children.empty())
-    ids.push_back(resource.id);
-  for (const pengine::ResourceStatus& child : resource.children) raw_ids(child, ids);
-}
-
 int list_raw(const ResourceCall& call, const ClusterView& view) {
   std::vector<std::string> ids;
-  for (const pengine::ResourceStatus& resource : view.status.resources) raw_ids(resource, ids);
+  for (const ResourceStatus& resource : view.status.resources)
+    for (const ResourceStatus* primitive : resource.primitives()) ids.push_back(primitive->id);
   for (const std::string& id : ids) call.answer.text(printable(id) + "\n");
   if (ids.empty()) call.answer.text("NO resources configured\n");
   call.answer.add_list("resource names", "resource", ids);
@@ -44,7 +39,7 @@ int list_raw(const ResourceCall& call, const ClusterView& view) {
 int list(const ResourceCall& call, const Seen& seen) {
   const ClusterView& view = seen.data.view;
   const pugi::xml_node resources = add(call.answer.root(), "resources");
-  for (const ResourceView& resource : view.resources) add_resource(resources, seen.data, resource);
+  for (const ResourceStatus& resource : view.status.resources) add_resource(resources, seen.data, resource);
   StatusOptions options = seen.options;
   options.node_names = call.parsed.has("verbose");
   const std::string body = resources_text(view.status.resources, options, 1);
@@ -61,7 +56,7 @@ int locate(const ResourceCall& call, const std::vector<const pengine::ResourceSt
   for (const pengine::ResourceStatus* instance : instances) {
     for (const std::string& node : instance->nodes) {
       if (!told.insert(node).second) continue;
-      const bool promoted = instance->role == role_name(Role::kPromoted);
+      const bool promoted = instance->role == pengine::Role::kPromoted;
       const pugi::xml_node entry = add(nodes, "node");
       set_text(entry, node);
       if (promoted) set(entry, "state", "promoted");
@@ -111,8 +106,8 @@ int query_xml(const ResourceCall& call, const Seen& seen, bool expanded) {
   for (std::size_t at = 0; (at = state.find("* ", at)) != std::string::npos;) state.erase(at, 2);
   call.answer.text(state + "Resource XML:\n" + xml);
   const pugi::xml_node config = add(call.answer.root(), "resource_config");
-  const ResourceView* resource = find_view(view.resources, call.resource);
-  if (resource == nullptr) resource = find_view(view.resources, definition.attribute("id").value());
+  const ResourceStatus* resource = find_status(view.status.resources, call.resource);
+  if (resource == nullptr) resource = find_status(view.status.resources, definition.attribute("id").value());
   if (resource != nullptr) add_resource(config, seen.data, *resource);
   set_text(add(config, "xml"), xml);
   return call.answer.finish();
@@ -165,12 +160,12 @@ int operations(const ResourceCall& call, const ClusterView& view, bool all) {
 // -- Why
 
 // Where it is, as Pacemaker says it; then why, from the scheduler's reasons.
-std::string why_one(const ResourceCall& call, const ResourceView& resource,
+std::string why_one(const ResourceCall& call, const ResourceStatus& resource,
                     const pengine::Explanation& explanation) {
   std::string text;
-  for (const ResourceView* p : primitives_of(resource)) {
-    text += p->nodes.empty() ? fmt::format("Resource {} is not running\n", printable(p->id))
-                             : fmt::format("Resource {} is running on {}\n", printable(p->id),
+  for (const ResourceStatus* p : resource.primitives()) {
+    text += p->nodes.empty() ? fmt::format("Resource {} is not running\n", printable(p->name()))
+                             : fmt::format("Resource {} is running on {}\n", printable(p->name()),
                                            printable(fmt::format("{}", fmt::join(p->nodes, ", "))));
   }
   for (const pengine::InstanceExplanation& i : explanation.instances) {
@@ -187,17 +182,17 @@ std::string why_one(const ResourceCall& call, const ResourceView& resource,
 }
 
 // Pacemaker's schema has room for these few causes; `crm explain --output-as=xml` has all.
-void add_check(pugi::xml_node parent, const ResourceView& resource) {
+void add_check(pugi::xml_node parent, const ResourceStatus& resource) {
   const pugi::xml_node check = add(parent, "check");
-  set(check, "id", resource.id);
+  set(check, "id", resource.name());
   if (resource.disabled) set(check, "remain_stopped", true);
   if (!resource.managed) set(check, "unmanaged", true);
   if (!resource.locked_to.empty()) set(check, "locked-to", resource.locked_to);
 }
 
-int why_as_xml(const ResourceCall& call, const std::vector<const ResourceView*>& wanted) {
-  const auto runs = [&](const ResourceView& resource) {
-    return std::ranges::any_of(primitives_of(resource), [&](const ResourceView* each) {
+int why_as_xml(const ResourceCall& call, const std::vector<const ResourceStatus*>& wanted) {
+  const auto runs = [&](const ResourceStatus& resource) {
+    return std::ranges::any_of(resource.primitives(), [&](const ResourceStatus* each) {
       return call.node.empty() ? each->active() : std::ranges::count(each->nodes, call.node) > 0;
     });
   };
@@ -209,9 +204,9 @@ int why_as_xml(const ResourceCall& call, const std::vector<const ResourceView*>&
     return call.answer.finish();
   }
   const pugi::xml_node list = add(reason, "resources");
-  for (const ResourceView* resource : wanted) {
+  for (const ResourceStatus* resource : wanted) {
     const pugi::xml_node entry = add(list, "resource");
-    set(entry, "id", resource->id);
+    set(entry, "id", resource->name());
     set(entry, "running", runs(*resource));
     if (!call.node.empty()) set(entry, "host", call.node);
     add_check(entry, *resource);
@@ -220,10 +215,10 @@ int why_as_xml(const ResourceCall& call, const std::vector<const ResourceView*>&
 }
 
 int why(const ResourceCall& call, const cib::Document& document, const ClusterView& view) {
-  std::vector<const ResourceView*> wanted;
+  std::vector<const ResourceStatus*> wanted;
   if (call.resource.empty()) {
-    for (const ResourceView& resource : view.resources) wanted.push_back(&resource);
-  } else if (const ResourceView* resource = find_view(view.resources, call.resource)) {
+    for (const ResourceStatus& resource : view.status.resources) wanted.push_back(&resource);
+  } else if (const ResourceStatus* resource = find_status(view.status.resources, call.resource)) {
     wanted.push_back(resource);
   } else {
     return call.not_found();
@@ -231,10 +226,10 @@ int why(const ResourceCall& call, const cib::Document& document, const ClusterVi
   if (call.answer.xml()) return why_as_xml(call, wanted);
   pengine::ExplainOptions options;
   options.max_trials = 0;  // `crm explain` says what would change it.
-  for (const ResourceView* resource : wanted) {
+  for (const ResourceStatus* resource : wanted) {
     // There is none for a removed resource that left no trace.
     if (const auto explanation =
-            pengine::explain(document, local_time(call.context.now()), resource->id, options))
+            pengine::explain(document, local_time(call.context.now()), resource->name(), options))
       call.answer.text(why_one(call, *resource, *explanation));
   }
   return call.answer.finish();

@@ -6,6 +6,7 @@
 
 #include "cib/acl/operations.h"
 #include "cib/acl/rights.h"
+#include "cib/reading/resources.h"
 #include "controller/records/attributes.h"
 #include "controller/records/properties.h"
 #include "ipc/systole.pb.h"
@@ -21,9 +22,7 @@ pugi::xml_node configured_resource(const cib::Document& document, const std::str
 
 void add_readable(const cib::acl::Rights& rights, pugi::xml_node container, std::set<std::string>& ids) {
   for (const pugi::xml_node element : container.children()) {
-    const std::string_view name = element.name();
-    if (name != "primitive" && name != "group" && name != "clone" && name != "master" && name != "bundle")
-      continue;
+    if (!cib::is_resource(element)) continue;
     if (rights.of(element).read) ids.insert(element.attribute("id").value());
     add_readable(rights, element, ids);
   }

@@ -1,11 +1,11 @@
 #include "controller/availability/catalog.h"
 
-#include <optional>
 #include <utility>
 
 #include "base/text.h"
-#include "cib/document/references.h"
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
+#include "cib/rules/resolver.h"
 
 namespace systole::controller::availability {
 
@@ -14,47 +14,31 @@ class Catalog::Reader {
   Reader(const cib::Document& document, Catalog& catalog) : document_(document), catalog_(catalog) {}
 
   void read() {
-    const Item defaults = with_settings({}, document_.section("rsc_defaults"));
-    for (const pugi::xml_node element : document_.section("resources").children()) add(element, defaults);
+    for (const pugi::xml_node element : document_.section("resources").children()) add(element, {});
     for (const pugi::xml_node constraint : document_.section("constraints").children()) relate(constraint);
     for (Item& item : catalog_.items_) item.family = family_of(item.id);
   }
 
  private:
-  std::optional<std::string_view> meta(pugi::xml_node element, const char* name) {
-    for (const pugi::xml_node holder : {element, references_.template_of(element)}) {
-      for (pugi::xml_node set : holder.children("meta_attributes")) {
-        set = references_.resolve(set);
-        const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name);
-        if (pair && !set.child("rule")) return pair.attribute("value").value();
-      }
-    }
-    return {};
-  }
-
-  Item with_settings(Item item, pugi::xml_node element) {
-    if (const auto role = meta(element, "target-role")) item.disabled = equal_ignoring_case(*role, "Stopped");
-    if (const auto maintenance = meta(element, "maintenance")) item.maintenance = cib::is_true(*maintenance);
-    return item;
-  }
-
-  bool promotes(pugi::xml_node clone) {
+  static bool promotes(pugi::xml_node clone, const cib::rules::AttributeMap& meta) {
     const bool promotable =
-        std::string_view(clone.name()) == "master" || cib::is_true(meta(clone, "promotable").value_or(""));
-    return promotable && meta(clone, "promoted-max") != "0" && meta(clone, "master-max") != "0";
+        std::string_view(clone.name()) == "master" || cib::is_true(meta.get("promotable"));
+    return promotable && meta.get("promoted-max") != "0" && meta.get("master-max") != "0";
   }
 
-  // `outer` is the container's item, or holds the defaults.
+  // `outer` is the container's item, or an empty one.
   void add(pugi::xml_node element, const Item& outer) {
     const std::string_view name = element.name();
-    const bool clone = name == "clone" || name == "master";
-    if (!clone && name != "primitive" && name != "group" && name != "bundle") return;
-    Item item = with_settings(outer, element);
+    if (!cib::is_resource(element)) return;
+    const bool clone = cib::is_clone(element);
+    const cib::rules::AttributeMap meta = resolver_.meta(element);
+    Item item = outer;
     item.id = element.attribute("id").value();
     item.parent = outer.id;
-    item.disabled |= !outer.id.empty() && outer.disabled;
+    item.disabled |= equal_ignoring_case(meta.get("target-role"), "Stopped");
+    item.maintenance = cib::is_true(meta.get("maintenance"));
     item.cloned |= clone || name == "bundle";
-    item.needs_promotion |= clone && promotes(element);
+    item.needs_promotion |= clone && promotes(element, meta);
     item.kind = !clone ? name : item.needs_promotion ? "promotable" : "clone";
     if (!catalog_.index_.emplace(item.id, catalog_.items_.size()).second) return;
     catalog_.items_.push_back(item);
@@ -72,11 +56,11 @@ class Catalog::Reader {
     const std::string id = std::exchange(outer.id, ""),
                       inner = bundle.child("primitive").attribute("id").value();
     if (inner.empty()) return;
-    outer.needs_promotion = promotes(bundle) || bundle.find_child([](pugi::xml_node engine) {
-      return engine.attribute("promoted-max").as_int(engine.attribute("masters").as_int()) > 0;
-    });
+    outer.needs_promotion =
+        promotes(bundle, resolver_.meta(bundle)) || bundle.find_child([](pugi::xml_node engine) {
+          return engine.attribute("promoted-max").as_int(engine.attribute("masters").as_int()) > 0;
+        });
     add(bundle.child("primitive"), outer);
-    catalog_.items_[catalog_.index_.at(inner)].disabled |= outer.disabled;
     join(inner, id);
   }
 
@@ -113,7 +97,7 @@ class Catalog::Reader {
   const cib::Document& document_;
   Catalog& catalog_;
   std::map<std::string, std::string> links_;
-  cib::References references_;
+  cib::rules::Resolver resolver_ = cib::rules::Resolver::without_rules(document_.root());
 };
 
 Catalog::Catalog(const cib::Document& document) { Reader(document, *this).read(); }
@@ -125,7 +109,7 @@ const Item* Catalog::find(const std::string& id) const {
 
 const Item* Catalog::owner_of(const std::string& history_id) const {
   const Item* item = find(history_id);
-  if (item == nullptr) item = find(history_id.substr(0, history_id.rfind(':')));
+  if (item == nullptr) item = find(cib::configured_id(history_id));
   if (item != nullptr) return item->kind == "primitive" ? item : nullptr;
   for (const char* runtime : {"-docker-", "-podman-", "-rkt-"}) {
     const Item* bundle = find(history_id.substr(0, history_id.rfind(runtime)));

@@ -56,7 +56,7 @@ int active_instances(const std::vector<pengine::ResourceStatus>& resources) {
     count += active_instances(resource.children);
     if (resource.kind == pengine::ResourceStatus::Kind::kPrimitive && resource.nodes.size() == 1 &&
         !resource.failed)
-      count += resource.role == "Promoted" ? 2 : 1;
+      count += resource.role == pengine::Role::kPromoted ? 2 : 1;
   }
   return count;
 }

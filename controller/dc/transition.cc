@@ -1,5 +1,6 @@
 #include "controller/dc/transition.h"
 
+#include "cib/reading/resources.h"
 #include "controller/actions.h"
 
 namespace systole::controller {
@@ -32,7 +33,7 @@ void let_probes_end_before_notifications(pengine::Graph& graph) {
     const auto at = static_cast<std::size_t>(synapse.action);
     return synapse.action >= 0 && at < graph.actions.size() ? &graph.actions[at] : nullptr;
   };
-  const auto primitive = [](const pengine::Action& a) { return a.resource.substr(0, a.resource.find(':')); };
+  const auto primitive = [](const pengine::Action& a) { return cib::configured_id(a.resource); };
   std::map<std::string, std::vector<int>> probes;
   for (const pengine::Synapse& synapse : graph.synapses)
     if (const auto* a = action_of(synapse); a != nullptr && is_probe(*a) && synapse.inputs.empty())

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "cib/document/configuration_index.h"
+#include "cib/reading/resources.h"
 #include "controller/inputs/exported_xml.h"
 #include "controller/records/properties.h"
 
@@ -22,7 +23,7 @@ std::size_t series_of(const pengine::Plan& plan) {
 pugi::xml_node definition_of(const std::map<std::string_view, pugi::xml_node>& resources,
                              std::string_view name) {
   if (const auto found = resources.find(name); found != resources.end()) return found->second;
-  if (const auto found = resources.find(name.substr(0, name.rfind(':'))); found != resources.end())
+  if (const auto found = resources.find(cib::without_instance(name)); found != resources.end())
     return found->second;
   for (std::size_t dash = name.rfind('-'); dash != std::string_view::npos; dash = name.rfind('-')) {
     name = name.substr(0, dash);

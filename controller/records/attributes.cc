@@ -7,17 +7,6 @@
 namespace systole::controller {
 namespace {
 
-constexpr std::int64_t kInfinity = 1'000'000;
-
-std::int64_t score_of(const std::string& text) {
-  if (text == "INFINITY" || text == "+INFINITY") return kInfinity;
-  if (text == "-INFINITY") return -kInfinity;
-  return std::clamp(
-      parse_number(text.starts_with('+') ? std::string_view(text).substr(1) : std::string_view(text))
-          .value_or(0),
-      -kInfinity, kInfinity);
-}
-
 // The element that holds a node's attributes of one kind: <node> or <node_state>/<transient_attributes>.
 pugi::xml_node holder(const cib::Document& document, const std::string& node, bool permanent) {
   if (!permanent) return node_state(document, node).child("transient_attributes");
@@ -107,22 +96,6 @@ bool changes_only_private(std::string_view patch) {
     if (!any) return false;
   }
   return any;
-}
-
-std::string counted(const std::string& present, const std::string& expression) {
-  const bool plus = expression.starts_with("+"), minus = expression.starts_with("-");
-  if ((!plus && !minus) || expression.size() < 2) return expression;
-  std::int64_t by = 1;
-  if (expression[1] == '=') {
-    by = score_of(expression.substr(2));
-  } else if (expression != "++" && expression != "--") {
-    return expression;
-  }
-  const std::int64_t now = score_of(present);
-  if (now >= kInfinity) return "INFINITY";
-  const std::int64_t sum = plus ? now + by : now - by;
-  if (sum >= kInfinity) return "INFINITY";
-  return sum <= -kInfinity ? "-INFINITY" : std::to_string(sum);
 }
 
 Result<cib::Op> attribute_op(const cib::Document& document, const membership::ClusterConfig& config,

@@ -9,11 +9,12 @@
 #include "base/result.h"
 #include "cib/document.h"
 #include "cib/ops/ops.h"
+#include "cib/reading/counting.h"
 #include "membership/config/config.h"
 
 namespace systole::controller {
 
-// Empty `value` deletes. "++", "+=N", "--" and "-=N" count from the present value (scores, INFINITY sticks).
+// Empty `value` deletes. "++", "+=N", "--" and "-=N" count from the present value (see cib::counted()).
 // `is_private` is for a new transient one: as in Pacemaker, one that is there stays what it is.
 // Error: kNotFound when the node is not known.
 Result<cib::Op> attribute_op(const cib::Document& document, const membership::ClusterConfig& config,
@@ -30,7 +31,7 @@ std::optional<std::string> attribute_value(const cib::Document& document, const 
 // Of every node that has it, by name.
 std::map<std::string, std::string> attribute_values(const cib::Document& document, const std::string& name,
                                                     bool permanent);
-std::string counted(const std::string& present, const std::string& expression);
+using cib::counted;
 
 // The node whose attribute `shutdown` this update of the status section sets; empty if there is none.
 std::string asks_for_shutdown(std::string_view update, const cib::Document& document);

@@ -172,7 +172,7 @@ Result<std::vector<wire::Cleanup>> cleanup_messages(const cib::Document& documen
   if (document.section("status").find_child(
           [](pugi::xml_node state) { return state.attribute("remote-life"); }))
     for (const pengine::NodeStatus& node : pengine::cluster_status(document, local_time(now)).nodes)
-      if (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost()) lost.insert(node.name);
+      if (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost) lost.insert(node.name);
   std::vector<wire::Cleanup> parts = uncounted_failures(document, what, lost);
   const auto add = [&](const wire::Cleanup& some) {
     std::ranges::move(cleanup_parts(document, some), std::back_inserter(parts));

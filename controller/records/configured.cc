@@ -21,8 +21,6 @@ bool is_part(std::string_view name) {
 
 }  // namespace
 
-std::string_view without_instance(std::string_view id) { return id.substr(0, id.rfind(':')); }
-
 bool skips_probes(pugi::xml_node cib) {
   const pugi::xml_node configuration = cib.child("configuration");
   const auto switched_off = [](const pugi::xpath_node& pair) {

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "cib/reading/resources.h"
+
 namespace systole::controller {
 
 class ConfiguredResources {
@@ -25,7 +27,6 @@ class ConfiguredResources {
 // Whether the DC may leave out the probe of a resource on a node that it could run on. `cib` is the root.
 bool skips_probes(pugi::xml_node cib);
 
-// "r" of "r:0"; otherwise the same.
-std::string_view without_instance(std::string_view id);
+using cib::without_instance;
 
 }  // namespace systole::controller

@@ -19,16 +19,4 @@ std::optional<Milliseconds> parse_interval(std::string_view text) { return cib::
 
 std::optional<std::int64_t> parse_number(std::string_view text) { return number_from<std::int64_t>(text); }
 
-pugi::xml_node node_state(const cib::Document& document, NodeId id) {
-  const std::string wanted = std::to_string(raw(id));
-  return document.section("status").find_child_by_attribute("node_state", "id", wanted.c_str());
-}
-
-pugi::xml_node node_state(const cib::Document& document, std::string_view name) {
-  for (const pugi::xml_node node : document.section("status").children("node_state")) {
-    if (name == node.attribute("uname").value()) return node;
-  }
-  return {};
-}
-
 }  // namespace systole::controller

@@ -9,6 +9,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "cib/document.h"
+#include "cib/reading/nodes.h"
 #include "cib/rules/properties.h"
 
 namespace systole::controller {
@@ -23,8 +24,6 @@ std::optional<Milliseconds> parse_interval(std::string_view text);
 // A decimal number, whole text; nothing otherwise.
 std::optional<std::int64_t> parse_number(std::string_view text);
 
-// <node_state> by the node's id or name; null when there is none.
-pugi::xml_node node_state(const cib::Document& document, NodeId id);
-pugi::xml_node node_state(const cib::Document& document, std::string_view name);
+using cib::node_state;
 
 }  // namespace systole::controller

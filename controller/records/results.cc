@@ -5,6 +5,7 @@
 
 #include "base/ocf.h"
 #include "cib/document.h"
+#include "cib/reading/counting.h"
 #include "controller/records/properties.h"
 #include "pengine/observed/history.h"
 #include "pengine/observed/stop_records.h"
@@ -149,10 +150,7 @@ std::int64_t lock_after(const Recorded& op, std::int64_t now) {
 }
 
 std::string count_up(std::string_view value, bool fatal) {
-  constexpr std::int64_t kInfinity = 1'000'000;
-  if (fatal || value == "INFINITY" || value == "+INFINITY") return "INFINITY";
-  const std::int64_t count = parse_number(value).value_or(0) + 1;
-  return count >= kInfinity ? "INFINITY" : std::to_string(count);
+  return fatal ? "INFINITY" : cib::counted(value, "++");
 }
 
 void LocalHistory::restore(const HistoryUpdate& update) {

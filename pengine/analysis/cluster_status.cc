@@ -45,7 +45,7 @@ class StatusReader {
   }
 
   ClusterStatus read() const {
-    ClusterStatus status;
+    ClusterStatus status{.now = config_.now};
     const engine::Policy& policy = config_.policy;
     status.properties = {policy.fencing.enabled,
                          policy.symmetric,
@@ -123,6 +123,11 @@ class StatusReader {
     s.is_dc = state.is_dc;
     s.feature_set = configured.attributes.get("#feature-set");
     s.resources_running = static_cast<int>(state.active.size());
+    s.attributes = configured.attributes;
+    const bool member = s.kind == NodeStatus::Kind::kMember;
+    s.reachable = member ? state.reachable : s.online;
+    s.lost =
+        !s.reachable && (member ? state.expected_member : s.unclean || (s.pending && !state.active.empty()));
     s.health = configured.health;
     if (config_.policy.health_strategy != "none") s.health_text = health_word(configured);
     return s;
@@ -174,7 +179,8 @@ class StatusReader {
     const engine::Agent& agent = definition.agent;
     s.shown_id = s.unique ? s.id : definition.id;
     s.agent = agent.agent_class + (agent.provider.empty() ? "" : ":" + agent.provider) + ":" + agent.type;
-    s.role = engine::role_name(state.role);
+    s.role = state.role;
+    s.migration_threshold = config_.settings(id).migration_threshold;
     s.failed = state.failed;
     s.failure_ignored = state.failure_ignored;
     s.promotable = config_.promotable(id);
@@ -216,7 +222,7 @@ class StatusReader {
           home || (!alive && (instance.orphaned || (!s.unique && (!troubled || instance.active()))));
       if (!home) continue;
       const bool promoted =
-          any_primitive(instance, [](const ResourceStatus& p) { return p.role == "Promoted"; });
+          any_primitive(instance, [](const ResourceStatus& p) { return p.role == Role::kPromoted; });
       (promoted ? s.promoted_on : s.started_on).push_back(*home);
     }
     if (!s.unique && std::ssize(s.promoted_on) + std::ssize(s.started_on) < config_.arrangement(id).max)
@@ -291,6 +297,17 @@ bool NodeStatus::plain() const {
 bool ResourceStatus::active() const {
   if (kind == Kind::kPrimitive) return !nodes.empty();
   return std::ranges::any_of(children, &ResourceStatus::active);
+}
+
+std::string ResourceStatus::role_text() const {
+  return pending.empty() || pending == "Monitoring" ? role_name(role) : pending;
+}
+
+std::vector<const ResourceStatus*> ResourceStatus::primitives() const {
+  if (kind == Kind::kPrimitive && children.empty()) return {this};
+  std::vector<const ResourceStatus*> all;
+  for (const ResourceStatus& child : children) std::ranges::copy(child.primitives(), std::back_inserter(all));
+  return all;
 }
 
 ClusterStatus cluster_status(const engine::Cluster& cluster, Pending pending) {

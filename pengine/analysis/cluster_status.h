@@ -11,12 +11,15 @@
 
 #include "base/time.h"
 #include "cib/document.h"
+#include "pengine/config/basics.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {
 namespace engine {
 struct Cluster;
 }
+
+using engine::Role, engine::role_name;
 
 struct NodeStatus {
   enum class Kind { kMember, kRemote, kGuest } kind = Kind::kMember;
@@ -28,10 +31,12 @@ struct NodeStatus {
   std::string health_text;
   std::string feature_set;
   int resources_running = 0;
+  cib::rules::AttributeMap attributes;  // Those that rules see: built-in, transient and permanent ones.
+  bool reachable = false;               // Its daemon is in touch, also before the node has joined.
+  bool lost =
+      false;  // It is not in touch, and has neither left in order nor been fenced: resources may run there.
   // "online", "OFFLINE", "UNCLEAN (offline)", "standby (with active resources)", "pending"…
   std::string state_text() const;
-  // Of a remote node: it is not connected, and resources may still run on it.
-  bool lost() const { return !online && (unclean || (pending && resources_running > 0)); }
   bool plain() const;  // Just online or OFFLINE: shown in a list.
 };
 
@@ -40,7 +45,7 @@ struct ResourceStatus {
   std::string id;        // "web", "web:0" (unique instance), "grp:1" (group in a clone)
   std::string shown_id;  // As a line shows it: "web" for an anonymous instance.
   std::string agent;     // "ocf:heartbeat:IPaddr2"; empty for collections.
-  std::string role;      // "Stopped", "Started", "Unpromoted", "Promoted"
+  Role role = Role::kStopped;
   std::string target_role;
   std::string description;  // Only where a display has asked for it.
   std::string pending;  // "Starting", "Stopping", "Monitoring", "Migrating", "Promoting", "Demoting", or ""
@@ -54,6 +59,7 @@ struct ResourceStatus {
        orphaned = false;
   bool left_alone = false;  // Not managed by wish: is-managed=false, or maintenance of it, its node or all.
   bool failure_ignored = false;
+  int migration_threshold = kInfinity;
   bool promotable = false, unique = false;  // Clones and bundles.
   std::string child_id;                     // Clone: the id in brackets.
   std::string image, bundle_type, address;  // Bundle; address of a replica.
@@ -67,6 +73,11 @@ struct ResourceStatus {
   bool kept_unpromoted = false;  // Promotable clone: its target role allows no more.
   bool in_list = false;  // Of an instance: it is one of those, or stopped and counted in `stopped_on`.
   bool active() const;
+  const std::string& name() const { return shown_id.empty() ? id : shown_id; }
+  bool is_replica() const { return kind == Kind::kPrimitive && !children.empty(); }
+  std::string role_text() const;  // The role, or what is changing it: "Started", "Promoting".
+  // The instances of primitives in it, itself included. A replica counts as its parts.
+  std::vector<const ResourceStatus*> primitives() const;
 };
 
 // What went wrong, by where the document tells of it.
@@ -89,6 +100,7 @@ struct ClusterStatus {
   std::vector<ResourceStatus> connections;  // To guests: text shows only the nodes.
   std::vector<FailureStatus> failures;
   int instances = 0, disabled = 0, blocked = 0;  // Primitive instances.
+  LocalTime now;                                 // For which rules were judged.
 };
 
 // Operations under way are part of a resource's state; after a simulation has executed everything else they

@@ -7,6 +7,9 @@
 #include <tuple>
 #include <utility>
 
+#include "cib/document/values.h"
+#include "cib/reading/resources.h"
+#include "cib/rules/resolver.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
 
@@ -233,9 +236,7 @@ class Explainer {
     std::vector<std::string> ids{p.configured};
     ids.insert(ids.end(), p.ancestors.begin(), p.ancestors.end());
     for (const std::string& id : ids) {
-      const pugi::xml_node r = document_.section("resources").find_node([&](pugi::xml_node n) {
-        return id == n.attribute("id").value();
-      });
+      const pugi::xml_node r = cib::find_resource(document_, id);
       for (const pugi::xml_node set : r.children("meta_attributes"))
         if (const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", "target-role"))
           return pair.attribute("id").value();
@@ -314,12 +315,9 @@ class Explainer {
 
   std::map<std::string, std::int64_t> utilization(const std::string& id) const {
     std::map<std::string, std::int64_t> out;
-    const pugi::xml_node r = document_.section("resources").find_node([&](pugi::xml_node n) {
-      return id == n.attribute("id").value();
-    });
-    for (const pugi::xml_node set : r.children("utilization"))
-      for (const pugi::xml_node pair : set.children("nvpair"))
-        out.emplace(pair.attribute("name").value(), pair.attribute("value").as_llong());
+    cib::rules::Resolver resolver(document_.root(), now_);
+    for (const auto& [name, value] : resolver.utilization(cib::find_resource(document_, id)))
+      out.emplace(name, cib::parse_int(value).value_or(0));
     return out;
   }
 

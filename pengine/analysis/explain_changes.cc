@@ -2,6 +2,7 @@
 #include <charconv>
 
 #include "cib/document/fail_counts.h"
+#include "cib/reading/nodes.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/simulate.h"
 
@@ -44,10 +45,6 @@ pugi::xml_node resource_of(cib::Document& d, const std::string& id) {
 
 pugi::xml_node node_of(cib::Document& d, const std::string& name) {
   return d.section("nodes").find_child_by_attribute("node", "uname", name.c_str());
-}
-
-pugi::xml_node state_of(cib::Document& d, const std::string& name) {
-  return d.section("status").find_child_by_attribute("node_state", "uname", name.c_str());
 }
 
 void remove_pairs(pugi::xml_node owner, const auto& unwanted) {
@@ -97,7 +94,7 @@ void clean_up(cib::Document& d, const Change& change) {
 }
 
 void join(cib::Document& d, const std::string& node) {
-  remove_pairs(state_of(d, node).child("transient_attributes"),
+  remove_pairs(cib::node_state(d, node).child("transient_attributes"),
                [](std::string_view name) { return name == "shutdown" || name == "terminate"; });
   inject_node(d, node, true, true);
 }
@@ -105,7 +102,7 @@ void join(cib::Document& d, const std::string& node) {
 void drop_attribute(cib::Document& d, const std::string& node, std::string_view attribute) {
   const auto unwanted = [&](std::string_view name) { return name == attribute; };
   remove_pairs(node_of(d, node), unwanted);
-  remove_pairs(state_of(d, node).child("transient_attributes"), unwanted);
+  remove_pairs(cib::node_state(d, node).child("transient_attributes"), unwanted);
 }
 
 void set_capacity(cib::Document& d, const Change& change) {
@@ -181,7 +178,7 @@ void apply(const Change& change, cib::Document& d) {
     case Kind::kHealthy: {
       const auto health = [](std::string_view name) { return name.starts_with("#health"); };
       remove_pairs(node_of(d, change.node), health);
-      return remove_pairs(state_of(d, change.node).child("transient_attributes"), health);
+      return remove_pairs(cib::node_state(d, change.node).child("transient_attributes"), health);
     }
     case Kind::kQuorum:
       return inject_quorum(d, true);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "base/ocf.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/watchdogs.h"
 
 namespace systole::pengine {
@@ -47,7 +48,7 @@ FencingPaths::FencingPaths(const cib::Document& document, LocalTime now)
     if (has_armed_watchdog(state)) watchdogs_.insert(node);
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
       const std::string_view instance = history.attribute("id").value();
-      const std::string id(instance.substr(0, instance.find(':')));
+      const std::string id(cib::without_instance(instance));
       if (is_device(id) && cannot_start(history)) failed_on_[node].insert(id);
     }
   }

@@ -6,6 +6,8 @@
 
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
+#include "cib/reading/counting.h"
+#include "cib/reading/resources.h"
 #include "pengine/config/digest.h"
 #include "pengine/xml.h"
 
@@ -183,7 +185,7 @@ std::vector<SimulatedStep> count_failure(cib::Document& document, const Record& 
   const std::string count = cib::kFailCount + op, last = cib::kLastFailure + op;
   const std::string old = child_with(set_of, "nvpair", "name", count).attribute("value").value();
   const std::string time = std::to_string(epoch_seconds(now));
-  put(count, fatal || old == "INFINITY" ? "INFINITY" : std::to_string(number(old) + 1));
+  put(count, fatal ? "INFINITY" : cib::counted(old, "++"));
   put(last, time);
   return {said(count, "value++"), said(last, time)};
 }
@@ -413,7 +415,7 @@ void inject_node(cib::Document& document, const std::string& node, bool up, bool
 Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now) {
   pugi::xml_node primitive = document.section("resources").find_node([&](pugi::xml_node n) {
     return std::string_view(n.name()) == "primitive" &&
-           op.resource.substr(0, op.resource.find(':')) == n.attribute("id").value();
+           cib::without_instance(op.resource) == n.attribute("id").value();
   });
   // A bundle's container has no element, so its agent is taken from its history.
   for (const pugi::xml_node bundle : document.section("resources").children("bundle")) {

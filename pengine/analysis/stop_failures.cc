@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/shell_quoted.h"
+#include "cib/reading/nodes.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/config/basics.h"
 #include "pengine/observed/companions.h"
@@ -42,8 +43,7 @@ BlockedStop explain_block(const FailedStop& failure, const FailedStop& earlier) 
 // that.
 std::vector<std::string> failed_probes(const cib::Document& document, LocalTime now,
                                        const StopFailureRecord& record) {
-  const pugi::xml_node state =
-      document.section("status").find_child_by_attribute("node_state", "uname", record.failure.node.c_str());
+  const pugi::xml_node state = cib::node_state(document, record.failure.node);
   if (state.attribute("incarnation").value() == record.failure.incarnation) return {};
   std::set<std::string> failed;
   for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children("lrm_resource"))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/whatif_events.h"
@@ -13,22 +14,20 @@ namespace {
 
 using Fate = ServiceOutcome::Fate;
 
-std::string base_id(const std::string& id) { return id.substr(0, id.find(':')); }
-
 void gather(const ResourceStatus& r, const std::set<std::string>& alive,
             const std::set<std::pair<std::string, std::string>>& failures,
             std::map<std::string, Service>& out) {
   for (const ResourceStatus& child : r.children) gather(child, alive, failures, out);
   if (!r.children.empty() || r.orphaned || r.kind != ResourceStatus::Kind::kPrimitive) return;
-  Service& s = out[base_id(r.id)];
-  s.id = base_id(r.id);
+  Service& s = out[cib::configured_id(r.id)];
+  s.id = cib::configured_id(r.id);
   s.blocked = s.blocked || r.blocked;
   s.connects = r.agent == "ocf:pacemaker:remote";
   for (const std::string& node : r.nodes) {
     if (!alive.contains(node) || (r.failed && !r.failure_ignored && failures.contains({s.id, node})))
       continue;
     s.nodes.push_back(node);
-    if (r.role == "Promoted") s.promoted.push_back(node);
+    if (r.role == Role::kPromoted) s.promoted.push_back(node);
   }
 }
 
@@ -37,7 +36,7 @@ void note_touched(Situation& s, const Simulation& done) {
   for (const SimulatedStep& step : done.steps)
     if (step.kind == SimulatedStep::Kind::kResource &&
         (step.name == "stop" || step.name == "demote" || step.name == "migrate_to"))
-      s.touched.insert(base_id(step.resource));
+      s.touched.insert(cib::configured_id(step.resource));
 }
 
 // What runs in a guest ends with its container, without a stop of its own.
@@ -46,7 +45,7 @@ void note_reset_guests(Situation& s, const Plan& plan) {
     if (fencing.task != "stonith" || fencing.kind != Action::Kind::kPseudo) continue;
     for (const Decision& decision : plan.decisions)
       if (decision.from == fencing.node && !decision.resource.empty())
-        s.touched.insert(base_id(decision.resource));
+        s.touched.insert(cib::configured_id(decision.resource));
   }
 }
 
@@ -96,7 +95,7 @@ bool changes_scores(const cib::Document& document, const Plan& plan) {
        document.section("status").select_nodes("*/transient_attributes/*/nvpair"))
     scores.insert(pair.node().attribute("name").value());
   return std::ranges::any_of(plan.decisions, [&](const Decision& step) {
-    return scores.contains("master-" + base_id(step.resource));
+    return scores.contains("master-" + cib::configured_id(step.resource));
   });
 }
 
@@ -196,8 +195,9 @@ std::vector<std::string> vote_assumptions(const Votes& votes) {
 
 bool fail_resource(Situation& s, const std::vector<Service>& services, const std::string& resource,
                    std::string node, bool for_good, LocalTime now) {
-  const auto service = std::find_if(services.begin(), services.end(),
-                                    [&](const Service& each) { return each.id == base_id(resource); });
+  const auto service = std::find_if(services.begin(), services.end(), [&](const Service& each) {
+    return each.id == cib::configured_id(resource);
+  });
   if (service == services.end() || service->nodes.empty()) return false;
   if (node.empty()) node = service->promoted.empty() ? service->nodes.front() : service->promoted.front();
   if (std::find(service->nodes.begin(), service->nodes.end(), node) == service->nodes.end()) return false;
@@ -220,7 +220,7 @@ bool fail_resource(Situation& s, const std::vector<Service>& services, const std
   const pugi::xml_node state = s.document.section("status").find_child_by_attribute("uname", node.c_str());
   const auto is_monitor = [&](pugi::xml_node op) {
     return op.attribute("interval").as_llong() > 0 &&
-           base_id(op.parent().attribute("id").value()) == service->id;
+           cib::configured_id(op.parent().attribute("id").value()) == service->id;
   };
   if (!state.child("lrm").find_node(is_monitor)) {
     s.doubts.notice = true;
@@ -239,7 +239,7 @@ std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
     if (node.online) alive.insert(node.name);
   std::set<std::pair<std::string, std::string>> failures;
   for (const FailureStatus& failure : status.failures)
-    failures.emplace(base_id(failure.resource), failure.node);
+    failures.emplace(cib::configured_id(failure.resource), failure.node);
   std::map<std::string, Service> all;
   for (const ResourceStatus& r : status.resources) gather(r, alive, failures, all);
   std::vector<Service> out;
@@ -308,7 +308,7 @@ void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
   for (const BlockedAction& b : plan.reasons->blocked) {
     if (b.task == "monitor") continue;  // It only follows a start that is told.
     const std::string text =
-        fmt::format("the {} of {}{} is not possible{}", b.task, base_id(b.resource),
+        fmt::format("the {} of {}{} is not possible{}", b.task, cib::configured_id(b.resource),
                     b.node.empty() ? "" : " on " + b.node, b.reason.empty() ? "" : ": " + b.reason);
     if (said.insert(text).second) out.dead_ends.push_back(text);
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "cib/reading/nodes.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/config/basics.h"
 
@@ -24,12 +26,7 @@ bool is_node(const Scene& scene, const std::string& name) {
 }
 
 pugi::xml_node resource_of(const Scene& scene, const std::string& id) {
-  return scene.s.document.section("resources").find_node([&](pugi::xml_node n) {
-    const std::string_view tag = n.name();
-    const bool resource =
-        tag == "primitive" || tag == "group" || tag == "clone" || tag == "master" || tag == "bundle";
-    return resource && id == n.attribute("id").value();
-  });
+  return cib::without_instance(id) == id ? cib::find_resource(scene.s.document, id) : pugi::xml_node();
 }
 
 Words names_of(const Scene& scene, bool nodes) {
@@ -55,7 +52,7 @@ auto unknown(const Scene& scene, const std::string& text, const std::string& why
 }
 
 void set_node_attribute(cib::Document& d, const std::string& node, const char* name, const char* value) {
-  pugi::xml_node state = d.section("status").find_child_by_attribute("node_state", "uname", node.c_str());
+  pugi::xml_node state = cib::node_state(d, node);
   for (pugi::xml_node set : state.child("transient_attributes").children("instance_attributes"))
     while (pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name)) set.remove_child(pair);
   pugi::xml_node entry = d.section("nodes").find_child_by_attribute("node", "uname", node.c_str());

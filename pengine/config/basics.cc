@@ -85,10 +85,4 @@ int compare_numeric(std::string_view a, std::string_view b) {
   return static_cast<int>(!a.empty()) - static_cast<int>(!b.empty());
 }
 
-std::string_view without_instance(std::string_view id) {
-  const std::size_t colon = id.find_last_not_of("0123456789");
-  return colon != std::string_view::npos && colon + 1 < id.size() && id[colon] == ':' ? id.substr(0, colon)
-                                                                                      : id;
-}
-
 }  // namespace systole::pengine::engine

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
 #include "cib/rules/rules.h"
 #include "pengine/scheduler.h"
 
@@ -116,10 +117,8 @@ std::string op_key(std::string_view resource, std::string_view task, Millisecond
 
 // Orders names as people do: "n2" before "n10", without letter case. Below, at or above zero.
 int compare_numeric(std::string_view a, std::string_view b);
-// "web" of "web:1".
-std::string_view without_instance(std::string_view id);
 
-using cib::parse_int, cib::parse_interval_ms, cib::parse_score;
+using cib::parse_int, cib::parse_interval_ms, cib::parse_score, cib::without_instance;
 
 using cib::References, cib::rules::AttributeMap, cib::rules::NvSet, cib::rules::Rule, cib::rules::RuleInput;
 using cib::rules::evaluate, cib::rules::evaluate_sets, cib::rules::parse_date, cib::rules::parse_rule,

@@ -4,15 +4,13 @@
 
 #include <sstream>
 
+#include "cib/reading/nodes.h"
+
 namespace systole::pengine::engine {
 namespace {
 
 bool has_value(pugi::xml_node element, const char* name, std::string_view value) {
   return element.attribute(name).value() == value;
-}
-
-pugi::xml_node state_of_node(const cib::Document& document, const std::string& node) {
-  return document.section("status").find_child_by_attribute("node_state", "uname", node.c_str());
 }
 
 // The entry of the last operation that is not recurring. An anonymous instance's history has no number.
@@ -25,7 +23,7 @@ pugi::xml_node last_one_time_entry(pugi::xml_node state, const std::string& inst
 }
 
 Announcement::Progress progress_of(const Announcement& change, const cib::Document& document) {
-  const pugi::xml_node state = state_of_node(document, change.node);
+  const pugi::xml_node state = cib::node_state(document, change.node);
   // Fencing leaves a node down and without a history.
   const bool fenced = change.fenced || (has_value(state, "expected", "down") && !state.child("lrm"));
   if (fenced && (change.task == Task::kStop || change.task == Task::kDemote))
@@ -77,7 +75,7 @@ std::string announcements_xml(const std::vector<Announcement>& announcements) {
 
 Announcement announcement_of(const cib::Document& document, Task task, std::string instance,
                              std::string node) {
-  const pugi::xml_node last = last_one_time_entry(state_of_node(document, node), instance);
+  const pugi::xml_node last = last_one_time_entry(cib::node_state(document, node), instance);
   return {.task = task,
           .instance = std::move(instance),
           .node = std::move(node),

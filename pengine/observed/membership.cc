@@ -151,6 +151,8 @@ NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node
     return state;
   }
   const Report report(xml);
+  state.reachable = report.in_ring && report.running;
+  state.expected_member = report.expected;
   state.expected_up = report.expected && !state.shutting_down;
   state.is_dc = node.attributes.get("#is_dc") == "true";
   state.had_quorum = !cib::is_false(xml.attribute("had-quorum").value());

@@ -42,6 +42,7 @@ struct NodeState {
   bool standby = false, standby_on_fail = false;  // The second implies the first.
   bool maintenance = false;
   bool expected_up = false, is_dc = false;
+  bool reachable = false, expected_member = false;  // Of a cluster node, as the DC has recorded them.
   bool had_quorum = true;         // Since it started.
   bool probes = true;             // False: a remote node with resource-discovery-enabled=false.
   bool keeps_history = false;     // A remote or guest node that will tell what it runs once it is connected.

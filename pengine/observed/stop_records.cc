@@ -4,6 +4,8 @@
 #include <array>
 
 #include "base/mutation.h"
+#include "cib/reading/nodes.h"
+#include "cib/reading/resources.h"
 
 namespace systole::pengine {
 namespace {
@@ -11,10 +13,6 @@ namespace {
 constexpr std::string_view kRecordPrefix = "stop-failure-";
 constexpr std::array<std::string_view, 3> kStageNames{"fenced", "recovered", "excluded"};
 using Stage = StopFailureRecord::Stage;
-
-std::string_view configured_name(std::string_view resource) {
-  return resource.substr(0, resource.rfind(':'));
-}
 
 std::optional<StopFailureRecord> parse_record(pugi::xml_node node, pugi::xml_node pair) {
   const std::string_view name = pair.attribute("name").value();
@@ -86,7 +84,7 @@ std::optional<StopFailureRecord> forbidding_record(const std::vector<StopFailure
     const FailedStop& earlier = record.failure;
     const bool same_fencing = earlier.node == failure.node && earlier.incarnation == failure.incarnation;
     if (record.stage == Stage::kFenced && !same_fencing &&
-        configured_name(earlier.resource) == configured_name(failure.resource))
+        cib::without_instance(earlier.resource) == cib::without_instance(failure.resource))
       return record;
   }
   return {};
@@ -101,8 +99,7 @@ bool is_idle_since_boot(pugi::xml_node entry) {
 
 bool stop_failure_blocks(const cib::Document& document, std::string_view node, std::string_view resource) {
   FailedStop failure{std::string(node), std::string(resource), {}};
-  const pugi::xml_node state =
-      document.section("status").find_child_by_attribute("node_state", "uname", failure.node.c_str());
+  const pugi::xml_node state = cib::node_state(document, failure.node);
   failure.incarnation = state.attribute("incarnation").value();
   return forbidding_record(stop_failure_records(document), failure).has_value();
 }

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text.h"
+#include "cib/reading/nodes.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::cli {
@@ -26,7 +27,7 @@ std::string event_remark(const FenceEvent& event) {
 std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
                                                  std::string_view node, const char* sets) {
   std::vector<AttributeValue> found;
-  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+  for (const pugi::xml_node state : cib::all_node_states(document)) {
     const std::string uname = state.attribute("uname").value();
     if (node != "*" && uname != node) continue;
     for (const pugi::xml_node set : state.child("transient_attributes").children(sets)) {

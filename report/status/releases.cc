@@ -5,6 +5,7 @@
 
 #include "base/version.h"
 #include "cib/document/member_release.h"
+#include "cib/reading/nodes.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -30,7 +31,7 @@ std::string Releases::outdated_text() const {
 
 Releases releases_of(const cib::Document& document, const ClusterInfo* info) {
   Releases releases;
-  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+  for (const pugi::xml_node state : cib::all_node_states(document)) {
     const std::string name = state.attribute("uname").value();
     const auto release = cib::member_release(state);
     const ClusterInfo::Node* node = info != nullptr ? info->find(name) : nullptr;

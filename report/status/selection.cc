@@ -19,36 +19,32 @@ Names names_for(const cib::Document& document, const std::string& name) {
 }
 
 bool names_resource(const Names& names, std::string_view id) {
-  return names.contains(id) || names.contains(id.substr(0, id.find(':')));
+  return names.contains(id) || names.contains(cib::without_instance(id));
 }
 
-// These two take a ResourceView or a pengine::ResourceStatus, and say whether anything of it is left.
-template <typename Resource>
-bool keep_named(Resource& resource, const Names& names) {
-  if (names_resource(names, resource.id)) return true;
-  std::erase_if(resource.children, [&](Resource& child) { return !keep_named(child, names); });
+// These two say whether anything of the resource is left.
+bool keep_named(ResourceStatus& resource, const Names& names) {
+  if (names_resource(names, resource.name()) || (!resource.is_replica() && names.contains(resource.id)))
+    return true;
+  std::erase_if(resource.children, [&](ResourceStatus& child) { return !keep_named(child, names); });
   return !resource.children.empty();
 }
 
-template <typename Resource>
-bool keep_on(Resource& resource, const Names& nodes) {
+bool keep_on(ResourceStatus& resource, const Names& nodes) {
   const auto elsewhere = [&](const std::string& node) { return !nodes.contains(node); };
-  if constexpr (requires { resource.started_on; }) {
-    std::erase_if(resource.promoted_on, elsewhere);
-    std::erase_if(resource.started_on, elsewhere);
-    std::erase_if(resource.stopped_on, [&](const auto& each) { return elsewhere(each.first); });
-  }
+  std::erase_if(resource.promoted_on, elsewhere);
+  std::erase_if(resource.started_on, elsewhere);
+  std::erase_if(resource.stopped_on, [&](const auto& each) { return elsewhere(each.first); });
   if (resource.children.empty())
     return resource.nodes.empty() || !std::ranges::all_of(resource.nodes, elsewhere);
-  std::erase_if(resource.children, [&](Resource& child) { return !keep_on(child, nodes); });
+  std::erase_if(resource.children, [&](ResourceStatus& child) { return !keep_on(child, nodes); });
   return !resource.children.empty();
 }
 
 template <typename Keep>
 void keep_resources(ClusterView& view, const Keep& keep) {
   const auto drop = [&](auto& resource) { return !keep(resource); };
-  std::erase_if(view.resources, drop);
-  std::erase_if(view.connections, drop);
+  std::erase_if(view.status.connections, drop);
   std::erase_if(view.status.resources, drop);
 }
 
@@ -66,16 +62,17 @@ void narrow_view(ClusterView& view, const cib::Document& document, const std::st
   if (!resource.empty() && resource != "*") {
     Names names = names_for(document, resource);
     keep_resources(view, [&](auto& each) { return keep_named(each, names); });
-    for (const ResourceView& top : view.resources)
-      for (const ResourceView* primitive : primitives_of(top)) names.insert(primitive->id);
+    for (const ResourceStatus& top : view.status.resources)
+      for (const ResourceStatus* primitive : top.primitives()) names.insert(primitive->name());
     keep_history(view, [&](const auto& entry) { return names_resource(names, entry.resource); });
   }
   if (node.empty() || node == "*") return;
   const Names given = names_for(document, node);
-  std::erase_if(view.nodes,
-                [&](const NodeView& each) { return !given.contains(each.name) && !given.contains(each.id); });
+  std::erase_if(view.status.nodes, [&](const NodeStatus& each) {
+    return !given.contains(each.name) && !given.contains(each.id);
+  });
   Names nodes;
-  for (const NodeView& each : view.nodes) nodes.insert(each.name);
+  for (const NodeStatus& each : view.status.nodes) nodes.insert(each.name);
   keep_resources(view, [&](auto& each) { return keep_on(each, nodes); });
   keep_history(view, [&](const auto& entry) { return nodes.contains(entry.node); });
 }

@@ -34,7 +34,7 @@ StatusData gather(const StatusInput& input, const StatusOptions& options) {
     data.view.quorate = input.info->quorate;
     data.view.dc = input.info->dc;
     data.view.dc_id.clear();
-    for (NodeView& node : data.view.nodes) {
+    for (NodeStatus& node : data.view.status.nodes) {
       node.is_dc = node.name == input.info->dc;
       if (node.is_dc) data.view.dc_id = node.id;
     }

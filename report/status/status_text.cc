@@ -58,8 +58,8 @@ class Text {
   std::string coloured(const std::string& what, const char* colour) const {
     return o_.colour ? colour + what + kPlain : what;
   }
-  const char* colour_of(const NodeView& node) const {
-    return node.unclean || !node.online ? kRed : plain_state(node) ? kGreen : kYellow;
+  const char* colour_of(const NodeStatus& node) const {
+    return node.unclean || !node.online ? kRed : node.plain() ? kGreen : kYellow;
   }
 
   void summary() {
@@ -78,7 +78,7 @@ class Text {
     }
     if (o_.counts) counts();
     if (o_.options) options();
-    if (view_.maintenance && o_.maintenance_notice) {
+    if (view_.status.properties.maintenance && o_.maintenance_notice) {
       text_ += "\n              *** Resource management is DISABLED ***\n";
       text_ += "  The cluster will not attempt to start, stop or recover services\n";
     }
@@ -113,44 +113,44 @@ class Text {
   }
 
   void counts() {
-    const Counts& n = view_.counts;
-    item(fmt::format("{} node{} configured", n.nodes, n.nodes == 1 ? "" : "s"));
+    const pengine::ClusterStatus& n = view_.status;
+    item(fmt::format("{} node{} configured", view_.node_count, view_.node_count == 1 ? "" : "s"));
     std::string notes;
     if (n.disabled > 0) notes = fmt::format("{} DISABLED", n.disabled);
     if (n.blocked > 0)
       notes += fmt::format("{}{} BLOCKED from further action due to failure", notes.empty() ? "" : ", ",
                            n.blocked);
-    item(fmt::format("{} resource instance{} configured{}", n.resources, n.resources == 1 ? "" : "s",
+    item(fmt::format("{} resource instance{} configured{}", n.instances, n.instances == 1 ? "" : "s",
                      notes.empty() ? "" : " (" + notes + ")"));
   }
 
   void options() {
     heading("Cluster Options");
-    item(fmt::format("STONITH of failed nodes {}", view_.fencing ? "enabled" : "disabled"));
-    item(fmt::format("Cluster is {}", view_.symmetric ? "symmetric" : "asymmetric"));
-    item(fmt::format("No quorum policy: {}", printable(view_.no_quorum_policy)));
+    item(fmt::format("STONITH of failed nodes {}", view_.status.properties.fencing ? "enabled" : "disabled"));
+    item(fmt::format("Cluster is {}", view_.status.properties.symmetric ? "symmetric" : "asymmetric"));
+    item(fmt::format("No quorum policy: {}", printable(view_.status.properties.no_quorum_policy)));
   }
 
   void nodes() {
     heading("Node List");
     struct Gathered {
       const char* title;
-      NodeView::Kind kind;
+      NodeStatus::Kind kind;
       bool online;
     };
-    static constexpr Gathered kGathered[] = {{"Online", NodeView::Kind::kMember, true},
-                                             {"OFFLINE", NodeView::Kind::kMember, false},
-                                             {"RemoteOnline", NodeView::Kind::kRemote, true},
-                                             {"RemoteOFFLINE", NodeView::Kind::kRemote, false},
-                                             {"GuestOnline", NodeView::Kind::kGuest, true}};
-    for (const NodeView& node : view_.nodes) {
-      if (!plain_state(node) || o_.by_node || o_.detail) single(node);
+    static constexpr Gathered kGathered[] = {{"Online", NodeStatus::Kind::kMember, true},
+                                             {"OFFLINE", NodeStatus::Kind::kMember, false},
+                                             {"RemoteOnline", NodeStatus::Kind::kRemote, true},
+                                             {"RemoteOFFLINE", NodeStatus::Kind::kRemote, false},
+                                             {"GuestOnline", NodeStatus::Kind::kGuest, true}};
+    for (const NodeStatus& node : view_.status.nodes) {
+      if (!node.plain() || o_.by_node || o_.detail) single(node);
     }
     if (o_.by_node || o_.detail) return;
     for (const Gathered& g : kGathered) {
       std::vector<std::string> names;
-      for (const NodeView& node : view_.nodes) {
-        if (plain_state(node) && node.kind == g.kind && node.online == g.online)
+      for (const NodeStatus& node : view_.status.nodes) {
+        if (node.plain() && node.kind == g.kind && node.online == g.online)
           names.push_back(printable(node.name));
       }
       if (!names.empty())
@@ -158,13 +158,13 @@ class Text {
     }
   }
 
-  void single(const NodeView& node) {
-    const char* kind = node.kind == NodeView::Kind::kRemote  ? "RemoteNode"
-                       : node.kind == NodeView::Kind::kGuest ? "GuestNode"
-                                                             : "Node";
+  void single(const NodeStatus& node) {
+    const char* kind = node.kind == NodeStatus::Kind::kRemote  ? "RemoteNode"
+                       : node.kind == NodeStatus::Kind::kGuest ? "GuestNode"
+                                                               : "Node";
     std::string line = fmt::format("{} {}", kind, printable(node.name));
     if (o_.detail && !node.id.empty()) line += fmt::format(" ({})", printable(node.id));
-    line += ": " + coloured(node_state(node), colour_of(node));
+    line += ": " + coloured(node.state_text(), colour_of(node));
     if (o_.detail && !node.feature_set.empty()) line += ", feature set " + printable(node.feature_set);
     if (!o_.by_node) return item(line);
     item(line + ":");
@@ -222,8 +222,8 @@ class Text {
 
   void attributes() {
     heading("Node Attributes");
-    for (const NodeView& node : view_.nodes) {
-      const auto all = shown_attributes(document_, node);
+    for (const NodeStatus& node : view_.status.nodes) {
+      const auto all = shown_attributes(node);
       if (all.empty() || !node.online) continue;
       item("Node: " + printable(node.name) + ":", 2 - 1);
       for (const AttributeValue& a : all) {
@@ -244,7 +244,7 @@ class Text {
   static std::string history_heading(const HistoryView& h) {
     std::string text =
         fmt::format("{}: migration-threshold={}", printable(h.resource), h.migration_threshold);
-    if (h.fail_count > 0) text += " fail-count=" + count_text(h.fail_count);
+    if (h.fail_count > 0) text += " fail-count=" + pengine::score_text(h.fail_count);
     if (h.last_failure > 0) text += fmt::format(" last-failure='{}'", ctime_text(h.last_failure));
     return text;
   }
@@ -405,14 +405,14 @@ std::string status_simple(const StatusData& data) {
   if (data.view.dc.empty()) problems.emplace_back("No DC");
   if (!pengine::read_holdups(*data.input->document).holdups.empty())
     problems.emplace_back("work left undone");
-  for (const NodeView& node : data.view.nodes) {
+  for (const NodeStatus& node : data.view.status.nodes) {
     if (node.online)
       ++(node.standby ? standby : node.maintenance ? maintenance : online);
     else
       problems.push_back("offline node: " + printable(node.name));
   }
   if (!problems.empty()) return text + fmt::format("CLUSTER WARN: {}\n", fmt::join(problems, ", "));
-  const int n = data.view.counts.resources;
+  const int n = data.view.status.instances;
   text += fmt::format("CLUSTER OK: {} node{} online", online, online == 1 ? "" : "s");
   for (const auto& [count, state] : {std::pair(standby, "standby"), std::pair(maintenance, "maintenance")})
     if (count > 0) text += fmt::format(", {} {} node{}", count, state, count == 1 ? "" : "s");

@@ -1,6 +1,7 @@
 // Status as a tree: the two XML forms of Pacemaker 2.1, and JSON with the same names.
 #include "base/ocf.h"
-#include "cib/document/values.h"
+#include "base/text.h"
+#include "cib/rules/properties.h"
 #include "pengine/analysis/holdups.h"
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
@@ -51,7 +52,7 @@ class Tree {
     if (o_.failures) failures();
   }
 
-  void resource_into(xml_node parent, const ResourceView& r) { resource(parent, r); }
+  void resource_into(xml_node parent, const ResourceStatus& r) { resource(parent, r); }
 
  private:
   // pcs validates the XML against Pacemaker's schema, which has no place for them.
@@ -100,31 +101,27 @@ class Tree {
   }
 
   void counts(xml_node s) {
-    set(add(s, "nodes_configured"), "number", view_.counts.nodes);
+    set(add(s, "nodes_configured"), "number", view_.node_count);
     xml_node resources = add(s, "resources_configured");
-    set(resources, "number", view_.counts.resources);
-    set(resources, "disabled", view_.counts.disabled);
-    set(resources, "blocked", view_.counts.blocked);
+    set(resources, "number", view_.status.instances);
+    set(resources, "disabled", view_.status.disabled);
+    set(resources, "blocked", view_.status.blocked);
   }
 
   void options(xml_node n) {
-    const auto timeout = cib::parse_duration(property(document_, data_.input->now, "stonith-timeout", "60s"))
-                             .value_or(Milliseconds(60000));
-    const auto delay =
-        cib::parse_duration(property(document_, data_.input->now, "priority-fencing-delay", "0"))
-            .value_or(Milliseconds(0));
-    set(n, "stonith-enabled", view_.fencing);
-    set(n, "symmetric-cluster", view_.symmetric);
-    set(n, "no-quorum-policy", view_.no_quorum_policy);
-    set(n, "maintenance-mode", view_.maintenance);
-    set(n, "stop-all-resources", view_.stop_all);
-    set(n, "stonith-timeout-ms", timeout.count());
-    set(n, "priority-fencing-delay-ms", delay.count());
+    const cib::ClusterProperties properties(document_.root(), view_.status.now);
+    set(n, "stonith-enabled", view_.status.properties.fencing);
+    set(n, "symmetric-cluster", view_.status.properties.symmetric);
+    set(n, "no-quorum-policy", view_.status.properties.no_quorum_policy);
+    set(n, "maintenance-mode", view_.status.properties.maintenance);
+    set(n, "stop-all-resources", view_.status.properties.stop_all);
+    set(n, "stonith-timeout-ms", properties.duration("stonith-timeout").count());
+    set(n, "priority-fencing-delay-ms", properties.duration("priority-fencing-delay").count());
   }
 
   void nodes() {
     xml_node list = add(root_, "nodes");
-    for (const NodeView& node : view_.nodes) {
+    for (const NodeStatus& node : view_.status.nodes) {
       xml_node n = add(list, "node");
       set(n, "name", node.name);
       set(n, "id", node.id);
@@ -134,9 +131,9 @@ class Tree {
       set(n, "maintenance", node.maintenance);
       set(n, "pending", node.pending);
       set(n, "unclean", node.unclean);
-      set(n, "health", node.health);
+      set(n, "health", node.health_text.empty() ? "green" : lower_case(node.health_text));
       // What a node does not say is from before nodes said it.
-      if (node.kind == NodeView::Kind::kMember && node.online)
+      if (node.kind == NodeStatus::Kind::kMember && node.online)
         set(n, "feature_set", node.feature_set.empty() ? "<3.15.1" : node.feature_set);
       if (const std::string release = data_.releases.of(node.name); names_releases() && !release.empty())
         set(n, "release", release);
@@ -144,11 +141,11 @@ class Tree {
       set(n, "expected_up", node.expected_up);
       set(n, "is_dc", node.is_dc);
       set(n, "resources_running", node.resources_running);
-      set(n, "type", node.kind == NodeView::Kind::kMember ? "member" : "remote");
+      set(n, "type", node.kind == NodeStatus::Kind::kMember ? "member" : "remote");
       if (!node.container.empty()) set(n, "id_as_resource", node.container);
       if (!o_.by_node) continue;
-      for (const ResourceView& r : view_.resources) {
-        for (const ResourceView* p : primitives_of(r)) {
+      for (const ResourceStatus& r : view_.status.resources) {
+        for (const ResourceStatus* p : r.primitives()) {
           if (std::find(p->nodes.begin(), p->nodes.end(), node.name) != p->nodes.end()) primitive(n, *p);
         }
       }
@@ -157,27 +154,25 @@ class Tree {
 
   void resources() {
     xml_node list = add(root_, "resources");
-    for (const ResourceView& r : view_.resources) {
+    for (const ResourceStatus& r : view_.status.resources) {
       const bool gone = r.orphaned && !r.active() && r.pending.empty();
       if (!gone) resource(list, r);
     }
-    for (const ResourceView& r : view_.connections) resource(list, r);
+    for (const ResourceStatus& r : view_.status.connections) resource(list, r);
   }
 
-  void resource(xml_node parent, const ResourceView& r) {
-    if (r.kind == ResourceView::Kind::kPrimitive) return primitive(parent, r);
-    if (r.kind == ResourceView::Kind::kGroup) return group(parent, r, r.id);
-    if (r.kind == ResourceView::Kind::kClone) return clone(parent, r);
+  void resource(xml_node parent, const ResourceStatus& r) {
+    if (r.kind == ResourceStatus::Kind::kPrimitive) return primitive(parent, r);
+    if (r.kind == ResourceStatus::Kind::kGroup) return group(parent, r, r.id);
+    if (r.kind == ResourceStatus::Kind::kClone) return clone(parent, r);
     bundle(parent, r);
   }
 
-  void primitive(xml_node parent, const ResourceView& r) {
+  void primitive(xml_node parent, const ResourceStatus& r) {
     xml_node n = add(parent, "resource");
-    set(n, "id", r.id);
+    set(n, "id", r.name());
     set(n, "resource_agent", r.agent);
-    // What changes the role stands in its place.
-    const bool changing = !r.pending.empty() && r.pending != "Monitoring";
-    set(n, "role", changing ? r.pending : role_name(r.role));
+    set(n, "role", r.role_text());
     if (!r.target_role.empty()) set(n, "target_role", r.target_role);
     set(n, "active", r.alive);
     set(n, "orphaned", r.orphaned);
@@ -186,10 +181,10 @@ class Tree {
     set(n, "failed", r.failed);
     set(n, "failure_ignored", r.failure_ignored);
     set(n, "nodes_running_on", static_cast<int>(r.nodes.size()));
-    if (!r.pending.empty() && !changing) set(n, "pending", r.pending);
+    if (r.pending == "Monitoring") set(n, "pending", r.pending);
     if (!r.locked_to.empty()) set(n, "locked_to", r.locked_to);
     for (const std::string& name : r.nodes) {
-      const NodeView* where = view_.node(name);
+      const NodeStatus* where = view_.node(name);
       xml_node on = add(n, "node");
       set(on, "name", name);
       set(on, "id", where != nullptr ? where->id : name);
@@ -197,16 +192,16 @@ class Tree {
     }
   }
 
-  void group(xml_node parent, const ResourceView& r, const std::string& id) {
+  void group(xml_node parent, const ResourceStatus& r, const std::string& id) {
     xml_node n = add(parent, "group");
     set(n, "id", id);
     set(n, "number_resources", static_cast<int>(r.children.size()));
     set(n, "managed", r.managed);
     set(n, "disabled", r.disabled);
-    for (const ResourceView& member : r.children) resource(n, member);
+    for (const ResourceStatus& member : r.children) resource(n, member);
   }
 
-  void clone(xml_node parent, const ResourceView& r) {
+  void clone(xml_node parent, const ResourceStatus& r) {
     xml_node n = add(parent, "clone");
     set(n, "id", r.id);
     set(n, "multi_state", r.promotable);
@@ -218,10 +213,10 @@ class Tree {
     const std::string& target =
         r.target_role.empty() && !r.children.empty() ? r.children.front().target_role : r.target_role;
     if (!target.empty()) set(n, "target_role", target);
-    for (const ResourceView& instance : r.children) resource(n, instance);
+    for (const ResourceStatus& instance : r.children) resource(n, instance);
   }
 
-  void bundle(xml_node parent, const ResourceView& r) {
+  void bundle(xml_node parent, const ResourceStatus& r) {
     xml_node n = add(parent, "bundle");
     set(n, "id", r.id);
     set(n, "type", r.bundle_type);
@@ -230,17 +225,17 @@ class Tree {
     set(n, "managed", r.managed);
     set(n, "failed", false);
     int number = 0;
-    for (const ResourceView& replica : r.children) {
+    for (const ResourceStatus& replica : r.children) {
       xml_node m = add(n, "replica");
       set(m, "id", number++);
-      for (const ResourceView& part : replica.children) resource(m, part);
+      for (const ResourceStatus& part : replica.children) resource(m, part);
     }
   }
 
   void attributes() {
     xml_node list;
-    for (const NodeView& node : view_.nodes) {
-      const auto all = shown_attributes(document_, node);
+    for (const NodeStatus& node : view_.status.nodes) {
+      const auto all = shown_attributes(node);
       if (all.empty() || !node.online) continue;
       if (!list) list = add(root_, "node_attributes");
       xml_node n = add(list, "node");
@@ -255,8 +250,8 @@ class Tree {
   }
 
   void history(bool operations) {
-    const auto online = [](const NodeView& n) { return n.online; };
-    if (std::none_of(view_.nodes.begin(), view_.nodes.end(), online)) return;
+    const auto online = [](const NodeStatus& n) { return n.online; };
+    if (std::none_of(view_.status.nodes.begin(), view_.status.nodes.end(), online)) return;
     xml_node list = add(root_, "node_history"), node;
     for (const HistoryView& h : view_.history) {
       if (!operations && h.fail_count == 0) continue;
@@ -377,7 +372,7 @@ class Tree {
 
 std::string status_tree(const StatusData& data) { return Tree(data).render(); }
 
-void add_resource(xml_node parent, const StatusData& data, const ResourceView& resource) {
+void add_resource(xml_node parent, const StatusData& data, const ResourceStatus& resource) {
   Tree(data).resource_into(parent, resource);
 }
 

@@ -17,19 +17,15 @@ struct StatusData {
 };
 StatusData gather(const StatusInput& input, const StatusOptions& options);
 
-std::string node_state(const NodeView& node);                             // "online", "UNCLEAN (offline)"…
-bool plain_state(const NodeView& node);                                   // Just online or OFFLINE.
-std::string duration_text(std::int64_t milliseconds);                     // "22ms", "10s", "1m30s"
-std::string count_text(int fail_count);                                   // "3", "INFINITY"
+std::string duration_text(std::int64_t milliseconds);  // "22ms", "10s", "1m30s"
 struct Ban {
   std::string id, resource, node;
   int weight = 0;
   bool promoted_only = false;
 };
 std::vector<Ban> bans_of(const StatusData& data);
-// A node's attributes that are shown: transient ones and permanent ones that mean nothing to the cluster
-// itself.
-std::vector<AttributeValue> shown_attributes(const cib::Document& document, const NodeView& node);
+// A node's attributes, without those that the cluster keeps for itself.
+std::vector<AttributeValue> shown_attributes(const NodeStatus& node);
 
 // What an attribute of ping's agent is worth while all hosts answer; none: it is no such attribute, or the
 // agent does not run there.
@@ -42,7 +38,7 @@ std::string status_tree(const StatusData& data);  // XML in both forms, and JSON
 // Of that only nodes and resources, and attributes, fail counts and failures if they are wanted.
 void add_state(pugi::xml_node parent, const StatusData& data);
 // One <resource>, <group>, <clone> or <bundle>.
-void add_resource(pugi::xml_node parent, const StatusData& data, const ResourceView& resource);
+void add_resource(pugi::xml_node parent, const StatusData& data, const ResourceStatus& resource);
 std::string status_html(const StatusData& data);
 // The resources' part of the text, for crm_resource --list: `inactive` ones too, no node names by_node.
 std::string resources_text(const std::vector<pengine::ResourceStatus>& resources,

@@ -9,21 +9,21 @@ namespace systole::cli {
 namespace {
 
 // A resource on the node and what it is at; empty: it is not waited for.
-std::string held_by(const ResourceView& r, const std::string& node) {
+std::string held_by(const ResourceStatus& r, const std::string& node) {
   if (!r.active() || std::ranges::find(r.nodes, node) == r.nodes.end()) return "";
   if (r.blocked || r.failed)
     return fmt::format("{0} (it failed: fix the cause, then run  crm resource cleanup {0})",
-                       shell_quoted(printable(r.id)));
+                       shell_quoted(printable(r.name())));
   if (!r.managed) return "";
-  return printable(r.id) + (r.pending.empty() ? "" : fmt::format(" ({})", r.pending));
+  return printable(r.name()) + (r.pending.empty() ? "" : fmt::format(" ({})", r.pending));
 }
 
 }  // namespace
 
 std::string still_stopping(const ClusterView& view, const std::string& node) {
   std::string running;
-  for (const ResourceView& resource : view.resources) {
-    for (const ResourceView* primitive : primitives_of(resource)) {
+  for (const ResourceStatus& resource : view.status.resources) {
+    for (const ResourceStatus* primitive : resource.primitives()) {
       const std::string held = held_by(*primitive, node);
       if (!held.empty()) running += (running.empty() ? "" : ", ") + held;
     }

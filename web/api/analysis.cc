@@ -6,6 +6,8 @@
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "base/text.h"
+#include "cib/reading/nodes.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/survey.h"
 #include "report/explain_text.h"
 #include "web/api/hidden_reasons.h"
@@ -18,7 +20,7 @@ namespace {
 int affordable_trials(const cib::Document& document) {
   constexpr std::ptrdiff_t kHistoriesToRead = 400'000, kFewest = 4;
   std::ptrdiff_t histories = 1;
-  for (const pugi::xml_node state : document.section("status").children("node_state"))
+  for (const pugi::xml_node state : cib::all_node_states(document))
     histories += std::distance(state.child("lrm").child("lrm_resources").children().begin(),
                                state.child("lrm").child("lrm_resources").children().end());
   return static_cast<int>(std::clamp<std::ptrdiff_t>(kHistoriesToRead / histories, kFewest,
@@ -157,7 +159,7 @@ std::ptrdiff_t services_at_stake(const Sight& sight, LocalTime now, const pengin
 Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& resource,
                          const std::string& node) {
   if (const crm::Configuration readable(sight.readable().root());
-      sight.restricted() && !readable.find_resource(resource.substr(0, resource.find(':'))))
+      sight.restricted() && !readable.find_resource(cib::configured_id(resource)))
     return fail(Errc::kNotFound, "{}", readable.missing("resource", resource));
   if (!sight.sees_states() || sight.is_hidden_name(resource)) {
     Json json = explanation_json({.resource = resource});
@@ -235,10 +237,10 @@ Json single_failures(const Sight& sight, LocalTime now) {
     row["unfenced"] = casualty.unfenced;
     casualties.push_back(std::move(row));
   }
-  for (const crm::NodeState& node : crm::node_states(sight.whole())) {
+  for (const pengine::NodeStatus& node : crm::node_states(sight.whole())) {
     const pengine::Fault fault{pengine::Fault::Kind::kNode, node.name};
     const auto is_case = [&](const pengine::Casualty& casualty) { return casualty.faults.front() == fault; };
-    if (node.online && sight.sees_states() && std::ranges::none_of(survey.casualties, is_case))
+    if (node.reachable && sight.sees_states() && std::ranges::none_of(survey.casualties, is_case))
       harmless.push_back(fault_json(fault));
   }
   return {{"nodes", survey.nodes},

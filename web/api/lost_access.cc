@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "admin/edit/configuration.h"
+#include "admin/session/session.h"
 #include "cib/acl/rights.h"
 #include "cib/document/values.h"
 
@@ -15,7 +16,7 @@ enum class AccessLevel : std::uint8_t { kNone, kRead, kWriteSome, kWriteAcls };
 
 AccessLevel access_level(const cib::Document& document, const cib::acl::Principal& who) {
   const crm::Configuration configuration(document.root());
-  if (who.user == "root" || who.user == "hacluster" || !cib::is_true(configuration.property("enable-acl")))
+  if (who.user == "root" || who.user == "hacluster" || !cib::is_true(cli::property(document, "enable-acl")))
     return AccessLevel::kWriteAcls;
   const cib::acl::Permissions permissions = cib::acl::permissions_of(document, who);
   const cib::acl::Rights rights(permissions, document);

@@ -10,6 +10,7 @@
 #include "admin/state/directors.h"
 #include "admin/state/running.h"
 #include "base/ocf.h"
+#include "cib/reading/resources.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/fencing_words.h"
@@ -95,7 +96,7 @@ Json nodes_json(const pengine::ClusterStatus& status, const cli::ClusterInfo& in
 Json failures_json(const cib::Document& document, const pengine::ClusterStatus& status, Mask& mask) {
   Json failures = Json::array();
   for (const cli::OperationView& op : cli::read_failures(document, status.failures)) {
-    const std::string id = op.resource.substr(0, op.resource.find(':'));
+    const std::string id = cib::configured_id(op.resource);
     failures.push_back(
         {{"resource", id},
          {"node", op.node},

@@ -7,6 +7,7 @@
 #include "admin/edit/configuration.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
+#include "cib/reading/resources.h"
 
 namespace systole::web {
 namespace {
@@ -28,9 +29,8 @@ std::string state_on_node(const ResourceStatus& instance) {
   if (instance.on_unclean) return "unclean";
   if (instance.blocked) return "blocked";
   if (instance.failed) return "failed";
-  if (!instance.pending.empty() && instance.pending != "Monitoring") return lower_case(instance.pending);
-  if (instance.role == "Promoted" || instance.role == "Unpromoted") return lower_case(instance.role);
-  return instance.role == "Started" ? "started" : "";
+  const std::string state = lower_case(instance.role_text());
+  return state == "stopped" || state == "unknown" ? "" : state;
 }
 
 // All instances of one configured resource.
@@ -72,7 +72,7 @@ class RowConditions {
       : node_is_down_(!std::ranges::all_of(status.nodes, &pengine::NodeStatus::online)) {
     for (const cli::Finding& finding : findings) found_.emplace(finding.kind, finding.object);
     for (const pengine::FailureStatus& failure : status.failures)
-      failed_.insert(failure.resource.substr(0, failure.resource.find(':')));
+      failed_.insert(cib::configured_id(failure.resource));
   }
 
   std::string_view of(const ResourceRow& row) const {
@@ -109,7 +109,7 @@ class RowBuilder {
 
   // `containers`: the rows around it, outermost first.
   void add(const ResourceStatus& resource, std::vector<ResourceRow*> containers = {}) {
-    const std::string id = resource.id.substr(0, resource.id.find(':'));
+    const std::string id = cib::configured_id(resource.id);
     if (!ids_.resource(id) && !resource.active()) return;
     containers.push_back(&row_for(id, resource, containers.empty() ? nullptr : containers.back()));
     if (resource.kind == ResourceStatus::Kind::kPrimitive) return add_instance(resource, containers);
@@ -152,7 +152,7 @@ class RowBuilder {
   void add_replica(const ResourceStatus& replica, const std::vector<ResourceRow*>& containers) {
     add_instance(replica, containers);
     for (const ResourceStatus& part : replica.children) {
-      const std::string id = part.id.substr(0, part.id.find(':'));
+      const std::string id = cib::configured_id(part.id);
       if (ids_.resource(id)) add_instance(part, {&row_for(id, part, containers.back())});
     }
   }

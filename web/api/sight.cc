@@ -6,6 +6,7 @@
 #include "base/secrets.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/reading/nodes.h"
 
 namespace systole::web {
 namespace {
@@ -88,7 +89,7 @@ void Sight::note_definition(const cib::acl::Rights& rights, pugi::xml_node eleme
 void Sight::note_states(const cib::acl::Rights& rights) {
   sees_states_ = !readable().section("status").empty();
   std::set<std::string> stateless;
-  for (const pugi::xml_node state : whole_.section("status").children("node_state")) {
+  for (const pugi::xml_node state : cib::all_node_states(whole_)) {
     sees_states_ = sees_states_ && rights.of(state).read;
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children())
       if (!rights.may_read_all(history)) stateless.insert(configured_id(crm::attr(history, "id")));

@@ -8,8 +8,9 @@
 #include "base/secrets.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
+#include "cib/rules/resolver.h"
 #include "pengine/analysis/cluster_status.h"
-#include "report/status/resource_tree.h"
+#include "report/status/cluster_view.h"
 #include "web/api/mask.h"
 #include "web/metrics/collectors.h"
 
@@ -18,21 +19,10 @@ namespace {
 
 using pengine::ResourceStatus;
 
-constexpr double kScoreInfinity = 1'000'000;
-
-double score_value(std::string_view text) {
-  const double sign = text.starts_with('-') ? -1 : 1;
-  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
-  const auto number = leading_number<std::int64_t>(text);
-  return sign * (text == "INFINITY" ? kScoreInfinity : static_cast<double>(number));
+double with_infinity(int score) {
+  return std::abs(score) < pengine::kInfinity ? score
+                                              : std::copysign(std::numeric_limits<double>::infinity(), score);
 }
-
-double with_infinity(double score) {
-  return std::abs(score) < kScoreInfinity ? score
-                                          : std::copysign(std::numeric_limits<double>::infinity(), score);
-}
-
-std::string without_instance(const std::string& id) { return id.substr(0, id.rfind(':')); }
 
 std::string role_label(std::string_view role, RoleNames roles) {
   if (role == "Promoted" || role == "Master") return roles == RoleNames::kMaster ? "master" : "promoted";
@@ -59,7 +49,7 @@ void collect_nodes(Exposition& out, const pengine::ClusterStatus& status) {
 }
 
 // By node and resource.
-using FailCounts = std::map<std::pair<std::string, std::string>, double>;
+using FailCounts = std::map<std::pair<std::string, std::string>, int>;
 
 class ResourceLines {
  public:
@@ -69,7 +59,7 @@ class ResourceLines {
         roles_(roles) {}
 
   void add(const ResourceStatus& resource, const std::string& group, const std::string& clone) {
-    const std::string id = without_instance(resource.id);
+    const std::string id = cib::configured_id(resource.id);
     for (const ResourceStatus& child : resource.children)
       add(child, resource.kind == ResourceStatus::Kind::kGroup ? id : group,
           resource.kind == ResourceStatus::Kind::kClone ? id : clone);
@@ -82,9 +72,8 @@ class ResourceLines {
  private:
   void add_on(const ResourceStatus& resource, const std::string& group, const std::string& clone,
               const std::string& node) {
-    const std::string& id = resource.shown_id.empty() ? resource.id : resource.shown_id;
-    const bool changing = !resource.pending.empty() && resource.pending != "Monitoring";
-    const std::string role = role_label(changing ? resource.pending : resource.role, roles_);
+    const std::string& id = resource.name();
+    const std::string role = role_label(resource.role_text(), roles_);
     if (!node.empty()) counts_.try_emplace({node, id}, 0);
     for (const auto& [name, holds] :
          std::initializer_list<std::pair<const char*, bool>>{{"active", resource.active()},
@@ -95,7 +84,7 @@ class ResourceLines {
       metric_.add_flag({{"agent", resource.agent},
                         {"clone", clone},
                         {"group", group},
-                        {"managed", resource.managed && !resource.maintenance ? "true" : "false"},
+                        {"managed", resource.managed ? "true" : "false"},
                         {"node", node},
                         {"resource", id},
                         {"role", role},
@@ -108,19 +97,14 @@ class ResourceLines {
   RoleNames roles_;
 };
 
-void collect_attributes(Exposition& out, const cib::Document& document, FailCounts& counts) {
-  std::map<std::pair<std::string, std::string>, std::string> values;  // A transient one overrides.
-  for (const pugi::xml_node node : document.section("nodes").children("node"))
-    for (const cli::Found& pair : cli::effective_pairs(document, node, "instance_attributes"))
-      values[{node.attribute("uname").value(), pair.name}] = pair.value;
-  for (const cli::AttributeValue& attribute : cli::transient_attributes(document, "", "*")) {
-    const std::string& name = attribute.name;
-    if (const auto failure = cib::failure_attribute(name)) {
-      if (failure->is_count)
-        counts[{attribute.node, std::string(failure->resource)}] += score_value(attribute.value);
-    } else if (!attribute.is_private && !name.starts_with('#')) {
-      values[{attribute.node, name}] = attribute.value;
-    }
+void collect_attributes(Exposition& out, const cib::Document& document, cib::rules::Resolver& resolver,
+                        const pengine::ClusterStatus& status) {
+  std::map<std::pair<std::string, std::string>, std::string> values;
+  for (const pengine::NodeStatus& node : status.nodes) {
+    const cib::rules::AttributeMap permanent = resolver.permanent_attributes(node.name);
+    for (const auto& [name, value] : resolver.node_attributes(node.name))
+      if (permanent.contains(name) || (!name.starts_with('#') && !cib::failure_attribute(name)))
+        values[{node.name, name}] = value;
   }
   Metric& metric =
       out.gauge("ha_cluster_pacemaker_node_attributes", "Always 1; the labels hold a node attribute.");
@@ -132,24 +116,22 @@ void collect_attributes(Exposition& out, const cib::Document& document, FailCoun
                1);
 }
 
-void collect_failures(Exposition& out, const cib::Document& document, const FailCounts& counts) {
-  std::map<std::string, double> thresholds;
-  for (const pugi::xml_node resource : document.section("resources").children()) {
-    for (const pugi::xml_node primitive : cli::primitives_in(resource)) {
-      const auto meta = cli::effective_pairs(document, primitive, "meta_attributes");
-      const auto pair = std::ranges::find(meta, "migration-threshold", &cli::Found::name);
-      if (pair != meta.end()) thresholds[primitive.attribute("id").value()] = score_value(pair->value);
-    }
-  }
+void collect_failures(Exposition& out, const cib::Document& document, cib::rules::Resolver& resolver,
+                      const FailCounts& counts) {
+  std::map<std::string, int> thresholds;
+  for (const pugi::xml_node primitive : cib::primitives_in(document.section("resources")))
+    if (const int threshold = cib::parse_score(resolver.meta(primitive).get("migration-threshold"), -1);
+        threshold >= 0)
+      thresholds[primitive.attribute("id").value()] = threshold;
   // promtool refuses a gauge whose name ends in _count.
   Metric& failures = out.untyped("ha_cluster_pacemaker_fail_count", "The resource's fail count on the node.");
   Metric& limits = out.gauge("ha_cluster_pacemaker_migration_threshold",
                              "The fail count at which the resource leaves the node.");
   for (const auto& [key, count] : counts) {
-    const auto threshold = thresholds.find(without_instance(key.second));
+    const auto threshold = thresholds.find(cib::configured_id(key.second));
     failures.add({{"node", key.first}, {"resource", key.second}}, with_infinity(count));
     limits.add({{"node", key.first}, {"resource", key.second}},
-               threshold == thresholds.end() ? kScoreInfinity : threshold->second);
+               threshold == thresholds.end() ? pengine::kInfinity : threshold->second);
   }
 }
 
@@ -165,7 +147,7 @@ void collect_locations(Exposition& out, const cib::Document& document, RoleNames
          {"node", on_one_node ? named.attribute("value").value() : location.attribute("node").value()},
          {"resource", location.attribute("rsc").as_string(location.attribute("rsc-pattern").value())},
          {"role", role_label(scored.attribute("role").as_string(location.attribute("role").value()), roles)}},
-        with_infinity(score_value(scored.attribute("score").value())));
+        with_infinity(cib::parse_score(scored.attribute("score").value())));
   }
 }
 
@@ -192,8 +174,13 @@ void collect_cib(Exposition& out, const cib::Document& document, const pengine::
   FailCounts counts;
   ResourceLines lines(out, counts, roles);
   for (const ResourceStatus& resource : status.resources) lines.add(resource, "", "");
-  collect_attributes(out, document, counts);
-  collect_failures(out, document, counts);
+  // Values come from the document, not from the status: that also has those which the user may not read.
+  cib::rules::Resolver resolver(document.root(), status.now);
+  collect_attributes(out, document, resolver, status);
+  for (const pengine::NodeStatus& node : status.nodes)
+    for (const auto& [resource, tally] : cli::failure_tallies(document, node.name))
+      counts[{node.name, resource}] = tally.count;
+  collect_failures(out, document, resolver, counts);
   collect_locations(out, document, roles);
 }
 

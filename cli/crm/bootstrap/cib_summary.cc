@@ -2,6 +2,8 @@
 
 #include <sstream>
 
+#include "base/text.h"
+#include "cib/rules/resolver.h"
 #include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/resource_tree.h"
@@ -11,10 +13,10 @@ namespace systole::crm::bootstrap {
 CibSummary summarize_cib(const cib::Document& document, WallTime now) {
   const cli::ClusterView view = cli::view_cluster(document, now);
   CibSummary summary;
-  summary.fencing_enabled = view.fencing;
-  summary.no_quorum_policy = view.no_quorum_policy;
-  for (const cli::NodeView& node : view.nodes) {
-    if (node.kind != cli::NodeView::Kind::kMember) continue;
+  summary.fencing_enabled = view.status.properties.fencing;
+  summary.no_quorum_policy = view.status.properties.no_quorum_policy;
+  for (const cli::NodeStatus& node : view.status.nodes) {
+    if (node.kind != cli::NodeStatus::Kind::kMember) continue;
     const bool lost = !node.online && (node.expected_up || node.unclean);
     summary.nodes.push_back(
         {node.name, node.id, node.online && !node.pending, lost, node.resources_running > 0});
@@ -22,14 +24,12 @@ CibSummary summarize_cib(const cib::Document& document, WallTime now) {
   const pugi::xml_node resources = document.section("resources");
   for (const pugi::xpath_node& found : resources.select_nodes(".//primitive[not(ancestor::bundle)]")) {
     const pugi::xml_node primitive = found.node();
-    const pugi::xml_attribute base = primitive.attribute("template");
-    const pugi::xml_node agent =
-        base ? resources.find_child_by_attribute("template", "id", base.value()) : primitive;
-    const std::string_view agent_class = agent.attribute("class").value();
+    const std::string agent_class = cib::agent_part(document, primitive, "class");
     if (agent_class == "stonith") summary.has_fencing_device = true;
     if (agent_class != "systemd" && agent_class != "service" && agent_class != "lsb") continue;
-    const bool cloned = !primitive.select_nodes("ancestor::clone | ancestor::master").empty();
-    summary.units.push_back({primitive.attribute("id").value(), agent.attribute("type").value(), cloned});
+    const bool cloned = cib::is_clone(cib::top_resource(primitive));
+    summary.units.push_back(
+        {primitive.attribute("id").value(), cib::agent_part(document, primitive, "type"), cloned});
   }
   return summary;
 }
@@ -44,23 +44,20 @@ Result<RemoteNodeState> remote_node_in(const cib::Document& document, const std:
                 "\"{}\" cannot be the name of a resource. Give the node another with --name",
                 cli::printable(name));
   const cli::ClusterView view = cli::view_cluster(document, now);
-  const auto node = std::ranges::find(view.nodes, name, &cli::NodeView::name);
+  const auto node = std::ranges::find(view.status.nodes, name, &cli::NodeStatus::name);
   const pugi::xml_node resource = document.section("resources").find_node([&](pugi::xml_node each) {
     return each.attribute("id").value() == name;
   });
-  const bool known = node != view.nodes.end();
-  const bool is_remote = known && node->kind == cli::NodeView::Kind::kRemote;
+  const bool known = node != view.status.nodes.end();
+  const bool is_remote = known && node->kind == cli::NodeStatus::Kind::kRemote;
   if (!is_remote && (resource || known))
     return fail(Errc::kExists, "The name {} is in use. Give the node another with --name", name);
-  const auto role = resource.select_node("meta_attributes/nvpair[@name='target-role']/@value").attribute();
-  const std::string_view value = role.value();
-  const auto parameter = [&](std::string_view wanted, const std::string& otherwise) {
-    const auto pairs = cli::effective_pairs(document, resource, "instance_attributes");
-    const auto found = std::ranges::find(pairs, wanted, &cli::Found::name);
-    return found == pairs.end() ? otherwise : found->value;
-  };
-  return RemoteNodeState{!resource.empty(), known && node->online, value == "Stopped" || value == "stopped",
-                         parameter("server", name), parameter("port", std::to_string(kRemotePort))};
+  cib::rules::Resolver resolver(document.root(), view.status.now);
+  const auto parameters = resolver.parameters(resource, "");
+  return RemoteNodeState{!resource.empty(), known && node->online,
+                         equal_ignoring_case(resolver.meta(resource).get("target-role"), "Stopped"),
+                         std::string(parameters.get("server", name)),
+                         std::string(parameters.get("port", std::to_string(kRemotePort)))};
 }
 
 std::string connection_resource(const std::string& name, const std::string& server) {

@@ -3,6 +3,9 @@
 #include "admin/checks/metadata.h"
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
+#include "admin/state/running.h"
+#include "cib/document/options.h"
+#include "cib/rules/resolver.h"
 #include "cli/crm/commit.h"
 
 namespace systole::crm {
@@ -19,6 +22,29 @@ std::optional<AttributeRequest> parse_request(const Words& a) {
   return AttributeRequest{a[0], a[1], a[2], set ? a[3] : std::string{}};
 }
 
+// Rules about nodes are judged for the node on which the resource runs, if that is only one.
+std::optional<std::string> value_in_effect(Shell& shell, const cib::Document& document, pugi::xml_node owner,
+                                           std::string_view element, std::string_view name) {
+  const LocalTime now = local_time(shell.context().now());
+  cib::rules::Resolver resolver(document.root(), now);
+  const cib::Option* option = nullptr;
+  cib::rules::AttributeMap values;
+  if (element == "utilization") {
+    values = resolver.utilization(owner);
+  } else if (!is_resource(owner)) {
+    values = resolver.permanent_attributes(std::string(attr(owner, "uname")));
+  } else if (element == "meta_attributes") {
+    values = resolver.meta(owner);
+    option = cib::find_option(cib::OptionScope::kResource, name);
+  } else {
+    const auto places = places_of(pengine::cluster_status(document, now), attr(owner, "id"));
+    values = resolver.parameters(owner, places.size() == 1 ? places.front().node : "");
+  }
+  for (const std::string_view each : option ? option->names() : std::array<std::string_view, 3>{name})
+    if (values.contains(each)) return std::string(values.get(each));
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool resource_attribute_command(Shell& shell, const Invocation& call, const char* element) {
@@ -31,7 +57,7 @@ bool resource_attribute_command(Shell& shell, const Invocation& call, const char
     if (!document) return shell.error(document.error());
     const auto resource = Configuration(document->root()).find_resource(request->owner);
     if (!resource) return shell.error(Configuration(document->root()).missing("resource", request->owner));
-    const auto value = read_attribute(resource, element, request->name);
+    const auto value = value_in_effect(shell, *document, resource, element, request->name);
     if (!value) return shell.error(fmt::format("{}: {} is not set", request->owner, request->name));
     shell.out(*value + '\n');
     return true;
@@ -59,7 +85,7 @@ bool node_attribute_command(Shell& shell, const Invocation& call, const char* el
     if (!document) return shell.error(document.error());
     const auto node = Configuration(document->root()).find_node(request->owner);
     if (!node) return shell.error(Configuration(document->root()).missing("node", request->owner));
-    const auto value = read_attribute(node, element, request->name);
+    const auto value = value_in_effect(shell, *document, node, element, request->name);
     if (!value) return shell.error(fmt::format("{}: {} is not set", request->owner, request->name));
     shell.out(fmt::format("scope=nodes  name={} value={}\n", request->name, *value));
     return true;

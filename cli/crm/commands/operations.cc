@@ -10,6 +10,8 @@
 #include "cib/document/aliases.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
+#include "cib/document/values.h"
+#include "cib/rules/resolver.h"
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/commands/configure_commands.h"
 #include "report/status/resource_tree.h"
@@ -151,7 +153,8 @@ Result<OpList> ops_to_trace(Configuration& configuration, pugi::xml_node primiti
     return own_ops(configuration, primitive, request.operation, request.interval);
   Words names = {"start", "stop"};
   const auto top = cli::top_resource(primitive);
-  if (name_of(top) == "master" || read_attribute(top, "meta_attributes", "promotable"))
+  auto resolver = cib::rules::Resolver::without_rules(configuration.cib());
+  if (name_of(top) == "master" || cib::is_true(resolver.meta(top).get("promotable")))
     names.insert(names.end(), {"promote", "demote"});
   for (const auto op : ops_of(definition, "")) names.emplace_back(attr(op, "name"));
   for (const auto& name : names)

@@ -8,6 +8,7 @@
 #include "base/shell_quoted.h"
 #include "base/text.h"
 #include "cib/document/nearest.h"
+#include "cib/reading/nodes.h"
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/shell.h"
 
@@ -54,11 +55,11 @@ std::optional<Words> node_arguments(Shell& shell, const Invocation& call) {
   return nodes;
 }
 
-std::string describe_node(const NodeState& state, pugi::xml_node node) {
+std::string describe_node(const pengine::NodeStatus& state, pugi::xml_node node) {
   std::string text =
-      fmt::format("{}({}): {}", state.name, state.id, state.type.empty() ? "member" : state.type);
-  if (state.unclean) text += "(UNCLEAN)";
-  if (!state.online) text += "(offline)";
+      fmt::format("{}({}): {}", state.name, state.id, node.attribute("type").as_string("member"));
+  if (state.lost && state.unclean) text += "(UNCLEAN)";
+  if (!state.reachable) text += "(offline)";
   text += '\n';
   for (const auto set : elements(node))
     for (const auto pair : elements(set))
@@ -83,8 +84,7 @@ bool run_show(Shell& shell, const Invocation& call) {
 bool run_status(Shell& shell, const Invocation& call) {
   auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
-  for (const auto state : elements(document->section("status"))) {
-    if (name_of(state) != "node_state") continue;
+  for (const auto state : cib::all_node_states(*document)) {
     if (!call.args.empty() && !equal_ignoring_case(attr(state, "uname"), call.args[0])) continue;
     std::string line = "<node_state";
     for (const auto& a : state.attributes()) line += fmt::format(" {}=\"{}\"", a.name(), a.value());
@@ -187,10 +187,10 @@ bool run_delete(Shell& shell, const Invocation& call) {
   bool remote = false;
   for (const auto& state : node_states(*document)) {
     if (state.name != *node) continue;
-    remote = state.type == "remote";
-    if (state.online && !shell.overrides(fmt::format("node {} is online", *node),
-                                         remote ? ": stop and delete its resource first"
-                                                : ": stop the cluster there first (crm cluster stop)"))
+    remote = state.kind != pengine::NodeStatus::Kind::kMember;
+    if (state.reachable && !shell.overrides(fmt::format("node {} is online", *node),
+                                            remote ? ": stop and delete its resource first"
+                                                   : ": stop the cluster there first (crm cluster stop)"))
       return false;
     if (state.lost &&
         !shell.overrides(

@@ -138,7 +138,7 @@ bool clean(Shell& shell, const Invocation& call, bool refresh) {
   if (!change) return shell.error(change.error());
   if (!shell.carry_out(*change)) return false;
   for (const auto& node : nodes)
-    if (node.online && (what.node.empty() || equal_ignoring_case(what.node, node.name)))
+    if (node.reachable && (what.node.empty() || equal_ignoring_case(what.node, node.name)))
       shell.out(fmt::format("Cleaned up {} on {}\n", what.resource.empty() ? "all resources" : what.resource,
                             node.name));
   return shell.settle();
@@ -174,8 +174,7 @@ bool run_failcount(Shell& shell, const Invocation& call) {
   a[2] = object_id(Configuration(document->root()).find_node(a[2]));
   if (a[1] == "show") {
     const int count = fail_count(*document, a[0], a[2]);
-    shell.out(fmt::format("scope=status  name=fail-count-{} value={}\n", a[0],
-                          count >= 1'000'000 ? "INFINITY" : std::to_string(count)));
+    shell.out(fmt::format("scope=status  name=fail-count-{} value={}\n", a[0], pengine::score_text(count)));
     return true;
   }
   if (a[1] == "delete") {
