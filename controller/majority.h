@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "cib/replica/majority_mark.h"
 #include "controller/dc/dc.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"
@@ -39,16 +40,18 @@ class Majority {
   bool held_for_changes(const membership::Quorum& quorum) const {
     return alone() && (other_left_ || !met_) && other_must_wait(quorum);
   }
-  // Over Corosync: the members have their quorum by the votes of nodes without a daemon, and those are enough
-  // to have acknowledged a change without any member.
-  bool has_few_daemons(const membership::Quorum& quorum, const membership::ClusterConfig& config) const {
+  // They are few if they have their quorum by the votes of nodes without a daemon, and the absent nodes could
+  // have acknowledged a change without any of them.
+  cib::Daemons daemons(const membership::Quorum& quorum, const membership::ClusterConfig& config) const {
+    if (config.provider != membership::Provider::kCorosync) return cib::Daemons::kUncounted;
     unsigned votes = 0;
     for (const NodeLife& member : members_) {
       const auto* node = config.find(member.node);
       votes += node != nullptr ? node->votes : 1;
     }
-    return votes + (quorum.device_casts ? quorum.device_votes : 0) < quorum.votes &&
-           2 * votes + quorum.device_votes < quorum.expected_votes;
+    if (2 * votes + quorum.device_votes >= quorum.expected_votes) return cib::Daemons::kEnough;
+    const bool borrowed = votes + (quorum.device_casts ? quorum.device_votes : 0) < quorum.votes;
+    return borrowed ? cib::Daemons::kFew : cib::Daemons::kUncounted;
   }
 
  private:

@@ -168,7 +168,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   fencer.on_view(view, names, std::exchange(delays, ring.delays) != ring.delays);
   crashes.note_running(time_to_be_fenced());
   early_query.on_view(view, names);
-  replica.set_few_daemons(majority.has_few_daemons(quorum, parts.config));
+  replica.set_daemons(majority.daemons(quorum, parts.config));
   replica.on_view(view, majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
   dampener.on_view(view);
@@ -206,7 +206,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   crashes.note_running(time_to_be_fenced());
   engine.on_quorum(quorum);
-  replica.set_few_daemons(majority.has_few_daemons(quorum, parts.config));
+  replica.set_daemons(majority.daemons(quorum, parts.config));
   replica.on_quorum(majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
 }

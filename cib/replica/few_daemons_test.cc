@@ -15,6 +15,7 @@ class QuorateParts {
       all_.push_back(id);
       restart(id);
     }
+    meet(all_, true);
   }
 
   // A drawn part of the nodes meets, mostly with quorum, and may make changes.

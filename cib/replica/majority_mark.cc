@@ -9,6 +9,8 @@
 namespace systole::cib {
 namespace {
 
+constexpr const char* kEnoughWord = "enough";
+
 std::string place_text(const MajorityMark::Place& place) {
   return fmt::format("{}.{}.{}", place.view.sequence, raw(place.view.representative), place.epoch);
 }
@@ -28,17 +30,24 @@ std::optional<MajorityMark::Place> take_place(std::string_view& text) {
 
 std::string MajorityMark::text() const { return place_text({view, epoch}) + backing_text(); }
 
-std::string MajorityMark::backing_text() const { return backing ? "." + place_text(*backing) : ""; }
+std::string MajorityMark::backing_text() const {
+  if (daemons == Daemons::kUncounted) return "";
+  return "." + (daemons == Daemons::kFew ? place_text(backing) : kEnoughWord);
+}
 
 std::optional<MajorityMark> MajorityMark::parse(std::string_view text) {
   const auto place = take_place(text);
   if (!place) return std::nullopt;
-  return MajorityMark{place->view, place->epoch, take_place(text)};
+  if (text == kEnoughWord) return MajorityMark{place->view, place->epoch, Daemons::kEnough};
+  const auto earlier = take_place(text);
+  return MajorityMark{place->view, place->epoch, earlier ? Daemons::kFew : Daemons::kUncounted,
+                      earlier.value_or(Place{})};
 }
 
 std::strong_ordering MajorityMark::operator<=>(const MajorityMark& other) const {
   const auto rank = [](const MajorityMark& mark) {
-    return std::tuple(mark.view, mark.backed(), mark.epoch, !mark.backing);
+    return std::tuple(mark.view, mark.backed(), mark.epoch, mark.daemons == Daemons::kUncounted,
+                      mark.daemons);
   };
   return rank(*this) <=> rank(other);
 }

@@ -12,6 +12,10 @@
 
 namespace systole::cib {
 
+// How many of the daemons were in a view with quorum. Over Corosync a node votes even without a daemon, so
+// they can be a minority, which may lack acknowledged changes. Nobody counts them on Systole's own ring.
+enum class Daemons : std::uint8_t { kUncounted, kEnough, kFew };
+
 struct MajorityMark {
   struct Place {
     RingId view;
@@ -22,16 +26,15 @@ struct MajorityMark {
   // The last view that had a majority of the votes, and the configuration's epoch there. Zero: none is known.
   RingId view;
   std::uint64_t epoch = 0;
-  // Over Corosync a node votes even without a daemon, so a minority of the daemons can be such a view, and it
-  // may lack acknowledged changes. Then this is where the CIB last was before such views.
-  std::optional<Place> backing = {};
+  Daemons daemons = Daemons::kUncounted;
+  Place backing = {};  // With kFew: where the CIB last was with enough daemons.
 
-  // The CIB has every change that a majority of the daemons acknowledged up to here.
-  Place backed() const { return backing.value_or(Place{view, epoch}); }
+  Place backed() const { return daemons == Daemons::kFew ? backing : Place{view, epoch}; }
 
-  // "sequence.representative.epoch", followed by the same of `backing`. Release 0.2.0 reads the first three.
+  // "sequence.representative.epoch", followed by ".enough" or by the same numbers of `backing`. Release 0.2.0
+  // reads only the first three.
   std::string text() const;
-  std::string backing_text() const;  // With a leading dot; empty if there is none.
+  std::string backing_text() const;  // What follows the epoch.
   static std::optional<MajorityMark> parse(std::string_view text);
 
   std::strong_ordering operator<=>(const MajorityMark& other) const;

@@ -96,7 +96,8 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   // Only a lone member has changes_count, so no other needs to know whose the change is.
   const bool counts = has_majority || (changes_count && !of_dc);
   op_here.quorum_view = counts ? fmt::format("{}.{}", view.id.sequence, raw(view.id.representative)) : "";
-  op_here.quorum_backing = counts ? mark_here().backing_text() : "";
+  const bool by_agent = daemons == Daemons::kFew && !Author::parse(author_of(op)).agent.empty();
+  op_here.quorum_backing = counts ? mark_here(by_agent).backing_text() : "";
   Result<Applied> result = cib::apply(document, op_here);
   stamped.reset();
   if (!result) {
@@ -105,7 +106,7 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   }
   if (!result->changed_configuration && !result->changed_status) return result;
   remember();
-  if (result->changed_configuration && counts) mark_majority();
+  if (result->changed_configuration && counts) mark_majority(by_agent);
   if (result->changed_configuration) {
     keeper.changed(op_here, *result, author_of(op),
                    message == nullptr ? Journal::Word{} : word_for(*message));
@@ -220,7 +221,7 @@ void Replica::on_quorum(bool majority) {
   state_->keep_mark();
 }
 void Replica::set_changes_count(bool count) { state_->changes_count = count; }
-void Replica::set_few_daemons(bool few) { state_->few_daemons = few; }
+void Replica::set_daemons(Daemons daemons) { state_->daemons = daemons; }
 // Less than most of the view's members do not speak for its majority any more, whatever they still make of
 // it: another part of the view may make something else.
 void Replica::on_transitional(const membership::View& surviving) {

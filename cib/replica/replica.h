@@ -23,6 +23,7 @@
 #include "cib/journal/dropped_change.h"
 #include "cib/journal/journal.h"
 #include "cib/ops/ops.h"
+#include "cib/replica/majority_mark.h"
 #include "membership/membership.h"
 
 namespace systole::cib {
@@ -71,9 +72,7 @@ class Replica {
   void on_quorum(bool majority);
   // Without a majority: changes of the configuration count as a majority's all the same, until the view ends.
   void set_changes_count(bool count);
-  // The members are a minority, and have their majority only by the votes of nodes without a daemon. Call it
-  // before on_view() and on_quorum().
-  void set_few_daemons(bool few);
+  void set_daemons(Daemons daemons);  // Of the view and quorum that on_view() or on_quorum() tells next.
   // The view ends: what it still delivers reaches only these of it.
   void on_transitional(const membership::View& surviving);
   void on_message(NodeId sender, ByteView message);

@@ -75,9 +75,9 @@ struct Replica::State {
   // replica_sync.cc
   void on_view(const membership::View& v, bool majority_of_votes);
   MajorityMark known_mark() const;
-  MajorityMark mark_here() const;  // If this view has a majority.
-  void mark_majority() {
-    mark = mark_here();
+  MajorityMark mark_here(bool by_agent) const;  // If this view has a majority.
+  void mark_majority(bool by_agent = false) {
+    mark = mark_here(by_agent);
     missed_majority = {};
   }
   void keep_mark();
@@ -95,6 +95,7 @@ struct Replica::State {
   void request_resync();
   void choose();
   bool may_continue(const StateMessage& state) const;
+  bool is_backed(const StateMessage& state) const;
   bool may_overrule(const StateMessage& state) const;
   MajorityMark::Place furthest_backed() const;
   void challenge_chosen(const std::string& xml);
@@ -138,7 +139,8 @@ struct Replica::State {
   membership::View view;
   std::uint32_t round = 0;
   bool in_view = false, synced = false;
-  bool has_majority = false, changes_count = false, few_daemons = false;
+  bool has_majority = false, changes_count = false;
+  Daemons daemons = Daemons::kUncounted;
   std::map<NodeId, unsigned> votes;  // Of all configured nodes.
   MajorityMark mark;                 // Of this life; the document's own is in cib/@update-quorum.
   // A view with a majority that an earlier life was in, and whose mark its disk refused. Zero: none, or this

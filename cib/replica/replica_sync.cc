@@ -52,9 +52,14 @@ MajorityMark Replica::State::known_mark() const {
                   mark);
 }
 
-MajorityMark Replica::State::mark_here() const {
+// What an agent has written, such as that a replica is stale, must never give way to an older value. So few
+// daemons are no longer counted from its first change until they are enough again.
+MajorityMark Replica::State::mark_here(bool by_agent) const {
   MajorityMark here{view.id, document.version().epoch};
-  if (few_daemons && view.speaks(membership::Feature::kBackedMarks)) here.backing = mark.backed();
+  if (!view.speaks(membership::Feature::kBackedMarks)) return here;
+  if (daemons == Daemons::kFew && (by_agent || mark.daemons == Daemons::kUncounted)) return here;
+  here.daemons = daemons;
+  if (daemons == Daemons::kFew) here.backing = mark.backed();
   return here;
 }
 
@@ -117,7 +122,8 @@ void Replica::State::begin_round(std::uint32_t next) {
   message.stamp = stamp();
   message.lineage = lineage;
   message.majority = known_mark();
-  if (!view.speaks(membership::Feature::kBackedMarks)) message.majority.backing.reset();
+  if (!view.speaks(membership::Feature::kBackedMarks))
+    message.majority = {message.majority.view, message.majority.epoch};
   message.durable = keeper.journaled().has_value();
   message.journaled = keeper.journaled().value_or(Version{});
   message.applied = applied;
@@ -188,21 +194,25 @@ bool Replica::State::may_continue(const StateMessage& state) const {
          std::min(version.epoch, state.majority.epoch) > chosen_version.epoch;
 }
 
-// Among the members whose admin_epoch is the chosen one.
+// Whether its mark says when it was with enough daemons, and no admin_epoch decides against it.
+bool Replica::State::is_backed(const StateMessage& state) const {
+  return state.majority.daemons != Daemons::kUncounted &&
+         state.stamp.version.admin_epoch == states.at(source).stamp.version.admin_epoch;
+}
+
 MajorityMark::Place Replica::State::furthest_backed() const {
   MajorityMark::Place furthest = chosen_mark.backed();
   for (const auto& [node, state] : states)
-    if (state.stamp.version.admin_epoch == states.at(source).stamp.version.admin_epoch)
-      furthest = std::max(furthest, state.majority.backed());
+    if (is_backed(state)) furthest = std::max(furthest, state.majority.backed());
   return furthest;
 }
 
-// Whether that member was the last to be with a majority of the daemons, and later than the chosen CIB. All
-// decide this alike.
+// Whether that member was the last to be with enough daemons, and later than the chosen CIB. All decide this
+// alike.
 bool Replica::State::may_overrule(const StateMessage& state) const {
   const MajorityMark::Place backed = state.majority.backed();
-  return round == 0 && chosen_mark.backing && backed > chosen_mark.backed() && backed == furthest_backed() &&
-         state.stamp.version.admin_epoch == states.at(source).stamp.version.admin_epoch;
+  return round == 0 && chosen_mark.daemons == Daemons::kFew && is_backed(state) &&
+         backed > chosen_mark.backed() && backed == furthest_backed();
 }
 
 // The view in the mark stays that of the chosen CIB. If this CIB merely continues it, so does the rest: a
@@ -214,12 +224,12 @@ void Replica::State::challenge_chosen(const std::string& xml) {
   const bool described = source_ancestry && source_ancestry->ends_at(*other);
   const Version fork = ancestry.fork_from(described ? *source_ancestry : Ancestry(*other),
                                           {other->version().admin_epoch, chosen_mark.backed().epoch, 0});
-  if (may_overrule(own) && fork.epoch < own.majority.backed().epoch) {
+  if (may_overrule(own) && fork < Version{own.stamp.version.admin_epoch, own.majority.backed().epoch, 0}) {
     log.notice(
         "The CIB {} of {} lacks changes after {} that a majority of the daemons has made, so this node's CIB "
         "{} takes effect",
         to_string(other->version()), name_of_source(), to_string(fork), to_string(ancestry.head()));
-    join_status_of(*other, {chosen_mark.view, own.majority.epoch, own.majority.backed()});
+    join_status_of(*other, {chosen_mark.view, own.majority.epoch, Daemons::kFew, own.majority.backed()});
   } else if (may_continue(own) && ancestry.passes_through(*other)) {
     log.notice("This node's CIB {} continues the CIB {} of {}, so its later changes take effect",
                to_string(ancestry.head()), to_string(other->version()), name_of_source());
@@ -253,7 +263,7 @@ bool Replica::State::adopt(const std::string& xml) {
   const bool described = source_ancestry && source_ancestry->ends_at(*parsed);
   Ancestry winner = described ? std::move(*source_ancestry) : Ancestry(*parsed);
   const bool other_configuration = parsed->configuration_digest() != document.configuration_digest();
-  const Version fork = ancestry.fork_from(winner, {mine.admin_epoch, known_mark().epoch, 0});
+  const Version fork = ancestry.fork_from(winner, {mine.admin_epoch, known_mark().backed().epoch, 0});
   if (other_configuration) keep_superseded(winner, fork);
   const bool only_status = !other_configuration && winner.head() == mine;
   const std::string note =
@@ -366,7 +376,8 @@ void Replica::State::complete() {
   const std::vector<NodeId> newcomers = joined(outdated);
   lineage = view.id;
   mark = chosen_mark;
-  if (mark.backing) mark.backing = furthest_backed();  // Whoever had that one has found nothing missing.
+  if (mark.daemons == Daemons::kFew)
+    mark.backing = furthest_backed();  // Whoever had that one has found nothing missing.
   if (has_majority) mark_majority();
   keep_mark();
   synced = true;

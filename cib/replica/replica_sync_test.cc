@@ -1,4 +1,6 @@
 // Replicas that meet: whose document is taken, and what becomes of the others.
+#include "cib/document/author.h"
+#include "cib/replica/ancestry.h"
 #include "cib/replica/wire.h"
 #include "cib/testing/replica_test_bus.h"
 
@@ -577,17 +579,49 @@ TEST_F(FewDaemons, WithAMemberOfThePreviousReleaseTheLaterQuorumWins) {
   EXPECT_EQ(bus_.resources(1), "early a b c ");
   EXPECT_EQ(bus_.digest(1), bus_.digest(2));
   EXPECT_EQ(dropped(), 1U);
+}
+
+TEST_F(FewDaemons, WhatAnAgentHasWrittenThereStaysEvenAfterARestart) {
+  Op mark = make_primitive("by-agent");
+  mark.client = "crm_attribute " + with_agent_remark("", "pgsql");
+  change(2, mark);
+  restart(2);
   meet({2});
-  change(2, make_primitive("d"));
-  EXPECT_FALSE(MajorityMark::parse(bus_.node(2).replica->document().root().attribute("update-quorum").value())
-                   ->backing);
+  change_alone();
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(1), "early by-agent a b c ");
+  EXPECT_EQ(dropped(), 1U);
+}
+
+TEST_F(FewDaemons, AMarkOfThePreviousReleaseOverrulesNothing) {
+  bus_.level = 3;
+  meet({2});
+  change_alone();
+  bus_.level = membership::kLevels.newest;
+  meet({2});
+  meet({1});
+  change(1, make_primitive("later"));
+  restart(2);
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(2), "early acknowledged later ");
+}
+
+TEST_F(FewDaemons, AllTheirChangesAreReportedHoweverManyTheyAre) {
+  const std::size_t many = Ancestry::kLength + 8;
+  for (std::size_t i = 0; i < many; ++i) bus_.submit(2, make_primitive(fmt::format("r{}", i)));
+  bus_.run();
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(2), "early acknowledged ");
+  EXPECT_EQ(dropped(), many);
 }
 
 TEST(MajorityMark, IsReadAsItIsWritten) {
-  const MajorityMark plain{{7, NodeId{2}}, 9}, backed{{7, NodeId{2}}, 9, {{{5, NodeId{1}}, 4}}};
+  const MajorityMark plain{{7, NodeId{2}}, 9}, enough{{7, NodeId{2}}, 9, Daemons::kEnough},
+      backed{{7, NodeId{2}}, 9, Daemons::kFew, {{5, NodeId{1}}, 4}};
   EXPECT_EQ(plain.text(), "7.2.9");
+  EXPECT_EQ(enough.text(), "7.2.9.enough");
   EXPECT_EQ(backed.text(), "7.2.9.5.1.4");
-  for (const MajorityMark& mark : {plain, backed}) EXPECT_EQ(MajorityMark::parse(mark.text()), mark);
+  for (const MajorityMark& mark : {plain, enough, backed}) EXPECT_EQ(MajorityMark::parse(mark.text()), mark);
   for (const char* text : {"", "7.2", "7.2.", "x.2.9"})
     EXPECT_EQ(MajorityMark::parse(text), std::nullopt) << text;
   EXPECT_LT(backed, plain);

@@ -110,10 +110,12 @@ struct Encoder {
     w.number<std::uint8_t>(m.durable);
     w.put(m.journaled);
     w.put(m.applied);
-    if (m.missed_majority != RingId{} || m.majority.backing) w.put(m.missed_majority);
-    if (!m.majority.backing) return;
-    w.put(m.majority.backing->view);
-    w.number(m.majority.backing->epoch);
+    const bool counted = m.majority.daemons != Daemons::kUncounted;
+    if (m.missed_majority != RingId{} || counted) w.put(m.missed_majority);
+    if (!counted) return;
+    w.number<std::uint8_t>(m.majority.daemons == Daemons::kFew);
+    w.put(m.majority.backing.view);
+    w.number(m.majority.backing.epoch);
   }
   void operator()(const DocumentMessage& m) const {
     w.put(m.sync);
@@ -156,7 +158,9 @@ Message read_message(std::uint8_t type, Reader& r) {
       m.journaled = r.version();
       m.applied = r.table();
       if (!r.done()) m.missed_majority = r.ring();
-      if (!r.done()) m.majority.backing = {r.ring(), r.number<std::uint64_t>()};
+      if (r.done()) return m;
+      m.majority.daemons = r.flag() ? Daemons::kFew : Daemons::kEnough;
+      m.majority.backing = {r.ring(), r.number<std::uint64_t>()};
       return m;
     }
     case 2: {

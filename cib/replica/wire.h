@@ -53,7 +53,7 @@ struct StateMessage {
   SyncId sync;
   Stamp stamp;
   RingId lineage;         // The view in which this document was last agreed on; zero: never in this life.
-  MajorityMark majority;  // Of this document. Its `backing` is sent only if there is one.
+  MajorityMark majority;  // Of this document. `daemons` and `backing` are sent only if they were counted.
   bool durable = false;
   Version journaled;  // When durable: the version up to which it is on the disk.
   AppliedTable applied;

@@ -299,7 +299,8 @@ class TestBus {
     for (const unsigned id : members) v.members.push_back(node(id).life);
     for (const unsigned id : members) {
       node(id).view = v;
-      node(id).replica->set_few_daemons(over_corosync && 2 * members.size() < nodes_.size());
+      if (over_corosync)
+        node(id).replica->set_daemons(2 * members.size() < nodes_.size() ? Daemons::kFew : Daemons::kEnough);
       node(id).replica->on_view(v, majority);
     }
   }

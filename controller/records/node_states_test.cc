@@ -415,7 +415,8 @@ TEST(Majority, HasFewDaemonsOnlyIfNodesWithoutADaemonVoteAndCouldBeAMajority) {
     for (unsigned id = 1; id <= daemons; ++id) view.members.push_back({NodeId{id}, Incarnation{1}});
     Majority majority;
     majority.on_view(view, {});
-    return majority.has_few_daemons(quorum, {});
+    EXPECT_EQ(majority.daemons(quorum, {}), cib::Daemons::kUncounted) << "on Systole's own ring";
+    return majority.daemons(quorum, {.provider = membership::Provider::kCorosync}) == cib::Daemons::kFew;
   };
   EXPECT_TRUE(has_few(1, {.votes = 2, .expected_votes = 3}));
   EXPECT_TRUE(has_few(2, {.votes = 5, .expected_votes = 5}));
