@@ -4,7 +4,7 @@ target_link_libraries(remote_messages PUBLIC controller_messages)
 compile_apart(bus_test.cc records/results.cc records/node_states_test.cc)
 component(controller
   TESTS testing/test_cluster.cc
-  DIRECTORIES . records attributes local remote dc fencing alerts inputs availability access api
+  DIRECTORIES . records attributes local remote dc fencing alerts inputs availability health access api
   USES ipc stonith lrmd pengine cib membership base
   LINKS controller_messages remote_messages ZLIB::ZLIB)
 

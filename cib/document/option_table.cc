@@ -230,6 +230,9 @@ constexpr Option kNodeOptions[] = {
 
 constexpr Option kAlertOptions[] = {
     {"enabled", kBoolean, "true", "Whether the agent is called"},
+    {"select-health", kChoice, "false",
+     "Whether the agent is called when a finding of health begins and ends; `only`: for no other event",
+     "false true only"},
     {"timeout", kTimeout, "30s", "Time after which the agent is killed"},
     {"timestamp-format", kText, "%H:%M:%S.%06N", "Format of CRM_alert_timestamp, as for date(1)"},
 };

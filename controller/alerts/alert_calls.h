@@ -2,6 +2,7 @@
 // Source: "Pacemaker Explained", chapter 7.
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "base/local_time.h"
@@ -10,12 +11,23 @@
 
 namespace systole::controller {
 
+// Of an alert's id and a recipient's, which is empty if the alert has none.
+std::string recipient_key(const std::string& alert, const std::string& recipient);
+// For messages. It leaves out the recipient's value, which may be a URL with a token.
+std::string alert_name(const std::string& alert, const std::string& recipient);
+
 struct AlertCall {
   std::string alert, recipient;  // Ids; the recipient's is empty if the alert has none.
   std::string path;
   Milliseconds timeout{};
   std::map<std::string, std::string> environment;  // Instance attributes and the event's variables.
+  std::string recipient_key() const { return controller::recipient_key(alert, recipient); }
 };
+
+// Each <alert> with each of its <recipient>s, or with a null node if it has none.
+std::vector<std::pair<pugi::xml_node, pugi::xml_node>> alert_recipients(const cib::Document& document);
+// The keys of the enabled recipients that ask for health.
+std::set<std::string> health_recipients(const cib::Document& document, LocalTime now);
 
 // One call for each recipient of each enabled alert that selects the event.
 std::vector<AlertCall> alert_calls(const cib::Document& document, const AlertEvent& event, LocalTime now,

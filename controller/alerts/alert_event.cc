@@ -42,6 +42,7 @@ AlertEvent node_event(const std::string& node, NodeId id, bool member) {
           {{"kind", "node"},
            {"node", node},
            {"nodeid", std::to_string(raw(id))},
+           {"summary", fmt::format("Node {} is {}", node, member ? "member" : "lost")},
            {"desc", member ? "member" : "lost"}}};
 }
 
@@ -58,11 +59,16 @@ AlertEvent fencing_event(const stonith::Outcome& outcome) {
            {"node", request.target},
            {"task", request.action},
            {"rc", outcome.succeeded ? "0" : "1"},
+           {"summary", "Fencing: " + desc},
            {"desc", desc}}};
 }
 
 AlertEvent resource_event(const Recorded& op) {
   const auto key = parse_transition_key(op.transition_key);
+  const bool expected = op.status == 0 && op.rc == (key ? key->expected_rc : 0);
+  std::string summary = fmt::format("Resource {}: {} on {}{}: {}", op.resource, op.task, op.node,
+                                    expected ? "" : " failed", result_description(op));
+  if (!op.exit_reason.empty()) summary += fmt::format(" ({})", op.exit_reason);
   return {AlertEvent::Kind::kResource,
           {{"kind", "resource"},
            {"node", op.node},
@@ -73,13 +79,19 @@ AlertEvent resource_event(const Recorded& op) {
            {"target_rc", std::to_string(key ? key->expected_rc : 0)},
            {"status", std::to_string(op.status)},
            {"exec_time", std::to_string(op.exec_ms)},
+           {"summary", summary},
            {"exit_reason", op.exit_reason},
            {"desc", std::string(result_description(op))}}};
 }
 
 AlertEvent attribute_event(const std::string& node, const std::string& name, const std::string& value) {
   return {AlertEvent::Kind::kAttribute,
-          {{"kind", "attribute"}, {"node", node}, {"attribute_name", name}, {"attribute_value", value}}};
+          {{"kind", "attribute"},
+           {"node", node},
+           {"attribute_name", name},
+           {"attribute_value", value},
+           {"summary",
+            fmt::format("Attribute {} of {} {}", name, node, value.empty() ? "was deleted" : "changed")}}};
 }
 
 bool is_worth_an_alert(const Recorded& op) {

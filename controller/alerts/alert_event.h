@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "base/ids.h"
@@ -18,9 +19,11 @@ namespace systole::controller {
 struct Recorded;
 
 struct AlertEvent {
-  enum class Kind : std::uint8_t { kNode, kFencing, kResource, kAttribute };
+  enum class Kind : std::uint8_t { kNode, kFencing, kResource, kAttribute, kHealth };
   Kind kind = Kind::kNode;
   std::map<std::string, std::string> values;  // By the variable's name after "CRM_alert_".
+  std::optional<WallTime> at = {};            // Unless it happens now.
+  bool is_test = false;                       // It passes the filters in <select>.
 };
 
 AlertEvent node_event(const std::string& node, NodeId id, bool member);

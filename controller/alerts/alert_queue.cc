@@ -11,29 +11,28 @@ namespace {
 
 constexpr std::size_t kAlertOutputKept = 4096, kAlertOutputLogged = 300;
 
-// Without the recipient's value, which may be a URL with a token.
-std::string alert_name(const std::string& alert, const std::string& recipient) {
-  return recipient.empty() ? "Alert " + alert : fmt::format("Alert {} for recipient {}", alert, recipient);
-}
-
 // Empty: it succeeded.
 std::string alert_failure(const AlertCall& call, const ProcessResult& result, bool timed_out) {
+  if (result.end == ProcessResult::End::kExited && result.code == 0) return {};
+  return fmt::format("{} failed: {} {}", alert_name(call.alert, call.recipient),
+                     lrmd::printable(call.path, call.path.size()),
+                     how_it_failed(result, timed_out ? std::optional(call.timeout) : std::nullopt));
+}
+
+}  // namespace
+
+std::string how_it_failed(const ProcessResult& result, std::optional<Milliseconds> timeout) {
   using End = ProcessResult::End;
-  if (result.end == End::kExited && result.code == 0) return {};
   std::string why = fmt::format("was ended by signal {}", result.code);
   if (result.end == End::kExited) why = fmt::format("exited with status {}", result.code);
   if (result.end == End::kFailedToStart)
     why = fmt::format("could not be started ({})", std::strerror(result.code));
-  if (timed_out) why = fmt::format("was killed after its timeout of {} ms", call.timeout.count());
+  if (timeout) why = fmt::format("was killed after its timeout of {} ms", timeout->count());
   const std::string_view errors =
       std::string_view(result.errors).substr(0, result.errors.find_last_not_of('\n') + 1);
   const std::string_view last_line = errors.substr(errors.rfind('\n') + 1);
-  return lrmd::printable(fmt::format("{} failed: {} {}{}{}", alert_name(call.alert, call.recipient),
-                                     call.path, why, last_line.empty() ? "" : ": ", last_line),
-                         call.path.size() + kAlertOutputLogged);
+  return last_line.empty() ? why : why + ": " + lrmd::printable(last_line, kAlertOutputLogged);
 }
-
-}  // namespace
 
 AlertQueue::AlertQueue(Timers& timers, Processes& processes, Logger log, Environment environment)
     : timers_(timers), processes_(processes), log_(std::move(log)), environment_(std::move(environment)) {}
@@ -66,9 +65,16 @@ void AlertQueue::add(AlertCall call) {
   advance(key);
 }
 
+void AlertQueue::add_awaited(AlertCall call, Done done) {
+  const Key key(call.alert, call.recipient);
+  lanes_[key].awaited.emplace_back(std::move(call), std::move(done));
+  advance(key);
+}
+
 void AlertQueue::advance(const Key& key) {
   Lane& lane = lanes_.at(key);
-  if (lane.waiting.empty() || lane.held() || lane.running.size() >= kMostRunning) return;
+  if ((lane.waiting.empty() && lane.awaited.empty()) || lane.held() || lane.running.size() >= kMostRunning)
+    return;
   start(key, lane);
   if (lane.waiting.empty() && lane.dropped > 0)
     log_.warning("{} has caught up; {} events were dropped", alert_name(key.first, key.second),
@@ -76,8 +82,15 @@ void AlertQueue::advance(const Key& key) {
 }
 
 void AlertQueue::start(const Key& key, Lane& lane) {
-  AlertCall call = std::move(lane.waiting.front());
-  lane.waiting.pop_front();
+  AlertCall call;
+  Done done;
+  if (lane.awaited.empty()) {
+    call = std::move(lane.waiting.front());
+    lane.waiting.pop_front();
+  } else {
+    std::tie(call, done) = std::move(lane.awaited.front());
+    lane.awaited.pop_front();
+  }
   call.environment.merge(environment_());
   ProcessSpec spec;
   spec.argv = {call.path};
@@ -87,6 +100,7 @@ void AlertQueue::start(const Key& key, Lane& lane) {
   call.environment.clear();
   const std::uint64_t number = ++started_;
   Running& running = lane.running[number];
+  running.done = std::move(done);
   running.head_start = timers_.after(kHeadStart, [this, key, &running] {
     running.head_start = 0;
     advance(key);
@@ -107,9 +121,11 @@ void AlertQueue::finished(const AlertCall& call, std::uint64_t number, const Pro
   const Running running = lane.running.extract(number).mapped();
   timers_.cancel(running.head_start);
   timers_.cancel(running.deadline);
-  lane.failure = alert_failure(call, result, running.timed_out);
-  if (!lane.failure.empty()) log_.warning("{}", lane.failure);
+  const std::string failure = alert_failure(call, result, running.timed_out);
+  if (!failure.empty()) log_.warning("{}", failure);
+  if (failure.empty() || !running.done) lane.failure = failure;
   advance(key);
+  if (running.done) running.done(failure);
 }
 
 void AlertQueue::retain(const std::function<bool(const std::string&, const std::string&)>& configured) {
@@ -118,6 +134,12 @@ void AlertQueue::retain(const std::function<bool(const std::string&, const std::
     if (removed) {
       at->second.waiting.clear();
       at->second.failure.clear();
+      for (auto& [call, done] : std::exchange(at->second.awaited, {})) {
+        timers_.post(
+            [alive = alive_.watch(), name = alert_name(call.alert, call.recipient), done = std::move(done)] {
+              if (alive) done(name + " was removed");
+            });
+      }
     }
     at = removed && at->second.running.empty() ? lanes_.erase(at) : std::next(at);
   }

@@ -14,6 +14,9 @@
 
 namespace systole::controller {
 
+// "exited with status 3: LAST LINE OF ITS ERRORS", or that it was killed after `timeout`, if that is given.
+std::string how_it_failed(const ProcessResult& result, std::optional<Milliseconds> timeout);
+
 class AlertQueue {
  public:
   static constexpr Seconds kHeadStart{1};
@@ -27,6 +30,10 @@ class AlertQueue {
   AlertQueue& operator=(const AlertQueue&) = delete;
 
   void add(AlertCall call);  // If too many wait, the oldest is dropped.
+  // The call goes before those of add(), and is not dropped unless its recipient is removed. `done` is called
+  // on a later turn, with the failure or an empty text; failures() leaves that failure to the caller.
+  using Done = std::function<void(const std::string& failure)>;
+  void add_awaited(AlertCall call, Done done);
   // Drops the waiting calls and the failures of recipients that `configured` denies.
   void retain(const std::function<bool(const std::string& alert, const std::string& recipient)>& configured);
   bool busy() const;                          // A call has started within kHeadStart.
@@ -38,9 +45,11 @@ class AlertQueue {
     Processes::Id process = 0;
     Timers::Id head_start = 0, deadline = 0;
     bool timed_out = false;
+    Done done;
   };
   struct Lane {
     std::deque<AlertCall> waiting;
+    std::deque<std::pair<AlertCall, Done>> awaited;
     std::map<std::uint64_t, Running> running;
     std::size_t dropped = 0;
     std::string failure;

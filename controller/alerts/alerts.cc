@@ -33,9 +33,13 @@ Alerts::Alerts(Ports ports, Logger log, Node& node, AlertQueue::Environment envi
   });
 }
 
+std::vector<AlertCall> Alerts::calls_for(AlertEvent event) {
+  event.values["cluster"] = node_.config().totem.cluster_name;
+  return alert_calls(node_.cib().document(), event, node_.local_now(), ++sequence_);
+}
+
 void Alerts::raise(const AlertEvent& event) {
-  for (AlertCall& call : alert_calls(node_.cib().document(), event, node_.local_now(), ++sequence_))
-    queue_.add(std::move(call));
+  for (AlertCall& call : calls_for(event)) queue_.add(std::move(call));
 }
 
 // A node that has restarted between two views is lost, and then a member.

@@ -23,6 +23,12 @@ class Alerts {
   void drain(std::function<void()> done);
   std::vector<std::string> failures();  // AlertQueue::failures() of the alerts that still exist.
 
+  // For events whose sender needs the outcome: see AlertQueue::add_awaited().
+  std::vector<AlertCall> calls_for(AlertEvent event);
+  void deliver(AlertCall call, AlertQueue::Done done) {
+    queue_.add_awaited(std::move(call), std::move(done));
+  }
+
  private:
   using Attributes =
       std::map<std::tuple<std::string, std::string, bool>, std::string>;  // Node, name, permanent.

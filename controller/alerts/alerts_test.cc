@@ -84,6 +84,7 @@ TEST_F(ClusterAlerts, ANodeReportsItsOperationsButNoQuietProbe) {
               ElementsAre("r n1 start 0 0 0 0 ok", "r n1 monitor 1000 0 0 0 ok",
                           "r n1 monitor 1000 7 0 0 not running", "r n1 stop 0 0 0 0 ok",
                           "r n1 start 0 0 0 0 ok", "r n1 monitor 1000 0 0 0 ok"));
+  EXPECT_THAT(agents->seen({"summary"}), Contains("Resource r: monitor on n1 failed: not running"));
   EXPECT_LT(std::stoi(agents->calls[0]["CRM_alert_node_sequence"]),
             std::stoi(agents->calls[1]["CRM_notify_node_sequence"]));
 }

@@ -18,7 +18,8 @@ enum class Shared : std::uint8_t {
   kHistoryDigest,
   kHistoryPage,
   kAvailability,
-  kFenceTest
+  kFenceTest,
+  kHealthAlerts
 };
 Result<void> share(Node& node, Shared kind, std::string_view body);
 

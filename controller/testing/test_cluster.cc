@@ -148,9 +148,11 @@ namespace {
 
 class TestJournal : public cib::Journal {
  public:
-  TestJournal(std::vector<cib::JournalEntry>& disk, Timers& timers) : disk_(disk), timers_(timers) {}
+  TestJournal(std::vector<cib::JournalEntry>& disk, Records& records, Timers& timers)
+      : disk_(disk), records_(records), timers_(timers) {}
   Result<Loaded> load() override {
     Loaded loaded;
+    loaded.records = records_;
     for (auto e = disk_.rbegin(); e != disk_.rend() && !loaded.document; ++e) {
       if (e->document.empty()) continue;
       auto document = cib::Document::parse(e->document);
@@ -168,6 +170,12 @@ class TestJournal : public cib::Journal {
       done({});
     });
   }
+  void store(Records records, std::function<void(Result<void>)> done) override {
+    timers_.after(Milliseconds(1), [this, records = std::move(records), done = std::move(done)] {
+      for (const auto& [key, text] : records) records_[key] = text;
+      done({});
+    });
+  }
   Result<std::vector<cib::JournalEntry>> history(std::size_t most) override {
     std::vector<cib::JournalEntry> newest;
     for (auto e = disk_.rbegin(); e != disk_.rend() && newest.size() < most; ++e)
@@ -177,6 +185,7 @@ class TestJournal : public cib::Journal {
 
  private:
   std::vector<cib::JournalEntry>& disk_;
+  Records& records_;
   Timers& timers_;
 };
 
@@ -393,6 +402,7 @@ struct TestCluster::Host {
   std::set<std::string> active, promoted;
   std::map<std::string, int> failures;  // "r start" -> code, once.
   std::vector<cib::JournalEntry> disk;
+  cib::Journal::Records records;
   TestFiles files;
   std::uint64_t incarnation = 100;
   // One life of the daemon.
@@ -522,7 +532,7 @@ void TestCluster::boot(const std::string& name) {
   h.power = true;
   h.timers = std::make_unique<LifeTimers>(loop);
   h.processes = std::make_unique<Agents>(*this, h);
-  h.journal = std::make_unique<TestJournal>(h.disk, *h.timers);
+  h.journal = std::make_unique<TestJournal>(h.disk, h.records, *h.timers);
   h.planner = std::make_unique<Planner>(*h.timers, *this);
   const NodeLife self{h.id, Incarnation{++h.incarnation}};
   h.random = std::make_unique<TestRandom>(self);

@@ -1,0 +1,92 @@
+#include "controller/health/courier.h"
+
+#include <algorithm>
+
+namespace systole::controller::health {
+
+AlertEvent incident_event(const Incident& incident, Told what) {
+  const Finding& finding = incident.finding;
+  const std::optional<WallTime> until = what == Told::kEnd ? incident.until : std::nullopt;
+  const auto seconds = [](std::optional<WallTime> time) {
+    return time ? std::to_string(epoch_seconds(*time)) : std::string();
+  };
+  const std::string summary =
+      fmt::format("{}{}{} ({}): {}", what == Told::kEnd ? "Resolved" : "Problem",
+                  finding.host.empty() ? "" : " on ", finding.host, finding.area, finding.text);
+  return {AlertEvent::Kind::kHealth,
+          {{"kind", "health"},
+           {"summary", summary},
+           {"node", finding.host},
+           {"desc", finding.text},
+           {"health_state", what == Told::kEnd ? "end" : "begin"},
+           {"health_id", incident.id},
+           {"health_area", finding.area},
+           {"health_kind", finding.kind},
+           {"health_object", finding.object},
+           {"health_remedy", finding.remedy},
+           {"health_since", seconds(finding.since)},
+           {"health_until", seconds(until)}},
+          until ? until : finding.since};
+}
+
+Courier::Courier(Timers& timers, Node& node, Alerts& alerts, Delivered delivered,
+                 std::function<void()> resume)
+    : timers_(timers),
+      node_(node),
+      alerts_(alerts),
+      delivered_(std::move(delivered)),
+      resume_(std::move(resume)) {}
+
+void Courier::dispatch(const Ledger& ledger) {
+  const std::set<std::string> recipients = health_recipients(node_.cib().document(), node_.local_now());
+  std::erase_if(
+      routes_, [&](const auto& entry) { return !entry.second.calling && !recipients.contains(entry.first); });
+  for (const std::string& recipient : recipients) {
+    Route& route = routes_.try_emplace(recipient, timers_).first->second;
+    if (route.calling || route.retry.pending()) continue;
+    const std::vector<const Incident*> owed = ledger.owed_to(recipient);
+    const auto next = std::ranges::min_element(owed, {}, [&route](const Incident* each) {
+      const auto found = route.refusals.find(each->id);
+      return found == route.refusals.end() ? 0 : found->second;
+    });
+    if (next == owed.end())
+      routes_.erase(recipient);
+    else
+      call(recipient, route, **next);
+  }
+}
+
+void Courier::call(const std::string& recipient, Route& route, const Incident& incident) {
+  const Told what = incident.recipients.at(recipient) == Told::kNothing ? Told::kBeginning : Told::kEnd;
+  std::vector<AlertCall> calls = alerts_.calls_for(incident_event(incident, what));
+  const auto found = std::ranges::find(calls, recipient, &AlertCall::recipient_key);
+  if (found == calls.end()) return;  // A date rule has disabled it just now.
+  route.calling = true;
+  alerts_.deliver(std::move(*found), [this, alive = alive_.watch(), &route, recipient, what,
+                                      id = incident.id](const std::string& failure) {
+    if (!alive) return;
+    route.calling = false;
+    route.failure = failure;
+    if (failure.empty()) {
+      route.wait = {};
+      route.refusals.erase(id);
+      return delivered_(id, recipient, what);
+    }
+    ++route.refusals[id];
+    route.wait = std::clamp<Duration>(2 * route.wait, kFirstRetry, kLongestRetry);
+    route.retry.start(route.wait, resume_);
+  });
+}
+
+void Courier::stand_down() {
+  std::erase_if(routes_, [](const auto& entry) { return !entry.second.calling; });
+}
+
+std::vector<std::string> Courier::failures() const {
+  std::vector<std::string> messages;
+  for (const auto& [recipient, route] : routes_)
+    if (!route.failure.empty()) messages.push_back(route.failure);
+  return messages;
+}
+
+}  // namespace systole::controller::health

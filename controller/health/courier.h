@@ -1,0 +1,49 @@
+// Courier: calls the alert agents with what the ledger owes their recipients, until each call has succeeded.
+//
+// A recipient has one call at a time. After a failure it waits, and then gets the alert that has failed least
+// often, so an alert that the agent always refuses does not block the others.
+#pragma once
+
+#include "base/timer.h"
+#include "controller/alerts/alerts.h"
+#include "controller/health/ledger.h"
+
+namespace systole::controller::health {
+
+// The beginning of the incident, or its end.
+AlertEvent incident_event(const Incident& incident, Told what);
+
+class Courier {
+ public:
+  static constexpr Seconds kFirstRetry{1}, kLongestRetry{60};  // The wait doubles.
+
+  using Delivered = std::function<void(const std::string& id, const std::string& recipient, Told what)>;
+  // `resume` is called when dispatch() has something to do again.
+  Courier(Timers& timers, Node& node, Alerts& alerts, Delivered delivered, std::function<void()> resume);
+
+  void dispatch(const Ledger& ledger);
+  void stand_down();                          // Another member delivers now. Calls that run still finish.
+  std::vector<std::string> failures() const;  // Of the recipients that wait for an alert after a failure.
+
+ private:
+  struct Route {
+    explicit Route(Timers& timers) : retry(timers) {}
+    bool calling = false;
+    Duration wait{};
+    std::map<std::string, unsigned> refusals;  // By incident.
+    std::string failure;
+    Timer retry;
+  };
+
+  void call(const std::string& recipient, Route& route, const Incident& incident);
+
+  Timers& timers_;
+  Node& node_;
+  Alerts& alerts_;
+  Delivered delivered_;
+  std::function<void()> resume_;
+  std::map<std::string, Route> routes_;  // By recipient, while it is owed something or a call runs.
+  Lifetime alive_;
+};
+
+}  // namespace systole::controller::health

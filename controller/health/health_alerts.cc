@@ -1,0 +1,310 @@
+#include "controller/health/health_alerts.h"
+
+#include "base/codec.h"
+#include "controller/fencing/member_poll.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller::health {
+namespace {
+
+constexpr const char* kIncidentsRecord = "health-alerts";
+constexpr Milliseconds kSyncPoll{100};
+constexpr Seconds kReviewPeriod{10};              // Date rules can enable an alert.
+constexpr std::size_t kIncidentsPerMessage = 32;  // Even with the longest texts, the ring takes that.
+constexpr Seconds kSaveDelay{1};
+constexpr Seconds kLongestSave{1};  // A disk that hangs must not hold back the alert.
+
+}  // namespace
+
+HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, Check check)
+    : ports_(ports),
+      log_(std::move(log)),
+      node_(node),
+      check_(std::move(check)),
+      cluster_{Pacer(ports, kClusterPeriod, [this] { this->check(cluster_); })},
+      host_{Pacer(ports, kHostPeriod, [this] { this->check(host_); })},
+      courier_(
+          *ports.timers, node, alerts,
+          [this](const std::string& id, const std::string& recipient, Told what) {
+            if (const Incident* incident = ledger_.find(id)) {
+              Incident told = *incident;
+              told.recipients[recipient] = what;
+              publish({std::move(told)});
+            }
+            dispatch();
+          },
+          [this] { dispatch(); }),
+      review_timer_(*ports.timers),
+      greeting_timer_(*ports.timers),
+      save_timer_(*ports.timers),
+      unsaved_timer_(*ports.timers) {
+  node.on_view([this](const membership::View&) { on_view(); });
+  node.on_change([this](const cib::Change& change) {
+    if (cluster_.pacer.active()) cluster_.pacer.hurry(ports_.clock->now());
+    if (change.configuration) review_timer_.start(Duration::zero(), [this] { review(); });
+  });
+  node.on_shared([this](NodeId sender, ByteView message) {
+    if (message.size() >= 2 && Shared{message[0]} == Shared::kHealthAlerts && !finished_)
+      on_message(sender, Message{message[1]}, message.subspan(2));
+  });
+  if (!node.view().members.empty()) on_view();
+}
+
+void HealthAlerts::finish() {
+  finished_ = true;
+  review();
+  if (save_timer_.pending()) save();
+}
+
+std::vector<std::string> HealthAlerts::warnings() const {
+  std::vector<std::string> messages = courier_.failures();
+  if (const std::string& failure = host_.failure.empty() ? cluster_.failure : host_.failure; !failure.empty())
+    messages.push_back(failure);
+  return messages;
+}
+
+// --- Agreeing ---------------------------------------------------------------------------------------------
+
+void HealthAlerts::on_view() {
+  roll_ = {};
+  greeted_.reset();
+  waited_ = sent_ledger_ = agreed_ = false;
+  greeting_timer_.cancel();
+  review_timer_.start(kSyncPoll, [this] { review(); });
+}
+
+// Brings the greeting, the role and the checks up to date.
+void HealthAlerts::review() {
+  const cib::Document& document = node_.cib().document();
+  if (!finished_ && !node_.cib().synced()) return review_timer_.start(kSyncPoll, [this] { review(); });
+  const bool wanted = !finished_ && !health_recipients(document, node_.local_now()).empty();
+  if (!finished_ && document.section("alerts").child("alert"))
+    review_timer_.start(kReviewPeriod, [this] { review(); });
+  const bool was_agreed =
+      std::exchange(agreed_, wanted && (waited_ || roll_.complete(node_.view().members.size())));
+  if (agreed_ || !wanted) {
+    announcer_ = agreed_ && roll_.announcer() == node_.self().node;
+    with_quorum_ = node_.quorum().quorate;
+  }
+  if (!announcer_) cluster_.tracker = {};
+  cluster_.pacer.set_active(announcer_);
+  host_.pacer.set_active(wanted);
+  if (agreed_ && !was_agreed) cluster_.pacer.hurry(ports_.clock->now());
+  if (wanted) {
+    greet();
+  } else {
+    host_.tracker = {};
+    host_.failure = cluster_.failure = {};
+  }
+  if (announces()) tend_ledger();
+  dispatch();
+}
+
+void HealthAlerts::greet() {
+  const Standing standing{host_.failure.empty() && cluster_.failure.empty(), announcer_ && with_quorum_};
+  if (greeted_ == standing) return;
+  load();
+  Writer body;
+  body.ring(node_.view().id).u8(standing.able ? 1 : 0).u8(standing.announcing ? 1 : 0).u64(ledger_.digest());
+  if (send(Message::kGreeting, as_text(body.take()))) greeted_ = standing;
+}
+
+void HealthAlerts::on_greeting(NodeId sender, ByteView body) {
+  Reader reader(body);
+  const RingId view = reader.ring();
+  const Standing standing{reader.boolean(), reader.boolean()};
+  const std::uint64_t digest = reader.u64();
+  if (!reader.ok() || view != node_.view().id) return;
+  roll_.greeted(sender, standing, digest);
+  if (roll_.owes_ledger(node_.self().node) && !sent_ledger_)
+    sent_ledger_ = send(Message::kLedger, ledger_.all());
+  if (sender != node_.self().node || waited_ || greeting_timer_.pending()) return;
+  greeting_timer_.start(kGreetingWait, [this] {
+    waited_ = true;
+    review();
+  });
+}
+
+void HealthAlerts::on_message(NodeId sender, Message kind, ByteView body) {
+  if (kind == Message::kGreeting) {
+    on_greeting(sender, body);
+  } else if (kind == Message::kLedger || kind == Message::kNews || kind == Message::kBeginnings) {
+    if (auto incidents = parse_incidents(as_text(body)))
+      merge(std::move(*incidents));
+    else
+      log_.warning("Ignoring a message from node {}: {}", raw(sender), incidents.error().message);
+  }
+  if (kind == Message::kLedger) roll_.sent_ledger(sender);
+  if (kind == Message::kBeginnings) {
+    save([this] {
+      unsaved_timer_.cancel();
+      dispatch();
+    });
+  } else if (kind == Message::kNews) {
+    dispatch();
+  } else {
+    review_timer_.start(Duration::zero(), [this] { review(); });
+  }
+}
+
+// A new recipient is told of the open incidents. One that was removed or stays unreachable is given up.
+void HealthAlerts::tend_ledger() {
+  const std::set<std::string> recipients = health_recipients(node_.cib().document(), node_.local_now());
+  std::vector<Incident> changed;
+  for (const Incident* incident : ledger_.all()) {
+    if (is_settled(*incident)) continue;
+    Incident next = *incident;
+    if (!next.until) {
+      for (const std::string& recipient : recipients) next.recipients.try_emplace(recipient);
+    } else if (ports_.clock->wall() - *next.until >= kGiveUpAfter) {
+      for (auto& [recipient, told] : next.recipients)
+        if (std::exchange(told, Told::kEnd) != Told::kEnd)
+          log_.warning("Giving up telling {} of incident {}: {}", recipient, next.id, next.finding.text);
+    }
+    if (next.recipients != incident->recipients) changed.push_back(std::move(next));
+  }
+  publish(std::move(changed));
+}
+
+// --- Checking ---------------------------------------------------------------------------------------------
+
+// Whether this partition knows how the services are.
+bool HealthAlerts::has_authority() const {
+  return !node_.status().dc.empty() &&
+         (node_.quorum().quorate ||
+          property(node_.cib().document(), "no-quorum-policy", node_.local_now()) == "ignore");
+}
+
+void HealthAlerts::check(Watch& watch) {
+  const bool of_host = &watch == &host_, authority = has_authority();
+  Evaluation evaluation;
+  if (of_host) {
+    evaluation.hosts = {node_.name()};
+    evaluation.of_secrets = announces() && authority;
+  } else {
+    evaluation.of_cluster = true;
+    evaluation.partial = !authority;
+    // A node that was removed from the cluster cannot end its own incidents.
+    for (const Incident* incident : ledger_.ongoing())
+      if (const std::string& host = incident->finding.host;
+          !host.empty() && host != node_.name() && node_.config().find(host) == nullptr)
+        evaluation.hosts.insert(host);
+  }
+  check_({of_host, evaluation.of_secrets}, [this, alive = alive_.watch(), &watch, evaluation, authority,
+                                            view = node_.view().id](Result<std::vector<Finding>> findings) {
+    if (!alive) return;
+    watch.pacer.finished();
+    if (!watch.pacer.active()) return;
+    // What was read on both sides of such a change may contradict itself.
+    if (!agreed_ || view != node_.view().id || authority != has_authority())
+      return watch.pacer.hurry(ports_.clock->now());
+    checked(watch, evaluation, std::move(findings));
+  });
+}
+
+void HealthAlerts::checked(Watch& watch, Evaluation evaluation, Result<std::vector<Finding>> findings) {
+  const std::string failure =
+      findings ? ""
+               : fmt::format("Alerts cannot check health on {}: {}", node_.name(), findings.error().message);
+  if (std::exchange(watch.failure, failure).empty() && !findings) log_.warning("{}", failure);
+  if (findings) {
+    evaluation.findings = std::move(*findings);
+    if (!announcer_) cluster_.failure.clear();  // That check is not repeated here.
+  } else {
+    // Health lists it among the daemon's warnings, but cannot be asked.
+    evaluation.partial = true;
+    evaluation.findings = {{"daemon", "daemon-warning", "", node_.name(), failure,
+                            "run crm cluster health on that node, and see its log"}};
+  }
+  record(watch.tracker.judge(evaluation, ledger_.ongoing(), ports_.clock->now(), ports_.clock->wall()),
+         watch);
+  greet();
+}
+
+void HealthAlerts::record(Tracker::Decision decision, Watch& watch) {
+  if (decision.due) watch.pacer.hurry(*decision.due);
+  const std::set<std::string> recipients = health_recipients(node_.cib().document(), node_.local_now());
+  std::vector<Incident> changed;
+  for (Finding& finding : decision.begun) {
+    Incident& incident =
+        changed.emplace_back(Incident{fmt::format("{:016x}", ports_.random->next()), std::move(finding)});
+    for (const std::string& recipient : recipients) incident.recipients.try_emplace(recipient);
+    log_.notice("Incident {} begins: {}", incident.id, incident.finding.text);
+  }
+  for (const Tracker::Ending& ending : decision.ended) {
+    changed.emplace_back(*ledger_.find(ending.id)).until = ending.until;
+    log_.notice("Incident {} has ended: {}", ending.id, changed.back().finding.text);
+  }
+  // A beginning goes out only when the members and the disk have it, or nobody might send its end.
+  if (!decision.begun.empty() && !unsaved_timer_.pending())
+    unsaved_timer_.start(kLongestSave, [this] { dispatch(); });
+  publish(std::move(changed), decision.begun.empty() ? Message::kNews : Message::kBeginnings);
+}
+
+// --- The ledger -------------------------------------------------------------------------------------------
+
+void HealthAlerts::load() {
+  if (storage_ != Storage::kUnread) return;
+  storage_ = Storage::kWritable;
+  const std::string text = node_.cib().loaded_record(kIncidentsRecord);
+  if (text.empty()) return;
+  auto stored = parse_incidents(text);
+  if (stored) {
+    ledger_.merge(std::move(*stored));
+    return;
+  }
+  if (stored.error().code == Errc::kUnsupported) storage_ = Storage::kNewerFormat;
+  log_.error("{}. This node takes the record of the other members", stored.error().message);
+}
+
+void HealthAlerts::merge(std::vector<Incident> incidents) {
+  load();
+  if (const std::size_t dropped = ledger_.merge(std::move(incidents)); dropped > 0)
+    log_.warning("More than {} ended incidents wait for a recipient; dropping the oldest {}",
+                 Ledger::kMostUnsettled, dropped);
+  if (!save_timer_.pending()) save_timer_.start(kSaveDelay, [this] { save(); });
+}
+
+void HealthAlerts::publish(std::vector<Incident> incidents, Message kind) {
+  if (incidents.empty()) return;
+  std::vector<const Incident*> listed;
+  listed.reserve(incidents.size());
+  for (const Incident& each : incidents) listed.push_back(&each);
+  if (!finished_) send(kind, listed);
+  merge(std::move(incidents));
+  if (finished_) save();
+}
+
+bool HealthAlerts::send(Message kind, std::string_view body) {
+  std::string message(1, static_cast<char>(kind));
+  const auto sent = share(node_, Shared::kHealthAlerts, message.append(body));
+  if (!sent) log_.warning("The other members were not told of health alerts: {}", sent.error().message);
+  return sent.has_value();
+}
+
+// In several messages if they are many. The last one has the kind.
+bool HealthAlerts::send(Message kind, std::span<const Incident* const> incidents) {
+  for (; incidents.size() > kIncidentsPerMessage; incidents = incidents.subspan(kIncidentsPerMessage))
+    if (!send(Message::kNews, incidents_text(incidents.first(kIncidentsPerMessage)))) return false;
+  return send(kind, incidents_text(incidents));
+}
+
+void HealthAlerts::save(const std::function<void()>& then) {
+  save_timer_.cancel();
+  if (storage_ != Storage::kWritable) return;
+  node_.journal().store({{kIncidentsRecord, incidents_text(ledger_.all())}},
+                        [this, alive = alive_.watch(), then](const Result<void>& stored) {
+                          if (!alive) return;
+                          if (!stored)
+                            log_.warning("The record of health alerts was not stored: {}",
+                                         stored.error().message);
+                          if (then) then();
+                        });
+}
+
+void HealthAlerts::dispatch() {
+  if (!announcer_) return courier_.stand_down();
+  if (agreed_ && !unsaved_timer_.pending()) courier_.dispatch(ledger_);
+}
+
+}  // namespace systole::controller::health

@@ -1,0 +1,39 @@
+// An incident is a finding of health from its beginning to its end. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/time.h"
+
+namespace systole::controller::health {
+
+// As `crm cluster health --output-as=json` names it.
+struct Finding {
+  std::string area, kind, object;
+  std::string host = {};  // The node that sees it, if its scope is "host"; otherwise empty.
+  std::string text = {}, remedy = {};
+  bool wrong = true;                   // False: a note.
+  std::optional<WallTime> since = {};  // Always set in an incident.
+
+  // One outage of a service can pass through all of these kinds.
+  bool is_outage() const { return kind == "not-running" || kind == "no-primary" || kind == "blocked"; }
+  // Findings with the same subject belong to one incident.
+  std::string subject() const {
+    return host + "/" + (is_outage() ? "outage" : area + "/" + kind) + "/" + object;
+  }
+};
+
+// How far a recipient has been told.
+enum class Told : std::uint8_t { kNothing, kBeginning, kEnd };
+
+struct Incident {
+  std::string id;   // Random, and the same in every alert about this incident.
+  Finding finding;  // As it was at the beginning.
+  std::optional<WallTime> until = {};
+  std::map<std::string, Told> recipients = {};  // By AlertCall::recipient_key().
+};
+
+}  // namespace systole::controller::health

@@ -1,0 +1,145 @@
+#include "controller/health/tracker.h"
+
+#include <gmock/gmock.h>
+
+#include "controller/health/ledger.h"
+
+namespace systole::controller::health {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+Finding outage(const char* kind, bool wrong = true) {
+  return {"resource", kind, "db", "", "text", "", wrong};
+}
+
+class IncidentTracker : public testing::Test {
+ protected:
+  // One evaluation in each second. Returns "SECOND begin KIND SINCE" and "SECOND end UNTIL".
+  std::vector<std::string> lasts(int seconds, std::vector<Finding> findings, bool partial = false) {
+    std::vector<std::string> events;
+    for (const int end = second + seconds; second < end; ++second) {
+      const auto decision = tracker.judge({findings, true, false, {"n1"}, partial}, ledger.ongoing(),
+                                          Time(Seconds(second)), WallTime(Seconds(second)));
+      for (const Finding& each : decision.begun) {
+        events.push_back(fmt::format("{} begin {} {}", second, each.kind, epoch_seconds(*each.since)));
+        ledger.merge({{events.back(), each}});
+      }
+      for (const Tracker::Ending& each : decision.ended) {
+        events.push_back(fmt::format("{} end {}", second, epoch_seconds(each.until)));
+        ledger.merge({{each.id, {}, each.until}});
+      }
+    }
+    return events;
+  }
+  int second = 100;
+  Tracker tracker;
+  Ledger ledger;
+};
+
+TEST_F(IncidentTracker, AnOutageHasOneBeginningAndOneEndWhateverItsKinds) {
+  EXPECT_THAT(lasts(5, {outage("not-running")}), ElementsAre("102 begin not-running 100"));
+  EXPECT_THAT(lasts(60, {outage("not-running", false)}), IsEmpty());
+  EXPECT_THAT(lasts(30, {outage("blocked"), outage("not-running")}), IsEmpty());
+  EXPECT_THAT(lasts(5, {}), IsEmpty());
+  EXPECT_THAT(lasts(30, {outage("no-primary")}), IsEmpty());
+  EXPECT_THAT(lasts(60, {}), ElementsAre("240 end 230"));
+}
+
+TEST_F(IncidentTracker, AFindingThatFlapsBeginsOnceAndAMomentaryOneNever) {
+  EXPECT_THAT(lasts(2, {outage("not-running")}), IsEmpty());
+  EXPECT_THAT(lasts(18, {}), IsEmpty());
+  std::vector<std::string> events;
+  for (int i = 0; i < 20; ++i) {
+    std::ranges::copy(lasts(1, {outage("not-running")}), std::back_inserter(events));
+    std::ranges::copy(lasts(4, {}), std::back_inserter(events));
+  }
+  EXPECT_THAT(events, ElementsAre("125 begin not-running 120"));
+}
+
+TEST_F(IncidentTracker, ANoteBeginsNothingAndDoesNotProlongAnOutageForEver) {
+  EXPECT_THAT(lasts(400, {outage("not-running", false)}), IsEmpty());
+  EXPECT_THAT(lasts(10, {outage("not-running")}), ElementsAre("502 begin not-running 500"));
+  EXPECT_THAT(lasts(400, {outage("not-running", false)}), ElementsAre("810 end 510"));
+}
+
+TEST_F(IncidentTracker, WithoutQuorumOnlyThatBeginsAndNothingEnds) {
+  lasts(5, {outage("blocked")});
+  EXPECT_THAT(
+      lasts(60, {{"ring", "no-dc", ""}, {"quorum", "no-quorum", ""}, {"nodes", "node-absent", "n2"}}, true),
+      ElementsAre("120 begin no-quorum 105"));
+  EXPECT_THAT(lasts(20, {}), ElementsAre("175 end 165", "175 end 165"));
+}
+
+TEST_F(IncidentTracker, WhatWasNotCheckedIsLeftAlone) {
+  const Finding secret{.area = "secrets", .kind = "missing-secret", .object = "bmc", .since = WallTime()};
+  ledger.merge({{"1", secret}, {"2", {.area = "disk", .kind = "disk-full", .object = "/", .host = "n2"}}});
+  EXPECT_THAT(lasts(30, {{"disk", "disk-full", "/", "n1"}, {"disk", "disk-full", "/", "n3"}}),
+              ElementsAre("110 begin disk-full 100"));
+}
+
+TEST_F(IncidentTracker, ARecordedBeginningCountsUnlessItIsInTheFuture) {
+  Finding early = outage("blocked"), late{"nodes", "node-absent", "n2"};
+  early.since = WallTime(Seconds(40));
+  late.since = WallTime(Seconds(900));
+  EXPECT_THAT(lasts(5, {early, late}), ElementsAre("102 begin node-absent 100", "102 begin blocked 40"));
+}
+
+Incident incident_of(int number, std::optional<int> until, Told told) {
+  Incident incident{fmt::format("{:05}", number), outage("blocked"), {}, {{"a", told}}};
+  incident.finding.since = WallTime(Seconds(number));
+  if (until) incident.until = WallTime(Seconds(*until));
+  return incident;
+}
+
+TEST(IncidentLedger, ReadsItsFirstFormatAndRefusesALaterOne) {
+  const std::string stored =
+      R"(<incidents format="1"><incident id="00ff" area="disk" kind="disk-full" object="/var" host="n1" )"
+      R"(text="&lt;&quot;é" remedy="free some" since="1000" until="2500"><recipient id="a/r" told="1"/>)"
+      R"(</incident></incidents>)";
+  Ledger ledger;
+  ledger.merge(parse_incidents(stored).value());
+  ASSERT_EQ(ledger.owed_to("a/r").size(), 1U);
+  EXPECT_EQ(ledger.find("00ff")->finding.text, "<\"é");
+  EXPECT_EQ(incidents_text(ledger.all()), stored);
+  EXPECT_EQ(parse_incidents(R"(<incidents format="2"/>)").error().code, Errc::kUnsupported);
+  EXPECT_EQ(parse_incidents(stored.substr(0, 60)).error().code, Errc::kParse);
+  EXPECT_EQ(parse_incidents(R"(<incidents format="1"><incident id="1"/></incidents>)").error().code,
+            Errc::kParse);
+}
+
+TEST(IncidentLedger, CopiesMergeInAnyOrder) {
+  const std::vector<Incident> copies{incident_of(1, {}, Told::kNothing), incident_of(1, {}, Told::kBeginning),
+                                     incident_of(1, 9, Told::kNothing), incident_of(1, 7, Told::kEnd)};
+  std::set<std::uint64_t> digests;
+  std::vector<std::size_t> order{0, 1, 2, 3};
+  do {
+    Ledger ledger;
+    for (const std::size_t index : order) ledger.merge({copies[index]});
+    EXPECT_TRUE(is_settled(*ledger.find("00001")));
+    digests.insert(ledger.digest());
+  } while (std::ranges::next_permutation(order).found);
+  EXPECT_EQ(digests.size(), 1U);
+}
+
+TEST(IncidentLedger, AnEndComesBeforeTheNextBeginningEvenIfTheClockWentBack) {
+  Ledger ledger;
+  ledger.merge({incident_of(1, {}, Told::kNothing), incident_of(5, 6, Told::kBeginning)});
+  EXPECT_THAT(ledger.owed_to("a"), ElementsAre(ledger.find("00005")));
+  EXPECT_THAT(ledger.owed_to("b"), IsEmpty());
+}
+
+TEST(IncidentLedger, IsBoundedAndCountsWhatItDrops) {
+  std::vector<Incident> incidents{incident_of(0, {}, Told::kNothing)};
+  for (int i = 1; i <= 5003; ++i) incidents.push_back(incident_of(i, i, Told::kNothing));
+  for (int i = 6000; i < 8000; ++i) incidents.push_back(incident_of(i, i, Told::kEnd));
+  Ledger ledger;
+  EXPECT_EQ(ledger.merge(incidents), 3U);
+  EXPECT_EQ(ledger.all().size(), 1 + Ledger::kMostSettled + Ledger::kMostUnsettled);
+  EXPECT_EQ(ledger.ongoing().size(), 1U);
+  EXPECT_EQ(ledger.find("06999"), nullptr);
+}
+
+}  // namespace
+}  // namespace systole::controller::health
