@@ -4,6 +4,7 @@
 #include "admin/session/document_session.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/reading/nodes.h"
 #include "cib/rules/resolver.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
@@ -44,7 +45,7 @@ int resource_digests(const ResourceCall& call, const std::string& /*command*/) {
   if (!primitive) return call.not_found();
   if (std::string_view(primitive.name()) != "primitive")
     return call.answer.fail(exit_status::kUnimplemented, "only a primitive has digests");
-  const pugi::xml_node state = state_of(*document, call.node);
+  const pugi::xml_node state = cib::node_state(*document, call.node);
   if (!state) return call.answer.fail(exit_status::kNoSuch, fmt::format("node '{}' not found", call.node));
 
   cib::rules::Resolver resolver(document->root(), local_time(call.context.now()));
