@@ -244,7 +244,7 @@ TEST_F(Health, AllIsWell) {
 TEST_F(Health, ACrashedDaemonWhoseLinksStillCountAsUpIsNoNetworkFault) {
   input.info.nodes[1].member = false;
   input.fencing = {{.target = "beta", .action = "reboot", .wait = FenceWait::kRestart}};
-  EXPECT_TRUE(has(found().at(0), "WRONG nodes the daemon of beta (2) has ended")) << found()[0];
+  EXPECT_TRUE(has(found().at(0), "WRONG nodes the daemon of beta has ended")) << found()[0];
 }
 
 TEST_F(Health, ANodeThatShutDownIsStoppedNotLost) {
@@ -253,12 +253,12 @@ TEST_F(Health, ANodeThatShutDownIsStoppedNotLost) {
   state.append_attribute("id") = "2";
   state.append_attribute("incarnation") = "12";
   state.append_attribute("expected") = "down";
-  EXPECT_EQ(found().front(), "WRONG nodes beta (2) is stopped: it shut down cleanly");
+  EXPECT_EQ(found().front(), "WRONG nodes beta is stopped: it shut down cleanly");
   state.attribute("expected") = "member";
-  EXPECT_EQ(found().front(), "WRONG nodes beta (2) is lost");
+  EXPECT_EQ(found().front(), "WRONG nodes beta is lost");
   state.attribute("expected") = "down";
   state.remove_attribute("incarnation");
-  EXPECT_EQ(found().front(), "WRONG nodes beta (2) is lost") << "it was fenced";
+  EXPECT_EQ(found().front(), "WRONG nodes beta is lost") << "it was fenced";
 }
 
 TEST(FailedResources, EachNodeHasItsNewestReason) {
@@ -313,31 +313,32 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.info.delays = 3; }, "note ring the membership thread ran late 3 times"},
       {[](auto& in) { in.info.key_waiting_for = {2}; }, "note ring a key rotation is waiting"},
       {[](auto& in) { in.info.peers[0].quarantine_ms = 8200; },
-       "WRONG nodes beta (2) left 0 times recently and is kept out for 9 s"},
+       "WRONG nodes beta left 0 times recently and is kept out for 9 s"},
       {[](auto& in) {
          in.info.nodes[1].member = false;
          in.info.peers[0].levels = {1, 1};
        },
-       "WRONG nodes beta (2) is kept out: it supports level 1 of the protocol, this node level 2"},
-      {[](auto& in) { in.info.peers[0].flaps = 2; }, "note nodes beta (2) left 2 times recently"},
+       "WRONG nodes beta is kept out: it supports level 1 of the protocol, this node level 2"},
+      {[](auto& in) { in.info.peers[0].flaps = 2; }, "note nodes beta left 2 times recently"},
       {[](auto& in) { in.info.nodes[1].member = in.info.peers[0].heard = false; },
-       "WRONG nodes beta (2) is lost"},
+       "WRONG nodes beta is lost"},
       {[](auto& in) { in.info.nodes[1].member = false; },
-       "WRONG nodes beta (2) is running and reachable from this node, but another node cannot"},
+       "WRONG nodes beta is running and reachable from this node, but another node cannot"},
       {[](auto& in) { in.info.nodes[1].member = in.info.peers[0].hears_us = false; },
-       "WRONG nodes beta (2) reaches this node, but does not receive"},
+       "WRONG nodes beta reaches this node, but does not receive"},
       {[](auto& in) {
          in.info.nodes[1].member = false;
          in.info.nodes[1].joins = 0;
          in.info.peers[0].heard = false;
        },
-       "WRONG nodes beta (2) was not seen"},
-      {[](auto& in) { in.info.quorate = false; }, "WRONG quorum none: 3 of 3 votes"},
+       "WRONG nodes beta was not seen"},
+      {[](auto& in) { in.info.quorate = false; },
+       "WRONG quorum this partition has no quorum: it has 3 of 3 votes"},
       {[](auto& in) {
          in.info.quorate = false;
          in.info.waiting_for_all = true;
        },
-       "WRONG quorum none yet: wait_for_all"},
+       "WRONG quorum there is none yet: wait_for_all"},
       {[](auto& in) { in.info.votes = 2; }, "note quorum 2 of 3 votes, 2 needed: losing one more node"},
       {[](auto& in) { in.info.device_votes = 1; }, "WRONG quorum the quorum device does not vote"},
       {[](auto& in) {
@@ -441,7 +442,8 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
 
   input.info.quorate = false;
   input.info.waiting_for_all = true;
-  EXPECT_TRUE(has(said("quorum"), "quorum.cancel_wait_for_all u8 1")) << said("quorum");
+  EXPECT_TRUE(has(said("quorum"), "--confirm gamma; corosync-cmapctl -s quorum.cancel_wait_for_all u8 1"))
+      << said("quorum");
   input.info.waiting_for_all = false;
   input.info.votes = 1;
   EXPECT_TRUE(has(said("quorum"), "corosync-quorumtool -e 1")) << said("quorum");
@@ -514,12 +516,12 @@ TEST_F(Health, WhyANodesFramesAreRefusedIsWhatIsWrong) {
                                        {"twin", "a nodeid of its own"},
                                        {"impostor", "compare the nodelist"}}) {
     input.info.refused = {{"node 3", "replay", 99}, {"node 3", reason, 9}, {"node 3", "auth", 99}};
-    EXPECT_TRUE(has(of_nodes(), "gamma (3) is kept out, its frames are refused: ")) << of_nodes();
+    EXPECT_TRUE(has(of_nodes(), "gamma is kept out, its frames are refused: ")) << of_nodes();
     EXPECT_TRUE(has(of_nodes(), remedy)) << of_nodes();
     EXPECT_EQ(found().size(), 4U) << "and three notes";
   }
   input.info.refused = {{"node 3", "replay", 99}};
-  EXPECT_TRUE(has(of_nodes(), "gamma (3) is lost")) << of_nodes();
+  EXPECT_TRUE(has(of_nodes(), "gamma is lost")) << of_nodes();
   input.info.refused = {{"10.0.0.9", "twin", 9}};
   input.info.peers[1].heard = true;
   EXPECT_TRUE(has(of_nodes(), "another host uses this node's id; give each node a nodeid")) << of_nodes();

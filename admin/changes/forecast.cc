@@ -72,9 +72,8 @@ std::vector<pengine::Decision> feasible_decisions(const cib::Document& document,
     };
     if (step.blocked || (of(possible) == of(planned) && !faults.unfenceable.contains(step.from))) continue;
     step.blocked = of(possible) == 0;
-    step.reason =
-        fmt::format("{}{} cannot be fenced", step.blocked ? "" : "it is begun and not finished, because ",
-                    fmt::join(faults.unfenceable, ", "));
+    step.reason = fmt::format("{} cannot be fenced{}", fmt::join(faults.unfenceable, ", "),
+                              step.blocked ? "" : ", so this step begins and does not end");
     step.text += fmt::format("  ({}{})", step.blocked ? "blocked: " : "", step.reason);
   }
   return std::move(plan.decisions);

@@ -30,7 +30,6 @@ std::vector<Fix> fixes_for(const cib::fencing::Obstacles& obstacles) {
       fixes.push_back({Fix::Kind::kStart, obstacle.detail});
     else if (obstacle.kind != kBanned)
       fixes.push_back({Fix::Kind::kEdit, obstacle.device});
-    if (obstacle.kind == kFailed) fixes.push_back({Fix::Kind::kCleanup, obstacle.device});
   }
   return fixes;
 }

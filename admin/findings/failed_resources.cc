@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include "base/shell_quoted.h"
 #include "cib/document/values.h"
@@ -19,33 +18,13 @@
 namespace systole::cli {
 namespace {
 
-using NewestFailures = std::map<std::string, const OperationView*>;  // By node.
-
-// "n1, n3 (start: disk full); n2 (monitor: query timed out)"
-std::string failures_text(const NewestFailures& failures) {
-  std::vector<std::pair<std::string, std::vector<std::string>>> nodes_by_reason;
-  for (const auto& [node, failure] : failures) {
-    const std::string reason =
-        failure->exit_reason.empty() ? failure->task : failure->task + ": " + failure->exit_reason;
-    auto same = std::ranges::find_if(nodes_by_reason, [&](const auto& each) { return each.first == reason; });
-    if (same == nodes_by_reason.end()) same = nodes_by_reason.insert(same, {reason, {}});
-    same->second.push_back(node);
-  }
-  std::vector<std::string> parts;
-  parts.reserve(nodes_by_reason.size());
-  for (const auto& [reason, nodes] : nodes_by_reason)
-    parts.push_back(fmt::format("{} ({})", fmt::join(nodes, ", "), reason));
-  return fmt::format("{}", fmt::join(parts, "; "));
-}
-
-// A failure that expires was planned for, unless it is a start that will probably fail again. Whether a fence
-// device is missed on a node is for the check of fencing to say.
-Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool expires, bool fence_device) {
+// A failure that expires was planned for, unless it is a start that will probably fail again.
+Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool expires) {
   const std::string task = ban.failure ? ban.failure->operation : "";
   const std::string reason = ban.failure ? ban.failure->exit_reason : "";
   const std::string cause =
       task.empty() ? "" : fmt::format(" ({}{}{})", task, reason.empty() ? "" : ": ", reason);
-  return {fence_device || (expires && task != "start") ? Finding::Grade::kNote : Finding::Grade::kWrong,
+  return {expires && task != "start" ? Finding::Grade::kNote : Finding::Grade::kWrong,
           "resource",
           printable(fmt::format("{} runs, but its failures keep it off {}{}", id, ban.node, cause)),
           printable(fmt::format("fix the cause on that node, and then {}run: crm resource cleanup {} {}",
@@ -69,26 +48,38 @@ bool is_ban_by_failure(const pengine::Reason& reason, const ClusterView& view) {
 
 }  // namespace
 
-std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info) {
-  std::set<std::string> wanted, working;
+std::string failures_text(const FailuresByNode& failures) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> nodes_by_reason;
+  for (const auto& [node, failure] : failures) {
+    const std::string reason =
+        failure.exit_reason.empty() ? failure.task : failure.task + ": " + failure.exit_reason;
+    auto same = std::ranges::find_if(nodes_by_reason, [&](const auto& each) { return each.first == reason; });
+    if (same == nodes_by_reason.end()) same = nodes_by_reason.insert(same, {reason, {}});
+    same->second.push_back(node);
+  }
+  std::vector<std::string> parts;
+  parts.reserve(nodes_by_reason.size());
+  for (const auto& [reason, nodes] : nodes_by_reason)
+    parts.push_back(fmt::format("{} ({})", fmt::join(nodes, ", "), reason));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::string failed_everywhere_text(const std::string& id, const FailuresByNode& failures,
+                                   const std::vector<std::string>& members) {
+  const bool everywhere =
+      std::ranges::all_of(members, [&](const std::string& node) { return failures.contains(node); });
+  return fmt::format("{} is not running and has failed on {}{}", id, everywhere ? "all nodes: " : "",
+                     failures_text(failures));
+}
+
+Findings blocked_findings(const pengine::ClusterStatus& status) {
   std::map<std::string, std::set<std::string>> blocked_on;
-  for (const ResourceStatus& resource : view.status.resources) {
-    for (const ResourceStatus* primitive : resource.primitives()) {
-      if (!primitive->disabled && !primitive->orphaned) wanted.insert(cib::configured_id(primitive->id));
-      if (primitive->active() && !primitive->failed) working.insert(cib::configured_id(primitive->id));
+  for (const ResourceStatus& resource : status.resources)
+    for (const ResourceStatus* primitive : resource.primitives())
       if (primitive->blocked && primitive->active() && (primitive->failed || primitive->nodes.size() > 1))
         blocked_on[cib::configured_id(primitive->id)].insert(primitive->nodes.begin(),
                                                              primitive->nodes.end());
-    }
-  }
-  std::map<std::string, NewestFailures> failed_on;
-  for (const OperationView& failure : view.failures) {
-    const OperationView*& newest = failed_on[cib::configured_id(failure.resource)][failure.node];
-    if (newest == nullptr ||
-        std::tie(newest->last_change, newest->call) < std::tie(failure.last_change, failure.call))
-      newest = &failure;
-  }
-  std::vector<Finding> findings;
+  Findings findings;
   findings.reserve(blocked_on.size());
   for (const auto& [id, nodes] : blocked_on)
     findings.push_back(
@@ -104,16 +95,34 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
          Finding::Kind::kBlocked,
          id,
          {{Fix::Kind::kCleanup, id}}});
+  return findings;
+}
+
+std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info) {
+  std::set<std::string> wanted, working;
+  for (const ResourceStatus& resource : view.status.resources) {
+    for (const ResourceStatus* primitive : resource.primitives()) {
+      if (!primitive->disabled && !primitive->orphaned) wanted.insert(cib::configured_id(primitive->id));
+      if (primitive->active() && !primitive->failed) working.insert(cib::configured_id(primitive->id));
+    }
+  }
+  std::vector<OperationView> failures = view.failures;
+  std::ranges::stable_sort(failures, {},
+                           [](const OperationView& op) { return std::pair(op.last_change, op.call); });
+  std::map<std::string, FailuresByNode> failed_on;
+  for (const OperationView& failure : failures)
+    failed_on[cib::configured_id(failure.resource)][failure.node] = {failure.task, failure.exit_reason};
+  std::vector<std::string> members;
+  for (const ClusterInfo::Node& node : info.nodes)
+    if (node.member) members.push_back(node.name);
+  Findings findings = blocked_findings(view.status);
   for (const auto& [id, nodes] : failed_on) {
-    if (!wanted.contains(id) || working.contains(id) || blocked_on.contains(id)) continue;
-    bool everywhere = true;
-    for (const ClusterInfo::Node& node : info.nodes)
-      everywhere = everywhere && (!node.member || nodes.contains(node.name));
+    if (!wanted.contains(id) || working.contains(id) || has_finding(findings, Finding::Kind::kBlocked, id))
+      continue;
     findings.push_back(
         {Finding::Grade::kWrong,
          "resource",
-         printable(fmt::format("{} is not running and has failed on {}{}", id,
-                               everywhere ? "all nodes: " : "", failures_text(nodes))),
+         printable(failed_everywhere_text(id, nodes, members)),
          printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}",
                                shell_quoted(id))),
          Finding::Kind::kNotRunning,
@@ -159,8 +168,12 @@ std::vector<Finding> kept_off_findings(const cib::Document& document, const Clus
       continue;
     const pugi::xml_node resource = find_resource(document, id);
     const auto timeout = cib::parse_duration(resolver.meta(resource).get("failure-timeout"));
-    const bool fence_device = std::string_view(resource.attribute("class").value()) == "stonith";
-    findings.push_back(kept_off_finding(id, ban, timeout && timeout->count() > 0, fence_device));
+    // Whether a fencing device is missed on a node is for device_failure_findings() to say.
+    if (cib::agent_part(document, resource, "class") == "stonith") continue;
+    Finding& finding = findings.emplace_back(kept_off_finding(id, ban, timeout && timeout->count() > 0));
+    finding.cause = printable("its failures keep it off " + ban.node);
+    if (const pugi::xml_node top = cib::top_resource(resource); top != resource)
+      finding.group = top.attribute("id").value();
   }
   return findings;
 }

@@ -1,6 +1,7 @@
 #include "admin/findings/health.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <map>
 #include <set>
@@ -10,6 +11,7 @@
 #include "admin/findings/crash_loops.h"
 #include "admin/findings/dropped_changes.h"
 #include "admin/findings/failed_resources.h"
+#include "admin/findings/fence_devices.h"
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
 #include "admin/findings/idle_constraints.h"
@@ -43,6 +45,8 @@ constexpr unsigned kSmallestPacket = 1280;
 
 bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
 
+std::string times_text(std::uint64_t count) { return count == 1 ? "once" : fmt::format("{} times", count); }
+
 const char* absence(const ClusterInfo::Node& node) {
   return node.joins > 0 ? "is lost" : "was not seen since this node's start";
 }
@@ -73,6 +77,7 @@ class Checks {
     for (const std::string& warning : info_.warnings)
       wrong({kDaemonWarning}, printable(warning),
             "correct the cause on this node; the next success clears this");
+    add_outages();
     return std::move(findings_);
   }
 
@@ -157,13 +162,16 @@ class Checks {
   void check_refused();
   void check_clock();
   void check_cib(const pengine::ClusterStatus& status);
+  void check_services(const pengine::ClusterStatus& status);
   void check_fencing(const pengine::ClusterStatus& status);
+  void add_outages();
 
   const HealthInput& in_;
   const ClusterInfo& info_;
   std::vector<Finding> findings_;
   const char* area_ = "";
   bool clean_ = true;
+  std::set<std::string> doubted_;  // Nodes whose fencing depends on a device that has failed.
 };
 
 void Checks::check_ring() {
@@ -188,7 +196,7 @@ void Checks::check_ring() {
           "raise totem.token in corosync.conf and run: crm cluster reload; find out which host or network is "
           "slow");
   if (info_.delays > 0)
-    note(fmt::format("the membership thread ran late {} times, at worst {} ms", info_.delays,
+    note(fmt::format("the membership thread ran late {}, at worst {} ms", times_text(info_.delays),
                      info_.worst_delay_us / 1000),
          "this host was overloaded or paused: check its load and its hypervisor");
   if (!info_.key_waiting_for.empty())
@@ -230,13 +238,13 @@ void Checks::check_nodes() {
   check_confs();
   const bool twin = std::ranges::any_of(info_.refused, [](const auto& r) { return r.reason == "twin"; });
   for (const auto& node : info_.nodes) {
-    const std::string name = node_name(info_, node.id);
+    const std::string name = printable(plain_name(node.id));
     const Topic absent{kNodeAbsent, plain_name(node.id)};
     const auto* seen = peer(node.id);
     const FenceEvent* fencing = node.member ? nullptr : pending_fencing(in_.fencing, node.name);
     if (seen != nullptr && seen->quarantine_ms > 0) {
       wrong(absent,
-            fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
+            fmt::format("{} left {} recently and is kept out for {} s more", name, times_text(seen->flaps),
                         (seen->quarantine_ms + 999) / 1000),
             "find out why it flaps (its links, its load, its log); it is admitted again after that time");
     } else if (!node.member && seen != nullptr && info_.shares_no_level(*seen)) {
@@ -281,7 +289,8 @@ void Checks::check_nodes() {
       wrong(absent, fmt::format("{} {}", name, absence(node)),
             "start it (crm cluster start there), or look at the links to it");
     } else if (seen != nullptr && seen->flaps > 0) {
-      note(fmt::format("{} left {} times recently", name, seen->flaps), "look at its links, load and log");
+      note(fmt::format("{} left {} recently", name, times_text(seen->flaps)),
+           "look at its links, load and log");
     }
   }
   if (in_.document != nullptr) {
@@ -333,15 +342,20 @@ void Checks::check_quorum() {
   begin("quorum");
   const bool may_be_off = !missing_runs() && !confs_differ();
   if (!info_.quorate && info_.waiting_for_all) {
+    std::vector<std::string> absent;
+    for (const auto& node : info_.nodes)
+      if (!node.member) absent.push_back(plain_name(node.id));
     wrong({kNoQuorum},
-          fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
+          fmt::format("there is none yet: wait_for_all waits until all {} nodes have been seen",
+                      info_.nodes.size()),
           !may_be_off ? votes_remedy()
                       : fmt::format("start the missing nodes; if you have verified that they are off: {}",
-                                    pengine::kCancelWaitForAll));
+                                    pengine::start_without(absent)));
     if (may_be_off && info_.votes >= info_.threshold) findings_.back().fixes = {{Fix::Kind::kStopWaiting}};
   } else if (!info_.quorate) {
     wrong({kNoQuorum},
-          fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
+          fmt::format("this partition has no quorum: it has {} of {} votes, and needs {}", info_.votes,
+                      info_.expected_votes, info_.threshold),
           votes_remedy());
     if (may_be_off && members() < info_.nodes.size())
       findings_.back().remedy +=
@@ -384,9 +398,12 @@ void Checks::check_networks() {
                                         [](const std::string& address) { return !address.empty(); });
     if (networks <= 1) single.push_back(node_name(info_, node.id));
   }
+  const std::vector<std::string>& addresses = info_.nodes.front().addresses;
+  const int free_link = addresses.size() > 1 && addresses.front().empty() ? 0 : 1;
   if (single.size() == info_.nodes.size())
-    note("there is one network only: its loss splits the cluster",
-         "give every node a ring1_addr in corosync.conf and run: crm cluster reload");
+    note(
+        "there is one network only: its loss splits the cluster",
+        fmt::format("give every node a ring{}_addr in corosync.conf and run: crm cluster reload", free_link));
   else if (!single.empty())
     note(fmt::format("{} {} only one network, and the others have more: its loss isolates {}",
                      fmt::join(single, ", "), single.size() == 1 ? "has" : "have",
@@ -474,16 +491,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
     return append(findings_, option_findings(document));
   }
   check_fencing(status);
-  append(findings_, stop_failure_findings(document, local_time(in_.now)));
-  if (!status.failures.empty() || status.blocked > 0) {
-    const ClusterView view = view_cluster(document, in_.now);
-    append(findings_, failed_resource_findings(view, info_));
-    append(findings_, kept_off_findings(document, view, local_time(in_.now)));
-  }
-  // Before there is a DC, the status section does not say who is here.
-  if (!info_.dc.empty() && std::ranges::any_of(status.nodes, &pengine::NodeStatus::online))
-    for (Finding& each : outage_of_services(document, status, local_time(in_.now)))
-      if (!has_finding(findings_, each.kind, each.object)) findings_.push_back(std::move(each));
+  check_services(status);
   append(findings_, agent_findings(document, local_time(in_.now)));
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));
@@ -491,6 +499,23 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
   append(findings_, idle_constraint_findings(document, local_time(in_.now)));
+}
+
+void Checks::check_services(const pengine::ClusterStatus& status) {
+  const cib::Document& document = *in_.document;
+  const LocalTime now = local_time(in_.now);
+  append(findings_, stop_failure_findings(document, now));
+  for (Finding& each : status.blocked > 0 ? blocked_findings(status) : Findings())
+    if (!has_finding(findings_, kBlocked, each.object)) findings_.push_back(std::move(each));
+  if (!status.failures.empty())
+    append(findings_, kept_off_findings(document, view_cluster(document, in_.now), now));
+  // Before there is a DC, the status section does not say who is here.
+  if (info_.dc.empty() || std::ranges::none_of(status.nodes, &pengine::NodeStatus::online)) return;
+  const auto ahead = info_.clock_ahead_ms.find(info_.dc);  // The history is stamped by the DC's clock.
+  const WallTime at_dc = in_.now + Milliseconds(ahead == info_.clock_ahead_ms.end() ? 0 : ahead->second);
+  for (Finding& each : service_findings(document, status, local_time(at_dc), in_.fencing))
+    if (each.kind != kNotRunning || status.blocked == 0 || !has_finding(findings_, kBlocked, each.object))
+      findings_.push_back(std::move(each));
 }
 
 void Checks::check_fencing(const pengine::ClusterStatus& status) {
@@ -508,10 +533,12 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
           "configure one: crm ra list stonith; crm configure primitive ... stonith:...",
           {{Fix::Kind::kAddDevice}});
   else
-    for (Finding& node : unfenceable_node_findings(*in_.document, now)) {
-      findings_.push_back(std::move(node));
-      clean_ = false;
-    }
+    for (Findings& found :
+         std::array{unfenceable_node_findings(*in_.document, now),
+                    device_failure_findings(paths, *in_.document), shared_machine_findings(paths)})
+      for (Finding& each : found) add(std::move(each));
+  for (const pengine::NodeStatus& node : status.nodes)
+    if (!paths.doubts(node.name).empty()) doubted_.insert(node.name);
   for (const pengine::NodeStatus& node : status.nodes) {
     const ClusterInfo::Node* known = info_.find(node.name);
     if (!status.properties.fencing || !node.unclean || info_.dc.empty() ||
@@ -528,28 +555,26 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
   }
   good(devices.empty() && info_.nodes.size() > 1
            ? "by watchdog"
-           : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));
+           : fmt::format("{} device{} without a recorded failure; crm fencing check tests devices",
+                         devices.size(), devices.size() == 1 ? "" : "s"));
+}
+
+// The daemon's forecast takes every device to work, but it knows what the devices have listed.
+void Checks::add_outages() {
+  for (Finding each : in_.outages) {
+    if (has_finding(findings_, kUnfenceable, each.object)) continue;
+    if (each.grade == Grade::kGood && doubted_.contains(each.object)) {
+      each.grade = Grade::kNote;
+      each.text += "; this holds only if a device works that has failed";
+      each.remedy = "see the entries on fencing";
+    }
+    findings_.push_back(std::move(each));
+  }
 }
 
 }  // namespace
 
-std::vector<Finding> check_health(const HealthInput& input) {
-  Findings findings = Checks(input).run();
-  // The daemon's forecast takes every device to work, but it knows what the devices have listed.
-  for (const Finding& each : input.outages)
-    if (!has_finding(findings, Finding::Kind::kUnfenceable, each.object)) findings.push_back(each);
-  return findings;
-}
-
-std::string health_text(const std::vector<Finding>& findings) {
-  std::string text;
-  for (const Finding& each : findings) {
-    const char* grade = each.grade == Grade::kGood ? "ok" : each.grade == Grade::kNote ? "note" : "WRONG";
-    text += fmt::format("{:<6} {:<8} {}\n", grade, each.area, each.text);
-    if (!each.remedy.empty()) text += fmt::format("{:<15} -> {}\n", "", each.remedy);
-  }
-  return text;
-}
+std::vector<Finding> check_health(const HealthInput& input) { return Checks(input).run(); }
 
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
                        const cib::Document& document, bool of_host) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/findings/finding.h"
+#include "admin/findings/finding_text.h"
 #include "admin/session/context.h"
 #include "admin/session/session.h"
 #include "cib/document.h"
@@ -42,6 +43,5 @@ std::vector<Finding> check_health(const HealthInput& input);
 // `of_host`, the secrets on every member. `info` is with the ring.
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
                        const cib::Document& document, bool of_host);
-std::string health_text(const std::vector<Finding>& findings);
 
 }  // namespace systole::cli

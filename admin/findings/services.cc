@@ -1,22 +1,22 @@
 #include "admin/findings/services.h"
 
 #include <fmt/ranges.h>
+
+#include "admin/findings/outage_words.h"
+#include "admin/session/daemon_words.h"
 #include "base/shell_quoted.h"
-#include "cib/document/values.h"
-#include "cib/rules/resolver.h"
-#include "pengine/analysis/explain.h"
+#include "cib/reading/resources.h"
+#include "pengine/analysis/service_review.h"
 #include "pengine/analysis/survey.h"
-#include "report/cause_text.h"
-#include "report/explain_text.h"
 #include "report/format/output.h"
-#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 namespace {
 
 // One configured primitive, with all its instances.
 struct ServiceState {
-  bool wanted = false, starting = false, active = false, wants_primary = false, promoted = false;
+  bool wanted = false, active = false, wants_primary = false, promoted = false;
+  std::string target_role;
 };
 using ServiceStates = std::map<std::string, ServiceState>;
 
@@ -33,8 +33,8 @@ void add_states(const pengine::ResourceStatus& resource, bool wants_primary, Ser
   if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive || !resource.children.empty()) return;
   ServiceState& state = states[cib::configured_id(resource.id)];
   state.wanted |= !resource.disabled && !resource.left_alone;
-  state.active |= !resource.nodes.empty() && !resource.on_unclean;
-  state.starting |= resource.pending == "Starting";
+  state.active |= !resource.nodes.empty() && !resource.on_unclean && !resource.failed;
+  state.target_role = resource.target_role;
   state.wants_primary |= wants_primary;
   state.promoted |= resource.role == pengine::Role::kPromoted && !resource.on_unclean;
 }
@@ -45,115 +45,102 @@ ServiceStates states_of(const pengine::ClusterStatus& status) {
   return states;
 }
 
-struct ServiceOutage {
-  std::string id;
-  bool of_primary = false;  // It runs, and nothing is promoted.
-  std::string cause;
-  bool expected = false;  // It is about to end, or is meant to be.
-};
-
-// What speaks against each node, or against promoting there.
-void add_objections(const pengine::Reasons& reasons, const pengine::InstancePlacement& placement,
-                    ServiceOutage& outage, std::set<std::string>& objections) {
-  const pengine::Explanation whole{
-      .resource = outage.id, .quorum = reasons.quorum, .symmetric = reasons.symmetric};
-  pengine::InstanceExplanation instance{placement};
-  for (const pengine::NodeVerdict& verdict : placement.nodes) {
-    pengine::NodeExplanation node{verdict, verdict.node == placement.to};
-    for (const pengine::Reason& reason : reasons.records) {
-      if (reason.resource != placement.resource || reason.node != verdict.node ||
-          (!outage.of_primary && reason.score > -pengine::kInfinity))
-        continue;
-      node.reasons.push_back(reason);
-    }
-    if (!outage.of_primary)
-      objections.insert(fmt::format("{}: {}", verdict.node,
-                                    fmt::join(report::placement_clauses(whole, instance, node), ", ")));
-    instance.nodes.push_back(std::move(node));
-  }
-  if (!outage.of_primary || placement.to.empty()) return;
-  const auto clauses = report::promotion_clauses(whole, instance);
-  objections.insert(clauses.empty() ? placement.to + ": it has no promotion score"
-                                    : fmt::format("{}: {}", placement.to, fmt::join(clauses, ", ")));
+std::optional<WallTime> moment_of(std::int64_t unix_seconds) {
+  return unix_seconds > 0 ? std::optional(WallTime(Seconds(unix_seconds))) : std::nullopt;
 }
 
-void find_cause(const pengine::Reasons& reasons, ServiceOutage& outage, bool by_node) {
-  const auto set_cause = [&](std::string cause) { outage.cause = std::move(cause); };
-  if (reasons.quorum.matters()) return set_cause(pengine::quorum_lack(reasons.quorum));
-  if (reasons.fencing_without_device) return set_cause("nothing is started without a fencing device");
-  if (const auto need = std::ranges::find(reasons.needs, outage.id, &pengine::Need::resource);
-      need != reasons.needs.end()) {
-    return set_cause(fmt::format("it needs {}{}{}", need->needed, need->needed_promoted ? " as primary" : "",
-                                 need->source.empty() ? "" : " (" + need->source + ")"));
+std::vector<pengine::FencingRecord> fencing_records(const std::vector<FenceEvent>& events) {
+  using enum pengine::FencingRecord::State;
+  std::vector<pengine::FencingRecord> records;
+  for (const FenceEvent& event : events) {
+    if (event.called_off || was_withdrawn(event) || !event.instead_of.empty()) continue;
+    records.push_back({event.target, event.action == "on",
+                       event.pending()                      ? kPending
+                       : event.succeeded && !event.survived ? kSucceeded
+                                                            : kFailed,
+                       event.pending() ? event.since : event.completed});
   }
-  std::set<std::string> objections;
-  for (const pengine::InstancePlacement& placement : reasons.placements) {
-    if (placement.configured != outage.id) continue;
-    for (const pengine::BlockedAction& blocked : reasons.blocked)
-      if (blocked.resource == placement.resource && blocked.task == (outage.of_primary ? "promote" : "start"))
-        return set_cause(blocked.reason);
-    if (outage.of_primary ? placement.next_role == "Promoted" : !placement.to.empty()) {
-      const auto unclean = std::ranges::find(placement.nodes, pengine::NodeVerdict::State::kUnclean,
-                                             &pengine::NodeVerdict::state);
-      outage.expected = unclean == placement.nodes.end();
-      return set_cause(outage.expected ? fmt::format("it has yet to be {} on {}",
-                                                     outage.of_primary ? "promoted" : "started", placement.to)
-                                       : "it waits for the fencing of " + unclean->node);
-    }
-    if (by_node && (outage.of_primary || objections.empty()))
-      add_objections(reasons, placement, outage, objections);
-  }
-  set_cause(objections.empty() ? "no node is eligible" : fmt::format("{}", fmt::join(objections, "; ")));
+  return records;
 }
 
-// The resources that a ticket or a date rule keeps down, and all that need them.
-std::set<std::string> down_on_purpose(const cib::Document& document, const pengine::Reasons& reasons) {
-  std::set<std::string> timed, down;
-  for (const pugi::xpath_node& owner :
-       document.section("constraints").select_nodes(".//*[.//date_expression]"))
-    if (const std::string id = owner.node().attribute("id").value(); !id.starts_with("cli-"))
-      timed.insert(id);
-  for (const pengine::Reason& reason : reasons.records)
-    if (reason.score <= -pengine::kInfinity &&
-        (reason.cause == pengine::Cause::kTicket ||
-         (reason.cause == pengine::Cause::kLocation && timed.contains(reason.id))))
-      down.insert(cib::configured_id(reason.resource));
-  for (std::size_t known = 0; std::exchange(known, down.size()) != down.size();)
-    for (const pengine::Need& need : reasons.needs)
-      if (down.contains(need.needed)) down.insert(need.resource);
-  return down;
-}
-
-std::vector<ServiceOutage> service_outages(const cib::Document& document,
-                                           const pengine::ClusterStatus& status, LocalTime now) {
-  constexpr std::size_t kMostDetailed = 100;  // Each reads all of the scheduler's records.
-  std::vector<ServiceOutage> outages;
-  cib::rules::Resolver resolver(document.root(), now);
-  for (const auto& [id, state] : states_of(status)) {
-    if (!state.wanted || status.properties.stop_all ||
-        (state.active && (state.promoted || !state.wants_primary)))
-      continue;
-    const auto meta =
-        state.active ? resolver.meta(find_resource(document, id), "") : cib::rules::AttributeMap();
-    if (meta.get("promoted-max", meta.get("master-max")) != "0")
-      outages.push_back({id, state.active, "", state.starting});
+Finding lone_primary_finding(const pengine::LonePrimary& lone) {
+  std::vector<std::string> causes;
+  bool lacks_score = false;
+  for (const pengine::LonePrimary::Replica& replica : lone.replicas) {
+    lacks_score |= replica.constraint.empty();
+    causes.push_back(!replica.constraint.empty() ? fmt::format("constraint {} forbids a promotion on {}",
+                                                               replica.constraint, replica.node)
+                     : replica.score ? fmt::format("the promotion score on {} is {}", replica.node,
+                                                   pengine::score_text(*replica.score))
+                                     : fmt::format("the replica on {} has no promotion score", replica.node));
   }
-  if (outages.empty()) return outages;
-  const auto reasons =
-      pengine::schedule(document, {.now = now, .reasons = true, .attributes = false}).reasons;
-  for (std::size_t i = 0; i < outages.size(); ++i) find_cause(*reasons, outages[i], i < kMostDetailed);
-  const std::set<std::string> intended = down_on_purpose(document, *reasons);
-  for (ServiceOutage& outage : outages) outage.expected |= intended.contains(outage.id);
-  return outages;
+  for (const std::string& node : lone.failed_on) causes.push_back("failures keep it off " + node);
+  if (causes.empty()) causes.emplace_back("no replica runs");
+  const std::string id = shell_quoted(lone.id);
+  const std::string remedy =
+      lone.excused && lone.until > 0 ? "wait: it counts as wrong after " + ctime_text(lone.until)
+      : lacks_score
+          ? fmt::format(
+                "an agent gives a promotion score only to a replica with current data: check the "
+                "replication, and give the replica a new copy if it cannot catch up; see crm_mon -1A "
+                "and journalctl SYSTOLE_RESOURCE={}",
+                id)
+          : fmt::format("crm explain {} gives the reasons for each node", id);
+  return {.grade = lone.excused ? Finding::Grade::kNote : Finding::Grade::kWrong,
+          .area = "resource",
+          .text = printable(fmt::format("no replica of {} could take over from the primary on {}: {}",
+                                        lone.id, lone.node, fmt::join(causes, "; "))),
+          .remedy = printable(remedy),
+          .kind = Finding::Kind::kNoTakeover,
+          .object = lone.id,
+          .fixes = {{Fix::Kind::kExplain, lone.id}},
+          .cause = printable(fmt::format("{}", fmt::join(causes, "; "))),
+          .group = lone.group};
 }
 
-Finding finding_of(const ServiceOutage& outage, const char* what) {
-  return {outage.expected ? Finding::Grade::kNote : Finding::Grade::kWrong,
-          "resource",
-          printable(fmt::format("{} {}: {}", outage.id, what, outage.cause)),
-          printable(fmt::format("crm explain {} lists the changes that would help", outage.id)),
-          outage.of_primary ? Finding::Kind::kNoPrimary : Finding::Kind::kNotRunning,
-          outage.id};
+Finding resource_loop_finding(const pengine::CrashLoop& loop) {
+  const pengine::NamedAction& last = loop.last;
+  return {.grade = Finding::Grade::kWrong,
+          .area = "resource",
+          .text = printable(fmt::format("{} fails again and again on {} ({}{}); its fail count there is {}",
+                                        last.resource, last.node, last.task,
+                                        last.exit_reason.empty() ? "" : ": " + last.exit_reason,
+                                        pengine::score_text(loop.count))),
+          .remedy = printable(
+              fmt::format("find the cause in that node's log (journalctl SYSTOLE_RESOURCE={}); this "
+                          "ends at {} unless it fails again",
+                          shell_quoted(last.resource), ctime_text(loop.until))),
+          .kind = Finding::Kind::kCrashLoop,
+          .object = last.resource,
+          .fixes = {{Fix::Kind::kEdit, last.resource}},
+          .since = moment_of(loop.since),
+          .cause = printable("it fails again and again on " + last.node),
+          .group = loop.group};
+}
+
+Finding stuck_finding(const pengine::NamedAction& action) {
+  return {.grade = Finding::Grade::kWrong,
+          .area = "resource",
+          .text = printable(fmt::format("{} has been pending since {}, far beyond its timeout",
+                                        action_words(action), ctime_text(action.time))),
+          .remedy = printable(fmt::format(
+              "see the logs of {} and of the DC; to have it probed anew: crm resource refresh {} {}",
+              action.node, shell_quoted(action.resource), shell_quoted(action.node))),
+          .kind = Finding::Kind::kStuckAction,
+          .object = action.resource,
+          .fixes = {{Fix::Kind::kRefresh, action.resource, action.node}},
+          .since = moment_of(action.time),
+          .cause = printable("an action is stuck on " + action.node)};
+}
+
+constexpr std::size_t kMostDetailedOutages = 100;
+
+// A promotion is asked for, and will not happen.
+bool asks_in_vain(const ServiceState& state, const pengine::Plan& plan, const std::string& id) {
+  return state.wanted && state.active && state.wants_primary && !state.promoted &&
+         std::ranges::none_of(plan.decisions, [&](const pengine::Decision& step) {
+           return step.next_role == "Promoted" && !step.blocked && cib::without_instance(step.resource) == id;
+         });
 }
 
 cib::Document settled(const cib::Document& document, LocalTime now, const pengine::Votes& votes) {
@@ -164,12 +151,18 @@ cib::Document settled(const cib::Document& document, LocalTime now, const pengin
 
 }  // namespace
 
-Findings outage_of_services(const cib::Document& document, const pengine::ClusterStatus& status,
-                            LocalTime now) {
+Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
+                          const std::vector<FenceEvent>& fencing) {
+  if (!pengine::needs_review(status)) return {};
+  const pengine::ServiceReview review = pengine::review_services(document, now, fencing_records(fencing));
   Findings findings;
-  for (const ServiceOutage& outage : service_outages(document, status, now))
-    findings.push_back(
-        finding_of(outage, outage.of_primary ? "has no primary" : "should run, and runs on no member"));
+  for (const pengine::Outage& outage : review.outages)
+    findings.push_back(outage_finding(
+        outage, review.reasons, outage.of_primary ? "has no primary" : "should run, and runs on no member",
+        findings.size() < kMostDetailedOutages));
+  std::ranges::transform(review.lone_primaries, std::back_inserter(findings), lone_primary_finding);
+  std::ranges::transform(review.crash_loops, std::back_inserter(findings), resource_loop_finding);
+  std::ranges::transform(review.stuck, std::back_inserter(findings), stuck_finding);
   return findings;
 }
 
@@ -182,17 +175,26 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
     return state.wanted && state.active &&
            (step.action == "Stop" || step.action == "Demote" || step.blocked || !first.plan.fence.empty());
   };
-  if (std::ranges::none_of(first.plan.decisions, takes_down)) return {};
-  const cib::Document then = settled(after, now, votes);
-  const auto outages = service_outages(then, pengine::cluster_status(then, now), now);
-  if (outages.empty()) return {};
+  const auto lacks_primary = [&](const auto& each) {
+    return asks_in_vain(each.second, first.plan, each.first);
+  };
+  if (std::ranges::none_of(first.plan.decisions, takes_down) && std::ranges::none_of(present, lacks_primary))
+    return {};
+  const pengine::ServiceReview review = pengine::review_services(settled(after, now, votes), now);
+  if (review.outages.empty()) return {};
   ServiceStates without = states_of(pengine::cluster_status(settled(before, now, votes), now));
   Findings findings;
-  for (const ServiceOutage& outage : outages) {
+  for (pengine::Outage outage : review.outages) {
+    const ServiceState &is = present[outage.id], &was = without[outage.id];
     const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
-    if (present[outage.id].*up && without[outage.id].*up)
-      findings.push_back(finding_of(outage, outage.of_primary ? "will have no primary after this change"
-                                                              : "will be stopped by this change"));
+    const bool loses = is.*up && was.*up;
+    const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
+    if (!is.wanted || outage.state == pengine::Outage::State::kIgnored || (!loses && !asks)) continue;
+    outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
+    findings.push_back(outage_finding(
+        outage, review.reasons,
+        outage.of_primary ? "will have no primary after this change" : "will be stopped by this change",
+        findings.size() < kMostDetailedOutages));
   }
   return findings;
 }
@@ -202,13 +204,15 @@ Findings survival_findings(const cib::Document& document, LocalTime now, const p
   constexpr std::size_t kMostWork = 50'000, kMostNamed = 10;
   const std::size_t nodes = pengine::living_nodes(document).size() +
                             document.section("nodes").select_nodes("node[@type='remote']").size(),
-                    resources = primitives_in(document.section("resources")).size();
+                    resources = cib::primitives_in(document.section("resources")).size();
   if ((nodes + resources) * nodes * resources > kMostWork)
     return {{Finding::Grade::kNote, "failover",
              "single failures were not tried, because the cluster is large", "crm whatif --all-single"}};
   Findings findings;
   for (pengine::Casualty casualty : pengine::survey(document, now, {.votes = votes}).casualties) {
     if (casualty.lost.empty()) continue;
+    const std::string& name = casualty.faults.front().name;
+    const bool only_itself = casualty.lost == std::vector{name};
     if (const std::size_t all = casualty.lost.size(); all > kMostNamed) {
       casualty.lost.resize(kMostNamed);
       casualty.lost.push_back(fmt::format("and {} more", all - kMostNamed));
@@ -216,9 +220,11 @@ Findings survival_findings(const cib::Document& document, LocalTime now, const p
     const std::string fault = pengine::fault_text(casualty.faults.front());
     findings.push_back(
         {Finding::Grade::kNote, "failover",
-         printable(fmt::format("if {}, these are not recovered: {}", fault, fmt::join(casualty.lost, ", "))),
+         printable(only_itself ? fmt::format("if {} on its node, no other node takes it over", fault)
+                               : fmt::format("if {}, these are not recovered: {}", fault,
+                                             fmt::join(casualty.lost, ", "))),
          printable(fmt::format("crm whatif {} shows what happens", shell_quoted(fault))),
-         Finding::Kind::kNotSurvived, casualty.faults.front().name});
+         Finding::Kind::kNotSurvived, name});
   }
   return findings;
 }

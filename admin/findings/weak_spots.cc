@@ -80,6 +80,8 @@ Findings agent_findings(const cib::Document& document, LocalTime now) {
       for (const pugi::xml_node op : history) {
         auto finding = agent_finding(document, op, node);
         if (!finding) continue;
+        if (finding->kind == Finding::Kind::kMissingAgent)
+          finding->cause = printable("its agent is missing on " + node);
         if (finding->kind != Finding::Kind::kMissingAgent || finding->grade == Finding::Grade::kWrong ||
             !is_banned(document, now, finding->object, node))
           findings.push_back(std::move(*finding));
@@ -102,9 +104,11 @@ Findings intervention_findings(const cib::Document& document, const pengine::Clu
     note(kUnmanaged, "resource", "",
          "the cluster is in maintenance mode: nothing is started, stopped or recovered",
          "crm maintenance off", {Fix::Kind::kEndMaintenance});
-  if (status.properties.stop_all)
+  if (status.properties.stop_all) {
     note(kNotRunning, "resource", "", "stop-all-resources is set: no resource may run",
          "crm configure property stop-all-resources=false", {Fix::Kind::kAllowResources});
+    if (status.instances > status.disabled) findings.back().grade = Finding::Grade::kWrong;
+  }
   std::set<std::string> in_maintenance;
   for (const pengine::NodeStatus& node : status.nodes) {
     if (node.standby_on_fail)

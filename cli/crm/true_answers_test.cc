@@ -72,11 +72,26 @@ TEST_F(TrueAnswers, ADeviceThatIsBannedFromAllOthersFencesNobody) {
   expect_unfenceable("device f3 is banned from node1, node2", "location constraints");
 }
 
-TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsNotCountedOn) {
+TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
   fence_by("",
            {{"f3", "start", "node1", 0, 1}, {"f3", "start", "node2", 0, 1}, {"f3", "start", "node3", 0, 1}});
-  expect_unfenceable("device f3 has failed on node1, node2", "crm resource cleanup f3");
-  EXPECT_THAT(crm("whatif node3 dies"), HasSubstr("assumed: device f3 still fails"));
+  EXPECT_THAT(found(cli::Finding::Kind::kUnfenceable), IsEmpty());
+  EXPECT_THAT(found(cli::Finding::Kind::kDeviceFailed),
+              AllOf(HasSubstr("WRONG  fencing  device f3 has failed on node1, node2, node3"),
+                    HasSubstr("no other way to fence node3"), HasSubstr("crm resource cleanup f3")));
+  EXPECT_THAT(crm("whatif node3 dies"), HasSubstr("assumed: device f3 works, although its start failed"));
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  cluster_.info.nodes[2].member = false;
+  EXPECT_THAT(crm("explain app"), HasSubstr("device f3 has failed on node1, node2 (start"));
+}
+
+TEST_F(TrueAnswers, AnUnfencingIsCalledThatAndItsFailureIsNamed) {
+  crm("configure\nproperty stonith-enabled=true\nprimitive scsi stonith:x meta provides=unfencing\n"
+      "primitive pool Dummy\ncommit force\n");
+  cluster_.fencing = {{.target = "node1", .action = "on", .reason = "scsi: no reservation", .completed = 1}};
+  EXPECT_THAT(crm("explain pool"),
+              AllOf(HasSubstr("waits for unfencing of node"), Not(HasSubstr("confirmed down")),
+                    HasSubstr("node1 could not be unfenced: scsi: no reservation")));
 }
 
 TEST_F(TrueAnswers, WhatIfSaysThatOnlyADeviceKnowsItsHosts) {
@@ -128,7 +143,8 @@ TEST_F(TrueAnswers, HealthFindsWhatFailuresKeepOffANode) {
 
 TEST_F(TrueAnswers, ADeviceThatFailedOnItsOwnTargetIsOnlyANote) {
   fence_by("location own f3 100: node3", {{"f3", "start", "node3", 0, 1}});
-  EXPECT_THAT(found(cli::Finding::Kind::kTooManyFailures), HasSubstr("note   resource f3 runs"));
+  EXPECT_THAT(found(cli::Finding::Kind::kDeviceFailed),
+              HasSubstr("note   fencing  device f3 has failed on node3"));
   EXPECT_THAT(found(cli::Finding::Kind::kUnfenceable), IsEmpty());
 }
 
@@ -146,11 +162,14 @@ TEST_F(TrueAnswers, AStopNamesWhatStopsWithIt) {
             "WARNING: web will be stopped by this change: it needs db (order constraint o)\n");
 }
 
-TEST_F(TrueAnswers, AMissingPrimaryIsWrongUnlessItWasAskedFor) {
+TEST_F(TrueAnswers, AMissingPrimaryIsFoundUnlessItWasAskedFor) {
   configure("primitive db Dummy\nclone dbs db meta promotable=true");
-  EXPECT_THAT(found(cli::Finding::Kind::kNoPrimary), HasSubstr("WRONG  resource db has no primary"));
+  EXPECT_THAT(found(cli::Finding::Kind::kNoPrimary), HasSubstr("resource db has no primary"));
   crm("resource demote dbs");
   EXPECT_THAT(found(cli::Finding::Kind::kNoPrimary), IsEmpty());
+  EXPECT_THAT(crm("resource promote dbs"),
+              AllOf(HasSubstr("WARNING: db will have no primary after this change"),
+                    HasSubstr("allows no promotion")));
 }
 
 TEST_F(TrueAnswers, TheAgentOfARunningResourceChecksNewParameters) {

@@ -3,11 +3,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
+#include "admin/findings/fence_devices.h"
 #include "admin/findings/outage.h"
 #include "admin/session/plain_answers.h"
 #include "base/shell_quoted.h"
+#include "base/text.h"
 #include "cli/tool/output.h"
 #include "report/format/json_line.h"
 #include "report/status/fencing_words.h"
@@ -53,9 +56,19 @@ std::set<std::string> able_members(const FenceCheck::Target& target) {
   return able;
 }
 
+bool is_hypervisor_agent(std::string_view agent) {
+  constexpr std::array<std::string_view, 8> kPrefixes{"fence_virsh",  "fence_virt",      "fence_xvm",
+                                                      "fence_vmware", "fence_xenapi",    "fence_pve",
+                                                      "fence_vbox",   "external/libvirt"};
+  return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return agent.starts_with(prefix); });
+}
+
 class CheckJudge {
  public:
-  explicit CheckJudge(const FenceCheck& check) : check_(check) {}
+  CheckJudge(const FenceCheck& check, const cib::Document* document, LocalTime now)
+      : check_(check), document_(document) {
+    if (document != nullptr) paths_.emplace(*document, now);
+  }
 
   std::vector<Finding> run() {
     area_ = "cluster";
@@ -69,10 +82,58 @@ class CheckJudge {
     }
     for (const std::string& conflict : check_.conflicts()) wrong(conflict, "change one of these settings");
     for (const FenceCheck::Target& target : check_.targets()) judge(target);
+    if (paths_) judge_records();
     return std::move(findings_);
   }
 
  private:
+  // The readings are newer than a recorded failure, so they decide whether the device is wrong.
+  void judge_records() {
+    area_ = "cluster";
+    for (const Finding& each : device_failure_findings(*paths_, *document_))
+      if (asked_.contains(each.object))
+        note(each.text, "if it reads well above: crm resource cleanup " + shell_quoted(each.object));
+    for (const Finding& each : shared_machine_findings(*paths_))
+      if (std::ranges::any_of(each.fixes, [this](const Fix& fix) { return asked_.contains(fix.object); }))
+        wrong(each.text, each.remedy);
+  }
+
+  // Whether the device fails from a member for a node that it reads from another.
+  bool fails_from_some(const std::string& id) const {
+    for (const FenceCheck::Target& target : check_.targets()) {
+      for (const FenceCheck::Level& level : target.levels()) {
+        for (const FenceCheck::Device& device : level.devices()) {
+          const auto failed = std::ranges::count(device.readings(), Reading::FAILED, &Reading::state);
+          if (device.id() == id && failed > 0 && failed < device.readings_size()) return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  // Each hypervisor's device names all guests that can migrate, and finds only those that it runs now.
+  // Returns the device that finds the node in place of this one; empty if this is no such set-up.
+  std::string other_hypervisor(const FenceCheck::Target& target, const FenceCheck::Device& device) const {
+    if (!paths_ || !is_hypervisor_agent(device.agent()) ||
+        !paths_->registry().topology_of(target.node()).empty() ||
+        std::ranges::count(paths_->failures(), device.id(), &pengine::DeviceFailure::device) > 0)
+      return {};
+    const auto& devices = paths_->registry().devices;
+    const auto configured = devices.find(device.id());
+    if (configured == devices.end() ||
+        configured->second.hosts.size() + configured->second.host_map.size() < 2 ||
+        fails_from_some(device.id()))
+      return {};
+    for (const FenceCheck::Level& level : target.levels())
+      for (const FenceCheck::Device& other : level.devices())
+        if (other.agent() == device.agent() && other.outlet() == device.outlet() && !other.miswired() &&
+            std::ranges::any_of(other.readings(), [&](const Reading& reading) {
+              return reading.state() == Reading::ON && reading.from() != target.node();
+            }))
+          return other.id();
+    return {};
+  }
+
   void wrong(const std::string& text, const std::string& remedy) {
     findings_.push_back({Finding::Grade::kWrong, printable(area_), printable(text), printable(remedy)});
   }
@@ -123,13 +184,25 @@ class CheckJudge {
     for (const Reading& reading : device.readings()) {
       // Many BMCs cannot be reached from their own host, and need not be.
       if (reading.state() == Reading::FAILED && reading.from() != target.node())
-        failures[reading.message()].push_back(reading.from());
+        failures[fmt::format("{}", fmt::join(split(reading.message(), "\r\n"), " "))].push_back(
+            reading.from());
       off = off || reads_wrong(target, reading);
       untested = untested || reading.state() == Reading::UNTESTED;
     }
-    for (const auto& [message, members] : failures)
-      wrong(fmt::format("{} fails from {}: {}", device.id(), fmt::join(members, ", "), message),
-            "check its address, credentials and outlet");
+    asked_.insert(device.id());
+    const std::string holder = failures.empty() ? "" : other_hypervisor(target, device);
+    for (const auto& [message, members] : failures) {
+      const std::string text =
+          fmt::format("{} fails from {}: {}", device.id(), fmt::join(members, ", "), message);
+      if (holder.empty())
+        wrong(text,
+              fmt::format("check its address and credentials, and that it knows {} as {}; pcmk_host_map "
+                          "gives a node another name",
+                          target.node(), device.outlet()));
+      else
+        note(text, fmt::format("{} finds {}, so this is expected if the node is a guest that runs there now",
+                               holder, target.node()));
+    }
     if (off) {
       wrong(fmt::format("{} reports outlet {} as off, but {} is running", device.id(), device.outlet(),
                         target.node()),
@@ -153,6 +226,9 @@ class CheckJudge {
   }
 
   const FenceCheck& check_;
+  const cib::Document* document_;
+  std::optional<pengine::FencingPaths> paths_;
+  std::set<std::string> asked_;  // Devices.
   std::string area_;
   std::set<std::string> not_asked_;
   std::map<std::pair<std::string, std::string>, std::string> outlets_;  // Nodes by device and outlet.
@@ -256,7 +332,10 @@ OrderedJson target_json(const FenceCheck& check, const FenceCheck::Target& targe
 
 }  // namespace
 
-std::vector<Finding> check_findings(const ipc::FenceCheck& check) { return CheckJudge(check).run(); }
+std::vector<Finding> check_findings(const ipc::FenceCheck& check, const cib::Document* document,
+                                    LocalTime now) {
+  return CheckJudge(check, document, now).run();
+}
 
 bool any_wrong(const std::vector<Finding>& findings) {
   return std::ranges::count(findings, Finding::Grade::kWrong, &Finding::grade) > 0;

@@ -4,9 +4,27 @@
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "pengine/analysis/left_alone.h"
+#include "pengine/analysis/operation_times.h"
 #include "pengine/observed/history.h"
 
 namespace systole::controller {
+namespace {
+
+// A fail count does not tell whether a resource fails again and again now, or did so last month.
+void keep_earlier_failures(pugi::xml_node resource, pugi::xml_node present, const Recorded& op) {
+  using pengine::engine::kEarlierFailures;
+  const std::string id = op.resource + "_last_failure_0";
+  pugi::xml_node entry = resource.find_child_by_attribute("lrm_rsc_op", "id", id.c_str());
+  const pugi::xml_node old = present.find_child_by_attribute("lrm_rsc_op", "id", id.c_str());
+  std::string times = old.attribute(kEarlierFailures).value();
+  // A monitor may report one failure with several exit codes.
+  if (old.attribute(kEarlierFailures) && old.attribute("call-id").as_int() != op.call_id)
+    times = old.attribute("last-rc-change").value() +
+            (times.empty() ? "" : " " + times.substr(0, times.find(' ')));
+  if (!entry.attribute(kEarlierFailures)) entry.append_attribute(kEarlierFailures) = times.c_str();
+}
+
+}  // namespace
 
 void Beginning::begins(const std::string& node_id, const Recorded& pending) {
   const std::vector<Entry> entries = history_entries(pending);
@@ -69,6 +87,7 @@ void append_results(pugi::xml_node state, const std::vector<HistoryUpdate>& resu
     const std::int64_t after = entries.empty() ? lock : lock_after(op, lock);
     if (after != lock) set_lock(resource, after);
     if (!failure) continue;
+    keep_earlier_failures(resource, present, op);
     const std::string name = cib::kFailCount + failure->suffix;
     auto [count, fresh] = counts.try_emplace(name);
     if (fresh) count->second = find_pair(attributes, name).attribute("value").value();

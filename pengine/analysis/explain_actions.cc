@@ -89,7 +89,12 @@ class ActionReader {
     return !interval.empty() && interval != "0";
   }
 
+  static bool unfences(const Action& a) {
+    return a.task == "stonith" && attribute(a, "CRM_meta_stonith_action") == "on";
+  }
+
   static std::string task_of(const Action& a) {
+    if (unfences(a)) return "unfencing";
     if (a.task == "stonith") return "fencing (" + attribute(a, "CRM_meta_stonith_action") + ")";
     if (a.task == "monitor") return recurring(a) ? "recurring monitor" : "probe";
     if (a.task == "do_shutdown") return "shutdown";
@@ -192,6 +197,7 @@ class ActionReader {
   }
 
   std::string wait_reason(const Action& first, const Action& then, const std::string& constraint) const {
+    if (unfences(first)) return "the node must be given access to the shared devices first";
     if (first.task == "stonith") return "the node must be confirmed down first";
     if (first.resource == then.resource) {
       if (first.task == "monitor") return "its state must be probed first";

@@ -4,6 +4,7 @@
 #include "base/ocf.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/watchdogs.h"
+#include "pengine/observed/presence.h"
 
 namespace systole::pengine {
 namespace {
@@ -13,18 +14,25 @@ bool lives(pugi::xml_node state) {
   return !crmd.empty() && crmd != "offline" && crmd != "0";
 }
 
-// Whether the last start failed, or a probe found that the device cannot work there.
-bool cannot_start(pugi::xml_node history) {
-  pugi::xml_node last;
-  for (const pugi::xml_node op : history.children("lrm_rsc_op")) {
-    const std::string_view task = op.attribute("operation").value();
-    const int code = op.attribute("rc-code").as_int();
-    const bool tells = task == "start" || code == ocf::kNotInstalled || code == ocf::kNotConfigured;
-    if (tells && op.attribute("op-status").as_int() >= 0 &&
-        op.attribute("call-id").as_int() >= last.attribute("call-id").as_int())
-      last = op;
+// A stop does not show that the device works again.
+std::optional<DeviceFailure> device_failure(pugi::xml_node history) {
+  std::vector<engine::Entry> entries;
+  engine::read_entries(history, entries);
+  std::optional<DeviceFailure> failure;
+  for (const engine::Entry& entry : entries) {
+    if (entry.pending() || (entry.task != engine::Task::kStart && entry.task != engine::Task::kMonitor))
+      continue;
+    if (engine::is_failure(entry, true))
+      failure = {.operation = entry.probe() ? "probe" : std::string(entry.operation),
+                 .exit_reason = std::string(entry.text("exit-reason")),
+                 .time = entry.time};
+    else if (entry.exit_code == ocf::kOk)
+      failure.reset();
   }
-  return last.attribute("rc-code").as_int() != ocf::kOk;
+  // A device is restarted after a failed monitor. If that start fails, it becomes the last failure.
+  const bool restarts =
+      !entries.empty() && (entries.back().task == engine::Task::kStop || entries.back().pending());
+  return failure && failure->operation == "monitor" && restarts ? std::nullopt : failure;
 }
 
 }  // namespace
@@ -49,7 +57,12 @@ FencingPaths::FencingPaths(const cib::Document& document, LocalTime now)
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
       const std::string_view instance = history.attribute("id").value();
       const std::string id(cib::without_instance(instance));
-      if (is_device(id) && cannot_start(history)) failed_on_[node].insert(id);
+      if (!living_.contains(node) || !registry_.devices.contains(id)) continue;
+      auto failure = device_failure(history);
+      if (!failure) continue;
+      failure->device = id;
+      failure->node = node;
+      failures_.push_back(std::move(*failure));
     }
   }
 }
@@ -71,16 +84,32 @@ std::optional<cib::fencing::Obstacles> FencingPaths::obstacles(const std::string
                                                                const std::set<std::string>& failed) const {
   if (watchdogs_.contains(node)) return std::nullopt;
   cib::fencing::Obstacles found;
-  for (const std::string& executor : executors) {
-    std::set<std::string> unusable = failed;
-    if (const auto there = failed_on_.find(executor); there != failed_on_.end())
-      unusable.insert(there->second.begin(), there->second.end());
-    const auto own = by_executor_.find(executor);
-    if (cib::fencing::can_fence(own == by_executor_.end() ? registry_ : own->second, {}, node, executor,
-                                unusable, found))
-      return std::nullopt;
-  }
+  for (const std::string& executor : executors)
+    if (can_fence(node, executor, failed, found)) return std::nullopt;
   return found;
+}
+
+bool FencingPaths::can_fence(const std::string& node, const std::string& executor,
+                             const std::set<std::string>& failed, cib::fencing::Obstacles& found) const {
+  const auto own = by_executor_.find(executor);
+  return cib::fencing::can_fence(own == by_executor_.end() ? registry_ : own->second, {}, node, executor,
+                                 failed, found);
+}
+
+std::vector<DeviceFailure> FencingPaths::doubts(const std::string& node) const {
+  if (failures_.empty() || watchdogs_.contains(node) || !possible(node, {})) return {};
+  const std::vector<std::string> devices = devices_for(node);
+  std::vector<DeviceFailure> doubts;
+  for (const std::string& executor : peers_of(node)) {
+    std::set<std::string> failed;
+    for (const DeviceFailure& failure : failures_) {
+      if (failure.node != executor || std::ranges::count(devices, failure.device) == 0) continue;
+      failed.insert(failure.device);
+      doubts.push_back(failure);
+    }
+    if (cib::fencing::Obstacles found; can_fence(node, executor, failed, found)) return {};
+  }
+  return doubts;
 }
 
 std::set<std::string> FencingPaths::peers_of(const std::string& node) const {
@@ -94,29 +123,23 @@ std::set<std::string> FencingPaths::peers_of(const std::string& node) const {
 
 std::vector<std::string> FencingPaths::assumptions(const std::string& node) const {
   std::vector<std::string> assumed;
-  if (const auto found = obstacles(node, peers_of(node))) {
-    for (const auto& [obstacle, nodes] : *found)
-      if (obstacle.kind == cib::fencing::Obstacle::Kind::kFailed)
-        assumed.push_back(fmt::format("device {} still fails, as its last start did", obstacle.device));
-    return assumed;
+  if (!possible(node, {})) return assumed;
+  std::set<std::string> failed, unlisted;
+  for (const DeviceFailure& doubt : doubts(node))
+    if (failed.insert(doubt.device).second)
+      assumed.push_back(
+          fmt::format("device {0} works, although its {1} failed on {2}; the cluster will try it, and crm "
+                      "fencing check tests "
+                      "it. For the other case, add the event 'device {0} fails'",
+                      doubt.device, doubt.operation, doubt.node));
+  for (const std::string& id : devices_for(node)) {
+    const cib::fencing::Device& device = registry_.devices.at(id);
+    if (!device.lists_hosts() && device.host_check != cib::fencing::HostCheck::kNone) unlisted.insert(id);
   }
-  std::set<std::string> doubtful;
-  for (const cib::fencing::Level& level : cib::fencing::levels_for(registry_, {}, node)) {
-    for (const std::string& id : level.devices) {
-      const auto device = registry_.devices.find(id);
-      if (device == registry_.devices.end()) continue;
-      const bool unlisted =
-          !device->second.lists_hosts() && device->second.host_check != cib::fencing::HostCheck::kNone;
-      if (unlisted ||
-          std::ranges::any_of(failed_on_, [&](const auto& there) { return there.second.contains(id); }))
-        doubtful.insert(id);
-    }
-  }
-  if (!possible(node, doubtful))
-    for (const std::string& id : doubtful)
+  if (!possible(node, unlisted))
+    for (const std::string& id : unlisted)
       assumed.push_back(fmt::format(
-          "device {} can fence, although it {}; crm fencing check tests that", id,
-          registry_.devices.at(id).lists_hosts() ? "has failed on a node" : "has no pcmk_host_list"));
+          "device {} can fence, although it has no pcmk_host_list; crm fencing check tests that", id));
   return assumed;
 }
 

@@ -1,5 +1,5 @@
-// Whether a node could be fenced, by the fencer's own reading of the devices and by the failures that the CIB
-// records of them. No device is asked. Pure.
+// Whether a node could be fenced, by the fencer's own reading of the devices. The fencer also tries a device
+// whose start or monitor has failed, so such a failure is only a doubt. No device is asked. Pure.
 #pragma once
 
 #include "cib/document.h"
@@ -9,6 +9,12 @@ namespace systole::pengine {
 
 // The cluster nodes whose daemons run.
 std::set<std::string> living_nodes(const cib::Document& document);
+
+// The start, probe or monitor of a device has failed on a node, and has not succeeded there since.
+struct DeviceFailure {
+  std::string device, node, operation, exit_reason;
+  std::int64_t time = 0;  // Unix seconds; 0: unknown.
+};
 
 class FencingPaths {
  public:
@@ -27,16 +33,22 @@ class FencingPaths {
   bool possible(const std::string& node, const std::set<std::string>& failed) const {
     return !obstacles(node, peers_of(node), failed);
   }
+  const std::vector<DeviceFailure>& failures() const { return failures_; }  // Of devices() on living nodes.
+  // The failures that the node's fencing has to overcome. None if a way is left without them, or none at all.
+  std::vector<DeviceFailure> doubts(const std::string& node) const;
+  const cib::fencing::Registry& registry() const { return registry_; }
   // What the answer for this node takes for granted, because only the devices know it.
   std::vector<std::string> assumptions(const std::string& node) const;
 
  private:
+  bool can_fence(const std::string& node, const std::string& executor, const std::set<std::string>& failed,
+                 cib::fencing::Obstacles& found) const;
+
   cib::fencing::Registry registry_;
   std::map<std::string, cib::fencing::Registry> by_executor_;  // Where rules make them differ.
   std::vector<std::string> names_;
   std::set<std::string> living_, watchdogs_;
-  std::map<std::string, std::set<std::string>>
-      failed_on_;  // By node, the devices that could not start there.
+  std::vector<DeviceFailure> failures_;
 };
 
 }  // namespace systole::pengine

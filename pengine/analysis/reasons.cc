@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/shell_quoted.h"
+
 namespace systole::pengine {
 
 const char* cause_name(Cause cause) {
@@ -46,13 +48,23 @@ std::string quorum_loss(const Quorum& quorum) {
   return fmt::format("{}: with no-quorum-policy={}, {}", quorum_lack(quorum), policy, effect);
 }
 
+std::string start_without(const std::vector<std::string>& absent) {
+  std::string commands;
+  for (const std::string& node : absent)
+    commands += fmt::format("stonith_admin --confirm {}; ", shell_quoted(node));
+  return commands +
+         "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1 (without the confirmation they are fenced, "
+         "which may "
+         "switch them on)";
+}
+
 std::string quorum_remedy(const Quorum& quorum) {
   if (quorum.absent.empty()) return "Check the votes with corosync-quorumtool";
   if (quorum.waits_for_all)
     return fmt::format(
         "After a start, wait_for_all waits until every node has been seen. Start {}; if you have verified "
         "that the missing nodes are off: {}",
-        fmt::join(quorum.absent, " and "), kCancelWaitForAll);
+        fmt::join(quorum.absent, " and "), start_without(quorum.absent));
   const bool pair =
       quorum.present.size() == 1 && quorum.absent.size() == 1 && !quorum.two_node.value_or(false);
   return fmt::format("Bring {} back. To survive such a loss, add a node or a quorum device{}{}",

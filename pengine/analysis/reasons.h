@@ -136,8 +136,8 @@ struct Quorum {
 };
 std::string quorum_lack(const Quorum& quorum);    // "n2 alone has no quorum"
 std::string quorum_loss(const Quorum& quorum);    // The same, and what the policy makes of it.
-inline constexpr const char* kCancelWaitForAll =
-    "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1 (they are then fenced, which may switch them on)";
+// The commands that end wait_for_all while these nodes are off.
+std::string start_without(const std::vector<std::string>& absent);
 std::string quorum_remedy(const Quorum& quorum);  // "Bring n1 back…"
 
 struct Reasons {

@@ -58,9 +58,10 @@ std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now,
     if (a.task != "stonith" || a.kind != Action::Kind::kCluster) continue;
     s.node_effects = true;
     if (!fencing) fencing.emplace(s.document, now);
-    for (std::string& assumed : fencing->assumptions(a.node)) s.assumptions.insert(std::move(assumed));
     const std::set<std::string> members = living_nodes(s.document);
     const auto obstacles = fencing->obstacles(a.node, members, s.failed_devices);
+    if (!obstacles)
+      for (std::string& assumed : fencing->assumptions(a.node)) s.assumptions.insert(std::move(assumed));
     std::set<std::string> others = members;
     others.erase(a.node);
     if (!obstacles && std::ranges::count(plan.fence, a.node) > 0 &&
@@ -317,7 +318,7 @@ void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
       out.dead_ends.push_back(fmt::format(
           "{} is blocked: the cluster leaves it as it is until its failure is cleaned up", p.configured));
   }
-  if (!s.settled)
+  if (!s.settled && out.dead_ends.empty())
     out.dead_ends.push_back(fmt::format("the cluster has not settled after {} transitions", s.rounds));
 }
 

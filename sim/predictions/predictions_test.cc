@@ -119,7 +119,12 @@ class Experiment {
     const cib::Document before = live().clone();
     const std::size_t told = story_.size();
     const std::string event = cause_event();
-    const auto predicted = pengine::what_if(before, world_.wall(), {event}, votes());
+    // What-if says that it takes a device to work again after a failed start. Those that are drawn do not.
+    crm::Words events{event};
+    const pengine::FencingPaths paths(before, world_.wall());
+    for (const pengine::DeviceFailure& failure : paths.failures())
+      events.push_back(fmt::format("device {} fails", failure.device));
+    const auto predicted = pengine::what_if(before, world_.wall(), events, votes());
     story_ += fmt::format("EVENT {}\n", event);
     rest();
     // What has failed for good serves nobody, even where the cluster could not stop it.

@@ -298,7 +298,7 @@ def flapping(suite):
         with suite.step("the sixth time for 4 s, and the status tools and the log say so"):
             gone = flap()
             for tool, words in (("systole ring -1", r"n3 \(3\): LOST.* left 6 times lately, QUARANTINED for [\d.]+ s more"),
-                                ("crm cluster health", r"WRONG +nodes +n3 \(3\) left 6 times recently and is kept out for \d s")):
+                                ("crm cluster health", r"WRONG +nodes +n3 left 6 times recently and is kept out for \d s")):
                 shown = lambda command=tool.split(): lab.exec("n1", *command).stdout
                 wait_for(lambda said=words, text=shown: re.search(said, text()), 2, f"{tool} telling of it", last=shown)
             expect(away(gone) > 3.5, "it was let in")

@@ -130,13 +130,13 @@ def ring_and_health(suite, lab):
         wait_for(lambda: len(findings(lab, "n1")[0]) == 1, 12, "the link well again, its lost beats forgotten", last=lambda: findings(lab, "n1"))
     with suite.step("a lost node is found, and counted when it comes back"):
         lab.kill_daemon("n3")
-        wait_for(lambda: [w for w in findings(lab, "n1")[0] if "n3 (3) is lost" in w], 5, "n3 found lost")
+        wait_for(lambda: [w for w in findings(lab, "n1")[0] if "n3 is lost" in w], 5, "n3 found lost")
         lab.start("n3")
         Cluster(lab).wait_online(*lab.names)
         expect(keys(lab, "n1", "-g", "runtime.members.3.join_count")["runtime.members.3.join_count"] == ("u32", "2"), "joins")
     with suite.step("a node that shut down cleanly is called stopped, not lost"):
         lab.stop("n3")
-        wait_for(lambda: [w for w in findings(lab, "n1")[0] if "n3 (3) is stopped" in w], 5, "n3 found stopped")
+        wait_for(lambda: [w for w in findings(lab, "n1")[0] if "n3 is stopped" in w], 5, "n3 found stopped")
         lab.start("n3")
         Cluster(lab).wait_online(*lab.names)
     with suite.step("without quorum corosync-quorumtool ends with 2, and health says what is missing"):
@@ -144,7 +144,7 @@ def ring_and_health(suite, lab):
         lab.kill_daemon("n3")
         wait_for(lambda: lab.exec("n1", "corosync-quorumtool", "-s").returncode == 2, 5, "no quorum")
         wrong, _ = findings(lab, "n1")
-        expect([w for w in wrong if w.startswith("quorum   none: 1 of 3 votes, 2 needed")], wrong)
+        expect([w for w in wrong if w.startswith("quorum   this partition has no quorum: it has 1 of 3 votes")], wrong)
     with suite.step("where the daemon does not run, each tool says so"):
         lab.kill_daemon("n1")
         for words in (["corosync-cmapctl"], ["corosync-quorumtool"], ["corosync-cfgtool", "-s"], ["systole", "ring", "-1"],

@@ -11,13 +11,18 @@ if [ "$OCF_RESKEY_fake" = typo ] && [ "$1" != stop ]; then echo "ocf-exit-reason
 /usr/lib/systole/agents/pacemaker/Dummy "$@" || exit
 if [ "$1" = monitor ] && [ -e /run/degraded ]; then echo "ocf-exit-reason:one disk left" >&2; exit 190; fi
 """
+DATABASE = """#!/bin/sh
+if [ "$1" = promote ] && [ -e /run/diverged ]; then sleep 0.2; echo "ocf-exit-reason:timeline has diverged" >&2; exit 1; fi
+if [ "$1" = monitor ] && [ -e /run/crashing ]; then sleep 0.2; exit 7; fi
+exec /usr/lib/systole/agents/pacemaker/Stateful "$@"
+"""
 
 
 def install(lab):
     for node in lab.names:
         lab.exec(node, "sh", "-ec", "mount --no-mtab -t tmpfs tmpfs /usr/lib/ocf/resource.d; cd /usr/lib/ocf/resource.d; "
-                 'mkdir test; printf %s "$1" >test/App; chmod +x */*',
-                 "sh", AGENT, check=True)
+                 'mkdir test; printf %s "$1" >test/App; printf %s "$2" >test/Database; chmod +x */*',
+                 "sh", AGENT, DATABASE, check=True)
 
 
 def findings(cluster, kind):
@@ -57,6 +62,23 @@ def services(suite):
             cluster.idle("n1")
             says(lab.log("n1"), "cancelling app_monitor_1000 on n3")
             cluster.crm("n1", "maintenance", "off")
+        with suite.step("a promotion that keeps failing is wrong at every look, and no longer once it succeeds"):
+            for node in lab.names:
+                lab.exec(node, "touch", "/run/diverged", check=True)
+            cluster.load("n1", "primitive pg ocf:test:Database op monitor interval=1s role=Promoted",
+                         "clone db pg meta promotable=true clone-max=2", "location two db -inf: n3")
+            wait_for(lambda: "diverged" in str(findings(cluster, "no-primary")), PATIENCE, "the failure", every=0.2)
+            for _ in range(20):
+                says(findings(cluster, "no-primary"), "wrong: pg has no primary", "timeline has diverged")
+            for node in lab.names:
+                lab.exec(node, "rm", "/run/diverged", check=True)
+            wait_for(lambda: not findings(cluster, "no-primary"), PATIENCE, "a primary", every=0.2)
+            expect(not findings(cluster, "crash-loop"), findings(cluster, "crash-loop"))
+        with suite.step("a resource that fails again and again is wrong"):
+            for node in lab.names:
+                lab.exec(node, "touch", "/run/crashing", check=True)
+            says(wait_for(lambda: findings(cluster, "crash-loop"), PATIENCE, "the loop", every=0.2), "wrong: pg fails again and again")
+            cluster.crm("n1", "-w", "resource", "stop", "db")
         with suite.step("with the device stopped, the commit, health and what-if say that n3 cannot be fenced"):
             says(cluster.crm("n1", "resource", "stop", "fencing").stderr, "no device can fence n3")
             cluster.idle("n1")

@@ -1,6 +1,5 @@
 // What ha_cluster_exporter calls its Pacemaker metrics.
 #include <algorithm>
-#include <ctime>
 #include <limits>
 
 #include "admin/language/words.h"
@@ -8,6 +7,7 @@
 #include "base/secrets.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
+#include "cib/reading/written.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/cluster_status.h"
 #include "report/status/cluster_view.h"
@@ -153,12 +153,10 @@ void collect_locations(Exposition& out, const cib::Document& document, RoleNames
 
 void collect_settings(Exposition& out, const cib::Document& document,
                       const pengine::PropertiesStatus& properties) {
-  std::tm written{};
-  if (::strptime(document.root().attribute("cib-last-written").value(), "%a %b %d %T %Y", &written) !=
-      nullptr)
+  if (const auto written = cib::last_written(document))
     out.gauge("ha_cluster_pacemaker_config_last_change",
               "When the configuration last changed, in Unix seconds.")
-        .add({}, static_cast<double>(::timegm(&written)));
+        .add({}, static_cast<double>(*written));
   out.gauge("ha_cluster_pacemaker_stonith_enabled", "1 if fencing is enabled.")
       .add_flag({}, properties.fencing);
   for (const char* name : {"systole_maintenance_mode", "ha_cluster_pacemaker_maintenance_mode_enabled"})

@@ -1,6 +1,7 @@
 #include "cli/crm/commands/explain.h"
 
 #include "admin/findings/configuration.h"
+#include "admin/findings/fence_devices.h"
 #include "admin/findings/fence_events.h"
 #include "admin/session/host.h"
 #include "admin/state/past_input.h"
@@ -76,17 +77,29 @@ std::string explain_pending(const std::vector<cli::FenceEvent>& fencing, pugi::x
   return text;
 }
 
-// The plan takes the fencing of a lost node to succeed. This says why it does not, and adds the same to
-// `tree`.
+cli::Findings fencing_obstacles(const cib::Document& document, LocalTime now, const std::string& node) {
+  cli::Findings findings = cli::unfenceable_node_findings(document, now);
+  std::erase_if(findings, [&](const cli::Finding& each) { return each.object != node; });
+  const pengine::FencingPaths paths(document, now);
+  const std::vector<pengine::DeviceFailure> doubts = paths.doubts(node);
+  for (cli::Finding& each : cli::device_failure_findings(paths, document))
+    if (std::ranges::count(doubts, each.object, &pengine::DeviceFailure::device) > 0)
+      findings.push_back(std::move(each));
+  return findings;
+}
+
+// The plan takes the fencing of a lost node to succeed, and so an unfencing. This says why they do not or may
+// not, and adds the same to `tree`.
 std::string explain_unfenced(const cib::Document& document, LocalTime now,
                              const std::vector<cli::FenceEvent>& fencing, const cli::ClusterInfo& info,
                              pugi::xml_node tree) {
   std::string text;
   for (const pengine::NodeStatus& node : pengine::cluster_status(document, now).nodes) {
-    if (!node.unclean) continue;
-    cli::Findings findings = cli::unfenceable_node_findings(document, now);
-    std::erase_if(findings, [&](const cli::Finding& each) { return each.object != node.name; });
-    cli::append(findings, cli::history_findings(cli::events_of(fencing, node.name), info));
+    std::vector<cli::FenceEvent> events = cli::events_of(fencing, node.name);
+    std::erase_if(events,
+                  [&](const cli::FenceEvent& event) { return (event.action == "on") == node.unclean; });
+    cli::Findings findings = node.unclean ? fencing_obstacles(document, now, node.name) : cli::Findings();
+    if (node.unclean || node.online) cli::append(findings, cli::history_findings(events, info));
     for (const cli::Finding& finding : findings) {
       if (finding.grade != cli::Finding::Grade::kWrong) continue;
       text += finding.sentence() + '\n';

@@ -68,7 +68,10 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
   auto check = cli::check_fencing(**session, arguments->node, arguments->timeout);
   if (!check) return shell.error(check.error());
   check->mutable_targets()->MergeFrom(check->remote_targets());
-  std::vector<cli::Finding> findings = cli::check_findings(*check);
+  const auto document = (*session)->document();
+  if (!document) return shell.error(document.error());
+  std::vector<cli::Finding> findings =
+      cli::check_findings(*check, &*document, local_time(shell.context().now()));
   if (!arguments->json) shell.out(cli::check_text(*check, findings));
   if (!arguments->json && !arguments->node.empty())
     shell.context().console->err("Outlets were not compared with other nodes'. For that, name no node.\n");

@@ -44,8 +44,7 @@ Result<cib::Document> new_cluster(const importers::Imported& imported, const Pat
 // Promotion is left out: it needs the scores that agents set when they run.
 std::vector<IdleService> idle_services(const cib::Document& document, LocalTime now,
                                        const std::vector<IdleService>& known = {}) {
-  const cli::Findings findings =
-      cli::outage_of_services(document, pengine::cluster_status(document, now), now);
+  const cli::Findings findings = cli::service_findings(document, pengine::cluster_status(document, now), now);
   std::vector<IdleService> idle;
   for (const pugi::xml_node service : document.section("resources").children()) {
     const std::string id = object_id(service);

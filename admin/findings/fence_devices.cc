@@ -1,0 +1,111 @@
+#include "admin/findings/fence_devices.h"
+
+#include <fmt/ranges.h>
+
+#include <array>
+
+#include "base/shell_quoted.h"
+#include "base/text.h"
+#include "report/format/output.h"
+
+namespace systole::cli {
+namespace {
+
+// Their address is that of one machine's management controller.
+bool is_bmc_agent(std::string_view type) {
+  constexpr std::array<std::string_view, 9> kPrefixes{"ipmi",       "redfish",       "external/ipmi",
+                                                      "fence_ipmi", "fence_redfish", "fence_idrac",
+                                                      "fence_ilo",  "fence_imm",     "fence_amt"};
+  return type != "fence_ilo_moonshot" &&
+         std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return type.starts_with(prefix); });
+}
+
+std::string device_parameter(const cib::fencing::Device& device, std::initializer_list<const char*> names) {
+  for (const char* name : names)
+    if (const auto found = device.parameters.find(name); found != device.parameters.end())
+      return found->second;
+  return {};
+}
+
+// The address, and all that selects a machine behind it. Empty if the configuration does not tell.
+std::vector<std::string> switched_machine(const cib::fencing::Device& device, const std::string& node) {
+  const std::string address = lower_case(device_parameter(device, {"ip", "ipaddr"}));
+  if (address.empty() || address.starts_with("lrm:") || device.unfences) return {};
+  const std::string fixed = cib::fencing::fixed_outlet(device);
+  const std::string outlet = !fixed.empty() || is_bmc_agent(device.type) ? fixed : device.port_of(node);
+  return {address, outlet, device_parameter(device, {"ipport", "udpport"}),
+          device_parameter(device, {"systems_uri", "systems-uri", "target", "switch"})};
+}
+
+}  // namespace
+
+Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::Document& document) {
+  if (paths.failures().empty()) return {};
+  std::map<std::string, std::vector<const pengine::DeviceFailure*>> failures;
+  for (const pengine::DeviceFailure& failure : paths.failures()) failures[failure.device].push_back(&failure);
+  std::map<std::string, std::set<std::string>> dependents;
+  for (const pugi::xml_node node : document.section("nodes").children("node"))
+    for (const pengine::DeviceFailure& doubt : paths.doubts(node.attribute("uname").value()))
+      dependents[doubt.device].insert(node.attribute("uname").value());
+  const std::set<std::string> members = pengine::living_nodes(document);
+  Findings findings;
+  for (const auto& [id, list] : failures) {
+    std::set<std::string> failed_on, untried;
+    for (const pengine::DeviceFailure* failure : list) failed_on.insert(failure->node);
+    for (const std::string& member : members)
+      if (!failed_on.contains(member) && cib::fencing::may_run(paths.registry(), id, member))
+        untried.insert(member);
+    const pengine::DeviceFailure& last = **std::ranges::max_element(list, {}, &pengine::DeviceFailure::time);
+    std::string text = fmt::format("device {} has failed on {} ({}{}{}); the cluster will still try it", id,
+                                   fmt::join(failed_on, ", "), last.operation,
+                                   last.time > 0 ? " at " + ctime_text(last.time) : "",
+                                   last.exit_reason.empty() ? "" : ": " + last.exit_reason);
+    const bool needed = dependents.contains(id);
+    if (needed) text += fmt::format(", and has no other way to fence {}", fmt::join(dependents.at(id), ", "));
+    Finding& finding = findings.emplace_back(Finding{
+        needed || untried.empty() ? Finding::Grade::kWrong : Finding::Grade::kNote,
+        "fencing",
+        printable(text),
+        printable("crm fencing check tests it; when it works: crm resource cleanup " + shell_quoted(id)),
+        Finding::Kind::kDeviceFailed,
+        id,
+        {{Fix::Kind::kEdit, id}, {Fix::Kind::kCleanup, id}}});
+    if (last.time > 0) finding.since = WallTime(Seconds(last.time));
+  }
+  return findings;
+}
+
+Findings shared_machine_findings(const pengine::FencingPaths& paths) {
+  const cib::fencing::Registry& registry = paths.registry();
+  if (registry.devices.size() < 2) return {};
+  std::map<std::vector<std::string>, std::pair<std::string, std::string>> users;  // A device and its node.
+  Findings findings;
+  for (const auto& [node, number] : registry.nodes) {
+    std::set<std::vector<std::string>> own;
+    for (const std::string& id : paths.devices_for(node)) {
+      const cib::fencing::Device& device = registry.devices.at(id);
+      const std::vector<std::string> machine = switched_machine(device, node);
+      if (machine.empty() ||
+          !cib::fencing::why_out_of_reach(registry, {}, device, is_bmc_agent(device.type), node).empty() ||
+          !own.insert(machine).second)
+        continue;
+      const auto& [other, other_node] = users.try_emplace(machine, id, node).first->second;
+      if (other == id) continue;
+      findings.push_back(
+          {Finding::Grade::kWrong,
+           "fencing",
+           printable(fmt::format(
+               "{} for {} and {} for {} both switch {}{}, so one of them fences the wrong machine", other,
+               other_node, id, node, machine[1].empty() ? "the machine at " : "outlet " + machine[1] + " of ",
+               machine[0])),
+           printable(fmt::format("correct the address or the outlet: crm configure edit {} {}",
+                                 shell_quoted(other), shell_quoted(id))),
+           Finding::Kind::kMiswired,
+           node,
+           {{Fix::Kind::kEdit, other}, {Fix::Kind::kEdit, id}}});
+    }
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

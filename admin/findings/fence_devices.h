@@ -1,0 +1,16 @@
+// What the CIB says against fencing devices that the fencer would use. Health, `crm explain` and
+// `crm fencing check` all report these. Pure.
+#pragma once
+
+#include "admin/findings/finding.h"
+#include "pengine/analysis/fencing_paths.h"
+
+namespace systole::cli {
+
+// One for each device whose start, probe or monitor has failed. It is wrong if a node's fencing depends on
+// that, or if the device has failed on every node that may run it.
+Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::Document& document);
+// Devices for different nodes that would switch the same machine.
+Findings shared_machine_findings(const pengine::FencingPaths& paths);
+
+}  // namespace systole::cli

@@ -1,0 +1,208 @@
+#include "admin/findings/outage_words.h"
+
+#include <fmt/ranges.h>
+
+#include <set>
+
+#include "admin/findings/failed_resources.h"
+#include "base/shell_quoted.h"
+#include "pengine/analysis/explain.h"
+#include "report/explain_text.h"
+#include "report/format/output.h"
+
+namespace systole::cli {
+namespace {
+
+struct OutageWords {
+  std::string cause, remedy;
+  std::vector<Fix> fixes = {};
+  std::string shared = {};  // The cause without what differs from resource to resource, if anything does.
+};
+
+// What speaks against each node, or against promoting there.
+void add_objections(const pengine::Reasons& reasons, const pengine::InstancePlacement& placement,
+                    const pengine::Outage& outage, std::set<std::string>& objections) {
+  const pengine::Explanation whole{
+      .resource = outage.id, .quorum = reasons.quorum, .symmetric = reasons.symmetric};
+  pengine::InstanceExplanation instance{placement};
+  for (const pengine::NodeVerdict& verdict : placement.nodes) {
+    pengine::NodeExplanation node{verdict, verdict.node == placement.to};
+    for (const pengine::Reason& reason : reasons.records) {
+      if (reason.resource != placement.resource || reason.node != verdict.node ||
+          (!outage.of_primary && reason.score > -pengine::kInfinity))
+        continue;
+      node.reasons.push_back(reason);
+    }
+    if (!outage.of_primary)
+      objections.insert(fmt::format("{}: {}", verdict.node,
+                                    fmt::join(report::placement_clauses(whole, instance, node), ", ")));
+    instance.nodes.push_back(std::move(node));
+  }
+  if (!outage.of_primary || placement.to.empty()) return;
+  const auto clauses = report::promotion_clauses(whole, instance);
+  objections.insert(clauses.empty() ? placement.to + ": it has no promotion score"
+                                    : fmt::format("{}: {}", placement.to, fmt::join(clauses, ", ")));
+}
+
+std::string explain_remedy(const std::string& id) {
+  return fmt::format("crm explain {} gives the reasons for each node", shell_quoted(id));
+}
+
+OutageWords failure_words(std::string cause, const std::string& id) {
+  return {std::move(cause),
+          fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}", shell_quoted(id)),
+          {{Fix::Kind::kCleanup, id}, {Fix::Kind::kEdit, id}}};
+}
+
+std::string objections_text(const pengine::Outage& outage, const pengine::Reasons& reasons) {
+  std::set<std::string> objections;
+  for (const pengine::InstancePlacement& placement : reasons.placements)
+    if (placement.configured == outage.id && (outage.of_primary || objections.empty()))
+      add_objections(reasons, placement, outage, objections);
+  return objections.empty() ? "no node is eligible" : fmt::format("{}", fmt::join(objections, "; "));
+}
+
+// The failures that keep the resource off nodes.
+FailuresByNode barring_failures(const pengine::Outage& outage, const pengine::Reasons& reasons) {
+  FailuresByNode failures;
+  for (const pengine::Reason& reason : reasons.records)
+    if (reason.failure && reason.failure->resource == outage.id && reason.score <= -pengine::kInfinity)
+      failures[reason.failure->node] = {reason.failure->operation, reason.failure->exit_reason};
+  return failures;
+}
+
+// Where the scheduler finds no way.
+OutageWords obstacle_words(const pengine::Outage& outage, const pengine::Reasons& reasons, bool by_node) {
+  if (reasons.quorum.matters()) return {pengine::quorum_lack(reasons.quorum), "restore quorum first"};
+  if (reasons.fencing_without_device)
+    return {"nothing is started without a fencing device", "configure a fencing device first"};
+  if (const auto need = std::ranges::find(reasons.needs, outage.id, &pengine::Need::resource);
+      need != reasons.needs.end()) {
+    const std::string& root = outage.root.empty() ? need->needed : outage.root;
+    return {fmt::format("it needs {}{}{}", need->needed, need->needed_promoted ? " as primary" : "",
+                        need->source.empty() ? "" : " (" + need->source + ")"),
+            fmt::format("it waits for {}: crm explain {}", root, shell_quoted(root)),
+            {{Fix::Kind::kExplain, root}},
+            "it needs a resource that is down"};
+  }
+  for (const pengine::BlockedAction& blocked : reasons.blocked)
+    if (cib::without_instance(blocked.resource) == outage.id &&
+        blocked.task == (outage.of_primary ? "promote" : "start"))
+      return {blocked.reason,
+              fmt::format("crm explain {} says what blocks it", shell_quoted(outage.id)),
+              {{Fix::Kind::kExplain, outage.id}}};
+  OutageWords words{by_node ? objections_text(outage, reasons) : "no node is eligible",
+                    explain_remedy(outage.id),
+                    {{Fix::Kind::kExplain, outage.id}}};
+  if (!outage.of_primary) words.shared = "no node is eligible";
+  return words;
+}
+
+OutageWords planned_words(const pengine::Outage& outage) {
+  const pengine::NamedAction& next = outage.action;
+  const char* done = outage.of_primary ? "promoted" : "started";
+  if (next.resource.empty())
+    return {"it waits for " + action_words(next),
+            "see the entries on fencing; crm fencing history shows its progress"};
+  if (outage.excused) return {fmt::format("it has yet to be {} on {}", done, outage.node), ""};
+  return {fmt::format("it is to be {} on {}, but {} has not ended in the time that the timeouts allow", done,
+                      outage.node, action_words(next)),
+          fmt::format("crm explain {} lists what it waits for; see the logs of {} and of the DC",
+                      shell_quoted(outage.id), next.node),
+          {{Fix::Kind::kExplain, outage.id}},
+          "its actions are overdue"};
+}
+
+OutageWords failed_words(const pengine::Outage& outage) {
+  const pengine::NamedAction& failed = outage.action;
+  if (failed.resource.empty())
+    return {fmt::format("it waits for {}, which has failed", action_words(failed)),
+            "see the entries on fencing"};
+  OutageWords words =
+      failure_words(fmt::format("{} has failed{}", action_words(failed),
+                                failed.exit_reason.empty() ? "" : " (" + failed.exit_reason + ")"),
+                    failed.resource);
+  if (failed.resource != outage.id) words.shared = "it needs a resource that is down";
+  return words;
+}
+
+OutageWords score_words(const pengine::Outage& outage, const pengine::Reasons& reasons) {
+  const std::string since = outage.action.time > 0 ? " since " + ctime_text(outage.action.time) : "";
+  if (outage.excused)
+    return {fmt::format("it has run{}, and its agent has yet to choose one, which may take a few monitors",
+                        since),
+            ""};
+  return {fmt::format("it has run{}, and its agent allows no promotion ({})", since,
+                      objections_text(outage, reasons)),
+          fmt::format(
+              "an agent gives a promotion score only to a replica with current data: check the "
+              "replication, the node attributes (crm_mon -1A) and the log (journalctl SYSTOLE_RESOURCE={})",
+              shell_quoted(outage.id))};
+}
+
+OutageWords words_of(const pengine::Outage& outage, const pengine::Reasons& reasons, bool by_node) {
+  using enum pengine::Outage::State;
+  const std::string id = shell_quoted(outage.id);
+  switch (outage.state) {
+    case kPlanned:
+      return planned_words(outage);
+    case kProbing:
+      return {"the cluster is still finding out its state and that of its nodes", ""};
+    case kNoScore:
+      return score_words(outage, reasons);
+    case kFailed:
+      return failed_words(outage);
+    case kIgnored:
+      return {failed_words(outage).cause + ", and on-fail=ignore keeps the cluster from recovering it",
+              fmt::format("repair it, or: crm resource restart {}", id)};
+    case kBlocked:
+      return failure_words("it is blocked after a failure", outage.id);
+    case kUnmanaged:
+      return {"it is unmanaged or in maintenance, so the cluster leaves it as it is",
+              "end that, as the note on it says; if it is meant to be down: crm resource stop " + id};
+    case kDependent:
+    case kOnPurpose:
+    case kImpossible:
+      break;
+  }
+  return obstacle_words(outage, reasons, by_node);
+}
+
+}  // namespace
+
+std::string action_words(const pengine::NamedAction& action) {
+  if (action.resource.empty()) return fmt::format("the {} of {}", action.task, action.node);
+  return fmt::format("the {} of {} on {}", action.task == "promote" ? "promotion" : action.task,
+                     action.resource, action.node);
+}
+
+Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
+                       bool by_node) {
+  using enum pengine::Outage::State;
+  OutageWords words = words_of(outage, reasons, by_node);
+  std::string text = fmt::format("{} {}: {}", outage.id, what, words.cause);
+  const bool by_failures =
+      !outage.of_primary && outage.node.empty() && !reasons.quorum.matters() &&
+      (outage.state == kImpossible || outage.state == kFailed) &&
+      std::ranges::count(reasons.failures, outage.id, &pengine::FailedOperation::resource) > 0;
+  if (const auto failures = by_failures ? barring_failures(outage, reasons) : FailuresByNode();
+      !failures.empty()) {
+    words = failure_words(failures_text(failures), outage.id);
+    text = failed_everywhere_text(outage.id, failures, reasons.quorum.present);
+  }
+  if (outage.excused && outage.until > 0)
+    words.remedy = "wait: it counts as wrong after " + ctime_text(outage.until);
+  Finding finding{.grade = outage.excused ? Finding::Grade::kNote : Finding::Grade::kWrong,
+                  .area = "resource",
+                  .text = printable(text),
+                  .remedy = printable(words.remedy),
+                  .kind = outage.of_primary ? Finding::Kind::kNoPrimary : Finding::Kind::kNotRunning,
+                  .object = outage.id,
+                  .fixes = std::move(words.fixes),
+                  .cause = printable(words.shared.empty() ? words.cause : words.shared),
+                  .group = outage.group};
+  if (outage.since > 0) finding.since = WallTime(Seconds(outage.since));
+  return finding;
+}
+
+}  // namespace systole::cli

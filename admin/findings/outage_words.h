@@ -1,0 +1,17 @@
+// The finding for a service that is down: its cause, and a remedy that fits the cause. Pure.
+#pragma once
+
+#include "admin/findings/finding.h"
+#include "pengine/analysis/service_review.h"
+
+namespace systole::cli {
+
+// `what` follows the resource's id: "has no primary". `by_node`: if no node is eligible, say why of each.
+// That reads all of the scheduler's records.
+Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
+                       bool by_node);
+
+// "the start of db on n1", "the fencing of n2"
+std::string action_words(const pengine::NamedAction& action);
+
+}  // namespace systole::cli

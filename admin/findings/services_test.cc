@@ -1,0 +1,449 @@
+// Health's verdicts on services and fencing devices, as time passes.
+#include <gmock/gmock.h>
+
+#include <array>
+#include <ctime>
+
+#include "admin/edit/put_objects.h"
+#include "admin/edit/read_objects.h"
+#include "admin/findings/health.h"
+#include "cib/reading/nodes.h"
+#include "pengine/analysis/whatif.h"
+#include "pengine/config/digest.h"
+
+namespace systole::cli {
+namespace {
+
+using testing::AllOf, testing::ElementsAre, testing::HasSubstr, testing::IsEmpty, testing::Not;
+
+constexpr const char* kDatabase =
+    "primitive pg Dummy op monitor interval=10s role=Promoted op monitor interval=12s\n"
+    "clone db pg meta promotable=true\nprimitive ip Dummy\ncolocation with inf: ip db:Promoted\n"
+    "order after Mandatory: db:promote ip:start\n";
+
+template <class Value>
+void put(pugi::xml_node element, const char* name, const Value& value) {
+  element.remove_attribute(name);
+  element.append_attribute(name) = fmt::to_string(value).c_str();
+}
+
+// Nodes n1 to n3 with one fencing device. Actions have the default timeout of 20 s.
+class Verdicts : public testing::Test {
+ protected:
+  Verdicts() {
+    for (std::uint32_t id = 1; id <= 3; ++id) {
+      input_.info.nodes.push_back({.id = id, .name = fmt::format("n{}", id), .member = true});
+      pengine::inject_node(document_, input_.info.nodes.back().name, true, true);
+    }
+    pengine::inject_quorum(document_, true);
+    input_.info.dc = "n1";
+    input_.info.ring_state = "OPERATIONAL";
+    input_.info.quorate = input_.info.synced = true;
+    input_.now = WallTime(Seconds(1'800'000'000));
+    input_.of_host = false;
+    configure("primitive pdu stonith:x params pcmk_host_list=n1,n2,n3 op monitor interval=60s");
+  }
+
+  void configure(const std::string& text) {
+    crm::Configuration configuration(document_.root());
+    const auto read = crm::read_objects(text, false);
+    ASSERT_THAT(read.errors, IsEmpty());
+    ASSERT_TRUE(crm::put_objects(configuration, read.objects, crm::Configuration::Put::kUpdate, nullptr));
+    const std::time_t now = epoch_seconds(input_.now);
+    std::tm utc{};
+    std::array<char, 32> written{};
+    ASSERT_GT(std::strftime(written.data(), written.size(), "%a %b %d %T %Y", ::gmtime_r(&now, &utc)), 0U);
+    put(document_.root(), "cib-last-written", std::string(written.data()));
+  }
+  void pass(int seconds) { input_.now += Seconds(seconds); }
+  void settle(std::vector<pengine::InjectedOp> failing = {}, int transitions = 20) {
+    pengine::Situation situation{document_.clone(), std::move(failing)};
+    pengine::settle(situation, input_.now, {}, transitions);
+    document_ = std::move(situation.document);
+  }
+  void run(const std::string& text) {
+    configure(text);
+    settle();
+    pass(3600);
+  }
+  pugi::xml_node entry(const std::string& node, const std::string& id) {
+    return cib::node_state(document_, node).find_node([&](pugi::xml_node op) {
+      return id == op.attribute("id").value();
+    });
+  }
+  void result(const std::string& resource, const std::string& task, const std::string& node, int code = 0,
+              int interval_ms = 0) {
+    ASSERT_TRUE(pengine::inject_op(document_, {resource, task, node, interval_ms, code}, input_.now));
+    put(entry(node, resource + "_last_0"), "op-digest", pengine::operation_digest({}));
+  }
+  void begin(const std::string& resource, const std::string& task, const std::string& node) {
+    result(resource, task, node);
+    const pugi::xml_node op = entry(node, resource + "_last_0");
+    put(op, "call-id", -1);
+    put(op, "op-status", -1);
+    put(op, "rc-code", 193);
+  }
+  void score(const std::string& node, const std::string& value) {
+    pugi::xml_node state = cib::node_state(document_, node);
+    state.remove_child("transient_attributes");
+    const std::string xml = fmt::format(
+        R"(<transient_attributes id="{0}"><instance_attributes id="s-{0}"><nvpair id="m-{0}" name="master-pg" )"
+        R"(value="{1}"/></instance_attributes></transient_attributes>)",
+        node, value);
+    state.append_buffer(xml.data(), xml.size());
+  }
+  void run_database() {
+    configure(kDatabase);
+    score("n1", "100");
+    score("n2", "10");
+    settle();
+    pass(3600);
+  }
+
+  Findings health() {
+    input_.document = &document_;
+    return check_health(input_);
+  }
+  // The kinds and objects of what is wrong.
+  std::vector<std::string> wrong() {
+    std::set<std::string> all;
+    for (const Finding& each : health())
+      if (each.grade == Finding::Grade::kWrong) all.insert(each.kind_name() + (" " + each.object));
+    return {all.begin(), all.end()};
+  }
+  std::string text() { return health_text(health()); }
+  void expect_wrong(const std::vector<std::string>& expected) { EXPECT_EQ(wrong(), expected) << text(); }
+
+  cib::Document document_ = cib::Document::empty();
+  HealthInput input_;
+};
+
+TEST_F(Verdicts, AStartExcusesAServiceForItsTimeoutAndThoseBeforeIt) {
+  run("primitive fs Dummy op start timeout=100s\nprimitive app Dummy\ngroup g fs app meta "
+      "target-role=Stopped\n"
+      "location home g 10: n1");
+  expect_wrong({});
+  configure("group g fs app meta target-role=Started");
+  EXPECT_THAT(
+      text(),
+      HasSubstr("note   resource app should run, and runs on no member: it has yet to be started on n1"));
+  begin("fs", "start", "n1");
+  pass(100);
+  expect_wrong({});
+  pass(10);
+  expect_wrong({"not-running fs"});
+  pass(20);
+  expect_wrong({"not-running app", "not-running fs"});
+  EXPECT_THAT(text(), HasSubstr("but the start of fs on n1 has not ended"));
+  pass(200);
+  expect_wrong({"not-running app", "not-running fs", "stuck-action fs"});
+  result("fs", "start", "n1");
+  expect_wrong({});
+  settle();
+  EXPECT_THAT(text(), Not(HasSubstr("should run")));
+}
+
+TEST_F(Verdicts, WorkThatTheDcNeverBeginsIsWrongWhateverElseHappens) {
+  run("primitive other Dummy");
+  configure("primitive app Dummy");
+  expect_wrong({});
+  pass(60);
+  result("other", "start", "n2");
+  result("other", "stop", "n2");
+  expect_wrong({"not-running app"});
+}
+
+TEST_F(Verdicts, AMoveAndARecoveryAreHealthyAtEveryStepInSpiteOfOldFailures) {
+  configure(
+      "primitive app Dummy op monitor interval=10s\nlocation home app 10: n1\nlocation next app 5: n2\n"
+      "property start-failure-is-fatal=false");
+  result("app", "start", "n1", 1);
+  result("app", "stop", "n1");
+  settle();
+  pass(3600);
+  expect_wrong({});
+  const auto step = [&](const char* task, const char* node) {
+    begin("app", task, node);
+    pass(19);
+    expect_wrong({});
+    result("app", task, node);
+    expect_wrong({});
+  };
+  configure("location next app 50: n2");
+  step("stop", "n1");
+  step("start", "n2");
+  settle();
+  pass(3600);
+  result("app", "monitor", "n2", 7, 10'000);
+  expect_wrong({});
+  step("stop", "n2");
+  step("start", "n2");
+}
+
+TEST_F(Verdicts, AStartThatHasFailedExcusesNeitherItsServiceNorWhatFollowsIt) {
+  run("primitive fs Dummy\nprimitive app Dummy\ngroup g fs app meta target-role=Stopped\nlocation home g 10: "
+      "n1");
+  configure("group g fs app meta target-role=Started");
+  result("fs", "start", "n1", 1);
+  for (const char* id : {"fs_last_0", "fs_last_failure_0"})
+    put(entry("n1", id), "exit-reason", "bad superblock");
+  expect_wrong({"not-running app", "not-running fs"});
+  EXPECT_THAT(
+      text(),
+      HasSubstr("app should run, and runs on no member: the start of fs on n1 has failed (bad superblock)"));
+}
+
+TEST_F(Verdicts, APromotionThatIsRetriedIsWrongAtEveryStep) {
+  run_database();
+  expect_wrong({});
+  result("ip", "stop", "n1");
+  for (int lap = 0; lap < 3; ++lap) {
+    result("pg", "promote", "n1", 1);
+    put(entry("n1", "pg_last_failure_0"), "exit-reason", "timeline has diverged");
+    for (const char* task : {"demote", "stop", "start", "promote"}) {
+      SCOPED_TRACE(task);
+      expect_wrong({"no-primary pg", "not-running ip"});
+      begin("pg", task, "n1");
+      pass(15);
+      expect_wrong({"no-primary pg", "not-running ip"});
+      EXPECT_THAT(
+          text(),
+          HasSubstr("pg has no primary: the promotion of pg on n1 has failed (timeline has diverged)"));
+      if (task != std::string_view("promote")) result("pg", task, "n1");
+    }
+  }
+  result("pg", "promote", "n1");
+  expect_wrong({});
+}
+
+TEST_F(Verdicts, AFirstPromotionGetsAFewMonitorsAndNoMore) {
+  configure(kDatabase);
+  expect_wrong({});
+  settle();
+  pass(60);
+  expect_wrong({});
+  EXPECT_THAT(text(), HasSubstr("note   resource pg has no primary: it has run since"));
+  pass(10);
+  expect_wrong({"no-primary pg", "not-running ip"});
+  EXPECT_THAT(text(), AllOf(HasSubstr("its agent allows no promotion"), HasSubstr("check the replication"),
+                            Not(HasSubstr("changes that would help"))));
+  begin("pg", "start", "n3");
+  expect_wrong({"no-primary pg", "not-running ip"});
+  result("pg", "start", "n3");
+  expect_wrong({"no-primary pg", "not-running ip"});
+  score("n1", "100");
+  score("n2", "10");
+  settle();
+  expect_wrong({});
+}
+
+TEST_F(Verdicts, APrimaryNeedsAReplicaThatCouldTakeOver) {
+  run_database();
+  score("n2", "-INFINITY");
+  expect_wrong({"no-takeover pg"});
+  EXPECT_THAT(text(),
+              AllOf(HasSubstr("from the primary on n1"), HasSubstr("the promotion score on n2 is -INFINITY"),
+                    HasSubstr("the replica on n3 has no promotion score")));
+  result("pg", "start", "n2");
+  pass(60);
+  expect_wrong({});
+  pass(1);
+  expect_wrong({"no-takeover pg"});
+  score("n3", "0");
+  EXPECT_THAT(text(), Not(HasSubstr("take over")));
+}
+
+TEST_F(Verdicts, APrimaryThatIsAloneOnPurposeIsANote) {
+  run_database();
+  run("node n3 attributes standby=on\nlocation never db role=Promoted -inf: n2");
+  expect_wrong({});
+  EXPECT_THAT(text(), HasSubstr("constraint never forbids a promotion on n2"));
+  run("node n2 attributes standby=on");
+  expect_wrong({});
+  EXPECT_THAT(
+      text(),
+      HasSubstr("note   resource no replica of pg could take over from the primary on n1: no replica runs"));
+  run("clone db pg meta promotable=true clone-max=1");
+  EXPECT_THAT(text(), Not(HasSubstr("take over")));
+}
+
+TEST_F(Verdicts, AReplicaThatFailuresKeepAwayCannotTakeOver) {
+  configure(std::string(kDatabase) + "location two db -inf: n3");
+  score("n1", "100");
+  settle({{"pg", "start", "n2", 0, 1}});
+  pass(61);
+  expect_wrong({"no-takeover pg", "too-many-failures pg"});
+}
+
+TEST_F(Verdicts, ACrashLoopNeedsThreeCloseFailuresAndEndsByItself) {
+  run("primitive app Dummy op monitor interval=5s\nlocation home app 10: n1");
+  const auto fail = [&](std::initializer_list<int> seconds_ago) {
+    result("app", "monitor", "n1", 7, 5000);
+    std::string times;
+    for (const int ago : seconds_ago) times += fmt::format("{} ", epoch_seconds(input_.now) - ago);
+    put(entry("n1", "app_last_failure_0"), "earlier-failures", times);
+  };
+  fail({10});
+  expect_wrong({});
+  settle();
+  fail({10, 3000});
+  expect_wrong({});
+  settle();
+  fail({10, 20});
+  expect_wrong({"crash-loop app"});
+  settle();
+  pass(30);
+  expect_wrong({"crash-loop app"});
+  pass(1);
+  expect_wrong({});
+}
+
+TEST_F(Verdicts, AFailoverIsExcusedUntilItsFencingFailsOrTakesTooLong) {
+  run("primitive app Dummy\nlocation home app 10: n3");
+  pengine::inject_node(document_, "n3", false, false);
+  input_.info.nodes[2].member = false;
+  const std::vector<std::string> node{"node-absent n3", "unclean n3"};
+  input_.fencing = {{.target = "n3", .action = "reboot", .since = epoch_seconds(input_.now)}};
+  pass(60);
+  expect_wrong(node);
+  EXPECT_THAT(
+      text(),
+      HasSubstr("note   resource app should run, and runs on no member: it waits for the fencing of n3"));
+  pass(30);
+  expect_wrong({node[0], "not-running app", node[1]});
+  input_.fencing = {{.target = "n3", .action = "reboot", .since = epoch_seconds(input_.now)},
+                    {.target = "n3", .action = "reboot", .completed = epoch_seconds(input_.now)}};
+  expect_wrong({"fencing-failed n3", node[0], "not-running app", node[1]});
+  const Findings findings = health();
+  const Finding& failed = *std::ranges::find(findings, Finding::Kind::kFencingFailed, &Finding::kind);
+  EXPECT_THAT(failed.fixes, ElementsAre(testing::Field(&Fix::object, "pdu")));
+}
+
+TEST_F(Verdicts, AServiceThatNothingWillBringBackIsWrong) {
+  run("primitive alone Dummy op monitor interval=10s\nprimitive ignored Dummy op monitor interval=10s "
+      "on-fail=ignore\n"
+      "primitive stuck Dummy op monitor interval=10s on-fail=block\n"
+      "location home { alone ignored stuck } 10: n1");
+  run("primitive alone Dummy op monitor interval=10s meta is-managed=false");
+  expect_wrong({});
+  for (const char* id : {"alone", "ignored", "stuck"}) result(id, "monitor", "n1", 7, 10'000);
+  expect_wrong({"blocked stuck", "not-running alone", "not-running ignored"});
+  pass(10);
+  result("ignored", "monitor", "n1", 0, 10'000);
+  expect_wrong({"blocked stuck", "not-running alone"});
+}
+
+TEST_F(Verdicts, StoppingAllResourcesIsOneFinding) {
+  run("primitive a Dummy\nprimitive b Dummy\nproperty stop-all-resources=true");
+  expect_wrong({"not-running "});
+}
+
+TEST_F(Verdicts, AShutdownLockKeepsAServiceDown) {
+  run("primitive app Dummy\nlocation home app 10: n3\nproperty shutdown-lock=true");
+  result("app", "stop", "n3");
+  put(entry("n3", "app_last_0").parent(), "shutdown-lock", epoch_seconds(input_.now));
+  pengine::inject_node(document_, "n3", false, false);
+  put(cib::node_state(document_, "n3"), "expected", "down");
+  expect_wrong({"not-running app"});
+  EXPECT_THAT(text(), HasSubstr("shutdown-lock"));
+}
+
+TEST_F(Verdicts, ADateRuleExcusesOnlyWhatItKeepsOffAllNodes) {
+  run("primitive night Dummy\nlocation closed night rule -inf: date gt 2001-01-01\n"
+      "primitive app Dummy\nlocation busy app rule -inf: date gt 2001-01-01 and #uname eq n1");
+  expect_wrong({});
+  run("node n2 attributes standby=on\nnode n3 attributes standby=on");
+  expect_wrong({"not-running app"});
+}
+
+TEST_F(Verdicts, ARemoteNodeThatCannotBeReachedTakesItsServicesDown) {
+  configure(
+      "primitive far ocf:pacemaker:remote\nprimitive app Dummy\nlocation there app rule -inf: #uname ne far\n"
+      "property stonith-enabled=false");
+  expect_wrong({"fencing-disabled "});
+  settle({{"far", "start", "n1", 0, 1}, {"far", "start", "n2", 0, 1}, {"far", "start", "n3", 0, 1}});
+  pass(3600);
+  expect_wrong({"fencing-disabled ", "not-running app", "not-running far"});
+  EXPECT_THAT(text(), HasSubstr("far is not running and has failed on all nodes"));
+}
+
+TEST_F(Verdicts, ABundleIsUpWhileOneReplicaIs) {
+  configure(
+      "primitive app Dummy\nbundle box podman image=x replicas=3 network control-port=3123 primitive app");
+  expect_wrong({});
+  settle();
+  run("node n3 attributes standby=on");
+  expect_wrong({});
+  run("location nowhere box rule -inf: defined #uname");
+  EXPECT_THAT(wrong(), testing::Contains("not-running app"));
+}
+
+TEST_F(Verdicts, WithoutADcOnlyThatIsSaid) {
+  configure("primitive app Dummy");
+  pass(3600);
+  input_.info.dc.clear();
+  expect_wrong({"no-dc "});
+}
+
+TEST_F(Verdicts, TheHistoryIsReadByTheClockOfTheDc) {
+  run("primitive app Dummy\nlocation home app 10: n1");
+  begin("app", "stop", "n1");
+  pass(600);
+  input_.info.clock_ahead_ms["n1"] = -600'000;
+  expect_wrong({"clock-differs n1"});
+}
+
+TEST_F(Verdicts, LongListsAreFoldedOnlyInTheText) {
+  std::string groups;
+  for (int i = 10; i < 40; ++i)
+    groups += fmt::format(
+        "primitive a{0} Dummy\nprimitive b{0} Dummy\ngroup g{0} a{0} b{0}\nlocation l{0} g{0} 9: n3\n", i);
+  run(groups);
+  pengine::inject_node(document_, "n3", false, false);
+  EXPECT_EQ(std::ranges::count(health(), Finding::Kind::kNotRunning, &Finding::kind), 60);
+  EXPECT_THAT(
+      text(),
+      HasSubstr("WRONG  resource a10 should run, and runs on no member: it waits for the fencing of n3\n"
+                "                and likewise 59 others: b10, 2 in g11, 2 in g12,"));
+  EXPECT_THAT(text(), Not(HasSubstr("a11")));
+}
+
+TEST_F(Verdicts, ADeviceThatFailedToStartIsStillTried) {
+  configure("primitive app Dummy\nlocation home app 10: n1\nlocation away pdu 10: n2");
+  settle({{"pdu", "start", "n2", 0, 1}});
+  expect_wrong({});
+  EXPECT_THAT(text(), AllOf(HasSubstr("note   fencing  device pdu has failed on n2 (start at"),
+                            Not(HasSubstr("ok     fencing"))));
+  result("pdu", "start", "n3", 1);
+  input_.outages = {{Finding::Grade::kGood, "outage", "if n1 is lost", "", Finding::Kind::kOther, "n1"}};
+  expect_wrong({"device-failed pdu"});
+  EXPECT_THAT(text(), AllOf(HasSubstr("the cluster will still try it, and has no other way to fence n1\n"),
+                            HasSubstr("note   outage")));
+  const auto works = pengine::what_if(document_, input_.now, {"n1 dies"});
+  EXPECT_THAT(works->dead_ends, IsEmpty());
+  EXPECT_THAT(works->assumptions,
+              testing::Contains(HasSubstr("device pdu works, although its start failed")));
+  const auto fails = pengine::what_if(document_, input_.now, {"n1 dies", "device pdu fails"});
+  EXPECT_THAT(fails->dead_ends, AllOf(testing::Contains(HasSubstr("n1 cannot be fenced")),
+                                      Not(testing::Contains(HasSubstr("not settled")))));
+}
+
+TEST_F(Verdicts, TwoNodesDoNotShareABmcOrAnOutlet) {
+  const auto devices = [&](const char* agent, const char* first, const char* second) {
+    run(
+        fmt::format("primitive d1 stonith:{0} params ip=192.0.2.1 pcmk_host_list=n1 {1}\n"
+                    "primitive d2 stonith:{0} params ip=192.0.2.1 pcmk_host_list=n2 {2}",
+                    agent, first, second));
+    return wrong();
+  };
+  EXPECT_THAT(devices("ipmi", "", ""), ElementsAre("miswired n2"));
+  EXPECT_THAT(text(), HasSubstr("d1 for n1 and d2 for n2 both switch the machine at 192.0.2.1"));
+  EXPECT_THAT(devices("pdu", "plug=3", "plug=3"), ElementsAre("miswired n2"));
+  EXPECT_THAT(devices("pdu", "plug=3", "plug=4"), IsEmpty());
+  EXPECT_THAT(devices("ipmi", "ipport=6231", "ipport=6232"), IsEmpty());
+  EXPECT_THAT(devices("redfish", "systems_uri=/1", "systems_uri=/2"), IsEmpty());
+  EXPECT_THAT(devices("fence_virsh", "", ""), IsEmpty());
+}
+
+}  // namespace
+}  // namespace systole::cli
