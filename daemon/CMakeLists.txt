@@ -4,7 +4,8 @@ component(daemon_parts
   TESTS agent_environment_test.cc config_reader_test.cc director_reader_test.cc folders_test.cc identity_test.cc last_word_test.cc
         privileges_test.cc service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
   DIRECTORIES alerts archive nodes remote watchdog
-  USES qdevice controller ipc stonith lrmd pengine cib membership base)
+  USES qdevice controller ipc stonith lrmd pengine cib membership base
+  LINKS nlohmann_json::nlohmann_json)
 
 # systoled wires the modules to real ports, and does nothing else.
 program(systoled SOURCES systoled_main.cc USES daemon_parts $<TARGET_NAME_IF_EXISTS:membership_corosync>)

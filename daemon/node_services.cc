@@ -1,5 +1,6 @@
 #include "daemon/node_services.h"
 
+#include "controller/health/trial.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
 
@@ -11,13 +12,20 @@ NodeServices::NodeServices(Ports ports, Logger log, const Paths& paths, const st
       paths_(paths),
       archiver_(*ports.timers, *ports.files, log_.named("archive"), paths, node_name),
       directors_(ports, paths),
-      unprivileged_(*ports.processes, paths) {
+      unprivileged_(*ports.processes, paths, UnprivilegedProcesses::Root::kAvoid),
+      as_daemon_(*ports.processes, paths, UnprivilegedProcesses::Root::kKeepUser) {
   ports_.processes = &unprivileged_;
 }
 
 void NodeServices::observe(controller::Node& node, std::function<lrmd::Environment()> inherited) {
-  alerts_.emplace(ports_, log_.named("alerts"), node,
-                  [this, own = std::move(inherited)] { return lrmd::common_environment(paths_, own()); });
+  node_ = &node;
+  const auto environment = [this, own = std::move(inherited)] {
+    return lrmd::common_environment(paths_, own());
+  };
+  alerts_.emplace(ports_, log_.named("alerts"), node, environment);
+  health_command_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
+  health_alerts_.emplace(ports_, log_.named("alerts"), node, *alerts_,
+                         std::bind_front(&HealthCommand::check, &*health_command_));
   node.on_change([this, &node](const cib::Change& change) {
     if (change.configuration) archiver_.export_soon(node.cib().document());
   });
@@ -33,6 +41,8 @@ controller::Service::Host NodeServices::for_api() {
       .warnings =
           [this] {
             std::vector<std::string> warnings = alerts_->failures();
+            for (std::string& warning : health_alerts_->warnings())
+              if (std::ranges::count(warnings, warning) == 0) warnings.push_back(std::move(warning));
             for (const std::string& warning : archiver_.warnings()) warnings.push_back(warning);
             if (std::string warning = record_file_->warning(); !warning.empty())
               warnings.push_back(std::move(warning));
@@ -43,7 +53,30 @@ controller::Service::Host NodeServices::for_api() {
           [this](const std::string& resource, const std::string& node, const std::string& author) {
             recorder_->note(controller::availability::cleanup_entry(resource, node, author));
           },
-      .directors = std::bind_front(&DirectorReader::read, &directors_)};
+      .directors = std::bind_front(&DirectorReader::read, &directors_),
+      .test_alert = std::bind_front(&NodeServices::test_alert, this)};
+}
+
+void NodeServices::test_alert(const ipc::TestAlertRequest& request,
+                              const std::function<void(const ipc::Response&)>& done) {
+  using controller::health::Trial;
+  const auto answer = [done, node = node_->name()](const Result<std::vector<Trial>>& trials) {
+    ipc::Response response;
+    if (!trials) {
+      response.set_error(static_cast<int>(trials.error().code) + 1);
+      response.set_message(trials.error().message);
+      return done(response);
+    }
+    for (const Trial& trial : *trials) {
+      ipc::TestedAlert& tested = *response.add_tested_alerts();
+      tested.set_node(node);
+      tested.set_alert(trial.alert);
+      tested.set_recipient(trial.recipient);
+      tested.set_failure(trial.failure);
+    }
+    done(response);
+  };
+  controller::health::send_test_alerts(*node_, *alerts_, *ports_.random, request.alert(), answer);
 }
 
 void NodeServices::started(controller::Node& node) {
@@ -54,6 +87,7 @@ void NodeServices::started(controller::Node& node) {
 void NodeServices::finish(std::function<void()> done) {
   archiver_.flush_export();
   recorder_->finish();
+  health_alerts_->finish();
   alerts_->drain(std::move(done));
 }
 

@@ -7,6 +7,7 @@
 #include "controller/alerts/alerts.h"
 #include "controller/api/service.h"
 #include "controller/availability/recorder.h"
+#include "daemon/alerts/health_command.h"
 #include "daemon/alerts/unprivileged_processes.h"
 #include "daemon/archive/archiver.h"
 #include "daemon/archive/record_file.h"
@@ -28,13 +29,19 @@ class NodeServices {
   void finish(std::function<void()> done);  // The node has left the cluster.
 
  private:
+  void test_alert(const ipc::TestAlertRequest& request,
+                  const std::function<void(const ipc::Response&)>& done);
+
   Ports ports_;
   Logger log_;
   Paths paths_;
   Archiver archiver_;
   DirectorReader directors_;
-  UnprivilegedProcesses unprivileged_;
+  UnprivilegedProcesses unprivileged_, as_daemon_;
+  controller::Node* node_ = nullptr;
   std::optional<controller::Alerts> alerts_;
+  std::optional<HealthCommand> health_command_;
+  std::optional<controller::health::HealthAlerts> health_alerts_;
   std::optional<RecordFile> record_file_;
   std::optional<controller::availability::Recorder> recorder_;
 };

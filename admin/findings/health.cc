@@ -577,7 +577,7 @@ void Checks::add_outages() {
 std::vector<Finding> check_health(const HealthInput& input) { return Checks(input).run(); }
 
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
-                       const cib::Document& document, bool of_host) {
+                       const cib::Document& document, bool of_host, SkippedChecks skipped) {
   HealthInput input;
   input.info = std::move(info);
   input.document = &document;
@@ -599,9 +599,9 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
     if (auto files = session.check_files()) input.files = std::move(*files);
   input.outages = forecast_fencing(session).map(outage_findings).value_or(Findings());
   auto findings = check_health(input);
-  if (!input.info.partial_view && !input.info.dc.empty())
+  if (!skipped.failover && !input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
-  if (of_host) append(findings, secret_findings(session, document));
+  if (of_host && !skipped.secrets) append(findings, secret_findings(session, document));
   if (of_host && input.info.engine) append(findings, corosync_unit_findings());
   append(findings, lock_policy_findings(document));
   if (const auto locks = of_host ? read_lock_manager() : std::nullopt)

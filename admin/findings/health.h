@@ -39,9 +39,12 @@ struct HealthInput {
 
 // By area; each area has at least one finding.
 std::vector<Finding> check_health(const HealthInput& input);
+struct SkippedChecks {
+  bool failover = false, secrets = false;
+};
 // The same of a running cluster, with what takes longer: single failures and, if
 // `of_host`, the secrets on every member. `info` is with the ring.
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
-                       const cib::Document& document, bool of_host);
+                       const cib::Document& document, bool of_host, SkippedChecks skipped = {});
 
 }  // namespace systole::cli

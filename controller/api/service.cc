@@ -197,6 +197,8 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return availability(request.availability(), reply);
     case Request::kDirector:
       return directors(request.director(), reply);
+    case Request::kTestAlert:
+      return test_alert(request, reply);
     case Request::BODY_NOT_SET:
       break;
   }

@@ -17,6 +17,7 @@ class Request;  // ipc/systole.pb.h
 class Response;
 class InputRequest;
 class DirectorRequest;
+class TestAlertRequest;
 class Availability;
 class AvailabilityRequest;
 }  // namespace systole::ipc
@@ -34,6 +35,7 @@ class Service {
     std::function<void(const std::string& resource, const std::string& node, const std::string& author)>
         cleaned;
     std::function<void(const ipc::DirectorRequest&, std::function<void(const ipc::Response&)>)> directors;
+    std::function<void(const ipc::TestAlertRequest&, std::function<void(const ipc::Response&)>)> test_alert;
   };
   // `send` may be called inside request() and later.
   Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send,

@@ -1,5 +1,5 @@
 // The local API's requests that every member takes part in: secrets, fencing checks, history cleanups,
-// declared failures and the directors' status.
+// declared failures, the directors' status and test alerts.
 #include <algorithm>
 
 #include "controller/api/service_state.h"
@@ -66,6 +66,7 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
   if (request.has_director() && host.directors)
     return request.director().except_node() == node.name() ? respond({})
                                                            : host.directors(request.director(), respond);
+  if (request.has_test_alert() && host.test_alert) return host.test_alert(request.test_alert(), respond);
   if (const ipc::ControlRequest& control = request.control();
       control.kind() == ipc::ControlRequest::FAIL_RESOURCE) {
     if (control.node() != node.name()) return respond({});
@@ -107,6 +108,22 @@ void Service::State::directors(const ipc::DirectorRequest& body, const Reply& re
       *response.add_answers() = answer.summary;
       for (const ipc::DirectorStatus& status : answer.response.directors())
         (*response.add_directors() = status).set_node(answer.summary.node());
+    }
+    reply(std::move(response));
+  });
+}
+
+void Service::State::test_alert(const Request& request, const Reply& reply) {
+  if (!request.test_alert().all_members()) {
+    reply.arm();
+    return do_members_part(request, [reply](const Response& response) { reply(response); });
+  }
+  poll.ask(request, reply.timeout() * 9 / 10, [reply](const Result<MemberPoll::Answers>& answers) {
+    if (!answers) return reply(fail(answers.error()));
+    Response response;
+    for (const MemberPoll::Answer& answer : *answers) {
+      *response.add_answers() = answer.summary;
+      response.mutable_tested_alerts()->MergeFrom(answer.response.tested_alerts());
     }
     reply(std::move(response));
   });

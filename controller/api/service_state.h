@@ -144,6 +144,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void share_inputs(const ipc::InputRequest& body, const MemberPoll::Respond& respond);
   void availability(const ipc::AvailabilityRequest& body, const Reply& reply);
   void directors(const ipc::DirectorRequest& body, const Reply& reply);
+  void test_alert(const Request& request, const Reply& reply);
   void remote_request(const RemoteAddress& from, const std::string& bytes, const RemoteAnswer& answer);
   void observe();
   void count_joins(const membership::View& view);

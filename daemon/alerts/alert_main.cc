@@ -1,7 +1,10 @@
-// systole-alert UID GID PROGRAM [ARGUMENT...]: gives up root and executes an alert agent. Standard input has
-// the agent's environment, each NAME=VALUE ended by a zero byte. See unprivileged_processes.h.
+// systole-alert [--keep-user] UID GID PROGRAM [ARGUMENT...]: gives up root and executes an alert agent or the
+// health check. Standard input has its environment, each NAME=VALUE ended by a zero byte. See
+// unprivileged_processes.h.
 #include <grp.h>
+#include <linux/securebits.h>
 #include <pwd.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -47,9 +50,15 @@ bool become(uid_t uid, gid_t gid) {
   return true;
 }
 
-void drop_root(uid_t uid, gid_t gid) {
+void drop_root(uid_t uid, gid_t gid, bool keep_user) {
   if (uid != 0) {
     if (!become(uid, gid)) give_up("cannot change the group");
+    return;
+  }
+  if (keep_user) {
+    // The user id 0 then gives the program no capabilities.
+    if (::prctl(PR_SET_SECUREBITS, SECBIT_NOROOT | SECBIT_NOROOT_LOCKED) != 0)
+      give_up("cannot drop the capabilities");
     return;
   }
   // The daemon itself is root. In a namespace of one user there is nobody else to become.
@@ -82,13 +91,20 @@ std::vector<std::string> read_environment() {
 
 int main(int argc, char** argv) {
   if (systole::answered_version(argc, argv)) return 0;
+  const bool keep_user = argc > 1 && std::strcmp(argv[1], "--keep-user") == 0;
+  if (keep_user) {
+    --argc;
+    ++argv;
+  }
   unsigned uid = 0, gid = 0;
   if (argc < 4 || !parse_id(argv[1], uid) || !parse_id(argv[2], gid)) {
-    std::fputs("Usage: systole-alert UID GID PROGRAM [ARGUMENT...]\nsystoled runs alert agents with it.\n",
-               stderr);
+    std::fputs(
+        "Usage: systole-alert [--keep-user] UID GID PROGRAM [ARGUMENT...]\nsystoled runs alert agents with "
+        "it.\n",
+        stderr);
     return 64;
   }
-  if (::geteuid() == 0) drop_root(uid, gid);
+  if (::geteuid() == 0) drop_root(uid, gid, keep_user);
   ::setpriority(PRIO_PROCESS, 0, kNice);
   std::vector<std::string> variables = read_environment();
   std::vector<char*> environment;

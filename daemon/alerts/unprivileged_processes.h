@@ -11,7 +11,9 @@ namespace systole::daemon {
 
 class UnprivilegedProcesses : public Processes {
  public:
-  UnprivilegedProcesses(Processes& helper, const Paths& paths);
+  // What happens if the daemon's user is root. Only that user can then reach the local API.
+  enum class Root : std::uint8_t { kAvoid, kKeepUser };  // kKeepUser: without capabilities, like the daemon.
+  UnprivilegedProcesses(Processes& helper, const Paths& paths, Root root);
 
   // ProcessSpec::input is not passed on.
   Id start(ProcessSpec spec, std::function<void(ProcessResult)> done) override;

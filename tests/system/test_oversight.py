@@ -3,6 +3,7 @@
 import glob
 import json
 import os
+import re
 
 from harness import FENCING, Cluster, accounts, expect, files, main, wait_for
 
@@ -24,6 +25,10 @@ def text_of(lab, node, path):
     return lab.exec(node, "cat", path).stdout
 
 
+def incidents_of_db(lab):
+    return re.findall(r"(\w+) \(resource\): db should run.*\[(\w+)\]", text_of(lab, "n2", "/run/lab/health"))
+
+
 def alerts_and_inputs(suite, lab, cluster):
     with suite.step("the file agent records a start"):
         files.write(lab.shared("hang"), "#!/bin/sh\nexec sleep 600\n", 0o755)
@@ -34,6 +39,11 @@ def alerts_and_inputs(suite, lab, cluster):
                      "primitive web ocf:pacemaker:Dummy params fake=sesame meta resource-stickiness=1000")
         wait_for(lambda: "Resource web: start on n1: ok" in text_of(lab, "n1", "/tmp/alerts.log"), 60, "the alert",
                  last=lambda: text_of(lab, "n1", "/tmp/alerts.log"))
+    with suite.step("a service that cannot run is announced"):
+        files.write(lab.shared("health"), "", 0o666)
+        cluster.load("n1", "primitive db ocf:pacemaker:Dummy", "location nowhere db rule -inf: defined #uname",
+                     "alert health /usr/share/systole/alerts/alert_file meta select-health=only to /run/lab/health")
+        wait_for(lambda: incidents_of_db(lab), 60, "the alert", last=lambda: text_of(lab, "n2", "/run/lab/health"))
     with suite.step("a lost DC is reported by file and mail, beside an agent that hangs"):
         wait_for(lambda: "Saved the input of transition" in lab.log("n1"), 30, "a saved input")
         lab.kill("n1")
@@ -85,11 +95,29 @@ def acls(suite, lab, cluster):
                 expect(done.returncode != 0 and "Permission denied: user nobody" in done.stderr, f"{command}: {done.stderr}")
 
 
+def health_alerts(suite, lab, cluster):
+    with suite.step("a test alert says which agent has failed"):
+        cluster.crm("n2", "configure", "alert", "broken", "/bin/false")
+        done = cluster.crm("n2", "cluster", "test-alert", "broken", check=False)
+        expect(done.returncode == 1 and "FAILED n2: Alert broken failed: /bin/false exited with status 1" in done.stdout, done)
+        said = cluster.crm("n2", "cluster", "test-alert", "--all", "file").stdout
+        expect(said.splitlines() == [f"ok     {node}: Alert file for recipient log succeeded" for node in lab.names], said)
+        expect("Test: Node n3 is member" in text_of(lab, "n3", "/tmp/alerts.log"), "no test alert")
+        done = lab.exec("n2", "env", "CIB_user=nobody", "crm", "cluster", "test-alert")
+        expect(done.returncode != 0 and "Permission denied" in done.stderr, done)
+    with suite.step("the outage, in which the DC was lost, has one beginning and one end"):
+        wait_for(lambda: len(incidents_of_db(lab)) > 1, 60, "the end", last=lambda: text_of(lab, "n2", "/run/lab/health"))
+        seen = incidents_of_db(lab)
+        expect(seen == [("Problem", seen[0][1]), ("Resolved", seen[0][1])], seen)
+
+
 def oversight(suite):
     with suite.laboratory(3, token=1000) as lab:
         cluster = Cluster(lab)
         alerts_and_inputs(suite, lab, cluster)
+        cluster.crm("n2", "configure", "delete", "nowhere")
         acls(suite, lab, cluster)
+        health_alerts(suite, lab, cluster)
 
 
 if __name__ == "__main__":

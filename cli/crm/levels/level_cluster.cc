@@ -2,9 +2,11 @@
 #include "admin/findings/finding_json.h"
 #include "admin/findings/health.h"
 #include "admin/session/host.h"
+#include "base/text.h"
 #include "cli/crm/bootstrap/commands.h"
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/commands/node_files.h"
+#include "cli/crm/commands/test_alert.h"
 #include "cli/crm/shell.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -93,8 +95,22 @@ bool run_status(Shell& shell, const Invocation& call) {
 }
 
 bool run_health(Shell& shell, const Invocation& call) {
-  const bool json = call.args == Words{"--output-as=json"};
-  if (!call.args.empty() && !json && call.args != Words{"--output-as=text"}) return shell.usage(call);
+  constexpr std::string_view kSkip = "--skip=";
+  bool json = false;
+  Words skipped;
+  for (const std::string& word : call.args) {
+    if (word.starts_with(kSkip) && word != kSkip)
+      std::ranges::copy(split(word.substr(kSkip.size()), ","), std::back_inserter(skipped));
+    else if (word == "--output-as=json" || word == "--output-as=text")
+      json = word.ends_with("json");
+    else
+      return shell.usage(call);
+  }
+  const bool of_host = std::erase(skipped, "host") == 0;
+  const cli::SkippedChecks checks{std::erase(skipped, "failover") > 0, std::erase(skipped, "secrets") > 0};
+  if (!skipped.empty())
+    return shell.error(fmt::format("'{}' cannot be skipped: the choices are failover, host and secrets",
+                                   cli::printable(skipped.front())));
   auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
   auto info = (*session)->info(true);
@@ -105,7 +121,8 @@ bool run_health(Shell& shell, const Invocation& call) {
   auto document = (*session)->document();
   if (!document) return shell.error(document.error());
 
-  const auto findings = cli::gather_health(shell.context(), **session, std::move(*info), *document, true);
+  const auto findings =
+      cli::gather_health(shell.context(), **session, std::move(*info), *document, of_host, checks);
   shell.out(json ? cli::json_line({{"findings", cli::findings_json(findings)}}) : cli::health_text(findings));
   const auto wrong = std::count_if(findings.begin(), findings.end(),
                                    [](const auto& f) { return f.grade == cli::Finding::Grade::kWrong; });
@@ -245,12 +262,22 @@ constexpr Command kCommands[] = {
      .run = run_rotate_key},
     {.name = "status", .usage = "", .brief = "membership, quorum, links", .help = "", .run = run_status},
     {.name = "health",
-     .usage = "[--output-as=text|json]",
+     .usage = "[--output-as=text|json] [--skip=CHECK,...]",
      .brief = "what is wrong, and what to do about it",
      .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, resources, single failures, "
              "and this host's clock, disk, "
-             "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.",
+             "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.\n\n"
+             "  --skip=failover  do not try single failures\n"
+             "  --skip=secrets   do not compare the members' secrets\n"
+             "  --skip=host      do not check this host's disk, files and programs, nor the secrets",
      .run = run_health},
+    {.name = "test-alert",
+     .usage = "[--all] [ALERT]",
+     .brief = "send a test alert",
+     .help = "The daemon calls the agent of this alert, or of every alert, for each recipient.\n"
+             "Exit code 1 if an agent fails.\n\n"
+             "  --all  send from every node, not only from this one",
+     .run = run_test_alert},
     {.name = "copy",
      .usage = "FILE [NODE...]",
      .brief = "copy a file to the other nodes",

@@ -1,0 +1,53 @@
+#!/usr/bin/env python3
+"""Health alerts in a cluster with the previous release, whose DC knows nothing of them."""
+import os
+import pathlib
+import re
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
+
+from harness import FENCING, Cluster, Suite, expect, files, main, wait_for  # noqa: E402
+from lab import previous_release  # noqa: E402
+
+PATIENCE = 120
+
+
+def mixed(suite: Suite) -> None:
+    with suite.laboratory(3, token=3000, start=False, daemon=previous_release.DAEMON) as lab:
+        cluster, log = Cluster(lab, every=0.2), pathlib.Path(lab.shared("alerts"))
+
+        def told(*wanted: str) -> None:
+            wait_for(lambda: tuple(re.findall(r"(\w+) \(resource\): db", log.read_text())) == wanted, PATIENCE, "the alert", 0.2,
+                     log.read_text)
+
+        def restart(node: str, previous: bool) -> None:
+            previous_release.install(lab, node, previous)
+            expect(lab.stop(node, PATIENCE) == 0, f"the daemon on {node} ended with an error")
+            lab.start(node)
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+
+        with suite.step("the previous release accepts the alert, and the one newer member announces"):
+            files.write(str(log), "", 0o666)
+            for node in lab.names:
+                previous_release.install(lab, node, node != "n2")
+                lab.start(node)
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+            cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)), "primitive db ocf:pacemaker:Dummy",
+                         "location nowhere db rule -inf: defined #uname",
+                         "alert log /usr/share/systole/alerts/alert_file meta select-health=only to /run/lab/alerts")
+            lab.exec("n1", "crm_verify", "--live-check", check=True)
+            told("Problem")
+        with suite.step("a test alert names the members that cannot send it"):
+            said = cluster.crm("n2", "cluster", "test-alert", "--all", check=False).stdout
+            expect("ok     n2" in said and said.count("Not tested: its daemon does not know this request") == 2, said)
+        with suite.step("the incident outlasts a downgrade of that member, and ends after its upgrade"):
+            restart("n2", previous=True)
+            cluster.crm("n1", "configure", "delete", "nowhere")
+            cluster.wait_running("db", seconds=PATIENCE)
+            restart("n2", previous=False)
+            told("Problem", "Resolved")
+
+
+if __name__ == "__main__":
+    main("mixed-alerts", mixed)
