@@ -137,6 +137,8 @@ endforeach()
 
 file(GLOB alert_agents ${PROJECT_SOURCE_DIR}/agents/alerts/alert_*)
 install(PROGRAMS ${alert_agents} DESTINATION ${CMAKE_INSTALL_DATADIR}/systole/alerts ${in_systole})
+install(FILES ${PROJECT_SOURCE_DIR}/agents/alerts/SYSTOLE-MIB.txt ${packaging_dir}/prometheus/systole.rules.yml
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/systole ${in_systole})
 
 foreach(tool ${tools})
   if(tool MATCHES "^systole-")

@@ -28,6 +28,7 @@ BuildRequires:  pkgconfig(protobuf-lite), pkgconfig(pugixml), pkgconfig(sqlite3)
 %{?with_web:BuildRequires: /usr/bin/esbuild, pam-devel}
 Requires(post,preun): systemd
 Recommends:     fence-agents-ipmilan, iputils, nftables, openssh-clients, resource-agents
+Suggests:       curl, %{?suse_version:net-snmp}%{!?suse_version:net-snmp-utils}
 
 %description
 Systole keeps services running on a group of servers. It does the work of

@@ -20,6 +20,7 @@ SETS = {
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
     "pacemaker-remote": (["pacemaker-remote"], ("lib",)),
     "prometheus": (["prometheus"], ()),
+    "snmptrapd": (["snmptrapd"], ("lib",)),  # Installed, it would listen on this host.
     "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.
 }
 _RUNTIME = ("lib", "zlib", "python3", "gawk")

@@ -1,0 +1,82 @@
+"""Receivers of alerts on loopback: an HTTP server, and Debian's snmptrapd."""
+import contextlib
+import http.server
+import json
+import os
+import pathlib
+import socket
+import ssl
+import subprocess
+import sys
+import tempfile
+import threading
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+AGENTS = ROOT / "agents/alerts"
+sys.path.insert(0, str(ROOT / "tests/system"))
+
+from harness import wait_for  # noqa: E402
+from lab import packages  # noqa: E402
+
+
+class Webhook(http.server.ThreadingHTTPServer):
+    """Keeps the bodies of the requests that it answers with 204, and the path and headers of all."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            body = json.loads(self.rfile.read(int(self.headers["Content-Length"])).decode())
+            self.server.requests.append((self.path, self.headers))
+            self.server.meanwhile()
+            status = self.server.status
+            if status == 204:
+                self.server.bodies.append(body)
+            self.send_response(status)
+            self.send_header("Location", "/elsewhere")
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+
+    def __init__(self, certificate=None):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.status, self.bodies, self.requests, self.meanwhile = 204, [], [], lambda: None
+        self.url = f"http{'s' if certificate else ''}://127.0.0.1:{self.server_port}"
+        if certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(certificate)
+            self.socket = context.wrap_socket(self.socket, server_side=True)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+
+def free_udp_address():
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        probe.bind(("127.0.0.1", 0))
+        return f"127.0.0.1:{probe.getsockname()[1]}"
+
+
+@contextlib.contextmanager
+def snmptrapd(configuration):
+    """Gives its address, and a function that returns the notifications so far, each as a dict by the MIB's names."""
+    address = free_udp_address()
+    with tempfile.TemporaryDirectory() as directory:
+        conf, log = pathlib.Path(directory, "trapd.conf"), pathlib.Path(directory, "log")
+        conf.write_text(configuration, encoding="utf-8")
+        log.touch()
+
+        def received():
+            lines = [line for line in log.read_text(encoding="utf-8").splitlines() if line.startswith("got\t")]
+            return [dict(pair.split(" = ", 1) for pair in line.split("\t")[1:]) for line in lines]
+
+        command = packages.command(packages.unpacked("snmptrapd"), "/usr/sbin/snmptrapd")
+        with subprocess.Popen([*command, "-f", "-n", "-X", "-C", "-c", conf, "-Lf", log, "-m", AGENTS / "SYSTOLE-MIB.txt", "-OsQ",
+                               "-F", "got\t%v\n", address], env={**os.environ, "SNMP_PERSISTENT_DIR": directory},
+                              stderr=subprocess.DEVNULL) as daemon:
+            try:
+                wait_for(lambda: "NET-SNMP version" in log.read_text(encoding="utf-8"), 30, "snmptrapd's start")
+                yield address, received
+            finally:
+                daemon.terminate()

@@ -1,0 +1,145 @@
+#!/usr/bin/env python3
+"""The shipped alert agents against a real HTTP server and Debian's snmptrapd (docs/guide/alerts.md)."""
+import contextlib
+import os
+import pathlib
+import secrets
+import subprocess
+import tempfile
+import threading
+import time
+
+from alert_receivers import AGENTS, Webhook, free_udp_address, snmptrapd
+from harness import expect, main, wait_for
+
+AWKWARD = """-v "a\\b" 'c' $(id) `id` %s é @/etc/hostname"""
+PROBLEM = {"kind": "health", "cluster": "web", "node": "", "desc": AWKWARD, "summary": AWKWARD, "timestamp": "12:00",
+           "timestamp_epoch": "1800000000", "timestamp_usec": "0", "health_state": "begin", "health_id": "00ff",
+           "health_kind": "not-running", "health_object": "db", "health_remedy": "crm explain db"}
+ENGINE = "0x8000000001020304"
+
+
+def call(agent, recipient, event=None, **attributes):
+    """Returns the exit status and the standard error."""
+    variables = {f"CRM_alert_{name}": value for name, value in {**PROBLEM, **(event or {}), "recipient": recipient}.items()}
+    done = subprocess.run([AGENTS / agent], env={"PATH": os.environ["PATH"], "LC_ALL": "C", **variables, **attributes},
+                          capture_output=True, text=True, errors="replace", check=False, timeout=60)
+    return done.returncode, done.stderr.strip()
+
+
+def succeeds(*arguments, **attributes):
+    outcome = call(*arguments, **attributes)
+    expect(outcome == (0, ""), outcome)
+
+
+def fails(why, *arguments, **attributes):
+    status, errors = call(*arguments, **attributes)
+    expect(status == 1 and why in errors and "\n" not in errors, f"{status}, and not '{why}': {errors}")
+    return errors
+
+
+def command_lines_with(text):
+    found = []
+    for path in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
+        with contextlib.suppress(OSError):
+            found += [line for line in [path.read_text(errors="replace")] if text in line]
+    return found
+
+
+def webhook(suite):
+    secret = secrets.token_hex(8)
+    with Webhook() as server:
+        with suite.step("the webhook gets valid JSON of awkward text, and no command line has the URL or the token"):
+            exposed = []
+            server.meanwhile = lambda: exposed.extend(command_lines_with(secret))
+            succeeds("alert_webhook", f"{server.url}/{secret}?a={{1,2}}&b=[3]",
+                     {"health_remedy": "a\nurl = b\t\udcff\udcf8\udc88c"}, webhook_token=f'{secret}"\\')
+            (path, headers), body = server.requests[0], server.bodies[0]
+            expect(len(server.requests) == 1 and path == f"/{secret}?a={{1,2}}&b=[3]", server.requests)
+            expect(headers["Authorization"] == f'Bearer {secret}"\\' and headers["Content-Type"] == "application/json", headers)
+            wanted = {**PROBLEM, "text": AWKWARD, "health_remedy": "a url = b c", "reported_by": os.uname().nodename}
+            del wanted["summary"]
+            expect(body == wanted, body)
+            expect(not exposed, exposed)
+        with suite.step("an error, a redirection and a bad URL are failures"):
+            for server.status in (500, 302):
+                fails(f"HTTP status {server.status}", "alert_webhook", server.url)
+            fails("http or https URL", "alert_webhook", "ops@example.com")
+            fails("control character", "alert_webhook", f"{server.url}/\nx")
+            fails("control character", "alert_webhook", server.url, webhook_token="a\r\nb")
+            expect(len(server.requests) == 3, server.requests)
+    with suite.step("a server that is down is a failure, whose message lacks the URL's secrets"):
+        expect(secret not in fails("connect", "alert_webhook", server.url.replace("//", f"//me:{secret}@") + f"/{secret}"), "shown")
+    with tempfile.NamedTemporaryFile() as pem, suite.step("the server's certificate is verified"):
+        made = subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=test", "-keyout", "-",
+                               "-addext", "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
+        pathlib.Path(pem.name).write_bytes(made.stdout)
+        with Webhook(pem.name) as server:
+            fails("certificate", "alert_webhook", server.url)
+            succeeds("alert_webhook", server.url, webhook_cacert=pem.name)
+            expect(len(server.bodies) == 1, server.bodies)
+
+
+def snmp(suite):
+    secret = secrets.token_hex(8)
+    password = f'{secret} "a\\b" #c'
+    quoted = password.replace("\\", "\\\\").replace('"', '\\"')
+    configuration = (f'authCommunity log {secret}\nauthUser log ops priv\ncreateUser ops SHA "{quoted}" AES "{quoted}"\n'
+                     f'createUser -e {ENGINE} ops SHA-256 "{quoted}" AES "{quoted}"\n')
+    version3 = {"snmp_version": "3", "snmp_user": "ops", "snmp_auth_password": password, "snmp_priv_password": password}
+    with snmptrapd(configuration) as (address, received):
+        def sent(event=None, **attributes):
+            before = len(received())
+            succeeds("alert_snmp", address, event, **attributes)
+            new = wait_for(lambda: received()[before:], 30, "the notification")
+            expect(len(new) == 1, new)
+            _, (_, notification), *objects = new[0].items()
+            return {"": notification, **{name.removeprefix("systole").removesuffix(".0"): value for name, value in objects}}
+
+        problem = {"": "systoleProblem", "Cluster": "web", "Kind": "health", "Summary": AWKWARD, "Node": "", "Object": "db",
+                   "Time": "1800000000", "Incident": "00ff", "Finding": "not-running", "Remedy": "crm explain db"}
+        with suite.step("snmptrapd reads each notification by the MIB"):
+            expect(sent(snmp_community=secret) == problem, received())
+            end = sent({"health_state": "end", "summary": "x" + "é" * 400}, snmp_community=secret)
+            expect(end == {**problem, "": "systoleResolved", "Summary": "x" + "é" * 249}, end)
+            event = sent({"kind": "node", "node": "n1", "summary": "Node n1 is lost", "health_object": ""}, snmp_community=secret)
+            expect(event == {"": "systoleEvent", "Cluster": "web", "Kind": "node", "Summary": "Node n1 is lost", "Node": "n1",
+                             "Object": "", "Time": "1800000000"}, event)
+        with suite.step("informs, and repeated encrypted traps of version 3, arrive"):
+            expect(sent(snmp_community=secret, snmp_inform="true") == problem, received())
+            expect(sent(snmp_inform="true", **version3) == problem, received())
+            for _ in range(2):
+                expect(sent(snmp_engine_id=ENGINE, snmp_auth_protocol="SHA-256", **version3) == problem, received())
+        with suite.step("settings that cannot work are refused"):
+            fails("HOST[:PORT]", "alert_snmp", "")
+            fails("2c or 3", "alert_snmp", address, snmp_version="1")
+            fails("need snmp_version=3", "alert_snmp", address, snmp_user="ops")
+            fails("needs snmp_engine_id", "alert_snmp", address, **version3)
+            fails("true or false", "alert_snmp", address, snmp_inform="maybe")
+            fails("control character", "alert_snmp", address, snmp_community="a\nb")
+    with suite.step("an inform that nobody acknowledges is a failure, and no command line has the community"):
+        exposed = []
+        look = threading.Thread(target=lambda: (time.sleep(1), exposed.extend(command_lines_with(secret))))
+        look.start()
+        fails("Timeout", "alert_snmp", free_udp_address(), snmp_inform="true", snmp_community=secret)
+        look.join()
+        expect(not exposed, exposed)
+
+
+def file_and_mail(suite):
+    with tempfile.TemporaryDirectory() as directory, suite.step("the file and the mail name the problem and its incident"):
+        log, client = pathlib.Path(directory, "log"), pathlib.Path(directory, "sendmail")
+        succeeds("alert_file", str(log))
+        expect(log.read_text(encoding="utf-8") == f"12:00 {AWKWARD} [00ff]\n", log.read_text(encoding="utf-8"))
+        client.write_text(f"#!/bin/sh\ncat > {log}\n")
+        client.chmod(0o755)
+        succeeds("alert_mail", "ops@example.com", {"summary": "Problem (resource): db is down", "test": "true"},
+                 email_client=str(client), only_failures="true")
+        mail = log.read_text(encoding="utf-8")
+        for line in ("Subject: [cluster] Test: Problem (resource): db is down", "Remedy:          crm explain db",
+                     "Incident:        00ff"):
+            expect(line in mail.splitlines(), mail)
+
+
+if __name__ == "__main__":
+    main("alert-agents", webhook, snmp, file_and_mail, needs_programs=False)
