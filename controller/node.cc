@@ -427,8 +427,8 @@ NodeStatus Node::status() const {
 
 Result<void> Node::check_invariants() const {
   const State& s = *state_;
-  if (s.engine.acting() && dc_of(s.view) != s.parts.self.node)
-    return fail(Errc::kCorrupt, "it acts as DC in a view that has another one");
+  if (auto sound = s.engine.check_invariants(); !sound) return sound;
+  if (auto sound = s.connections.check_invariants(); !sound) return sound;
   if (!s.idle_queries.empty() && dc_of(s.view) != s.parts.self.node)
     return fail(Errc::kCorrupt, "it holds questions that only the DC can answer");
   return s.joining.check_invariants().and_then([&] { return s.shutdown.check_invariants(); }).and_then([&] {

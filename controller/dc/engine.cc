@@ -18,16 +18,21 @@ namespace {
 
 constexpr Duration kJoinLook = Seconds(1);  // Between looks whether all members have said what runs there.
 
-// While changes of the configuration or of node attributes pour in, plans are void before they come back.
-// Such a plan is used all the same after this time, for what it begins with: it was right a moment ago, and
-// the next one follows at once.
-constexpr Duration kVoidMost = Milliseconds(300);
-constexpr Duration kVoidStep = Milliseconds(10);
-constexpr unsigned kVoidSteps = 10;
-// Changes of the configuration that come to nothing, one after the other, are not planned faster than this.
-constexpr Duration kPace = Milliseconds(20);
-constexpr Duration kFutilePause = Milliseconds(10);
 constexpr std::size_t kPatchesMost = 256;  // For the scheduler to follow; beyond, a snapshot is cheaper.
+
+std::string refusal_text(Graces::Refusal refusal) {
+  switch (refusal) {
+    case Graces::Refusal::kCrashLoop:
+      return fmt::format("it has crashed {} times within {} minutes", kLoopCrashes, kLoopTime.count());
+    case Graces::Refusal::kNoProbes:
+      return "not all resources would be probed there";
+    case Graces::Refusal::kInterruptedAction:
+      return "it crashed during a resource action";
+    case Graces::Refusal::kNone:
+      break;
+  }
+  return {};
+}
 
 }  // namespace
 
@@ -58,13 +63,13 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
                }}),
       reporter_(log_, self, replica, scheduler,
                 {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
-                 [this] { return acting_; }, effects_.local_now}) {
+                 [this] { return acting(); }, effects_.local_now}) {
   seen_.started = ports_.clock->now();
 }
 
 Engine::~Engine() {
   alive_.end();
-  resign();
+  resign(Phase::kStandingBy);
 }
 
 void Engine::on_view(const membership::View& view, const membership::Quorum& quorum) {
@@ -75,9 +80,8 @@ void Engine::on_view(const membership::View& view, const membership::Quorum& quo
   if (runner_.active())
     log_.notice("transition {} is abandoned: the membership changed", runner_.next_id() - 1);
   view_ = view;
-  synced_ = false;
   note_quorum(quorum);
-  if (!mutation("old-dc-acts")) resign();
+  if (!mutation("old-dc-acts")) resign(Phase::kSyncing);
 }
 
 void Engine::on_no_crash(NodeLife life) {
@@ -104,23 +108,20 @@ void Engine::note_quorum(const membership::Quorum& quorum) {
   if (!quorum_.quorate) return;
   if (!seen_.quorate_since) seen_.quorate_since = ports_.clock->now();
   graces_.note_quorum(*seen_.quorate_since);
-  // Of a view that broke up before its members had one document some have never heard.
-  if (synced_) tokens_.note_quorate_view(view_.id.sequence);
 }
 
 std::uint64_t Engine::next_activation() {
-  check(acting_, "only the acting DC starts resources");
+  check(acting(), "only the acting DC starts resources");
   const std::uint64_t token = tokens_.next(view_.id.sequence, replica_.last_majority().sequence);
   return mutation("token-reused") ? token & ActivationTokens::kCountMask : token;
 }
 
 // What was under way goes on without this engine; the document knows of it, and so will the next plan.
-void Engine::resign() {
-  acting_ = false;
-  due_ = due_by_status_ = scheduling_ = holding_ = false;
+void Engine::resign(Phase next) {
+  phase_ = next;
+  changed_ = Changed::kNothing;
   ++generation_;
-  void_since_.reset();
-  voids_ = 0;
+  pacing_.forget_outdated_plans();
   writes_ = std::make_shared<unsigned>(0);  // Those under way are counted for nobody.
   stop_failures_.reset();
   runner_.drop();
@@ -130,10 +131,12 @@ void Engine::resign() {
 }
 
 void Engine::on_synced(const membership::View& view, const std::vector<NodeId>& joined) {
-  if (synced_) resign();  // Agreed on again: what was ordered meanwhile has been dropped by all.
+  // Agreed on again: what was ordered meanwhile has been dropped by all.
+  if (phase_ != Phase::kSyncing) resign(Phase::kSyncing);
   view_ = view;
-  synced_ = true;
-  note_quorum(quorum_);
+  phase_ = Phase::kStandingBy;
+  // Only now, because some members may never hear of a view that breaks up before they have one CIB.
+  if (quorum_.quorate) tokens_.note_quorate_view(view_.id.sequence);
   waited_ = {};
   waited_at_ = ports_.clock->now();
   joined_ = joined;
@@ -168,20 +171,21 @@ bool Engine::speaks_for_who_stayed(const std::vector<NodeId>& joined) const {
 void Engine::on_quorum(const membership::Quorum& quorum) {
   const bool changed = quorum.quorate != quorum_.quorate;
   note_quorum(quorum);
-  if (!acting_) return try_to_act();
+  if (phase_ != Phase::kSyncing && quorum_.quorate) tokens_.note_quorate_view(view_.id.sequence);
+  if (!acting()) return try_to_act();
   write_view({});
   if (!changed) return;
   write_nodes(false);  // Others had it until now.
   // A plan that is being made knows nothing of it, and would come back before the document says so.
-  due(true, "quorum changed");
+  due(Changed::kStatus, "quorum changed");
 }
 
 void Engine::try_to_act() {
-  if (acting_ || !synced_ || dc_of(view_) != self_.node) return;
+  if (phase_ != Phase::kStandingBy || dc_of(view_) != self_.node) return;
   seen_.deadtime = duration_property("dc-deadtime");
   const Time when = may_act_at(seen_);
   if (ports_.clock->now() < when) return wake_at(when);
-  acting_ = true;
+  phase_ = Phase::kReady;
   log_.notice("This node is the DC of a partition {} quorum", quorum_.quorate ? "with" : "without");
   write_view(std::exchange(joined_, {}));
   for (const auto& [name, life] : fencing_.confirmed_down()) confirm_down(name, life);
@@ -189,7 +193,7 @@ void Engine::try_to_act() {
     submit(std::move(*departed), "departed nodes", true);
   write_nodes(!is_overtaken(replica_.document(), quorum_));
   write_properties();
-  due(true, "the membership changed");
+  due(Changed::kStatus, "the membership changed");
 }
 
 void Engine::write_view(const std::vector<NodeId>& joined) {
@@ -200,7 +204,7 @@ void Engine::write_view(const std::vector<NodeId>& joined) {
 }
 
 void Engine::on_configuration() {
-  if (acting_) write_nodes(true);
+  if (acting()) write_nodes(true);
 }
 
 // `new_ones`: what nobody knows has not run anywhere; else it would be taken for lost, and fenced.
@@ -237,7 +241,7 @@ void Engine::submit(cib::Op op, const char* what, bool wait, const std::function
       log_.error("The DC could not record {} in the CIB: {}", what, applied.error().message);
     if (!wait) return;
     --*writes;
-    if (then && applied && acting_) then();
+    if (then && applied && acting()) then();
     if (*writes == 0) poke();
   });
 }
@@ -260,7 +264,7 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
   tokens_.note_fencing();
   graces_.note_fenced(request.life.node);
   fencing_.succeeded(request.target, request.life);
-  if (acting_) confirm_down(request.target, request.life);
+  if (acting()) confirm_down(request.target, request.life);
 }
 
 void Engine::confirm_down(const std::string& target, const NodeLife& life) {
@@ -286,11 +290,11 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
 // --- When to plan -----------------------------------------------------------------------------------------
 
 void Engine::on_change(const cib::Change& change) {
-  if (!acting_ || change.patch.empty() || (patches_ && patches_->size() == kPatchesMost))
+  if (!acting() || change.patch.empty() || (patches_ && patches_->size() == kPatchesMost))
     patches_.reset();
   else if (patches_)
     patches_->emplace_back(change.patch);
-  if (!acting_) {
+  if (!acting()) {
     // dc-deadtime may be shorter now. On a later turn: nothing is submitted from within a change.
     if (change.configuration && wake_ != 0 && duration_property("dc-deadtime") < seen_.deadtime)
       wake_at(ports_.clock->now());
@@ -299,11 +303,10 @@ void Engine::on_change(const cib::Change& change) {
   stop_failures_.on_change(change);
   const std::string_view client = change.op == nullptr ? std::string_view() : change.op->client;
   if (change.configuration) {
-    reconfigured_ = true;
     write_properties();
-    due(false, "the configuration changed");
+    due(Changed::kConfiguration, "the configuration changed");
   }
-  if (change.op == nullptr) return due(true, "another node's CIB was adopted");
+  if (change.op == nullptr) return due(Changed::kStatus, "another node's CIB was adopted");
   // An old file, or a person, may have said otherwise of quorum and members, and of what runs there.
   if (change.status && !is_reserved_client(client))
     write_view(rewrites_history(change.patch) ? members() : std::vector<NodeId>());
@@ -312,27 +315,26 @@ void Engine::on_change(const cib::Change& change) {
   if (client == clients::kFencing && runner_.fences(change.op->xml))
     return;  // Planned: the transition goes on.
   // Agents change them within their notifications: a promotion that waits for these would never begin.
-  if (client != clients::kAttributes) return due(true, "the status changed");
+  if (client != clients::kAttributes) return due(Changed::kStatus, "the status changed");
   if (changes_only_private(change.patch)) return;
   const std::string leaving = asks_for_shutdown(change.op->xml, replica_.document());
-  due(false, leaving.empty() ? "a node attribute changed" : leaving + " asked to shut down",
+  due(Changed::kAttributes, leaving.empty() ? "a node attribute changed" : leaving + " asked to shut down",
       runner_.runs_agent_at(change.patch) ? PlanCause::kAgent : PlanCause::kOutside);
 }
 
 void Engine::recheck(const char* why) {
-  if (acting_) due(true, why);
+  if (acting()) due(Changed::kStatus, why);
 }
 
-void Engine::due(bool status, std::string why, PlanCause cause) {
-  if (!due_ || settling_.following_up()) {
+void Engine::due(Changed changed, std::string why, PlanCause cause) {
+  if (!is_due() || settling_.following_up()) {
     why_ = why;
     const Duration delay = cause == PlanCause::kFollowUp ? settling_.follow_up_delay()
                                                          : Duration(duration_property("transition-delay"));
-    delayed_until_ = delay > Duration::zero() ? ports_.clock->now() + delay : Time{};
+    pacing_.delay(delay, ports_.clock->now());
   }
   settling_.note(cause);
-  due_ = true;
-  due_by_status_ = due_by_status_ || status;
+  changed_ = std::max(changed_, changed);
   if (settling_.aborts(cause)) runner_.abort(std::move(why));
   poke();
 }
@@ -365,10 +367,10 @@ void Engine::wake_at(Time when) {
 
 void Engine::evaluate() {
   if (runner_.finished()) complete();
-  if (!acting_ || scheduling_) return;
-  if (!runner_.active()) stop_failures_.revise(true, ports_.clock->wall());
+  if (phase_ != Phase::kReady && phase_ != Phase::kHolding) return;
+  stop_failures_.revise(true, ports_.clock->wall());
   if (stop_failures_.writing()) return;
-  if (!due_) {
+  if (!is_due()) {
     if (idle() && departure_at_) {
       const std::chrono::duration<double> took = ports_.clock->now() - *std::exchange(departure_at_, {});
       log_.notice("The cluster is idle again, {:.2f} s after the node left the membership", took.count());
@@ -376,16 +378,11 @@ void Engine::evaluate() {
     if (idle() && effects_.idle) effects_.idle();
     return;
   }
-  if (runner_.active()) return;  // Waits for what is in flight.
-  if (const Time when = may_plan_at(); ports_.clock->now() < when) return wake_at(when);
-  holding_ = hold();
-  if (!holding_) schedule();
-}
-
-Time Engine::may_plan_at() const {
-  const Time earliest = std::max(not_before_, delayed_until_);
-  if (due_by_status_ || !idle_plan_at_) return earliest;
-  return std::max(earliest, *idle_plan_at_ + kPace);
+  if (const Time when = pacing_.next_plan_at(changed_); ports_.clock->now() < when) return wake_at(when);
+  if (hold())
+    phase_ = Phase::kHolding;
+  else
+    schedule();
 }
 
 // Whether it is too early to plan: members have not said yet what runs on them.
@@ -393,7 +390,10 @@ bool Engine::hold() {
   const Time now = ports_.clock->now();
   const cib::Document& document = replica_.document();
   if (*writes_ > 0) return true;
-  if (mutation("lost-awaited") && view_.members.size() < config_.nodes.size()) return true;
+  if (mutation("lost-awaited") && view_.members.size() < config_.nodes.size()) {
+    wake_at(now + kJoinLook);
+    return true;
+  }
   if (const auto joining = joining_nodes(document); !joining.empty()) {
     // Only the time in which this node was awake counts: while it slept, nobody could tell it anything.
     waited_ += std::min<Duration>(now - std::exchange(waited_at_, now), 2 * kJoinLook);
@@ -412,8 +412,8 @@ bool Engine::hold() {
 }
 
 void Engine::schedule() {
-  due_ = due_by_status_ = reconfigured_ = false;
-  scheduling_ = true;
+  changed_ = Changed::kNothing;
+  phase_ = Phase::kScheduling;
   log_.debug("planning: {}", why_);
   const std::function<void(pengine::Plan)> done = [this, generation = ++generation_,
                                                    alive = alive_.watch()](pengine::Plan plan) {
@@ -442,28 +442,20 @@ void Engine::replan(std::uint64_t generation) {
   if (generation != generation_) return;
   log_.error("The scheduler's copy of the CIB is out of step; replacing it");
   patches_.reset();
-  scheduling_ = false;
-  due_ = true;
+  phase_ = Phase::kReady;
+  changed_ = std::max(changed_, Changed::kAttributes);
   poke();
 }
 
 void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
   if (generation != generation_) return;  // Of a time before the last view.
-  scheduling_ = false;
-  const Time now = ports_.clock->now();
+  check(phase_ == Phase::kScheduling, "the scheduler answers a request once");
+  phase_ = Phase::kReady;
   // Written since the plan was begun: whom it would fence may be down by now.
-  if (*writes_ > 0) due_ = due_by_status_ = true;
-  if (due_) {
-    if (!void_since_) void_since_ = now;
-    if (due_by_status_ || reconfigured_ || now - *void_since_ < kVoidMost) {
-      voids_ = std::min(voids_ + 1, kVoidSteps);
-      not_before_ = due_by_status_ ? now : now + kVoidStep * voids_;
-      return poke();
-    }
-  }
-  void_since_.reset();
-  voids_ = 0;
-  if (!stop_failures_.admit(plan, ports_.clock->wall())) return due(true, "a failed stop was recorded");
+  if (*writes_ > 0) changed_ = Changed::kStatus;
+  if (!pacing_.accepts_plan(changed_, ports_.clock->now())) return poke();
+  if (!stop_failures_.admit(plan, ports_.clock->wall()))
+    return due(Changed::kStatus, "a failed stop was recorded");
   begin(std::move(plan));
 }
 
@@ -473,28 +465,31 @@ void Engine::begin(pengine::Plan plan) {
   set_recheck(plan.graph);
   if (!runs) {
     runner_.rest(settling_.holdup().has_value());
-    if (!settling_.following_up()) idle_plan_at_ = ports_.clock->now();
+    if (!settling_.following_up()) pacing_.note_idle_plan(ports_.clock->now());
     return poke();
   }
   const TransitionLimits limits =
       transition_limits(plan.graph, replica_.document(), effects_.local_now(), cores_);
-  const TransitionRunner::Awaited awaited = awaited_nodes(plan.graph);
-  runner_.begin(std::move(plan.graph), limits, why_, awaited);
-  if (due_) runner_.abort("the cluster changed while it was planned");
+  const AbsentNodes absent = absent_nodes(plan.graph);
+  for (const auto& [node, refusal] : absent.not_awaited)
+    log_.warning("Not waiting for the daemon of {} to restart: {}", node, refusal_text(refusal));
+  phase_ = Phase::kInTransition;
+  runner_.begin(std::move(plan.graph), limits, why_, absent.awaited);
+  if (is_due()) runner_.abort("the cluster changed while it was planned");
 }
 
 // The absent nodes that may be about to join. A crashed daemon is awaited also where fencing is off, but
 // nothing puts off what no-quorum-policy asks for.
-TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) const {
+Engine::AbsentNodes Engine::absent_nodes(const pengine::Graph& graph) const {
   const Time now = ports_.clock->now();
   const cib::Document& document = replica_.document();
   std::set<std::string> to_fence;
   for (const pengine::Action& action : graph.actions)
     if (action.task == "stonith") to_fence.insert(action.node);
-  TransitionRunner::Awaited awaited;
+  AbsentNodes absent;
   for (const std::string& name : to_fence) {
     if (node_state(document, std::string_view(name))) continue;
-    awaited[name] = graces_.to_boot(duration_property("dc-deadtime"), now);
+    absent.awaited[name] = graces_.to_boot(duration_property("dc-deadtime"), now);
   }
   for (const membership::ConfiguredNode& node : config_.nodes) {
     if (member_named(node.name, view_, config_) || !(quorum_.quorate || to_fence.contains(node.name)))
@@ -504,19 +499,14 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
     // Without fencing, only the next daemon can tell what still runs there.
     const Graces::Refusal refusal =
         to_fence.contains(node.name) ? graces_.refusal(node.id, state, now) : Graces::Refusal::kNone;
-    if (refusal == Graces::Refusal::kNone) awaited[node.name] = graces_.to_restart(node.id, state, now);
-    if (refusal == Graces::Refusal::kCrashLoop)
-      log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
-                   node.name, kLoopCrashes, kLoopTime.count());
-    if (refusal == Graces::Refusal::kNoProbes)
-      log_.warning("Not waiting for the daemon of {} to restart: not all resources would be probed there",
-                   node.name);
-    if (refusal == Graces::Refusal::kInterruptedAction)
-      log_.warning("Not waiting for the daemon of {} to restart: it crashed during a resource action",
-                   node.name);
+    if (refusal == Graces::Refusal::kNone)
+      absent.awaited[node.name] = graces_.to_restart(node.id, state, now);
+    else
+      absent.not_awaited.emplace_back(node.name, refusal);
   }
-  std::erase_if(awaited, [](const auto& entry) { return entry.second.kind == stonith::Grace::Kind::kNone; });
-  return awaited;
+  std::erase_if(absent.awaited,
+                [](const auto& entry) { return entry.second.kind == stonith::Grace::Kind::kNone; });
+  return absent;
 }
 
 bool Engine::has_kept_own_place() const {
@@ -529,13 +519,12 @@ bool Engine::has_kept_own_place() const {
 
 void Engine::complete() {
   const TransitionRunner::Ending ending = runner_.complete();
-  // One that fails at once would do so for ever: ever longer pauses keep it from eating the machine.
-  futile_ = ending.futile && !due_ ? std::min(futile_ + 1, 9U) : 0;
-  if (futile_ > 3) not_before_ = ports_.clock->now() + kFutilePause * (1U << futile_);
+  phase_ = Phase::kReady;
+  pacing_.note_transition(ending.futile && !is_due(), ports_.clock->now());
   if (ending.aborted)
-    return due(true, "the previous transition did not complete",
+    return due(Changed::kStatus, "the previous transition did not complete",
                ending.failed ? PlanCause::kOutside : PlanCause::kResumed);
-  if (!ending.failed) return due(true, "the previous transition left work", PlanCause::kFollowUp);
+  if (!ending.failed) return due(Changed::kStatus, "the previous transition left work", PlanCause::kFollowUp);
   // Only fencing has failed. A plan would try it again at once.
   settling_.note(PlanCause::kOutside);
   if (!runner_.awaits_fencing_retry()) reporter_.fencing_abandoned(ending.not_fenced, ending.not_unfenced);
@@ -543,7 +532,8 @@ void Engine::complete() {
 
 void Engine::on_results(const cib::Op& op) {
   pugi::xml_document change;
-  if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result could not be parsed");
+  if (!change.load_buffer(op.xml.data(), op.xml.size()))
+    return due(Changed::kStatus, "a result could not be parsed");
   // Now, because the start that follows takes the stop's place in the history.
   if (change.select_node("//lrm_rsc_op[@operation='stop']"))
     stop_failures_.revise(false, ports_.clock->wall());
@@ -560,7 +550,7 @@ void Engine::on_results(const cib::Op& op) {
                            entry.attribute("op-status").as_int(-1), entry.attribute("exit-reason").value()))
       unexpected = true;
   }
-  if (unexpected) due(true, "an unexpected operation result arrived");
+  if (unexpected) due(Changed::kStatus, "an unexpected operation result arrived");
 }
 
 void Engine::on_result(const wire::ActionResult& result) {
@@ -574,22 +564,48 @@ void Engine::set_recheck(const pengine::Graph& graph) {
   if (!wait || mutation("recheck-forgotten")) return;
   recheck_ = ports_.timers->after(*wait, [this] {
     recheck_ = 0;
-    due(true, "time has passed", PlanCause::kTime);
+    due(Changed::kStatus, "time has passed", PlanCause::kTime);
   });
 }
 
 bool Engine::idle() const {
-  return acting_ && !due_ && !scheduling_ && !runner_.active() && !runner_.awaits_fencing_retry() &&
+  return phase_ == Phase::kReady && !is_due() && !runner_.awaits_fencing_retry() &&
          !stop_failures_.writing() && *writes_ == 0;
 }
 
 const char* Engine::state() const {
-  if (!synced_) return "S_STARTING";
-  if (dc_of(view_) != self_.node) return "S_NOT_DC";
-  if (!acting_ || holding_) return "S_INTEGRATION";
-  if (runner_.active()) return "S_TRANSITION_ENGINE";
-  if (scheduling_ || due_ || *writes_ > 0) return "S_POLICY_ENGINE";
-  return "S_IDLE";
+  switch (phase_) {
+    case Phase::kSyncing:
+      return "S_STARTING";
+    case Phase::kStandingBy:
+      return dc_of(view_) == self_.node ? "S_INTEGRATION" : "S_NOT_DC";
+    case Phase::kHolding:
+      return "S_INTEGRATION";
+    case Phase::kScheduling:
+      return "S_POLICY_ENGINE";
+    case Phase::kInTransition:
+      return "S_TRANSITION_ENGINE";
+    case Phase::kReady:
+      break;
+  }
+  return is_due() || *writes_ > 0 ? "S_POLICY_ENGINE" : "S_IDLE";
+}
+
+Result<void> Engine::check_invariants() const {
+  const bool is_dc = dc_of(view_) == self_.node;
+  if (acting() && !is_dc) return fail(Errc::kCorrupt, "it acts as DC in a view that has another one");
+  if (!acting() && (is_due() || recheck_ != 0 || stop_failures_.writing()))
+    return fail(Errc::kCorrupt, "it does not act as DC, but has a DC's work left");
+  if (phase_ == Phase::kStandingBy && is_dc && wake_ == 0)
+    return fail(Errc::kCorrupt, "it is the DC, and no timer ends its wait for dc-deadtime");
+  if ((phase_ == Phase::kInTransition) != runner_.active())
+    return fail(Errc::kCorrupt, "the engine and its runner disagree on whether a transition is running");
+  if (phase_ == Phase::kHolding && !is_due())
+    return fail(Errc::kCorrupt, "it holds back a plan that is not due");
+  const bool will_look = poked_ || wake_ != 0 || *writes_ > 0 || stop_failures_.writing();
+  if ((phase_ == Phase::kReady || phase_ == Phase::kHolding) && is_due() && !will_look)
+    return fail(Errc::kCorrupt, "a plan is due, and nothing will make the DC ask for it");
+  return {};
 }
 
 std::vector<NodeId> Engine::members() const {

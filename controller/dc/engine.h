@@ -1,8 +1,9 @@
 // Engine: the DC's work. From changes of the document and of the view to plans, from plans to actions on
 // nodes, from results to the next action, until the cluster is as it should be.
 //
-//   changed, view, recheck ──▶ due ──▶ scheduling ──▶ transition ──▶ idle
-//                               ▲__________│______________│  (until a plan has no work: settling.h)
+//   syncing ──▶ standing by ──▶ ready ──▶ (holding) ──▶ scheduling ──▶ in transition
+//   (each view)                   ▲_________________________│________________│
+//                                     until a plan has no work (settling.h)
 //
 // Every member has an Engine; it acts only where this node is DC and may act (dc.h). It keeps nothing that a
 // new DC would need: that is in the document. Runs on the main loop.
@@ -20,6 +21,7 @@
 #include "cib/replica/replica.h"
 #include "controller/dc/dc.h"
 #include "controller/dc/graces.h"
+#include "controller/dc/pacing.h"
 #include "controller/dc/plan_reporter.h"
 #include "controller/dc/settling.h"
 #include "controller/dc/stop_failure_recorder.h"
@@ -67,16 +69,30 @@ class Engine {
   void on_crash(NodeLife life) { graces_.note_crash(life, ports_.clock->now()); }
   void on_no_crash(NodeLife life);  // That incarnation has been heard since.
 
-  bool acting() const { return acting_; }
+  bool acting() const { return phase_ != Phase::kSyncing && phase_ != Phase::kStandingBy; }
   bool idle() const;
   // After a crash of this node's daemon: whether its resources cannot have been recovered without a fencing.
   bool has_kept_own_place() const;
   const char* state() const;
+  Result<void> check_invariants() const;
 
  private:
+  enum class Phase : std::uint8_t {
+    kSyncing,       // The members of the view do not have one CIB yet.
+    kStandingBy,    // Another member is DC, or this one waits for dc-deadtime.
+    kReady,         // It is the DC, and plans when a plan is due and `pacing_` allows it.
+    kHolding,       // A plan is due, but own changes or the members' reports are not in the CIB yet.
+    kScheduling,    // The scheduler is making a plan.
+    kInTransition,  // `runner_` carries it out.
+  };
+  struct AbsentNodes {
+    TransitionRunner::Awaited awaited;
+    std::vector<std::pair<std::string, Graces::Refusal>> not_awaited;  // Although their daemons have crashed.
+  };
+
   void tell_graces(const membership::View& next);
   void try_to_act();
-  void resign();
+  void resign(Phase next);
   void write_view(const std::vector<NodeId>& joined);
   void write_nodes(bool new_ones);
   void write_properties();
@@ -87,19 +103,18 @@ class Engine {
   void submit(cib::Op op, const char* what, bool wait = false,
               const std::function<void()>& then = {});  // wait: nothing is planned before it is applied.
 
-  // `status`: no plan that was made before may be used.
-  void due(bool status, std::string why, PlanCause cause = PlanCause::kOutside);
+  void due(Changed changed, std::string why, PlanCause cause = PlanCause::kOutside);
+  bool is_due() const { return changed_ != Changed::kNothing; }
   Milliseconds duration_property(std::string_view name) const;
   void poke();
   void evaluate();
   bool hold();
-  Time may_plan_at() const;
   void wake_at(Time when);
   void schedule();
   void planned(std::uint64_t generation, pengine::Plan plan);
   void replan(std::uint64_t generation);
   void begin(pengine::Plan plan);
-  TransitionRunner::Awaited awaited_nodes(const pengine::Graph& graph) const;
+  AbsentNodes absent_nodes(const pengine::Graph& graph) const;
   void set_recheck(const pengine::Graph& graph);
 
   void note_quorum(const membership::Quorum& quorum);
@@ -120,7 +135,7 @@ class Engine {
 
   membership::View view_;
   membership::Quorum quorum_;
-  bool synced_ = false, acting_ = false;
+  Phase phase_ = Phase::kSyncing;
   Seen seen_;
   Graces graces_;
   Duration waited_{};  // For members to say what runs there, since all had last done so.
@@ -133,19 +148,14 @@ class Engine {
   Settling settling_;
   PlanReporter reporter_;
 
-  bool due_ = false, due_by_status_ = false, poked_ = false, scheduling_ = false, holding_ = false;
-  bool reconfigured_ = false;  // Since the plan was begun: it may be to leave things alone.
+  Pacing pacing_;
+  Changed changed_ = Changed::kNothing;
+  bool poked_ = false;  // evaluate() is posted.
   std::string why_;
   std::uint64_t generation_ = 0;  // Of the scheduler run that counts.
   // What has changed since the scheduler was given the document; null: it has none that could be used.
   std::optional<std::vector<std::string>> patches_;
-  std::optional<Time> void_since_;
-  unsigned voids_ = 0;
   std::shared_ptr<unsigned> writes_ = std::make_shared<unsigned>(0);  // Own changes that a plan waits for.
-  unsigned futile_ = 0;               // Transitions in a row that failed as soon as they began.
-  Time not_before_{};                 // Of the next scheduler run, while changes pour in.
-  Time delayed_until_{};              // By transition-delay.
-  std::optional<Time> idle_plan_at_;  // When the last plan came that asks for nothing.
   Timers::Id wake_ = 0, recheck_ = 0;
   Time wake_time_{};
   bool planned_after_quorum_loss_ = false;  // As the scheduler's copy of the document says.

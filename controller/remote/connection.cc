@@ -430,4 +430,22 @@ void Connection::on_view() {
   awaited_.clear();
 }
 
+Result<void> Connection::check_invariants() const {
+  const auto broken = [this](const char* what) {
+    return fail(Errc::kCorrupt, "the connection to {} {}", writer_.node, what);
+  };
+  const bool ended = phase_ == Phase::kLost || released();
+  const bool opening = !up() && !ended;
+  if (opening != static_cast<bool>(opened_)) return broken("answers its start too early or too late");
+  if (phase_ != Phase::kDialing && ended == (link_ != nullptr))
+    return broken(ended ? "has ended, but keeps its link" : "has no link");
+  if (power_ && !up()) return broken("is not up, but watches the node's power");
+  if (opening && ordered_ != 0) return broken("has taken orders before the node's state was recorded");
+  if (passed_on_ + beginning_ > ordered_) return broken("has passed on orders that overtook earlier ones");
+  if (state_wanted_ && beginning_ == 0) return broken("needs the node's state, and will not ask for it");
+  if (!ended && (requests_.size() > unanswered_ || unanswered_ > kMostRequests))
+    return broken("has miscounted the node's requests");
+  return {};
+}
+
 }  // namespace systole::controller

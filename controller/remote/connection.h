@@ -68,6 +68,7 @@ class Connection {
   void on_fencing();  // The CIB has recorded one, of whichever node.
   // Tells the node and the CIB that it ends. `done` is called also if this is destroyed meanwhile.
   void say_goodbye(std::function<void()> done);
+  Result<void> check_invariants() const;
 
  private:
   enum class Phase : std::uint8_t { kDialing, kGreeted, kRecording, kUp, kLost, kReleased };

@@ -140,4 +140,10 @@ void Connections::report_again() {
   for (const auto& [node, held] : held_) held.connection->report_again();
 }
 
+Result<void> Connections::check_invariants() const {
+  for (const auto& [node, held] : held_)
+    if (auto sound = held.connection->check_invariants(); !sound) return sound;
+  return {};
+}
+
 }  // namespace systole::controller

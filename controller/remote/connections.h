@@ -28,6 +28,7 @@ class Connections {
   void on_cleanup(std::string_view patch);
   void report_again();
   void close_all();
+  Result<void> check_invariants() const;
 
  private:
   struct Held {
