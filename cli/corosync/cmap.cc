@@ -5,7 +5,8 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include "base/text.h"
+
+#include "membership/config/conf_tree.h"
 
 namespace systole::cli {
 namespace {
@@ -13,52 +14,7 @@ namespace {
 // --- corosync.conf
 // -----------------------------------------------------------------------------------------------
 
-struct Section {
-  std::string name;
-  std::vector<std::pair<std::string, std::string>> entries;
-  std::vector<Section> children;
-
-  std::string entry(std::string_view key) const {
-    for (const auto& [name_of, value] : entries) {
-      if (name_of == key) return value;
-    }
-    return "";
-  }
-};
-
-constexpr std::size_t kDeepest = 8;  // What is in sections below is not read.
-
-Section read_sections(std::string_view text) {
-  std::vector<Section> open(1);
-  std::size_t below = 0;
-  const auto close = [&open] {
-    Section done = std::move(open.back());
-    open.pop_back();
-    open.back().children.push_back(std::move(done));
-  };
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trimmed(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (line.empty() || line[0] == '#') continue;
-    const std::size_t colon = line.find(':');
-    if (line.ends_with('{')) {
-      if (below > 0 || open.size() > kDeepest)
-        ++below;
-      else
-        open.push_back({std::string(trimmed(line.substr(0, line.size() - 1))), {}, {}});
-    } else if (line == "}") {
-      if (below > 0)
-        --below;
-      else if (open.size() > 1)
-        close();
-    } else if (below == 0 && colon != std::string_view::npos) {
-      open.back().entries.emplace_back(trimmed(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
-    }
-  }
-  while (open.size() > 1) close();
-  return std::move(open.front());
-}
+using membership::ConfEntry;
 
 bool is_natural_number(std::string_view text) {
   return !text.empty() && text.size() < 20 && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -87,35 +43,31 @@ const char* type_of(std::string_view section, std::string_view key, std::string_
   return key == "config_version" ? "u64" : "u32";
 }
 
-// Sections that there may be several of carry what tells them apart: nodelist.node.0, totem.interface.1.
-std::string part_of_key(const Section& section, int index) {
-  if (section.name == "node") return fmt::format("node.{}", index);
-  if (section.name == "interface") {
-    std::string number = section.entry("linknumber");
-    if (number.empty()) number = section.entry("ringnumber");
-    return "interface." + (number.empty() ? std::to_string(index) : number);
-  }
-  if (section.name == "logger_subsys") return "logger_subsys." + section.entry("subsys");
-  return section.name;
-}
-
 bool names_its_section(std::string_view section, std::string_view key) {
   return (section == "interface" && (key == "linknumber" || key == "ringnumber")) ||
          (section == "logger_subsys" && key == "subsys");
 }
 
-void flatten(const Section& section, const std::string& prefix, Cmap& map) {
-  for (const auto& [key, value] : section.entries) {
-    if (!names_its_section(section.name, key)) map[prefix + key] = {type_of(section.name, key, value), value};
-  }
-  std::map<std::string, int> counted;
-  for (const Section& child : section.children) {
-    if (child.name == "uidgid") {
-      for (const auto& [key, value] : child.entries)
-        map[fmt::format("uidgid.config.{}.{}", key, value)] = {"u8", "1"};
-    } else {
-      flatten(child, fmt::format("{}{}.", prefix, part_of_key(child, counted[child.name]++)), map);
-    }
+// Sections that there may be several of carry what tells them apart: nodelist.node.0, totem.interface.1.
+std::string part_of_key(const ConfEntry& section, int index) {
+  if (section.name != "node" && section.name != "interface" && section.name != "logger_subsys")
+    return section.name;
+  std::string label = std::to_string(index);
+  for (const ConfEntry& entry : section.entries)
+    if (names_its_section(section.name, entry.name)) label = entry.value;
+  return section.name + "." + label;
+}
+
+// `counted` has the number of sections so far with each path: a file may have two nodelists.
+void flatten(const ConfEntry& section, const std::string& prefix, std::map<std::string, int>& counted,
+             Cmap& map) {
+  for (const ConfEntry& entry : section.entries) {
+    if (entry.is_section())
+      flatten(entry, prefix + part_of_key(entry, counted[prefix + entry.name]++) + ".", counted, map);
+    else if (section.name == "uidgid")
+      map[fmt::format("uidgid.config.{}.{}", entry.name, entry.value)] = {"u8", "1"};
+    else if (!names_its_section(section.name, entry.name))
+      map[prefix + entry.name] = {type_of(section.name, entry.name, entry.value), entry.value};
   }
 }
 
@@ -184,8 +136,11 @@ void add_totem(const ClusterInfo& info, Cmap& map) {
 
 }  // namespace
 
-void add_settings(std::string_view corosync_conf, Cmap& map) {
-  flatten(read_sections(corosync_conf), "", map);
+Result<void> add_settings(std::string_view corosync_conf, Cmap& map) {
+  const membership::ConfTree tree(corosync_conf);
+  std::map<std::string, int> counted;
+  flatten(tree.root(), "", counted, map);
+  return tree.syntax();
 }
 
 void add_runtime(const ClusterInfo& info, Cmap& map) {

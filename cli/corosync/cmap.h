@@ -16,8 +16,9 @@ namespace systole::cli {
 using CmapValue = ClusterInfo::Key;
 using Cmap = ClusterInfo::Keys;
 
-// What corosync.conf says, and only that. Any text; what cannot be understood is left out.
-void add_settings(std::string_view corosync_conf, Cmap& map);
+// What corosync.conf says, and only that. Any text; what cannot be understood is left out, and the error
+// names the first such line.
+Result<void> add_settings(std::string_view corosync_conf, Cmap& map);
 void add_runtime(const ClusterInfo& info, Cmap& map);
 Cmap statistics(const ClusterInfo& info);
 // Members as Corosync 2 named them (runtime.totem.pg.mrp.srp.members.*): not listed, but answered when asked

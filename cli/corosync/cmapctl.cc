@@ -78,10 +78,11 @@ std::optional<Cmap> read_map(Context& context, Session& session, bool stats) {
   if (!info) return std::nullopt;
   if (info->engine) return stats ? info->engine->statistics : info->engine->settings;
   if (stats) return statistics(*info);
-  if (const auto conf = read_file(context.paths.conf))
-    add_settings(*conf, map);
-  else
+  const auto conf = read_file(context.paths.conf);
+  if (!conf)
     corosync_error(context, fmt::format("{}; its settings are missing here", conf.error().message));
+  else if (const auto read = add_settings(*conf, map); !read)
+    corosync_error(context, fmt::format("{}; some settings may be missing here", read.error().message));
   add_runtime(*info, map);
   return map;
 }

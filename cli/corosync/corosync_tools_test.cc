@@ -320,14 +320,14 @@ TEST_F(CorosyncTools, CorosyncsKeysArePrintedAsItHasThem) {
 
 TEST(Cmap, CorosyncConfBecomesTypedKeys) {
   Cmap map;
-  add_settings(
+  ASSERT_TRUE(add_settings(
       "# A comment\ntotem {\n  version: 2\n  cluster_name: 12\n  config_version: 7\n  interface {\n    "
       "linknumber: 1\n"
       "    mcastport: 5410\n    knet_link_priority: 2\n  }\n}\nquorum {\n  two_node: 1\n  expected_votes: 2\n"
       "  device {\n    model: net\n    votes: 1\n    net {\n      host: q1\n    }\n  }\n}\n"
       "nodelist {\n  node {\n    ring0_addr: 10.0.0.1\n    nodeid: 1\n  }\n  node {\n    name: n2\n  }\n}\n"
       "logging {\n  logger_subsys {\n    subsys: QUORUM\n    debug: on\n  }\n}\nuidgid {\n  uid: 500\n}\n",
-      map);
+      map));
   const Cmap expected{{"totem.version", {"u32", "2"}},
                       {"totem.cluster_name", {"str", "12"}},
                       {"totem.config_version", {"u64", "7"}},
@@ -346,16 +346,32 @@ TEST(Cmap, CorosyncConfBecomesTypedKeys) {
   EXPECT_EQ(map, expected);
 }
 
+TEST(Cmap, CommentsAndLineEndsAreNotPartOfKeysOrValues) {
+  const Cmap expected{{"totem.token", {"u32", "30000"}},
+                      {"nodelist.node.0.name", {"str", "n1"}},
+                      {"quorum.two_node", {"u8", "1"}}};
+  for (const char* end : {"\n", "\r\n", "\r"}) {
+    std::string text;
+    for (const char* line :
+         {"totem { # the ring", "token: 30000 # slow disks", "} # totem", "nodelist {", "node {",
+          "name: n1 # rack 4", "}", "}", "quorum {", "two_node: 1 // a pair", "}"})
+      text.append(line).append(end);
+    Cmap map;
+    ASSERT_TRUE(add_settings(text, map));
+    EXPECT_EQ(map, expected);
+  }
+}
+
 TEST(Cmap, TheLocalPositionIsTheFilesOrder) {
   Cmap map;
-  add_settings("nodelist {\nnode {\nnodeid: 2\n}\nnode {\nnodeid: 1\n}\n}\n", map);
+  ASSERT_TRUE(add_settings("nodelist {\nnode {\nnodeid: 2\n}\nnode {\nnodeid: 1\n}\n}\n", map));
   add_runtime(three_nodes(), map);
   EXPECT_EQ(map.at("nodelist.local_node_pos").value, "1");
 }
 
 TEST(Cmap, TheFilesVersionIsThisNodesAlone) {
   Cmap map;
-  add_settings("totem {\nconfig_version: 7\n}\n", map);
+  ASSERT_TRUE(add_settings("totem {\nconfig_version: 7\n}\n", map));
   add_runtime(three_nodes(), map);
   EXPECT_EQ(map.at("runtime.members.1.config_version").value, "7");
   EXPECT_FALSE(map.contains("runtime.members.2.config_version"));
@@ -366,7 +382,7 @@ TEST(Cmap, TheTieBreakerHasCorosyncsNumber) {
     ClusterInfo info = three_nodes();
     info.auto_tie_breaker = on;
     Cmap map;
-    add_settings("quorum {\nauto_tie_breaker: 1\n" + quorum + "}\n", map);
+    EXPECT_TRUE(add_settings("quorum {\nauto_tie_breaker: 1\n" + quorum + "}\n", map));
     add_runtime(info, map);
     return map.at("runtime.votequorum.atb_type").value;
   };
@@ -382,7 +398,7 @@ TEST(Cmap, AnyTextIsRead) {
   for (const std::string& text :
        {std::string("}\n}\ntotem {"), deep, std::string("x: 1\n}\ny: 2"), std::string(":\n:::")}) {
     Cmap map;
-    add_settings(text, map);
+    EXPECT_FALSE(add_settings(text, map));
     EXPECT_LE(map.size(), 3U);
   }
 }

@@ -8,10 +8,6 @@
 namespace systole::membership {
 
 Result<void> ConfigParser::finish() {
-  if (!sections_.empty()) {
-    return fail(Errc::kInvalidConfig, "corosync.conf line {}: section {} is not closed: add a line with `}}`",
-                sections_.back().line, shown(sections_.back().path));
-  }
   if (auto listed = list_members(); !listed) return listed;
   if (auto checked = nodes_.empty() ? check_discovery() : check_nodes(); !checked) return checked;
   if (auto checked = check_totem(); !checked) return checked;

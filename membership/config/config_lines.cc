@@ -1,11 +1,10 @@
-// corosync.conf's syntax: text into lines and sections.
+// The walk through corosync.conf's sections, and the forms of its values.
 #include <algorithm>
 #include <charconv>
 #include <set>
 
 #include "base/directories.h"
 #include "base/text.h"
-#include "membership/config/conf_text.h"
 #include "membership/config/config_parser.h"
 #include "membership/wire.h"
 
@@ -13,7 +12,6 @@ namespace systole::membership {
 namespace {
 
 constexpr std::size_t kMaxText = 1 << 20;
-constexpr std::size_t kMaxDepth = 4;
 
 // The sections that concern only Corosync's own process or its plugins.
 constexpr std::pair<std::string_view, std::string_view> kIgnoredSections[] = {
@@ -72,45 +70,42 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
                 "corosync.conf has {} bytes, at most {} are expected: is it the right file?", text.size(),
                 kMaxText);
   }
-  const std::string plain = normalized_conf(text);
-  text = plain;
-  while (!text.empty()) {
-    const auto end = text.find('\n');
-    const std::string line = conf_statement(text.substr(0, end));
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-    ++last_line_;
-    if (line.empty()) continue;
-    if (line.find('\0') != std::string::npos) {
-      return bad({last_line_, {}, {}}, "the file contains a zero byte: is it the right file?");
-    }
-    if (auto taken = take({last_line_, line, {}}); !taken) return fail(taken.error());
-  }
+  const ConfTree tree(text);
+  if (!tree.syntax()) return fail(tree.syntax().error());
+  last_line_ = tree.root().closing_line;
+  if (auto read = read_entries(tree.root(), ""); !read) return fail(read.error());
   if (auto finished = finish(); !finished) return fail(finished.error());
   return std::move(config_);
 }
 
-Result<void> ConfigParser::take(const Line& line) {
-  const std::string_view text = line.key;
-  if (text == "}") return end_section(line);
-  if (text.back() == '{') return begin_section({line.number, trimmed(text.substr(0, text.size() - 1)), {}});
-  const auto colon = text.find(':');
-  if (colon == std::string_view::npos) {
-    return bad(line, fmt::format("\"{}\" is neither `section {{`, `}}` nor `key: value`", shown(text)));
+Result<void> ConfigParser::read_entries(const ConfEntry& section, const std::string& path) {
+  for (const ConfEntry& entry : section.entries) {
+    section_ = path;
+    auto read = entry.is_section() ? read_section(entry, path.empty() ? entry.name : path + "." + entry.name)
+                                   : take({entry.line, entry.name, entry.value});
+    if (!read) return read;
   }
-  const Line option{line.number, trimmed(text.substr(0, colon)), trimmed(text.substr(colon + 1))};
-  if (option.key.empty()) return bad(line, "there is no key before the colon");
-  if (sections_.empty() && option.key == "compatibility") {
+  return {};
+}
+
+Result<void> ConfigParser::take(const Line& option) {
+  const std::string& section = section_;
+  if (section.empty() && option.key == "compatibility") {
     unused(option, "it concerns OpenAIS");
     return {};
   }
-  if (sections_.empty()) {
+  if (section.empty()) {
     return bad(option, fmt::format("{} is not inside a section: put it in totem, nodelist, quorum or logging",
                                    shown(option.key)));
   }
-  const std::string& section = sections_.back().path;
+  const bool has_hash =
+      option.value.find(" #") != std::string_view::npos || option.value.find("\t#") != std::string_view::npos;
+  if (has_hash && !option.key.starts_with("exec_")) {
+    warn(option, fmt::format("the # and what follows it are part of the value of {}, and not a comment",
+                             shown(option.key)));
+  }
   if (section == "totem") return totem(option);
   if (section == "totem.interface") return interface(option);
-  if (!why_ignored(sections_[0].path).empty()) return {};
   if (section == "totem.interface.member") return member(option);
   if (section == "nodelist.node") return node(option);
   if (section == "quorum") return quorum(option);
@@ -128,16 +123,8 @@ Result<void> ConfigParser::take(const Line& line) {
   return {};
 }
 
-Result<void> ConfigParser::begin_section(const Line& line) {
-  if (line.key.empty()) return bad(line, "a section needs a name before the brace");
-  if (line.key.find_first_of(" \t:{}") != std::string_view::npos) {
-    return bad(line, fmt::format("\"{}\" is not a section's name: write `name {{` on a line of its own",
-                                 shown(line.key)));
-  }
-  if (sections_.size() >= kMaxDepth)
-    return bad(line, "sections are nested too deeply: is a closing brace missing?");
-  const std::string path =
-      sections_.empty() ? std::string(line.key) : sections_.back().path + "." + std::string(line.key);
+Result<void> ConfigParser::read_section(const ConfEntry& section, const std::string& path) {
+  const Line line{section.line, section.name, {}};
   static const std::set<std::string, std::less<>> kKnown = {"totem",
                                                             "totem.interface",
                                                             "totem.interface.member",
@@ -153,9 +140,10 @@ Result<void> ConfigParser::begin_section(const Line& line) {
                                                             "systole"};
   if (const std::string_view reason = why_ignored(path); !reason.empty()) {
     warn(line, fmt::format("section {} has no effect: {}", path, reason));
-  } else if (!kKnown.contains(path) && (sections_.empty() || why_ignored(sections_[0].path).empty())) {
-    warn(line, fmt::format("section {} is not known and has no effect", shown(path)));
+    return {};
   }
+  if (!kKnown.contains(path))
+    warn(line, fmt::format("section {} is not known and has no effect", shown(path)));
   if (path == "quorum.device") device_ = DeviceSection{};
   if (path.starts_with("quorum.device")) device_lines_[path] = line.number;
   if (path == "nodelist.node") {
@@ -168,14 +156,7 @@ Result<void> ConfigParser::begin_section(const Line& line) {
     interface_ = DraftInterface{};
     interface_->line = line.number;
   }
-  sections_.push_back({path, line.number});
-  return {};
-}
-
-Result<void> ConfigParser::end_section(const Line& line) {
-  if (sections_.empty()) return bad(line, "unmatched closing brace: remove it");
-  const std::string path = sections_.back().path;
-  sections_.pop_back();
+  if (auto read = read_entries(section, path); !read) return read;
   if (path == "nodelist.node") return end_node();
   if (path == "totem.interface") return end_interface();
   return {};

@@ -1,6 +1,6 @@
-// ConfigParser: corosync.conf(5), line by line: `section {`, `}`, `key: value` and `# comment`. Where lines
-// come from is in config_lines.cc, what each option does in config_options.cc, what must fit together in
-// config_checks.cc.
+// ConfigParser: what the sections and options of corosync.conf(5) mean. conf_tree.h reads their syntax,
+// config_lines.cc walks through them, config_options.cc has what each option does, and config_checks.cc what
+// must fit together.
 #pragma once
 
 #include <map>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "membership/config/conf_tree.h"
 #include "membership/config/config.h"
 #include "membership/config/config_device.h"
 
@@ -32,10 +33,6 @@ class ConfigParser {
     unsigned number = 0;
     std::string_view key, value;
   };
-  struct Section {
-    std::string path;  // "totem.interface"
-    unsigned line = 0;
-  };
   struct DraftNode {
     ConfiguredNode node;
     std::map<unsigned, std::string> addresses;
@@ -55,9 +52,9 @@ class ConfigParser {
   static Result<void> one_of(const Line& line, std::initializer_list<std::string_view> words);
 
   // config_lines.cc
-  Result<void> take(const Line& line);
-  Result<void> begin_section(const Line& line);
-  Result<void> end_section(const Line& line);
+  Result<void> read_entries(const ConfEntry& section, const std::string& path);
+  Result<void> read_section(const ConfEntry& section, const std::string& path);
+  Result<void> take(const Line& option);
   // config_options.cc
   Result<void> totem(const Line& line);
   std::optional<Result<void>> network(const Line& line);
@@ -106,14 +103,14 @@ class ConfigParser {
   }
   void unknown(const Line& line) {
     warn(line, fmt::format("option {} in section {} is not known and has no effect", shown(line.key),
-                           shown(sections_.empty() ? "" : sections_.back().path)));
+                           shown(section_)));
   }
   void unused(const Line& line, std::string_view why) {
     warn(line, fmt::format("option {} has no effect: {}", shown(line.key), why));
   }
 
   ClusterConfig config_;
-  std::vector<Section> sections_;
+  std::string section_;  // The path of the one whose option is being read: "totem.interface".
   std::vector<DraftNode> nodes_;
   std::optional<DraftNode> node_;
   std::optional<DraftInterface> interface_;

@@ -17,9 +17,9 @@
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/report_nodes.h"
 #include "cli/crm/commands/report_versions.h"
-#include "cli/crm/support/conf_options.h"
 #include "cli/crm/support/scratch.h"
 #include "cli/crm/support/tools.h"
+#include "membership/config/conf_tree.h"
 
 namespace systole::crm {
 namespace {
@@ -149,18 +149,14 @@ class ReportCollector {
   // The result is the log file that it names.
   Words add_conf() {
     auto text = cli::read_file(shell_.context().paths.conf);
-    if (text)
-      for (const auto& key : conf_values(*text, "totem.key"))
-        text = text.and_then([&](std::string conf) -> Result<std::string> {
-          for (auto at = conf.find(key); !key.empty() && at != std::string::npos;
-               at = conf.find(key, at + kObscured.size()))
-            conf.replace(at, key.size(), kObscured);
-          return conf;
-        });
+    const membership::ConfTree tree(text.value_or(""));
+    for (const auto& key : tree.values("totem.key")) {
+      for (auto at = text->find(key); !key.empty() && at != std::string::npos;
+           at = text->find(key, at + kObscured.size()))
+        text->replace(at, key.size(), kObscured);
+    }
     add("corosync.conf", text);
-    return text && conf_values(*text, "logging.to_logfile") == Words{"yes"}
-               ? conf_values(*text, "logging.logfile")
-               : Words{};
+    return tree.values("logging.to_logfile") == Words{"yes"} ? tree.values("logging.logfile") : Words{};
   }
 
   // The newest ones, if they are very many.

@@ -6,8 +6,8 @@
 #include "admin/session/node_names.h"
 #include "base/shell_quoted.h"
 #include "base/text.h"
-#include "cli/crm/support/conf_options.h"
 #include "cli/crm/support/scratch.h"
+#include "membership/config/conf_tree.h"
 
 namespace systole::crm {
 
@@ -27,7 +27,7 @@ Result<std::vector<ReportNode>> other_nodes(Shell& shell, const ReportRequest& r
   } else if ((*session)->place() == cli::Session::Place::kLive) {
     const auto conf = cli::read_file(shell.context().paths.conf);
     if (!conf) return fail(conf.error());
-    std::ranges::for_each(conf_values(*conf, "nodelist.node.name"), add_node);
+    std::ranges::for_each(membership::ConfTree(*conf).values("nodelist.node.name"), add_node);
   }
   const std::string local = info ? info->local_node : cli::host_name();
   std::erase_if(nodes, [&](const ReportNode& node) { return cli::same_node_name(node.name, local); });

@@ -4,10 +4,10 @@
 #include "base/text.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/commands/node_files.h"
-#include "cli/crm/support/conf_options.h"
 #include "cli/crm/support/scratch.h"
 #include "cli/crm/support/tools.h"
 #include "cli/tool/output.h"
+#include "membership/config/conf_tree.h"
 
 namespace systole::crm {
 namespace {
@@ -39,12 +39,38 @@ bool run_conf_get(Shell& shell, const Invocation& call) {
   if (call.args.size() != 1) return shell.usage(call);
   const auto text = cli::read_file(conf_path(shell));
   if (!text) return shell.error(text.error());
-  const Words values = conf_values(*text, call.args[0]);
+  const membership::ConfTree tree(*text);
+  if (!tree.syntax()) shell.warn(tree.syntax().error().message);
+  const Words values = tree.values(call.args[0]);
   if (values.empty())
     return shell.error(fmt::format("{} is not set in {}; corosync-cmapctl shows the values in use",
                                    call.args[0], conf_path(shell)));
   shell.out(join(values, "\n") + '\n');
   return true;
+}
+
+Result<std::string> with_conf_value(std::string_view text, const std::string& path,
+                                    const std::string& value) {
+  const auto dot = path.rfind('.');
+  if (dot == std::string::npos || dot + 1 == path.size() ||
+      path.find_first_of(" \n:{}#") != std::string::npos)
+    return fail(Errc::kInvalidArgument, "Invalid option path '{}'; write SECTION.OPTION, such as totem.token",
+                path);
+  if (value.empty() || value.find_first_of("\r\n{}") != std::string::npos)
+    return fail(Errc::kInvalidArgument, "The value of {} must be one line without braces", path);
+  membership::ConfTree tree(text);
+  if (!tree.syntax()) return fail(tree.syntax().error());
+  const std::size_t sections = tree.sections(path.substr(0, dot)).size();
+  if (sections == 0)
+    return fail(Errc::kNotFound, "There is no section {}; add it with `corosync edit`", path.substr(0, dot));
+  if (sections > 1 || tree.options(path).size() > 1)
+    return fail(Errc::kInvalidArgument, "Several places fit {}; change the one you mean with `corosync edit`",
+                path);
+  tree.set(path, value);
+  if (tree.values(path) != Words{std::string(trimmed(value))})
+    return fail(Errc::kInvalidArgument, "Part of the value of {} would be read as a comment or dropped",
+                path);
+  return tree.text();
 }
 
 bool run_conf_set(Shell& shell, const Invocation& call) {

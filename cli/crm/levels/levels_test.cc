@@ -3,7 +3,6 @@
 
 #include "admin/edit/redactor.h"
 #include "admin/session/host.h"
-#include "cli/crm/support/conf_options.h"
 #include "cli/crm/support/not_offered.h"
 #include "cli/crm/testing/shell_test_support.h"
 
@@ -163,7 +162,7 @@ TEST_F(Levels, CorosyncConfIsEditedAndStaysValid) {
   run_ok("corosync set totem.token 5000");
   run_ok("corosync set totem.cluster_name web");
   run_ok("corosync add-node 192.0.2.2 node2");
-  EXPECT_THAT(run_ok("corosync show"), HasSubstr("  # quick\n  token: 5000\n    cluster_name: web\n}"));
+  EXPECT_THAT(run_ok("corosync show"), HasSubstr("  # quick\n  token: 5000\n  cluster_name: web\n}"));
   EXPECT_EQ(run_ok("corosync get nodelist.node.nodeid"), "1\n2\n");
   const std::string before = run_ok("corosync show");
   for (const char* wrong :
@@ -171,7 +170,7 @@ TEST_F(Levels, CorosyncConfIsEditedAndStaysValid) {
     EXPECT_THAT(run_fails(fmt::format("corosync {}", wrong)), HasSubstr("is unchanged")) << wrong;
   EXPECT_EQ(run_ok("corosync show"), before);
   run_ok("corosync del-node 192.0.2.2");
-  EXPECT_EQ(conf_values(run_ok("corosync show"), "nodelist.node.name"), Words{"node1"});
+  EXPECT_EQ(run_ok("corosync get nodelist.node.name"), "node1\n");
 }
 
 TEST_F(Levels, CorosyncConfIsReadAsTheDaemonReadsIt) {

@@ -1,6 +1,6 @@
 #include "cli/crm/support/patience.h"
 
-#include "cli/crm/support/conf_options.h"
+#include "membership/config/conf_tree.h"
 #include "membership/node/ring_host.h"
 
 namespace systole::crm {
@@ -15,7 +15,7 @@ Milliseconds corosync_patience(std::string_view text, const membership::ClusterC
   membership::ClusterConfig theirs = config;
   theirs.wait_for_consensus = true;
   if (config.totem.token_is_default) theirs.totem.token = kCorosyncToken;
-  if (conf_values(text, "totem.token_coefficient").empty())
+  if (membership::ConfTree(text).values("totem.token_coefficient").empty())
     theirs.totem.token_coefficient = kCorosyncTokenCoefficient;
   return ring_patience(theirs);
 }
