@@ -1,6 +1,6 @@
 #include "controller/dc/cluster_properties.h"
 
-#include "controller/fencing/watchdog_policy.h"
+#include "cib/fencing/watchdog_timeout.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 
@@ -55,7 +55,8 @@ std::optional<cib::Op> property_update(const cib::Document& document, const memb
   const pugi::xml_node existing =
       document.section("crm_config")
           .find_child_by_attribute("cluster_property_set", "id", "cib-bootstrap-options");
-  have_watchdog |= have_watchdog_pair(document).attribute("value").as_bool() && asks_for_watchdog(document);
+  have_watchdog |=
+      have_watchdog_pair(document).attribute("value").as_bool() && cib::fencing::asks_for_watchdog(document);
   std::vector<std::pair<const char*, std::string>> wanted{{"have-watchdog", have_watchdog ? "true" : "false"},
                                                           {"dc-version", kDcVersion},
                                                           {"cluster-infrastructure", "corosync"}};

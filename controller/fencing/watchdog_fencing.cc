@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/fencing/watchdog_timeout.h"
 #include "controller/bus.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/dc.h"
@@ -39,7 +40,7 @@ WatchdogFencing::~WatchdogFencing() {
 
 void WatchdogFencing::configure() {
   const cib::Document& document = parts_.replica->document();
-  asked_ = asks_for_watchdog(document, parts_.local_now());
+  asked_ = cib::fencing::asks_for_watchdog(document, parts_.local_now());
   if (!asked_) return;
   const auto nodes = watchdog_nodes(document);
   listed_ = !nodes || nodes->contains(parts_.name);

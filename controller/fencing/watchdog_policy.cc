@@ -4,18 +4,13 @@
 #include <sstream>
 
 #include "base/text.h"
-#include "cib/document/values.h"
+#include "cib/fencing/watchdog_timeout.h"
 #include "controller/records/properties.h"
 #include "membership/config/ambiguous_quorum.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::controller {
 namespace {
-
-Milliseconds signed_watchdog_timeout(const cib::ClusterProperties& properties) {
-  return cib::parse_stored_duration(properties.text("stonith-watchdog-timeout"))
-      .value_or(Milliseconds::zero());
-}
 
 const char* why_properties_rule_out_watchdog(const cib::ClusterProperties& properties) {
   if (!properties.flag("stonith-enabled")) return "fencing is disabled (stonith-enabled=false)";
@@ -35,15 +30,11 @@ std::string first_value(pugi::xml_node primitive, const char* sets, const char* 
 
 }  // namespace
 
-bool asks_for_watchdog(const cib::Document& document, LocalTime now) {
-  return signed_watchdog_timeout(cib::ClusterProperties(document.root(), now)) != Milliseconds::zero();
-}
-
 Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime now,
                                       const membership::ClusterConfig& config,
                                       std::optional<Seconds> local_timeout) {
   const cib::ClusterProperties properties(document.root(), now);
-  const Milliseconds timeout = signed_watchdog_timeout(properties);
+  const Milliseconds timeout = cib::fencing::signed_watchdog_timeout(properties);
   if (timeout == Milliseconds::zero()) return fail(Errc::kUnsupported, "stonith-watchdog-timeout is not set");
   for (const char* why :
        {why_properties_rule_out_watchdog(properties), membership::why_quorum_is_ambiguous(config)}) {

@@ -1,4 +1,4 @@
-// Whether, and on which nodes, the configuration asks for watchdog fencing. Pure.
+// How long watchdog fencing waits, and on which nodes the configuration allows it. Pure.
 // Source: "Pacemaker Explained", cluster options stonith-watchdog-timeout and have-watchdog.
 #pragma once
 
@@ -12,9 +12,6 @@
 #include "membership/config/config.h"
 
 namespace systole::controller {
-
-// Whether stonith-watchdog-timeout is set, and not to zero.
-bool asks_for_watchdog(const cib::Document& document, LocalTime now = {});
 
 // stonith-watchdog-timeout; for a negative value, twice `local_timeout` (SBD_WATCHDOG_TIMEOUT).
 // Errors: kUnsupported if it is zero; kInvalidConfig, with the reason, if other settings rule watchdogs out.

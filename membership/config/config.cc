@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/address_text.h"
 #include "base/text.h"
 #include "membership/config/config_parser.h"
 
@@ -132,7 +133,7 @@ Result<void> derive_missing_ids(ClusterConfig& config) {
   for (ConfiguredNode& node : config.nodes) {
     if (node.id != NodeId{}) continue;
     const NodeId id = id_of_address(node.addresses[0], config.totem);
-    if (id == NodeId{} || node.addresses[0].starts_with("127.") || config.find(id) != nullptr) {
+    if (id == NodeId{} || is_loopback(node.addresses[0]) || config.find(id) != nullptr) {
       return fail(
           Errc::kInvalidConfig,
           "corosync.conf line {}: node {} has no nodeid, and none can be made of its address {}: give "

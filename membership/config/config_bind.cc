@@ -4,6 +4,7 @@
 #include <array>
 #include <cstring>
 
+#include "base/address_text.h"
 #include "membership/config/config.h"
 
 namespace systole::membership {
@@ -64,8 +65,6 @@ std::string list(const std::vector<Interface>& interfaces) {
     have += fmt::format("{}{}/{}", have.empty() ? "" : " ", each.address, each.prefix);
   return have.empty() ? "none" : have;
 }
-
-bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
 
 // A host's own name often stands for 127.0.1.1 in its /etc/hosts. From there no other host is reached.
 void warn_of_loopback(ClusterConfig& config, unsigned link) {

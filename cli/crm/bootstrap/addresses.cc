@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/address_text.h"
 #include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/address_text.h"
 #include "base/check.h"
 #include "membership/config/conf_tree.h"
 
@@ -104,10 +105,6 @@ Result<ConfFile> ConfFile::without_node(const std::string& name, bool allow_two_
   std::erase_if(nodes, [&](const ConfiguredNode& each) { return each.name == name; });
   follow_nodes(tree, config_, nodes, allow_two_node);
   return parse(tree.text());
-}
-
-bool is_loopback(std::string_view address) {
-  return address.starts_with("127.") || address == "::1" || address == "localhost";
 }
 
 bool is_ipv6(std::string_view address) { return address.find(':') != std::string_view::npos; }

@@ -38,7 +38,6 @@ class ConfFile {
   membership::ClusterConfig config_;
 };
 
-bool is_loopback(std::string_view address);
 bool is_ipv6(std::string_view address);
 // Letters, digits, '.', '-' and '_', starting with a letter or digit: safe in corosync.conf and as an
 // argument.

@@ -14,6 +14,7 @@
 #include "base/shell_quoted.h"
 #include "cib/document/author.h"
 #include "cib/document/values.h"
+#include "cib/fencing/watchdog_timeout.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
 #include "cli/crm/takeover/set_scores.h"
@@ -99,15 +100,10 @@ void warn_of_tickets(Conversion& conversion) {
 // Watchdogs are armed only outside maintenance mode. Until then the configuration is judged as if they were;
 // the DC corrects the property, and fencing relies only on what a node has armed.
 void expect_watchdogs(const cib::Document& document) {
-  if (uses_watchdog(document)) force_property(document, "have-watchdog", "true");
+  if (cib::fencing::asks_for_watchdog(document)) force_property(document, "have-watchdog", "true");
 }
 
 }  // namespace
-
-bool uses_watchdog(const cib::Document& document) {
-  const auto timeout = cib::parse_stored_duration(cli::property(document, "stonith-watchdog-timeout"));
-  return timeout && *timeout != Milliseconds::zero();
-}
 
 Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
                            const std::vector<cli::ClusterInfo::Node>& members) {

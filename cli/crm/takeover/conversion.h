@@ -24,8 +24,6 @@ struct Conversion {
 Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
                            const std::vector<cli::ClusterInfo::Node>& members);
 
-bool uses_watchdog(const cib::Document& document);  // It has a stonith-watchdog-timeout.
-
 // What the scheduler would do without maintenance mode, one line each, apart from starting fencing devices.
 std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now);
 

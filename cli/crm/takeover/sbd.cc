@@ -3,6 +3,7 @@
 #include "admin/findings/sbd_disk.h"
 #include "admin/session/systemd.h"
 #include "base/directories.h"
+#include "cib/fencing/watchdog_timeout.h"
 #include "membership/config/ambiguous_quorum.h"
 #include "report/status/cluster_view.h"
 
@@ -72,7 +73,7 @@ void check_sbd(const SbdHost& host, const membership::ClusterConfig& config, Mom
                Conversion& conversion) {
   const std::string device = cli::sbd_fencing_device(conversion.document);
   if (!device.empty()) check_sbd_disk(host, config.provider, moment, device, conversion);
-  const bool watchdog = uses_watchdog(conversion.document) &&
+  const bool watchdog = cib::fencing::asks_for_watchdog(conversion.document) &&
                         cli::is_true(cli::property(conversion.document, "stonith-enabled", "true"));
   if (watchdog) check_sbd_watchdog(host, config, moment, conversion);
   const bool sbd_goes_on = host.running && (!watchdog || !sbd_setting(host.settings, "SBD_DEVICE").empty());
