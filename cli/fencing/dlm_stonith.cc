@@ -6,6 +6,7 @@
 #include "base/local_time.h"
 #include "base/text.h"
 #include "cib/fencing/registry.h"
+#include "cli/fencing/dlm_patience.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -15,10 +16,6 @@ namespace {
 
 constexpr const char* kPacemakersProgram = "/usr/sbin/dlm_stonith";
 constexpr Milliseconds kPoll{200};
-// The DC's own request has the delays that decide a race of two nodes, so it gets time to come first.
-constexpr Seconds kDcPatience{5};
-// If Corosync has the node, dlm_controld ends the matter itself: it expels the node, or sees it return clean.
-constexpr Seconds kMemberPatience{60};
 
 Manual dlm_stonith_manual() {
   using T = Option::Takes;
@@ -70,9 +67,9 @@ Result<void> fence_as_configured(Session& session, const std::string& name) {
 }
 
 Result<void> await_down(Session& session, std::uint32_t id) {
-  Time quiet_since = std::chrono::steady_clock::now();  // Nobody has been fencing the node since.
-  std::optional<std::uint64_t> failed_stay;             // Not known until Corosync is seen without the node.
-  for (bool was_present = false;; sleep_for(kPoll)) {
+  DlmPatience patience(std::chrono::steady_clock::now());
+  std::optional<std::uint64_t> failed_stay;  // Not known until Corosync is seen without the node.
+  for (;; sleep_for(kPoll)) {
     const auto info = session.info();
     if (!info) return fail(info.error());
     const auto state = host_state(session, id);
@@ -85,12 +82,10 @@ Result<void> await_down(Session& session, std::uint32_t id) {
           Errc::kNotFound,
           "corosync.conf has no node with the id {}, so only stonith_admin --confirm can declare it down",
           id);
-    const Time now = std::chrono::steady_clock::now();
-    const bool has_changed = std::exchange(was_present, state->present()) != state->present();
-    if (state->being_fenced() || !info->quorate || has_changed) quiet_since = now;
-    if (now - quiet_since < (state->present() ? kMemberPatience : kDcPatience)) continue;
+    const DlmPatience::Seen seen{state->present(), state->being_fenced(), info->quorate};
+    if (!patience.is_over(seen, std::chrono::steady_clock::now())) continue;
     if (auto fenced = fence_as_configured(session, node->name); !fenced) return fenced;
-    quiet_since = std::chrono::steady_clock::now();
+    patience.restart(std::chrono::steady_clock::now());
   }
 }
 
