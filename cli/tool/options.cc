@@ -325,6 +325,13 @@ Result<void> check_offered(const Manual& manual, const Parsed& parsed) {
               fmt::join(formats, ", "));
 }
 
+// Pacemaker's clients look for its version in the first line of the tools that have its names.
+std::string version_of_tool(std::string_view name) {
+  if (name.starts_with("systole") || name.starts_with("corosync") || name == "dlm_stonith")
+    return version_text();
+  return fmt::format("Pacemaker {}-{}\n{}", kPacemakerVersion, kBuild, version_text());
+}
+
 std::string version_xml(const Context& context) {
   XmlResult result(context);
   const pugi::xml_node version = add(result.root(), "version");
@@ -365,7 +372,7 @@ std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed)
     return 0;
   }
   if (parsed.has("version")) {
-    context.console->out(wants_xml(parsed) ? version_xml(context) : version_text());
+    context.console->out(wants_xml(parsed) ? version_xml(context) : version_of_tool(context.name));
     return 0;
   }
   if (const auto offered = check_offered(manual, parsed); !offered)
@@ -382,10 +389,7 @@ std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed)
 
 const char* const kBuild = "systole" SYSTOLE_VERSION;
 
-std::string version_text() {
-  return fmt::format("Pacemaker {}-{}\nSystole " SYSTOLE_VERSION "; its NOTICE file names the licences\n",
-                     kPacemakerVersion, kBuild);
-}
+std::string version_text() { return "Systole " SYSTOLE_VERSION "; its NOTICE file names the licences\n"; }
 
 std::optional<Milliseconds> parse_interval(std::string_view text, Milliseconds unit) {
   return cib::parse_duration(text, unit);

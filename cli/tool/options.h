@@ -82,7 +82,7 @@ std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed)
 // What --xml-text, --xml-file or --xml-pipe give; without them the cluster's CIB.
 Result<std::string> input_document(Context& context, const Parsed& parsed);
 
-// First line as Pacemaker's clients look for it, second our own.
+// One line, with Systole's own version.
 std::string version_text();
 extern const char* const kBuild;
 constexpr const char* kFeatures = "agent-manpages cibsecrets corosync-ge-2 monotonic ncurses systemd";
