@@ -86,8 +86,7 @@ Result<std::vector<std::string>> first_node_addresses(Machine& machine, const Li
 Result<std::vector<std::string>> joining_addresses(Machine& machine,
                                                    const std::vector<std::string>& interfaces,
                                                    const ConfFile& conf, const ConfiguredNode& member) {
-  const auto links = static_cast<std::size_t>(
-      std::ranges::count_if(member.addresses, [](const std::string& address) { return !address.empty(); }));
+  const std::size_t links = addresses_in_use(member.addresses).size();
   if (!interfaces.empty() && interfaces.size() != links)
     return fail(Errc::kInvalidArgument, "The cluster has {} link{}: give -i once for each, or not at all",
                 links, links == 1 ? "" : "s");

@@ -128,6 +128,17 @@ TEST_F(BootstrapTest, JoiningNodesGetAnAddressOnEachLink) {
   EXPECT_THAT(site.machines["n3"].loaded->config().nodes[0].addresses, ElementsAre("10.0.0.3", "10.0.1.3"));
 }
 
+TEST_F(BootstrapTest, ANodeJoinsAClusterWhoseLinkZeroWasRemoved) {
+  form_cluster(site, 1);
+  std::string& text = site.machines["n1"].files[kFakeConf];
+  text.replace(text.find("ring0"), 5, "ring1");
+  site.machines["n1"].loaded = ConfFile::parse(text).value();
+  ASSERT_EQ(site.run("n2", kJoinWords), "");
+  EXPECT_THAT(site.output, HasSubstr("Adding n2 (10.0.0.2) to cluster"));
+  EXPECT_THAT(site.machines["n1"].loaded->config().find("n2")->addresses, ElementsAre("", "10.0.0.2"));
+  expect_refusal("n1", {"init", "-y", "-i", "eth1"}, "with the addresses 10.0.0.1.");
+}
+
 TEST_F(BootstrapTest, AnExistingClusterIsNeverReplaced) {
   form_cluster(site, 2);
   ASSERT_EQ(site.run("n3", kInitWords), "");

@@ -79,7 +79,7 @@ Result<ConfFile> ConfFile::create(const std::string& cluster, const ConfiguredNo
 
 bool ConfFile::is_sample() const {
   return std::ranges::all_of(config_.nodes, [](const ConfiguredNode& node) {
-    return std::ranges::all_of(node.addresses, is_loopback);
+    return std::ranges::all_of(addresses_in_use(node.addresses), is_loopback);
   });
 }
 
@@ -105,6 +105,16 @@ Result<ConfFile> ConfFile::without_node(const std::string& name, bool allow_two_
   std::erase_if(nodes, [&](const ConfiguredNode& each) { return each.name == name; });
   follow_nodes(tree, config_, nodes, allow_two_node);
   return parse(tree.text());
+}
+
+std::vector<std::string> addresses_in_use(std::vector<std::string> addresses) {
+  std::erase(addresses, "");
+  return addresses;
+}
+
+unsigned first_link(const ConfiguredNode& node) {
+  const auto first = std::ranges::find_if_not(node.addresses, &std::string::empty);
+  return static_cast<unsigned>(first - node.addresses.begin());
 }
 
 bool is_ipv6(std::string_view address) { return address.find(':') != std::string_view::npos; }

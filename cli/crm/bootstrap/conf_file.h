@@ -38,6 +38,9 @@ class ConfFile {
   membership::ClusterConfig config_;
 };
 
+// `addresses` are a node's, by link number. Any link may have been removed, also link 0.
+std::vector<std::string> addresses_in_use(std::vector<std::string> addresses);
+unsigned first_link(const ConfiguredNode& node);
 bool is_ipv6(std::string_view address);
 // Letters, digits, '.', '-' and '_', starting with a letter or digit: safe in corosync.conf and as an
 // argument.

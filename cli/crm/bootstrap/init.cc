@@ -55,12 +55,12 @@ Result<void> check_same_cluster(Machine& here, const ConfFile& conf, const InitR
   if (links.interfaces.empty() && !links.ipv6 && !links.two_links) return {};
   const auto wanted = first_node_addresses(here, links);
   if (!wanted) return fail(wanted.error());
-  if (*wanted == self->addresses) return {};
+  if (*wanted == addresses_in_use(self->addresses)) return {};
   return fail(
       Errc::kExists,
       "{} is already configured with the addresses {}. To change links, edit corosync.conf on all nodes "
       "and run: crm cluster reload",
-      self->name, fmt::join(self->addresses, ", "));
+      self->name, fmt::join(addresses_in_use(self->addresses), ", "));
 }
 
 Result<ConfFile> create_cluster(Operation& op, Machine& here, std::vector<Machine*> others,

@@ -30,8 +30,7 @@ NodeId next_node_id(const LiveCluster& cluster, const std::string& name) {
 // The node list has an entry that the machine's daemon would take for its own.
 Result<void> check_entry_fits(Machine& machine, const LiveCluster& cluster, const ConfiguredNode& entry,
                               const std::vector<std::string>& interfaces) {
-  for (const std::string& address : entry.addresses) {
-    if (address.empty()) continue;
+  for (const std::string& address : addresses_in_use(entry.addresses)) {
     const auto numeric = numeric_address(machine, cluster.conf, address);
     if (!numeric) return fail(numeric.error());
     if (!machine.has_address(*numeric))
@@ -47,7 +46,7 @@ Result<void> check_entry_fits(Machine& machine, const LiveCluster& cluster, cons
   if (*wanted == entry.addresses) return {};
   return fail(Errc::kExists,
               "{} is already configured with the addresses {}. Leave out -i, or remove the node first",
-              entry.name, fmt::join(entry.addresses, ", "));
+              entry.name, fmt::join(addresses_in_use(entry.addresses), ", "));
 }
 
 Result<ConfiguredNode> entry_for(Machine& machine, const LiveCluster& cluster,
@@ -108,8 +107,7 @@ Result<void> check_before_start(Operation& op, Machine& machine, const LiveClust
     return going;
   if (auto safe = check_quorum_allows_join(change.conf); !safe) return safe;
   for (const ConfiguredNode& other : change.conf.config().nodes) {
-    for (const std::string& address : other.addresses) {
-      if (address.empty()) continue;
+    for (const std::string& address : addresses_in_use(other.addresses)) {
       if (auto known = numeric_address(machine, change.conf, address); !known) return fail(known.error());
     }
   }
@@ -130,7 +128,7 @@ Result<void> wait_until_joined(Operation& op, Machine& contact, const ConfFile& 
   if (joined || joined.error().code != Errc::kTimeout) return joined;
   return fail(Errc::kTimeout,
               "{}. Check that UDP port {} is open in both directions, and see: journalctl -u {}",
-              joined.error().message, conf.config().port_of(0), kUnit);
+              joined.error().message, conf.config().port_of(first_link(conf.config().nodes.front())), kUnit);
 }
 
 Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluster,
@@ -139,7 +137,7 @@ Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluste
       plan_change(op, cluster, node.name, {}, [&](const ConfFile& conf) { return conf.with_node(node); });
   if (!change) return fail(change.error());
   if (auto fit = check_before_start(op, machine, cluster, node, *change); !fit) return fit;
-  const std::string plan = fmt::format("{} ({}) to cluster {}", node.name, fmt::join(node.addresses, ", "),
+  const std::string plan = fmt::format("{} ({}) to cluster {}", node.name, fmt::join(addresses_in_use(node.addresses), ", "),
                                        cli::printable(cluster.conf.config().totem.cluster_name));
   if (auto agreed = op.confirm("Add " + plan); !agreed) return agreed;
   op.info("Adding " + plan);

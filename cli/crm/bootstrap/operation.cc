@@ -78,9 +78,7 @@ Result<Machine*> Operation::reach(const ConfFile& conf, const ConfiguredNode& no
   // Prefer the name: ssh's configuration and known_hosts usually go by it.
   const auto resolved = (*here)->host->resolve(node.name);
   if (!resolved) return fail(resolved.error());
-  const auto address = std::ranges::find_if(node.addresses, [](const auto& each) { return !each.empty(); });
-  const std::string& destination =
-      resolved->empty() && address != node.addresses.end() ? *address : node.name;
+  const std::string& destination = resolved->empty() ? node.addresses.at(first_link(node)) : node.name;
   auto machine = reach(destination);
   if (machine && !is_node(**machine))
     return fail(Errc::kInvalidConfig,

@@ -33,7 +33,7 @@ Result<std::vector<ClusterHost>> cluster_hosts(Shell& shell, const Words& names)
       return std::ranges::find(node.addresses, own.address) != node.addresses.end();
     };
     all.push_back(
-        {node.name, node.addresses.empty() || node.addresses[0].empty() ? node.name : node.addresses[0],
+        {node.name, node.addresses.at(bootstrap::first_link(node)),
          equal_ignoring_case(node.name, facts->name) || std::ranges::any_of(facts->addresses, is_own)});
     known.push_back(node.name);
   }

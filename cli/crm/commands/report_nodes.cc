@@ -6,6 +6,7 @@
 #include "admin/session/node_names.h"
 #include "base/shell_quoted.h"
 #include "base/text.h"
+#include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/support/scratch.h"
 #include "membership/config/conf_tree.h"
 
@@ -18,7 +19,8 @@ Result<std::vector<ReportNode>> other_nodes(Shell& shell, const ReportRequest& r
   const auto info = (*session)->info();
   const auto add_node = [&](const std::string& name) {
     const cli::ClusterInfo::Node* known = info ? info->find(name) : nullptr;
-    nodes.push_back({name, known == nullptr || known->addresses.empty() ? "" : known->addresses.front()});
+    const Words addresses = known == nullptr ? Words() : bootstrap::addresses_in_use(known->addresses);
+    nodes.push_back({name, addresses.empty() ? "" : addresses.front()});
   };
   if (!request.nodes.empty()) {
     std::ranges::for_each(request.nodes, add_node);

@@ -164,6 +164,12 @@ TEST_F(CorosyncConf, EditsKeepCommentsAndLayout) {
   }
 }
 
+TEST_F(CorosyncConf, ANodeIsAddedOnALinkThatTheOthersHave) {
+  store("nodelist {\nnode {\nnodeid: 1\nname: n1\nring1_addr: 192.0.2.1\n}\n}\n");
+  run_ok("corosync add-node 192.0.2.2 n2");
+  EXPECT_EQ(run_ok("corosync get nodelist.node.ring1_addr"), "192.0.2.1\n192.0.2.2\n");
+}
+
 TEST_F(CorosyncConf, WhatWouldNotBeReadAsGivenIsNotWritten) {
   const std::string text = DrawnConf(1, 1000, 1).stored();
   store(text);

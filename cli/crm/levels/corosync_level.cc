@@ -106,7 +106,9 @@ bool run_add_node(Shell& shell, const Invocation& call) {
         return fail(Errc::kExists, "it has a node {} already", node.name);
       highest = std::max(highest, raw(node.id));
     }
-    return conf.with_node({NodeId{highest + 1}, name, {address}}).map(&ConfFile::text);
+    Words addresses(bootstrap::first_link(conf.config().nodes.front()));
+    addresses.push_back(address);
+    return conf.with_node({NodeId{highest + 1}, name, addresses}).map(&ConfFile::text);
   };
   return write_conf(shell, cli::read_file(conf_path(shell)).and_then(ConfFile::parse).and_then(add));
 }
@@ -192,7 +194,7 @@ constexpr Command kCorosyncCommands[] = {
     {.name = "add-node",
      .usage = "<address> [<name>]",
      .brief = "add a node to the file",
-     .help = "With the next free node id and one link; two_node and expected_votes are adjusted. `cluster "
+     .help = "With the next free node id and one address, on the cluster's first link; two_node and expected_votes are adjusted. `cluster "
              "join` does all that a new node needs.",
      .run = run_add_node,
      .other_names = "add_node"},
