@@ -35,10 +35,12 @@ class TokenWatch {
 
   // `measure`: it has made a whole rotation since this member passed it on.
   void arrived(Time now, Limits limits, bool measure) {
-    if (measure && idle_ == 0) {
+    const Duration taken = now - seen_at_;
+    // An idle rotation includes the token's rest, so it can only show that a slow ring has become faster.
+    const bool recovered = rotation_ > limits.timeout / 4 && taken < rotation_;
+    if (measure && (idle_ == 0 || recovered)) {
       // A rotation with a resend says little (Karn, 1987), but the ring may have become slower than the
       // resends.
-      const Duration taken = now - seen_at_;
       const Duration sample = resent_ && rotation_ > Duration{} ? std::min(taken, 2 * rotation_) : taken;
       rotation_ = rotation_ == Duration{} ? sample : (7 * rotation_ + sample) / 8;
     }

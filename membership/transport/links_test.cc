@@ -169,6 +169,64 @@ TEST_F(PathTest, LossIsThatOfTheWorseDirection) {
   EXPECT_EQ(path.loss(), 0.5);
 }
 
+// One link and Corosync's default token: the last 64 beats span four minutes.
+class SlowPathTest : public PathTest {
+ protected:
+  SlowPathTest() { times = {Milliseconds(3650), Milliseconds(10950), 2, 16}; }
+  // The first `lost` beats do not come, and the next `arriving` ones do.
+  void beats(unsigned lost, unsigned arriving, Duration round_trip = Milliseconds(1)) {
+    number += lost;
+    now += lost * times.interval;
+    path.expire(times, now);
+    for (unsigned i = 0; i < arriving; ++i) {
+      now += times.interval;
+      beat(round_trip);
+    }
+  }
+  unsigned told_to_peer() const { return path.echo(NodeId{2}, now).lost; }
+};
+
+TEST_F(SlowPathTest, AnOutageThatHasEndedIsNoLoss) {
+  for (const unsigned lost : {3U, 5U, 63U, 64U, 1000U}) {
+    beats(0, 20);
+    beats(lost, 2);
+    EXPECT_TRUE(path.up());
+    EXPECT_EQ(path.loss(), 0) << lost;
+    EXPECT_EQ(told_to_peer(), 0U) << lost;
+  }
+  beats(1, 1);
+  EXPECT_EQ(told_to_peer(), 1U) << "a lost beat does not bring the outages back";
+}
+
+TEST_F(SlowPathTest, OutagesThatFollowEachOtherAreLoss) {
+  beats(0, 20);
+  for (int outages = 0; outages < 3; ++outages) beats(4, 8);
+  EXPECT_EQ(told_to_peer(), 8U);
+  beats(100, 1);
+  EXPECT_EQ(told_to_peer(), 63U);
+}
+
+TEST_F(SlowPathTest, SteadyLossShowsThroughAnOutageAndEndsWithinAMinute) {
+  for (int i = 0; i < 20; ++i) beats(1, 7);
+  EXPECT_EQ(path.loss(), 0.125);
+  beats(100, 1);
+  EXPECT_GE(path.loss(), 0.1);
+  beats(1, 11);
+  EXPECT_GE(path.loss(), 0.1);
+  beats(0, 1);
+  EXPECT_EQ(path.loss(), 0) << "44 s after the last lost beat";
+  beats(1, 1);
+  EXPECT_GE(path.loss(), 0.1) << "if it goes on, the earlier loss counts again";
+}
+
+TEST_F(SlowPathTest, HighLatencyEndsWithinAMinute) {
+  beats(0, 30, Seconds(3));
+  beats(0, 11);
+  EXPECT_GT(path.latency(), Seconds(1));
+  beats(0, 1);
+  EXPECT_EQ(path.latency(), Milliseconds(1));
+}
+
 // A network that carries packets up to `carries`; what the path's size is after a while.
 std::uint16_t found(PathSize& size, std::uint16_t carries, Time& now, Duration span) {
   for (const Time end = now + span; now < end; now += Milliseconds(10)) {

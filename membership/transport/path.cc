@@ -1,6 +1,8 @@
 #include "membership/transport/path.h"
 
 #include <algorithm>
+#include <bit>
+#include <utility>
 
 namespace systole::membership {
 
@@ -12,15 +14,7 @@ bool Path::beat(Incarnation from, const Beat& beat, const Beat::Echo* echo, cons
     last_ = before_last_ = {};
     was_down_ = false;  // The peer has restarted, which says nothing against the link.
   }
-  if (beat.number > peer_.number) {
-    const std::uint64_t ahead = beat.number - peer_.number;
-    peer_.history = peer_.number == 0 || ahead >= 64 ? 0 : peer_.history << ahead;
-    if (peer_.number == 0) peer_.first = beat.number;
-    peer_.number = beat.number;
-    peer_.history |= 1;
-  } else if (peer_.number - beat.number < 64) {
-    peer_.history |= 1ULL << (peer_.number - beat.number);
-  }
+  count_loss(beat.number, times);
   if (beat.stamp > peer_.stamp) {
     peer_.stamp = beat.stamp;
     peer_.beat_at = now;
@@ -41,6 +35,8 @@ bool Path::beat(Incarnation from, const Beat& beat, const Beat::Echo* echo, cons
   if (suspect_since_ && sent > *suspect_since_) suspect_since_.reset();
   // The first beat may have waited in the kernel until the peer's address was resolved.
   if (samples_ == 1 && taken < latency_) measured_ = 0;
+  much_faster_ = 2 * taken < latency_ ? much_faster_ + 1 : 0;
+  if (much_faster_ >= times.calm_beats()) measured_ = 0;
   measured_ = std::min<std::uint64_t>(measured_ + 1, std::max(times.precision, 1U));
   latency_ += (taken - latency_) / static_cast<std::int64_t>(measured_);
   latency_min_ = samples_ == 0 ? taken : std::min(latency_min_, taken);
@@ -62,16 +58,26 @@ bool Path::expire(const PathTimes& times, Time now) {
   return true;
 }
 
-std::uint16_t Path::lost_here() const {
-  if (peer_.number == 0) return 0;
-  const std::uint64_t expected = std::min<std::uint64_t>(64, peer_.number - peer_.first + 1);
-  const auto came = static_cast<std::uint64_t>(std::popcount(peer_.history));
-  return static_cast<std::uint16_t>(expected - std::min(expected, came));
+void Path::count_loss(std::uint64_t number, const PathTimes& times) {
+  if (number > peer_.number) {
+    std::uint64_t gap = peer_.number == 0 ? 0 : number - peer_.number - 1;
+    if (gap >= static_cast<std::uint64_t>(std::max<Duration::rep>(2, times.timeout / times.interval))) {
+      const std::uint64_t before = std::exchange(peer_.outage_ended, number);
+      if (before == 0 || peer_.number - before >= times.calm_beats()) gap = 0;
+    }
+    for (gap = std::min<std::uint64_t>(gap, 64); gap > 0; --gap) peer_.missing = (peer_.missing << 1U) | 1U;
+    peer_.missing <<= 1U;
+    peer_.number = number;
+  } else if (peer_.number - number < 64) {
+    peer_.missing &= ~(1ULL << (peer_.number - number));
+  }
+  const bool calm = static_cast<std::uint64_t>(std::countr_zero(peer_.missing)) >= times.calm_beats();
+  peer_.lost_here = static_cast<std::uint16_t>(calm ? 0 : std::popcount(peer_.missing));
 }
 
 Beat::Echo Path::echo(NodeId peer, Time now) const {
   if (peer_.stamp == 0) return {peer, 0, 0, 0};
-  return {peer, peer_.stamp, static_cast<std::uint64_t>((now - peer_.beat_at).count()), lost_here()};
+  return {peer, peer_.stamp, static_cast<std::uint64_t>((now - peer_.beat_at).count()), peer_.lost_here};
 }
 
 }  // namespace systole::membership

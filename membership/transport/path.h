@@ -5,9 +5,12 @@
 // A path is up while the peer's beats prove that it hears ours: a cut of either direction takes it down at
 // both ends. It comes back after some proofs in a row, so that a flapping link does not flap the ring.
 // One proof is enough from a peer that has restarted.
+//
+// Loss and latency describe the present. One outage is not loss, because the path's state tells of it;
+// outages that follow each other are. Loss and high latency are over after PathTimes::calm_beats() without them.
 #pragma once
 
-#include <bit>
+#include <algorithm>
 #include <optional>
 
 #include "base/ports.h"
@@ -23,6 +26,11 @@ struct PathTimes {
   Duration timeout{};       // Without proof: down.
   unsigned proofs = 2;      // In a row: up again.
   unsigned precision = 16;  // Beats over which latency is smoothed.
+
+  // 45 s of beats. Where beats are rare, it takes twelve to tell that a link is good again.
+  std::uint64_t calm_beats() const {
+    return static_cast<std::uint64_t>(std::max<Duration::rep>(12, Seconds(45) / interval));
+  }
 };
 
 class Path {
@@ -51,7 +59,7 @@ class Path {
   // because one may be late by a host's pause.
   Duration round_trip() const { return std::min(last_, before_last_); }
   double loss() const {
-    return static_cast<double>(std::max(lost_here(), peer_.lost_there)) / 64;
+    return static_cast<double>(std::max(peer_.lost_here, peer_.lost_there)) / 64;
   }  // Of 64 beats.
   // When expire() will say so, unless a beat comes.
   Time expires(const PathTimes& times) const {
@@ -69,7 +77,7 @@ class Path {
   std::optional<Time> refused_at;   // Its port was closed.
 
  private:
-  std::uint16_t lost_here() const;
+  void count_loss(std::uint64_t number, const PathTimes& times);
 
   bool up_ = false, was_down_ = false;
   unsigned proofs_ = 0;
@@ -78,17 +86,19 @@ class Path {
   std::optional<Time> heard_at_, suspect_since_;
   Duration latency_{}, last_{}, before_last_{};
   std::uint64_t measured_ = 0, samples_ = 0;
+  std::uint64_t much_faster_ = 0;  // Samples in a row below half of `latency_`.
   Duration latency_min_{}, latency_max_{};
   unsigned ups_ = 0, downs_ = 0;
 
   // The peer's beats. In another life it counts anew, and after a boot of its host so does its clock.
   struct Peer {
     Incarnation life{};
-    std::uint64_t number = 0, first = 0;
-    std::uint64_t history = 0;  // Bit i: number - i has come.
+    std::uint64_t number = 0;
+    std::uint64_t missing = 0;       // Bit i: number - i is lost.
+    std::uint64_t outage_ended = 0;  // With the beat of this number; 0: there was none.
     std::uint64_t stamp = 0;
     Time beat_at;
-    std::uint16_t lost_there = 0;
+    std::uint16_t lost_here = 0, lost_there = 0;
   };
   Peer peer_;
 };

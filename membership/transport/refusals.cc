@@ -187,7 +187,8 @@ void Refusals::add_to(RingStatus& status) const {
   const Time now = clock_.now();
   std::multimap<Time, RingStatus::Refused, std::greater<>> latest_first;
   for (const auto& [what, trouble] : troubles_) {
-    if (now - trouble.last <= kForgotten)
+    const bool absent = trouble.node && std::ranges::count(members_, *trouble.node, &NodeLife::node) == 0;
+    if (now - trouble.last <= (absent ? kStillKeptOut : kForgotten))
       latest_first.emplace(trouble.first, RingStatus::Refused{what.second, what.first, trouble.frames});
   }
   for (auto& [first, refused] : latest_first) status.refused.push_back(std::move(refused));

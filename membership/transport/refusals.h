@@ -19,6 +19,8 @@ class Refusals {
  public:
   static constexpr std::size_t kMaxStrangers = 64;       // Kinds of trouble with senders that are no nodes.
   static constexpr Duration kForgotten = Seconds(3600);  // After so long without such a frame.
+  // For a node that is no member, the status gives this as the reason. So it must still be sending.
+  static constexpr Duration kStillKeptOut = Seconds(45);
 
   Refusals(Logger log, const Clock& clock, NodeId self) : log_(std::move(log)), clock_(clock), self_(self) {}
 

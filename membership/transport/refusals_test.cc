@@ -89,6 +89,19 @@ TEST_F(RefusalsTest, ItIsToldAgainOnceTheNodeWasBackOrAfterAGoodWhile) {
   EXPECT_EQ(status.counters.frames_refused_auth, 5U) << "these are of all time";
 }
 
+TEST_F(RefusalsTest, AnAbsentNodeIsKeptOutOnlyWhileItSends) {
+  refusals.set_members({life(1), life(2)});
+  comes(Refusal::kReplay, "10.0.0.2", 2);
+  at += Seconds(1);
+  comes(Refusal::kKey, "10.0.0.3", 3);
+  at += Seconds(40);
+  EXPECT_THAT(senders(), ElementsAre("node 3", "node 2"));
+  at += Seconds(10);
+  EXPECT_THAT(senders(), ElementsAre("node 2"));
+  EXPECT_THAT(comes(Refusal::kKey, "10.0.0.3", 3), IsEmpty()) << "the log has told of it";
+  EXPECT_THAT(senders(), ElementsAre("node 3", "node 2"));
+}
+
 // What it claims to be is what is wrong.
 TEST_F(RefusalsTest, ANodeWithAnothersIdIsKnownByItsAddress) {
   EXPECT_THAT(comes(Refusal::kTwin, "10.0.0.3", 1),

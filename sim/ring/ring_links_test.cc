@@ -259,6 +259,35 @@ TEST_F(RingLinks, EachLinkHasItsOwnLatencyAndLoss) {
   expect_undisturbed();
 }
 
+// What the health check judges, in an idle ring with one link.
+TEST_F(RingLinks, NoFigureOutlastsItsFaultByAMinute) {
+  build(config(2, 1));
+  world->network.loss = 1;
+  world->run_for(Seconds(15));
+  world->network.loss = 0;
+  world->run_for(Seconds(5));
+  EXPECT_TRUE(link(0, 1, 0).up);
+  EXPECT_EQ(link(0, 1, 0).loss, 0);
+  EXPECT_EQ(link(1, 0, 0).loss, 0);
+
+  const NetworkFaults good = world->network;
+  world->network.loss = 0.2;
+  world->run_for(Seconds(70));
+  EXPECT_GT(link(0, 1, 0).loss, 0.1);
+  world->network = good;
+  world->run_for(Seconds(50));
+  EXPECT_EQ(link(0, 1, 0).loss, 0);
+
+  world->network.least = world->network.most = Milliseconds(300);
+  run_with_traffic(Seconds(30));
+  ASSERT_GT(cluster->ring(0).status().token_rotation, Milliseconds(500));
+  world->run_for(Seconds(10));
+  world->network = good;
+  world->run_for(Seconds(50));
+  EXPECT_LT(cluster->ring(0).status().token_rotation, Milliseconds(300));
+  EXPECT_LT(link(0, 1, 0).latency, Milliseconds(100));
+}
+
 TEST_F(RingLinks, PassivePrefersTheHighestPriorityAndReturnsToIt) {
   ClusterConfig c = config(3, 2);
   c.totem.links[1].priority = 10;
