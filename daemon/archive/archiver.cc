@@ -11,7 +11,7 @@ namespace systole::daemon {
 namespace {
 
 constexpr std::size_t kMostQueuedBytes = 64U << 20, kMostQueuedTasks = 256;
-constexpr Seconds kExportDelay{1}, kFinishWithin{2}, kArchiveRetry{5};
+constexpr Seconds kExportDelay{1}, kFinishWithin{2};
 constexpr int kArchiverNice = 10;
 constexpr const char* kInputSubject = "a scheduler input";
 constexpr const char* kExportSubject = "cib.xml";
@@ -20,11 +20,12 @@ tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk i
 
 }  // namespace
 
-Archiver::Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node)
+Archiver::Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node, Duration retry)
     : timers_(timers),
       log_(std::move(log)),
       inputs_(files, paths.pengine, std::move(node)),
       export_(files, log_, paths.cib),
+      retry_(retry),
       thread_([this] { work(); }) {}
 
 Archiver::~Archiver() {
@@ -48,12 +49,15 @@ bool Archiver::enqueue(Task task) {
 void Archiver::work() {
   pthread_setname_np(pthread_self(), "archiver");
   ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kArchiverNice);
-  for (;;) {
+  for (Time retry_at{};;) {
     std::unique_lock lock(mutex_);
     const auto called = [this] { return end_by_ || !queue_.empty(); };
-    if (!failures_.empty() && !changed_.wait_for(lock, kArchiveRetry, called)) {
+    if (!failures_.empty()) changed_.wait_until(lock, retry_at, called);
+    // Other tasks do not put this off: a busy DC may never be without one.
+    if (!failures_.empty() && !end_by_ && Time::clock::now() >= retry_at) {
       lock.unlock();
       retry();
+      retry_at = Time::clock::now() + retry_;
       continue;
     }
     changed_.wait(lock, called);

@@ -17,8 +17,9 @@ namespace systole::daemon {
 
 class Archiver {
  public:
-  // `timers` are the main loop's. `files` is used from the archiver's thread.
-  Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node);
+  // `timers` are the main loop's. `files` is used from the archiver's thread. `retry` is the time between
+  // two attempts at what has failed.
+  Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node, Duration retry = Seconds(5));
   ~Archiver();  // Finishes what is queued, for at most 2 s after the task under way.
   Archiver(const Archiver&) = delete;
   Archiver& operator=(const Archiver&) = delete;
@@ -54,6 +55,7 @@ class Archiver {
   Logger log_;
   controller::InputArchive inputs_;
   controller::CibExport export_;
+  const Duration retry_;
   const cib::Document* unexported_ = nullptr;
 
   mutable std::mutex mutex_;  // For the rest.
