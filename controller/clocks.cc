@@ -1,5 +1,6 @@
 #include "controller/clocks.h"
 
+#include <algorithm>
 #include <chrono>
 
 namespace systole::controller {
@@ -7,6 +8,7 @@ namespace {
 
 constexpr std::chrono::hours kLongestWay{1};  // No change is under way for longer.
 constexpr Seconds kApart{5}, kSame{1};
+constexpr Seconds kAskEvery{30};
 
 bool differs(Duration ahead) { return std::chrono::abs(ahead) > Clocks::kMost; }
 
@@ -28,19 +30,48 @@ bool Clocks::believed(const std::string& node, Duration ahead, Time now) {
   return now - said->second.at >= kApart;
 }
 
-void Clocks::heard(const std::string& node, WallTime when, WallTime wall, Time now) {
-  const Duration ahead = when - wall;
-  if (!believed(node, ahead, now)) return;
+void Clocks::heard(const std::string& node, WallTime when) {
+  const Duration ahead = when - ports_.clock->wall();
+  if (!believed(node, ahead, ports_.clock->now())) return;
   behind_.erase(node);
   const auto known = ahead_.find(node);
   const bool before = known != ahead_.end() && differs(known->second);
   ahead_[node] = ahead;
+  if (differs(ahead)) ask_later();
   if (before == differs(ahead)) return;
   if (before) return log_.notice("the clock of {} agrees with this node's again", node);
   log_.warning(
       "the clock of {} is {} {} this node's. The cluster keeps working, but run chrony or another NTP client "
       "on every node",
       node, in_words(ahead), ahead > Duration{} ? "ahead of" : "behind");
+}
+
+void Clocks::on_message(const std::string& node, const wire::WallClock& told) {
+  heard(node, WallTime(Milliseconds(told.now_ms())));
+  if (!told.asks() || ports_.clock->now() < answer_from_) return;
+  answer_from_ = ports_.clock->now() + kApart;
+  tell(false);
+}
+
+void Clocks::on_view(const std::vector<std::string>& members) {
+  std::erase_if(ahead_, [&](const auto& known) { return std::ranges::count(members, known.first) == 0; });
+}
+
+void Clocks::tell(bool asks) {
+  wire::Message message;
+  message.mutable_wall_clock()->set_now_ms(to_ms(ports_.clock->wall().time_since_epoch()));
+  message.mutable_wall_clock()->set_asks(asks);
+  send_(message);
+}
+
+void Clocks::ask_later() {
+  if (ask_ != 0) return;
+  ask_ = ports_.timers->after(kAskEvery, [this] {
+    ask_ = 0;
+    if (std::ranges::none_of(ahead_, [](const auto& known) { return differs(known.second); })) return;
+    tell(true);
+    ask_later();
+  });
 }
 
 }  // namespace systole::controller

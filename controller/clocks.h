@@ -2,13 +2,20 @@
 // time at the node where it was asked for. The cluster goes on with clocks that differ, but a log of several
 // nodes cannot be read then, rules by date are judged differently after each change of the DC, and
 // certificates may have expired.
+//
+// A cluster at rest makes no changes. So while a member's clock differs, this node asks for the members'
+// time.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "base/log.h"
+#include "base/ports.h"
 #include "base/time.h"
+#include "controller/messages.pb.h"
 
 namespace systole::controller {
 
@@ -16,9 +23,16 @@ class Clocks {
  public:
   static constexpr Seconds kMost{10};  // Beyond that the log says so, once for each node.
 
-  explicit Clocks(Logger log) : log_(std::move(log)) {}
-  // A change of `node` was stamped `when`, and came here when this node's clocks said `wall` and `now`.
-  void heard(const std::string& node, WallTime when, WallTime wall, Time now);
+  Clocks(Ports ports, Logger log, std::function<void(const wire::Message&)> send)
+      : ports_(ports), log_(std::move(log)), send_(std::move(send)) {}
+  ~Clocks() { ports_.timers->cancel(ask_); }
+  Clocks(const Clocks&) = delete;
+  Clocks& operator=(const Clocks&) = delete;
+
+  // Something that another node stamped `when` has come here.
+  void heard(const std::string& node, WallTime when);
+  void on_message(const std::string& node, const wire::WallClock& told);  // Of another node.
+  void on_view(const std::vector<std::string>& members);
   // By name: how far a node's clock is ahead of this one's. Those that have changed nothing lately are
   // missing.
   const std::map<std::string, Duration>& ahead() const { return ahead_; }
@@ -29,8 +43,14 @@ class Clocks {
     Duration ahead{};
   };
   bool believed(const std::string& node, Duration ahead, Time now);
+  void tell(bool asks);
+  void ask_later();
 
+  Ports ports_;
   Logger log_;
+  std::function<void(const wire::Message&)> send_;
+  Timers::Id ask_ = 0;
+  Time answer_from_{};  // All members hear an answer, so several questions need only one.
   std::map<std::string, Duration> ahead_;
   std::map<std::string, Said> behind_;  // Said once so far.
 };

@@ -4,6 +4,8 @@
 
 #include <vector>
 
+#include "controller/testing/test_cluster.h"
+
 namespace systole::controller {
 namespace {
 
@@ -11,20 +13,24 @@ class ClocksTest : public ::testing::Test {
  protected:
   // A change of n2, whose clock is so far ahead, that took so long to come.
   void change(Duration ahead, Duration way = Milliseconds(2)) {
-    now_ += Seconds(20);
-    const WallTime wall(now_.time_since_epoch());
-    clocks_.heard("n2", wall - way + ahead, wall, now_);
+    loop_.run_for(Seconds(20));
+    clocks_.heard("n2", loop_.wall() - way + ahead);
   }
-  Time now_{Seconds(1'800'000'000)};
+  TestLoop loop_;
+  unsigned sent_ = 0;
   std::vector<std::string> said_;
-  Clocks clocks_{Logger(
-      [this](Level, std::string_view, std::string_view message) { said_.emplace_back(message); }, "clocks")};
+  Clocks clocks_{
+      {.clock = &loop_, .timers = &loop_},
+      Logger([this](Level, std::string_view, std::string_view message) { said_.emplace_back(message); },
+             "clocks"),
+      [this](const wire::Message&) { ++sent_; }};
 };
 
 TEST_F(ClocksTest, ClocksThatNearlyAgreeAreNotTalkedOf) {
   for (const Seconds off : {Seconds(0), Seconds(3), Seconds(-3), Seconds(9), Seconds(-9)}) change(off);
   EXPECT_TRUE(said_.empty());
   EXPECT_EQ(clocks_.ahead().size(), 1U);
+  EXPECT_EQ(sent_, 0U);
 }
 
 TEST_F(ClocksTest, AClockThatIsYearsOffIsToldOfOnceAndSoIsItsReturn) {
@@ -51,6 +57,42 @@ TEST_F(ClocksTest, AChangeThatWasLongOnItsWayBlamesNoClockButTwoThatAgreeDo) {
   EXPECT_TRUE(said_.empty());
   change(Seconds(-60));
   EXPECT_EQ(said_.size(), 1U);
+}
+
+TEST_F(ClocksTest, AskingEndsWhenTheClockIsRightOrItsNodeHasLeft) {
+  for (const bool leaves : {false, true}) {
+    change(Seconds(100));
+    loop_.run_for(Seconds(70));
+    EXPECT_EQ(std::exchange(sent_, 0), 2U);
+    if (leaves)
+      clocks_.on_view({"n1"});
+    else
+      clocks_.heard("n2", loop_.wall());
+    loop_.run_for(Seconds(300));
+    EXPECT_EQ(sent_, 0U);
+  }
+  EXPECT_TRUE(clocks_.ahead().empty());
+}
+
+TEST(ClocksInACluster, ACorrectedClockIsNoticedWithinAMinuteWithoutAnyChange) {
+  for (const Seconds wrong : {Seconds(7200), Seconds(-7200)}) {
+    TestCluster cluster(3);
+    cluster.clock_is_wrong("n2", wrong);
+    for (const char* node : {"n1", "n2", "n3"}) cluster.boot(node);
+    ASSERT_TRUE(cluster.settle());
+    const auto differences = [&] {
+      unsigned count = 0;
+      for (const char* node : {"n1", "n2", "n3"})
+        for (const auto& [other, ahead] : cluster.node(node).status().clocks_ahead)
+          count += std::chrono::abs(ahead) > Clocks::kMost ? 1 : 0;
+      return count;
+    };
+    cluster.run_for(Seconds(100));
+    EXPECT_EQ(differences(), 4U);
+    cluster.clock_is_wrong("n2", {});
+    cluster.run_for(Seconds(40));
+    EXPECT_EQ(differences(), 0U);
+  }
 }
 
 }  // namespace

@@ -93,7 +93,7 @@ Node::State::State(Parts p)
       runner(parts.ports, log, parts.paths.started(), name, executor, runner_effects()),
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),
-      clocks(log),
+      clocks(parts.ports, log, [this](const wire::Message& m) { (void)send(m); }),  // It asks again.
       dampener(parts.ports, log, parts.self.node, parts.config, replica,
                [this](const wire::Message& m) { return send(m); }),
       engine(parts.ports, log, parts.self, parts.config, parts.cores, replica, *parts.scheduler,
@@ -172,6 +172,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   replica.on_view(view, majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
   dampener.on_view(view);
+  clocks.on_view(names);
   end_view_of_connections();
   for (const auto& observer : view_observers) observer(view);
 }
@@ -259,7 +260,7 @@ void Node::State::on_change(const cib::Change& change) {
   }
   if (change.op != nullptr && change.op->when != WallTime{} && change.op->origin != name &&
       parts.config.find(change.op->origin) != nullptr)
-    clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
+    clocks.heard(change.op->origin, change.op->when);
   if (change.op != nullptr && change.op->client == clients::kFencing) connections.on_fencing();
   if (change.op != nullptr && change.op->client == clients::kJoin) look_at_releases();
   if (change.configuration) configure_parts();

@@ -41,6 +41,10 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
       return watchdog.on_message(sender, message.watchdog());
     case wire::Message::kGraces:
       return engine.on_graces(message.graces());
+    case wire::Message::kWallClock:
+      if (const auto* node = parts.config.find(sender); node != nullptr && sender != parts.self.node)
+        clocks.on_message(node->name, message.wall_clock());
+      return;
     case wire::Message::BODY_NOT_SET:
       return;
   }

@@ -20,7 +20,8 @@ tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk i
 
 }  // namespace
 
-Archiver::Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node, Duration retry)
+Archiver::Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node,
+                   Duration retry)
     : timers_(timers),
       log_(std::move(log)),
       inputs_(files, paths.pengine, std::move(node)),

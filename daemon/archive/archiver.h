@@ -19,7 +19,8 @@ class Archiver {
  public:
   // `timers` are the main loop's. `files` is used from the archiver's thread. `retry` is the time between
   // two attempts at what has failed.
-  Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node, Duration retry = Seconds(5));
+  Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node,
+           Duration retry = Seconds(5));
   ~Archiver();  // Finishes what is queued, for at most 2 s after the task under way.
   Archiver(const Archiver&) = delete;
   Archiver& operator=(const Archiver&) = delete;

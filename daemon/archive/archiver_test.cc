@@ -19,7 +19,8 @@ class ArchiverTest : public testing::Test, public Timers {
   void TearDown() override { std::filesystem::remove_all(directory); }
 
   // Calls `meanwhile` every 5 ms until the archiver has so many warnings.
-  static bool await_warnings(const Archiver& archiver, std::size_t count, const std::function<void()>& meanwhile) {
+  static bool await_warnings(const Archiver& archiver, std::size_t count,
+                             const std::function<void()>& meanwhile) {
     for (int looks = 0; looks < 6000 && archiver.warnings().size() != count; ++looks) {
       meanwhile();
       std::this_thread::sleep_for(Milliseconds(5));

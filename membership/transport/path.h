@@ -7,7 +7,8 @@
 // One proof is enough from a peer that has restarted.
 //
 // Loss and latency describe the present. One outage is not loss, because the path's state tells of it;
-// outages that follow each other are. Loss and high latency are over after PathTimes::calm_beats() without them.
+// outages that follow each other are. Loss and high latency are over after PathTimes::calm_beats() without
+// them.
 #pragma once
 
 #include <algorithm>

@@ -137,8 +137,9 @@ Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluste
       plan_change(op, cluster, node.name, {}, [&](const ConfFile& conf) { return conf.with_node(node); });
   if (!change) return fail(change.error());
   if (auto fit = check_before_start(op, machine, cluster, node, *change); !fit) return fit;
-  const std::string plan = fmt::format("{} ({}) to cluster {}", node.name, fmt::join(addresses_in_use(node.addresses), ", "),
-                                       cli::printable(cluster.conf.config().totem.cluster_name));
+  const std::string plan =
+      fmt::format("{} ({}) to cluster {}", node.name, fmt::join(addresses_in_use(node.addresses), ", "),
+                  cli::printable(cluster.conf.config().totem.cluster_name));
   if (auto agreed = op.confirm("Add " + plan); !agreed) return agreed;
   op.info("Adding " + plan);
 

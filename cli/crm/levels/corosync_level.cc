@@ -194,7 +194,8 @@ constexpr Command kCorosyncCommands[] = {
     {.name = "add-node",
      .usage = "<address> [<name>]",
      .brief = "add a node to the file",
-     .help = "With the next free node id and one address, on the cluster's first link; two_node and expected_votes are adjusted. `cluster "
+     .help = "With the next free node id and one address, on the cluster's first link; two_node and "
+             "expected_votes are adjusted. `cluster "
              "join` does all that a new node needs.",
      .run = run_add_node,
      .other_names = "add_node"},
