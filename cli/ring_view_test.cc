@@ -380,6 +380,11 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.info.refused = {{"10.9.9.9", "impostor", 4}}; },
        "note frames 4 of 10.9.9.9 were refused recently: in the name of a node that has another"},
       {[](auto& in) { in.last_change = JournalVersion{"0.9.0", "root@beta", "", "", 1'700'000'300}; },
+       "note clock the last change (root@beta) is dated 300 s ahead"},
+      {[](auto& in) {
+         in.last_change = JournalVersion{"0.9.0", "root@beta", "", "", 1'700'000'300};
+         in.clock_synchronised.reset();
+       },
        "WRONG clock the last change (root@beta) is dated 300 s ahead"},
       {[](auto& in) { in.info.clock_ahead_ms = {{"beta", -9'000}, {"gamma", 12'500}}; },
        "WRONG clock the clock of gamma is 12 s ahead of this host's"},

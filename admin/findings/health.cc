@@ -28,6 +28,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
+#include "base/address_text.h"
 #include "cib/reading/nodes.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
@@ -42,8 +43,6 @@ constexpr double kLossWrong = 0.05, kLossNoted = 0.01;
 constexpr std::int64_t kClockAhead = 60;    // Seconds.
 constexpr std::int64_t kClockOff = 10'000;  // Milliseconds.
 constexpr unsigned kSmallestPacket = 1280;
-
-bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
 
 std::string times_text(std::uint64_t count) { return count == 1 ? "once" : fmt::format("{} times", count); }
 
@@ -464,11 +463,14 @@ void Checks::check_clock() {
                       ahead > 0 ? "ahead of" : "behind"),
           "synchronise the nodes' clocks (chrony); the one that differs from most others is wrong");
   }
-  if (in_.last_change && in_.last_change->when > now + kClockAhead)
+  if (in_.last_change && in_.last_change->when > now + kClockAhead) {
     wrong({kClockDiffers},
           fmt::format("the last change ({}) is dated {} s ahead of this host's clock",
                       printable(in_.last_change->author), in_.last_change->when - now),
           "the nodes' clocks differ: synchronise them (chrony)");
+    // The date stays when the clock that gave it is corrected, and a clock that still differs is named above.
+    if (in_.clock_synchronised == true) findings_.back().grade = Grade::kNote;
+  }
   if (in_.clock_synchronised == false)
     note("this host's clock is not synchronised", "run chrony, or another NTP client, on every node");
   good(in_.clock_synchronised ? "this host's clock is synchronised, and not behind the last change"
