@@ -86,6 +86,11 @@ READERS = [
      # These only spell a score in another way.
      """admin/language/cursor.cc admin/language/kinds.cc admin/language/rules.cc report/change_text.cc
         web/api/constraint_graph.cc"""),
+    # And one parser of corosync.conf: nothing else looks for the braces of its sections.
+    ("membership qdevice controller daemon admin cli web", r"""(back\(\) == |ends_with\()['"]\{['"]|== "\}\"""",
+     "membership::ConfTree",
+     # The parser itself, and the crm language, which has braces too.
+     "membership/config/conf_tree.cc admin/language/parse_alerts.cc admin/language/rsc_sets.cc"),
 ]
 
 WORLD = [
