@@ -34,12 +34,13 @@ void Clocks::heard(const std::string& node, WallTime when) {
   const Duration ahead = when - ports_.clock->wall();
   if (!believed(node, ahead, ports_.clock->now())) return;
   behind_.erase(node);
-  const auto known = ahead_.find(node);
-  const bool before = known != ahead_.end() && differs(known->second);
   ahead_[node] = ahead;
-  if (differs(ahead)) ask_later();
-  if (before == differs(ahead)) return;
-  if (before) return log_.notice("the clock of {} agrees with this node's again", node);
+  if (!differs(ahead)) {
+    if (logged_.erase(node) > 0) log_.notice("the clock of {} agrees with this node's again", node);
+    return;
+  }
+  ask_later();
+  if (!logged_.insert(node).second) return;
   log_.warning(
       "the clock of {} is {} {} this node's. The cluster keeps working, but run chrony or another NTP client "
       "on every node",

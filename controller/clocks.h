@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,7 @@ class Clocks {
   Timers::Id ask_ = 0;
   Time answer_from_{};  // All members hear an answer, so several questions need only one.
   std::map<std::string, Duration> ahead_;
+  std::set<std::string> logged_;        // As differing. Unlike `ahead_`, it outlasts a node's absence.
   std::map<std::string, Said> behind_;  // Said once so far.
 };
 

@@ -72,6 +72,8 @@ TEST_F(ClocksTest, AskingEndsWhenTheClockIsRightOrItsNodeHasLeft) {
     EXPECT_EQ(sent_, 0U);
   }
   EXPECT_TRUE(clocks_.ahead().empty());
+  change({});
+  EXPECT_EQ(said_.back(), "the clock of n2 agrees with this node's again") << "when it has returned";
 }
 
 TEST(ClocksInACluster, ACorrectedClockIsNoticedWithinAMinuteWithoutAnyChange) {
