@@ -77,7 +77,8 @@ def services(suite):
         with suite.step("a resource that fails again and again is wrong"):
             for node in lab.names:
                 lab.exec(node, "touch", "/run/crashing", check=True)
-            says(wait_for(lambda: findings(cluster, "crash-loop"), PATIENCE, "the loop", every=0.2), "wrong: pg fails again and again")
+            found = wait_for(lambda: findings(cluster, "crash-loop"), PATIENCE, "the loop", every=0.2)
+            says(found, "wrong: pg fails again and again")
             cluster.crm("n1", "-w", "resource", "stop", "db")
         with suite.step("with the device stopped, the commit, health and what-if say that n3 cannot be fenced"):
             says(cluster.crm("n1", "resource", "stop", "fencing").stderr, "no device can fence n3")

@@ -1,6 +1,6 @@
 #include "cli/crm/takeover/sbd.h"
 
-#include "admin/findings/sbd_disk.h"
+#include "admin/findings/host/sbd_disk.h"
 #include "admin/session/systemd.h"
 #include "base/directories.h"
 #include "cib/fencing/watchdog_timeout.h"

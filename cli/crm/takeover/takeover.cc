@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "admin/findings/configuration.h"
-#include "admin/findings/corosync_unit.h"
-#include "admin/findings/lock_manager.h"
+#include "admin/findings/host/corosync_unit.h"
+#include "admin/findings/host/lock_manager.h"
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
 #include "admin/session/rest.h"

@@ -1,4 +1,4 @@
-#include "admin/findings/this_host.h"
+#include "admin/findings/host/this_host.h"
 
 #include <set>
 

@@ -1,4 +1,4 @@
-#include "admin/findings/missing_secrets.h"
+#include "admin/findings/host/missing_secrets.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "admin/findings/sbd_disk.h"
+#include "admin/findings/host/sbd_disk.h"
 
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"

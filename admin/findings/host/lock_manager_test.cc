@@ -1,4 +1,4 @@
-#include "admin/findings/lock_manager.h"
+#include "admin/findings/host/lock_manager.h"
 
 #include <gmock/gmock.h>
 
