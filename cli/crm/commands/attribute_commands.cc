@@ -4,6 +4,7 @@
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
 #include "admin/state/running.h"
+#include "cib/document/configuration_index.h"
 #include "cib/document/options.h"
 #include "cib/rules/resolver.h"
 #include "cli/crm/commit.h"
@@ -22,6 +23,7 @@ std::optional<AttributeRequest> parse_request(const Words& a) {
   return AttributeRequest{a[0], a[1], a[2], set ? a[3] : std::string{}};
 }
 
+// Nothing unless one of the owner's sets has the name: what it only inherits is not set there.
 // Rules about nodes are judged for the node on which the resource runs, if that is only one.
 std::optional<std::string> value_in_effect(Shell& shell, const cib::Document& document, pugi::xml_node owner,
                                            std::string_view element, std::string_view name) {
@@ -36,12 +38,15 @@ std::optional<std::string> value_in_effect(Shell& shell, const cib::Document& do
   } else if (element == "meta_attributes") {
     values = resolver.meta(owner);
     option = cib::find_option(cib::OptionScope::kResource, name);
-  } else {
+  } else if (values = resolver.parameters(owner, ""); resolver.met_rules()) {
     const auto places = places_of(pengine::cluster_status(document, now), attr(owner, "id"));
     values = resolver.parameters(owner, places.size() == 1 ? places.front().node : "");
   }
+  const auto own =
+      cib::ConfigurationIndex(document.section("configuration")).pairs(owner, std::string(element).c_str());
   for (const std::string_view each : option ? option->names() : std::array<std::string_view, 3>{name})
-    if (values.contains(each)) return std::string(values.get(each));
+    if (values.contains(each) && std::ranges::count(own, each, &cib::ConfigurationIndex::Pair::name) > 0)
+      return std::string(values.get(each));
   return std::nullopt;
 }
 
