@@ -165,7 +165,8 @@ void spell_node_names(report::SimulationRequest& request, const cib::Document& d
 template <class Render>
 Result<void> save(const Parsed& parsed, const char* key, Render render) {
   if (!parsed.has(key)) return {};
-  return overwrite_file(parsed.value(key), render(), 0640);
+  const bool has_parameters = std::string_view(key) != "save-dotfile";  // They may be passwords.
+  return overwrite_file(parsed.value(key), render(), has_parameters ? 0600 : 0640);
 }
 
 Result<void> save_all(const Parsed& parsed, const report::SimulationReport& r) {

@@ -153,11 +153,11 @@ def documented_operator(suite):
         console.cluster.load("n1", "role observer " + role)
         lab.exec("n1", "sh", "-c", f"crm -F -w configure {APP} params {secret}", check=True)
         alice, bob = console.login("alice"), console.login("bob")
-        with suite.step("the guide's operator reads no secret, and a saved CIB is not readable for all"):
+        with suite.step("the guide's operator reads no secret, and only its owner can read a saved CIB"):
             seen = lab.exec("n1", "env", "CIB_user=bob", "cibadmin", "-Q", check=True).stdout
             expect('id="app"' in seen and not leaks(seen), seen)
             saved = lab.exec("n1", "sh", "-ec", "cd /var/log; crm_simulate -LRQ -I in.xml >&2; stat -c %a in.xml", check=True)
-            expect(saved.stdout == "640\n", saved)
+            expect(saved.stdout == "600\n", saved)
         with suite.step("stopping the only fencing device has a warning for her too, and deleting it is refused"):
             warnings = bob.post("/api/v1/preview", {"action": "stop", "resource": "fencing"})["warnings"]
             expect(re.search("no device can fence|cannot be fenced", str(warnings)), warnings)
