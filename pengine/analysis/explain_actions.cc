@@ -16,9 +16,14 @@ class ActionReader {
     const Graph& g = plan_.graph;
     synapse_of_.assign(g.actions.size(), nullptr);
     for (const Synapse& s : g.synapses) synapse_of_[static_cast<std::size_t>(s.action)] = &s;
+    std::set<std::size_t> awaited;
+    for (std::size_t i = 0; !resource.empty() && !plan_.fence.empty() && i < g.actions.size(); ++i)
+      if (concerns(g.actions[i], resource)) all_before(i, awaited);
     for (const std::size_t i : in_turn()) {
       if (g.actions[i].kind == Action::Kind::kPseudo) continue;
-      if (!resource.empty() && !concerns(g.actions[i], resource)) continue;
+      // A fencing may hold the resource up through a chain of others, and is then the cause to look at.
+      const bool holds_it_up = g.actions[i].task == "stonith" && awaited.contains(i);
+      if (!resource.empty() && !concerns(g.actions[i], resource) && !holds_it_up) continue;
       out.push_back(one(i));
     }
     return out;
