@@ -177,6 +177,9 @@ def plan_parts(parts: list[str]) -> Plan:
     plan.chaos(parts)
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
+    if "browser" in parts and "web" not in parts:
+        command = [sys.executable, "tests/web/test_previews.py", "--only", "members"]
+        plan.add("previews", [Job("previews", command, results.of_script)], plan.programs())
     for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),
                                         ("readme", "servers", "tests/servers/test_real_servers.py", "readme")):
         if part in parts and whole not in parts:  # One scenario of that part.

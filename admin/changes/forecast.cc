@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 #include "admin/changes/difference.h"
+#include "admin/changes/step_order.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/reasons.h"
@@ -47,13 +48,16 @@ void name_stop_settings(std::vector<ForecastStep>& steps, const cib::Document& a
 }
 
 // The scheduler takes every fencing to succeed. This marks what would wait for one that cannot.
-std::vector<pengine::Decision> feasible_decisions(const cib::Document& document,
-                                                  const pengine::Options& options) {
+std::vector<ForecastStep> feasible_steps(const cib::Document& document, const pengine::Options& options) {
   pengine::Plan plan = pengine::schedule(document, options);
+  sort_by_turn(plan);
+  std::vector<ForecastStep> steps;
+  steps.reserve(plan.decisions.size());
+  for (pengine::Decision& decision : plan.decisions) steps.push_back({std::move(decision)});
   pengine::SimulatedFaults faults{.go_on = true};
   for (const std::string& node : plan.fence)
     if (!pengine::FencingPaths(document, *options.now).possible(node, {})) faults.unfenceable.insert(node);
-  if (faults.unfenceable.empty()) return std::move(plan.decisions);
+  if (faults.unfenceable.empty()) return steps;
 
   using Counts = std::map<std::pair<std::string, std::string>, int>;  // By resource and node.
   const auto count_actions = [&](const pengine::SimulatedFaults& given) {
@@ -65,32 +69,31 @@ std::vector<pengine::Decision> feasible_decisions(const cib::Document& document,
     return counts;
   };
   Counts planned = count_actions({}), possible = count_actions(faults);
-  for (pengine::Decision& step : plan.decisions) {
+  for (ForecastStep& each : steps) {
+    pengine::Decision& step = each.decision;
     const auto of = [&](Counts& counts) {
       return counts[{cib::configured_id(step.resource), step.from}] +
              counts[{cib::configured_id(step.resource), step.to}];
     };
     if (step.blocked || (of(possible) == of(planned) && !faults.unfenceable.contains(step.from))) continue;
     step.blocked = of(possible) == 0;
+    each.unfenceable.assign(faults.unfenceable.begin(), faults.unfenceable.end());
     step.reason = fmt::format("{} cannot be fenced{}", fmt::join(faults.unfenceable, ", "),
                               step.blocked ? "" : ", so this step begins and does not end");
     step.text += fmt::format("  ({}{})", step.blocked ? "blocked: " : "", step.reason);
   }
-  return std::move(plan.decisions);
+  return steps;
 }
 
 }  // namespace
 
 std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now) {
   const pengine::Options options{.now = local_time(now), .attributes = false};
-  std::vector<ForecastStep> steps;
-  for (pengine::Decision& decision : feasible_decisions(after, options))
-    steps.push_back({std::move(decision)});
+  std::vector<ForecastStep> steps = feasible_steps(after, options);
   if (steps.empty()) return steps;
   name_stop_settings(steps, after, options);
   std::set<std::string> anyway;
-  for (const pengine::Decision& decision : feasible_decisions(before, options))
-    anyway.insert(decision_key(decision));
+  for (const ForecastStep& step : feasible_steps(before, options)) anyway.insert(decision_key(step.decision));
   for (ForecastStep& step : steps) step.caused = !anyway.contains(decision_key(step.decision));
   return steps;
 }

@@ -10,9 +10,11 @@ namespace systole::crm {
 
 struct ForecastStep {
   pengine::Decision decision;
-  bool caused = true;  // False: the cluster would do it without the change too.
+  bool caused = true;                         // False: the cluster would do it without the change too.
+  std::vector<std::string> unfenceable = {};  // It needs these nodes to be fenced, and no device can do that.
 };
 
+// In the order in which they happen.
 std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now);
 
 // Whether the CIB has a status to plan from. ACLs may hide it.

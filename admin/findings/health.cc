@@ -127,16 +127,11 @@ class Checks {
     return nullptr;
   }
 
-  // Why this node takes no frames of one that is missing; null: none were refused that it needs.
-  const ClusterInfo::Refused* refused_of(const ClusterInfo::Node& node) const;
   // Then this node's nodelist may not be the cluster's, and advice on votes that rests on it is dangerous.
   bool confs_differ() const { return !info_.other_confs.empty(); }
   // A missing node runs: what is meant for nodes that are off would make two clusters of one.
   bool missing_runs() const {
-    return std::ranges::any_of(info_.nodes, [this](const auto& node) {
-      const auto* seen = peer(node.id);
-      return !node.member && ((seen != nullptr && seen->heard) || refused_of(node) != nullptr);
-    });
+    return std::ranges::any_of(info_.nodes, [this](const auto& node) { return is_heard(info_, node); });
   }
 
   // Fencing also leaves a node expected to be down, but erases its incarnation.
@@ -204,15 +199,6 @@ void Checks::check_ring() {
   good(fmt::format("{}, view {}, DC {}", info_.ring_state, view_id(info_), info_.dc));
 }
 
-const ClusterInfo::Refused* Checks::refused_of(const ClusterInfo::Node& node) const {
-  constexpr std::string_view kHarmless[] = {"crossed", "reflected", "replay"};
-  const auto latest = std::ranges::find_if(info_.refused, [&](const auto& each) {
-    return each.sender == fmt::format("node {}", node.id) &&
-           std::ranges::find(kHarmless, each.reason) == std::end(kHarmless);
-  });
-  return node.member || latest == info_.refused.end() ? nullptr : &*latest;
-}
-
 void Checks::check_confs() {
   std::map<std::uint32_t, std::uint64_t> versions = info_.other_confs;
   versions[info_.local_id] = info_.config_version;
@@ -253,7 +239,7 @@ void Checks::check_nodes() {
             seen->levels.newest < info_.levels.newest
                 ? "install on it the version of Systole that this node has"
                 : "install on this node the version of Systole that it has");
-    } else if (const auto* refused = refused_of(node)) {
+    } else if (const auto* refused = refused_frames(info_, node)) {
       const RefusalWords words = refusal_words(refused->reason);
       wrong(absent, fmt::format("{} is kept out, its frames are refused: {}", name, words.what),
             words.remedy);

@@ -23,6 +23,11 @@ struct ConfirmOff {
 // Cancels wait_for_all.
 struct StopWaiting {};
 
+// Lowers the expected votes to those that are present.
+struct ExpectVotes {
+  unsigned votes = 0;
+};
+
 struct Dismiss {
   std::string id;  // Of a dropped change.
 };
@@ -47,8 +52,8 @@ struct AfterStop {
 };
 
 // A request that is no change of the configuration.
-using Order =
-    std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, StopWaiting, Dismiss, AfterStop>;
+using Order = std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, StopWaiting, ExpectVotes,
+                           Dismiss, AfterStop>;
 
 struct Change {
   WorkingCopy copy;
@@ -69,9 +74,5 @@ struct Change {
 };
 
 Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders);
-
-// The CIB as the cluster would have it after the orders, before any transition.
-cib::Document expected_cib(cib::Document after, const std::vector<Order>& orders,
-                           const cli::ClusterInfo& info, WallTime now);
 
 }  // namespace systole::crm

@@ -141,6 +141,10 @@ Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change
   const auto info = workspace.cluster_info().value_or(cli::ClusterInfo());
   if (const auto* node = info.find(request.node); node != nullptr && node->member)
     return fail(Errc::kInvalidConfig, "{} is a member of the cluster, so it is not off", request.node);
+  for (const pengine::NodeStatus& node : node_states(change.copy.base))
+    if (node.name == request.node && node.kind != pengine::NodeStatus::Kind::kMember && node.online &&
+        !node.unclean)
+      return fail(Errc::kInvalidConfig, "{} is connected to the cluster, so it is not off", request.node);
   change.orders.emplace_back(request);
   return {};
 }

@@ -98,7 +98,7 @@ struct SetLevels {
 using Operation =
     std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
                  ClusterMaintenance, Drain, ReloadDirectors, Delete, PutObjects, Undo, StopFirst, ConfirmOff,
-                 StopWaiting, Dismiss, Reapply, SetMembers, SetAttributes, SetLevels>;
+                 StopWaiting, Dismiss, Reapply, SetMembers, SetAttributes, SetLevels, ExpectVotes>;
 
 // Each adds its part to a change. After an error, the change is not to be used.
 Result<void> add(Workspace& workspace, const SetMeta& request, Change& change);
@@ -118,6 +118,7 @@ Result<void> add(Workspace& workspace, const Undo& request, Change& change);
 Result<void> add(Workspace& workspace, const StopFirst& request, Change& change);
 Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change);
 Result<void> add(Workspace& workspace, const StopWaiting& request, Change& change);
+Result<void> add(Workspace& workspace, const ExpectVotes& request, Change& change);
 Result<void> add(Workspace& workspace, const Dismiss& request, Change& change);
 Result<void> add(Workspace& workspace, const Reapply& request, Change& change);
 Result<void> add(Workspace& workspace, const SetMembers& request, Change& change);

@@ -96,6 +96,21 @@ Result<Action> read_stop_waiting(ActionRequest& request) {
   return action;
 }
 
+Result<Action> read_expect_votes(ActionRequest& request) {
+  constexpr unsigned kMostVotes = 0xFFFF;
+  const Json* given = request.members.any("votes");
+  const bool valid = given != nullptr && given->is_number_unsigned() && *given >= 1 && *given <= kMostVotes;
+  if (!valid)
+    request.members.refuse(fmt::format("The member \"votes\" must be a number from 1 to {}", kMostVotes));
+  const unsigned votes = valid ? given->get<unsigned>() : 0;
+  auto action = request.action(crm::ExpectVotes{votes}, {});
+  if (action)
+    action->command = [votes](const cib::Document&, const Json&) {
+      return fmt::format("corosync-quorumtool -e {}", votes);
+    };
+  return action;
+}
+
 template <typename Operation>
 Result<Action> read_dropped(ActionRequest& request, const char* verb) {
   const std::string id = request.members.required_word("change");
@@ -148,6 +163,7 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
     {"undo", read_undo},
     {"confirm-off", read_confirm_off},
     {"stop-waiting", read_stop_waiting},
+    {"expect-votes", read_expect_votes},
     {"reapply", [](ActionRequest& r) { return read_dropped<crm::Reapply>(r, "reapply"); }},
     {"dismiss", [](ActionRequest& r) { return read_dropped<crm::Dismiss>(r, "dismiss"); }},
     {"group", read_group},

@@ -57,8 +57,10 @@ Json fix_json(const cli::Fix& fix) {
     case kStopWaiting:
       return request("Stop waiting for the other nodes", "stop-waiting");
     case kSetExpectedVotes:
+      return request(fmt::format("Expect only {} vote{}", fix.votes, fix.votes == 1 ? "" : "s"),
+                     "expect-votes", {{"votes", fix.votes}});
     case kExplain:
-      return nullptr;
+      return {{"label", "Explain " + fix.object}, {"form", "explain"}, {"resource", fix.object}};
     case kAddDevice:
       break;
   }
@@ -81,8 +83,7 @@ Json console_findings(cli::Findings findings, Mask& mask) {
   Json list = cli::findings_json(findings);
   for (std::size_t i = 0; i < findings.size(); ++i) {
     Json& fixes = list[i]["fixes"] = Json::array();
-    for (const cli::Fix& fix : findings[i].fixes)
-      if (Json button = fix_json(fix); !button.is_null()) fixes.push_back(std::move(button));
+    for (const cli::Fix& fix : findings[i].fixes) fixes.push_back(fix_json(fix));
   }
   return list;
 }

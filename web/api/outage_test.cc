@@ -44,6 +44,68 @@ TEST_F(OutageTest, OnlyAPartitionWithEnoughVotesMayStopWaiting) {
   EXPECT_THAT(refusal(action, 422), HasSubstr("1 of the 2 votes"));
 }
 
+TEST_F(OutageTest, VotesAreLoweredOnlyWhenTheMissingNodesAreOff) {
+  const Json action{{"action", "expect-votes"}, {"votes", 1U}};
+  EXPECT_THAT(refusal(action, 422), HasSubstr("has quorum"));
+  cli::ClusterInfo& info = cluster_.info;
+  info.nodes[1].member = info.nodes[2].member = info.quorate = false;
+  info.votes = 1;
+  pengine::inject_quorum(cluster_.document, false);
+  pengine::inject_node(cluster_.document, "node2", false, true);
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  settle();
+  EXPECT_THAT(get("overview")["view"]["known_off"], ElementsAre("node2"));
+  EXPECT_THAT(refusal(action, 422), HasSubstr("node3 may still be running"));
+
+  pengine::inject_node(cluster_.document, "node3", false, true);
+  EXPECT_EQ(item_with(get("overview")["findings"], "kind", "no-quorum")["fixes"][0]["request"], action);
+  const Json previewed = preview(action);
+  EXPECT_EQ(previewed["command"], "corosync-quorumtool -e 1");
+  EXPECT_THAT(steps(previewed), ElementsAre("Start web >node1"));
+  EXPECT_THAT(refusal({{"action", "expect-votes"}, {"votes", 2}}, 422), HasSubstr("which is 1, not 2"));
+  for (const Json& votes : {Json(), Json("1"), Json(0), Json(-1), Json(1.5), Json(4'294'967'297)})
+    refusal({{"action", "expect-votes"}, {"votes", votes}}, 400);
+
+  info.peers = {{.id = 3, .heard = true}};
+  EXPECT_THAT(confirm(action, previewed, 409).dump(), HasSubstr("node3 is still heard"));
+  EXPECT_THAT(get("overview")["view"]["known_off"], ElementsAre("node2"));
+  info.peers.clear();
+  info.refused = {{"node 2", "auth", 5}};
+  EXPECT_THAT(refusal(action, 422), HasSubstr("node2 is still heard"));
+  info.refused.clear();
+  info.other_confs[2] = 7;
+  EXPECT_THAT(refusal(action, 422), HasSubstr("corosync.conf"));
+}
+
+TEST_F(OutageTest, StepsAreInTheOrderInWhichTheyRun) {
+  crm("configure\nprimitive a Dummy\nprimitive b Dummy\ngroup g a b\nprimitive z Dummy\norder o Mandatory: z "
+      "g\n"
+      "location l1 g inf: node2\nlocation l2 z inf: node2\n");
+  settle();
+  EXPECT_THAT(steps(act({{"action", "stop"}, {"resource", "z"}})),
+              ElementsAre("Stop b node2>", "Stop a node2>", "Stop z node2>"));
+  settle();
+  EXPECT_THAT(steps(preview({{"action", "start"}, {"resource", "z"}})),
+              ElementsAre("Start z >node2", "Start a >node2", "Start b >node2"));
+}
+
+TEST_F(OutageTest, AProbeThatFoundNoAgentIsExpectedToSucceedNextTime) {
+  crm("configure\nprimitive a Dummy\nlocation only a rule -inf: #uname ne node2\n");
+  settle({{.resource = "a", .task = "monitor", .node = "node2", .rc = 5}});
+  for (const char* verb : {"cleanup", "refresh"}) {
+    const Json previewed = preview({{"action", verb}, {"resource", "a"}, {"node", "node2"}});
+    EXPECT_THAT(steps(previewed), ElementsAre("Start a >node2"));
+    EXPECT_THAT(previewed["assumptions"].dump(),
+                HasSubstr("probe of a on node2 succeeds, and finds it stopped"));
+  }
+  EXPECT_THAT(steps(preview({{"action", "refresh"}, {"resource", "a"}, {"node", "node1"}})), IsEmpty());
+  crm("configure\nrole team deny ref:a read cib write ref:web\nacl_target dave team\nproperty "
+      "enable-acl=true\n");
+  user_ = "dave";
+  EXPECT_THAT(preview({{"action", "cleanup"}})["assumptions"], IsEmpty());
+  refusal({{"action", "expect-votes"}, {"votes", 3}}, 403);
+}
+
 TEST_F(OutageTest, WhatDidNotStopIsExpectedToBeRunningAfterItsCleanup) {
   crm("configure\nprimitive a Dummy op stop on-fail=block\nlocation there a 10: node3\n");
   settle();

@@ -9,6 +9,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/state/directors.h"
 #include "admin/state/running.h"
+#include "admin/state/votes.h"
 #include "base/ocf.h"
 #include "cib/reading/resources.h"
 #include "report/format/output.h"
@@ -42,14 +43,18 @@ class SystemWithoutDns : public balancer::System {
   const balancer::System& real_ = balancer::real_system();
 };
 
-Json view_json(const cli::ClusterInfo& info) {
-  std::vector<std::string> members, absent;
-  for (const auto& node : info.nodes) (node.member ? members : absent).push_back(node.name);
+Json view_json(const cli::ClusterInfo& info, const cib::Document& document) {
+  std::vector<std::string> members, absent, known_off;
+  for (const auto& node : info.nodes) {
+    (node.member ? members : absent).push_back(node.name);
+    if (cli::is_known_off(info, document, node)) known_off.push_back(node.name);
+  }
   return {{"node", info.local_node},
           {"quorate", info.quorate},
           {"dc", info.dc},
           {"members", members},
           {"absent", absent},
+          {"known_off", known_off},
           {"votes", info.votes},
           {"expected_votes", info.expected_votes},
           {"needed_votes", info.threshold},
@@ -264,7 +269,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
             {"version", cib::to_string(sight.readable().version())},
             {"time", epoch_seconds(now)}};
   json["partial_view"] = sight.info().partial_view;
-  json["view"] = view_json(sight.info());
+  json["view"] = view_json(sight.info(), sight.readable());
   json["properties"] = properties_json(status.properties);
   if (std::ranges::count(findings, cli::Finding::Kind::kUnfenceable, &cli::Finding::kind) > 0)
     json["properties"]["can_fence"] = false;

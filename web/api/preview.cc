@@ -34,7 +34,7 @@ std::string single_spaced(std::string text) {
 
 std::string effect_of(const std::vector<crm::ForecastStep>& steps) {
   std::set<std::string> caused;
-  for (const auto& [decision, is_caused] : steps)
+  for (const auto& [decision, is_caused, unfenceable] : steps)
     if (is_caused)
       caused.insert(fmt::format("{} {} {} {} {}", decision.action, decision.resource, decision.from,
                                 decision.to, decision.blocked));
@@ -43,7 +43,7 @@ std::string effect_of(const std::vector<crm::ForecastStep>& steps) {
 
 Json transition_json(const std::vector<crm::ForecastStep>& steps) {
   Json list = Json::array();
-  for (const auto& [decision, caused] : steps)
+  for (const auto& [decision, caused, unfenceable] : steps)
     list.push_back({{"action", decision.action},
                     {"resource", decision.resource},
                     {"from", decision.from},
@@ -51,7 +51,8 @@ Json transition_json(const std::vector<crm::ForecastStep>& steps) {
                     {"text", single_spaced(decision.text)},
                     {"reason", decision.reason},
                     {"blocked", decision.blocked},
-                    {"caused", caused}});
+                    {"caused", caused},
+                    {"unfenceable", unfenceable}});
   return list;
 }
 
@@ -109,6 +110,7 @@ Result<Json> preview(const Actor& actor, const Json& request) {
   return Json{{"command", trial->command()},
               {"transition", transition_json(steps)},
               {"predicted", trial->predictable()},
+              {"assumptions", trial->assumptions(steps)},
               {"difference", trial->difference()},
               {"warnings", trial->warnings(actor)},
               {"notes", fences ? crm::Words{} : trial->notes()},

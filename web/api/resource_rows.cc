@@ -82,8 +82,10 @@ class RowConditions {
       if (own.empty() && !member->works) return {};
       if (worst != kNoPrimary && !own.empty()) worst = own;
     }
-    if (!row.members.empty() || !row.works || row.blocked || row.first->disabled) return worst;
+    if (!row.members.empty() || row.blocked || row.first->disabled) return worst;
+    // Also while no instance works for a moment, as when a failed promotion is tried again and again.
     if (found_.contains({cli::Finding::Kind::kNoPrimary, row.id})) return kNoPrimary;
+    if (!row.works) return {};
     const bool lost_instance =
         row.state() == "failed" || (row.lacks_instance && (node_is_down_ || failed_.contains(row.id)));
     return lost_instance || found_.contains({cli::Finding::Kind::kDegraded, row.id}) ? "degraded" : "";

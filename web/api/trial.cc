@@ -2,6 +2,7 @@
 
 #include "admin/changes/difference.h"
 #include "admin/changes/patch.h"
+#include "admin/changes/primaries.h"
 #include "admin/checks/judge.h"
 #include "admin/checks/validation.h"
 #include "admin/findings/configuration.h"
@@ -9,11 +10,33 @@
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/whatif.h"
 #include "web/api/lost_access.h"
 
 namespace systole::web {
+namespace {
+
+bool ends_maintenance(const crm::Operation& operation) {
+  if (const auto* cluster = std::get_if<crm::ClusterMaintenance>(&operation)) return !cluster->on;
+  if (const auto* node = std::get_if<crm::NodeMaintenance>(&operation)) return !node->on;
+  const auto* meta = std::get_if<crm::SetMeta>(&operation);
+  return meta != nullptr && meta->name == "maintenance" && meta->value == "false";
+}
+
+// The missing nodes that still send to this one, although the action takes them to be off.
+std::vector<std::string> heard_nodes(cli::Session& cluster, const crm::Change& change) {
+  const auto* off = change.order<crm::ConfirmOff>();
+  std::vector<std::string> names;
+  if (off == nullptr && change.order<crm::StopWaiting>() == nullptr) return names;
+  const cli::ClusterInfo ring = cluster.info(true).value_or(cli::ClusterInfo());
+  for (const cli::ClusterInfo::Node& node : ring.nodes)
+    if (cli::is_heard(ring, node) && (off == nullptr || off->node == node.name)) names.push_back(node.name);
+  return names;
+}
+
+}  // namespace
 
 Trial::Trial(Sight sight, crm::Change change, WallTime now)
     : sight_(std::move(sight)), change_(std::move(change)), now_(now), mask_(sight_.readable()) {}
@@ -45,7 +68,7 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   const bool deletes = rest != nullptr && rest->deletes;
   if (rest != nullptr && !deletes)
     if (auto possible = crm::check_restart(sight_.whole()); !possible) return possible;
-  if (const auto* meta = std::get_if<crm::SetMeta>(&action.operation)) warn_if_left_alone(*meta);
+  if (const auto* meta = std::get_if<crm::SetMeta>(&action.operation)) warn_if_in_vain(*meta);
   const cib::Document last = copy.mine.clone();
   if (rest != nullptr)
     if (auto applied = rest->apply(crm::Configuration(last.root())); !applied) return applied;
@@ -65,13 +88,26 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
     difference_ = masked_difference(copy.base, last, declared);
   }
-  return whole_with(copy.mine).map([this](cib::Document whole) {
-    after_ = crm::expected_cib(std::move(whole), change_.orders, sight_.info(), now_);
+  return whole_with(copy.mine).map([&](cib::Document whole) {
+    crm::Expectation expected = crm::expect_orders(std::move(whole), change_.orders, sight_.info(), now_);
+    after_ = std::move(expected.document);
+    assumptions_ = std::move(expected.assumptions);
+    if (ends_maintenance(action.operation))
+      assumptions_.emplace_back(
+          "This assumes that the monitors find the resources as they were before the maintenance.");
   });
 }
 
-void Trial::warn_if_left_alone(const crm::SetMeta& request) {
+void Trial::warn_if_in_vain(const crm::SetMeta& request) {
   if (request.name != "target-role" || !predictable()) return;
+  // The review tells why a new target-role leads to no primary, but is not asked if nothing changes.
+  if (request.value == "Promoted" && !change_.copy.changed())
+    change_.notes.push_back(
+        {crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, "",
+         fmt::format(
+             "The target-role of {} is Promoted already, so this changes nothing. If there is no primary, "
+             "the resource's explanation says why",
+             crm::join(request.resources, ", "))});
   const auto status = sight_.shown(pengine::cluster_status(sight_.whole(), local_time(now_)));
   for (const std::string& id : request.resources)
     if (const auto why = crm::why_left_alone(status, id))
@@ -126,9 +162,19 @@ std::vector<crm::ForecastStep> Trial::steps() const {
   if (fence != nullptr)
     list.push_back({{.action = "Fence", .text = "Fence (reboot) " + fence->node, .from = fence->node}});
   if (!predictable()) return list;
+  // Nothing follows from a fencing that fails.
+  const bool in_vain = fencing_obstacles().has_value();
+  if (in_vain) {
+    list.front().decision.blocked = true;
+    list.front().unfenceable = {fence->node};
+  }
   std::set<std::string> on_hidden;
-  for (auto& [step, caused] : all_steps()) {
+  for (auto& [step, caused, unfenceable] : all_steps()) {
     if (fence != nullptr && step.action == "Fence" && step.from == fence->node) continue;
+    if (in_vain && caused) {
+      step.blocked = true;
+      unfenceable = {fence->node};
+    }
     if (sight_.hides(step.resource)) {
       if (caused && !step.blocked) on_hidden.insert(step.action);
       continue;
@@ -136,7 +182,8 @@ std::vector<crm::ForecastStep> Trial::steps() const {
     if (sight_.is_revealing(step.text))
       step.text = fmt::format("{} {}", step.action, step.resource.empty() ? step.from : step.resource);
     step.reason = sight_.told(step.reason);
-    list.push_back({std::move(step), caused});
+    std::erase_if(unfenceable, [this](const std::string& node) { return sight_.is_revealing(node); });
+    list.push_back({std::move(step), caused, std::move(unfenceable)});
   }
   for (const std::string& action : on_hidden) {
     pengine::Decision& step = list.emplace_back().decision;
@@ -147,7 +194,32 @@ std::vector<crm::ForecastStep> Trial::steps() const {
   return list;
 }
 
-std::vector<std::string> Trial::node_warnings() const {
+std::vector<std::string> Trial::assumptions(const std::vector<crm::ForecastStep>& steps) const {
+  if (!predictable()) return {};
+  std::vector<std::string> list = assumptions_;
+  const auto starts_instance = [](const crm::ForecastStep& step) {
+    const pengine::Decision& decision = step.decision;
+    return step.caused && !decision.blocked && decision.action == "Start" &&
+           cib::without_instance(decision.resource) != decision.resource;
+  };
+  if (std::ranges::any_of(steps, starts_instance))
+    for (const std::string& id : crm::awaiting_promotion_scores(after_, now_))
+      list.push_back(fmt::format(
+          "This assumes that the agent of {} sets no promotion score. If it sets one after the start, an "
+          "instance is promoted, and what waits for a primary starts.",
+          id));
+  std::erase_if(list, [this](const std::string& sentence) { return sight_.is_revealing(sentence); });
+  return list;
+}
+
+std::optional<cib::fencing::Obstacles> Trial::fencing_obstacles() const {
+  const auto* fence = change_.order<crm::Fence>();
+  if (fence == nullptr || !predictable()) return std::nullopt;
+  return pengine::FencingPaths(sight_.whole(), local_time(now_))
+      .obstacles(fence->node, pengine::living_nodes(sight_.whole()));
+}
+
+std::vector<std::string> Trial::node_warnings(cli::Session& cluster) const {
   const cli::ClusterInfo& info = sight_.info();
   std::vector<std::string> list;
   if (change_.order<crm::ConfirmOff>() != nullptr && !info.quorate)
@@ -155,21 +227,27 @@ std::vector<std::string> Trial::node_warnings() const {
         "This partition has no quorum, so the node may be running services in another one. The confirmation "
         "does not give it quorum");
   const auto* fence = change_.order<crm::Fence>();
+  // A guest needs no device: it counts as fenced once its container has stopped or its host is off.
+  const auto is_guest = [this](const std::string& node) {
+    return std::ranges::any_of(crm::node_states(after_), [&](const pengine::NodeStatus& each) {
+      return each.name == node && each.kind == pengine::NodeStatus::Kind::kGuest;
+    });
+  };
   for (const std::string& node : crm::unfenced_nodes(after_))
-    if (predictable() && (fence == nullptr || fence->node != node))
+    if (predictable() && (fence == nullptr || fence->node != node) && !is_guest(node))
       list.push_back(fmt::format(
           "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node));
   if (change_.order<crm::StopWaiting>() != nullptr && !list.empty())
     list.emplace_back("If the fencing of a node fails because it has no power, confirm that it is off");
+  for (const std::string& node : heard_nodes(cluster, change_))
+    list.insert(list.begin(), node + " was heard on the network a moment ago, so it may not be off");
   if (fence == nullptr) return list;
   const std::string& target = fence->node;
   if (info.quorate && !after_.root().attribute("have-quorum").as_bool())
     list.push_back(fmt::format("Without {} the cluster loses quorum", target));
   if (target == info.local_node)
     list.push_back(fmt::format("This console runs on {}, so the connection to it will be lost", target));
-  const auto obstacles = pengine::FencingPaths(sight_.whole(), local_time(now_))
-                             .obstacles(target, pengine::living_nodes(sight_.whole()));
-  if (obstacles && predictable())
+  if (const auto obstacles = fencing_obstacles())
     list.push_back(fmt::format("No fencing device is known to be able to fence {}: {}", target,
                                sight_.told(cib::fencing::cause_text(*obstacles))));
   return list;
@@ -214,7 +292,7 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
                                "was stopped stays stopped until you start it",
                                sight_.info().local_node)});
 
-  std::vector<std::string> list = node_warnings();
+  std::vector<std::string> list = node_warnings(actor.cluster);
   std::ranges::move(lines(all, kWarning), std::back_inserter(list));
   if (auto loss = lost_access(sight_.whole(), last, {actor.identity.user, actor.identity.groups}))
     list.insert(list.begin(), std::move(*loss));

@@ -2,6 +2,8 @@
 #pragma once
 
 #include "admin/changes/forecast.h"
+#include "admin/operations/expectation.h"
+#include "cib/fencing/levels.h"
 #include "web/api/actions.h"
 #include "web/api/mask.h"
 #include "web/api/sight.h"
@@ -29,6 +31,8 @@ class Trial {
 
   // Those on hidden resources are merged, and have Sight::kHidden as their resource.
   std::vector<crm::ForecastStep> steps() const;
+  // What `steps` rest on, because only agents and nodes can tell.
+  std::vector<std::string> assumptions(const std::vector<crm::ForecastStep>& steps) const;
   std::vector<std::string> warnings(const Actor& actor);
   std::vector<std::string> notes() { return lines(change_.notes, crm::Note::Severity::kInfo); }
   Error refusal(const Error& error);  // For what the cluster has objected to.
@@ -42,11 +46,12 @@ class Trial {
   Trial(Sight sight, crm::Change change, WallTime now);
 
   Result<void> check(crm::Workspace& workspace, const Action& action);
-  void warn_if_left_alone(const crm::SetMeta& request);
+  void warn_if_in_vain(const crm::SetMeta& request);
   Result<void> check_access(cli::Session& cluster, const cib::Document& changed) const;
   Result<cib::Document> whole_with(const cib::Document& changed) const;
   std::vector<crm::ForecastStep> all_steps() const;
-  std::vector<std::string> node_warnings() const;
+  std::optional<cib::fencing::Obstacles> fencing_obstacles() const;  // To the fencing that it orders.
+  std::vector<std::string> node_warnings(cli::Session& cluster) const;
   crm::Notes consequences(const cib::Document& last) const;  // Of a change of the whole CIB to `last`.
   std::vector<std::string> lines(const crm::Notes& notes, crm::Note::Severity severity);
 
@@ -55,6 +60,7 @@ class Trial {
   WallTime now_;
   Mask mask_;
   cib::Document after_ = cib::Document::empty();  // The whole CIB with the change and its orders.
+  std::vector<std::string> assumptions_;
   Json difference_ = Json::array();
   std::string request_, command_;
 };
