@@ -1,7 +1,7 @@
 // Which actions a resource, a node or the cluster offers in its current state.
 
 import type { Action, BulkVerb } from "../api/configuration";
-import type { ClusterNode, Fix, Overview, Resource } from "../api/overview";
+import type { ClusterNode, Fix, Overview, Resource, View } from "../api/overview";
 import { go } from "../app/addresses";
 import { capitalize, someOf } from "../format";
 import { failedResources } from "../pages/resource/labels";
@@ -70,7 +70,10 @@ export function resourceActions(resource: Resource, overview: Overview): MenuIte
     failed && cleanup(id),
     (disabled || state === "partial" || (state === "stopped" && !failed)) && bulkAction("start", [id]),
     (!disabled || resource.on.length > 0) && bulkAction("stop", [id]),
-    { label: promotable ? "Move the primary" : "Move", run: () => proposeMove(resource, overview) },
+    {
+      label: promotable ? (hasPrimary ? "Move the primary" : "Move an instance") : "Move",
+      run: () => proposeMove(resource, overview),
+    },
     resource.moved && item("Clear move", `Clear the move of ${id}`, { action: "clear", resource: id }),
     resource.on.length > 0 && bulkAction("restart", [id]),
     promotable && bulkAction(hasPrimary ? "demote" : "promote", [id]),
@@ -123,17 +126,28 @@ function stopWaiting(label: string): MenuItem {
   );
 }
 
+function expectVotes(label: string, action: Action): MenuItem {
+  const danger =
+    "This partition gets quorum, and starts the resources. If the missing nodes run, or are started while they cannot reach " +
+    "this partition, they can have quorum too. Resources then run twice, and data can be corrupted.";
+  const pledge = "I have verified that the missing nodes have no power, and will stay off until they can reach this partition";
+  return item(label, label, action, { verb: "Go on without them", danger, pledge });
+}
+
 export function fixAction({ label, request, form, resource }: Fix): MenuItem {
+  if (form === "explain") return { label, run: () => go("resource", { id: resource }) };
   if (!request) return { label, run: () => (form === "edit" ? go("edit", { id: resource }) : go("create", { class: "stonith" })) };
   if (request.action === "stop-waiting") return stopWaiting(label);
+  if (request.action === "expect-votes") return expectVotes(label, request);
   return request.action === "confirm-off" ? confirmOff(request.node) : item(label, label, request, { verb: "Apply" });
 }
 
-export function nodeActions({ name, state, standby, maintenance: inMaintenance }: ClusterNode, viewer: string): MenuItem[] {
-  const ownNode = name === viewer ? " This console runs on it and will lose its connection." : "";
+export function nodeActions({ name, state, standby, maintenance: inMaintenance }: ClusterNode, view: View): MenuItem[] {
+  const unaccounted = !view.quorate && view.absent.includes(name) && !view.known_off.includes(name);
+  const ownNode = name === view.node ? " This console runs on it and will lose its connection." : "";
   const danger = `${name} is rebooted at once, whatever stonith-action says. Its resources are not stopped cleanly.${ownNode}`;
   return [
-    ...(state === "unclean" ? [confirmOff(name)] : []),
+    ...(state === "unclean" || unaccounted ? [confirmOff(name)] : []),
     standby
       ? item("Bring online", `Bring ${name} online`, { action: "online", node: name })
       : item("Standby", `Put ${name} in standby`, { action: "standby", node: name }),

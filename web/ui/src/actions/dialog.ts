@@ -3,6 +3,7 @@
 import { type ApiError, asApiError } from "../api/client";
 import { type Action, confirm, type ForcedAction, type Preview, preview } from "../api/configuration";
 import { type Child, h, toNodes } from "../dom/build";
+import { focusKeeper } from "../dom/focus";
 import { button, empty, errorNotice, notice } from "../widgets/blocks";
 import { toast } from "../widgets/toast";
 import { previewView } from "./preview";
@@ -67,6 +68,7 @@ class ActionDialog {
   }
 
   open(): void {
+    this.dialog.addEventListener("close", focusKeeper());
     document.body.append(this.dialog);
     this.dialog.showModal();
     addEventListener("hashchange", () => this.dialog.close(), { once: true });

@@ -43,8 +43,9 @@ export function proposeMove(chosen: Resource, { resources, nodes }: Overview): v
   const targets = targetsOf(resource, nodes);
   let node = targets[0]?.[0] ?? "";
   let lifetime = "";
+  const ofInstance = resource.kind === "clone" && !resource.on.some(({ state }) => state === "promoted");
   propose({
-    title: `Move ${resource.id}`,
+    title: ofInstance ? `Move an instance of ${resource.id}` : `Move ${resource.id}`,
     verb: "Move",
     action: () => moveAction(resource.id, node, lifetime || undefined),
     fields: (changed) => [

@@ -2,12 +2,15 @@
 
 import type { Preview, Step } from "../api/configuration";
 import { type Child, h } from "../dom/build";
+import { alike, resourceSummary } from "../fold";
 import { count } from "../format";
 import { button, codeBlock, detail, disclosure, list, muted, notice } from "../widgets/blocks";
 import { difference } from "../widgets/difference";
 import type { IconName } from "../widgets/icons";
 import { badge, type Tone } from "../widgets/states";
 import { table } from "../widgets/table";
+
+const MOST_UNFOLDED = 12;
 
 const STEP_LOOKS = new Map<string, [Tone, IconName]>([
   ["Start", ["good", "check"]],
@@ -28,25 +31,48 @@ function place({ from, to }: Step): string {
   return from && to && from !== to ? `${from} → ${to}` : from || to;
 }
 
-function reason({ action, reason }: Step): Child {
+function reason({ action, reason, blocked, unfenceable }: Step): Child {
+  const fencing = `the fencing of ${unfenceable.join(", ")}, which no device can do`;
+  if (unfenceable.length > 0 && action === "Fence") return detail("no device can do it");
+  if (unfenceable.length > 0) return detail(blocked ? `waits for ${fencing}` : `begins, and then waits for ${fencing}`);
   if (reason === "node availability") return detail("no node is available for it");
   if (reason === "(hidden)") return detail("for a reason that your ACLs hide");
   return detail(reason && (action === "Fence" ? reason : `due to ${reason}`));
 }
 
-function steps(rows: Step[]): HTMLElement {
-  return table(rows, (step) => `${step.action} ${step.resource} ${step.from}`, [
-    { title: "Step", cell: stepBadge },
-    { title: "Resource", cell: ({ resource }) => (resource === "(hidden)" ? "Resources that your ACLs hide" : resource) },
-    { title: "Node", kind: "wide", cell: (step) => [place(step), reason(step)] },
+function resources(same: [Step, ...Step[]]): string {
+  if (same.length > 1) return resourceSummary(same.map(({ resource }) => resource));
+  return same[0].resource === "(hidden)" ? "Resources that your ACLs hide" : same[0].resource;
+}
+
+function stepTable(rows: [Step, ...Step[]][]): HTMLElement {
+  return table(rows, ([step]) => `${step.action} ${step.resource} ${step.from}`, [
+    { title: "Step", cell: ([step]) => stepBadge(step) },
+    { title: "Resource", cell: resources },
+    {
+      title: "Node",
+      kind: "wide",
+      cell: (same) => [place(same[0]), same.every((each) => each.reason === same[0].reason) && reason(same[0])],
+    },
   ]);
 }
 
-function transition(all: Step[]): Child {
+function steps(all: Step[]): Child {
+  const oneByOne = stepTable(all.map((step) => [step]));
+  const folded = alike(all, ({ action, from, to, blocked, resource }) =>
+    resource === "(hidden)" ? undefined : [action, from, to, blocked].join(" "),
+  );
+  if (all.length <= MOST_UNFOLDED || folded.length === all.length) return oneByOne;
+  return [stepTable(folded), disclosure(`All ${count(all.length, "step")} in their order`, oneByOne)];
+}
+
+function transition({ transition: all, assumptions }: Preview): Child {
   const caused = all.filter((step) => step.caused);
   const anyway = all.filter((step) => !step.caused);
+  const nothing = assumptions.length > 0 ? "If so, this starts, stops and moves nothing." : "This starts, stops and moves nothing.";
   return [
-    caused.length > 0 ? steps(caused) : h("p", {}, muted("This starts, stops and moves nothing.")),
+    assumptions.map((assumption) => h("p", { class: "assumption" }, assumption)),
+    caused.length > 0 ? steps(caused) : h("p", {}, muted(nothing)),
     anyway.length > 0 && disclosure(`${count(anyway.length, "step")} that the cluster is about to take anyway`, steps(anyway)),
   ];
 }
@@ -69,7 +95,7 @@ export function previewView(preview: Preview): Child {
   const changes = preview.difference.map(({ before, after }) => difference(before, after));
   return [
     preview.warnings.map((warning) => notice("warn", "", warning)),
-    part("transition", "What will happen", preview.predicted ? transition(preview.transition) : h("p", {}, "This is not known.")),
+    part("transition", "What will happen", preview.predicted ? transition(preview) : h("p", {}, "This is not known.")),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),
     preview.notes.length > 0 && part("notes", "Afterwards", detail(list(preview.notes))),

@@ -84,6 +84,7 @@ export type Action =
   | { action: "cleanup"; resource?: string; node?: string }
   | { action: "standby" | "online" | "fence" | "confirm-off"; node: string }
   | { action: "stop-waiting" }
+  | { action: "expect-votes"; votes: number }
   | { action: "maintenance"; on: boolean; resource?: string; node?: string }
   | { action: "drain" | "undrain"; server: string; resource: string }
   | ({ action: "create"; resource: string; agent: string; group?: string; clone?: string } & Settings)
@@ -101,6 +102,7 @@ export interface Step {
   reason: string;
   blocked: boolean;
   caused: boolean;
+  unfenceable: string[];
 }
 
 export interface Change {
@@ -115,6 +117,7 @@ export interface Preview {
   transition: Step[];
   predicted: boolean;
   difference: Change[];
+  assumptions: string[];
   warnings: string[];
   notes: string[];
   token: string;

@@ -24,7 +24,7 @@ export interface Overview {
 export interface Fix {
   label: string;
   request?: Action;
-  form?: "edit" | "device";
+  form?: "edit" | "device" | "explain";
   resource?: string;
 }
 
@@ -35,6 +35,8 @@ export interface Finding {
   object: string;
   text: string;
   remedy: string;
+  cause: string;
+  group: string;
   fixes: Fix[];
 }
 
@@ -51,6 +53,7 @@ export interface View {
   dc: string;
   members: string[];
   absent: string[];
+  known_off: string[];
   votes: number;
   expected_votes: number;
   needed_votes: number;

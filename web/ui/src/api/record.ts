@@ -6,7 +6,7 @@ import type { Change } from "./configuration";
 export type HistoryEvent = { time: number; text: string } & (
   | { kind: "change"; version: string; entry: number; author: string; note: string; objects: string[] }
   | { kind: "failure"; resource: string; reason: string }
-  | { kind: "move"; resource: string; why: string }
+  | { kind: "move"; resource: string; from: string; to: string; why: string }
   | { kind: "node" | "quorum"; state: string; partition: string }
   | { kind: "cleanup"; author: string }
   | { kind: "fencing"; state: string; device: string; executed_by: string; origin: string; remark: string }

@@ -4,7 +4,9 @@ import { reportEndedTasks } from "../actions/tasks";
 import { onSessionEnd } from "../api/client";
 import { Feed } from "../api/feed";
 import { h } from "../dom/build";
+import { focusKeeper } from "../dom/focus";
 import { patch } from "../dom/patch";
+import { learnGroups } from "../fold";
 import { button } from "../widgets/blocks";
 import { toasts } from "../widgets/toast";
 import { header } from "./header";
@@ -53,12 +55,15 @@ export class Console {
   private draw(): void {
     const { overview, connection } = this.feed;
     const live = connection.state === "live";
+    const keepFocus = focusKeeper();
+    if (overview) learnGroups(overview.resources);
     patch(this.header, header(overview?.cluster, this.user));
     patch(this.status, statusBar(this.feed));
     patch(this.banners, banners(this.feed));
     this.router.element.classList.toggle("stale", !live);
     this.router.element.hidden = connection.state === "problem" && connection.error.code === "forbidden";
     if (overview) this.router.update(overview);
+    keepFocus();
     if (overview && live) reportEndedTasks(overview.tasks);
     const alarm = overview && !document.hidden && (live ? !overview.view.quorate && "No quorum" : "Not connected");
     document.title = [alarm, this.router.title, overview?.cluster, "Systole"].filter(Boolean).join(" · ");

@@ -11,6 +11,7 @@ import { button, errorNotice, muted, notice } from "../widgets/blocks";
 import { icon } from "../widgets/icons";
 import { badge } from "../widgets/states";
 import { currentAddress } from "./addresses";
+import { otherConsoles } from "./other_consoles";
 
 function connectionBadge({ connection }: Feed): HTMLElement {
   switch (connection.state) {
@@ -49,15 +50,18 @@ export function statusBar(feed: Feed): Child {
 
 function connectionNotice({ connection, overview, currentAt }: Feed): Child {
   const age = overview && h("p", {}, `What you see is from ${moment(currentAt)} and may be wrong by now.`);
-  if (connection.state === "problem") return errorNotice(connection.error, age);
+  if (connection.state === "problem")
+    return errorNotice(connection.error, age, connection.error.code === "unavailable" && otherConsoles(overview));
   if (connection.state !== "lost") return undefined;
-  const advice = h("p", {}, "Reconnecting. If this node is down, open the console on another node.");
+  const advice = [h("p", {}, "The page keeps trying to reconnect."), otherConsoles(overview)];
   return notice("bad", `The connection to ${overview?.view.node ?? location.host} is lost`, age, advice);
 }
 
 function partitionNotice({ view, properties }: Overview): Child {
-  const reach = `${view.node} does not reach ${someOf(view.absent, 8)}.`;
   if (view.quorate) return undefined;
+  const unknown = view.absent.filter((name) => !view.known_off.includes(name));
+  const reach = `${view.node} does not reach ${someOf(unknown, 8)}. Resources may be running there that this view does not show.`;
+  const off = `Stopped, fenced or confirmed to be off, and not seen since: ${someOf(view.known_off, 8)}.`;
   const lack =
     view.votes < view.needed_votes
       ? `It needs ${view.needed_votes} votes and has ${view.votes}.`
@@ -65,7 +69,8 @@ function partitionNotice({ view, properties }: Overview): Child {
   return notice(
     "bad",
     `This partition (${someOf(view.members, 8)}) has no quorum`,
-    view.absent.length > 0 && h("p", {}, `${reach} Resources may be running there that this view does not show.`),
+    unknown.length > 0 && h("p", {}, reach),
+    view.known_off.length > 0 && h("p", {}, off),
     h("p", {}, `${lack} The no-quorum-policy is ${properties.no_quorum_policy}.`),
   );
 }

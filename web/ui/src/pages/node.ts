@@ -77,7 +77,7 @@ export class NodePage implements Page {
       pageHeading(
         [name, " ", stateBadge(node.state), " ", node.dc && tag("DC")],
         undefined,
-        nodeActions(node, view.node).map(({ label, run }) => button(label, run)),
+        nodeActions(node, view).map(({ label, run }) => button(label, run)),
       ),
       findingsPanel(findings.filter(({ object }) => object === name)),
       panel(

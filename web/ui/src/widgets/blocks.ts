@@ -22,7 +22,7 @@ export function pageHeading(title: Child, subtitle?: Child, ...tools: Child[]): 
 export function panel(title: string, tools: Child, ...content: Child[]): HTMLElement {
   return h(
     "section",
-    { class: "panel", "data-key": title, "aria-label": title },
+    { class: "panel", "data-key": title, "aria-label": title, tabindex: -1 },
     h("header", {}, h("h2", {}, title), h("div", { class: "tools" }, tools)),
     content,
   );

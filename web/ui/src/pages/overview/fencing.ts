@@ -15,7 +15,7 @@ function readiness({ properties, nodes, fencing }: Overview): HTMLElement {
 
 function what({ action, device, executed_by, origin, remark }: FencingEvent): Child {
   const people = [executed_by && `run on ${executed_by}`, origin && `requested by ${origin}`, remark];
-  return [capitalize(action), device && ` with ${device}`, detail(people.filter(Boolean).join(", "))];
+  return [capitalize(action), device && ` by the device ${device}`, detail(people.filter(Boolean).join(", "))];
 }
 
 export function fencingPanel(overview: Overview): HTMLElement {

@@ -36,7 +36,7 @@ function card(node: ClusterNode, view: View): HTMLElement {
       stateBadge(state),
       state !== "unknown" && muted(state === "unclean" ? "lost, not fenced yet" : count(node.resources, "resource")),
     ),
-    actionsButton(`node ${name}`, () => nodeActions(node, view.node)),
+    actionsButton(`node ${name}`, () => nodeActions(node, view)),
   );
 }
 

@@ -1,5 +1,5 @@
 import { cleanup, clusterMaintenance, creationItems } from "../../actions/catalog";
-import type { Overview } from "../../api/overview";
+import type { Overview, Resource } from "../../api/overview";
 import { address } from "../../app/addresses";
 import type { Page } from "../../app/page";
 import { h } from "../../dom/build";
@@ -18,10 +18,18 @@ import { ResourcesPanel } from "./resources";
 
 function summary({ nodes, resources }: Overview): string {
   const primitives = resources.filter(({ kind }) => kind === "primitive");
-  const running = primitives.filter(({ state, condition }) => state === "started" || condition).length.toLocaleString("en");
-  const online = nodes.filter((node) => node.online).length;
-  if (primitives.some(({ state }) => state === "unknown")) return `${online} of ${count(nodes.length, "node")} up`;
-  return `${online} of ${count(nodes.length, "node")} up · ${running} of ${count(primitives.length, "resource")} started`;
+  const up = `${nodes.filter((node) => node.online).length} of ${count(nodes.length, "node")} up`;
+  if (primitives.some(({ state }) => state === "unknown")) return up;
+  const tally = (wanted: Resource["condition"]) => primitives.filter(({ condition }) => condition === wanted).length;
+  const [degraded, leaderless] = [tally("degraded"), tally("no-primary")];
+  const started = primitives.filter(({ state, condition }) => state === "started" && !condition).length + degraded;
+  const parts = [
+    up,
+    `${started.toLocaleString("en")} of ${count(primitives.length, "resource")} started`,
+    degraded > 0 && `${degraded} degraded`,
+    leaderless > 0 && `${leaderless} without a primary`,
+  ];
+  return parts.filter(Boolean).join(" · ");
 }
 
 function heading(overview: Overview): HTMLElement {

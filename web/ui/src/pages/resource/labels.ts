@@ -16,7 +16,7 @@ export function failedResources({ failures, resources }: Overview): Set<string> 
 }
 
 export function stateOf(resource: Resource, failed: Set<string>): Child {
-  const unwanted = resource.state === "stopped" && !resource.disabled;
+  const unwanted = resource.state === "stopped" && !resource.disabled && !resource.condition;
   const stopped = () => (failed.has(resource.id) ? badge("bad", "cross", "Stopped (failed)") : badge("warn", "stop", "Stopped"));
   return [
     unwanted ? stopped() : stateBadge(resource.condition ?? resource.state),
