@@ -2,6 +2,8 @@
 
 #include "cib/document/configuration_index.h"
 #include "cib/document/path_cost.h"
+#include "cib/document/values.h"
+#include "cib/rules/resolver.h"
 #include "controller/records/attributes.h"
 #include "controller/records/configured.h"
 #include "controller/records/properties.h"
@@ -44,6 +46,22 @@ Result<void> confine_on_host(const cib::Document& document, const std::string& r
   return {};
 }
 
+// A transient value overrides the permanent one, also one that is set later. So a node that ends its own
+// standby or maintenance only loses the transient value.
+Result<void> confine_switch(const cib::Document& document, ipc::AttributeRequest& body) {
+  if (body.kind() != ipc::AttributeRequest::SET ||
+      (body.name() != "standby" && body.name() != "maintenance") || body.value().empty() ||
+      cib::is_true(body.value()))
+    return {};
+  if (cib::is_true(cib::rules::Resolver::without_rules(document.root())
+                       .permanent_attributes(body.node())
+                       .get(body.name())))
+    return fail(Errc::kDenied, "may not end the {} that the configuration sets", body.name());
+  body.set_kind(ipc::AttributeRequest::DELETE);
+  body.clear_value();
+  return {};
+}
+
 Result<void> confine_attribute(const cib::Document& document, const RemoteAddress& from,
                                ipc::AttributeRequest& body) {
   using Body = ipc::AttributeRequest;
@@ -59,6 +77,7 @@ Result<void> confine_attribute(const cib::Document& document, const RemoteAddres
     return fail(Errc::kDenied, "may not change the attributes of another node");
   }
   if (body.permanent()) return fail(Errc::kDenied, "may not change the configuration: use --lifetime=reboot");
+  if (auto allowed = confine_switch(document, body); !allowed) return allowed;
   if (body.name().starts_with('#') && !body.name().starts_with("#health"))
     return fail(Errc::kDenied, "may not change the cluster's own attributes");
   if (body.dampen_ms() > kLongestRemoteDelayMs)
