@@ -208,7 +208,10 @@ Result<void> remove_nodes(Operation& op, const std::vector<std::string>& nodes) 
     if (!removed) return fail(removed.error());
     op.undo().commit();  // The CIB has forgotten the node, which cannot be undone.
     if (*removed)
-      op.info(fmt::format("Removed {}. Delete its fencing devices and the constraints that name it", name));
+      op.info(fmt::format(
+          "Removed {}. Delete the constraints that name it. Stop each of its fencing devices, and then "
+          "delete it: crm -w resource stop DEVICE && crm configure delete DEVICE",
+          name));
     else
       op.warn(fmt::format("{} is not a node of the cluster; nothing to remove", cli::printable(name)));
     if (pending->empty()) break;
