@@ -106,6 +106,7 @@ void Shell::use_shadow(const std::string& name, bool keep_changes) {
 
 void Shell::forget_old() {
   forget_missing_agents();
+  known_failures_.reset();
   if (!changed()) working_.reset();
 }
 
@@ -153,7 +154,19 @@ bool Shell::settle(bool always) {
   // A command that always waits judges the outcome itself.
   auto waited =
       always ? cli::wait_for_rest(**session(), kSettleTimeout) : (*session())->wait_idle(kSettleTimeout);
+  // The exit code stays 0: the cluster may have recovered, or the failure may have another cause.
+  if (known_failures_) {
+    const RecordedFailures before = *std::exchange(known_failures_, present_failures());
+    for (const auto& [key, text] : known_failures_.value_or(RecordedFailures()))
+      if (!before.contains(key)) warn(text);
+  }
   return waited ? true : error(waited.error());
+}
+
+std::optional<RecordedFailures> Shell::present_failures() {
+  if (!live()) return std::nullopt;
+  auto failures = recorded_failures(**session(), local_time(context().now()));
+  return failures ? std::optional(std::move(*failures)) : std::nullopt;
 }
 
 // -- Levels.
@@ -219,6 +232,7 @@ bool Shell::run_command(const Command& command, Words args, std::string_view raw
     return true;
   }
   if (working_ && command.run != run_define) working_->index.reset();
+  if (options_.wait && !known_failures_) known_failures_ = present_failures();
   return command.run(*this, Invocation{command, std::move(args), raw});
 }
 

@@ -15,6 +15,7 @@
 #include "admin/edit/configuration.h"
 #include "admin/operations/operations.h"
 #include "admin/session/context.h"
+#include "admin/state/failures.h"
 #include "cib/document.h"
 #include "cli/crm/command.h"
 
@@ -101,7 +102,7 @@ class Shell : public Workspace {
   // The same for an operation of admin/.
   bool perform(const Operation& operation);
   bool carry_out(Change& change);
-  // After a change: with -w, until the cluster has nothing to do.
+  // After a change: with -w, until the cluster has nothing to do. Warns of what has failed meanwhile.
   bool settle(bool always = false);
 
   std::optional<EditedStatus>& edited_status() { return edited_status_; }
@@ -117,6 +118,7 @@ class Shell : public Workspace {
   bool run_words(const Words& words, std::string_view raw);
   bool run_command(const Command& command, Words args, std::string_view raw);
   bool leave_configure();
+  std::optional<RecordedFailures> present_failures();
   // A person may sit here for days: without changes of their own they see what there is now.
   void forget_old();
 
@@ -124,6 +126,8 @@ class Shell : public Workspace {
   std::vector<const Level*> path_;
 
   std::optional<WorkingCopy> working_;
+
+  std::optional<RecordedFailures> known_failures_;  // With -w: before the command, or after the last wait.
 
   bool quit_ = false;
   bool one_shot_ = false;
