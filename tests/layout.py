@@ -75,7 +75,6 @@ READERS = [
         cli/crm/bootstrap/cib_summary.cc cli/crm/commands/attribute_commands.cc cli/crm/commands/operations.cc
         cli/crm/levels/level_node.cc cli/crm/levels/level_ra.cc cli/crm/levels/level_resource.cc
         cli/crm/takeover/set_scores.cc cli/fencing/secrets.cc
-        cli/pacemaker/resource_operate.cc
         cli/pacemaker/resource_parameters.cc
         report/status/cluster_info.h web/api/resource_form.cc web/api/settings.cc web/api/sight.cc"""),
     ("cib pengine report controller admin cli web", r"\b\w*(id|resource|instance)\.r?find\(':'\)",

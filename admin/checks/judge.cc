@@ -2,6 +2,7 @@
 
 #include "admin/checks/metadata.h"
 #include "admin/checks/rule_dates.h"
+#include "admin/checks/shared_sets.h"
 #include "admin/findings/configuration.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
@@ -149,6 +150,7 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
   for (Note& note : notes)
     if (note.severity == Severity::kRefusal) note.severity = Severity::kWarning;
 
+  append(notes, shared_set_changes(old, after));
   if (deep) {
     append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
     append(notes, new_notes(&old, after, false_fence_devices));

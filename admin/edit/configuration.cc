@@ -423,9 +423,9 @@ void Configuration::erase(bool nodes_too) {
 }
 
 bool is_move_constraint(pugi::xml_node constraint) {
-  const std::string rsc(attr(constraint, "rsc"));
   const auto id = attr(constraint, "id");
-  return id == "cli-prefer-" + rsc || id == "cli-standby-" + rsc || id.starts_with("cli-ban-" + rsc + "-on-");
+  return constraint.attribute("rsc") &&
+         (id.starts_with("cli-prefer-") || id.starts_with("cli-ban-") || id.starts_with("cli-standby-"));
 }
 
 }  // namespace systole::crm

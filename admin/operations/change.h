@@ -36,7 +36,7 @@ struct Dismiss {
 struct AfterStop {
   using Role = std::optional<std::string>;  // A target-role, if one is set.
   struct RoleChange {
-    Role before, meanwhile;
+    Role before, meanwhile;  // Of the resource alone: roles in shared sets and templates are not touched.
   };
 
   Words resources;
@@ -44,6 +44,9 @@ struct AfterStop {
       {};                                   // What the first half has changed, in them and their members.
   std::map<std::string, int> serving = {};  // For each, its working instances and promotions before.
   bool deletes = false;                     // Otherwise they get their roles back.
+  std::string node = {}, ban = {};  // A single instance is kept off its node by this constraint instead.
+  bool in_full = true;              // Otherwise it is enough that a part of each works again.
+  Duration limit = Seconds(3600);   // Of each wait.
 
   // A role that someone has set since the first half stays.
   Result<void> apply(Configuration configuration) const;

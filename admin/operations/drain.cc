@@ -1,6 +1,5 @@
 // Drains a real server of the load balancer or ends that, and reloads directors.
 #include <fmt/ranges.h>
-#include "admin/edit/attribute_sets.h"
 #include "admin/operations/operations.h"
 #include "admin/state/directors.h"
 #include "admin/state/drain_progress.h"
@@ -11,15 +10,17 @@ namespace {
 
 using balancer::Endpoint;
 
-void store_drained(Configuration& configuration, const DirectorResource& director) {
-  for (const auto& [name, items] :
-       {std::pair("drain", &director.drained), std::pair("evict", &director.evicted)}) {
-    if (items->empty())
-      delete_attribute(director.primitive, "instance_attributes", name);
-    else
-      set_resource_attribute(configuration, director.primitive, "instance_attributes", name,
-                             fmt::format("{}", fmt::join(*items, " ")));
-  }
+// An empty value is deleted, unless a shared set or a template would then give another.
+Result<void> store_parameter(Workspace& workspace, const DirectorResource& director, const char* name,
+                             const std::string& value, Change& change) {
+  const auto sources = sources_of({director.primitive, "instance_attributes", name});
+  const bool all_own = std::ranges::all_of(
+      sources, [&](const Source& source) { return source.set.parent() == director.primitive; });
+  return set_value({.owner = director.id,
+                    .name = name,
+                    .value = value.empty() && all_own ? std::nullopt : std::optional(value)},
+                   local_time(workspace.context().now()), change)
+      .map([](const auto&) {});
 }
 
 void warn_of_refusals(const balancer::Config& config, const DirectorResource& director,
@@ -95,7 +96,9 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
         request.on ? drain_in(director, *server, request.now, change) : undrain_in(director, *server);
     if (!line) return fail(line.error());
     if (line->empty()) continue;
-    store_drained(configuration, director);
+    auto stored = store_parameter(workspace, director, "drain", join(director.drained, " "), change);
+    if (stored) stored = store_parameter(workspace, director, "evict", join(director.evicted, " "), change);
+    if (!stored) return stored;
     change.tell(*line);
     found = true;
   }
@@ -109,7 +112,7 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
   return {};
 }
 
-Result<void> add(Workspace&, const ReloadDirectors& request, Change& change) {
+Result<void> add(Workspace& workspace, const ReloadDirectors& request, Change& change) {
   Configuration configuration = change.configuration();
   const auto directors = director_resources(configuration, request.directors);
   if (!directors) return fail(directors.error());
@@ -121,8 +124,9 @@ Result<void> add(Workspace&, const ReloadDirectors& request, Change& change) {
                   "{} has no configfile; a change of its parameters applies by itself", director.id);
     }
     const std::uint32_t revision = number_from<std::uint32_t>(director.parameter("revision")).value_or(0);
-    set_resource_attribute(configuration, director.primitive, "instance_attributes", "revision",
-                           std::to_string(revision + 1));
+    if (auto stored = store_parameter(workspace, director, "revision", std::to_string(revision + 1), change);
+        !stored)
+      return stored;
     found = true;
   }
   if (!found) return fail(Errc::kNotFound, "No load balancer resource has a configfile");

@@ -1,139 +1,170 @@
-// Move, ban and clear: the constraints cli-prefer-RSC and cli-ban-RSC-on-NODE, as crm_resource makes them.
-#include <ctime>
+// Move, ban and clear: the constraints cli-prefer-RSC and cli-ban-RSC-on-NODE, with Pacemaker's ids.
 #include "admin/changes/forecast.h"
 #include "admin/changes/move_obstacle.h"
-#include "admin/edit/attribute_sets.h"
-#include "admin/language/attributes.h"
 #include "admin/operations/operations.h"
+#include "admin/session/document_session.h"
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "report/format/output.h"
 
 namespace systole::crm {
 namespace {
 
-void drop(Configuration& configuration, const std::string& id) {
-  auto place = configuration.section("constraints");
-  for (auto constraint : elements(place))
-    if (attr(constraint, "id") == id) place.remove_child(constraint);
+bool is_preference(pugi::xml_node constraint) { return attr(constraint, "id").starts_with("cli-prefer-"); }
+
+bool concerns_node(pugi::xml_node constraint, const std::string& node) {
+  // With a lifetime the node stands in the rule.
+  const pugi::xml_node test = constraint.child("rule").find_child_by_attribute("attribute", "#uname");
+  return equal_ignoring_case(test.empty() ? attr(constraint, "node") : attr(test, "value"), node) ||
+         equal_ignoring_case(attr(constraint, "id"), ban_id(constraint.attribute("rsc").value(), node));
 }
 
-// With a lifetime the node stands in the rule.
-std::string_view node_of(pugi::xml_node constraint) {
-  for (const auto part : elements(constraint.child("rule")))
-    if (attr(part, "attribute") == "#uname") return attr(part, "value");
-  return attr(constraint, "node");
+bool has_expired(pugi::xml_node constraint, WallTime now) {
+  const auto end = cib::rules::read_date(attr(constraint.child("rule").child("date_expression"), "end"),
+                                         local_time(now).utc_offset);
+  return end && end->seconds < epoch_seconds(now);
 }
 
-void add_constraint(Configuration& configuration, const Move& request, const std::string& node, bool prefer,
-                    WallTime now) {
-  const std::string id =
-      prefer ? "cli-prefer-" + request.resource : fmt::format("cli-ban-{}-on-{}", request.resource, node);
-  drop(configuration, id);
-  auto constraint = add_child(configuration.make_section("constraints"), "rsc_location", id);
-  set_attr(constraint, "rsc", request.resource);
-  set_attr(constraint, "role", "Started");
+// Those that place the same thing as the resource's own, under whatever name they were made.
+std::vector<pugi::xml_node> moves_of(const Configuration& configuration, const std::string& resource) {
+  const pugi::xml_node whole = moved_whole(configuration.find_resource(resource));
+  std::vector<pugi::xml_node> found = elements(configuration.section("constraints"));
+  std::erase_if(found, [&](pugi::xml_node constraint) {
+    return !is_move_constraint(constraint) ||
+           (!resource.empty() && moved_whole(configuration.find_resource(attr(constraint, "rsc"))) != whole);
+  });
+  return found;
+}
+
+std::string end_text(const Lifetime& lifetime, WallTime now) {
+  return cli::iso_text(
+      cib::rules::add_duration({epoch_seconds(now), local_time(now).utc_offset.count()}, lifetime));
+}
+
+// The scheduler ignores a constraint on the primitive of a clone while that has no history. Only a replica
+// of a bundle is no place for the bundle itself.
+std::string placed_id(const Configuration& configuration, const Ban& request) {
+  const pugi::xml_node whole = moved_whole(configuration.find_resource(request.resource));
+  const bool on_replica = name_of(whole) == "bundle" && request.node.starts_with(object_id(whole) + "-");
+  return on_replica && !request.promoted ? request.resource : object_id(whole);
+}
+
+// It takes the place of one with the same id.
+void put_location(const Ban& request, const std::string& id, WallTime now, Configuration configuration) {
+  pugi::xml_node place = configuration.make_section("constraints");
+  pugi::xml_node constraint = place.find_child_by_attribute("rsc_location", "id", id.c_str());
+  if (constraint.empty()) constraint = place.append_child("rsc_location");
+  constraint.remove_children();
+  constraint.remove_attributes();
+  set_attr(constraint, "id", id);
+  set_attr(constraint, "rsc", placed_id(configuration, request));
+  set_attr(constraint, "role", request.promoted ? "Promoted" : "Started");
+  const bool prefer = is_preference(constraint);
   const char* score = prefer ? "INFINITY" : "-INFINITY";
   if (!request.lifetime) {
-    set_attr(constraint, "node", node);
+    set_attr(constraint, "node", request.node);
     set_attr(constraint, "score", score);
     return;
   }
-  const std::string rule_id = id + "-rule";
-  auto rule = add_child(constraint, "rule", rule_id);
+  const auto part_id = [&](const char* part) {
+    return prefer ? fmt::format("cli-prefer-{}-{}", part, request.resource) : fmt::format("{}-{}", id, part);
+  };
+  const auto rule = add_child(constraint, "rule", part_id("rule"));
   set_attr(rule, "score", score);
   set_attr(rule, "boolean-op", "and");
-  auto where = add_child(rule, "expression", rule_id + "-expression");
-  set_attr(where, "operation", "eq");
+  const auto where = add_child(rule, "expression", part_id("expr"));
   set_attr(where, "attribute", "#uname");
-  set_attr(where, "value", node);
+  set_attr(where, "operation", "eq");
+  set_attr(where, "value", request.node);
   set_attr(where, "type", "string");
-  auto until = add_child(rule, "date_expression", rule_id + "-until");
+  const auto until = add_child(rule, "date_expression", part_id(prefer ? "lifetime-end" : "lifetime"));
   set_attr(until, "operation", "lt");
-  set_attr(until, "end", utc_text(now + *request.lifetime));
+  set_attr(until, "end", end_text(*request.lifetime, now));
 }
 
-// The one node that a resource has to leave. Error: it runs nowhere, or on several.
-Result<std::string> only_place(const cib::Document& document, const pengine::ClusterStatus& status,
-                               const std::string& rsc) {
-  // It could only be banned from its own container, which would stop it.
-  if (const auto parent = Configuration(document.root()).find_resource(rsc).parent();
-      name_of(parent) == "bundle")
-    return fail(Errc::kInvalidArgument, "{} runs in the bundle {}: name the bundle instead", rsc,
-                object_id(parent));
-  auto places = places_of(status, rsc);
-  if (places.empty()) return fail(Errc::kInvalidArgument, "{} is not running: name the node", rsc);
-  if (places.size() > 1) {
-    std::erase_if(places, [](const Place& place) { return !place.promoted; });
-    if (places.size() != 1)
-      return fail(Errc::kInvalidArgument, "{} runs on several nodes: name the node", rsc);
-  }
-  return places.front().node;
+// The node that a request names, or else the one that the resource has to leave.
+Result<std::string> node_meant(const Change& change, const std::string& id, const std::string& node,
+                               WallTime now) {
+  const pugi::xml_node resource = change.configuration().find_resource(id);
+  if (resource.empty()) return fail(Errc::kNotFound, "{}", change.configuration().missing("resource", id));
+  if (!node.empty()) return node;
+  if (name_of(resource.parent()) == "bundle")
+    return fail(Errc::kInvalidArgument, "{} runs in the bundle {}: name the bundle instead", id,
+                object_id(resource.parent()));
+  return only_place(pengine::cluster_status(change.copy.base, local_time(now)), id);
 }
 
-std::string how_long(const Move& request, WallTime now) {
-  if (!request.lifetime) return fmt::format("It stays until `crm resource clear {}`", request.resource);
-  return fmt::format("It expires at {}; `crm resource clear {}` ends it earlier",
-                     utc_text(now + *request.lifetime), request.resource);
-}
-
-bool concerns_node(pugi::xml_node constraint, const std::string& node) {
-  return equal_ignoring_case(node_of(constraint), node) ||
-         equal_ignoring_case(attr(constraint, "id"),
-                             fmt::format("cli-ban-{}-on-{}", attr(constraint, "rsc"), node));
-}
-
-// The ids of its members and its containers.
-std::set<std::string_view> relatives_of(pugi::xml_node resource) {
-  std::set<std::string_view> ids;
-  walk(resource, [&](pugi::xml_node part) {
-    if (part != resource && is_resource(part)) ids.insert(attr(part, "id"));
-  });
-  for (auto parent = resource.parent(); is_resource(parent); parent = parent.parent())
-    ids.insert(attr(parent, "id"));
-  return ids;
+// Replaces the bans from that node and, if `ends_preference`, the preference.
+void replace_moves(const Ban& request, const std::string& id, bool ends_preference, WallTime now,
+                   Change& change) {
+  for (const pugi::xml_node old : moves_of(change.configuration(), request.resource))
+    if (attr(old, "id") != id && (is_preference(old) ? ends_preference : concerns_node(old, request.node)))
+      old.parent().remove_child(old);
+  put_location(request, id, now, change.configuration());
+  change.tell(request.lifetime ? fmt::format("It expires at {}; `crm resource clear {}` ends it earlier",
+                                             end_text(*request.lifetime, now), request.resource)
+                               : fmt::format("It stays until `crm resource clear {}`", request.resource));
 }
 
 }  // namespace
 
-Result<Seconds> parse_lifetime(std::string_view text) {
-  constexpr auto kLongest = std::chrono::hours(200 * 365 * 24);  // Its end has to be a WallTime.
-  // Only weeks and days before the T: whoever writes "P30M" means minutes, not months.
-  const std::string_view date = text.substr(0, text.find_first_of("Tt"));
-  const bool doubtful =
-      date.find_first_of("Pp") != date.npos && date.find_first_not_of("Pp0123456789WDwd") != date.npos;
-  const auto length = cib::parse_duration(text);
-  if (doubtful || !length || *length < Seconds(1) || *length > kLongest)
-    return fail(Errc::kParse, "'{}' is no lifetime (PT1H30M, P1D, 30min)", text);
-  return std::chrono::duration_cast<Seconds>(*length);
+pugi::xml_node moved_whole(pugi::xml_node resource) {
+  pugi::xml_node top = resource;
+  while (is_resource(top.parent())) top = top.parent();
+  return name_of(top) == "group" ? resource : top;
 }
 
-std::string utc_text(WallTime when) {
-  const std::time_t seconds = static_cast<std::time_t>(epoch_seconds(when));
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}Z", parts.tm_year + 1900, parts.tm_mon + 1,
-                     parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec);
+Result<std::string> only_place(const pengine::ClusterStatus& status, const std::string& resource) {
+  auto places = places_of(status, resource);
+  if (places.empty()) return fail(Errc::kInvalidArgument, "{} is not running: name the node", resource);
+  if (places.size() > 1) std::erase_if(places, [](const Place& place) { return !place.promoted; });
+  if (places.size() != 1)
+    return fail(Errc::kInvalidArgument, "{} runs on several nodes: name the node", resource);
+  return places.front().node;
 }
+
+std::string ban_id(const std::string& resource, const std::string& node) {
+  return cli::xml_id(fmt::format("cli-ban-{}-on-{}", resource, node));
+}
+
+std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration) {
+  std::string id = cli::unused_id(configuration.node(), ban_id(resource, node));
+  put_location({resource, node, std::nullopt}, id, {}, configuration);
+  return id;
+}
+
+Result<Lifetime> parse_lifetime(std::string_view text) {
+  constexpr std::int64_t kLongestSeconds = 200LL * 365 * 24 * 3600;  // Its end has to be a WallTime.
+  auto lifetime = cib::rules::read_duration(text);
+  if (const auto length = cib::parse_duration(text);
+      !lifetime && length && *length <= Seconds(kLongestSeconds))
+    lifetime = Lifetime{{"seconds", std::to_string(std::chrono::duration_cast<Seconds>(*length).count())}};
+  const std::int64_t seconds = lifetime ? cib::rules::add_duration({}, *lifetime) : 0;
+  if (seconds < 1 || seconds > kLongestSeconds)
+    return fail(Errc::kParse, "'{}' is no lifetime (PT1H30M, P1D, 30min)", text);
+  return *lifetime;
+}
+
+std::string utc_text(WallTime when) { return cli::iso_text(epoch_seconds(when)); }
 
 Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   const WallTime now = workspace.context().now();
-  const auto status = pengine::cluster_status(change.copy.base, local_time(now));
   const std::string& id = request.resource;
   const bool away = request.node.empty();
-  const auto node = away ? only_place(change.copy.base, status, id) : Result<std::string>(request.node);
+  const auto node = node_meant(change, id, request.node, now);
   if (!node) return fail(node.error());
-  const auto places = places_of(status, id);
-  if (places.size() == 1 && places.front().node == request.node && !request.force && workspace.live())
-    return fail(Errc::kExists,
-                "{} is already running on {}; nothing to move (force makes the constraint all the same)", id,
-                request.node);
-  Configuration configuration = change.configuration();
-  drop(configuration, away ? "cli-prefer-" + id : fmt::format("cli-ban-{}-on-{}", id, *node));
-  add_constraint(configuration, request, *node, !away, now);
+  if (!away && !request.force && workspace.live()) {
+    const auto places = places_of(pengine::cluster_status(change.copy.base, local_time(now)), id);
+    if (places.size() == 1 && places.front().node == request.node)
+      return fail(Errc::kExists,
+                  "{} is already running on {}; nothing to move (force makes the constraint all the same)",
+                  id, request.node);
+  }
   change.tell(fmt::format("Move constraint created for {} {} {}", id, away ? "away from" : "to", *node));
-  change.tell(how_long(request, now));
-  if (!workspace.live() || !has_status(change.copy.mine) ||
+  replace_moves({id, *node, request.lifetime, request.promoted},
+                away ? ban_id(id, *node) : "cli-prefer-" + id, true, now, change);
+  if (!request.predicts || !workspace.live() || !has_status(change.copy.mine) ||
       workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
     return {};
   if (const auto obstacle = move_obstacle(change.copy.mine, now, id, request.node))
@@ -143,41 +174,38 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
 
 Result<void> add(Workspace& workspace, const Ban& request, Change& change) {
   const WallTime now = workspace.context().now();
-  const auto node =
-      request.node.empty()
-          ? only_place(change.copy.base, pengine::cluster_status(change.copy.base, local_time(now)),
-                       request.resource)
-          : Result<std::string>(request.node);
-  if (!node) return fail(node.error());
-  const Move away{request.resource, "", request.lifetime};
-  Configuration configuration = change.configuration();
-  add_constraint(configuration, away, *node, false, now);
-  change.tell(fmt::format("Ban constraint created for {} to {}", request.resource, *node));
-  change.tell(how_long(away, now));
-  return {};
+  return node_meant(change, request.resource, request.node, now).map([&](const std::string& node) {
+    change.tell(fmt::format("Ban constraint created for {} to {}", request.resource, node));
+    replace_moves({request.resource, node, request.lifetime, request.promoted},
+                  ban_id(request.resource, node), false, now, change);
+  });
 }
 
-Result<void> add(Workspace&, const ClearMoves& request, Change& change) {
-  const auto& [rsc, node] = request;
+Result<void> add(Workspace& workspace, const ClearMoves& request, Change& change) {
+  const std::string &rsc = request.resource, &node = request.node;
   const Configuration c = change.configuration();
-  Words removed, remarks;
-  const auto resource = c.find_resource(rsc);
-  if (!resource) return fail(Errc::kNotFound, "{}", c.missing("resource", rsc));
-  const auto relatives = relatives_of(resource);
-  auto place = c.section("constraints");
-  for (auto constraint : elements(place)) {
-    if (!is_move_constraint(constraint) || (!node.empty() && !concerns_node(constraint, node))) continue;
-    const auto id = attr(constraint, "id"), owner = attr(constraint, "rsc");
-    if (relatives.contains(owner))
-      remarks.push_back(fmt::format("{} stays; `crm resource clear {}` removes it", id, owner));
-    if (owner != rsc) continue;
-    removed.emplace_back(id);
-    place.remove_child(constraint);
+  const pugi::xml_node resource = c.find_resource(rsc);
+  if (!rsc.empty() && resource.empty()) return fail(Errc::kNotFound, "{}", c.missing("resource", rsc));
+  const auto is_meant = [&](pugi::xml_node constraint) {
+    return (node.empty() || concerns_node(constraint, node) ||
+            (request.any_preference && is_preference(constraint))) &&
+           (!request.expired || has_expired(constraint, workspace.context().now()));
+  };
+  Words removed;
+  for (const pugi::xml_node constraint : moves_of(c, rsc)) {
+    if (!is_meant(constraint)) continue;
+    removed.push_back(object_id(constraint));
+    constraint.parent().remove_child(constraint);
   }
   change.tell(removed.empty()
                   ? fmt::format("{} has no migration constraints{}", rsc, node.empty() ? "" : " for " + node)
                   : fmt::format("Removed migration constraints for {}: {}", rsc, join(removed, ", ")));
-  for (const auto& remark : remarks) change.tell(remark);
+  for (const pugi::xml_node constraint : moves_of(c, "")) {
+    const pugi::xml_node other = c.find_resource(attr(constraint, "rsc"));
+    if (!other.empty() && (other.parent() == resource || other == resource.parent()) && is_meant(constraint))
+      change.tell(fmt::format("{} stays; `crm resource clear {}` removes it", object_id(constraint),
+                              object_id(other)));
+  }
   return {};
 }
 

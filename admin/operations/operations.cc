@@ -1,38 +1,13 @@
 #include "admin/operations/operations.h"
 
 #include "admin/changes/dropped.h"
-#include "admin/edit/attribute_sets.h"
-#include "admin/language/attributes.h"
-#include "admin/language/parse.h"
+#include "admin/changes/patch.h"
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
 
 namespace systole::crm {
 namespace {
-
-// A set must stay if another resource shares it, or if a user may have the right to its pairs only.
-bool may_remove_set(const Configuration& configuration, pugi::xml_node set) {
-  return !configuration.node().find_node([&](pugi::xml_node node) {
-    if (name_of(node) != "acl_permission") return attr(node, "id-ref") == attr(set, "id");
-    return attr(node, "xpath").find("nvpair") != std::string_view::npos ||
-           attr(node, "object-type") == "nvpair";
-  });
-}
-
-// Members that say otherwise would win over their container: what they say is taken away.
-void clear_members(const Configuration& configuration, pugi::xml_node resource, std::string_view name,
-                   std::vector<std::string>& cleared) {
-  for (auto member : elements(resource)) {
-    if (!is_resource(member)) continue;
-    for (auto set : elements(member)) {
-      if (name_of(set) != "meta_attributes" || !set.remove_child(find_nvpair(set, name))) continue;
-      cleared.emplace_back(attr(member, "id"));
-      if (!set.first_child() && may_remove_set(configuration, set)) member.remove_child(set);
-    }
-    clear_members(configuration, member, name, cleared);
-  }
-}
 
 Result<cli::DroppedChange> dropped_change(Workspace& workspace, const std::string& id) {
   const auto changes =
@@ -44,12 +19,12 @@ Result<cli::DroppedChange> dropped_change(Workspace& workspace, const std::strin
 }
 
 // In one commit, so that resources do not move from one of the nodes to the next.
-Result<void> set_on_nodes(Change& change, const Words& nodes, const char* name, const char* value) {
-  Configuration configuration = change.configuration();
+Result<void> set_on_nodes(Workspace& workspace, Change& change, const Words& nodes, const char* name,
+                          const char* value) {
   for (const auto& node : nodes) {
-    const auto element = configuration.find_node(node);
-    if (!element) return fail(Errc::kNotFound, "node {} does not exist in the cluster", node);
-    set_node_attribute(configuration, element, "instance_attributes", name, value);
+    const auto done = set_value({.of = SetValue::Of::kNode, .owner = node, .name = name, .value = value},
+                                local_time(workspace.context().now()), change);
+    if (!done) return fail(done.error());
   }
   return {};
 }
@@ -64,6 +39,26 @@ Result<Change> prepare(Workspace& workspace, cib::Document live, const Operation
   return change;
 }
 
+Result<Change> commit_unreviewed(Workspace& workspace, cib::Document live,
+                                 std::span<const Operation> operations) {
+  constexpr int kAttempts = 50;
+  const auto session = workspace.session();
+  if (!session) return fail(session.error());
+  Change change{WorkingCopy::of(std::move(live))};
+  for (int attempt = 1;; ++attempt) {
+    Result<void> done;
+    for (const Operation& operation : operations)
+      if (done)
+        done = std::visit([&](const auto& request) { return add(workspace, request, change); }, operation);
+    if (done && change.copy.changed()) done = commit_unmerged(**session, change.copy);
+    if (done) return change;
+    if (done.error().code != Errc::kOld || attempt == kAttempts) return fail(done.error());
+    auto newer = (*session)->document();
+    if (!newer) return fail(newer.error());
+    change = Change{WorkingCopy::of(std::move(*newer))};
+  }
+}
+
 Words without_tags(const Configuration& configuration, const Words& ids) {
   Words resources;
   for (const auto& id : ids) {
@@ -75,18 +70,17 @@ Words without_tags(const Configuration& configuration, const Words& ids) {
   return resources;
 }
 
-Result<void> add(Workspace&, const SetMeta& request, Change& change) {
-  Configuration configuration = change.configuration();
-  Words cleared;
-  for (const auto& id : without_tags(configuration, request.resources)) {
-    const auto resource = configuration.find_resource(id);
-    if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
-    set_resource_attribute(configuration, resource, "meta_attributes", request.name, request.value);
-    if (request.clear_members) clear_members(configuration, resource, request.name, cleared);
+Result<void> add(Workspace& workspace, const SetMeta& request, Change& change) {
+  const auto members = request.clear_members ? SetValue::Members::kRemoved : SetValue::Members::kKept;
+  for (const auto& id : without_tags(change.configuration(), request.resources)) {
+    const auto done = set_value({.owner = id,
+                                 .element = "meta_attributes",
+                                 .name = request.name,
+                                 .value = request.value,
+                                 .members = members},
+                                local_time(workspace.context().now()), change);
+    if (!done) return fail(done.error());
   }
-  for (const auto& id : cleared)
-    change.tell(
-        fmt::format("{} of member {} removed, so that the container's value applies", request.name, id));
   return {};
 }
 
@@ -109,21 +103,19 @@ Result<void> add(Workspace&, const cli::Cleanup& request, Change& change) {
   return {};
 }
 
-Result<void> add(Workspace&, const Standby& request, Change& change) {
+Result<void> add(Workspace& workspace, const Standby& request, Change& change) {
   const bool off = request.state == Standby::State::kOff,
              transient = request.state == Standby::State::kUntilReboot;
   for (const auto& node : request.nodes) {
     if (transient) change.orders.emplace_back(TransientAttribute{node, "standby", "on"});
-    // A standby until reboot would still hold.
-    if (off && !cli::transient_attributes(change.copy.base, "standby", node).empty())
-      change.orders.emplace_back(TransientAttribute{node, "standby", std::nullopt});
     change.tell(fmt::format("{} node {}", off ? "online" : "standby", node));
   }
-  return transient ? Result<void>() : set_on_nodes(change, request.nodes, "standby", off ? "off" : "on");
+  return transient ? Result<void>()
+                   : set_on_nodes(workspace, change, request.nodes, "standby", off ? "off" : "on");
 }
 
-Result<void> add(Workspace&, const NodeMaintenance& request, Change& change) {
-  return set_on_nodes(change, request.nodes, "maintenance", request.on ? "true" : "false");
+Result<void> add(Workspace& workspace, const NodeMaintenance& request, Change& change) {
+  return set_on_nodes(workspace, change, request.nodes, "maintenance", request.on ? "true" : "false");
 }
 
 Result<void> add(Workspace&, const Fence& request, Change& change) {
@@ -132,9 +124,12 @@ Result<void> add(Workspace&, const Fence& request, Change& change) {
   return {};
 }
 
-Result<void> add(Workspace&, const ClusterMaintenance& request, Change& change) {
-  const auto property = parse_object({"property", fmt::format("maintenance-mode={}", request.on)});
-  return change.configuration().put(*property, Configuration::Put::kUpdate);
+Result<void> add(Workspace& workspace, const ClusterMaintenance& request, Change& change) {
+  return set_value({.of = SetValue::Of::kCluster,
+                    .name = "maintenance-mode",
+                    .value = request.on ? "true" : "false"},
+                   local_time(workspace.context().now()), change)
+      .map([](const auto&) {});
 }
 
 Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change) {

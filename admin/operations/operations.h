@@ -2,9 +2,13 @@
 // notes. None prints anything or changes the cluster.
 #pragma once
 
+#include <span>
+
 #include "admin/edit/put_objects.h"
 #include "admin/operations/change.h"
 #include "admin/operations/definitions.h"
+#include "admin/operations/values.h"
+#include "cib/rules/calendar.h"
 #include "pengine/analysis/cluster_status.h"
 
 namespace systole::crm {
@@ -14,19 +18,26 @@ struct SetMeta {
   std::string name, value;
   bool clear_members = true;  // Otherwise a member's own value overrides its container's.
 };
+using Lifetime = cib::rules::CalendarDuration;
+// The constraints of Move and Ban are named after the resource, and apply to its moved_whole().
 struct Move {
   std::string resource;
   std::string node;  // Empty: away from where it runs.
-  std::optional<Seconds> lifetime;
-  bool force = false;  // Even if it runs there already.
+  std::optional<Lifetime> lifetime;
+  bool force = false;     // Even if it runs there already.
+  bool promoted = false;  // Only that role.
+  bool predicts = true;   // Asks the scheduler, and warns if the resource will not get there.
 };
 struct Ban {
   std::string resource;
   std::string node;  // Empty: where it runs.
-  std::optional<Seconds> lifetime;
+  std::optional<Lifetime> lifetime;
+  bool promoted = false;
 };
 struct ClearMoves {
-  std::string resource, node;  // Empty node: all.
+  std::string resource, node;   // Empty: all.
+  bool expired = false;         // Only those whose lifetime is over.
+  bool any_preference = false;  // Also a preference for another node than `node`.
 };
 struct Standby {
   Words nodes;
@@ -70,6 +81,7 @@ struct Undo {
 struct StopFirst {
   Words resources;
   bool deletes = false;
+  std::string node = {};  // One resource, which runs there. Of a clone or a bundle, only that instance stops.
 };
 
 struct Reapply {
@@ -126,6 +138,18 @@ Result<void> add(Workspace& workspace, const SetAttributes& request, Change& cha
 Result<void> add(Workspace& workspace, const SetLevels& request, Change& change);
 
 Result<Change> prepare(Workspace& workspace, cib::Document live, const Operation& operation);
+// Commits the operations as one change, without a review, and returns it. Its orders are not sent. They are
+// prepared again if `live` is no longer the cluster's configuration.
+Result<Change> commit_unreviewed(Workspace& workspace, cib::Document live,
+                                 std::span<const Operation> operations);
+
+// A resource in a clone or a bundle is placed with that; any other by itself.
+pugi::xml_node moved_whole(pugi::xml_node resource);
+// The one node on which it runs or is promoted. kInvalidArgument if there is none.
+Result<std::string> only_place(const pengine::ClusterStatus& status, const std::string& resource);
+std::string ban_id(const std::string& resource, const std::string& node);
+// Adds a ban that replaces no other, and returns its id.
+std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration);
 
 // A tag stands for the resources in it.
 Words without_tags(const Configuration& configuration, const Words& ids);
@@ -137,8 +161,8 @@ Notes check_inactive(Workspace& workspace, const Words& resources, bool force);
 Result<void> check_restart(const cib::Document& live);
 // Why the cluster would neither stop nor start the resource or a part of it; nothing if it manages all.
 std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id);
-// "PT1H30M", "P1D", "30min", "2h". kParse.
-Result<Seconds> parse_lifetime(std::string_view text);
+// "PT1H30M", "P1D", "P1M", "30min", "2h". kParse.
+Result<Lifetime> parse_lifetime(std::string_view text);
 std::string utc_text(WallTime when);  // "2026-11-20 13:40:00Z"
 
 }  // namespace systole::crm

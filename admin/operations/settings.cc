@@ -4,7 +4,6 @@
 #include "admin/language/attributes.h"
 #include "admin/language/kinds.h"
 #include "admin/operations/operations.h"
-#include "cib/document/aliases.h"
 
 namespace systole::crm {
 
@@ -27,40 +26,29 @@ Result<void> add(Workspace&, const SetMembers& request, Change& change) {
   return {};
 }
 
-Result<void> add(Workspace&, const SetAttributes& request, Change& change) {
-  Configuration configuration = change.configuration();
-  const bool of_node = request.of == SetAttributes::Of::kNode,
-             of_cluster = request.of == SetAttributes::Of::kCluster;
-  pugi::xml_node owner = of_node ? configuration.find_node(request.node)
-                                 : configuration.make_section(of_cluster ? "crm_config" : "rsc_defaults");
-  if (!owner) return fail(Errc::kNotFound, "{}", configuration.missing("node", request.node));
-  const char* element = of_node      ? "instance_attributes"
-                        : of_cluster ? "cluster_property_set"
-                                     : "meta_attributes";
-  Ids used = ids_in(configuration.node());
-  pugi::xml_node set = plain_set(owner, element);
-  if (!set) {
-    const std::string id = of_node ? fmt::format("nodes-{}", attr(owner, "id"))
-                                   : std::string(default_set_id(of_cluster ? "property" : "rsc_defaults"));
-    set = add_child(owner, element, unused_id(id, used));
-  }
+Result<void> add(Workspace& workspace, const SetAttributes& request, Change& change) {
+  using Of = SetAttributes::Of;
+  SetValue each{.of = request.of == Of::kNode      ? SetValue::Of::kNode
+                      : request.of == Of::kCluster ? SetValue::Of::kCluster
+                                                   : SetValue::Of::kResourceDefaults,
+                .owner = request.node};
+  const auto place = attribute_of(each, change.copy.mine.root());
+  if (!place) return fail(place.error());
   for (const auto& [name, value] : request.values) {
     if (value.find(kObscured) != std::string::npos)
       return fail(Errc::kInvalidConfig, "The value of {} has a masked password ({}); type it in", name,
                   kObscured);
     if (name.find_first_of("=$@ \t\r\n") != std::string::npos)
       return fail(Errc::kInvalidConfig, "\"{}\" is not a valid name: it has a blank, =, $ or @", name);
-    const auto pairs = cib::pairs_of_option(set, name);
-    if (pairs.empty() && !value.empty()) set_nvpair(set, name, value, used);
-    for (const pugi::xml_node pair : pairs) {
-      if (value.empty())
-        set.remove_child(pair);
-      else
-        set_attr(pair, "value", value);
-    }
+    each.name = name;
+    each.value = value.empty() ? std::nullopt : std::optional(value);
+    each.set = attr(plain_set(place->owner, place->element), "id");
+    if (each.set.empty() && value.empty()) continue;
+    if (const auto done = set_value(each, local_time(workspace.context().now()), change); !done)
+      return fail(done.error());
   }
-  if (!set.first_child()) owner.remove_child(set);
-  if (name_of(owner) == "rsc_defaults" && !owner.first_child()) configuration.node().remove_child(owner);
+  if (request.of == Of::kResourceDefaults && !place->owner.first_child())
+    change.configuration().node().remove_child(place->owner);
   return {};
 }
 

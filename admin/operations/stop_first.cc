@@ -1,6 +1,5 @@
 // Restarts and deletions that stop a resource first, so that what depends on it stops in order.
 #include "admin/changes/patch.h"
-#include "admin/edit/attribute_sets.h"
 #include "admin/operations/operations.h"
 #include "admin/session/host.h"
 #include "admin/state/running.h"
@@ -13,24 +12,45 @@ namespace {
 
 using Role = AfterStop::Role;
 
-Role role_of(pugi::xml_node resource) { return read_attribute(resource, "meta_attributes", "target-role"); }
+Attribute role_attribute(pugi::xml_node resource) { return {resource, "meta_attributes", "target-role"}; }
 
-void put_role(Configuration& configuration, pugi::xml_node resource, const Role& role) {
+bool is_stopped(const std::optional<Source>& role) { return role && lower_case(role->value) == "stopped"; }
+
+Role role_of(pugi::xml_node resource) {
+  const auto role = main_source(role_attribute(resource));
+  return role && is_private(role_attribute(resource), *role) ? Role(role->value) : std::nullopt;
+}
+
+void put_role(pugi::xml_node resource, const Role& role) {
   if (role)
-    set_resource_attribute(configuration, resource, "meta_attributes", "target-role", *role);
-  else
-    delete_attribute(resource, "meta_attributes", "target-role");
+    write_pair(role_attribute(resource), *role, Sharing::kSpared);
+  else if (const auto own = main_source(role_attribute(resource)); own && role_of(resource))
+    remove_pair(own->pair);
 }
 
 // A member's own role would keep it running. A role that stops already is not touched: it may be that of
 // another restart, which takes it back itself.
-void plan_stop(pugi::xml_node resource, const Role& wanted, AfterStop& rest) {
-  const std::string id(attr(resource, "id"));
-  if (const Role role = role_of(resource); role != wanted && lower_case(role.value_or("")) != "stopped") {
-    if (wanted || !rest.roles.contains(id)) rest.roles[id] = {role, wanted};
+Result<void> stop_by_role(pugi::xml_node resource, bool is_member, LocalTime now, AfterStop& rest) {
+  const std::vector<Source> roles = sources_of(role_attribute(resource));
+  if (!is_stopped(main_source(role_attribute(resource))) && (!is_member || !roles.empty())) {
+    const Role before = role_of(resource);
+    const Role meanwhile = is_member && before && roles.size() == 1 ? Role() : Role("Stopped");
+    rest.roles.try_emplace(object_id(resource), AfterStop::RoleChange{before, {}}).first->second.meanwhile =
+        meanwhile;
+    put_role(resource, meanwhile);
+    if (const auto other = overriding(role_attribute(resource), "Stopped", now);
+        other && !is_stopped(other->source))
+      return fail(Errc::kInvalidConfig, "{}, so it would not be stopped", other->text);
   }
   for (const auto member : elements(resource))
-    if (is_resource(member)) plan_stop(member, std::nullopt, rest);
+    if (is_resource(member))
+      if (auto stopped = stop_by_role(member, true, now, rest); !stopped) return stopped;
+  return {};
+}
+
+bool runs_on(const pengine::ClusterStatus& status, const std::string& id, const std::string& node) {
+  return std::ranges::any_of(places_of(status, id),
+                             [&](const Place& place) { return node.empty() || place.node == node; });
 }
 
 bool is_managed(const pengine::ResourceStatus& r) {
@@ -65,15 +85,15 @@ Result<void> check_status(const cib::Document& document, const StatusCheck& chec
 
 // Until the check passes or the cluster has nothing more to do. It may stay busy with something else for
 // long, such as a fencing that is tried again and again.
-void await(cli::Session& session, const StatusCheck& check) {
-  constexpr int kMostSeconds = 3600;
-  for (int second = 0; second < kMostSeconds; ++second) {
+Result<void> await(cli::Session& session, const StatusCheck& check, Duration limit) {
+  for (Duration waited{}; waited < limit; waited += Seconds(1)) {
     const auto idle = session.wait_idle(Seconds(1));
-    if (idle || idle.error().code != Errc::kTimeout) return;
+    if (idle || idle.error().code != Errc::kTimeout) return {};
     if (check &&
         session.document().and_then([&](const cib::Document& now) { return check_status(now, check); }))
-      return;
+      return {};
   }
+  return fail(Errc::kTimeout, "the cluster is still busy after {} s", to_ms(limit) / 1000);
 }
 
 // The daemon may be restarting or merging just now, and a restart must give the roles back all the same.
@@ -106,24 +126,33 @@ Result<void> check_restart(const cib::Document& live) {
 
 Result<void> add(Workspace& workspace, const StopFirst& request, Change& change) {
   Configuration configuration = change.configuration();
-  const auto status = pengine::cluster_status(change.copy.base, local_time(workspace.context().now()));
+  const LocalTime now = local_time(workspace.context().now());
+  const auto status = pengine::cluster_status(change.copy.base, now);
   AfterStop rest{.resources = without_tags(configuration, request.resources), .deletes = request.deletes};
   for (const auto& id : rest.resources) {
     const auto resource = configuration.find_resource(id);
     if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
     if (request.deletes && name_of(resource) != "primitive" && name_of(resource) != "bundle")
       return fail(Errc::kInvalidConfig, "deleting {} keeps its members, so delete it without a stop", id);
+    const pugi::xml_node whole = moved_whole(resource);
+    const bool by_ban = !request.node.empty() && name_of(whole) != "primitive" && name_of(whole) != "group";
+    if (!request.node.empty() && !runs_on(status, id, request.node))
+      return fail(Errc::kInvalidConfig, "resource {} is not running on {}", id, request.node);
     if (places_of(status, id).empty() && !request.deletes)
       return fail(Errc::kInvalidConfig, "resource {0} is not running: `resource start {0}`", id);
     if (const auto why = why_left_alone(status, id))
       return fail(Errc::kInvalidConfig, "resource {} {}, so it would not be stopped", id, *why);
-    if (!request.deletes && lower_case(role_of(resource).value_or("")) == "stopped")
+    const pugi::xml_node unchanged = Configuration(change.copy.base.root()).find_resource(id);
+    if (!request.deletes && is_stopped(main_source(role_attribute(unchanged))))
       return fail(Errc::kInvalidConfig, "resource {} is being stopped or restarted already", id);
-    plan_stop(resource, "Stopped", rest);
     rest.serving[id] = serving_parts(status.resources, id);
+    if (by_ban) {
+      rest.node = request.node;
+      rest.ban = add_spare_ban(object_id(whole), request.node, configuration);
+    } else if (auto stopped = stop_by_role(resource, false, now, rest); !stopped) {
+      return stopped;
+    }
   }
-  for (const auto& [id, role] : rest.roles)
-    put_role(configuration, configuration.find_resource(id), role.meanwhile);
   change.orders.emplace_back(std::move(rest));
   return {};
 }
@@ -133,26 +162,28 @@ Result<void> AfterStop::apply(Configuration configuration) const {
   for (const auto& [id, role] : roles)
     if (const auto resource = configuration.find_resource(id);
         resource && role_of(resource) == role.meanwhile)
-      put_role(configuration, resource, role.before);
+      put_role(resource, role.before);
+  if (!ban.empty()) configuration.section("constraints").remove_child(configuration.find(ban));
   return {};
 }
 
 Result<void> AfterStop::carry_out(cli::Session& session) const {
   const StatusCheck have_stopped = [this](const pengine::ClusterStatus& status) -> Result<void> {
     for (const std::string& id : resources)
-      if (!places_of(status, id).empty()) return fail(Errc::kConflict, "{} did not stop", id);
+      if (runs_on(status, id, node)) return fail(Errc::kConflict, "{} did not stop", id);
     return {};
   };
   const StatusCheck work_again = [this](const pengine::ClusterStatus& status) -> Result<void> {
     for (const auto& [id, before] : serving)
-      if (serving_parts(status.resources, id) < before)
+      if (serving_parts(status.resources, id) < (in_full ? before : 1) ||
+          (!node.empty() && !runs_on(status, id, node)))
         return fail(Errc::kConflict, "{0} was stopped, and has not come back in full; see: crm explain {0}",
                     id);
     return {};
   };
   // A resource whose state the user's ACLs hide looks stopped from the beginning.
   const bool seen = std::ranges::all_of(serving, [](const auto& each) { return each.second > 0; });
-  await(session, seen ? have_stopped : nullptr);
+  Result<void> waited = await(session, seen ? have_stopped : nullptr, limit);
 
   Result<void> stopped;
   const auto finished = with_retries([&] {
@@ -166,11 +197,18 @@ Result<void> AfterStop::carry_out(cli::Session& session) const {
     });
   });
   if (!finished)
-    return fail(Errc::kConflict, "{} was not {}, and its target-role is still Stopped: {}",
-                join(resources, ", "), deletes ? "deleted" : "started again", finished.error().message);
-  if (deletes || !stopped) return stopped;
-  await(session, work_again);
-  return session.document().and_then([&](const cib::Document& now) { return check_status(now, work_again); });
+    return fail(Errc::kConflict, "{} was not {}, and {}: {}", join(resources, ", "),
+                deletes ? "deleted" : "started again",
+                ban.empty() ? "its target-role is still Stopped" : "is still banned by " + ban,
+                finished.error().message);
+  Result<void> outcome = stopped;
+  if (stopped && !deletes) {
+    waited = await(session, work_again, limit);
+    outcome =
+        session.document().and_then([&](const cib::Document& now) { return check_status(now, work_again); });
+  }
+  if (outcome || waited) return outcome;
+  return fail(Errc::kTimeout, "{}: {}", waited.error().message, outcome.error().message);
 }
 
 }  // namespace systole::crm

@@ -8,6 +8,7 @@
 #include "admin/edit/merge.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
+#include "admin/operations/pairs.h"
 #include "base/check.h"
 #include "cli/crm/commands/attribute_commands.h"
 
@@ -60,12 +61,11 @@ void edit(Cib& cib, Dice& dice) {
     case 0:
     case 1:
       if (const auto node = c.find_resource(rsc))
-        set_resource_attribute(c, node, "meta_attributes", pick(dice, {"k", "l", "m"}),
-                               pick(dice, {"1", "2", "3"}));
+        write_pair({node, "meta_attributes", pick(dice, {"k", "l", "m"})}, pick(dice, {"1", "2", "3"}));
       break;
     case 2:
       if (const auto node = c.find_resource(rsc))
-        delete_attribute(node, "meta_attributes", pick(dice, {"k", "l", "m"}));
+        std::ranges::for_each(own_pairs({node, "meta_attributes", pick(dice, {"k", "l", "m"})}), remove_pair);
       break;
     case 3:
       (void)c.remove({pick(dice, {"a", "b", "c", "d", "e", "l1", "c1", "o1", "t", "k"})});

@@ -437,11 +437,16 @@ TEST_F(ShellTest, MoveBanAndClear) {
 }
 
 TEST_F(ShellTest, Lifetimes) {
-  EXPECT_EQ(parse_lifetime("PT1H30M"), Seconds(5400));
-  EXPECT_EQ(parse_lifetime("P1D"), Seconds(86400));
-  EXPECT_EQ(parse_lifetime("30min"), Seconds(1800));
-  for (const char* bad : {"", "P", "PT", "P1", "PT1X", "1", "x", "P1H", "PT-1H", "P99999999999D"})
-    EXPECT_FALSE(parse_lifetime(bad).has_value() && parse_lifetime(bad) != Seconds(1)) << bad;
+  const auto seconds = [](const char* text) {
+    return parse_lifetime(text).map([](const Lifetime& each) { return cib::rules::add_duration({}, each); });
+  };
+  EXPECT_EQ(seconds("PT1H30M"), 5400);
+  EXPECT_EQ(seconds("P1D"), 86400);
+  EXPECT_EQ(seconds("P1M"), 31 * 86400);
+  EXPECT_EQ(seconds("30min"), 1800);
+  EXPECT_EQ(seconds("P1H"), 3600) << "crm_resource has always taken it";
+  for (const char* bad : {"", "P", "PT", "P1", "PT1X", "1", "x", "PT-1H", "P99999999999D", "P999999999Y"})
+    EXPECT_FALSE(seconds(bad).has_value() && seconds(bad) != 1) << bad;
 }
 
 TEST_F(ShellTest, NodeCommands) {

@@ -1,25 +1,13 @@
 #include "cli/fencing/secrets.h"
 
-#include "admin/session/document_session.h"
 #include "admin/session/fence_requests.h"
-#include "admin/session/nvpairs.h"
+#include "admin/session/host.h"
 #include "cli/tool/output.h"
+#include "cli/tool/values.h"
 #include "lrmd/secrets/secret.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {
-namespace {
-
-PairPlace parameters_of_primitive(const std::string& id) {
-  return {"resources",
-          fmt::format("/cib/configuration/resources//primitive[@id={}]", xpath_literal(id)),
-          "primitive",
-          id,
-          "instance_attributes",
-          id + "-instance_attributes"};
-}
-
-}  // namespace
 
 Secrets::Secrets(const Paths& paths, Session& session, Warn warn, bool use_cib)
     : files_(lrmd::secrets_directory(paths)), session_(session), warn_(std::move(warn)), use_cib_(use_cib) {}
@@ -33,13 +21,13 @@ Result<std::optional<std::string>> Secrets::configured(const SecretName& name) {
   const pugi::xml_node resource = find_resource(*document, name.resource);
   if (std::string_view(resource.name()) != "primitive" || resource.attribute("id").value() != name.resource)
     return fail(Errc::kNotFound, "There is no primitive {}", name.resource);
-  const auto pairs = find_pairs(*document, parameters_of_primitive(name.resource), name.parameter);
+  const auto pairs = crm::own_pairs({resource, "instance_attributes", name.parameter});
   if (pairs.size() > 1) {
     return fail(Errc::kInvalidArgument, "Parameter {} of {} is set {} times, but a secret has only one value",
                 name.parameter, name.resource, pairs.size());
   }
   if (pairs.empty()) return std::nullopt;
-  return pairs.front().value;
+  return pairs.front().attribute("value").value();
 }
 
 Result<void> Secrets::require_secret(const SecretName& name) {
@@ -52,13 +40,11 @@ Result<void> Secrets::require_secret(const SecretName& name) {
 // Without a value the parameter is deleted.
 Result<void> Secrets::configure(const SecretName& name, const std::optional<std::string>& value) {
   if (!use_cib_) return {};
-  const auto document = session_.document();
-  if (!document) return fail(document.error());
-  const PairPlace place = parameters_of_primitive(name.resource);
-  if (value) return set_pair(session_, *document, place, name.parameter, *value).map([](const Pair&) {});
-  for (const Pair& pair : find_pairs(*document, place, name.parameter))
-    if (auto deleted = delete_pair(session_, pair); !deleted) return deleted;
-  return {};
+  return session_.document().and_then([&](cib::Document document) {
+    return ValueChange{session_, local_time(host_now()), warn_}
+        .make(std::move(document), {{.owner = name.resource, .name = name.parameter, .value = value}})
+        .map([](const auto&) {});
+  });
 }
 
 // Systole's own ring is always encrypted.

@@ -1,6 +1,6 @@
 // attrd_updater and crm_failcount: transient attributes as agents set them, and fail counts.
-#include "admin/session/document_session.h"
 #include "admin/session/node_names.h"
+#include "admin/state/running.h"
 #include "base/pattern.h"
 #include "cib/document/fail_counts.h"
 #include "cli/tool/attributes.h"
@@ -133,19 +133,6 @@ Manual failcount_manual() {
           "  crm_failcount --query -r WebIP -N node1\n"};
 }
 
-// Of all operations, or of one: "fail-count-R#monitor_10000". INFINITY stays.
-std::string fail_count(const std::vector<AttributeValue>& all, const std::string& resource,
-                       const std::string& operation) {
-  const std::string name = cib::kFailCount + resource, of_operations = fmt::format("{}#{}", name, operation);
-  std::string sum = "0";
-  for (const AttributeValue& a : all) {
-    const bool counts =
-        operation.empty() ? a.name == name || a.name.starts_with(of_operations) : a.name == of_operations;
-    if (counts) sum = counted_value(sum, "+=" + a.value);
-  }
-  return sum;
-}
-
 }  // namespace
 
 int run_crm_failcount(Context& context) {
@@ -170,10 +157,14 @@ int run_crm_failcount(Context& context) {
     return answer.finish(done);
   }
   if (!operation.empty()) operation += fmt::format("_{}", interval->value_or(Milliseconds(0)).count());
-  const auto all = (*session)->attributes("", *node);
-  if (!all) return answer.fail(all.error());
-  const std::string sum = fail_count(*all, resource, operation);
+  const auto document = (*session)->document();
+  if (!document) return answer.fail(document.error());
   const std::string name = cib::kFailCount + resource + (operation.empty() ? "" : "#" + operation);
+  const auto own = transient_attributes(*document, name, *node);
+  const std::string sum =
+      !operation.empty() && !own.empty()
+          ? own.front().value
+          : pengine::score_text(operation.empty() ? crm::fail_count(*document, resource, *node) : 0);
   answer.text(is_quiet(parsed) ? sum + "\n"
                                : fmt::format("scope=status  name={} value={}\n", printable(name), sum));
   const pugi::xml_node attribute = add(answer.root(), "attribute");

@@ -1,8 +1,8 @@
 // crm_attribute, crm_standby and crm_master: attributes of the cluster, of nodes, and promotion scores.
 #include <algorithm>
 
+#include "admin/operations/values.h"
 #include "admin/session/node_names.h"
-#include "admin/session/nvpairs.h"
 #include "cib/reading/resources.h"
 #include "cli/pacemaker/option_lists.h"
 #include "cli/tool/attributes.h"
@@ -22,7 +22,8 @@ OptionGroup verbs() {
           {{"query", 'G', T::kNothing, "", "Print the value", "get-value"},
            {"update", 'v', T::kValue, "VALUE", "Set it; value++ and value+=N count", "attr-value"},
            {"delete", 'D', T::kNothing, "", "Delete it", "delete-attr"},
-           {"force", '\0', T::kNothing, "", "With --update: set a value that the option does not take"}}};
+           {"force", '\0', T::kNothing, "",
+            "With --update: set a value that the option does not take, or that is overridden"}}};
 }
 OptionGroup where() {
   return {"Where",
@@ -69,6 +70,7 @@ Result<AttributeCommand> common_command(const Parsed& parsed) {
   command.id = parsed.value("id");
   command.quiet = is_quiet(parsed);
   command.guarded = true;
+  command.names_lifetime = parsed.has("lifetime") || parsed.has("type");
   command.force = parsed.has("force");
   if (parsed.has("default")) command.otherwise = parsed.value("default");
   if (parsed.has("update")) {
@@ -113,10 +115,13 @@ Result<std::string> standby_scope(const Context& context, const std::string& giv
   const auto node = given.empty() ? default_node(context, **session) : node_name(**session, given);
   const auto document = (*session)->document();
   if (!node || !document) return fail(node ? document.error() : node.error());
-  if (const auto known = transient_place(*document, *node, false); !known) return fail(known.error());
-  const auto place = node_place(*document, *node, false);
-  const bool permanent = place && !find_pairs(*document, *place, "standby").empty();
-  return permanent && transient_attributes(*document, "standby", *node).empty() ? "nodes" : "status";
+  const auto is_set = [&](crm::SetValue::Of of) {
+    return crm::attribute_of({.of = of, .owner = *node, .name = "standby"}, document->root())
+        .map([](const crm::Attribute& standby) { return !crm::own_pairs(standby).empty(); });
+  };
+  return is_set(crm::SetValue::Of::kNodeStatus).map([&](bool transient) -> std::string {
+    return !transient && is_set(crm::SetValue::Of::kNode).value_or(false) ? "nodes" : "status";
+  });
 }
 
 }  // namespace

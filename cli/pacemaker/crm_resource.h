@@ -17,6 +17,9 @@ struct ResourceCall {
   bool quiet = false, force = false;
 
   void err(std::string_view text) const { context.console->err(text); }
+  void warn(std::string_view text) const {
+    err(fmt::format("{}: warning: {}\n", context.name, printable_lines(text)));
+  }
   int not_found() const;  // Says that there is no such resource; 105.
   // The instances that --resource means: of a collection all, of "db:1" one. Empty: there is no such
   // resource.
@@ -37,10 +40,6 @@ int resource_digests(const ResourceCall& call, const std::string& command);
 int resource_parameters(const ResourceCall& call, const std::string& command);
 // --move, --ban, --clear.
 int resource_place(const ResourceCall& call, const std::string& command);
-// The id of the constraint that keeps `resource` from `node`.
-Result<std::string> write_ban(const ResourceCall& call, const std::string& resource, const std::string& node);
-// Of --move and --ban.
-Result<void> erase_location(const ResourceCall& call, const std::string& id, bool tell);
 // --cleanup, --refresh, --wait, --restart, --fail.
 int resource_operate(const ResourceCall& call, const std::string& command);
 // --force-start and its like, --validate: the agent is run here, outside the cluster.

@@ -1,8 +1,6 @@
 #include <algorithm>
-#include <functional>
 
-#include "admin/session/document_session.h"
-#include "admin/session/nvpairs.h"
+#include "admin/operations/operations.h"
 #include "admin/session/rest.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/attributes.h"
@@ -83,78 +81,22 @@ int wait(const ResourceCall& call) {
   return idle ? call.answer.finish() : call.answer.fail(idle.error());
 }
 
-PairPlace target_role_place(pugi::xml_node resource) {
-  const std::string id = resource.attribute("id").value();
-  return {"resources",       fmt::format("/cib/configuration/resources//*[@id={}]", xpath_literal(id)),
-          resource.name(),   id,
-          "meta_attributes", id + "-meta_attributes"};
-}
-
-// On --node, or anywhere.
-bool runs(const ResourceCall& call, const cib::Document& document) {
-  const ClusterView view = view_cluster(document, call.context.now());
-  return std::ranges::any_of(call.instances(view), [&](const pengine::ResourceStatus* instance) {
-    return call.node.empty() ? instance->active() : std::ranges::count(instance->nodes, call.node) > 0;
-  });
-}
-
-// What keeps it from running meanwhile.
-struct Hold {
-  std::string by;                           // For messages.
-  std::function<Result<void>()> take_back;  // So that all is as it was.
-};
-
-// Of several instances only the one on --node: by a ban from there. Else by its target-role.
-Result<Hold> hold(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource) {
-  const pugi::xml_node whole = top_resource(resource);
-  if (!call.node.empty() && (is_clone(whole) || std::string_view(whole.name()) == "bundle")) {
-    const std::string id = whole.attribute("id").value();
-    const auto ban = write_ban(call, id, call.node);
-    if (!ban) return fail(ban.error());
-    return Hold{"the constraint " + *ban, [&call, ban = *ban] { return erase_location(call, ban, false); }};
-  }
-  const PairPlace place = target_role_place(resource);
-  const auto old = find_pairs(document, place, "target-role");
-  const auto set = set_pair(call.session, document, place, "target-role", "Stopped");
-  if (!set) return fail(set.error());
-  return Hold{
-      "its target-role", [&call, place, old, set = *set]() -> Result<void> {
-        if (old.empty()) return delete_pair(call.session, set);
-        const auto now = call.session.document();
-        if (!now) return fail(now.error());
-        return set_pair(call.session, *now, place, "target-role", old.front().value).map([](const Pair&) {});
-      }};
-}
-
 int restart(const ResourceCall& call) {
   const auto document = call.session.document();
   if (!document) return call.answer.fail(document.error());
   const pugi::xml_node resource = find_resource(*document, call.resource);
   if (!resource) return call.not_found();
-  const std::string what =
-      printable(call.resource) + (call.node.empty() ? "" : " on " + printable(call.node));
-  const auto failed = [&](const char* problem) {
-    return call.answer.fail(exit_status::kError, fmt::format("{} {}", what, problem));
-  };
-  if (!runs(call, *document)) return failed("is not running and so cannot be restarted");
-  const auto held = hold(call, *document, resource);
-  if (!held) return call.answer.fail(held.error());
-  const auto idle = wait_for_rest(call.session, limit(call));
-  const auto stopped = call.session.document();
-  if (const auto released = held->take_back(); !released) {
-    call.err(fmt::format("crm_resource: {} is still held back by {}: remove that once the cluster answers\n",
-                         what, printable(held->by)));
-    return call.answer.fail(released.error());
-  }
-  if (!idle) return call.answer.fail(idle.error());
-  if (!stopped) return call.answer.fail(stopped.error());
-  if (runs(call, *stopped)) return failed("did not stop, so it was not restarted: see crm_resource --why");
-  if (const auto rested = wait_for_rest(call.session, limit(call)); !rested)
-    return call.answer.fail(rested.error());
-  const auto now = call.session.document();
-  if (!now) return call.answer.fail(now.error());
-  return runs(call, *now) ? call.answer.finish()
-                          : failed("was stopped and has not started again: see crm_resource --why");
+  crm::Workspace workspace(call.context, &call.session);
+  const crm::Operation request = crm::StopFirst{{crm::object_id(resource)}, false, call.node};
+  auto stop = crm::commit_unreviewed(workspace, document->clone(), {&request, 1});
+  if (!stop && stop.error().code == Errc::kInvalidConfig)
+    return call.answer.fail(exit_status::kError, stop.error().message);
+  if (!stop) return call.answer.fail(stop.error());
+  auto& rest = std::get<crm::AfterStop>(stop->orders.front());
+  rest.in_full = false;
+  rest.limit = limit(call);
+  return call.answer.finish(
+      rest.carry_out(call.session).and_then([&] { return wait_for_rest(call.session, limit(call)); }));
 }
 
 int declare_failed(const ResourceCall& call) {

@@ -2,12 +2,12 @@
 
 #include "admin/checks/validation.h"
 #include "admin/session/document_session.h"
-#include "admin/session/nvpairs.h"
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
 #include "cli/tool/option_guard.h"
+#include "cli/tool/values.h"
 
 namespace systole::cli {
 namespace {
@@ -17,18 +17,10 @@ std::string set_option(const ResourceCall& call) {
 }
 bool is_meta(const ResourceCall& call) { return set_option(call) == "meta"; }
 
-PairPlace place_of(const ResourceCall& call, pugi::xml_node resource) {
-  const std::string id = resource.attribute("id").value();
-  const std::string set = set_option(call);
-  const char* tag = set == "utilization" ? "utilization"
-                    : set == "meta"      ? "meta_attributes"
-                                         : "instance_attributes";
-  return {"resources",
-          fmt::format("/cib/configuration/resources//*[@id={}]", xpath_literal(id)),
-          resource.name(),
-          id,
-          tag,
-          id + "-" + tag};
+const char* set_tag(const ResourceCall& call) {
+  return set_option(call) == "utilization" ? "utilization"
+         : is_meta(call)                   ? "meta_attributes"
+                                           : "instance_attributes";
 }
 
 int print_value(const ResourceCall& call, const std::string& name, const std::optional<std::string>& value) {
@@ -60,23 +52,24 @@ int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node 
   return print_value(call, name, found == values.end() ? std::nullopt : std::optional(found->second));
 }
 
-// Where a meta attribute has to be changed to hold for `resource`: a clone's child leaves it to the clone,
-// and children that have a value of their own would override their container's. With --force only there.
-std::vector<pugi::xml_node> holders_of(const ResourceCall& call, const cib::Document& document,
-                                       pugi::xml_node resource, const std::string& name) {
-  if (!is_meta(call) || call.force || call.parsed.has("set-name") || call.parsed.has("nvpair"))
-    return {resource};
-  const auto has_own = [&](pugi::xml_node each) {
-    return !find_pairs(document, place_of(call, each), name).empty();
-  };
-  if (is_clone(resource.parent()) && !has_own(resource)) resource = resource.parent();
-  std::vector<pugi::xml_node> holders{resource};
-  for (const pugi::xml_node child : resource.children()) {
-    if (!is_resource(child) || !has_own(child)) continue;
-    if (is_clone(resource)) holders.clear();
-    holders.push_back(child);
+// A meta attribute is for the whole: a clone's child without a value of its own leaves it to the clone, and
+// members that have one follow their container. With --force or a named set, only the resource is changed.
+crm::SetValue request_for(const ResourceCall& call, pugi::xml_node resource, const std::string& name,
+                          const std::optional<std::string>& value) {
+  crm::SetValue request{.element = set_tag(call),
+                        .name = name,
+                        .value = value,
+                        .set = call.parsed.value("set-name"),
+                        .pair = call.parsed.value("nvpair"),
+                        .counts = true,
+                        .force = call.force};
+  if (is_meta(call) && !call.force && request.set.empty() && request.pair.empty()) {
+    request.members = crm::SetValue::Members::kChanged;
+    if (is_clone(resource.parent()) && crm::sources_of({resource, request.element, name}).empty())
+      resource = resource.parent();
   }
-  return holders;
+  request.owner = crm::object_id(resource);
+  return request;
 }
 
 // The resource and, with --recursive, all that are colocated with it by a positive score, directly or not.
@@ -97,74 +90,43 @@ std::vector<pugi::xml_node> with_dependents(const ResourceCall& call, const cib:
   return all;
 }
 
-// Tries `edit` on a copy, and asks the agents of running resources about the result.
-Result<void> guard_parameters(const ResourceCall& call, const cib::Document& document,
-                              const std::function<void(Session&)>& edit) {
+// Asks the agents of running resources about their new parameters.
+Result<void> guard_parameters(const ResourceCall& call, const crm::WorkingCopy& copy) {
   if (call.force || is_meta(call) || call.session.place() != Session::Place::kLive) return {};
-  cib::Document changed = document.clone();
-  edit(*memory_session(changed, call.context.paths, call.context.name));
-  cib::Document after = document.clone();  // Without the session's marks on <cib>, which ACLs may forbid.
-  after.root().remove_child("configuration");
-  after.root().prepend_copy(changed.section("configuration"));
   crm::Workspace workspace(call.context, &call.session);
-  for (const crm::Note& note : crm::validate_changes(workspace, document, after)) {
+  for (const crm::Note& note : crm::validate_changes(workspace, copy.base, copy.mine)) {
     if (note.severity == crm::Note::Severity::kError)
       return fail(Errc::kInvalidConfig, "{} (--force makes the change all the same)", note.text);
-    call.err(fmt::format("{}: warning: {}\n", call.context.name, note.text));
+    call.warn(note.text);
   }
   return {};
 }
 
-Result<void> set_in(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
-                    const std::string& name) {
-  const PairPlace place = place_of(call, resource);
-  const std::string set_id = call.parsed.value("set-name"), pair_id = call.parsed.value("nvpair");
-  const auto edit = [&](Session& session) {
-    return set_pair(session, document, place, name, call.parsed.value("parameter-value"), set_id, pair_id);
-  };
-  const auto done = guard_parameters(call, document, edit).and_then([&] { return edit(call.session); });
-  if (!done) return fail(done.error());
-  const bool is_new = find_pairs(document, place, name, set_id, pair_id).empty();
-  if (!call.quiet)
-    call.answer.text(
-        printable(fmt::format("Set '{}' option: id={}{} name={} value={}", resource.attribute("id").value(),
-                              done->id, is_new ? " set=" + done->set : "", name, done->value)) +
-        "\n");
-  return {};
-}
-
-int set_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
-                  const std::string& name) {
-  if (!call.parsed.has("parameter-value"))
-    return call.answer.usage("--set-parameter needs --parameter-value");
+// Without a value it is deleted.
+int change_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
+                     const std::string& name, const std::optional<std::string>& value) {
   const bool meta = is_meta(call);
-  if (set_option(call) != "utilization" && (meta || agent_part(document, resource, "class") == "stonith")) {
+  if (value && set_option(call) != "utilization" &&
+      (meta || agent_part(document, resource, "class") == "stonith")) {
     const auto allowed =
         guard_option(call.context, meta ? cib::OptionScope::kResource : cib::OptionScope::kFencing, name,
-                     call.parsed.value("parameter-value"), call.force);
+                     *value, call.force);
     if (!allowed) return call.answer.fail(allowed.error());
   }
-  for (const pugi::xml_node each : with_dependents(call, document, resource))
-    for (const pugi::xml_node holder : holders_of(call, document, each, name))
-      if (const auto done = set_in(call, document, holder, name); !done)
-        return call.answer.fail(done.error());
-  return call.answer.finish();
-}
-
-int erase_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
-                    const std::string& name) {
-  for (const pugi::xml_node holder : holders_of(call, document, resource, name)) {
-    for (const Pair& pair : find_pairs(document, place_of(call, holder), name, call.parsed.value("set-name"),
-                                       call.parsed.value("nvpair"))) {
-      const auto delete_in = [&](Session& session) { return delete_pair(session, pair); };
-      const auto done =
-          guard_parameters(call, document, delete_in).and_then([&] { return delete_in(call.session); });
-      if (!done) return call.answer.fail(done.error());
-      if (!call.quiet)
-        call.answer.text(fmt::format("Deleted '{}' option: id={} name={}\n",
-                                     printable(holder.attribute("id").value()), printable(pair.id),
-                                     printable(name)));
-    }
+  std::vector<crm::SetValue> requests;
+  for (const pugi::xml_node each : value ? with_dependents(call, document, resource) : std::vector{resource})
+    requests.push_back(request_for(call, each, name, value));
+  const ValueChange change{call.session, local_time(call.context.now()),
+                           [&](const std::string& text) { call.warn(text); },
+                           [&](const crm::WorkingCopy& copy) { return guard_parameters(call, copy); }};
+  const auto written = change.make(document.clone(), requests);
+  if (!written) return call.answer.fail(written.error());
+  for (const crm::Written& each : *written) {
+    const std::string line =
+        value ? fmt::format("Set '{}' option: id={}{} name={} value={}", each.owner, each.pair,
+                            each.is_new ? " set=" + each.set : "", name, each.value)
+              : fmt::format("Deleted '{}' option: id={} name={}", each.owner, each.pair, name);
+    if (!call.quiet) call.answer.text(printable(line) + "\n");
   }
   return call.answer.finish();
 }
@@ -220,14 +182,16 @@ int resource_parameters(const ResourceCall& call, const std::string& command) {
   if (set_option(call) == "element" || command.ends_with("-property"))
     return element_attribute(call, *document, resource, command);
   if (command == "get-parameter") return get(call, *document, resource, name);
-  const auto pairs = find_pairs(*document, place_of(call, resource), name, call.parsed.value("set-name"),
-                                call.parsed.value("nvpair"));
+  const auto pairs = crm::own_pairs(
+      {resource, set_tag(call), name, call.parsed.value("set-name"), call.parsed.value("nvpair")});
   if (pairs.size() > 1)
     return call.answer.fail(exit_status::kMultiple,
                             fmt::format("{} has {} in {} sets: choose one by --set-name or --nvpair",
                                         call.resource, name, pairs.size()));
-  if (command == "set-parameter") return set_parameter(call, *document, resource, name);
-  return erase_parameter(call, *document, resource, name);
+  if (command != "set-parameter") return change_parameter(call, *document, resource, name, std::nullopt);
+  if (!call.parsed.has("parameter-value"))
+    return call.answer.usage("--set-parameter needs --parameter-value");
+  return change_parameter(call, *document, resource, name, call.parsed.value("parameter-value"));
 }
 
 }  // namespace systole::cli

@@ -2,15 +2,19 @@
 
 #include "admin/session/document_session.h"
 #include "admin/session/node_names.h"
-#include "admin/session/nvpairs.h"
 #include "base/pattern.h"
 #include "cli/tool/exit_codes.h"
 #include "cli/tool/option_guard.h"
+#include "cli/tool/values.h"
 
 namespace systole::cli {
 namespace {
 
 using Verb = AttributeCommand::Verb;
+
+struct Pair {
+  std::string id, set, name, value;
+};
 
 class Run {
  public:
@@ -26,6 +30,10 @@ class Run {
       return answer_.finish(guard(command_.name).and_then([&] { return store(command_.name); }));
     if (!command_.name.empty() && found->size() > 1 && !transient()) return several(*found);
     if (command_.verb == Verb::kGet) return query(*found);
+    // The value may come from a shared set, or be transient.
+    if (command_.verb == Verb::kDelete && found->empty() && !transient() && !command_.name.empty())
+      return answer_.finish(
+          change_in_cib(command_.name, std::nullopt, command_.set, command_.id).map([](const auto&) {}));
     for (const Pair& pair : *found)
       if (const auto allowed = guard(pair.name); !allowed) return answer_.fail(allowed.error());
     for (const Pair& pair : *found) {
@@ -66,21 +74,36 @@ class Run {
     return matching(std::move(pairs));
   }
 
-  Result<PairPlace> place_in(const cib::Document& document) const {
-    if (command_.scope == "crm_config") return property_place();
-    if (transient()) return transient_place(document, command_.node, command_.utilization);
-    if (command_.scope == "nodes") return node_place(document, command_.node, command_.utilization);
-    return defaults_place(command_.scope);
+  crm::SetValue request(const std::string& name, const std::string& set, const std::string& id) const {
+    using enum crm::SetValue::Of;
+    return {.of = transient()                        ? kNodeStatus
+                  : command_.scope == "nodes"        ? kNode
+                  : command_.scope == "crm_config"   ? kCluster
+                  : command_.scope == "rsc_defaults" ? kResourceDefaults
+                                                     : kOperationDefaults,
+            .owner = command_.node,
+            .element = command_.utilization ? "utilization" : crm::SetValue().element,
+            .name = name,
+            .set = set,
+            .pair = id,
+            .counts = true,
+            .names_lifetime = command_.names_lifetime,
+            .force = command_.force};
   }
 
   Result<std::vector<Pair>> from_document() {
     auto document = session_.document();
     if (!document) return fail(document.error());
     document_.emplace(std::move(*document));
-    auto place = place_in(*document_);
-    if (!place) return fail(place.error());
-    place_ = std::move(*place);
-    return matching(find_pairs(*document_, place_, command_.name, command_.set, command_.id));
+    const auto attribute =
+        crm::attribute_of(request(command_.name, command_.set, command_.id), document_->root());
+    if (!attribute) return fail(attribute.error());
+    owner_id_ = crm::attr(attribute->owner, "id");
+    std::vector<Pair> pairs;
+    for (const pugi::xml_node pair : crm::own_pairs(*attribute))
+      pairs.push_back({pair.attribute("id").value(), pair.parent().attribute("id").value(),
+                       pair.attribute("name").value(), pair.attribute("value").value()});
+    return matching(std::move(pairs));
   }
 
   // Refuses to set an option to a value that it does not take.
@@ -99,7 +122,8 @@ class Run {
     if (transient() && session_.place() == Session::Place::kLive && is_plain()) return store_empty(name);
     // "NAME++" counts as "++" does.
     const std::string after_name = command_.value.starts_with(name) ? command_.value.substr(name.size()) : "";
-    return store_in_cib(name, increment_of(after_name).value_or(command_.value), command_.set);
+    return change_in_cib(name, increment_of(after_name).value_or(command_.value), command_.set, command_.id)
+        .map([](const auto&) {});
   }
 
   // A value that the daemon has, or still dampens, would come back in place of the empty one.
@@ -115,16 +139,35 @@ class Run {
           });
       if (!emptied) return fail(emptied.error());
     }
-    return store_in_cib(name, "", is_private ? std::string(cib::kPrivateSet) + place_.parent_id : "");
+    return change_in_cib(name, "", is_private ? std::string(cib::kPrivateSet) + owner_id_ : "", "")
+        .map([](const auto&) {});
   }
 
-  Result<void> store_in_cib(const std::string& name, const std::string& value, const std::string& set) {
-    return set_pair(session_, *document_, place_, name, value, set, command_.id).map([](const Pair&) {});
+  Result<std::vector<crm::Written>> change_in_cib(const std::string& name,
+                                                  const std::optional<std::string>& value,
+                                                  const std::string& set, const std::string& id) {
+    crm::SetValue wanted = request(name, set, id);
+    wanted.value = value;
+    const ValueChange change{
+        session_, local_time(context_.now()), [this](const std::string& text) {
+          context_.console->err(fmt::format("{}: warning: {}\n", context_.name, printable(text)));
+        }};
+    const auto attempt = [&] {
+      auto document = document_ ? Result<cib::Document>(std::move(*document_)) : session_.document();
+      document_.reset();
+      return document ? change.make(std::move(*document), {wanted}) : fail(document.error());
+    };
+    auto written = attempt();
+    // An agent reads its value back from where it wrote it, and a failure here could get its service stopped.
+    if (written || written.error().code != Errc::kInvalidConfig || !run_by_agent()) return written;
+    wanted.force = true;
+    return attempt();
   }
 
   Result<void> erase(const Pair& pair) {
     if (kept_by_daemon()) return session_.delete_attribute_later(command_.node, pair.name, command_.delay);
-    if (auto done = delete_pair(session_, pair); !done) return done;
+    if (const auto done = change_in_cib(pair.name, std::nullopt, pair.set, pair.id); !done)
+      return fail(done.error());
     if (!command_.quiet)
       answer_.text(fmt::format("Deleted {} {}: id={} name={}\n", command_.scope,
                                command_.node.empty() ? "option" : "attribute", printable(pair.id),
@@ -173,8 +216,8 @@ class Run {
   Answer& answer_;
   const AttributeCommand& command_;
   Session& session_;
-  std::optional<cib::Document> document_;  // With `place_`, unless the daemon keeps the attribute.
-  PairPlace place_;
+  std::optional<cib::Document> document_;  // As last read, until it is changed.
+  std::string owner_id_;
 };
 
 }  // namespace

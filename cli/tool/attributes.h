@@ -20,6 +20,7 @@ struct AttributeCommand {
   Milliseconds delay{0};    // status only: dampening.
   bool is_private = false;  // status only: a new attribute is for agents alone.
   bool guarded = false;     // An option is not set to a value that it does not take, unless `force`.
+  bool names_lifetime = false;  // The caller has chosen between nodes and status.
   bool utilization = false, quiet = false, force = false;
 };
 int run_attribute(Context& context, Answer& answer, const AttributeCommand& command);

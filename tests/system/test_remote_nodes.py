@@ -118,7 +118,9 @@ def losses(suite, site):
     with suite.step("so is a node that is cut off, and goes on running"):
         recovers(lambda: lab.cut("r1"))
     with suite.step("standby moves its service away, and back"):
+        site.shell("r1", "attrd_updater -n standby -U off")
         site.shell("n1", "crm -w node standby r1")
+        expect("may not end the standby" in (said := site.shell("r1", "! attrd_updater -n standby -U off 2>&1")), said)
         expect(site.starts()[-1] in lab.names, cluster.text("n1"))
         site.shell("n1", "crm -w node online r1")
         site.settled("app", "r1")

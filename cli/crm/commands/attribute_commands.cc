@@ -50,6 +50,28 @@ std::optional<std::string> value_in_effect(Shell& shell, const cib::Document& do
   return std::nullopt;
 }
 
+bool change_attribute(Shell& shell, const AttributeRequest& given, SetValue::Of of, const char* element) {
+  SetValue request{
+      .of = of, .owner = given.owner, .element = element, .name = given.name, .force = shell.options().force};
+  if (given.action == "set") request.value = given.value;
+  if (request.value && is_for_members(given.name) && shell.options().clear_children)
+    request.members = SetValue::Members::kRemoved;
+  auto document = shell.fresh_document();
+  if (!document) return shell.error(document.error());
+  Change change{WorkingCopy::of(std::move(*document))};
+  const auto written = set_value(request, local_time(shell.context().now()), change);
+  if (!written) return shell.error(written.error());
+  if (of == SetValue::Of::kResource) {
+    if (written->empty())
+      return shell.report(change.notes) &&
+             shell.error(fmt::format("{}: {} is not set", given.owner, given.name));
+    const Configuration configuration = change.configuration();
+    if (std::string_view(element) == "instance_attributes")
+      shell.report(parameter_warnings(shell, configuration, configuration.find_resource(given.owner)));
+  }
+  return shell.carry_out(change) && shell.settle();
+}
+
 }  // namespace
 
 bool resource_attribute_command(Shell& shell, const Invocation& call, const char* element) {
@@ -67,17 +89,7 @@ bool resource_attribute_command(Shell& shell, const Invocation& call, const char
     shell.out(*value + '\n');
     return true;
   }
-  return shell.change([&](Configuration& configuration) -> Result<void> {
-    const auto resource = configuration.find_resource(request->owner);
-    if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", request->owner));
-    if (request->action == "set")
-      set_resource_attribute(configuration, resource, element, request->name, request->value);
-    else if (!delete_attribute(resource, element, request->name))
-      return fail(Errc::kNotFound, "{}: {} is not set", request->owner, request->name);
-    if (std::string_view(element) == "instance_attributes")
-      shell.report(parameter_warnings(shell, configuration, resource));
-    return {};
-  }) && shell.settle();
+  return change_attribute(shell, *request, SetValue::Of::kResource, element);
 }
 
 bool node_attribute_command(Shell& shell, const Invocation& call, const char* element) {
@@ -95,15 +107,7 @@ bool node_attribute_command(Shell& shell, const Invocation& call, const char* el
     shell.out(fmt::format("scope=nodes  name={} value={}\n", request->name, *value));
     return true;
   }
-  return shell.change([&](Configuration& configuration) -> Result<void> {
-    const auto node = configuration.find_node(request->owner);
-    if (!node) return fail(Errc::kNotFound, "{}", configuration.missing("node", request->owner));
-    if (request->action == "set")
-      set_node_attribute(configuration, node, element, request->name, request->value);
-    else
-      delete_attribute(node, element, request->name);
-    return {};
-  }) && shell.settle();
+  return change_attribute(shell, *request, SetValue::Of::kNode, element);
 }
 
 }  // namespace systole::crm

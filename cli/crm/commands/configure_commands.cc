@@ -8,6 +8,7 @@
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
 #include "admin/operations/definitions.h"
+#include "cib/document/aliases.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
 #include "cib/rules/properties.h"
@@ -42,11 +43,75 @@ bool edit_working(Shell& shell, const Operation& operation) {
   return tell_side_effects(shell, besides);
 }
 
+bool edit_values(Shell& shell, const std::function<Result<void>(LocalTime, Change&)>& edit) {
+  const auto copy = shell.working();
+  if (!copy) return shell.error(copy.error());
+  Change change{{cib::Document::empty(), (*copy)->mine.clone()}};
+  if (const auto done = edit(local_time(shell.context().now()), change); !done)
+    return shell.error(done.error());
+  // A commit changes only the configuration.
+  if (const auto* transient = change.order<TransientAttribute>();
+      transient != nullptr &&
+      !shell.overrides(fmt::format("the transient attribute {} of {} overrides the permanent one",
+                                   transient->name, transient->node),
+                       fmt::format(": delete it with `crm node status-attr {} delete {}`", transient->node,
+                                   transient->name)))
+    return false;
+  (*copy)->mine = std::move(change.copy.mine);
+  (*copy)->index.reset();
+  return shell.report(change.notes);
+}
+
 bool tell_side_effects(Shell& shell, const std::vector<std::string>& notes) {
   if (!notes.empty() && shell.one_shot() && !shell.commit(false)) return false;
   for (const auto& note : notes) shell.info(note);
   return true;
 }
+
+namespace {
+
+// The values that a statement such as `property NAME=VALUE` or `node NAME attributes NAME=VALUE` sets. One
+// that gives its set an id, a score or a rule defines that set, and asks for nothing else.
+std::vector<SetValue> plain_values(const Object& object, const Invocation& call) {
+  using enum SetValue::Of;
+  const std::string_view keyword = object.kind->keyword;
+  const bool of_node = keyword == "node";
+  if (call.command.name == "xml" || call.args.empty()) return {};
+  if (!of_node &&
+      (!object.kind->attribute_set || call.args[0].ends_with(':') || call.args[0].starts_with("$id")))
+    return {};
+  std::vector<SetValue> values;
+  for (const pugi::xml_node set : of_node ? elements(object.node()) : std::vector{object.node()}) {
+    if (set.child("rule") || set.attribute("score") || set.next_sibling(set.name()) ||
+        set.previous_sibling(set.name()) || (of_node && object.given_ids.contains(object_id(set))))
+      continue;
+    for (const pugi::xml_node pair : set.children("nvpair"))
+      if (pair.attribute("value") && cib::pairs_of_option(set, attr(pair, "name")).size() == 1)
+        values.push_back({.of = of_node                     ? kNode
+                                : keyword == "property"     ? kCluster
+                                : keyword == "rsc_defaults" ? kResourceDefaults
+                                                            : kOperationDefaults,
+                          .owner = of_node ? object_id(object.node()) : "",
+                          .element = set.name(),
+                          .name = pair.attribute("name").value(),
+                          .value = pair.attribute("value").value(),
+                          .set = object_id(set)});
+  }
+  return values;
+}
+
+bool put_values(Shell& shell, const Object& object, std::vector<SetValue> values) {
+  return edit_values(shell, [&](LocalTime now, Change& change) {
+    Result<void> done = change.configuration().put(object, Configuration::Put::kCreate);
+    for (SetValue& value : values) {
+      value.force = shell.options().force;
+      if (done) done = check_value(value, now, change);
+    }
+    return done;
+  });
+}
+
+}  // namespace
 
 bool run_define(Shell& shell, const Invocation& call) {
   auto copy = shell.working();
@@ -70,6 +135,11 @@ bool run_define(Shell& shell, const Invocation& call) {
                           .fit(*object, configuration, *(*copy)->index, line);
   shell.report(warnings);
   if (!fitted) return shell.error(fitted.error());
+  if (auto values = plain_values(*object, call); !values.empty()) {
+    if (!put_values(shell, *object, std::move(values))) return false;
+    note_origin(**copy, *object, line);
+    return true;
+  }
   if (auto put = configuration.put(*object, Configuration::Put::kCreate, *(*copy)->index); !put)
     return shell.error(put.error());
   note_origin(**copy, *object, line);

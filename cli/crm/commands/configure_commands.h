@@ -8,6 +8,8 @@ namespace systole::crm {
 
 // Applies Delete or PutObjects to the working copy. False: said why, and nothing was changed.
 bool edit_working(Shell& shell, const Operation& operation);
+// The same for values that are set. An order to delete a transient attribute becomes an error.
+bool edit_values(Shell& shell, const std::function<Result<void>(LocalTime, Change&)>& edit);
 // The working copy. None: said why.
 std::optional<Configuration> edited(Shell& shell);
 // Prints what an edit changed besides. A single command is committed first, and prints nothing if that fails.

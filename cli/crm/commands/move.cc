@@ -28,11 +28,10 @@ Result<Move> parse_move(const Words& args, const Configuration& configuration) {
       Words nodes;
       for (const auto node : configuration.section("nodes").children("node"))
         nodes.push_back(object_id(node));
-      return fail(
-          Errc::kInvalidArgument,
-          "'{}' is neither a node of this cluster nor a lifetime (PT1H, P30D, 30min; months, years and dates "
-          "are not offered){}",
-          args[i], cib::did_you_mean(args[i], nodes));
+      return fail(Errc::kInvalidArgument,
+                  "'{}' is neither a node of this cluster nor a lifetime (PT1H, P30D, 30min; dates are not "
+                  "offered){}",
+                  args[i], cib::did_you_mean(args[i], nodes));
     }
   }
   return request;

@@ -56,8 +56,7 @@ Result<OpList> own_ops(Configuration& configuration, pugi::xml_node primitive, c
 }
 
 // `path` is OPERATION.NAME or OPERATION.INTERVAL.NAME.
-Result<void> set_in_operation(Configuration& configuration, pugi::xml_node resource, std::string_view path,
-                              std::string_view value) {
+Result<void> set_in_operation(pugi::xml_node resource, std::string_view path, std::string_view value) {
   const auto first = path.find('.'), last = path.rfind('.');
   const auto name = path.substr(last + 1);
   const auto interval = first == last ? std::string_view{} : path.substr(first + 1, last - first - 1);
@@ -69,8 +68,8 @@ Result<void> set_in_operation(Configuration& configuration, pugi::xml_node resou
                 object_id(resource), path.substr(0, first), name);
   if (cib::find_option(cib::OptionScope::kOperation, name) != nullptr) {
     set_attr(ops.front(), name, value);
-  } else if (read_attribute(ops.front(), "instance_attributes", name)) {
-    set_resource_attribute(configuration, ops.front(), "instance_attributes", name, value);
+  } else if (main_source({ops.front(), "instance_attributes", std::string(name)})) {
+    write_pair({ops.front(), "instance_attributes", std::string(name)}, std::string(value));
   } else {
     const std::string nearest = cib::nearest_option(cib::OptionScope::kOperation, name);
     return fail(Errc::kNotFound, "an operation has no attribute {}{}", name,
@@ -79,10 +78,29 @@ Result<void> set_in_operation(Configuration& configuration, pugi::xml_node resou
   return {};
 }
 
-Result<void> set_in_object(Configuration& configuration, pugi::xml_node object, const std::string& name,
-                           std::string_view value) {
+// A pair in a set that the command names, or in one with a rule, is meant itself. Any other stands for the
+// value of its owner.
+bool set_found(Shell& shell, pugi::xml_node object, pugi::xml_node pair, const std::string& value) {
+  const pugi::xml_node set = pair.parent(), owner = set.parent();
+  const std::string name(attr(pair, "name"));
+  if (set == object || set.child("rule") || (!is_resource(owner) && name_of(owner) != "node")) {
+    for (const auto alias : cib::pairs_of_option(set, name)) set_attr(alias, "value", value);
+    return true;
+  }
+  const std::string element = set.name();
+  const SetValue request{.of = is_resource(owner) ? SetValue::Of::kResource : SetValue::Of::kNode,
+                         .owner = object_id(owner),
+                         .element = element.c_str(),
+                         .name = name,
+                         .value = value,
+                         .force = shell.options().force};
+  return edit_values(shell, [&](LocalTime now, Change& change) {
+    return set_value(request, now, change).map([](const auto&) {});
+  });
+}
+
+pugi::xml_node pair_in_object(pugi::xml_node object, const std::string& name, Words& names) {
   pugi::xml_node found;
-  Words names;
   walk(object, [&](pugi::xml_node part) {
     if (name_of(part) != "nvpair") return;
     names.emplace_back(attr(part, "name"));
@@ -91,13 +109,13 @@ Result<void> set_in_object(Configuration& configuration, pugi::xml_node object, 
         (!found || (part.parent().parent() == object && found.parent().parent() != object)))
       found = part;
   });
-  if (found.attribute("id-ref"))
-    return fail(Errc::kInvalidConfig, "{} takes {} from {}: change it there", object_id(object), name,
-                attr(found, "id-ref"));
-  if (found)
-    for (const auto pair : cib::pairs_of_option(found.parent(), name)) set_attr(pair, "value", value);
-  else if (name.find('.') != std::string::npos)
-    return set_in_operation(configuration, object, name, value);
+  return found;
+}
+
+Result<void> set_in_object(pugi::xml_node object, const std::string& name, std::string_view value,
+                           const Words& names) {
+  if (name.find('.') != std::string::npos)
+    return set_in_operation(object, name, value);
   else if (name != "id" && kind_of(object)->constraint && object.attribute(name.c_str()))
     set_attr(object, name, name == "score" && !parse_score(value).empty() ? parse_score(value) : value);
   else
@@ -200,7 +218,14 @@ bool run_set(Shell& shell, const Invocation& call) {
   for (auto dot = path.rfind('.'); dot != std::string::npos && dot > 0; dot = path.rfind('.', dot - 1)) {
     const auto object = configuration->find(path.substr(0, dot));
     if (!object) continue;
-    const auto done = set_in_object(*configuration, object, path.substr(dot + 1), call.args[1]);
+    const std::string name = path.substr(dot + 1);
+    Words names;
+    const pugi::xml_node found = pair_in_object(object, name, names);
+    if (found.attribute("id-ref"))
+      return shell.error(fmt::format("{} takes {} from {}: change it there", object_id(object), name,
+                                     attr(found, "id-ref")));
+    if (found) return set_found(shell, object, found, call.args[1]);
+    const auto done = set_in_object(object, name, call.args[1], names);
     return done ? true : shell.error(done.error());
   }
   return shell.error(configuration->missing("object", path.substr(0, path.find('.'))));
@@ -241,9 +266,9 @@ bool run_trace(Shell& shell, const Invocation& call) {
     provider = attr(definition, "provider");
     type = attr(definition, "type");
     for (const auto op : *ops) {
-      set_resource_attribute(configuration, op, "instance_attributes", "trace_ra", "1");
+      write_pair({op, "instance_attributes", "trace_ra"}, "1", Sharing::kSpared);
       if (!request->directory.empty())
-        set_resource_attribute(configuration, op, "instance_attributes", "trace_dir", request->directory);
+        write_pair({op, "instance_attributes", "trace_dir"}, request->directory, Sharing::kSpared);
     }
     return {};
   });
@@ -262,9 +287,10 @@ bool run_untrace(Shell& shell, const Invocation& call) {
     auto operations = primitive.child("operations");
     bool any = false;
     for (const auto op : ops_of(primitive, request->operation, request->interval)) {
-      if (!delete_attribute(op, "instance_attributes", "trace_ra")) continue;
+      if (own_pairs({op, "instance_attributes", "trace_ra"}).empty()) continue;
       any = true;
-      delete_attribute(op, "instance_attributes", "trace_dir");
+      for (const char* name : {"trace_ra", "trace_dir"})
+        std::ranges::for_each(own_pairs({op, "instance_attributes", name}), remove_pair);
       if (says_nothing(op)) operations.remove_child(op);
     }
     if (!any) return fail(Errc::kNotFound, "{} has no such traced operation", request->id);

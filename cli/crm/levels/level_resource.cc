@@ -278,7 +278,8 @@ constexpr Command kCommands[] = {
     {.name = "clear",
      .usage = "<rsc> [<node>]",
      .brief = "remove the constraints of move and ban",
-     .help = "Those of its members and of its group or clone stay, and are named.",
+     .help = "A clone and what is in it count as one. Those of its group or its group's members stay, and "
+             "are named.",
      .run = run_clear,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
      .other_names = "unmove,unmigrate,unban"},
