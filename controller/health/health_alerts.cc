@@ -206,7 +206,9 @@ void HealthAlerts::checked(Watch& watch, Evaluation evaluation, Result<std::vect
   const std::string failure =
       findings ? ""
                : fmt::format("Alerts cannot check health on {}: {}", node_.name(), findings.error().message);
-  if (std::exchange(watch.failure, failure).empty() && !findings) log_.warning("{}", failure);
+  const bool had_failed = !std::exchange(watch.failure, failure).empty();
+  if (!had_failed && !findings) log_.warning("{}", failure);
+  if (had_failed && findings) watch.pacer.hurry(ports_.clock->now());  // This check still saw the warning.
   if (findings) {
     evaluation.findings = std::move(*findings);
     if (!announcer_) cluster_.failure.clear();  // That check is not repeated here.

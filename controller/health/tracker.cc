@@ -25,7 +25,8 @@ std::map<std::string, const Finding*> present_findings(const Evaluation& evaluat
 }
 
 Duration begin_after(const Finding& finding) {
-  if (!finding.host.empty()) return Tracker::kHostBeginAfter;
+  // In a node's first seconds of absence, its links still count as up, and health cannot tell the cause.
+  if (!finding.host.empty() || finding.kind == "node-absent") return Tracker::kHostBeginAfter;
   return finding.kind == "no-quorum" ? Tracker::kNoQuorumBeginAfter : Tracker::kBeginAfter;
 }
 

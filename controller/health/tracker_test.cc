@@ -64,6 +64,10 @@ TEST_F(IncidentTracker, ANoteBeginsNothingAndDoesNotProlongAnOutageForEver) {
   EXPECT_THAT(lasts(400, {outage("not-running", false)}), ElementsAre("810 end 510"));
 }
 
+TEST_F(IncidentTracker, AnAbsentNodeIsAnnouncedWhenItsLinksHaveTimedOut) {
+  EXPECT_THAT(lasts(20, {{"nodes", "node-absent", "n2"}}), ElementsAre("110 begin node-absent 100"));
+}
+
 TEST_F(IncidentTracker, WithoutQuorumOnlyThatBeginsAndNothingEnds) {
   lasts(5, {outage("blocked")});
   EXPECT_THAT(
@@ -80,10 +84,10 @@ TEST_F(IncidentTracker, WhatWasNotCheckedIsLeftAlone) {
 }
 
 TEST_F(IncidentTracker, ARecordedBeginningCountsUnlessItIsInTheFuture) {
-  Finding early = outage("blocked"), late{"nodes", "node-absent", "n2"};
+  Finding early = outage("blocked"), late{"fencing", "unclean", "n2"};
   early.since = WallTime(Seconds(40));
   late.since = WallTime(Seconds(900));
-  EXPECT_THAT(lasts(5, {early, late}), ElementsAre("102 begin node-absent 100", "102 begin blocked 40"));
+  EXPECT_THAT(lasts(5, {early, late}), ElementsAre("102 begin unclean 100", "102 begin blocked 40"));
 }
 
 Incident incident_of(int number, std::optional<int> until, Told told) {

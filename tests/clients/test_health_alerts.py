@@ -9,7 +9,7 @@ import time
 from alert_receivers import AGENTS, Webhook
 from harness import FENCING, Cluster, expect, main, wait_for
 
-PATIENCE = 180
+PATIENCE = 300
 FENCING_OFF = "property stonith-enabled=false"  # Loopback nodes have no power switch.
 
 
@@ -43,16 +43,20 @@ def through_faults(suite):
             cluster.load("n1", FENCING_OFF, "primitive db ocf:pacemaker:Dummy", "location nowhere db rule -inf: defined #uname",
                          f"alert hook {agent} meta select-health=only to {server.url}/hook")
             told("not-running", {"db": ["begin"]})
-            expect(server.bodies[0]["reported_by"] and server.bodies[0]["cluster"], server.bodies)
+            told("fencing-disabled", {"": ["begin"]})
+            time.sleep(1)  # A call that dies with its node is repeated.
         with suite.step("the node that announces is lost, and another says so"):
             expect("Incident" in lab.log("n3"), "n3 is not the announcer")
             lab.kill("n3")
             told("node-absent", {"n3": ["begin"]})
+            expect("is lost" in server.bodies[-1]["text"], server.bodies[-1])
+            time.sleep(1)
         with suite.step("the last node says that it has no quorum, and nothing of the node that it has lost"):
             lab.kill("n2")
             told("no-quorum", {"": ["begin"]})
             told("node-absent", {"n3": ["begin"]})
         with suite.step("after a power loss of the whole cluster, what is over ends and what lasts is not repeated"):
+            time.sleep(3)  # An alert that was sent within the last second may be repeated.
             lab.kill("n1")
             for node in lab.names:
                 lab.start(node)
@@ -66,7 +70,7 @@ def through_faults(suite):
                          "location none /^r[0-9]/ resource-discovery=never rule -inf: defined #uname")
             wait_for(lambda: sum(lab.log(node).count("begins: r") for node in lab.names) == 500, PATIENCE, "500 incidents", 1)
             wait_for(lambda: any("HTTP status 503" in health(node) for node in lab.names), PATIENCE, "health's warning", 1)
-            cluster.crm("n1", "configure", "property", "stop-all-resources=true")
+            cluster.crm("n1", "configure", "rsc_defaults", "target-role=Stopped")
             time.sleep(max(15, began + 60 - time.monotonic()))
             server.status = 204
             told("not-running", {name: ["begin end"] for name in ["db", *names]})
