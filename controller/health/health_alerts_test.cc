@@ -83,6 +83,7 @@ class HealthAlertsTest : public ClusterTest {
   Result<std::vector<Finding>> health_on(Node& node, Extras extras) const {
     if (broken.contains(node.name())) return fail(Errc::kIo, "it crashed");
     std::vector<Finding> findings;
+    findings.reserve(down.size());
     for (const std::string& id : down)
       findings.push_back({"resource", "not-running", id, "", id + " is down"});
     for (const auto& each : node.config().nodes)
