@@ -113,9 +113,9 @@ TEST_F(FormsTest, ARestartAndADeletionPreviewBothHalves) {
       "node1\n");
   settle();
   EXPECT_THAT(steps(preview({{"action", "restart"}, {"resource", "web"}})),
-              ElementsAre("Stop web node1>", "Stop a node1>", "Start web >node1", "Start a >node1"));
+              ElementsAre("Stop a node1>", "Stop web node1>", "Start web >node1", "Start a >node1"));
   const Json deletion = preview({{"action", "delete"}, {"resource", "web"}, {"stop", true}});
-  EXPECT_THAT(steps(deletion), ElementsAre("Stop web node1>", "Stop a node1>", "Start a >node1"));
+  EXPECT_THAT(steps(deletion), ElementsAre("Stop a node1>", "Stop web node1>", "Start a >node1"));
   EXPECT_EQ(item_with(deletion["difference"], "object", "primitive:web")["change"], "removed");
 }
 
