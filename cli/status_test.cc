@@ -61,6 +61,18 @@ TEST_F(Status, ShowsAWaitingFencingRequestAndKeepsPacemakersXml) {
   EXPECT_TRUE(has(shown(StatusFormat::kJson), R"("time_left_ms": 2000)"));
 }
 
+TEST_F(Status, SaysWhyANodeWasToBeFencedAndThatALaterAttemptSucceeded) {
+  const cib::Document document = cib::Document::parse(cib("", "", "")).value();
+  const StatusInput input{.document = &document,
+                          .fencing = {{.target = "node1",
+                                       .action = "reboot",
+                                       .completed = 1'700'000'000,
+                                       .cause = {FenceCause::Kind::kStopFailed, "fs"},
+                                       .later_success = {{"node2"}}}}};
+  const std::string text = render_status(input, {});
+  EXPECT_TRUE(has(text, "cause='fs failed to stop' (a later attempt from node2 succeeded)\n")) << text;
+}
+
 TEST_F(Status, DoesNotListACancelledFencingRequestAsFailed) {
   const cib::Document document = cib::Document::parse(cib("", "", "")).value();
   const StatusInput input{

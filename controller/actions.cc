@@ -107,7 +107,7 @@ bool is_notification(const pengine::Action& action, std::string_view type) {
 }
 
 stonith::Request fencing_request(const pengine::Action& action, const NodeLife& life,
-                                 const pengine::Graph& graph, const std::string& origin) {
+                                 const pengine::Graph& graph, const std::string& dc) {
   stonith::Request request;
   request.target = action.node;
   request.life = life;
@@ -118,7 +118,9 @@ stonith::Request fencing_request(const pengine::Action& action, const NodeLife& 
     request.delay = *delay;
   }
   request.rival_delay = action.rival_delay;
-  request.origin = origin;
+  request.cause = action.fence_cause;
+  request.requester = {.program = "controller", .node = dc};
+  request.origin = origin_text(request.requester);
   return request;
 }
 

@@ -31,7 +31,7 @@ Duration patience(const pengine::Action& action, const pengine::Graph& graph);
 
 // The request to fence that a graph's stonith action means.
 stonith::Request fencing_request(const pengine::Action& action, const NodeLife& life,
-                                 const pengine::Graph& graph, const std::string& origin);
+                                 const pengine::Graph& graph, const std::string& dc);
 
 std::string transition_key(const wire::Action& action, int transition, const std::string& uuid);
 // As history has it before it has ended. `now` in Unix seconds.

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/fence_cause.h"
 #include "base/local_time.h"
 #include "cib/document.h"
 
@@ -55,6 +56,7 @@ struct Action {
   Milliseconds rival_delay{0};
   // In a bundle with a primitive. Of a container: its guest node. Of a connection: where the container runs.
   std::string replica_node, replica_host;
+  FenceCause fence_cause{};  // Of fencing.
   bool operator==(const Action&) const = default;
 };
 struct Synapse {

@@ -11,7 +11,9 @@ Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::s
               std::move(log),
               self,
               std::move(name),
-              [this](const Message& message) {
+              [this](Message message) {
+                if (const auto background = background_of(subject_of(message)))
+                  outbox.push_back(encode(*background));
                 outbox.push_back(encode(message));
                 flush();
               },
@@ -100,7 +102,9 @@ void Fencer::confirm(const std::string& target, const std::string& who) {
   Request request;
   request.target = target;
   request.action = "off";
-  request.origin = who;
+  request.cause.kind = FenceCause::Kind::kConfirmation;
+  request.requester = {.user = who, .node = s.context.name};
+  request.origin = origin_text(request.requester);
   request.life = s.roster.completed(target, {});
   s.context.send(Confirmed{
       s.origin.next_id(),

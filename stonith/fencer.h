@@ -21,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "base/fence_cause.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/ports.h"
@@ -54,6 +55,9 @@ struct Request {
   // A person asks: only configured delays apply, and a waiting request for the same node stops waiting. Never
   // set for a program that may run on both sides of a split, such as an agent or DRBD's handler.
   bool by_administrator = false;
+  // Every member learns these, unless the member that was asked runs release 0.2.0. They decide nothing.
+  FenceCause cause{};
+  FenceRequester requester{};
   bool operator==(const Request&) const = default;
 };
 
@@ -75,6 +79,8 @@ struct Outcome {
   WallTime completed{};
   std::vector<Attempt> attempts;  // Every failure, in order, also if a later level succeeded.
   bool called_off = false;        // The target rejoined: no device is at fault.
+  // The member that asked has given it up, because the target rejoined or quorum changed. Only with a cause.
+  bool withdrawn = false;
 };
 
 struct DeviceReply {

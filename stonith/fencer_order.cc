@@ -21,8 +21,9 @@ void Fencer::State::flush() {
 
 void Fencer::on_message(NodeId sender, ByteView message) {
   State& s = *state_;
-  const auto decoded = decode(message);
+  auto decoded = decode(message);
   if (!decoded) return s.context.log.error("from {}: {}", s.roster.name_of(sender), decoded.error().message);
+  s.history.add_background(subject_of(*decoded));
   std::visit([&](const auto& m) { s.on(sender, m); }, *decoded);
 }
 
@@ -70,10 +71,15 @@ void Fencer::State::on(NodeId, const Ended& message) {
                   roster.name_of(message.id.origin.node));
     }
   }
-  const bool as_meant = outcome.succeeded || (outcome.called_off && harmless);
-  const char* end = outcome.succeeded ? "succeeded" : as_meant ? "is no longer needed" : "failed";
-  context.log.log(as_meant ? systole::Level::kNotice : systole::Level::kError, "fencing of {} ({}) {}{}{}{}",
-                  request.target, request.action, end,
+  // A device that had the order of a cancelled request may still act.
+  const systole::Level level = outcome.succeeded || (outcome.called_off && harmless) ? systole::Level::kNotice
+                               : outcome.called_off ? systole::Level::kWarning
+                                                    : systole::Level::kError;
+  const char* end = outcome.succeeded     ? "succeeded"
+                    : !outcome.called_off ? "failed"
+                    : harmless            ? "is no longer needed"
+                                          : "was cancelled";
+  context.log.log(level, "fencing of {} ({}) {}{}{}{}", request.target, request.action, end,
                   outcome.executed_by.empty() ? "" : " on " + outcome.executed_by,
                   outcome.device.empty() ? "" : " by device " + outcome.device,
                   outcome.reason.empty() ? "" : ": " + outcome.reason);

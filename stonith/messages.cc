@@ -89,7 +89,7 @@ Ended ended(Reader& r) {
 
 // Extension: a message that every version reads without complaint, so that it needs no protocol level. It has
 // the form of an Order for no view, with its kind as the attempt and its bytes as the earlier failures.
-enum Extension : std::uint32_t { kNoExtension, kDetails, kTakesTurns, kWaiting, kTimings };
+enum Extension : std::uint32_t { kNoExtension, kDetails, kTakesTurns, kWaiting, kTimings, kBackground };
 constexpr std::size_t kMostExtension = 60 * kMostText;
 
 Order extension(Extension kind, const Bytes& payload) {
@@ -152,6 +152,15 @@ Timings timings(Reader& r) {
   return out;
 }
 
+// Later versions may append fields.
+Background background(Reader& r) {
+  return {request_id(r),
+          text(r),
+          {fence_cause_kind(text(r)), text(r), text(r)},
+          {text(r), text(r), text(r)},
+          r.u8() == 1};
+}
+
 Message order_or_extension(Reader& outer) {
   Order read = order(outer);
   if (read.view != RingId{} || !read.request.action.empty()) return read;
@@ -163,6 +172,7 @@ Message order_or_extension(Reader& outer) {
   if (read.attempt == kTakesTurns) message = takes_turns(r);
   if (read.attempt == kWaiting) message = waiting(r);
   if (read.attempt == kTimings) message = timings(r);
+  if (read.attempt == kBackground) message = background(r);
   if (!r.ok()) outer.refuse();
   return message;
 }
@@ -199,6 +209,16 @@ struct Encoder {
       payload.i64(std::min(timing.took.count(), kMostMilliseconds));
     }
     (*this)(extension(kTimings, payload.take()));
+  }
+  void operator()(const Background& m) const {
+    Writer payload;
+    put(payload, m.id);
+    put(payload, m.origin);
+    put(payload, fence_cause_name(m.cause.kind));
+    for (const std::string* name :
+         {&m.cause.resource, &m.cause.operation, &m.requester.program, &m.requester.user, &m.requester.node})
+      payload.text(beginning(*name, 255));
+    (*this)(extension(kBackground, payload.u8(m.withdrawn ? 1 : 0).take()));
   }
   void operator()(const Unknown&) const { (*this)(extension(kNoExtension, {})); }
   void operator()(const Order& m) const {
@@ -240,6 +260,21 @@ struct Encoder {
 };
 
 }  // namespace
+
+Subject subject_of(Message& message) {
+  if (auto* m = std::get_if<Order>(&message)) return {m->id, &m->request};
+  if (auto* m = std::get_if<Waiting>(&message)) return {m->id, &m->request};
+  if (auto* m = std::get_if<Ended>(&message)) return {m->id, &m->outcome.request, &m->outcome};
+  if (auto* m = std::get_if<Confirmed>(&message)) return {m->id, &m->outcome.request, &m->outcome};
+  return {};
+}
+
+std::optional<Background> background_of(const Subject& subject) {
+  const Request* request = subject.request;
+  if (request == nullptr || !request->cause.known()) return {};
+  return Background{subject.id, request->origin, request->cause, request->requester,
+                    subject.outcome != nullptr && subject.outcome->withdrawn};
+}
 
 Bytes encode(const Message& message) {
   Writer w;

@@ -85,15 +85,35 @@ struct Timing {
 struct Timings {
   std::vector<Timing> entries;
 };
+// What Order, Waiting, Ended and Confirmed have no room for; it is sent before each. Release 0.2.0 ignores
+// it.
+struct Background {
+  RequestId id;
+  // Request::origin. An executor of release 0.2.0 may end one request under the id of a second for the same.
+  std::string origin;
+  FenceCause cause;
+  FenceRequester requester;
+  bool withdrawn = false;
+  bool operator==(const Background&) const = default;
+};
 // An extension of a newer version.
 struct Unknown {};
 using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, TakesTurns, Waiting,
-                             Timings, Unknown>;
+                             Timings, Background, Unknown>;
 
 constexpr std::size_t kMostAttempts = 32;  // Of one outcome.
 
 constexpr std::size_t kMostHistory = 500;
 constexpr std::size_t kMostTimings = 100;
+
+// The request that a message is about. Null for the kinds that have none, or several.
+struct Subject {
+  RequestId id;
+  Request* request = nullptr;
+  Outcome* outcome = nullptr;  // Of Ended and Confirmed.
+};
+Subject subject_of(Message& message);
+std::optional<Background> background_of(const Subject& subject);  // Nothing if its cause is not known.
 
 Bytes encode(const Message& message);
 Result<Message> decode(ByteView bytes);  // kParse.

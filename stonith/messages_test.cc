@@ -54,6 +54,20 @@ TEST(Messages, EachKindComesOutAsItWentIn) {
   EXPECT_TRUE(std::holds_alternative<Confirmed>(decode(encode(Confirmed{o.id, outcome})).value()));
 }
 
+TEST(Messages, TheBackgroundTravelsAsAnOrderForNoViewWhichOlderMembersIgnore) {
+  const Background background{example().id,
+                              "controller on n2",
+                              {FenceCause::Kind::kOperationFailed, "fs", "monitor"},
+                              {"controller", "", "n2"},
+                              true};
+  const Bytes bytes = encode(background);
+  EXPECT_EQ(std::get<Background>(decode(bytes).value()), background);
+  EXPECT_EQ(bytes[0], encode(example())[0]);
+  Order with_cause = example();
+  with_cause.request.cause = background.cause;
+  EXPECT_EQ(encode(with_cause), encode(example()));
+}
+
 TEST(Messages, EveryTruncationAndAnyTrailingByteIsRefused) {
   Bytes bytes = encode(example());
   for (std::size_t size = 0; size < bytes.size(); ++size)

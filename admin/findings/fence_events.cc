@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "admin/session/daemon_words.h"
 #include "base/shell_quoted.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
@@ -12,6 +11,12 @@
 
 namespace systole::cli {
 namespace {
+
+// Pacemaker's fields `client` and `origin`.
+std::pair<std::string, std::string> client_and_node(const FenceEvent& event) {
+  if (event.requester.program.empty()) return {"systoled", event.origin};
+  return {client_text(event.requester), event.requester.node};
+}
 
 Finding pending_finding(const FenceEvent& event) {
   return {Finding::Grade::kNote, "fencing", printable(pending_text(event)),
@@ -40,7 +45,7 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, co
                    fmt::format("{} was fenced by {}, but {}", target, printable(event.device), remark),
                    check);
   }
-  if (was_withdrawn(event) && (member || event.called_off)) {
+  if (event.called_off || (event.withdrawn && member)) {
     if (event.failed_attempts.empty()) return std::nullopt;
     return finding(Finding::Grade::kNote, fmt::format("the fencing of {} was called off: {}", target, remark),
                    check);
@@ -61,11 +66,14 @@ std::string history_line(const FenceEvent& event) {
   const auto [client, node] = client_and_node(event);
   const std::string remark = event_remark(event), aside = remark.empty() ? "" : " (" + remark + ")";
   if (event.pending())
-    return printable(fmt::format("{}: client={}, origin={}{}", event_headline(event), client, node, aside));
-  return printable(fmt::format("{}: delegate={}, client={}, origin={}, {}='{}'{}{}", event_headline(event),
-                               event.executed_by, client, node, event.succeeded ? "completed" : "last-failed",
-                               ctime_text(event.completed),
-                               event.device.empty() ? "" : ", device=" + event.device, aside));
+    return printable(fmt::format("{}: client={}, origin={}{}{}", event_headline(event), client, node,
+                                 cause_field(event), aside));
+  const std::string later = later_success_text(event);
+  return printable(fmt::format(
+      "{}: delegate={}, client={}, origin={}, {}='{}'{}{}{}{}", event_headline(event), event.executed_by,
+      client, node, event.succeeded || event.called_off ? "completed" : "last-failed",
+      ctime_text(event.completed), event.device.empty() ? "" : ", device=" + event.device, cause_field(event),
+      aside, later.empty() ? "" : " (" + later + ")"));
 }
 
 void add_event_xml(pugi::xml_node parent, const FenceEvent& event) {
@@ -86,19 +94,27 @@ std::string history_json(const std::vector<FenceEvent>& events) {
     return OrderedJson{{"node", each.node}, {"device", each.device}};
   };
   const auto event_json = [&](const FenceEvent& e) {
-    OrderedJson json{{"target", e.target},
-                     {"action", e.action},
-                     {"status", event_status(e)},
-                     {"called_off", e.called_off},
-                     {"survived", e.survived},
-                     {"device", e.device},
-                     {"delegate", e.executed_by},
-                     {"origin", e.origin},
-                     {"completed", e.completed},
-                     {"reason", e.pending() ? progress_text(e) : e.reason},
-                     {"failed_attempts", e.failed_attempts},
-                     {"instead_of", e.instead_of},
-                     {"miswired", json_array(e.miswired, miswired_json)}};
+    OrderedJson json{
+        {"target", e.target},
+        {"action", e.action},
+        {"status", event_status(e)},
+        {"called_off", e.called_off},
+        {"survived", e.survived},
+        {"device", e.device},
+        {"delegate", e.executed_by},
+        {"origin", e.origin},
+        {"completed", e.completed},
+        {"reason", e.pending() ? progress_text(e) : e.reason},
+        {"failed_attempts", e.failed_attempts},
+        {"instead_of", e.instead_of},
+        {"miswired", json_array(e.miswired, miswired_json)},
+        {"cause", fence_cause_name(e.cause.kind)},
+        {"cause_resource", e.cause.resource},
+        {"cause_operation", e.cause.operation},
+        {"why", fence_cause_text(e.cause)},
+        {"requester",
+         {{"program", e.requester.program}, {"user", e.requester.user}, {"node", e.requester.node}}},
+        {"later_success", e.later_success.has_value()}};
     if (e.pending())
       json.update({{"wait", wait_name(e.wait)}, {"time_left_ms", e.time_left.count()}, {"since", e.since}});
     return json;
@@ -117,6 +133,17 @@ bool fenced_since(const std::vector<FenceEvent>& events, const std::string& node
   return std::ranges::any_of(events, [&](const FenceEvent& e) {
     return e.succeeded && !e.survived && e.target == node && e.action == action && e.completed >= since;
   });
+}
+
+unsigned unexplained_departures(const std::vector<FenceEvent>& events, const std::string& node,
+                                unsigned departures, WallTime now) {
+  // The ring forgets one departure in a minute, and notices a fenced node's some seconds after the fencing.
+  const std::int64_t since = epoch_seconds(now) - std::int64_t{60} * departures - 15;
+  const auto fenced = std::ranges::count_if(events, [&](const FenceEvent& e) {
+    return e.succeeded && e.target == node && e.action != "on" && e.cause.hits_running_node() &&
+           e.completed >= since;
+  });
+  return departures - std::min(departures, static_cast<unsigned>(fenced));
 }
 
 const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node) {

@@ -19,6 +19,10 @@ std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::str
 bool fenced_since(const std::vector<FenceEvent>& events, const std::string& node, const std::string& action,
                   std::int64_t since);
 
+// How many of the `departures` that the ring remembers of `node` are not due to a fencing while it ran.
+unsigned unexplained_departures(const std::vector<FenceEvent>& events, const std::string& node,
+                                unsigned departures, WallTime now);
+
 // The open request to cut off `node`, or null.
 const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node);
 

@@ -3,19 +3,95 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "admin/session/plain_answers.h"
+#include "ipc/systole.pb.h"
+
 namespace systole::cli {
 namespace {
+
+ipc::FenceOutcome& add_reboot(ipc::Response& answer, const char* origin, bool succeeded,
+                              const char* reason = "") {
+  ipc::FenceOutcome& event = *answer.add_fencing();
+  event.set_target("n2");
+  event.set_action("reboot");
+  event.set_origin(origin);
+  event.set_succeeded(succeeded);
+  event.set_executed_by(succeeded ? "n1" : "");
+  event.set_reason(reason);
+  event.set_completed(1000 - answer.fencing_size());
+  return event;
+}
+
+TEST(FenceEventsTest, AnEventOfTheLastReleaseKeepsWhoAskedAndGetsNoCause) {
+  ipc::Response answer;
+  add_reboot(answer, "stonith_admin by root on n1", true);
+  add_reboot(answer, "controller on n3", false, "n3 has lost quorum since it was asked to fence n2");
+  add_reboot(answer, "alice", true, "manual confirmation by alice");
+  const std::vector<FenceEvent> events = plain_events(answer);
+  EXPECT_EQ(events[0].requester, (FenceRequester{"stonith_admin", "root", "n1"}));
+  EXPECT_THAT(history_line(events[0]), testing::HasSubstr("client=stonith_admin by root, origin=n1,"));
+  EXPECT_THAT(history_line(events[0]), testing::Not(testing::HasSubstr("cause")));
+  EXPECT_EQ(events[1].requester, (FenceRequester{"controller", "", "n3"}));
+  EXPECT_TRUE(events[1].withdrawn && !events[1].cause.known());
+  EXPECT_TRUE(events[2].confirmed());
+  EXPECT_THAT(history_line(events[2]), testing::HasSubstr("client=systoled, origin=alice,"));
+}
+
+TEST(FenceEventsTest, TheSentencesOfAnEventWithACauseAreNotRead) {
+  ipc::Response answer;
+  auto& cause =
+      *add_reboot(answer, "controller on n1", false, "bmc: admin is a member of no group").mutable_cause();
+  cause.set_kind("stop-failed");
+  cause.set_resource("fs");
+  const FenceEvent event = plain_events(answer).at(0);
+  EXPECT_FALSE(event.withdrawn);
+  EXPECT_THAT(history_line(event), testing::HasSubstr(", cause='fs failed to stop'"));
+  EXPECT_THAT(history_json({event}), testing::HasSubstr(R"("cause":"stop-failed","cause_resource":"fs")"));
+  cause.set_kind("of-a-later-release");
+  EXPECT_FALSE(plain_events(answer).at(0).cause.known());
+}
+
+TEST(FenceEventsTest, OnlyALaterFencingThatWorkedMakesAFailureGood) {
+  ipc::Response answer;
+  add_reboot(answer, "controller on n1", true).set_action("on");
+  add_reboot(answer, "controller on n1", true).set_survived(true);
+  add_reboot(answer, "controller on n1", false);
+  add_reboot(answer, "controller on n1", true).set_action("off");
+  add_reboot(answer, "controller on n1", false);
+  add_reboot(answer, "controller on n1", false).set_called_off(true);
+  add_reboot(answer, "alice", true, "manual confirmation by alice");
+  add_reboot(answer, "controller on n1", false);
+  const std::vector<FenceEvent> events = plain_events(answer);
+  EXPECT_FALSE(events[2].later_success);
+  EXPECT_THAT(history_line(events[4]), testing::EndsWith("(a later attempt from n1 succeeded)"));
+  EXPECT_THAT(history_line(events[5]), testing::StartsWith("reboot of n2 cancelled:"));
+  EXPECT_THAT(history_line(events[7]), testing::EndsWith("(n2 was later confirmed to be off)"));
+}
+
+TEST(FenceEventsTest, ANodeThatWasFencedWhileItRanHasNotFlapped) {
+  const WallTime now{Seconds(130)};
+  FenceEvent event{.target = "n3", .action = "reboot", .succeeded = true, .completed = 100};
+  EXPECT_EQ(unexplained_departures({event}, "n3", 1, now), 1U);
+  event.cause.kind = FenceCause::Kind::kNodeLost;
+  EXPECT_EQ(unexplained_departures({event}, "n3", 1, now), 1U);
+  event.cause = {FenceCause::Kind::kStopFailed, "fs"};
+  EXPECT_EQ(unexplained_departures({event}, "n3", 1, now), 0U);
+  EXPECT_EQ(unexplained_departures({event}, "n3", 2, now), 1U);
+  EXPECT_EQ(unexplained_departures({event}, "n2", 1, now), 1U);
+  EXPECT_EQ(unexplained_departures({event}, "n3", 1, now + Seconds(60)), 1U);
+}
 
 TEST(FenceEventsTest, HealthNeverAdvisesToConfirmAMember) {
   FenceEvent event{"n1",  "reboot", "", "", "controller on n2", "n1 was missed and is a member again",
                    false, 100};
+  event.withdrawn = true;
   ClusterInfo info;
   info.nodes.push_back({.id = 1, .name = "n1", .member = true});
   EXPECT_TRUE(history_findings({event}, info).empty());
   event.failed_attempts = {"level 1 device bmc failed"};
   EXPECT_EQ(history_findings({event}, info).at(0).grade, Finding::Grade::kNote);
 
-  event.reason = "timed out";
+  event.withdrawn = false;
   EXPECT_EQ(history_findings({event}, info).at(0).grade, Finding::Grade::kWrong);
   EXPECT_EQ(history_findings({event}, info).at(0).remedy.find("--confirm"), std::string::npos);
   info.nodes[0].member = false;
@@ -28,7 +104,8 @@ FenceEvent waiting_for_head_start() {
           .origin = "controller on n2",
           .wait = FenceWait::kHeadStart,
           .time_left = Milliseconds(3200),
-          .since = 100};
+          .since = 100,
+          .requester = {.program = "controller", .node = "n2"}};
 }
 
 TEST(FenceEventsTest, AWaitingRequestShowsItsReasonAndTimeLeft) {

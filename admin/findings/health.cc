@@ -273,7 +273,7 @@ void Checks::check_nodes() {
     } else if (!node.member) {
       wrong(absent, fmt::format("{} {}", name, absence(node)),
             "start it (crm cluster start there), or look at the links to it");
-    } else if (seen != nullptr && seen->flaps > 0) {
+    } else if (seen != nullptr && unexplained_departures(in_.fencing, node.name, seen->flaps, in_.now) > 0) {
       note(fmt::format("{} left {} recently", name, times_text(seen->flaps)),
            "look at its links, load and log");
     }

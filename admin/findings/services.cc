@@ -3,7 +3,6 @@
 #include <fmt/ranges.h>
 
 #include "admin/findings/outage_words.h"
-#include "admin/session/daemon_words.h"
 #include "base/shell_quoted.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/service_review.h"
@@ -53,7 +52,7 @@ std::vector<pengine::FencingRecord> fencing_records(const std::vector<FenceEvent
   using enum pengine::FencingRecord::State;
   std::vector<pengine::FencingRecord> records;
   for (const FenceEvent& event : events) {
-    if (event.called_off || was_withdrawn(event) || !event.instead_of.empty()) continue;
+    if (event.called_off || event.withdrawn || !event.instead_of.empty()) continue;
     records.push_back({event.target, event.action == "on",
                        event.pending()                      ? kPending
                        : event.succeeded && !event.survived ? kSucceeded

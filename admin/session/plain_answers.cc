@@ -1,6 +1,9 @@
 #include "admin/session/plain_answers.h"
 
+#include <map>
+
 #include "cib/document/member_release.h"
+#include "ipc/fence_cause.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::cli {
@@ -117,6 +120,39 @@ ClusterInfo plain_info(const ipc::Status& s) {
   return info;
 }
 
+namespace {
+
+// Release 0.2.0 has these facts only in the origin and the reason, and has no cause but a confirmation. No
+// other code reads the fencer's sentences. The fencer keeps them for as long as that release may be a member.
+void read_sentences(FenceEvent& event) {
+  const std::string &origin = event.origin, &reason = event.reason;
+  event.withdrawn |= reason.find(" is a member") != std::string::npos ||
+                     reason.find(" since it was asked") != std::string::npos;
+  if (reason.starts_with("manual confirmation by ")) {
+    event.cause.kind = FenceCause::Kind::kConfirmation;
+    event.requester = {.user = origin, .node = event.executed_by};
+  } else if (const std::size_t on = origin.rfind(" on "); on != std::string::npos) {
+    const std::size_t by = std::min(origin.find(" by "), on);
+    event.requester = {origin.substr(0, by), by + 4 < on ? origin.substr(by + 4, on - by - 4) : "",
+                       origin.substr(on + 4)};
+  }
+}
+
+// `events` are newest first.
+void note_later_successes(std::vector<FenceEvent>& events) {
+  std::map<std::pair<std::string, bool>, FenceEvent::LaterSuccess> successes;
+  for (FenceEvent& event : events) {
+    if (event.pending() || event.called_off || event.survived || !event.instead_of.empty()) continue;
+    const std::pair work(event.target, event.action == "on");
+    if (event.succeeded)
+      successes[work] = {event.executed_by, event.confirmed()};
+    else if (const auto later = successes.find(work); later != successes.end())
+      event.later_success = later->second;
+  }
+}
+
+}  // namespace
+
 std::vector<FenceEvent> plain_events(const ipc::Response& response) {
   std::vector<FenceEvent> events;
   for (const auto& f : response.fencing()) {
@@ -135,8 +171,15 @@ std::vector<FenceEvent> plain_events(const ipc::Response& response) {
                       Milliseconds(f.time_left_ms()),
                       f.since(),
                       f.instead_of()});
-    for (const auto& each : f.miswired()) events.back().miswired.push_back({each.node(), each.device()});
+    FenceEvent& event = events.back();
+    for (const auto& each : f.miswired()) event.miswired.push_back({each.node(), each.device()});
+    event.completed_ms = std::max(f.completed_ms(), f.completed() * 1000);
+    event.cause = ipc::from_message(f.cause());
+    event.requester = {f.requester().program(), f.requester().user(), f.requester().node()};
+    event.withdrawn = f.withdrawn() || f.called_off();
+    if (!f.has_cause()) read_sentences(event);
   }
+  note_later_successes(events);
   return events;
 }
 

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "ipc/fence_cause.h"
+
 namespace systole::crm {
 namespace {
 
@@ -53,7 +55,9 @@ RecordJson outage_json(const ipc::Availability::Outage& outage) {
           {"node", outage.node()},
           {"detail", outage.detail()},
           {"reason", outage.exit_reason()},
-          {"recovered_on", outage.recovered_on()}};
+          {"recovered_on", outage.recovered_on()},
+          {"fenced", outage.has_fencing()},
+          {"fence_cause", outage.fencing().cause().kind()}};
 }
 
 RecordJson resource_json(const ipc::Availability::Resource& resource) {
@@ -63,6 +67,7 @@ RecordJson resource_json(const ipc::Availability::Resource& resource) {
   return {{"id", resource.id()},
           {"kind", resource.kind()},
           {"parent", resource.parent()},
+          {"fence_device", resource.fence_device()},
           {"state", state_word(resource.state())},
           {"since", time_json(resource.since_ms())},
           {"availability", number_or_null(figures.availability)},
@@ -113,7 +118,14 @@ const char* state_word(ipc::Availability::State state) {
   }
 }
 
+std::string fenced_text(const std::string& node, const ipc::Availability::Fencing& fencing) {
+  return fmt::format("{} {} fenced{}", node, fencing.finished() ? "was" : "went down while it was being",
+                     because(ipc::from_message(fencing.cause())));
+}
+
 std::string cause_text(const ipc::Availability::Outage& outage) {
+  if (outage.has_fencing())
+    return fenced_text(outage.detail().empty() ? "a node" : "node " + outage.detail(), outage.fencing());
   const auto* wording = std::ranges::find(kCauseWordings, outage.cause(), &CauseWording::cause);
   if (wording == kCauseWordings.end()) return outage.cause();
   const bool detailed = !outage.detail().empty() && !wording->detailed.empty();
@@ -125,9 +137,8 @@ std::string cause_text(const ipc::Availability::Event& move) {
   if (move.cause() == "move")
     return (move.detail().empty() ? "an administrator" : move.detail()) + " moved it";
   ipc::Availability::Outage outage;
-  // The node was back before the recovery from its loss had come to rest.
-  const bool returned = move.cause() == "node-lost" && move.detail() == move.node();
-  outage.set_cause(returned ? "node-joined" : move.cause());
+  outage.set_cause(move.cause());
+  if (move.has_fencing()) *outage.mutable_fencing() = move.fencing();
   outage.set_node(move.cause_node().empty() ? move.from() : move.cause_node());
   outage.set_detail(move.detail());
   return cause_text(outage);

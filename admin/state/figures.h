@@ -23,6 +23,8 @@ Figures figures_of(const ipc::Availability::Resource& resource);
 const char* state_word(ipc::Availability::State state);           // "up", "never-started"
 std::string cause_text(const ipc::Availability::Outage& outage);  // "node n2 was lost"
 std::string cause_text(const ipc::Availability::Event& move);
+// "n3 was fenced because fs failed to stop"
+std::string fenced_text(const std::string& node, const ipc::Availability::Fencing& fencing);
 
 inline double in_seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
 nlohmann::ordered_json availability_json(const ipc::Availability& record);  // docs/reference/web-api.md

@@ -234,6 +234,18 @@ void hide_attributes(const AccessContext& context, const ipc::AttributeRequest& 
 }
 
 // Details name other resources, attributes and authors, and an exit reason may quote any parameter.
+void hide_resource(const std::set<std::string>& readable, ipc::FenceCause& cause) {
+  if (!readable.contains(cause.resource())) cause.clear_resource();
+}
+
+void hide_fence_causes(const AccessContext& context, ipc::Response& response) {
+  const cib::acl::Rights rights(context.permissions, context.document);
+  if (rights.may_always_read(context.document.root())) return;
+  const std::set<std::string> readable = readable_resources(rights, context.document);
+  for (ipc::FenceOutcome& event : *response.mutable_fencing())
+    if (event.has_cause()) hide_resource(readable, *event.mutable_cause());
+}
+
 void hide_availability(const AccessContext& context, ipc::Availability& answer) {
   const cib::acl::Rights rights(context.permissions, context.document);
   if (rights.may_always_read(context.document.root())) return;
@@ -242,7 +254,11 @@ void hide_availability(const AccessContext& context, ipc::Availability& answer) 
     const auto hidden = [&](const auto& element) { return !readable.contains(std::invoke(id_of, element)); };
     list.erase(std::remove_if(list.begin(), list.end(), hidden), list.end());
   };
-  const auto hide_details = [](auto& element) {
+  const auto hide_cause = [&readable](auto& element) {
+    if (element.has_fencing()) hide_resource(readable, *element.mutable_fencing()->mutable_cause());
+  };
+  const auto hide_details = [&hide_cause](auto& element) {
+    hide_cause(element);
     element.clear_detail();
     element.clear_exit_reason();
   };
@@ -253,6 +269,7 @@ void hide_availability(const AccessContext& context, ipc::Availability& answer) 
   const bool reads_status = rights.of(context.document.section("status")).read,
              reads_authors = rights.of(context.document.root()).read;
   for (ipc::Availability::ClusterEvent& event : std::exchange(*answer.mutable_cluster_events(), {})) {
+    hide_cause(event);
     if (event.kind() == ipc::Availability::ClusterEvent::CLEANUP && !reads_authors) event.clear_by();
     if (reads_status && (event.resource().empty() || readable.contains(event.resource())))
       *answer.add_cluster_events() = std::move(event);
@@ -303,6 +320,7 @@ void hide_unreadable(const AccessContext& context, const ipc::Request& request, 
         cib::acl::has_partial_view(context.permissions, context.document));
   }
   if (response.has_availability()) return hide_availability(context, *response.mutable_availability());
+  if (!response.fencing().empty()) return hide_fence_causes(context, response);
   const bool lists_devices = request.has_fence() && request.fence().kind() == ipc::FenceRequest::DEVICES;
   if (!lists_devices && response.journal().empty() && response.status().warnings().empty()) return;
   const cib::acl::Rights rights(context.permissions, context.document);

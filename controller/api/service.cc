@@ -62,9 +62,12 @@ void Service::State::tell(Wanted wanted, Fill fill) {
       const EventRights rights = restricts(s.caller) ? s.rights : EventRights{true, true, true};
       if (!(wanted == &Subscriber::fencing ? rights.fencing : rights.changes)) continue;
       std::string withheld;
-      if (!rights.patches) withheld.swap(*event.mutable_text());
+      std::string* secret = event.mutable_text();
+      if (!event.fencing().empty() && event.fencing(0).has_cause())
+        secret = event.mutable_fencing(0)->mutable_cause()->mutable_resource();
+      if (!rights.patches) withheld.swap(*secret);
       send(connection, event);
-      if (!rights.patches) withheld.swap(*event.mutable_text());
+      if (!rights.patches) withheld.swap(*secret);
     }
   }
 }

@@ -6,6 +6,15 @@
 #include "controller/records/remote_states.h"
 
 namespace systole::controller {
+namespace {
+
+FenceCause::Kind requested_cause(const ipc::FenceRequest& body, const std::string& client) {
+  if (client == "dlm_stonith") return FenceCause::Kind::kLockManager;
+  if (body.test()) return FenceCause::Kind::kTest;
+  return body.by_person() ? FenceCause::Kind::kAdministrator : FenceCause::Kind::kProgram;
+}
+
+}  // namespace
 
 void Service::State::agent(const ipc::AgentRequest& body, const Reply& reply) {
   Response response;
@@ -131,9 +140,10 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
                                               : node.fencer().registry().timeout;
       request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
       // Scripts know the requests of the administrator's tools as stonith_admin's.
-      request.origin = fmt::format(
-          "{} by {} on {}", client == "systole-web" || client == "dlm_stonith" ? client : "stonith_admin",
-          user, node.name());
+      request.requester = {client == "systole-web" || client == "dlm_stonith" ? client : "stonith_admin",
+                           user, node.name()};
+      request.origin = origin_text(request.requester);
+      request.cause.kind = requested_cause(body, client);
       request.by_administrator = body.by_person();
       reply.arm();
       const bool test = body.test() && request.action != "on";

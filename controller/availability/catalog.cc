@@ -1,5 +1,6 @@
 #include "controller/availability/catalog.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/text.h"
@@ -39,6 +40,11 @@ class Catalog::Reader {
     item.maintenance = cib::is_true(meta.get("maintenance"));
     item.cloned |= clone || name == "bundle";
     item.needs_promotion |= clone && promotes(element, meta);
+    const std::vector<pugi::xml_node> primitives = cib::primitives_in(element);
+    item.fence_device =
+        !primitives.empty() && std::ranges::all_of(primitives, [this](pugi::xml_node primitive) {
+          return cib::agent_part(document_, primitive, "class") == "stonith";
+        });
     item.kind = !clone ? name : item.needs_promotion ? "promotable" : "clone";
     if (!catalog_.index_.emplace(item.id, catalog_.items_.size()).second) return;
     catalog_.items_.push_back(item);

@@ -16,6 +16,7 @@ struct Item {
   std::string family;                // The same for all that containers, orders and colocations connect.
   bool cloned = false;               // It may run on several nodes, or is in a container that may.
   bool needs_promotion = false;      // Only a promoted instance provides the service.
+  bool fence_device = false;         // It is one, or a container that holds nothing else.
   bool disabled = false, maintenance = false;
 
   bool has_one_place() const { return !cloned || needs_promotion; }

@@ -24,8 +24,10 @@ Entry cluster_entry(std::string series, ClusterEvent::Kind kind, const std::stri
 
 }  // namespace
 
-Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition) {
-  return cluster_entry(node.empty() ? "#quorum" : "#node " + node, kind, node, partition, "");
+Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition,
+                       const std::optional<Fencing>& fencing) {
+  return cluster_entry(node.empty() ? "#quorum" : "#node " + node, kind, node, partition,
+                       stored_form(fencing));
 }
 
 Entry cleanup_entry(const std::string& resource, const std::string& node, const std::string& author) {
@@ -40,7 +42,8 @@ std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
   event.set_kind(static_cast<ClusterEvent::Kind>(cause - kClusterCauses.begin()));
   event.set_node(entry.node);
   event.set_by(entry.detail);
-  event.set_resource(entry.exit_reason);
+  if (event.kind() == ClusterEvent::CLEANUP) event.set_resource(entry.exit_reason);
+  if (auto fencing = fencing_of(entry)) *event.mutable_fencing() = std::move(*fencing);
   return event;
 }
 

@@ -5,15 +5,15 @@
 #pragma once
 
 #include <optional>
-#include "controller/availability/record.h"
-#include "ipc/systole.pb.h"
+#include "controller/availability/fenced_nodes.h"
 
 namespace systole::controller::availability {
 
 using ClusterEvent = ipc::Availability::ClusterEvent;
 
 // `node` is empty for a change of quorum. `partition` names the members that saw it.
-Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition);
+Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition,
+                       const std::optional<Fencing>& fencing = {});
 Entry cleanup_entry(const std::string& resource, const std::string& node, const std::string& author);
 
 // Without its time. Nothing for a resource's entry, or for a kind that a later release has written.

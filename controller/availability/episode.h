@@ -17,7 +17,9 @@ class Episode {
   static constexpr std::int64_t kPatienceMs = 60'000;  // For its first action.
   static constexpr std::int64_t kBusyMs = 1'800'000;   // For an action's result.
 
-  void note(std::int64_t now, Trigger trigger, const char* cause, const std::string& detail);
+  // `fencing`: of a node's loss, in its stored form.
+  void note(std::int64_t now, Trigger trigger, const char* cause, const std::string& detail,
+            const std::string& fencing = "");
   // `busy`: actions or fencing are still under way.
   void acted(std::int64_t now, bool busy);
   void disturbed(const Item& item) { disturbed_.emplace(item.family, item.id); }
@@ -35,7 +37,7 @@ class Episode {
   void end_after(std::int64_t now, std::int64_t rest);
 
   std::optional<Trigger> trigger_;
-  std::string cause_, detail_;
+  std::string cause_, detail_, fencing_;
   std::set<std::pair<std::string, std::string>> disturbed_;  // Family and id of what failed or was lost.
   std::optional<Join> outweighed_join_;  // It begins the next episode, because what it causes may come late.
   std::int64_t last_ = 0;

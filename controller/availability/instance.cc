@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include "base/ocf.h"
+#include "pengine/observed/history.h"
 
 namespace systole::controller::availability {
 namespace {
@@ -53,6 +54,7 @@ Recorded read_operation(pugi::xml_node lrm_rsc_op) {
   op.rc = lrm_rsc_op.attribute("rc-code").as_int();
   op.status = lrm_rsc_op.attribute("op-status").as_int();
   op.exit_reason = lrm_rsc_op.attribute("exit-reason").value();
+  op.interrupted = lrm_rsc_op.attribute(pengine::engine::kInterrupted).value();
   op.changed = lrm_rsc_op.attribute("last-rc-change").as_llong();
   return op;
 }
@@ -62,6 +64,7 @@ bool is_failure(const Recorded& op) {
 }
 
 std::string describe_failure(const Recorded& op) {
+  if (!op.interrupted.empty()) return op.interrupted + ": interrupted";
   if (has_status(op, lrmd::OpStatus::kTimedOut)) return op.task + ": timed out";
   if (op.rc < 0 || op.rc > ocf::kFailedPromoted) return fmt::format("{}: exit code {}", op.task, op.rc);
   return fmt::format("{}: {}", op.task, op.rc == ocf::kOk ? "running" : ocf_text(op.rc));

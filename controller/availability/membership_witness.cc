@@ -32,7 +32,7 @@ bool has_shut_down(pugi::xml_node state) {
 
 }  // namespace
 
-std::vector<MembershipWitness::Seen> MembershipWitness::look(Node& node) {
+std::vector<MembershipWitness::Seen> MembershipWitness::look(Node& node, const FencedNodes& fenced) {
   const std::vector<NodeLife> before = std::exchange(members_, node.view().members);
   const bool had_quorum = std::exchange(quorate_, node.quorum().quorate);
   was_ever_quorate_ |= had_quorum;
@@ -45,10 +45,13 @@ std::vector<MembershipWitness::Seen> MembershipWitness::look(Node& node) {
   for (const NodeLife& member : before) {
     if (std::ranges::count(stayed, member) > 0) continue;
     const std::string name = member_name(node, member.node);
-    if (has_shut_down(node_state(node.cib().document(), member.node)))
+    const std::optional<Fencing> fencing = fenced.of(name);
+    if (fencing && fencing->finished)  // It is told after the fencing that has caused it.
+      seen.push_back({membership_entry(ClusterEvent::NODE_LOST, name, partition, fencing)});
+    else if (has_shut_down(node_state(node.cib().document(), member.node)))
       seen.push_back({membership_entry(ClusterEvent::NODE_LEFT, name, partition)});
     else if (quorate_)
-      seen.push_back({membership_entry(ClusterEvent::NODE_LOST, name, partition), member.node});
+      seen.push_back({membership_entry(ClusterEvent::NODE_LOST, name, partition, fencing), member.node});
   }
   for (const NodeLife& member : members_)
     if (had_quorum && std::ranges::count(stayed, member) == 0)

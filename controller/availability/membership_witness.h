@@ -17,7 +17,7 @@ class MembershipWitness {
   };
 
   // What has changed since the last call.
-  std::vector<Seen> look(Node& node);
+  std::vector<Seen> look(Node& node, const FencedNodes& fenced);
 
  private:
   std::vector<NodeLife> members_;

@@ -192,6 +192,17 @@ TEST_F(AvailabilitySummary, BadRequestsAreRefused) {
   EXPECT_EQ(ask(kEpoch + 2, kEpoch + 1).error().code, Errc::kInvalidArgument);
 }
 
+TEST(AvailabilityRecord, ALossThatTheLastReleaseRecordedIsGivenNoFencing) {
+  const auto stored =
+      read_file("availability",
+                to_bytes(fixtures::read_file(SYSTOLE_SOURCE_DIR "/tests/fixtures/893dac9d/availability")));
+  ASSERT_TRUE(stored);
+  EXPECT_EQ(stored->damaged_bytes, 0U);
+  const std::vector<Entry> entries = stored->record.everything().entries;
+  EXPECT_GE(std::ranges::count(entries, std::string(causes::kNodeLost), &Entry::cause), 3);
+  for (const Entry& entry : entries) EXPECT_FALSE(fencing_of(entry)) << entry.resource;
+}
+
 TEST(AvailabilityRecord, ClusterEventsFitIntoTheFileOfAnEarlierRelease) {
   Bytes content = to_bytes(fixtures::read_file(SYSTOLE_SOURCE_DIR "/tests/fixtures/33fda857/availability"));
   const Bytes added = file_frames({{cleanup_entry("app", "", "alice@n1")}, {}});

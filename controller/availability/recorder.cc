@@ -32,6 +32,10 @@ Recorder::Recorder(Ports ports, Logger log, Node& node, Save save)
   node.on_view([this](const membership::View& view) { on_view(view); });
   node.on_change([this](const cib::Change& change) { on_change(change); });
   node.on_shared([this](NodeId sender, ByteView message) { on_message(sender, message); });
+  node.on_fence_order(
+      [this](const stonith::Request& request) { fenced_.on_order(request, is_running(request)); });
+  node.on_fencing(
+      [this](const stonith::Outcome& outcome) { fenced_.on_outcome(outcome, is_running(outcome.request)); });
   node.on_view_end([this] { last_alive_.on_view_end(ports_.clock->now()); });
   node.on_silence([this](const membership::Silence& silence) {
     last_alive_.on_silence(silence, node_.config().totem, ports_.clock->now());
@@ -101,6 +105,11 @@ void Recorder::tick() {
 
 // --- Watching ---------------------------------------------------------------------------------------------
 
+bool Recorder::is_running(const stonith::Request& request) const {
+  if (node_.config().find(request.target) == nullptr) return request.cause.hits_running_node();
+  return std::ranges::count(members_, request.life) > 0;
+}
+
 // Without quorum another partition may run the resources, unless all other nodes were seen to go down.
 bool Recorder::may_watch(bool already) const {
   const cib::Document& document = node_.cib().document();
@@ -122,6 +131,7 @@ void Recorder::on_view(const membership::View& view) {
   if (!may_watch(tracker_.has_value())) end_watch(whole_until);
   recorder_.reset();
   if (tracker_) tracker_->on_view(view, monotonic_ms());
+  fenced_.on_view(view);
   last_alive_.on_view_begin();
   exchange_ = {};
   greeted_as_watching_.reset();
@@ -171,7 +181,8 @@ void Recorder::begin_watch() {
                       [this](const Entry& entry) {
                         unwritten_.push_back(entry);
                         write_soon();
-                      }},
+                      },
+                      [this](const std::string& node) { return fenced_.of(node); }},
       node_.view(), watched_since_);
 }
 
@@ -272,7 +283,7 @@ void Recorder::note(Entry event, std::int64_t at) {
 }
 
 void Recorder::note_membership() {
-  for (MembershipWitness::Seen& seen : witness_.look(node_))
+  for (MembershipWitness::Seen& seen : witness_.look(node_, fenced_))
     note(std::move(seen.entry), seen.lost ? last_alive(*seen.lost) : monotonic_ms());
 }
 

@@ -47,6 +47,7 @@ class Recorder {
   void on_batch(NodeId sender, Message kind, const Batch& batch);
   void tick();
 
+  bool is_running(const stonith::Request& request) const;
   bool may_watch(bool already) const;
   void review();
   void begin_watch();
@@ -81,6 +82,7 @@ class Recorder {
   std::optional<std::int64_t> shift_;  // Record time minus monotonic time, as the recorder has it.
   LastAlive last_alive_;
   MembershipWitness witness_;
+  FencedNodes fenced_;
   std::vector<NodeLife> members_;
 
   // Of this view.

@@ -92,6 +92,31 @@ TEST_F(AvailabilityRecorder, AnotherNodeTakesOverWithoutAGapAndTheLostOneCatches
   EXPECT_GE(r.outages(0).down_ms(), 4000);
 }
 
+TEST_F(AvailabilityRecorder, ANodeThatWasFencedWhileItRanIsToldFromALostOne) {
+  start();
+  cluster.node("n2").fencer().fence(
+      {.target = "n1", .action = "off", .cause = {FenceCause::Kind::kAdministrator}},
+      [this](const stonith::Outcome&) { machines["n1"].timers->end(); });
+  pass(20);
+  boot("n1");
+  pass(15);
+  crash("n3");
+  pass(20);
+  ipc::AvailabilityRequest request;
+  request.add_resources("r");
+  request.set_most_outages(10);
+  request.set_most_events(10);
+  const ipc::Availability answer = *machines.at("n2").recorder->answer(request);
+  const auto& outage = *answer.resources(0).outages().rbegin();
+  EXPECT_EQ(outage.cause(), "node-lost");
+  EXPECT_EQ(outage.fencing().cause().kind(), "administrator");
+  EXPECT_EQ(outage.exit_reason(), "");
+  std::map<std::string, std::string> losses;
+  for (const auto& event : answer.cluster_events())
+    if (event.kind() == ClusterEvent::NODE_LOST) losses[event.node()] = event.fencing().cause().kind();
+  EXPECT_EQ(losses, (std::map<std::string, std::string>{{"n1", "administrator"}, {"n3", ""}}));
+}
+
 TEST_F(AvailabilityRecorder, TheTimeInWhichNoNodeRanIsUnknownAndALostDiskIsRefilled) {
   start();
   for (const char* name : {"n1", "n2", "n3"}) crash(name);

@@ -89,6 +89,14 @@ Answer::State answer_state(State state) {
   }
 }
 
+// `Listed` is an outage or an event.
+template <typename Listed>
+void set_cause(const Entry& entry, Listed& listed) {
+  listed.set_cause(entry.cause);
+  listed.set_detail(entry.detail);
+  if (auto fencing = fencing_of(entry)) *listed.mutable_fencing() = std::move(*fencing);
+}
+
 // Adds up one resource's entries, oldest first. An outage goes on across time in which nothing is known.
 class ResourceSum {
  public:
@@ -144,10 +152,9 @@ class ResourceSum {
     listed.set_down_ms(outage.down);
     listed.set_unknown_ms(outage.unknown);
     listed.set_planned(outage.first->state == State::kPlanned);
-    listed.set_cause(outage.first->cause);
+    set_cause(*outage.first, listed);
     listed.set_node(outage.first->node);
-    listed.set_detail(outage.first->detail);
-    listed.set_exit_reason(outage.first->exit_reason);
+    if (!listed.has_fencing()) listed.set_exit_reason(outage.first->exit_reason);
     if (outage.following == nullptr) return;
     listed.set_end_ms(period_.coverage.to_unix(outage.following->at));
     if (outage.following->state == State::kUp) listed.set_recovered_on(outage.following->node);
@@ -208,13 +215,14 @@ void list_events(const Record& record, const Period& period, std::size_t most, A
     event.set_at_ms(period.coverage.to_unix(happening.entry->at));
     event.set_resource(happening.entry->resource);
     event.set_node(happening.entry->node);
-    event.set_detail(happening.entry->detail);
-    event.set_exit_reason(happening.entry->exit_reason);
-    if (happening.left != nullptr) event.set_from(happening.left->node);
-    if (happening.outage == nullptr) continue;
-    event.set_cause(happening.outage->cause);
-    event.set_detail(happening.outage->detail);
-    event.set_cause_node(happening.outage->node);
+    if (happening.left == nullptr) {
+      event.set_detail(happening.entry->detail);
+      event.set_exit_reason(happening.entry->exit_reason);
+      continue;
+    }
+    event.set_from(happening.left->node);
+    set_cause(happening.outage != nullptr ? *happening.outage : *happening.entry, event);
+    if (happening.outage != nullptr) event.set_cause_node(happening.outage->node);
   }
 }
 
@@ -244,6 +252,7 @@ Result<void> list_resources(const Record& record, const Catalog& catalog,
     resource.set_id(item.id);
     resource.set_kind(item.kind);
     resource.set_parent(item.parent);
+    resource.set_fence_device(item.fence_device);
   }
   for (const auto& [id, series] : record.states())
     if (catalog.find(id) == nullptr && (all || wanted.contains(id))) answer.add_resources()->set_id(id);

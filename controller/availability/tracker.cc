@@ -154,6 +154,11 @@ void Tracker::on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::i
     inputs_.observed(event);
     episode_.note(now, Trigger::kFailure, causes::kDependency, key);
   }
+  if (op.task == "migrate_to" && !before.busy) {
+    Entry migration = explain_stop(place, now);
+    migration.node = name_of(place.first);
+    primitives_[key].migration = std::move(migration);
+  }
   set(place, next, now, [&] {
     if (is_failure(op)) return failure_of(op);
     if (op.task != "monitor") return explain_stop(place, now);
@@ -195,27 +200,26 @@ void Tracker::on_view(const membership::View& view, std::int64_t now) {
 void Tracker::on_departure(NodeId node, std::int64_t now, std::int64_t last_alive) {
   const pugi::xml_node state = state_of(inputs_.document(), node);
   const bool clean = has_value(state, "expected", "down");
+  const Entry reason = clean ? planned(causes::kShutdown, name_of(node)) : loss_of(node);
   if (has_value(state, "crmd", "online"))  // Otherwise it has been fenced, or went earlier.
     episode_.note(now, clean ? Trigger::kAdministrator : Trigger::kNodeLoss,
-                  clean ? causes::kShutdown : causes::kNodeLost, name_of(node));
+                  clean ? causes::kShutdown : causes::kNodeLost, name_of(node), reason.exit_reason);
   const Phase absent = clean ? Phase::kLeft : Phase::kLost;
   // Without fencing the cluster takes a lost node for dead.
   const bool may_run = clean || settings_.fencing;
-  replace_instances(
-      node, clean ? now : last_alive,
-      clean ? planned(causes::kShutdown, name_of(node)) : unplanned(causes::kNodeLost, name_of(node)),
-      [&](Instance instance) {
-        const bool runs = may_run && instance.phase == Phase::kRunning;
-        return runs ? Instance{absent, instance.promoted, !clean} : Instance{};
-      });
+  replace_instances(node, clean ? now : last_alive, reason, [&](Instance instance) {
+    const bool runs = may_run && instance.phase == Phase::kRunning;
+    return runs ? Instance{absent, instance.promoted, !clean} : Instance{};
+  });
   episode_.acted(now, !busy_.empty());
 }
 
 void Tracker::on_fenced(NodeId node, std::int64_t now) {
   const bool member = std::ranges::count(members_, node, &NodeLife::node) > 0;
-  if (member) episode_.note(now, Trigger::kNodeLoss, causes::kNodeLost, name_of(node));
-  replace_instances(node, member ? inputs_.last_alive(node) : now,
-                    unplanned(causes::kNodeLost, name_of(node)), [](Instance) { return Instance{}; });
+  const Entry reason = loss_of(node);
+  if (member) episode_.note(now, Trigger::kNodeLoss, causes::kNodeLost, name_of(node), reason.exit_reason);
+  replace_instances(node, member ? inputs_.last_alive(node) : now, reason,
+                    [](Instance) { return Instance{}; });
   episode_.acted(now, !busy_.empty());
 }
 
@@ -232,9 +236,10 @@ void Tracker::replace_instances(NodeId node, std::int64_t at, const Entry& reaso
     if (item != nullptr && reason.state == State::kUnplanned) episode_.disturbed(*item);
     Primitive& primitive = primitives_[key_of(place.second)];
     if (instance.busy && reason.state == State::kUnplanned && primitive.reason &&
-        primitive.reason->state == State::kPlanned)
-      primitive.reason =
-          Entry{.state = reason.state, .cause = reason.cause, .node = name_of(node), .detail = reason.detail};
+        primitive.reason->state == State::kPlanned) {
+      primitive.reason = reason;
+      primitive.reason->node = name_of(node);
+    }
     set(place, next(instance), at, [&reason] { return reason; });
   }
 }
@@ -326,6 +331,12 @@ void Tracker::set(const Place& place, Instance next, std::int64_t at, const Expl
   if (const Item* item = catalog_.find(key)) report(*item, at);
 }
 
+Entry Tracker::loss_of(NodeId node) const {
+  Entry loss = unplanned(causes::kNodeLost, name_of(node));
+  loss.exit_reason = stored_form(inputs_.fencing(loss.detail));
+  return loss;
+}
+
 Entry Tracker::explain_stop(const Place& place, std::int64_t now) {
   update_catalog();
   const Item* item = catalog_.owner_of(place.second);
@@ -355,6 +366,9 @@ Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
                       .cause = causes::kNodeLost,
                       .node = name_of(place.first),
                       .detail = name_of(place.first)};
+      if (primitive.reason && primitive.reason->cause == causes::kNodeLost &&
+          primitive.reason->node == unknown->node)
+        unknown->exit_reason = primitive.reason->exit_reason;
     }
   }
   return up ? *up : unknown ? *unknown : judge_down(item, primitive);
@@ -379,8 +393,15 @@ Entry Tracker::judge_down(const Item& item, const Primitive& primitive) const {
 void Tracker::report(const Item& item, std::int64_t at) {
   Primitive& primitive = primitives_[item.id];
   Entry entry = judge(item, primitive);
-  if (entry.state == State::kUp) primitive.reason.reset();
+  if (entry.state == State::kUp)
+    primitive.reason.reset();
+  else
+    primitive.migration.reset();
   if (entry.cause == causes::kStopped) primitive.reason = entry;
+  // A live migration has no outage that could keep its cause.
+  if (const auto& migration = primitive.migration; migration && migration->node != entry.node)
+    std::tie(entry.cause, entry.detail, entry.exit_reason) =
+        std::tie(migration->cause, migration->detail, migration->exit_reason);
   const std::optional<Entry>& last = primitive.reported;
   if (last &&
       std::tie(last->state, last->cause, last->node) == std::tie(entry.state, entry.cause, entry.node))

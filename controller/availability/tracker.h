@@ -12,6 +12,7 @@
 #include "base/local_time.h"
 #include "cib/replica/replica.h"
 #include "controller/availability/episode.h"
+#include "controller/availability/fenced_nodes.h"
 #include "controller/availability/instance.h"
 
 namespace systole::controller::availability {
@@ -23,6 +24,7 @@ class Tracker {
     std::function<LocalTime()> local_time;           // For rules.
     std::function<std::int64_t(NodeId)> last_alive;  // Of a member that has gone.
     std::function<void(const Entry&)> observed;
+    std::function<std::optional<Fencing>(const std::string& node)> fencing;  // FencedNodes::of()
   };
 
   // Reads the whole CIB, and reports the state of every primitive.
@@ -44,6 +46,7 @@ class Tracker {
     std::map<Place, Instance> instances;  // All but the stopped ones.
     std::vector<NodeId> probed;           // Ascending.
     std::optional<Entry> reason;          // Why it is down.
+    std::optional<Entry> migration;  // Why it last began to migrate, and from where. Only while it is up.
     std::optional<Entry> reported;
     std::int64_t changed = 0, served_until = 0;
   };
@@ -68,6 +71,7 @@ class Tracker {
   std::string name_of(NodeId node) const;
   void mark_probed(const Place& place);
   void set(const Place& place, Instance next, std::int64_t at, const Explain& explain);
+  Entry loss_of(NodeId node) const;
   Entry explain_stop(const Place& place, std::int64_t now);
   Settings read_settings() const;
   Entry judge(const Item& item, const Primitive& primitive) const;

@@ -33,7 +33,8 @@ class AvailabilityTracker : public testing::Test {
   void watch() {
     tracker.emplace(Tracker::Inputs{[this]() -> const cib::Document& { return document; },
                                     [] { return LocalTime(); }, [this](NodeId) { return now - 3000; },
-                                    [this](const Entry& entry) { seen.push_back(entry); }},
+                                    [this](const Entry& entry) { seen.push_back(entry); },
+                                    [this](const std::string& node) { return fenced.of(node); }},
                     view, now);
   }
 
@@ -124,6 +125,7 @@ class AvailabilityTracker : public testing::Test {
   membership::View view;
   std::optional<Tracker> tracker;
   std::vector<Entry> seen;
+  FencedNodes fenced;
   Record record;
   std::int64_t now = 0;
   int calls = 0;
@@ -133,7 +135,7 @@ TEST(AvailabilityEpisode, AJoinDuringARecoveryExplainsALaterStop) {
   Episode episode;
   episode.note(0, Episode::Trigger::kNodeLoss, causes::kNodeLost, "n3");
   episode.acted(100, false);
-  episode.note(1000, Episode::Trigger::kJoin, causes::kNodeJoined, "n3");
+  episode.note(1000, Episode::Trigger::kJoin, causes::kNodeJoined, "n2");
   EXPECT_EQ(episode.explain(1500, {}).cause, causes::kNodeLost);
   Episode disconnected = episode;
   disconnected.note(5000, Episode::Trigger::kAttribute, causes::kAttribute, "pingd");
@@ -141,6 +143,42 @@ TEST(AvailabilityEpisode, AJoinDuringARecoveryExplainsALaterStop) {
   EXPECT_EQ(episode.explain(5000, {}).cause, causes::kNodeJoined);
   episode.acted(5000, false);
   EXPECT_EQ(episode.explain(9000, {}).cause, causes::kScheduler);
+}
+
+TEST(AvailabilityEpisode, AStopAfterTheLostNodeIsBackIsDueToItsReturn) {
+  Episode episode;
+  episode.note(0, Episode::Trigger::kNodeLoss, causes::kNodeLost, "n3");
+  episode.acted(100, false);
+  episode.note(1000, Episode::Trigger::kJoin, causes::kNodeJoined, "n3");
+  EXPECT_EQ(episode.explain(1500, {}),
+            (Entry{.state = State::kPlanned, .cause = causes::kNodeJoined, .detail = "n3"}));
+}
+
+TEST_F(AvailabilityTracker, AnOutageKeepsTheFencingThatItsNodeDiedOf) {
+  begin(tracked_primitive("a") + tracked_primitive("b"));
+  run(1, "a", "start");
+  run(2, "b", "start");
+  const FenceCause cause{FenceCause::Kind::kOperationFailed, "fs", "monitor"};
+  fenced.on_order({.target = "n1", .cause = cause}, true);
+  fenced.on_order({.target = "n2", .cause = cause}, true);
+  fenced.on_outcome({.request = {.target = "n2", .cause = cause}, .succeeded = false}, true);
+  for (const unsigned node : {1U, 2U}) {
+    lose(node);
+    fence(node);
+  }
+  EXPECT_EQ(record.latest("a")->state, State::kUnplanned);
+  EXPECT_EQ(record.latest("a")->exit_reason, "being-fenced operation-failed fs monitor");
+  EXPECT_EQ(fencing_of(*record.latest("a")).value().cause().operation(), "monitor");
+  EXPECT_FALSE(fencing_of(*record.latest("b"))) << "its fencing had failed before it was lost";
+}
+
+TEST_F(AvailabilityTracker, AFencingDeviceIsToldFromAService) {
+  begin(
+      "<clone id='c'><primitive id='bmc' class='stonith' type='fence_test'/></clone><group id='g'>"
+      "<primitive id='pdu' class='stonith' type='fence_test'/>" +
+      tracked_primitive("a") + "</group>");
+  for (const Item& item : tracker->catalog().items())
+    EXPECT_EQ(item.fence_device, item.id != "g" && item.id != "a") << item.id;
 }
 
 TEST_F(AvailabilityTracker, AGroupIsDownFromAMembersFailureUntilItsLastMemberRunsAgain) {
@@ -222,13 +260,14 @@ TEST_F(AvailabilityTracker, APromotableCloneIsUpWhileAnInstanceIsPromoted) {
   EXPECT_EQ(story("m"), "6 up n1, 8 planned standby n1, 11 up n2, 12 unplanned failure n2");
 }
 
-TEST_F(AvailabilityTracker, ALiveMigrationIsNoOutage) {
+TEST_F(AvailabilityTracker, ALiveMigrationIsNoOutageAndKeepsItsCause) {
   begin(tracked_primitive("vm"));
   run(1, "vm", "start");
+  attribute(1, "standby", "on");
   run(1, "vm", "migrate_to");
   run(2, "vm", "migrate_from");
   run(1, "vm", "stop");
-  EXPECT_EQ(story("vm"), "2 up n1, 7 up n2");
+  EXPECT_EQ(story("vm"), "2 up n1, 7 up standby n2");
 }
 
 TEST_F(AvailabilityTracker, MaintenanceIsUnknownAStopIsPlannedAndDeletionEndsTheRecord) {

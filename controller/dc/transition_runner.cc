@@ -271,8 +271,7 @@ void TransitionRunner::dispatch_fencing(int index) {
   if (const auto* node = config_.find(action.node)) life.node = node->id;
   const auto* self = config_.find(self_);
   stonith::Request request =
-      fencing_request(action, life, transition_->graph(),
-                      fmt::format("controller on {}", self != nullptr ? self->name : "?"));
+      fencing_request(action, life, transition_->graph(), self != nullptr ? self->name : "?");
   // Confirmed down since the plan was made: somebody may be at work on it.
   if (request.action != "on" && !needs_confirmation(replica_.document(), life, action.node)) {
     transition_->confirm(index, true);
@@ -283,7 +282,8 @@ void TransitionRunner::dispatch_fencing(int index) {
                      std::chrono::ceil<Milliseconds>(wait->second.until - ports_.clock->now())};
     wait->second.fencing = index;
   } else {
-    log_.about(request.target).warning("fencing {} ({})", request.target, request.action);
+    log_.about(request.target)
+        .warning("fencing {} ({}){}", request.target, request.action, because(request.cause));
   }
   effects_.fence(std::move(request), [this, alive = alive_.watch(), index,
                                       id = transition_->id()](const stonith::Outcome& outcome) {
@@ -303,22 +303,25 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
     return confirm(index, true);
   }
   const std::string& target = outcome.request.target;
+  // The fencer has logged why a request was called off, and that is no failure to report.
   const char* undone = outcome.request.action == "on" ? "unfenced" : "fenced";
   const unsigned failures = fencing_.failed(target);
   const auto most =
       parse_number(property(replica_.document(), "stonith-max-attempts", effects_.local_now()).value_or(""));
   if (most && *most > 0 && failures >= *most) {
-    log_.about(target).error(
-        "{} could not be {} ({} times now): {}; stonith-max-attempts is reached, so the next attempt "
-        "follows "
-        "a change in the cluster or cluster-recheck-interval",
-        target, undone, failures, outcome.reason);
+    if (!outcome.called_off)
+      log_.about(target).error(
+          "{} could not be {} ({} times now): {}; stonith-max-attempts is reached, so the next attempt "
+          "follows "
+          "a change in the cluster or cluster-recheck-interval",
+          target, undone, failures, outcome.reason);
     return confirm(index, false);
   }
   const Duration wait = std::min<Duration>(kFenceRetryMost, Seconds(1) * (1U << std::min(failures - 1, 10U)));
-  log_.about(target).error("{} could not be {} ({} times now): {}; the next attempt is in {} s", target,
-                           undone, failures, outcome.reason,
-                           std::chrono::duration_cast<Seconds>(wait).count());
+  if (!outcome.called_off)
+    log_.about(target).error("{} could not be {} ({} times now): {}; the next attempt is in {} s", target,
+                             undone, failures, outcome.reason,
+                             std::chrono::duration_cast<Seconds>(wait).count());
   confirm(index, false);
   if (std::exchange(fence_retry_, true)) return;
   ports_.timers->after(wait, [this, alive = alive_.watch()] {

@@ -12,6 +12,26 @@ namespace {
 constexpr StoredFormat kFenceHistoryFormat{"fencing history", 1};
 constexpr std::size_t kEventsPerPage = 10;
 
+void write_cause(pugi::xml_node node, const ipc::FenceOutcome& event) {
+  node.append_attribute("kind") = event.cause().kind().c_str();
+  node.append_attribute("resource") = event.cause().resource().c_str();
+  node.append_attribute("operation") = event.cause().operation().c_str();
+  node.append_attribute("program") = event.requester().program().c_str();
+  node.append_attribute("user") = event.requester().user().c_str();
+  node.append_attribute("node") = event.requester().node().c_str();
+  node.append_attribute("withdrawn") = event.withdrawn();
+}
+
+void read_cause(pugi::xml_node node, ipc::FenceOutcome& event) {
+  event.mutable_cause()->set_kind(node.attribute("kind").value());
+  event.mutable_cause()->set_resource(node.attribute("resource").value());
+  event.mutable_cause()->set_operation(node.attribute("operation").value());
+  event.mutable_requester()->set_program(node.attribute("program").value());
+  event.mutable_requester()->set_user(node.attribute("user").value());
+  event.mutable_requester()->set_node(node.attribute("node").value());
+  event.set_withdrawn(node.attribute("withdrawn").as_bool());
+}
+
 void write_event(pugi::xml_node node, const ipc::FenceOutcome& event) {
   node.append_attribute("succeeded") = event.succeeded();
   node.append_attribute("called-off") = event.called_off();
@@ -20,6 +40,7 @@ void write_event(pugi::xml_node node, const ipc::FenceOutcome& event) {
   node.append_attribute("executed-by") = event.executed_by().c_str();
   node.append_attribute("origin") = event.origin().c_str();
   node.append_attribute("reason") = event.reason().c_str();
+  if (event.has_cause()) write_cause(node.append_child("cause"), event);
   for (const std::string& attempt : event.failed_attempts())
     node.append_child("failed").append_attribute("reason") = attempt.c_str();
   if (!event.instead_of().empty()) node.append_attribute("instead-of") = event.instead_of().c_str();
@@ -41,6 +62,7 @@ ipc::FenceOutcome read_event(pugi::xml_node node) {
   event.set_executed_by(node.attribute("executed-by").value());
   event.set_origin(node.attribute("origin").value());
   event.set_reason(node.attribute("reason").value());
+  if (const pugi::xml_node cause = node.child("cause")) read_cause(cause, event);
   for (const auto failed : node.children("failed"))
     event.add_failed_attempts(failed.attribute("reason").value());
   event.set_instead_of(node.attribute("instead-of").value());
@@ -54,6 +76,11 @@ bool complete_event(ipc::FenceOutcome& known, const ipc::FenceOutcome& other) {
   const std::size_t before = known.ByteSizeLong();
   if (other.survived()) known.set_survived(true);
   if (other.called_off()) known.set_called_off(true);
+  if (!known.has_cause() && other.has_cause()) {
+    *known.mutable_cause() = other.cause();
+    *known.mutable_requester() = other.requester();
+    known.set_withdrawn(other.withdrawn());
+  }
   if (known.failed_attempts().empty()) *known.mutable_failed_attempts() = other.failed_attempts();
   if (known.instead_of().empty()) known.set_instead_of(other.instead_of());
   for (const auto& each : other.miswired()) add_miswired(known, each.node(), each.device());
@@ -104,6 +131,7 @@ bool FenceHistory::add(WallTime completed, const ipc::FenceOutcome& event) {
   const auto [place, added] = events_.try_emplace(key, event);
   if (!added) return complete_event(place->second, event);
   place->second.set_completed(epoch_seconds(completed));
+  place->second.set_completed_ms(to_ms(completed.time_since_epoch()));
   if (events_.size() <= kMostEvents) return true;
   const auto oldest = std::ranges::find_if(events_, [&](const auto& entry) { return ages(entry.second); });
   remove(Key((oldest != events_.end() ? oldest : events_.begin())->first));

@@ -100,6 +100,28 @@ TEST(FenceHistoryTest, AnEarlierReleasesHistoryOpensWholeAndNamesNoDeviceAsMiswi
   EXPECT_TRUE(history.miswired().empty());
 }
 
+TEST(FenceHistoryTest, AnEventOfTheLastReleaseHasNoCauseAndACopyThatLostItsCauseGetsItBack) {
+  const std::string stored =
+      fixtures::read_file(SYSTOLE_SOURCE_DIR "/tests/fixtures/893dac9d/fencing-history");
+  FenceHistory older, newer;
+  ASSERT_TRUE(older.merge(stored));
+  EXPECT_EQ(older.text(), stored);
+  ASSERT_EQ(older.events().size(), 2U);
+  EXPECT_EQ(std::ranges::count(older.events(), true, &ipc::FenceOutcome::has_cause), 0);
+
+  stonith::Outcome outcome{.request = {.target = "n2", .action = "off"},
+                           .completed = WallTime(Milliseconds(1500))};
+  older.add(outcome.completed, to_event(outcome));
+  outcome.request.cause = {FenceCause::Kind::kStopFailed, "fs"};
+  outcome.request.requester = {.program = "controller", .node = "n1"};
+  outcome.withdrawn = true;
+  newer.add(outcome.completed, to_event(outcome));
+  merge_pages(newer, older);
+  merge_pages(older, newer);
+  EXPECT_EQ(older.text(), newer.text());
+  EXPECT_EQ(older.events().back().SerializeAsString(), to_event(outcome).SerializeAsString());
+}
+
 TEST(FenceHistoryTest, OnlyAFailureJustAfterTheSuccessOfTheSameRequestHasCrossedIt) {
   const auto outcome = [](bool succeeded, int second, const char* origin = "controller on n1") {
     return stonith::Outcome{.request = {.target = "n2", .action = "reboot", .origin = origin},

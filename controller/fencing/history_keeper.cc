@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "controller/fencing/detection.h"
+#include "ipc/fence_cause.h"
 
 namespace systole::controller {
 namespace {
@@ -10,19 +11,31 @@ constexpr const char* kFenceHistoryRecord = "fencing-history";
 
 std::string view_prefix(const membership::View& view) { return fmt::format("{} ", view.id.sequence); }
 
+ipc::FenceOutcome event_of_request(const stonith::Request& request) {
+  ipc::FenceOutcome event;
+  event.set_target(request.target);
+  event.set_action(request.action);
+  event.set_origin(request.origin);
+  if (!request.cause.known()) return event;
+  *event.mutable_cause() = ipc::to_message(request.cause);
+  event.mutable_requester()->set_program(request.requester.program);
+  event.mutable_requester()->set_user(request.requester.user);
+  event.mutable_requester()->set_node(request.requester.node);
+  return event;
+}
+
 }  // namespace
 
 ipc::FenceOutcome to_event(const stonith::Outcome& outcome) {
-  ipc::FenceOutcome event;
-  event.set_target(outcome.request.target);
-  event.set_action(outcome.request.action);
+  ipc::FenceOutcome event = event_of_request(outcome.request);
   event.set_succeeded(outcome.succeeded);
   event.set_device(outcome.device);
   event.set_executed_by(outcome.executed_by);
-  event.set_origin(outcome.request.origin);
   event.set_reason(outcome.reason);
   event.set_completed(epoch_seconds(outcome.completed));
+  event.set_completed_ms(to_ms(outcome.completed.time_since_epoch()));
   event.set_called_off(outcome.called_off);
+  event.set_withdrawn(outcome.withdrawn);
   // The last ones, so that ten events always fit into one message.
   constexpr std::size_t kMostAttempts = 16, kLongestReason = 500;
   const std::size_t skipped = outcome.attempts.size() - std::min(outcome.attempts.size(), kMostAttempts);
@@ -60,11 +73,8 @@ ipc::FenceWait::Kind wire_wait(stonith::Wait wait) {
 }
 
 ipc::FenceOutcome to_event(const stonith::OpenRequest& open) {
-  ipc::FenceOutcome event;
-  event.set_target(open.request.target);
-  event.set_action(open.request.action);
+  ipc::FenceOutcome event = event_of_request(open.request);
   event.set_executed_by(open.executor);
-  event.set_origin(open.request.origin);
   event.set_wait(wire_wait(open.wait));
   event.set_time_left_ms(static_cast<std::uint64_t>(open.time_left.count()));
   event.set_since(epoch_seconds(open.since));

@@ -72,6 +72,7 @@ void Unfinished::forget(const std::string& resource) {
 
 void set_unknown_result(Recorded& op, const wire::Action& interrupted) {
   const std::string& task = interrupted.task();
+  op.interrupted = task;
   op.rc = task == "promote" || task == "demote" ? ocf::kFailedPromoted : ocf::kGenericError;
   op.status = static_cast<int>(lrmd::OpStatus::kNotConnected);
   op.exit_reason = fmt::format("the daemon ended before the {} had succeeded, so its result is unknown",

@@ -65,7 +65,8 @@ struct Recorded {
   std::int64_t shutdown_lock = 0;  // Unix seconds, of a stop: since when the resource waits for its node.
   // Of a monitor that could not tell: see pengine::is_idle_since_boot().
   bool idle_since_boot = false;
-  bool degraded = false;  // `rc` is the healthy counterpart of what the agent returned.
+  std::string interrupted = {};  // The action that a crash has interrupted, if this failure stands for it.
+  bool degraded = false;         // `rc` is the healthy counterpart of what the agent returned.
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };

@@ -91,7 +91,7 @@ class StatusReader {
   bool shows_unclean(NodeId id) const {
     const engine::NodeState& state = observed_[id];
     return state.out_of_touch ||
-           (state.unclean && state.cause != engine::FenceCause::kTicket && !config_[id].container);
+           (state.unclean && state.cause.kind != FenceCause::Kind::kTicketLost && !config_[id].container);
   }
 
   NodeStatus node(NodeId id) const {

@@ -42,6 +42,7 @@ class ActionWriter {
     if (!step.resource) {
       action.attributes = node_attributes(cluster_, step).release();
       action.rival_delay = rival_delay(cluster_, step);
+      action.fence_cause = fence_cause(step);
       return action;
     }
     if (action.kind == Action::Kind::kPseudo) return action;
@@ -52,6 +53,14 @@ class ActionWriter {
     name_replica(step.resource, action);
     if (options_.attributes) action.attributes = resource_attributes(stages_, step, variables_).release();
     return action;
+  }
+
+  // A remote node that is not unclean is fenced if it cannot be connected again.
+  FenceCause fence_cause(const Step& step) const {
+    if (step.verb == Verb::kUnfence) return {FenceCause::Kind::kUnfencing};
+    if (step.verb != Verb::kFence) return {};
+    const FenceCause& observed = cluster_.observed[step.node].cause;
+    return observed.known() ? observed : FenceCause{FenceCause::Kind::kConnectionLost};
   }
 
   Action of_notice(const Vertex& vertex) const {

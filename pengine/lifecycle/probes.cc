@@ -64,7 +64,8 @@ class ProbePlanner {
     if (!state.probes || node.votes_only) return false;
     // A node that fences itself also stops what it runs, and the order of that depends on what else is
     // active.
-    if (state.unclean) return state.cause == FenceCause::kNoQuorum && state.online && runs_anything(id);
+    if (state.unclean)
+      return state.cause.kind == FenceCause::Kind::kQuorumLost && state.online && runs_anything(id);
     if (state.pending) return state.online;
     if (node.kind == Node::Kind::kGuest && node.container && !stays_up(node.container)) return false;
     return is_reachable(cluster_, placement_, out_, id);

@@ -54,7 +54,7 @@ class InstancePlanner {
 
   // A partition without quorum that fences itself may not succeed, so it also stops what it can.
   bool stops_while_fenced(NodeId node) const {
-    if (cluster_.observed[node].cause != FenceCause::kNoQuorum) return false;
+    if (cluster_.observed[node].cause.kind != FenceCause::Kind::kQuorumLost) return false;
     const Activity* at = state_.on(node);
     return at == nullptr || !at->failure || cluster_.observed.failures[at->failure].operation != "stop";
   }

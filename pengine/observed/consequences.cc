@@ -14,7 +14,7 @@ bool is_to_stay_stopped(const Configuration& config, const Observed& observed, R
 }
 
 void reset_guest(const Configuration& config, NodeId node, Observed& observed, std::string reason) {
-  mark_unclean(observed.nodes[node], FenceCause::kLost, std::move(reason));
+  mark_unclean(observed.nodes[node], {FenceCause::Kind::kConnectionLost}, std::move(reason));
   ResourceState& container = observed.resources[config[node].container];
   if (!container.active.empty()) container.recovery = Recovery::kRestart;
 }
@@ -67,7 +67,7 @@ void lose_ticket(const Configuration& config, Observed& observed, const TicketDe
       continue;
     }
     for (const Activity& activity : state.active)
-      mark_unclean(observed.nodes[activity.node], FenceCause::kTicket,
+      mark_unclean(observed.nodes[activity.node], {FenceCause::Kind::kTicketLost, config.definition(id).id},
                    fmt::format("{} runs there without ticket {}", config[id].id, ticket.ticket));
   }
 }
@@ -116,7 +116,7 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
                         observed.failures[connection.failure].policy == OnFail::kReconnect;
     const bool dealt_with = state.was_fenced && connection.active.empty();
     if (broken && connection.managed && config.policy.fencing.enabled && !dealt_with) {
-      mark_unclean(state, FenceCause::kLost, "its connection failed");
+      mark_unclean(state, {FenceCause::Kind::kConnectionLost}, "its connection failed");
       state.failure = connection.failure;
     }
     return;
@@ -139,7 +139,7 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
   else if (connection.failed)
     reset_guest(config, id, observed, "its connection failed");
   else if (host_lost && !host_returns)
-    mark_unclean(state, FenceCause::kLost, "its host is lost");
+    mark_unclean(state, {FenceCause::Kind::kNodeLost}, "its host is lost");
 }
 
 void judge_absence(const Configuration& config, NodeId id, Observed& observed) {
@@ -166,7 +166,7 @@ void judge_absence(const Configuration& config, NodeId id, Observed& observed) {
                !state.unclean) {
       state.out_of_touch = true;
     } else {
-      mark_unclean(state, FenceCause::kLost, reason);
+      mark_unclean(state, {FenceCause::Kind::kNodeLost}, reason);
     }
   }
 }
@@ -183,7 +183,7 @@ void judge_departure(const Configuration& config, NodeId node, Observed& observe
         observed[id].known.contains(node))
       continue;
     return mark_unclean(
-        observed.nodes[node], FenceCause::kLost,
+        observed.nodes[node], {FenceCause::Kind::kNodeLost},
         fmt::format("it was lost while it shut down, and {} may be active there", resource.id));
   }
 }

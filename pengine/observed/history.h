@@ -19,6 +19,8 @@ constexpr int kPending = -1, kDone = 0, kCancelled = 1, kNotSupported = 3, kErro
 
 // The attribute of an entry that marks the failure of a recurring monitor while its resource was managed.
 inline constexpr const char* kNeedsRecovery = "needs-recovery";
+// The attribute of an entry that stands for an action whose daemon ended before its result: that action.
+inline constexpr const char* kInterrupted = "interrupted";
 
 // One lrm_rsc_op.
 struct Entry {

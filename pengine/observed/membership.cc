@@ -47,7 +47,7 @@ enum class Membership : std::uint8_t {
 };
 
 struct Verdict {
-  FenceCause cause = FenceCause::kNone;  // kNone: it is clean.
+  FenceCause::Kind cause = FenceCause::Kind::kUnknown;  // kUnknown: it is clean.
   const char* reason = "";
   bool pending = false;
   bool without_fencing_too = false;
@@ -56,18 +56,18 @@ struct Verdict {
 constexpr auto kVerdicts = std::to_array<std::pair<Membership, Verdict>>({
     {Membership::kLeaving, {}},
     {Membership::kTerminated, {}},
-    {Membership::kCondemned, {FenceCause::kRequested, "its attribute terminate is set"}},
-    {Membership::kUnseen, {FenceCause::kLost, "it has not been seen since the cluster started"}},
-    {Membership::kRefused, {FenceCause::kLost, "it was refused when it tried to join"}},
-    {Membership::kLost, {FenceCause::kLost, "it left the cluster unexpectedly"}},
+    {Membership::kCondemned, {FenceCause::Kind::kTerminate, "its attribute terminate is set"}},
+    {Membership::kUnseen, {FenceCause::Kind::kNeverSeen, "it has not been seen since the cluster started"}},
+    {Membership::kRefused, {FenceCause::Kind::kJoinFailed, "it was refused when it tried to join"}},
+    {Membership::kLost, {FenceCause::Kind::kNodeLost, "it left the cluster unexpectedly"}},
     {Membership::kCrashed,
-     {.cause = FenceCause::kLost,
+     {.cause = FenceCause::Kind::kDaemonEnded,
       .reason = "its cluster daemon ended unexpectedly",
       .without_fencing_too = true}},
     {Membership::kMember, {}},
-    {Membership::kUnclear, {FenceCause::kLost, "it is unknown whether it has joined"}},
+    {Membership::kUnclear, {FenceCause::Kind::kJoinFailed, "it is unknown whether it has joined"}},
     {Membership::kAway, {}},
-    {Membership::kOverdue, {FenceCause::kLost, "it did not join within node-pending-timeout"}},
+    {Membership::kOverdue, {FenceCause::Kind::kJoinFailed, "it did not join within node-pending-timeout"}},
     {Membership::kJoining, {.pending = true}},
 });
 
@@ -111,7 +111,7 @@ void judge_cluster_node(const Configuration& config, const Node& node, const Rep
   const Verdict& verdict =
       std::ranges::find(kVerdicts, membership, &std::pair<Membership, Verdict>::first)->second;
   if (!fencing && !verdict.without_fencing_too) return;
-  if (verdict.cause != FenceCause::kNone) mark_unclean(state, verdict.cause, verdict.reason);
+  if (verdict.cause != FenceCause::Kind::kUnknown) mark_unclean(state, {verdict.cause}, verdict.reason);
   state.pending = verdict.pending;
   if (const auto deadline = join_deadline(config, report); deadline && state.pending)
     recheck_at(config, *deadline, recheck_by);
@@ -121,7 +121,7 @@ void judge_cluster_node(const Configuration& config, const Node& node, const Rep
 
 void mark_unclean(NodeState& node, FenceCause cause, std::string reason) {
   if (std::exchange(node.unclean, true)) return;
-  node.cause = cause;
+  node.cause = std::move(cause);
   node.fence_reason = std::move(reason);
 }
 
@@ -159,7 +159,8 @@ NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node
   if (node.votes_only) return state;
   if (xml || fencing.at_startup) judge_cluster_node(config, node, report, state, recheck_by);
   if (state.online && !config.policy.quorate && config.policy.no_quorum == NoQuorum::kFence)
-    mark_unclean(state, FenceCause::kNoQuorum, "the partition has lost quorum and no-quorum-policy is fence");
+    mark_unclean(state, {FenceCause::Kind::kQuorumLost},
+                 "the partition has lost quorum and no-quorum-policy is fence");
   return state;
 }
 

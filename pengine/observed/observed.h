@@ -6,21 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "base/fence_cause.h"
 #include "pengine/config/configuration.h"
 #include "pengine/config/operations.h"
 #include "pengine/observed/announcements.h"
 
 namespace systole::pengine::engine {
-
-// Why a node is unclean.
-enum class FenceCause : std::uint8_t {
-  kNone,
-  kLost,       // It left, or never appeared, or its connection or container failed.
-  kRequested,  // The attribute `terminate`.
-  kFailure,    // Of a resource: NodeState::failure.
-  kTicket,     // loss-policy=fence.
-  kNoQuorum    // no-quorum-policy=fence.
-};
 
 struct NodeState {
   bool online = false;   // Reachable: actions can run there. An unclean node may be online.
@@ -28,7 +19,7 @@ struct NodeState {
   // It has to be fenced before what may run there counts as stopped. Whether that is possible now (devices,
   // quorum) is not decided here. A guest is fenced by stopping its container.
   bool unclean = false;
-  FenceCause cause = FenceCause::kNone;
+  FenceCause cause;          // Why it is unclean.
   std::string fence_reason;  // For people: "it left the cluster unexpectedly".
   FailureId failure;         // That has it fenced or put in standby.
   bool switch_off = false;   // Rebooting has not helped, so fencing leaves it off.
@@ -68,6 +59,7 @@ struct Failure {
   OnFail policy = OnFail::kRestart;
   bool not_installed = false;     // A probe found that it cannot run there; it counts as stopped, not failed.
   std::string history_id, entry;  // Ids of lrm_resource and lrm_rsc_op. No entry: a stop failure record.
+  std::string interrupted = {};   // The action that a crash has interrupted, if the entry stands for that.
 };
 
 // What a changed definition demands of an active resource, if it stays where it is.

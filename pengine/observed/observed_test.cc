@@ -417,7 +417,7 @@ TEST_F(Observing, MaintenanceDuplicatesAndLostTicketsHoldAResource) {
   EXPECT_EQ(state("a").block, Block::kTicket);
   constraints_ = R"(<rsc_ticket id="t" rsc="a" ticket="T" loss-policy="fence"/>)";
   read();
-  EXPECT_EQ(node_state("n1").cause, FenceCause::kTicket);
+  EXPECT_EQ(node_state("n1").cause.kind, FenceCause::Kind::kTicketLost);
   resources_ = primitive("a", meta({{"multiple-active", "block"}}));
   ran("a", "n2", "start");
   read();

@@ -24,7 +24,14 @@ Failure failure_from(const Incident& incident, ResourceId resource, NodeId node)
           .policy = incident.policy,
           .not_installed = incident.not_installed,
           .history_id = entry.xml.parent().attribute("id").value(),
-          .entry = std::string(entry.text("id"))};
+          .entry = std::string(entry.text("id")),
+          .interrupted = std::string(entry.text(kInterrupted))};
+}
+
+FenceCause fence_cause_of(const Configuration& config, const Failure& failure) {
+  const std::string& resource = config.definition(failure.resource).id;
+  if (failure.operation == "stop") return {FenceCause::Kind::kStopFailed, resource};
+  return {FenceCause::Kind::kOperationFailed, resource, failure.operation};
 }
 
 // The instances of an anonymous clone are interchangeable: another one would take the place of the stopped
@@ -94,7 +101,7 @@ bool Recorder::is_suspect(NodeId node, const History& history) const {
 bool Recorder::is_doomed(NodeId node, ResourceId resource) const {
   const NodeState& state = observed_[node];
   if (config_[node].kind != Node::Kind::kCluster) return false;
-  if (state.unclean) return state.cause != FenceCause::kNoQuorum;
+  if (state.unclean) return state.cause.kind != FenceCause::Kind::kQuorumLost;
   const bool can_fence = config_.policy.quorate || config_.policy.no_quorum == NoQuorum::kIgnore;
   return !state.online && can_fence && !state.maintenance && config_.settings(resource).managed;
 }
@@ -183,7 +190,7 @@ void Recorder::enter_policy(const Visit& visit) {
   if (failure.policy == OnFail::kFence || failure.policy == OnFail::kStandby) node.failure = visit.unhealed;
   if (failure.policy == OnFail::kStandby) node.standby = node.standby_on_fail = true;
   if (failure.policy == OnFail::kFence)
-    mark_unclean(node, FenceCause::kFailure,
+    mark_unclean(node, fence_cause_of(config_, failure),
                  fmt::format("the {} of {} failed there", failure.operation, failure.history_id));
   if (failure.policy == OnFail::kFence && failure.operation == "stop")
     node.switch_off |= earlier_fencing(visit.node, visit.history) == StopFailureRecord::Stage::kExcluded;

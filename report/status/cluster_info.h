@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/fence_cause.h"
 #include "base/time.h"
 #include "cib/document.h"
 
@@ -145,7 +146,18 @@ struct FenceEvent {
     std::string node, device;
   };
   std::vector<Miswired> miswired = {};  // Not used while this event is on record.
+  FenceCause cause = {};
+  FenceRequester requester = {};
+  bool withdrawn = false;         // The target rejoined, or the quorum of the node that asked has changed.
+  std::int64_t completed_ms = 0;  // Unix time.
+  // Of a failure: the first success for the same node that came after it.
+  struct LaterSuccess {
+    std::string executed_by;
+    bool confirmed = false;  // By an administrator, and not by a device.
+  };
+  std::optional<LaterSuccess> later_success = std::nullopt;
 
+  bool confirmed() const { return cause.kind == FenceCause::Kind::kConfirmation; }
   bool pending() const { return completed == 0; }
 };
 

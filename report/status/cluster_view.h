@@ -22,6 +22,13 @@ struct OperationView {
   bool has_key = true, has_reason = true;  // The history says its key; and its reason, if only "".
   std::int64_t interval_ms = 0, last_change = 0, exec_ms = 0, queue_ms = 0;
   int call = 0, rc = 0;
+  std::string interrupted;  // The action that a crash has interrupted, if the entry stands for that.
+
+  // For people.
+  std::string name() const {
+    if (!interrupted.empty()) return interrupted;
+    return task == "monitor" && interval_ms == 0 ? "probe" : task;
+  }
 };
 
 // One resource's history on one node.

@@ -52,14 +52,24 @@ std::string pending_text(const FenceEvent& event) {
                      progress.empty() ? "" : ": ", progress);
 }
 
-std::string event_headline(const FenceEvent& event, const char* outcome) {
+std::string event_headline(const FenceEvent& event) {
   if (!event.instead_of.empty())
     return fmt::format("{} went down in place of {}", event.target, event.instead_of);
   const std::string action = event.action == "off"  ? "turn off"
                              : event.action == "on" ? "turn on"
                                                     : event.action;
-  if (outcome == nullptr) outcome = event.succeeded ? "successful" : event_status(event);
+  const char* outcome = event.succeeded ? "successful" : event.called_off ? "cancelled" : event_status(event);
   return fmt::format("{} of {} {}", action, event.target, outcome);
+}
+
+std::string cause_field(const FenceEvent& event) {
+  return event.cause.known() ? fmt::format(", cause='{}'", fence_cause_text(event.cause)) : "";
+}
+
+std::string later_success_text(const FenceEvent& event) {
+  if (!event.later_success) return "";
+  if (event.later_success->confirmed) return event.target + " was later confirmed to be off";
+  return fmt::format("a later attempt from {} succeeded", event.later_success->executed_by);
 }
 
 const char* event_status(const FenceEvent& event) {

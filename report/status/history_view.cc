@@ -7,6 +7,7 @@
 #include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
+#include "pengine/observed/history.h"
 #include "report/status/cluster_info.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/resource_tree.h"
@@ -59,6 +60,7 @@ OperationView read_op(pugi::xml_node xml, const std::string& resource, const std
   op.call = xml.attribute("call-id").as_int(-1);
   op.rc = xml.attribute("rc-code").as_int(1);
   op.entry = xml.attribute("id").value();
+  op.interrupted = xml.attribute(pengine::engine::kInterrupted).value();
   op.has_key = !op.key.empty();
   if (!op.has_key) op.key = fmt::format("{}_{}_{}", resource, op.task, op.interval_ms);
   return op;

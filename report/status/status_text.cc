@@ -320,10 +320,12 @@ class Text {
   static std::string failure(const OperationView& f) {
     std::string what = printable(f.resource) + " ";
     if (f.interval_ms > 0) what += duration_text(f.interval_ms) + "-interval ";
-    what += f.task == "monitor" && f.interval_ms == 0 ? "probe" : printable(f.task);
+    what += printable(f.name());
     what += " on " + printable(f.node);
     const std::string reason = printable(f.exit_reason);
-    if (f.status == "complete") {
+    if (!f.interrupted.empty()) {
+      what += fmt::format(" was interrupted ({})", reason);
+    } else if (f.status == "complete") {
       what += fmt::format(" returned '{}'{}", ocf_text(f.rc), reason.empty() ? "" : " (" + reason + ")");
     } else {
       what += fmt::format(" could not be executed ({}{})", f.status, reason.empty() ? "" : ": " + reason);
@@ -352,14 +354,15 @@ class Text {
   }
 
   static std::string event(const FenceEvent& e) {
-    std::string text = printable(event_headline(e, e.called_off ? "cancelled" : nullptr));
+    std::string text = printable(event_headline(e));
     const std::string remark = event_remark(e), aside = remark.empty() ? "" : " (" + printable(remark) + ")";
-    if (e.pending()) return fmt::format("{}: origin={}{}", text, printable(e.origin), aside);
+    const std::string cause = printable(cause_field(e)), later = printable(later_success_text(e));
+    if (e.pending()) return fmt::format("{}: origin={}{}{}", text, printable(e.origin), cause, aside);
     text += aside;
     text += fmt::format(": delegate={}, device={}, origin={}, {}='{}'", printable(e.executed_by),
                         printable(e.device), printable(e.origin),
                         e.succeeded || e.called_off ? "completed" : "last-failed", ctime_text(e.completed));
-    return text;
+    return text + cause + (later.empty() ? "" : " (" + later + ")");
   }
 
   void tickets() {

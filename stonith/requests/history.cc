@@ -56,6 +56,25 @@ void History::note(const Details& details) {
   }
 }
 
+void History::note(const Background& background) {
+  if (has_ended(background.id)) return;
+  if (backgrounds_.size() > 2 * kMostHistory) backgrounds_.erase(backgrounds_.begin());
+  Background& known = backgrounds_[background.id];
+  const bool withdrawn = known.withdrawn || background.withdrawn;
+  known = background;
+  known.withdrawn = withdrawn;
+}
+
+void History::add_background(const Subject& subject) const {
+  if (subject.request == nullptr) return;
+  const auto known = backgrounds_.find(subject.id);
+  if (known == backgrounds_.end() || known->second.origin != subject.request->origin) return;
+  subject.request->cause = known->second.cause;
+  subject.request->requester = known->second.requester;
+  if (subject.outcome != nullptr)
+    subject.outcome->withdrawn = known->second.withdrawn && !subject.outcome->succeeded;
+}
+
 Details::Entry History::take_details(const RequestId& id) {
   auto known = details_.extract(id);
   return known ? std::move(known.mapped()) : Details::Entry{};
@@ -78,6 +97,7 @@ Ended History::record(Ended entry) {
 }
 
 void History::mark_ended(const RequestId& id) {
+  backgrounds_.erase(id);
   if (!ended_.insert(id).second) return;
   ended_in_order_.push_back(id);
   if (ended_in_order_.size() <= kMostEnded) return;

@@ -19,6 +19,8 @@ class History {
   std::vector<Message> for_joiners() const;
 
   void note(const Details& details);
+  void note(const Background& background);
+  void add_background(const Subject& subject) const;  // To a message that was just received.
   Details::Entry take_details(const RequestId& id);
   // Completes `entry` with its details, and returns it.
   Ended record(Ended entry);
@@ -32,6 +34,7 @@ class History {
   std::set<RequestId> ended_;  // The newest of them.
   std::deque<RequestId> ended_in_order_;
   std::map<RequestId, Details::Entry> details_;  // Of requests that have not ended.
+  std::map<RequestId, Background> backgrounds_;  // Likewise.
 };
 
 }  // namespace systole::stonith

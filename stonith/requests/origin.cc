@@ -63,7 +63,8 @@ void Origin::ask(Request request, Done done) {
   p.began = context.now();
   allow(id.number, p.request.timeout);
   context.log.about(p.request.target)
-      .notice("Fencing of {} ({}) requested by {}", p.request.target, p.request.action, p.request.origin);
+      .notice("Fencing of {} ({}) requested by {}{}", p.request.target, p.request.action, p.request.origin,
+              because(p.request.cause));
   issue(id.number);
 }
 
@@ -288,8 +289,9 @@ void Origin::give_up(Key key, const std::string& why) {
   const bool called_off = !parts_.roster.rejoined(p.request, p.grounds).empty();
   if (called_off || p.attempt == 0)
     context.send(Details{{{p.id, {}, called_off, p.attempt == 0 || p.spared}}});
-  context.send(
-      Ended{p.id, {p.request, false, "", "", lrmd::printable(reason, 1000), context.ports.clock->wall()}});
+  Outcome outcome{p.request, false, "", "", lrmd::printable(reason, 1000), context.ports.clock->wall()};
+  outcome.withdrawn = !parts_.roster.objection(p.request, p.grounds).empty();
+  context.send(Ended{p.id, std::move(outcome)});
 }
 
 std::vector<Origin::Key> Origin::select(

@@ -89,7 +89,8 @@ def during_a_stop_without_fencing(suite):
             crash(lab, "n1")
             cluster.wait_running("db", "n2")
             expect(copies(lab) == ["begin n1", "end n1", "begin n2"], copies(lab))
-            expect("the daemon ended before the stop had succeeded" in cluster.text("n2"), cluster.text("n2"))
+            expect("db stop on n1 was interrupted (the daemon ended before the stop had succeeded" in cluster.text("n2"),
+                   cluster.text("n2"))
         with suite.step("the health check fails for a crash loop that nothing ends, and passes it after an orderly restart"):
             for _ in range(2):
                 crash(lab, "n1")

@@ -183,6 +183,8 @@ def broken_node(suite):
         with suite.step("a node whose fault outlasts its reboot is fenced once, and the service stays on the other"):
             files.write(lab.shared("broken"), "n2\n")
             wait_kept_off()
+            history = cluster.crm("n1", "fencing", "history").stdout
+            expect("cause='db failed to stop'" in history, history)
         with suite.step("a cleanup without a repair changes nothing"):
             cluster.crm("n1", "resource", "cleanup", "db")
             wait_kept_off()

@@ -192,6 +192,35 @@ def crash_after_installation(suite: Suite) -> None:
                 expect(f'value="{release}"' in (said := lab.exec(node, "attrd_updater", "--name", "mark", "--query").stdout), said)
 
 
+def causes_of_fencing(suite: Suite) -> None:
+    with old_cluster(suite, 3, "ring") as site:
+        def history(node: str) -> list[tuple[str, str]]:
+            events = json.loads(site.crm(node, "fencing", "history", "--output-as=json").stdout)["events"]
+            return [(event["origin"], event.get("cause", "")) for event in reversed(events)]
+
+        def fence(asked: str) -> None:
+            site.traffic.spared = "n3"
+            site.victims.append("n3")
+            site.lab.exec(asked, "stonith_admin", "--reboot", "n3", check=True)
+            wait_for(lambda: site.lab.status()["machines"]["n3"]["on"], PATIENCE, "the boot of n3", site.every)
+            site.lab.start("n3")
+            site.settle()
+
+        origins = [f"stonith_admin by root on {node}" for node in ("n1", "n2")]
+        with suite.step(f"a request keeps its cause although {OLD} carries it out, and one of {OLD} is given none"):
+            site.replace("n2", site.new)
+            fence("n1")
+            fence("n2")
+            expect(history("n2") == list(zip(origins, ("", "administrator"))), history("n2"))
+            expect("malformed" not in site.lab.log("n1"), site.lab.log("n1"))
+        with suite.step(f"{OLD} opens the history and the availability record that have causes"):
+            site.replace("n2", OLD)
+            expect(history("n2") == [(origin, "") for origin in origins], history("n2"))
+            site.crm("n2", "availability")
+            started = site.lab.log("n2")
+            expect("empty fencing history" not in started and "damaged" not in started, started)
+
+
 def the_judges_notice(suite: Suite) -> None:
     with old_cluster(suite, 2, "ring", judged=False) as site, suite.step("the judges notice lost data and a second copy"):
         load = site.traffic
@@ -207,4 +236,4 @@ def the_judges_notice(suite: Suite) -> None:
 
 if __name__ == "__main__":
     main("upgrade", two_nodes_on_the_ring, three_nodes_on_the_ring, two_nodes_over_corosync, three_nodes_over_corosync,
-         crash_after_installation, the_judges_notice)
+         crash_after_installation, causes_of_fencing, the_judges_notice)

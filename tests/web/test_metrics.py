@@ -4,7 +4,6 @@ import math
 import pathlib
 import re
 import subprocess
-import time
 
 from console_lab import PATIENCE, console_lab
 from harness import expect, main, wait_for
@@ -84,7 +83,6 @@ def metrics(suite):
             lab.exec("n3", "rm", "/run/app.state", check=True)
             scrape = recovered(console, 1)
             scrape.has("ha_cluster_pacemaker_fail_count", 1, resource="app", node="n3")
-            time.sleep(1)  # The timeline has a fencing's time in whole seconds.
             lab.kill("n3")
             scrape = recovered(console, 2)
             scrape.check()
@@ -95,7 +93,8 @@ def metrics(suite):
             bob = console.login("bob")
             events = bob.get("/api/v1/history")["events"]
             texts = [event["text"] for event in reversed(events)]
-            wanted = ["app failed on n3 (monitor: not running)", "Fencing (reboot) of n3 succeeded", "site moved from n3 to n2"]
+            wanted = ["app failed on n3 (monitor: not running)", "n3 was fenced (reboot) because it was lost",
+                      "site moved from n3 to n2"]
             expect([text for text in texts if text in wanted][:3] == wanted, texts)
             change = next(event for event in events if "primitive:app" in event.get("objects", []))
             difference = str(bob.get(f"/api/v1/history/change?entry={change['entry']}"))

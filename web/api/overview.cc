@@ -105,7 +105,7 @@ Json failures_json(const cib::Document& document, const pengine::ClusterStatus& 
     failures.push_back(
         {{"resource", id},
          {"node", op.node},
-         {"operation", op.task == "monitor" && op.interval_ms == 0 ? "probe" : op.task},
+         {"operation", op.name()},
          {"interval_ms", op.interval_ms},
          {"exit_code", op.rc},
          {"result", ocf_text(op.rc)},
@@ -136,6 +136,8 @@ Json fencing_json(std::vector<cli::FenceEvent> events, Mask& mask) {
                     {"executed_by", event.executed_by},
                     {"origin", event.origin},
                     {"remark", mask.text(cli::event_remark(event))},
+                    {"cause", fence_cause_name(event.cause.kind)},
+                    {"why", fence_cause_text(event.cause)},
                     {"time", event.completed},
                     {"wait", cli::wait_name(event.wait)},
                     {"time_left_ms", event.time_left.count()}});

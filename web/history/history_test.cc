@@ -33,8 +33,11 @@ class RecordedSession : public crm::FakeClusterSession {
   }
   Result<std::vector<cli::FenceEvent>> fence_history() override {
     if (denied) return fail(Errc::kDenied, "Permission denied");
-    return std::vector<cli::FenceEvent>{
-        {.target = "n2", .action = "off", .reason = "bad login hunter22", .completed = kChangeTime + 5}};
+    return std::vector<cli::FenceEvent>{{.target = "n2",
+                                         .action = "off",
+                                         .reason = "bad login hunter22",
+                                         .completed = kChangeTime + 5,
+                                         .completed_ms = (kChangeTime + 5) * 1000}};
   }
   bool denied = false;
 };

@@ -9,12 +9,15 @@ namespace {
 
 using What = TimelineEvent::What;
 
-constexpr std::int64_t kQuietMs =
-    60'000;  // Disturbances that begin within this time of each other are one incident.
+using Outage = ipc::Availability::Outage;
+
+// Disturbances that begin within this time of each other are one incident.
+constexpr std::int64_t kQuietMs = 60'000;
+constexpr std::int64_t kAdjacentMs = 1000;  // Between a gap in the record and what began or ended it.
 
 struct ServiceDown {
   std::string resource;
-  const ipc::Availability::Outage* outage;
+  Outage outage;
 };
 
 struct Incident {
@@ -23,6 +26,7 @@ struct Incident {
   std::set<std::string> away, resources;  // Nodes until they have joined again; what failed or was down.
   bool lost_quorum = false, ongoing = false;
   std::vector<ServiceDown> outages;
+  std::set<const TimelineEvent*> disturbances;
   std::vector<const TimelineEvent*> events;
 
   bool concerns(const TimelineEvent& event) const {
@@ -47,8 +51,34 @@ struct Incident {
       case What::kCleanup:
         return event.resource.empty() ? !resources.empty() : resources.contains(event.resource);
       default:
-        return true;
+        return disturbances.contains(&event);
     }
+  }
+
+  void last_until(std::int64_t at) {
+    last_disturbance = std::max(last_disturbance, at);
+    end = std::max(end, at);
+  }
+
+  void disturb(const ServiceDown& down) {
+    outages.push_back(down);
+    resources.insert(down.resource);
+    ongoing |= down.outage.end_ms() == 0;
+    end = std::max(end, down.outage.end_ms());
+  }
+
+  void disturb(const TimelineEvent& event) {
+    const std::string& headline = event.headline.empty() ? event.text : event.headline;
+    if (title.empty())
+      title = headline;
+    else if (event.what == What::kNodeLost && away.empty())
+      title += ", and " + headline;
+    else if (event.what == What::kQuorumLost && !lost_quorum)
+      title += ", and quorum was lost";
+    disturbances.insert(&event);
+    if (event.what == What::kNodeLost) away.insert(event.node);
+    if (event.what == What::kFailure) resources.insert(event.resource);
+    lost_quorum |= event.what == What::kQuorumLost;
   }
 
   void add(const TimelineEvent& event) {
@@ -68,56 +98,82 @@ bool disturbs(const TimelineEvent& event, const std::vector<TimelineEvent>& all)
   });
 }
 
-// Either may be recorded first: the device's answer, or the loss that it has caused.
-std::string headline(const TimelineEvent& event, const std::vector<TimelineEvent>& all) {
-  constexpr std::int64_t kCloseMs = 30'000;
-  constexpr std::int64_t kTooSoonMs = 5000;  // For a person to have noticed the loss.
-  if (event.what != What::kNodeLost) return event.text;
-  bool on_request = false;
-  for (const TimelineEvent& other : all) {
-    if (other.what != What::kFencing || other.node != event.node ||
-        std::abs(other.at_ms - event.at_ms) > kCloseMs)
-      continue;
-    if (!other.on_request) return event.text;
-    on_request |= other.at_ms < event.at_ms + kTooSoonMs;
+// A failure in the course of a restart is followed by the restart's own, planned outage. The service is back
+// only after that one. One that was left stopped is no longer part of the incident.
+Outage until_recovery(const ipc::Availability::Resource& resource, int index) {
+  Outage outage = resource.outages(index);
+  if (index == 0) return outage;
+  const Outage& next = resource.outages(index - 1);
+  if (!next.planned() || next.begin_ms() != outage.end_ms() || next.end_ms() == 0 ||
+      next.end_ms() > outage.end_ms() + kQuietMs)
+    return outage;
+  outage.set_end_ms(next.end_ms());
+  outage.set_down_ms(outage.down_ms() + next.down_ms());
+  outage.set_unknown_ms(outage.unknown_ms() + next.unknown_ms());
+  outage.set_recovered_on(next.recovered_on());
+  return outage;
+}
+
+using Disturbances = std::multimap<std::int64_t, std::variant<const TimelineEvent*, ServiceDown>>;
+
+// A fencing device is no service. It may well have nowhere to run while a node is away.
+Disturbances disturbances_in(const std::vector<TimelineEvent>& events, const ipc::Availability& record) {
+  Disturbances all;
+  for (const TimelineEvent& event : events)
+    if (disturbs(event, events)) all.emplace(event.at_ms, &event);
+  for (const auto& resource : record.resources()) {
+    if (!resource.parent().empty() || resource.fence_device()) continue;
+    for (int i = 0; i < resource.outages_size(); ++i)
+      if (!resource.outages(i).planned())
+        all.emplace(resource.outages(i).begin_ms(), ServiceDown{resource.id(), until_recovery(resource, i)});
   }
-  return on_request ? event.node + " was fenced on request" : event.text;
+  return all;
+}
+
+// The end of the gap in the record that this time is in or at the beginning of; otherwise the time itself.
+std::int64_t recorded_again(std::int64_t at, const ipc::Availability& record) {
+  for (const auto& gap : record.gaps())
+    if (gap.begin_ms() <= at + kAdjacentMs && gap.end_ms() > at) return gap.end_ms();
+  return at;
 }
 
 // Oldest first, with their outages and without their events.
 std::vector<Incident> begin_incidents(const std::vector<TimelineEvent>& events,
                                       const ipc::Availability& record) {
-  std::multimap<std::int64_t, std::variant<const TimelineEvent*, ServiceDown>> disturbances;
-  for (const TimelineEvent& event : events)
-    if (disturbs(event, events)) disturbances.emplace(event.at_ms, &event);
+  std::map<std::string, std::string> services;  // The outermost container of each resource.
   for (const auto& resource : record.resources())
-    for (const auto& outage : resource.outages())
-      if (!outage.planned() && resource.parent().empty())
-        disturbances.emplace(outage.begin_ms(), ServiceDown{resource.id(), &outage});
+    services[resource.id()] = resource.parent().empty() ? resource.id() : services[resource.parent()];
+  struct LastOutage {
+    std::size_t incident = 0;
+    std::int64_t end = 0;
+  };
+  std::map<std::string, LastOutage> last_outages;  // By service.
 
   std::vector<Incident> list;
-  for (const auto& [at, disturbance] : disturbances) {
-    if (list.empty() || at > list.back().last_disturbance + kQuietMs) list.push_back({at});
-    Incident& incident = list.back();
-    incident.last_disturbance = at;
-    incident.end = std::max(incident.end, at);
-    if (const auto* down = std::get_if<ServiceDown>(&disturbance)) {
-      incident.outages.push_back(*down);
-      incident.resources.insert(down->resource);
-      incident.ongoing |= down->outage->end_ms() == 0;
-      incident.end = std::max(incident.end, down->outage->end_ms());
-      continue;
+  std::size_t current = 0;
+  for (const auto& [at, disturbance] : disturbances_in(events, record)) {
+    const auto* down = std::get_if<ServiceDown>(&disturbance);
+    const TimelineEvent* event = down == nullptr ? std::get<const TimelineEvent*>(disturbance) : nullptr;
+    // The record keeps only the newest failures of a resource, so they may come long after its outage began.
+    const auto outage = event != nullptr && event->what == What::kFailure
+                            ? last_outages.find(services[event->resource])
+                            : last_outages.end();
+    if (outage != last_outages.end() && (outage->second.end == 0 || at < outage->second.end)) {
+      current = outage->second.incident;
+    } else if (list.empty() || at > list[current].last_disturbance + kQuietMs) {
+      current = list.size();
+      list.push_back({at});
     }
-    const TimelineEvent& event = *std::get<const TimelineEvent*>(disturbance);
-    if (incident.title.empty())
-      incident.title = headline(event, events);
-    else if (event.what == What::kNodeLost && incident.away.empty())
-      incident.title += ", and " + headline(event, events);
-    else if (event.what == What::kQuorumLost && !incident.lost_quorum)
-      incident.title += ", and quorum was lost";
-    if (event.what == What::kNodeLost) incident.away.insert(event.node);
-    if (event.what == What::kFailure) incident.resources.insert(event.resource);
-    incident.lost_quorum |= event.what == What::kQuorumLost;
+    Incident& incident = list[current];
+    // What a loss of quorum has done to the services is recorded only when quorum returns.
+    incident.last_until(event != nullptr && event->what == What::kQuorumLost ? recorded_again(at, record)
+                                                                             : at);
+    if (event != nullptr) {
+      incident.disturb(*event);
+    } else {
+      incident.disturb(*down);
+      last_outages[down->resource] = {current, down->outage.end_ms()};
+    }
   }
   return list;
 }
@@ -133,27 +189,28 @@ std::int64_t unrecorded_ms(const Incident& incident, const ipc::Availability& re
   return sum;
 }
 
-// What was found stopped after a gap in the record may have been down since the gap began.
-std::int64_t unknown_ms(const ipc::Availability::Outage& outage, const ipc::Availability& record) {
-  constexpr std::int64_t kAdjacentMs = 1000;
+// What was found stopped after a gap in the record may have been down since the gap began. 0: it was not.
+std::int64_t gap_before_ms(const Outage& outage, const ipc::Availability& record) {
   if (outage.cause() == "found-stopped")
     for (const auto& gap : record.gaps())
-      if (std::abs(outage.begin_ms() - gap.end_ms()) < kAdjacentMs)
-        return outage.unknown_ms() + gap.end_ms() - gap.begin_ms();
-  return outage.unknown_ms();
+      if (std::abs(outage.begin_ms() - gap.end_ms()) < kAdjacentMs) return gap.end_ms() - gap.begin_ms();
+  return 0;
 }
 
 Json incident_json(const Incident& incident, const ipc::Availability& record) {
   Json events = Json::array(), outages = Json::array();
   for (const TimelineEvent* event : incident.events) events.push_back(event->json());
-  for (const auto& [resource, outage] : incident.outages)
+  for (const auto& [resource, outage] : incident.outages) {
+    const std::int64_t gap = gap_before_ms(outage, record);
     outages.push_back({{"resource", resource},
-                       {"begin", crm::in_seconds(outage->begin_ms())},
-                       {"end", outage->end_ms() == 0 ? Json() : Json(crm::in_seconds(outage->end_ms()))},
-                       {"down_seconds", crm::in_seconds(outage->down_ms())},
-                       {"unknown_seconds", crm::in_seconds(unknown_ms(*outage, record))},
-                       {"text", crm::cause_text(*outage)},
-                       {"recovered_on", outage->recovered_on()}});
+                       {"begin", crm::in_seconds(outage.begin_ms())},
+                       {"end", outage.end_ms() == 0 ? Json() : Json(crm::in_seconds(outage.end_ms()))},
+                       {"down_seconds", crm::in_seconds(outage.down_ms())},
+                       {"unknown_seconds", crm::in_seconds(outage.unknown_ms() + gap)},
+                       {"text", crm::cause_text(outage) +
+                                    (gap > 0 && incident.lost_quorum ? " after the loss of quorum" : "")},
+                       {"recovered_on", outage.recovered_on()}});
+  }
   return {
       {"title", incident.title.empty() ? incident.outages.front().resource + " was down" : incident.title},
       {"begin", crm::in_seconds(incident.begin)},
@@ -199,7 +256,6 @@ Json incidents(const std::vector<TimelineEvent>& events, const ipc::Availability
   // A node without quorum knows no more than that.
   if (!list.empty() && list.front().lost_quorum && record.recorder().empty()) list.front().ongoing = true;
   for (const TimelineEvent& event : std::views::reverse(events)) {
-    if (event.what == What::kQuorumLost && !disturbs(event, events)) continue;
     if (const auto newest =
             std::ranges::find_if(list, [&](const Incident& each) { return each.concerns(event); });
         newest != list.end())

@@ -80,16 +80,106 @@ TEST(Incidents, WhatWasFoundStoppedMayHaveBeenDownDuringTheGap) {
   EXPECT_EQ(incidents({}, record, {})[0]["outages"][0]["unknown_seconds"], 40);
 }
 
-TEST(Incidents, ANodeThatSomeoneFencedIsNotCalledLost) {
-  std::vector events{happened(101, kFencing, "", "n2"), happened(100, kNodeLost, "n2 was lost", "n2")};
-  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
-  events[0].on_request = true;
-  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was fenced on request");
-  events[0].at_ms = 120'000;
-  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
-  events[0].at_ms = 101'000;
-  events.push_back(happened(100, kFencing, "failed", "n2"));
-  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
+ipc::Availability::Resource& add_resource(ipc::Availability& record, const char* id,
+                                          const char* parent = "") {
+  auto& resource = *record.add_resources();
+  resource.set_id(id);
+  resource.set_parent(parent);
+  return resource;
+}
+
+// The newest comes first.
+ipc::Availability::Outage& add_outage(ipc::Availability::Resource& resource, const char* cause,
+                                      std::int64_t begin_ms, std::int64_t end_ms) {
+  auto& outage = *resource.add_outages();
+  outage.set_cause(cause);
+  outage.set_begin_ms(begin_ms);
+  outage.set_end_ms(end_ms);
+  outage.set_down_ms(end_ms == 0 ? 0 : end_ms - begin_ms);
+  return outage;
+}
+
+TEST(Incidents, ALossOfQuorumAndTheRecoveryFromItAreOne) {
+  ipc::Availability record;
+  record.set_recorder("n1");
+  auto& gap = *record.add_gaps();
+  gap.set_begin_ms(1'001'000);
+  gap.set_end_ms(1'080'000);
+  auto& device = add_resource(record, "fencing");
+  device.set_fence_device(true);
+  add_outage(device, "found-stopped", 1'080'000, 1'080'253);
+  add_outage(add_resource(record, "shop"), "found-stopped", 1'080'000, 1'080'100);
+  const Json told = incidents(
+      {happened(1300, kFailure, "later", "n1", "shop"), happened(1080, kQuorumRegained, "regained", ""),
+       happened(1070, kFencing, "confirmed", "n3"), happened(1004, kQuorumLost, "no quorum", ""),
+       happened(1000, kNodeLost, "n2 was lost", "n2")},
+      record, {});
+  ASSERT_EQ(told.size(), 2U);
+  EXPECT_EQ(told[1]["title"], "n2 was lost, and quorum was lost");
+  EXPECT_THAT(story(told[1]), testing::ElementsAre("n2 was lost", "no quorum", "confirmed", "regained"));
+  EXPECT_EQ(told[1]["end"], 1080.1);
+  ASSERT_EQ(told[1]["outages"].size(), 1U);
+  EXPECT_EQ(told[1]["outages"][0]["text"], "found stopped after the loss of quorum");
+  EXPECT_EQ(told[1]["outages"][0]["unknown_seconds"], 79);
+}
+
+TEST(Incidents, AMinoritysLossOfQuorumKeepsNoIncidentOpen) {
+  EXPECT_EQ(
+      incidents({happened(1300, kFailure, "failed", "n1", "shop"), happened(1000, kQuorumLost, "lost", "")},
+                {}, {})
+          .size(),
+      2U);
+}
+
+TEST(Incidents, FailuresDuringAnOutageBelongToItAlthoughTheFirstOnesAreForgotten) {
+  ipc::Availability record;
+  add_outage(add_resource(record, "db"), "failure", 1'000'000, 0);
+  add_resource(record, "pg", "db");
+  const Json told = incidents({happened(1400, kFailure, "pg failed", "n1", "pg"),
+                               happened(1200, kFailure, "mail failed", "n1", "mail")},
+                              record, {});
+  ASSERT_EQ(told.size(), 2U);
+  EXPECT_THAT(story(told[0]), testing::ElementsAre("mail failed"));
+  EXPECT_THAT(story(told[1]), testing::ElementsAre("pg failed"));
+  EXPECT_EQ(told[1]["begin"], 1000);
+  EXPECT_TRUE(told[1]["end"].is_null());
+}
+
+TEST(Incidents, ADeviceThatHasNowhereToRunKeepsNoneOpen) {
+  ipc::Availability record;
+  auto& device = add_resource(record, "bmc-n1");
+  device.set_fence_device(true);
+  add_outage(device, "node-lost", 100'000, 0);
+  add_outage(add_resource(record, "shop"), "node-lost", 100'000, 104'000);
+  EXPECT_EQ(incidents({happened(100, kNodeLost, "n2 was lost", "n2")}, record, {})[0]["end"], 104);
+}
+
+TEST(Incidents, AFailureDuringARestartLastsUntilTheServiceIsBack) {
+  ipc::Availability record;
+  auto& shop = add_resource(record, "shop");
+  auto& rest = add_outage(shop, "stopped", 100'052, 101'500);
+  rest.set_planned(true);
+  rest.set_recovered_on("n2");
+  add_outage(shop, "failure", 100'000, 100'052);
+  const Json outage = incidents({}, record, {})[0]["outages"][0];
+  EXPECT_EQ(outage["down_seconds"], 1.5);
+  EXPECT_EQ(outage["recovered_on"], "n2");
+  rest.set_end_ms(0);
+  EXPECT_EQ(incidents({}, record, {})[0]["end"], 100.052) << "it was left stopped on purpose";
+}
+
+TEST(Incidents, TheTitleSaysWhyARunningNodeWasFenced) {
+  ipc::Availability::Fencing fencing;
+  EXPECT_EQ(crm::fenced_text("n3", fencing), "n3 went down while it was being fenced");
+  fencing.set_finished(true);
+  fencing.mutable_cause()->set_kind("stop-failed");
+  fencing.mutable_cause()->set_resource("fs");
+  std::vector events{happened(104, kNodeLost, "left", "n3"), happened(101, kFencing, "fenced", "n3"),
+                     happened(100, kFailure, "fs failed on n3", "n3", "fs")};
+  events[0].headline = crm::fenced_text("n3", fencing);
+  const Json told = incidents(events, {}, {});
+  EXPECT_EQ(told[0]["title"], "fs failed on n3, and n3 was fenced because fs failed to stop");
+  EXPECT_THAT(story(told[0]), testing::ElementsAre("fs failed on n3", "fenced", "left"));
 }
 
 TEST(Incidents, AMoveNamesWhoOrWhatCausedIt) {
@@ -104,7 +194,7 @@ TEST(Incidents, AMoveNamesWhoOrWhatCausedIt) {
   };
   EXPECT_EQ(why("move", "alice"), "alice moved it");
   EXPECT_EQ(why("node-lost", "n1"), "node n1 was lost");
-  EXPECT_EQ(why("node-lost", "n3"), "moved because n3 joined");
+  EXPECT_EQ(why("node-joined", "n3"), "moved because n3 joined");
   EXPECT_EQ(why("failure", "", "n2"), "failed on n2");
   EXPECT_EQ(why("failure", ""), "failed on n1") << "an older daemon names no node";
 }

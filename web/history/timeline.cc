@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "admin/session/daemon_words.h"
 #include "admin/state/figures.h"
 #include "base/text.h"
 #include "cib/document/author.h"
@@ -26,6 +25,16 @@ Result<cib::Document> readable_configuration(cli::Session& cluster) {
 
 const char* fencing_state(const cli::FenceEvent& event) {
   return event.succeeded ? "succeeded" : event.called_off ? "cancelled" : "failed";
+}
+
+std::string fencing_text(const cli::FenceEvent& event) {
+  if (!event.instead_of.empty()) return cli::event_headline(event);
+  if (event.confirmed())
+    return fmt::format("{} confirmed that {} is off", event.requester.user, event.target);
+  if (event.succeeded && event.action != "on" && event.cause.known())
+    return fmt::format("{} was fenced ({}){}", event.target, event.action, because(event.cause));
+  return fmt::format("Fencing ({}) of {} {}", event.action, event.target,
+                     event.called_off ? "was cancelled" : fencing_state(event));
 }
 
 class Timeline {
@@ -107,16 +116,23 @@ class Timeline {
     if (!query_.resource.empty() &&
         (event.kind() != Recorded::CLEANUP || (!resource.empty() && !members_.contains(resource))))
       return;
-    const auto membership = [&](TimelineEvent::What what, const char* state, std::string text) {
+    const auto membership = [&](TimelineEvent::What what, const char* state, std::string text,
+                                std::string headline = {}) {
       add({what,
            event.at_ms(),
            std::move(text),
-           {{"node", node}, {"state", state}, {"partition", by}},
-           node});
+           {{"node", node}, {"state", state}, {"partition", by}, {"fenced", event.has_fencing()}},
+           node,
+           "",
+           std::move(headline)});
     };
     switch (event.kind()) {
       case Recorded::NODE_LOST:
-        return membership(kNodeLost, "lost", node + " was lost");
+        if (!event.has_fencing()) return membership(kNodeLost, "lost", node + " was lost");
+        return membership(kNodeLost, "lost",
+                          node + (event.fencing().finished() ? " left the cluster after it was fenced"
+                                                             : " went down while it was being fenced"),
+                          crm::fenced_text(node, event.fencing()));
       case Recorded::NODE_LEFT:
         return membership(kNodeLeft, "left", node + " shut down");
       case Recorded::NODE_JOINED:
@@ -153,14 +169,6 @@ class Timeline {
          event.resource()});
   }
 
-  // A fencing has whole seconds, but it follows the loss of its target.
-  std::int64_t fencing_time(const cli::FenceEvent& fencing) const {
-    for (const TimelineEvent& event : events_)
-      if (event.what == kNodeLost && event.node == fencing.target && event.at_ms / 1000 == fencing.completed)
-        return event.at_ms + 1;
-    return fencing.completed * 1000;
-  }
-
   void add_failure(const ipc::Availability::Event& event) {
     add({kFailure,
          event.at_ms(),
@@ -179,25 +187,20 @@ class Timeline {
     const auto history = cluster_.fence_history();
     if (!history) return fail(history.error());
     for (const cli::FenceEvent& event : *history) {
-      if (event.completed == 0 || !in_period(event.completed * 1000)) continue;
+      if (event.pending() || !in_period(event.completed_ms)) continue;
       add({kFencing,
-           fencing_time(event),
-           !event.instead_of.empty() ? cli::event_headline(event)
-           : cli::was_confirmed_by_hand(event)
-               ? fmt::format("{} confirmed that {} is off", event.origin, event.target)
-               : fmt::format("Fencing ({}) of {} {}", event.action, event.target,
-                             event.called_off ? "was cancelled" : fencing_state(event)),
+           event.completed_ms,
+           fencing_text(event),
            {{"target", event.target},
             {"action", event.action},
             {"state", fencing_state(event)},
             {"device", event.device},
             {"executed_by", event.executed_by},
             {"origin", event.origin},
-            {"remark", mask_.text(cli::event_remark(event))}},
-           event.target,
-           "",
-           event.succeeded && !cli::was_confirmed_by_hand(event) &&
-               cli::client_and_node(event).first != "systoled"});
+            {"remark", mask_.text(cli::event_remark(event))},
+            {"cause", fence_cause_name(event.cause.kind)},
+            {"why", fence_cause_text(event.cause)}},
+           event.target});
     }
     return {};
   }

@@ -31,7 +31,7 @@ struct TimelineEvent {
   std::string text;
   Json members = Json::object();  // Those of its kind.
   std::string node = {}, resource = {};
-  bool on_request = false;  // A fencing that succeeded, and that the cluster did not order itself.
+  std::string headline = {};  // For an incident's title, where `text` does not tell the cause.
 
   std::string_view kind() const;
   Json json() const;

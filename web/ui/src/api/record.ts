@@ -48,6 +48,7 @@ export interface ResourceRecord {
   id: string;
   kind: string;
   parent: string;
+  fence_device: boolean;
   state: string;
   since: number | null;
   availability: number | null;

@@ -18,8 +18,11 @@ const PERIODS: Choice[] = [
   ["720", "Last 30 days"],
 ];
 
+/** Fencing devices are no services, and come last. */
 const worstFirst = (a: ResourceRecord, b: ResourceRecord) =>
-  (a.availability ?? 2) - (b.availability ?? 2) || b.unknown_seconds - a.unknown_seconds;
+  Number(a.fence_device) - Number(b.fence_device) ||
+  (a.availability ?? 2) - (b.availability ?? 2) ||
+  b.unknown_seconds - a.unknown_seconds;
 
 function behindNotice({ recorder }: Availability): Child {
   return recorder === "" && notice("warn", "", "This node has no quorum or is still joining, so its record may be behind.");
