@@ -63,7 +63,7 @@ std::string exclusions(const InstancePlacement& placement, const NodeExplanation
   if (!node.verdict.allowed) return "no constraint allows it there";
   std::vector<std::string> bans, penalties;
   for (const Reason& reason : node.reasons)
-    if (reason.promotion == promotion && reason.score < 0 && !reason.dependent)
+    if (reason.promotion == promotion && reason.score < 0 && reason.cause != Cause::kDependent)
       add_once(reason.score <= -kInfinity ? bans : penalties, exclusion_text(reason));
   if (!bans.empty()) return fmt::format("{}", fmt::join(bans, "; "));
   const int score = promotion ? placement.promotion_score : node.verdict.score;

@@ -103,7 +103,7 @@ class ExplanationPrinter {
     bool speaks_against = !out.empty();
     for (const Reason& reason : n.reasons) {
       // On an unusable node these only repeat that other resources cannot run there either.
-      const bool derived = reason.cause == Cause::kInstances || reason.cause == Cause::kColocation;
+      const bool derived = reason.cause == Cause::kInstances || is_colocation(reason.cause);
       if (reason.promotion || (derived && !n.here && v.state != State::kUsable)) continue;
       if (reason.cause == Cause::kUnmanaged && n.here) continue;  // The choice says so.
       out.push_back(reason_text(reason));
@@ -303,7 +303,7 @@ class ExplanationPrinter {
     if (s.changes.size() != 1 || s.changes.front().kind != Change::Kind::kPrefer) return "";
     for (const Reason& r : n.reasons) {
       if (r.score > -kInfinity || r.promotion) continue;
-      if (r.cause == Cause::kColocation) return fmt::format(", which ends the ban by moving {}", r.other);
+      if (is_colocation(r.cause)) return fmt::format(", which ends the ban by moving {}", r.other);
       if (r.cause == Cause::kUtilization) return ", which ends the ban: it then gets capacity before others";
       if (r.cause == Cause::kInstances)
         return r.id == "clone" ? ", which ends the ban: the clone's score there is no longer negative"
@@ -379,10 +379,10 @@ std::string reason_text(const Reason& r) {
       if (!r.failure) return "a failure " + what;
       return fmt::format("the {}, which bars it from {}", failure_text(*r.failure),
                          r.failure->bars == FailedOperation::Bars::kAllNodes ? "all nodes" : "this node");
+    case Cause::kDependent:
+      if (r.id.starts_with("#")) return fmt::format("dependent resource {} {}", r.other, what);
+      return fmt::format("dependent resource {} (colocation constraint {}) {}", r.other, r.id, what);
     case Cause::kColocation:
-      if (r.dependent && r.id.starts_with("#")) return fmt::format("dependent resource {} {}", r.other, what);
-      if (r.dependent)
-        return fmt::format("dependent resource {} (colocation constraint {}) {}", r.other, r.id, what);
       if (r.id.starts_with("#")) return fmt::format("it must run with {}, which {}", r.other, what);
       return fmt::format("colocation constraint {} with {} {}", r.id, r.other, what);
     case Cause::kUtilization:
@@ -435,6 +435,8 @@ std::string reason_text(const Reason& r) {
     case Cause::kNoGain:
       return "moving it and the resources colocated with it would meet fewer of their preferences than "
              "staying";
+    case Cause::kNotEnabled:
+      break;
   }
   return "";
 }

@@ -45,7 +45,7 @@ std::vector<std::string> signature(const Reasons& why, const std::string& resour
 
 // The scheduler may count one cause several times. It is listed once, with the sum.
 void add_or_merge(std::vector<Reason>& reasons, Reason reason) {
-  const auto key = [](const Reason& r) { return std::tie(r.cause, r.id, r.other, r.promotion, r.dependent); };
+  const auto key = [](const Reason& r) { return std::tie(r.cause, r.id, r.other, r.promotion); };
   const auto same = std::ranges::find_if(reasons, [&](const Reason& r) { return key(r) == key(reason); });
   if (same == reasons.end()) return reasons.push_back(std::move(reason));
   same->score = add_scores(same->score, reason.score);
@@ -142,15 +142,14 @@ class Explainer {
     for (bool more = true; more;) {
       more = false;
       for (const Reason& r : why_->records) {
-        if (r.cause != Cause::kColocation || !all.contains(r.resource)) continue;
+        if (!is_colocation(r.cause) || !all.contains(r.resource)) continue;
         more = link(all, r.other) || more;
       }
     }
     linked_ = std::move(all);
     std::set<std::string> cited;
     for (const Reason& r : why_->records) {
-      const bool names =
-          r.cause == Cause::kLocation || r.cause == Cause::kColocation || r.cause == Cause::kTicket;
+      const bool names = r.cause == Cause::kLocation || is_colocation(r.cause) || r.cause == Cause::kTicket;
       if (names && linked_.contains(r.resource) && !r.id.starts_with("#")) cited.insert(constraint_of(r.id));
     }
     cited.erase("");
@@ -263,6 +262,7 @@ class Explainer {
   std::optional<Change> change_for(const Reason& r) const {
     switch (r.cause) {
       case Cause::kLocation:
+      case Cause::kDependent:
       case Cause::kColocation: {
         const std::string id = constraint_of(r.id);
         if (id.empty()) return std::nullopt;
@@ -478,7 +478,7 @@ class Explainer {
     cluster_changes(list);
     for (const Reason& r : why.records) {
       if (!linked_.contains(r.resource) || r.score == 0 || r.promotion) continue;
-      if (r.node == node && r.score > 0 && r.cause != Cause::kColocation) continue;
+      if (r.node == node && r.score > 0 && !is_colocation(r.cause)) continue;
       if (auto change = change_for(r)) add(list, std::move(*change));
     }
   }

@@ -20,6 +20,7 @@ FailedOperation failed_operation(const Cluster& cluster, FailureId id) {
                       failure.status == kTimedOut,
                       failure.exit_reason};
   if (out.operation == "monitor" && failure.interval.count() == 0) out.operation = "probe";
+  if (!failure.interrupted.empty()) out.operation = failure.interrupted;
   for (const engine::Ban& ban : cluster.observed[failure.resource].bans)
     if (ban.failure == id)
       out.bars =
@@ -78,54 +79,6 @@ InstancePlacement::Choice choice_of(engine::Choice choice) {
       break;
   }
   return InstancePlacement::Choice::kNone;
-}
-
-Cause cause_of(Term::Kind kind) {
-  switch (kind) {
-    case Term::Kind::kStickiness:
-      return Cause::kStickiness;
-    case Term::Kind::kHealth:
-      return Cause::kHealth;
-    case Term::Kind::kThreshold:
-      return Cause::kThreshold;
-    case Term::Kind::kFailure:
-      return Cause::kFailure;
-    case Term::Kind::kPrimary:
-    case Term::Kind::kDependent:
-      return Cause::kColocation;
-    case Term::Kind::kUtilization:
-      return Cause::kUtilization;
-    case Term::Kind::kTicket:
-      return Cause::kTicket;
-    case Term::Kind::kShutdownLock:
-      return Cause::kShutdownLock;
-    case Term::Kind::kStopped:
-      return Cause::kStopped;
-    case Term::Kind::kRemoved:
-      return Cause::kRemoved;
-    case Term::Kind::kUnmanaged:
-      return Cause::kUnmanaged;
-    case Term::Kind::kMultiple:
-      return Cause::kMultiple;
-    case Term::Kind::kExclusive:
-      return Cause::kExclusive;
-    case Term::Kind::kInstances:
-      return Cause::kInstances;
-    case Term::Kind::kNodeKind:
-      return Cause::kNodeKind;
-    case Term::Kind::kPromotion:
-      return Cause::kPromotion;
-    case Term::Kind::kNewcomer:
-      return Cause::kNewcomer;
-    case Term::Kind::kHeld:
-      return Cause::kHeld;
-    case Term::Kind::kCannotRise:
-      return Cause::kCannotRise;
-    case Term::Kind::kNoGain:
-      return Cause::kNoGain;
-    default:
-      return Cause::kLocation;
-  }
 }
 
 class PlacementReader {
@@ -236,11 +189,10 @@ class PlacementReader {
   }
 
   Reason reason_for(ResourceId resource, const Term& term) const {
-    Reason r{config_[resource].id, term.node ? config_[term.node].name : "", cause_of(term.kind), term.score,
-             std::string(term.id), term.other ? config_[term.other].id : "", term.count,          term.limit};
+    Reason r{config_[resource].id, term.node ? config_[term.node].name : "", term.kind,  term.score,
+             std::string(term.id), term.other ? config_[term.other].id : "", term.count, term.limit};
     if (term.failure) r.failure = failed_operation(cluster_, term.failure);
-    if (r.cause == Cause::kColocation && !colocation_ids_.contains(term.id)) r.id.insert(0, "#");
-    r.dependent = term.kind == Term::Kind::kDependent;
+    if (is_colocation(r.cause) && !colocation_ids_.contains(term.id)) r.id.insert(0, "#");
     if (r.cause == Cause::kUnmanaged && cluster_.observed[resource].block != engine::Block::kNone)
       r.id = "blocked";
     if (r.cause == Cause::kStickiness && term.other == resource) r.other.clear();

@@ -77,7 +77,7 @@ class NeedReader {
     if (std::ranges::any_of(terms, [](const Term& term) { return term.kind == Term::Kind::kStopped; }))
       return std::nullopt;
     for (const Term& term : terms) {
-      if (term.kind != Term::Kind::kPrimary || term.score > -kInfinity || !term.other) continue;
+      if (term.kind != Term::Kind::kColocation || term.score > -kInfinity || !term.other) continue;
       const auto constraint = std::ranges::find_if(config_.colocations, [&](const engine::Colocation& each) {
         return each.id == term.id && config_.contains(each.primary, term.other);
       });

@@ -13,6 +13,7 @@ const char* cause_name(Cause cause) {
                                            "migration-threshold",
                                            "failure",
                                            "colocation",
+                                           "colocation",
                                            "utilization",
                                            "ticket",
                                            "shutdown-lock",
@@ -25,9 +26,11 @@ const char* cause_name(Cause cause) {
                                            "node-kind",
                                            "promotion",
                                            "newcomer",
+                                           "not-enabled",
                                            "held",
                                            "blocked",
                                            "no-gain"};
+  static_assert(std::size(kNames) == static_cast<std::size_t>(Cause::kNoGain) + 1);
   return kNames[static_cast<std::size_t>(cause)];
 }
 

@@ -7,34 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "pengine/placement/cause.h"
+
 namespace systole::pengine {
 
-// What changed a resource's score on a node.
-enum class Cause : std::uint8_t {
-  kLocation,      // id: the constraint or its rule
-  kStickiness,    // It runs there, or `other` does.
-  kHealth,        // id: the strategy
-  kThreshold,     // Fail count reached migration-threshold: count of limit.
-  kFailure,       // id: the operation that failed; other: on which node
-  kColocation,    // id: the constraint; other: the partner
-  kUtilization,   // The node has not enough left; other: of what.
-  kTicket,        // id: the constraint; other: the ticket
-  kShutdownLock,  // Locked to a node that is shut down.
-  kStopped,       // It is to be stopped: target-role, or a failure with on-fail=stop.
-  kRemoved,       // Not in the configuration any more.
-  kUnmanaged,     // Left where it is.
-  kMultiple,      // Active on several nodes, multiple-active=stop_only.
-  kExclusive,     // resource-discovery=exclusive names other nodes.
-  kInstances,  // The clone's own limits: of `limit` an instance is there, or (id "clone-max") all are placed.
-  kNodeKind,   // Such a resource never runs on such a node; id: "cluster-node", "own-guest" or
-               // "bundle".
-  kPromotion,  // The agent's promotion score for this instance, or (other: the clone) what the clone is worth
-               // there.
-  kNewcomer,   // no-quorum-policy=freeze, and the node has had no quorum since it started.
-  kHeld,       // It cannot be stopped or demoted there: the blocked resource `other` relies on it.
-  kCannotRise,  // Its start or promotion would be blocked there, because of `other`.
-  kNoGain,      // Moving it and its partners would meet fewer of their preferences than staying.
-};
 const char* cause_name(Cause cause);  // "location", "stickiness"…
 
 // An operation that failed, as the history records it.
@@ -53,11 +29,12 @@ struct Reason {
       node;  // Instance id: "web:0". No node: a colocation that changes nothing as things are.
   Cause cause = Cause::kLocation;
   int score = 0;                    // What it added; ±1,000,000 is infinity.
-  std::string id = {}, other = {};  // Of kStopped, id: what says so: "target-role", "on-fail=stop"…
+  // As cause.h says, except: of kFailure, the operation and its node; `other` of kTicket is the ticket, and
+  // of kUtilization what is short. No Reason has kNotEnabled.
+  std::string id = {}, other = {};
   int count = 0, limit = 0;
   bool promotion = false;  // Counts for the choice of who is promoted, not for the place.
   std::optional<FailedOperation> failure = {};  // Of kFailure; of kThreshold, the latest one there.
-  bool dependent = false;  // Of kColocation: `other` follows this resource, not the reverse.
 };
 
 struct NodeVerdict {

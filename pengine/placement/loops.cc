@@ -163,7 +163,7 @@ class LoopCloser {
 
   static Term term_against(const End& end, const Link& link, NodeId node) {
     if (end.resource == link.dependent)
-      return {Term::Kind::kPrimary, node, -kInfinity, link.id, link.primary};
+      return {Term::Kind::kColocation, node, -kInfinity, link.id, link.primary};
     return {Term::Kind::kDependent, node, -kInfinity, link.id, link.dependent};
   }
 

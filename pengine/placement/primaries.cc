@@ -29,7 +29,7 @@ class Follower {
         subject_(subject),
         link_(link),
         sheet_(sheet),
-        term_{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary},
+        term_{.kind = Term::Kind::kColocation, .id = link.id, .other = link.primary},
         positions_(positions(board, subject, link)) {}
 
   void run() {
@@ -184,7 +184,7 @@ bool is_split(const Cluster& cluster, const Link& link) {
 
 void leave_room_for_late_member(const Board& board, const Link& link, Sheet& sheet) {
   if (is_split(board.cluster(), link)) return;
-  const Term term{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary};
+  const Term term{.kind = Term::Kind::kColocation, .id = link.id, .other = link.primary};
   for (const NodeId node : board.nodes_by_name())
     if (board.sheet(link.primary)[node] <= -kInfinity) sheet.ban(term, node);
 }

@@ -177,7 +177,7 @@ class Election {
   // What is promoted without the other clone already may stay so. If that clone runs nowhere, a new promotion
   // is planned and shown as blocked.
   void do_without(Candidate& candidate, const Link& link, bool anywhere) const {
-    const Term ban{Term::Kind::kPrimary, candidate.node, -kInfinity, link.id, link.primary};
+    const Term ban{Term::Kind::kColocation, candidate.node, -kInfinity, link.id, link.primary};
     const auto is_promoted_here = [&](ResourceId id) {
       const Activity* at = board_.cluster().observed[id].on(candidate.node);
       return at != nullptr && at->role == Role::kPromoted;
@@ -199,7 +199,7 @@ class Election {
       together = together ||
                  (!(whole && position.missing) && board_.same_place(node, position.node, link.attribute));
     }
-    const Term term{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary};
+    const Term term{.kind = Term::Kind::kColocation, .id = link.id, .other = link.primary};
     if (link.dependent_role == Role::kUnpromoted)
       credit(candidate, term, together ? -link.score : 0);
     else if (together)
@@ -217,7 +217,7 @@ class Election {
       if (candidate.merit >= 0) nodes.add({.kind = Term::Kind::kPromotion}, candidate.node, candidate.merit);
     each_link(&Links::primaries, [&](const Link& link) {
       if (shares_rating(link))
-        nodes.add({.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary}, rating_by(link));
+        nodes.add({.kind = Term::Kind::kColocation, .id = link.id, .other = link.primary}, rating_by(link));
     });
     each_link(&Links::dependents, [&](const Link& link) {
       if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, Force::kGentle, nodes);

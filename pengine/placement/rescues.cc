@@ -165,7 +165,7 @@ class Rescuer {
       if (part.link == nullptr && !part.promoted) continue;
       const auto term = [&](NodeId where, int score) {
         if (part.link == nullptr)
-          return Term{Term::Kind::kPrimary, where, score, stack[1].link->id, stack[1].resource};
+          return Term{Term::Kind::kColocation, where, score, stack[1].link->id, stack[1].resource};
         return Term{Term::Kind::kDependent, where, score, part.link->id, id};
       };
       const bool single = config_[part.resource].is_primitive();

@@ -183,7 +183,7 @@ class Standing {
     if (const NodeId inside = node_around(config_, id))
       for (const NodeId node : config_.nodes.ids())
         if (node != inside)
-          sheets_[id].ban({.kind = Term::Kind::kPrimary,
+          sheets_[id].ban({.kind = Term::Kind::kColocation,
                            .id = config_[resource.container].id,
                            .other = resource.container},
                           node);
