@@ -212,6 +212,10 @@ TEST_F(Verdicts, APromotionThatIsRetriedIsWrongAtEveryStep) {
       if (task != std::string_view("promote")) result("pg", task, "n1");
     }
   }
+  result("pg", "start", "n1");
+  result("pg", "monitor", "n1", 1, 12'000);
+  expect_wrong({"no-primary pg", "not-running ip"});
+  result("pg", "start", "n1");
   result("pg", "promote", "n1");
   expect_wrong({});
 }

@@ -1,8 +1,11 @@
 #include "pengine/analysis/operation_times.h"
 
+#include <fmt/format.h>
+
 #include <map>
 
 #include "base/text.h"
+#include "cib/document/fail_counts.h"
 #include "cib/reading/nodes.h"
 #include "pengine/observed/history.h"
 #include "pengine/observed/presence.h"
@@ -38,6 +41,24 @@ Run run_of(const std::vector<Entry>& entries, std::size_t index, NodeId node, bo
   return run;
 }
 
+// A node keeps the entry of one failure. If that of a monitor has replaced that of a promotion, only the
+// attribute beside the fail count still tells the time.
+std::optional<Run> replaced_promotion_failure(const Configuration& config, NodeId node,
+                                              std::string_view resource, const std::vector<Entry>& entries) {
+  const auto time =
+      parse_int(config[node].attributes.get(fmt::format("{}{}#promote_0", cib::kLastFailure, resource)));
+  if (!time || *time > UINT32_MAX || std::ranges::any_of(entries, [](const Entry& entry) {
+        return entry.task == Task::kPromote && !entry.pending();
+      }))
+    return std::nullopt;
+  return Run{.node = node,
+             .task = Task::kPromote,
+             .operation = "promote",
+             .failed = true,
+             .begin = *time,
+             .end = *time};
+}
+
 }  // namespace
 
 Runs read_runs(const cib::Document& document, const Cluster& cluster) {
@@ -51,6 +72,10 @@ Runs read_runs(const cib::Document& document, const Cluster& cluster) {
       const ResourceId id = config.find_resource(without_instance(history.attribute("id").value()));
       if (!id) continue;
       read_entries(history, entries);
+      if (auto failure = config.promotable(id) ? replaced_promotion_failure(
+                                                     config, node, history.attribute("id").value(), entries)
+                                               : std::nullopt)
+        runs[config[id].definition].push_back(std::move(*failure));
       for (std::size_t i = 0; i < entries.size(); ++i)
         runs[config[id].definition].push_back(run_of(entries, i, node, config.settings(id).managed));
     }

@@ -28,7 +28,6 @@ struct Run {
   bool probe() const { return task == Task::kMonitor && !recurring(); }
 };
 
-// The runs on each node are in their order.
 using Runs = Table<DefinitionId, std::vector<Run>>;
 Runs read_runs(const cib::Document& document, const Cluster& cluster);
 
