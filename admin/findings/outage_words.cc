@@ -62,12 +62,16 @@ std::string objections_text(const pengine::Outage& outage, const pengine::Reason
   return objections.empty() ? "no node is eligible" : fmt::format("{}", fmt::join(objections, "; "));
 }
 
-// The failures that keep the resource off nodes.
+// The failures that keep the resource off nodes. Software that a probe did not find has its own finding.
 FailuresByNode barring_failures(const pengine::Outage& outage, const pengine::Reasons& reasons) {
   FailuresByNode failures;
-  for (const pengine::Reason& reason : reasons.records)
-    if (reason.failure && reason.failure->resource == outage.id && reason.score <= -pengine::kInfinity)
-      failures[reason.failure->node] = {reason.failure->operation, reason.failure->exit_reason};
+  for (const pengine::Reason& reason : reasons.records) {
+    if (!reason.failure || reason.failure->resource != outage.id || reason.score > -pengine::kInfinity)
+      continue;
+    const pengine::FailedOperation& failure = *reason.failure;
+    if (failure.operation != "probe" || failure.fix != pengine::FailedOperation::Fix::kInstallation)
+      failures[failure.node] = {failure.operation, failure.exit_reason};
+  }
   return failures;
 }
 
