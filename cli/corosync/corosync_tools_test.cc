@@ -348,7 +348,7 @@ TEST(Cmap, CorosyncConfBecomesTypedKeys) {
 
 TEST(Cmap, CommentsAndLineEndsAreNotPartOfKeysOrValues) {
   const Cmap expected{{"totem.token", {"u32", "30000"}},
-                      {"nodelist.node.0.name", {"str", "n1"}},
+                      {"nodelist.node.0.name", {"str", "n1 # rack 4"}},
                       {"quorum.two_node", {"u8", "1"}}};
   for (const char* end : {"\n", "\r\n", "\r"}) {
     std::string text;

@@ -17,12 +17,11 @@ constexpr std::size_t kDeepestSection = 4;
 std::string_view statement_in(std::string_view line) {
   line = trimmed(line);
   const std::string_view key = trimmed(line.substr(0, line.find(':')));
-  for (const std::string_view free_text : {"cluster_name", "keyfile", "logfile", "device", "key"}) {
+  for (const std::string_view free_text : {"name", "cluster_name", "keyfile", "logfile", "device", "key"}) {
     if (key == free_text) return line;
   }
   if (key.starts_with("exec_")) return line;
-  const std::size_t hash = key == "name" ? std::min(line.find(" #"), line.find("\t#")) : line.find('#');
-  return trimmed(line.substr(0, std::min({hash, line.find(" //"), line.find("\t//")})));
+  return trimmed(line.substr(0, std::min({line.find('#'), line.find(" //"), line.find("\t//")})));
 }
 
 std::string with_option_value(std::string_view stored, std::string_view value) {

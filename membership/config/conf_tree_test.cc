@@ -28,17 +28,18 @@ TEST(ConfTree, ABrokenFileIsReadAsFarAsItCanBe) {
   EXPECT_THAT(tree.values("totem.key"), ElementsAre("secret"));
 }
 
-// The cluster's name is part of every frame, so reading it in another way would split a cluster.
-TEST(ConfTree, AHashIsACommentAfterANodesNameButNotAfterTheClusters) {
+// Members of all releases must read the same names: the cluster's is in every frame, and a node's in the CIB.
+TEST(ConfTree, AHashIsPartOfANodesNameAndOfTheClusters) {
   const auto config = parse_corosync_conf(
       "totem {\ncluster_name: web # live\n}\nnodelist {\nnode {\nname: n1 # rack 4\nring0_addr: 10.0.0.1\n}\n"
       "node {\nname: n#2\nring0_addr: 10.0.0.2\n}\n}\nquorum {\ntwo_node: 1\n}\n");
   ASSERT_TRUE(config) << config.error().message;
-  EXPECT_EQ(config->nodes[0].name, "n1");
+  EXPECT_EQ(config->nodes[0].name, "n1 # rack 4");
   EXPECT_EQ(config->nodes[1].name, "n#2");
   EXPECT_EQ(config->totem.cluster_name, "web # live");
   EXPECT_THAT(config->warnings,
-              ElementsAre(HasSubstr("line 2: the # and what follows it are part of the value")));
+              ElementsAre(HasSubstr("line 2: the # and what follows it are part of the value"),
+                          HasSubstr("line 6: the # and what follows it are part of the value of name")));
 }
 
 TEST(ConfTree, EditsFollowTheLayoutOfTheFile) {

@@ -46,7 +46,8 @@ class DrawnConf {
     if (random_() % 4 == 0)
       text_ += pick({"", "# token: 7", "  # node {", "#}", " \t", "\u00a0"}) + line_end_;
     for (unsigned level = 0; level < depth_; ++level) text_ += step_;
-    text_ += statement + pick({"", "", " ", " # rack 4", "\t# was: 9 {", " // }"}) + line_end_;
+    const std::string comment = pick({"", "", " ", " # rack 4", "\t# was: 9 {", " // }"});
+    text_ += statement + (statement.starts_with("name") ? "" : comment) + line_end_;  // A name has none.
   }
   void option(const std::string& key, const std::string& value) {
     line(key + pick({": ", ": ", ":", " : ", ":\t"}) + value);
