@@ -25,14 +25,15 @@ struct Keyed {
   }
 };
 
-// Children by element and id (or, without one, by their count of that name).
+// Children by element and id (or, without one, by their count of that name and id-ref).
 Keyed keyed(pugi::xml_node parent) {
   Keyed list;
   std::map<std::string, int> counts;
   for (const auto child : elements(parent)) {
     std::string key(name_of(child));
-    string_view id = attr(child, "id");
-    if (id.empty()) id = attr(child, "id-ref");
+    const string_view id = attr(child, "id");
+    // A reference may stand beside its target, or beside another reference to it.
+    if (id.empty()) key.append("@").append(attr(child, "id-ref"));
     key += '#' + (id.empty() ? std::to_string(counts[key]++) : std::string(id));
     list.add(std::move(key), child);
   }

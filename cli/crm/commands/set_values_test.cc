@@ -183,6 +183,15 @@ TEST_F(SetValues, BansOfPacemakerAndOfEarlierReleasesAreClearedAndReplaced) {
     }
 }
 
+TEST_F(SetValues, AResourceThatRefersToItsOwnSetCanBeChanged) {
+  ok(R"(cibadmin -C -o resources -X '<primitive id="s" class="ocf" provider="heartbeat" type="Dummy">)"
+     R"(<meta_attributes id="sm"><nvpair id="sr" name="target-role" value="Started"/></meta_attributes>)"
+     R"(<meta_attributes id-ref="sm"/></primitive>')");
+  ok("crm resource stop s");
+  ok("crm resource meta s set priority 3");
+  EXPECT_EQ(meta("s", "target-role") + meta("s", "priority"), "Stopped3");
+}
+
 TEST_F(SetValues, WaitingReportsWhatFailedMeanwhile) {
   waits_ = [&] {
     settle({{"a", "start", "node1", 0, 1}, {"a", "start", "node2", 0, 1}, {"a", "start", "node3", 0, 1}});
