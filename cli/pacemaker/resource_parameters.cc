@@ -65,8 +65,15 @@ crm::SetValue request_for(const ResourceCall& call, pugi::xml_node resource, con
                         .force = call.force};
   if (is_meta(call) && !call.force && request.set.empty() && request.pair.empty()) {
     request.members = crm::SetValue::Members::kChanged;
-    if (is_clone(resource.parent()) && crm::sources_of({resource, request.element, name}).empty())
+    const bool has_value = !crm::sources_of({resource, request.element, name}).empty();
+    const pugi::xml_node child = resource.find_child(is_resource);
+    if (!has_value && is_clone(resource.parent())) {
       resource = resource.parent();
+    } else if (!has_value && is_clone(resource) && crm::is_for_members(name) &&
+               !crm::own_pairs({child, request.element, name}).empty()) {
+      // A second value on the clone would stay in force when the child's is changed or deleted.
+      resource = child;
+    }
   }
   request.owner = crm::object_id(resource);
   return request;

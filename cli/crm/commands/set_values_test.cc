@@ -192,6 +192,14 @@ TEST_F(SetValues, AResourceThatRefersToItsOwnSetCanBeChanged) {
   EXPECT_EQ(meta("s", "target-role") + meta("s", "priority"), "Stopped3");
 }
 
+TEST_F(SetValues, AClonesRoleStaysInTheChildThatHasIt) {
+  ok("crm resource meta db set target-role Started");
+  ok("crm_resource -r dbs --meta -p target-role -v Stopped");
+  EXPECT_EQ(meta("db", "target-role"), "Stopped");
+  ok("crm_resource -r db --meta -d target-role");
+  EXPECT_EQ(meta("db", "target-role"), "");
+}
+
 TEST_F(SetValues, WaitingReportsWhatFailedMeanwhile) {
   waits_ = [&] {
     settle({{"a", "start", "node1", 0, 1}, {"a", "start", "node2", 0, 1}, {"a", "start", "node3", 0, 1}});
@@ -436,7 +444,10 @@ class DrawnCommands : public SetValuesInAFile {
         names_set && (drawn.value.empty() || said.find("whose rule holds") != std::string::npos);
     excused_ += is_excused && !drawn.value.empty() ? 1 : 0;
     if (!is_excused) {
-      EXPECT_THAT(used(drawn.subject, drawn.name), testing::Each(drawn.value));
+      // crm_resource leaves a clone's role in the child that has it.
+      const bool in_child = drawn.subject == "c" && said.find("Set 'cg'") != std::string::npos &&
+                            said.find("Set 'c'") == std::string::npos;
+      EXPECT_THAT(used(in_child ? "cg" : drawn.subject, drawn.name), testing::Each(drawn.value));
     }
     if (resource(drawn.subject).empty()) return;
     const std::string whole = drawn.subject == "cg" ? "c" : drawn.subject;
