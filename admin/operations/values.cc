@@ -124,7 +124,7 @@ Result<void> check_transient(const Attribute& attribute, const SetValue& request
       fmt::format("the transient attribute {0} of {1} overrides the permanent one until {1} leaves the "
                   "cluster; `crm_attribute -N {1} -l reboot{2} -n {0} -D` deletes it",
                   request.name, node, std::string_view(request.element) == "utilization" ? " -z" : ""),
-      request.names_lifetime && !(is_switch && request.value), request, change);
+      request.names_lifetime, request, change);
 }
 
 // A member's own value would override that of its container. Sets that it shares are left to their other

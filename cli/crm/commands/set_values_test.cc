@@ -252,7 +252,7 @@ TEST_F(SetValuesInAFile, OtherTransientValuesStayAndAreNamed) {
   set_transient("standby", "on");
   set_transient("rack", "3");
   for (const auto& [line, code] :
-       std::map<std::string, int>{{"crm_standby -N node1 -l forever -v off", 78},
+       std::map<std::string, int>{{"crm_standby -N node1 -l forever -v off", 0},
                                   {"crm configure node node1 attributes standby=off", 1},
                                   {"crm node attribute node1 set rack 7", 1},
                                   {"crm_attribute -N node1 -n rack -v 7", 78},
@@ -262,6 +262,7 @@ TEST_F(SetValuesInAFile, OtherTransientValuesStayAndAreNamed) {
     EXPECT_THAT(console_.all, HasSubstr("transient attribute")) << line;
     EXPECT_EQ(of_node("standby") + of_node("rack"), "on3") << line;
   }
+  EXPECT_EQ(resolver().permanent_attributes("node1").get("standby"), "off");
 }
 
 // Draws a CIB whose sets have scores, rules and references, with values for one name in each kind of set.
