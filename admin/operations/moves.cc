@@ -46,7 +46,9 @@ std::string end_text(const Lifetime& lifetime, WallTime now) {
 // of a bundle is no place for the bundle itself.
 std::string placed_id(const Configuration& configuration, const Ban& request) {
   const pugi::xml_node whole = moved_whole(configuration.find_resource(request.resource));
-  const bool on_replica = name_of(whole) == "bundle" && request.node.starts_with(object_id(whole) + "-");
+  const std::string prefix = object_id(whole) + "-";
+  const bool on_replica = name_of(whole) == "bundle" && request.node.starts_with(prefix) &&
+                          request.node.find_first_not_of("0123456789", prefix.size()) == std::string::npos;
   return on_replica && !request.promoted ? request.resource : object_id(whole);
 }
 

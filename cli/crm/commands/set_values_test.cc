@@ -200,6 +200,14 @@ TEST_F(SetValues, AClonesRoleStaysInTheChildThatHasIt) {
   EXPECT_EQ(meta("db", "target-role"), "");
 }
 
+TEST_F(SetValues, AHostThatIsNamedAfterABundleIsNoReplica) {
+  ok(R"(cibadmin -C -o nodes -X '<node id="9" uname="box-host"/>')");
+  ok(R"(cibadmin -C -o resources -X '<bundle id="box"><podman image="x"/><network control-port="3123"/>)"
+     R"(<primitive id="inner" class="ocf" provider="heartbeat" type="Dummy"/></bundle>')");
+  ok("crm_resource --ban -r inner -N box-host");
+  EXPECT_EQ(constraints(), "location cli-ban-inner-on-box-host box role=Started -inf: box-host\n");
+}
+
 TEST_F(SetValues, WaitingReportsWhatFailedMeanwhile) {
   waits_ = [&] {
     settle({{"a", "start", "node1", 0, 1}, {"a", "start", "node2", 0, 1}, {"a", "start", "node3", 0, 1}});
