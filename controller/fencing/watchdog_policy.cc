@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "base/text.h"
+#include "cib/document/configuration_index.h"
 #include "cib/fencing/watchdog_timeout.h"
 #include "controller/records/properties.h"
 #include "membership/config/ambiguous_quorum.h"
@@ -20,11 +21,10 @@ const char* why_properties_rule_out_watchdog(const cib::ClusterProperties& prope
   return nullptr;
 }
 
-std::string first_value(pugi::xml_node primitive, const char* sets, const char* name) {
-  for (const pugi::xml_node set : primitive.children(sets)) {
-    if (const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name))
-      return pair.attribute("value").value();
-  }
+std::string first_value(cib::ConfigurationIndex& index, pugi::xml_node primitive, const char* sets,
+                        const char* name) {
+  for (const auto& pair : index.pairs(primitive, sets))
+    if (pair.name == name) return std::string(pair.value);
   return {};
 }
 
@@ -48,11 +48,13 @@ Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime n
 
 std::optional<std::set<std::string>> watchdog_nodes(const cib::Document& document) {
   std::optional<std::set<std::string>> nodes;
+  cib::ConfigurationIndex index(document.section("configuration"));
   const std::string query = fmt::format(".//primitive[@type='{}']", stonith::kWatchdogAgent);
   for (const pugi::xpath_node& found : document.section("resources").select_nodes(query.c_str())) {
     if (!nodes) nodes.emplace();
-    if (equal_ignoring_case(first_value(found.node(), "meta_attributes", "target-role"), "Stopped")) continue;
-    std::string list = first_value(found.node(), "instance_attributes", "pcmk_host_list");
+    if (equal_ignoring_case(first_value(index, found.node(), "meta_attributes", "target-role"), "Stopped"))
+      continue;
+    std::string list = first_value(index, found.node(), "instance_attributes", "pcmk_host_list");
     if (list.empty()) return std::nullopt;
     std::ranges::replace_if(
         list, [](char c) { return c == ',' || c == ';'; }, ' ');

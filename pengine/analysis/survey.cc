@@ -5,6 +5,7 @@
 #include <map>
 #include <numeric>
 #include <set>
+#include "cib/document/configuration_index.h"
 #include "cib/rules/properties.h"
 #include "pengine/analysis/cluster_status.h"
 
@@ -69,10 +70,9 @@ class Components {
   std::map<std::string, std::vector<std::string>> users_;
 };
 
-bool has_pair(pugi::xml_node owner, const char* sets, const char* name) {
-  for (const pugi::xml_node set : owner.children(sets))
-    if (set.find_child_by_attribute("nvpair", "name", name)) return true;
-  return false;
+bool has_meta(cib::ConfigurationIndex& index, pugi::xml_node owner, std::string_view name) {
+  return std::ranges::any_of(index.pairs(owner, "meta_attributes"),
+                             [&](const auto& pair) { return pair.name == name; });
 }
 
 // One resource that may fail.
@@ -153,13 +153,14 @@ class Surveyor {
     independent_ =
         cib::ClusterProperties(base_.document.root(), now_).text("placement-strategy") == "default";
     Components components(base_.document);
+    cib::ConfigurationIndex index(base_.document.section("configuration"));
     const pugi::xml_node resources = base_.document.section("resources");
     for (const Service& s : expected_) {
       const pugi::xml_node primitive = resources.find_node([&](pugi::xml_node n) {
         return std::string_view(n.name()) == "primitive" && s.id == n.attribute("id").value();
       });
       if (!primitive) continue;  // Implied by a bundle or guest.
-      targets_.push_back({s.id, components.of(s.id), !independent_ || touches_nodes(primitive)});
+      targets_.push_back({s.id, components.of(s.id), !independent_ || touches_nodes(index, primitive)});
     }
     for (const Target& t : targets_) {
       auto& list = t.alone ? alone_ : columns_[t.component];
@@ -168,16 +169,16 @@ class Surveyor {
     for (const auto& [id, list] : columns_) deepest_ = std::max(deepest_, list.size());
   }
 
-  static bool touches_nodes(pugi::xml_node primitive) {
+  static bool touches_nodes(cib::ConfigurationIndex& index, pugi::xml_node primitive) {
     for (pugi::xml_node up = primitive; up; up = up.parent())
       if (std::string_view(up.name()) == "bundle") return true;
     if (std::string_view(primitive.attribute("type").value()) == "remote") return true;
-    if (has_pair(primitive, "meta_attributes", "remote-node")) return true;
-    if (has_pair(primitive, "meta_attributes", "container")) return true;
-    for (const pugi::xml_node op : primitive.child("operations").children("op")) {
+    if (has_meta(index, primitive, "remote-node")) return true;
+    if (has_meta(index, primitive, "container")) return true;
+    for (const pugi::xml_node op : index.operations(primitive)) {
       const std::string_view on_fail = op.attribute("on-fail").value();
       if (on_fail == "fence" || on_fail == "standby") return true;
-      if (has_pair(op, "meta_attributes", "on-fail")) return true;
+      if (has_meta(index, op, "on-fail")) return true;
     }
     return primitive.attribute("template") && !primitive.attribute("class");
   }

@@ -229,6 +229,24 @@ TEST(Survey, ItsShortCutsMissNothing) {
   EXPECT_GT(losses, 100u);
 }
 
+TEST(Survey, SharedOperationsCountAsAResourcesOwn) {
+  const auto simulations = [](std::string_view operations) {
+    const cib::Document document = cluster();
+    pugi::xml_node resources = document.section("resources");
+    const std::string_view holder =
+        R"(<template id="t" class="ocf" provider="pacemaker" type="Dummy"><operations id="shared">)"
+        R"(<op id="t-start" name="start" interval="0" on-fail="fence"/></operations></template>)";
+    resources.append_buffer(holder.data(), holder.size());
+    pugi::xml_node r0 = resources.find_child_by_attribute("primitive", "id", "r0");
+    r0.remove_child("operations");
+    EXPECT_TRUE(r0.append_buffer(operations.data(), operations.size()));
+    return survey(document, kNow).simulations;
+  };
+  EXPECT_EQ(
+      simulations(R"(<operations id-ref="shared"/>)"),
+      simulations(R"(<operations><op id="own" name="start" interval="0" on-fail="fence"/></operations>)"));
+}
+
 TEST(Survey, DevicesMatterWhereSomebodyIsToBeFenced) {
   SurveyOptions options;
   options.doubles = true;
