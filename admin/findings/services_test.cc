@@ -302,6 +302,20 @@ TEST_F(Verdicts, ACrashLoopNeedsThreeCloseFailuresAndEndsByItself) {
   expect_wrong({});
 }
 
+TEST_F(Verdicts, SlowStopsDoNotHideACrashLoop) {
+  run("primitive app Dummy op monitor interval=5s op stop timeout=100s\n"
+      "primitive proxy Dummy op stop timeout=100s\ngroup g app proxy\nlocation home g 10: n1");
+  result("app", "monitor", "n1", 7, 5000);
+  const std::int64_t now = epoch_seconds(input_.now);
+  put(entry("n1", "app_last_failure_0"), "earlier-failures", fmt::format("{} {}", now - 190, now - 380));
+  expect_wrong({"crash-loop app"});
+  settle();
+  pass(250);
+  expect_wrong({"crash-loop app"});
+  pass(1);
+  expect_wrong({});
+}
+
 TEST_F(Verdicts, AFailoverIsExcusedUntilItsFencingFailsOrTakesTooLong) {
   run("primitive app Dummy\nlocation home app 10: n3");
   pengine::inject_node(document_, "n3", false, false);
@@ -357,6 +371,14 @@ TEST_F(Verdicts, ADateRuleExcusesOnlyWhatItKeepsOffAllNodes) {
       "primitive app Dummy\nlocation busy app rule -inf: date gt 2001-01-01 and #uname eq n1");
   expect_wrong({});
   run("node n2 attributes standby=on\nnode n3 attributes standby=on");
+  expect_wrong({"not-running app"});
+}
+
+TEST_F(Verdicts, ADateRuleDoesNotExcuseALostConnectivityOfTheOtherNodes) {
+  run("primitive app Dummy\nlocation busy app rule -inf: date gt 2001-01-01 and #uname eq n1\n"
+      "node n1 attributes site=a\nlocation others app rule -inf: #uname ne n1 and not_defined site");
+  expect_wrong({});
+  run("location others app rule -inf: #uname ne n1 and not_defined pingd");
   expect_wrong({"not-running app"});
 }
 

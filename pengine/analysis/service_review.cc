@@ -302,7 +302,8 @@ class Reviewer {
         if (term.kind == Term::Kind::kTicket) return true;
         if (term.kind == Term::Kind::kLocation && timed_rules().contains(term.id))
           timed.insert(term.node);
-        else if (term.kind == Term::Kind::kLocation || term.kind == Term::Kind::kNodeKind)
+        else if (term.kind == Term::Kind::kLocation ? !status_rules().contains(term.id)
+                                                    : term.kind == Term::Kind::kNodeKind)
           banned.insert(term.node);
       }
     }
@@ -320,6 +321,19 @@ class Reviewer {
       if (const std::string id = owner.node().attribute("id").value(); !id.starts_with("cli-"))
         timed_rules_->insert(id);
     return *timed_rules_;
+  }
+
+  // These test an attribute that no node has in the configuration, so their bans tell of a fault, as that
+  // of a lost connectivity does.
+  const std::set<std::string, std::less<>>& status_rules() {
+    if (status_rules_) return *status_rules_;
+    status_rules_.emplace();
+    for (const pugi::xpath_node& rule :
+         document_.section("constraints")
+             .select_nodes(".//rule[.//expression[not(starts-with(@attribute, '#') or "
+                           "@attribute = /cib/configuration/nodes//nvpair/@name)]]"))
+      status_rules_->insert(rule.node().attribute("id").value());
+    return *status_rules_;
   }
 
   // What only waits for another resource is excused for as long as that one is.
@@ -404,6 +418,17 @@ class Reviewer {
     return failed;
   }
 
+  // The time that a restart may take. What follows the resource in its group is stopped first.
+  std::int64_t restart_time(ResourceId id, NodeId node) const {
+    const ResourceId parent = config_[id].parent;
+    const bool grouped = parent && config_[parent].kind == Resource::Kind::kGroup;
+    const std::vector<ResourceId> members = config_.primitives(grouped ? parent : id);
+    std::int64_t time = time_allowed(config_, {id, node, "start"});
+    for (auto member = std::ranges::find(members, id); member != members.end(); ++member)
+      time += time_allowed(config_, {*member, node, "stop"});
+    return time;
+  }
+
   // Three failures on one node, each soon after the one before. The loop is over when a fourth
   // is overdue. Failed starts and promotions are an outage instead, unless other instances work.
   void find_crash_loop(const Served& service) {
@@ -420,7 +445,7 @@ class Reviewer {
       if (!run.recurring() && !lone_start) continue;
       const std::int64_t quiet =
           std::max(kLeastGap, kMonitors * monitor_interval(definition(service))) + run.end - run.begin;
-      const std::int64_t allowed = quiet + time_allowed(config_, {id, run.node, "start"});
+      const std::int64_t allowed = quiet + restart_time(id, run.node);
       const std::int64_t second = run.earlier_failures[0], first = run.earlier_failures[1];
       const std::int64_t gap = std::max(run.begin - second, second - first);
       const std::int64_t until = run.begin + std::clamp(2 * gap, quiet, allowed);
@@ -459,7 +484,7 @@ class Reviewer {
   std::optional<Runs> runs_;
   std::optional<VerifiedPlan> made_;
   std::optional<Deadlines> deadlines_;
-  std::optional<std::set<std::string, std::less<>>> timed_rules_;
+  std::optional<std::set<std::string, std::less<>>> timed_rules_, status_rules_;
   ServiceReview review_;
 };
 
