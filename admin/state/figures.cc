@@ -137,8 +137,10 @@ std::string cause_text(const ipc::Availability::Event& move) {
   if (move.cause() == "move")
     return (move.detail().empty() ? "an administrator" : move.detail()) + " moved it";
   ipc::Availability::Outage outage;
-  outage.set_cause(move.cause());
-  if (move.has_fencing()) *outage.mutable_fencing() = move.fencing();
+  // Release 0.2.0 records a move back to a lost node as due to its loss.
+  const bool returned = move.cause() == "node-lost" && move.detail() == move.node();
+  outage.set_cause(returned ? "node-joined" : move.cause());
+  if (move.has_fencing() && !returned) *outage.mutable_fencing() = move.fencing();
   outage.set_node(move.cause_node().empty() ? move.from() : move.cause_node());
   outage.set_detail(move.detail());
   return cause_text(outage);

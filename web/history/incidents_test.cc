@@ -195,6 +195,7 @@ TEST(Incidents, AMoveNamesWhoOrWhatCausedIt) {
   EXPECT_EQ(why("move", "alice"), "alice moved it");
   EXPECT_EQ(why("node-lost", "n1"), "node n1 was lost");
   EXPECT_EQ(why("node-joined", "n3"), "moved because n3 joined");
+  EXPECT_EQ(why("node-lost", "n3"), "moved because n3 joined") << "as release 0.2.0 has recorded it";
   EXPECT_EQ(why("failure", "", "n2"), "failed on n2");
   EXPECT_EQ(why("failure", ""), "failed on n1") << "an older daemon names no node";
 }
