@@ -58,8 +58,12 @@ class Campaign:
                     game.set_up()
                     game.play()
                     game.recover()
-                    verdict = judge(game.evidence(self.stalls, began))
+                    verdict = judge(evidence := game.evidence(self.stalls, began))
                     game.check_records()
+                    if not verdict.violations:
+                        game.watch_health_recover()
+                        records, stall = game.journal.so_far(), self.stalls.longest(began)
+                        verdict = judge(dataclasses.replace(evidence, records=records, stall=stall))
                     spotless = not verdict.violations
                 finally:
                     verdict = verdict or judge(game.evidence_so_far(self.stalls, began), finished=False)

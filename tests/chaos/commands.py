@@ -15,6 +15,7 @@ from records import CACHE, STORE, What
 
 PATIENCE = 20  # Seconds after which the administrator gives a command up.
 QUERY = ("cibadmin", "--query", "--scope", "configuration")
+HEALTH = ("crm", "cluster", "health", "--output-as=json", "--skip=failover")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -105,7 +106,7 @@ class Administrator:
         output, errors, end = tempfile.TemporaryFile(), tempfile.TemporaryFile(), time.time() + PATIENCE
 
         def tell(text: str) -> None:
-            if argv[0] != "crm_mon" and argv != QUERY:
+            if argv[0] != "crm_mon" and argv not in (QUERY, HEALTH):
                 self.machines.journal.note(node, What.COMMANDED, argv[0], text[:200])
 
         def finish(status: int | None) -> None:

@@ -1,5 +1,5 @@
 """The cluster's configuration for a plan. It is the same XML for both products."""
-from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, Plan
+from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Plan
 from records import ADDRESS, CACHE, DB, STORE
 
 SERVICE_ADDRESS = "10.77.0.100"
@@ -20,7 +20,7 @@ def _primitive(name: str, agent: str, parameters: dict[str, object], *operations
 
 
 def _monitor(interval: float = MONITOR_INTERVAL, more: str = "") -> str:
-    return f'name="monitor" interval="{round(interval * 1000)}ms" timeout="8s" {more}'
+    return f'name="monitor" interval="{round(interval * 1000)}ms" timeout="{MONITOR_TIMEOUT}s" {more}'
 
 
 def _service(name: str, recovery: float, drain: float, promotion: float = 0, *operations: str) -> str:
@@ -41,7 +41,12 @@ def resources(plan: Plan, device: dict[str, object]) -> str:
             + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2)}</clone>')
 
 
-def configuration(plan: Plan, properties: dict[str, str], device: dict[str, object]) -> str:
+def health_alert(agent: str) -> str:
+    return (f'<alerts><alert id="health" path="{agent}">' + _pairs("meta_attributes", "health", {"select-health": "only"})
+            + "</alert></alerts>")
+
+
+def configuration(plan: Plan, properties: dict[str, str], device: dict[str, object], alerts: str) -> str:
     """`properties` and `device` are what a product needs to be the other's equal. Services stay where a fault has put them."""
     # A device that fails is tried until the repair, and a node waits as long for a DC as the lab's Pacemaker does.
     common = {"stonith-max-attempts": 100, "dc-deadtime": "5s"}
@@ -51,4 +56,4 @@ def configuration(plan: Plan, properties: dict[str, str], device: dict[str, obje
             + f'<rsc_location id="primary-home" rsc="{TOPS[STORE]}" role="Promoted" node="{plan.primary_home}" score="5"/>'
             + "</constraints><rsc_defaults>" + _pairs("meta_attributes", "defaults", {"resource-stickiness": 100})
             + "</rsc_defaults><op_defaults>" + _pairs("meta_attributes", "operations", {"timeout": f"{ACTION_TIMEOUT}s"})
-            + "</op_defaults></configuration>")
+            + f"</op_defaults>{alerts}</configuration>")

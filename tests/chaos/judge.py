@@ -4,6 +4,7 @@ import enum
 import re
 from collections.abc import Iterator
 
+import truthfulness
 from contact import Contact
 from health import Health
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, TOKEN, Fault
@@ -22,6 +23,8 @@ class Offence(enum.Enum):
     UNMANAGED = "unmanaged"
     HEALTHY_FENCED = "healthy node fenced"
     CRASHED = "daemon ended"
+    FALSE_VERDICT = "false verdict"
+    WRONG_ALERT = "wrong alert"
 
 
 INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LOST_CHANGE, Offence.CRASHED)  # Even if the machine stalled.
@@ -216,6 +219,15 @@ def lost_changes(evidence: Evidence) -> Iterator[Violation]:
                                 f"{record.subject}, which {record.node} acknowledged, is missing on {' and '.join(without)}")
 
 
+def lies(evidence: Evidence) -> Iterator[Violation]:
+    """Alerts are judged only once they have had their time after all was well."""
+    shape, records = evidence.shape, evidence.records
+    for check in truthfulness.VERDICTS:
+        yield from (Violation(Offence.FALSE_VERDICT, *lie) for lie in check(shape, records))
+    for check in truthfulness.ALERTS if any(record.what is What.WELL for record in records) else ():
+        yield from (Violation(Offence.WRONG_ALERT, *lie) for lie in check(shape, records))
+
+
 def outage(evidence: Evidence) -> float:
     seconds, last, down = 0.0, 0.0, False
     for record, truth in replay(evidence):
@@ -236,7 +248,7 @@ def fencings(evidence: Evidence) -> int:
     return count
 
 
-CHECKS = (doubles, left_down, wrong_fencings, crashes, lost_changes)
+CHECKS = (doubles, left_down, wrong_fencings, crashes, lost_changes, lies)
 UNFINISHED_CHECKS = (doubles, crashes)  # What a round that has broken off can still prove.
 
 

@@ -14,7 +14,7 @@ from journal import Journal
 from lab import process
 from lab.client import Lab, LabError
 from plan import BOOT
-from records import Record, What
+from records import OBSERVATIONS, Record, What
 from shapes import Shape
 from truth import Truth
 
@@ -28,6 +28,7 @@ class Machines:
         shutil.copytree(pathlib.Path(__file__).with_name("node"), self.folder)
         (self.folder / "sabotage").mkdir()
         (self.folder / "records").touch()
+        (self.folder / "records").chmod(0o666)  # The alert agent has no privileges.
         os.mkfifo(self.folder / "silent")
         self.journal, self.truth = Journal(lab), Truth(shape.nodes)
         self.listeners: list[Callable[[Record], None]] = []
@@ -67,7 +68,7 @@ class Machines:
 
     def _follow(self, record: Record) -> None:
         node, what = record.node, record.what
-        if what not in (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED):
+        if what not in OBSERVATIONS:
             self.last_change = record.time
         if what in (What.OFF, What.FENCED):
             self.running.discard(node)

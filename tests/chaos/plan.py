@@ -11,6 +11,7 @@ MIXED = "mixed"  # The kind of a round whose faults are of several kinds.
 TOKEN = 4
 SILENCE_LIMIT = 2.2 * TOKEN  # With the default `consensus`.
 MONITOR_INTERVAL = 3
+MONITOR_TIMEOUT = 8
 ACTION_TIMEOUT = 12
 FAILOVER = 90  # Seconds in which the services must return while a fault is held.
 BOOT = 5  # From "power on" to the start of the daemons. Corosync must not be back sooner: docs/guide/providers.md.

@@ -21,6 +21,7 @@ class Product:
     processes: dict[Fault, tuple[str, ...]]
     properties: dict[str, str] = {}
     dropped: tuple[str, ...] = ()  # The command that lists the changes which were dropped at a merge.
+    has_health = False  # A check of the cluster's health, with alerts.
 
     def lacks(self, shape: Shape) -> str:
         """Why it cannot run the shape, or nothing."""
@@ -49,6 +50,7 @@ class Systole(Product):
     _DAEMONS = ("systoled", "systole-remote")
     processes = {Fault.CRASH: _DAEMONS, Fault.CONTROLLER: _DAEMONS, Fault.EXECUTOR: ("systole-execd",)}
     dropped = ("crm", "history", "dropped")
+    has_health = True
 
     def description(self, shape: Shape) -> dict[str, Any]:
         unit = [f"{HERE}/unit", "0,64,65,78,105,108", "env", f"SYSTOLE_FENCE_DIR={HERE}"]

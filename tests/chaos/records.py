@@ -39,15 +39,23 @@ class What(enum.Enum):
     # From the test, about a command or a change.
     COMMANDED = "commanded"
     ACKNOWLEDGED = "acknowledged"
+    # From the monitoring. The subject of an answer of health is the seconds that it took, and the detail what is wrong.
+    PASSED = "passed"
+    FAILED = "failed"
+    WITHHELD = "withheld"  # The configuration says that the subject, a service, is to be stopped.
+    # From the alert agent. The subject is "begin" or "end", and the detail the incident's id, kind and object.
+    ALERTED = "alerted"
     # The phases of a round.
     OPENED = "opened"
     REPAIRED = "repaired"
     CLEANED = "cleaned"
     CHALLENGED = "challenged"
     CLOSED = "closed"
+    WELL = "well"  # All services run, and nothing has happened for a while.
 
 
 STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
+OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.WITHHELD, What.ALERTED, What.WELL)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -6,14 +6,15 @@ import threading
 import time
 
 from commands import QUERY, Administrator, leftovers
-from configuration import SERVICE_ADDRESS, configuration
+from configuration import SERVICE_ADDRESS, configuration, health_alert
 from faults import Faults
 from judge import Evidence, barred, unmanaged
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View
 from machines import Machines
+from monitoring import Monitoring
 from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
-from products import Product
+from products import HERE, Product
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
 
@@ -28,6 +29,7 @@ class Round:
         self.machines = Machines(lab, plan.shape, interrupted)
         self.truth, self.journal = self.machines.truth, self.machines.journal
         self.faults, self.administrator = Faults(self.machines, plan, product), Administrator(self.machines)
+        self.monitoring = Monitoring(self.machines, self.administrator)
         self.holders = {Anchor.FIRST: "n1", Anchor.GROUP: plan.group_home, Anchor.PRIMARY: plan.primary_home}
         self.machines.listeners.append(self._follow_holders)
         self.repaired = False
@@ -55,7 +57,8 @@ class Round:
                 break
             if time.time() > end:
                 raise LabError("the cluster did not form")
-        xml = configuration(self.plan, self.product.properties, self.product.device(shape))
+        xml = configuration(self.plan, self.product.properties, self.product.device(shape),
+                            health_alert(f"{HERE}/alert") if self.product.has_health else "")
         self.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe", input=xml,
                       check=True)
         if not self.machines.run_until(lambda: not self.truth.lacking() and self._quiet(1), SETUP_PATIENCE):
@@ -89,6 +92,8 @@ class Round:
     def play(self) -> None:
         """With faults of one kind the second waits for the recovery from the first, or it would hit the slower product harder."""
         self.journal.note("-", What.OPENED)
+        if self.product.has_health:
+            self.monitoring.start()
         if self.plan.kind == MIXED:
             self._play_between(0, SECONDS)
         else:
@@ -177,6 +182,12 @@ class Round:
         """Of a round that has broken off. It asks nothing of the lab."""
         self.journal.news()
         return Evidence(self.plan.shape, self.journal.so_far(), {}, None, stalls.longest(began))
+
+    def watch_health_recover(self) -> None:
+        """It may dismiss dropped changes, so it comes after the evidence of those was taken."""
+        if self.product.has_health and not self.truth.lacking():
+            self.monitoring.await_calm()
+            self.machines.read()
 
     def keep_logs(self, folder: pathlib.Path) -> None:
         folder.mkdir(parents=True)

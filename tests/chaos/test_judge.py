@@ -55,6 +55,45 @@ def check(suite: Suite, sentence: str, wanted: Offence | None, story: str, **mor
         expect(found.outcome is (Outcome.FAILED if wanted else Outcome.PASSED), found)
 
 
+def verdicts(suite: Suite) -> None:
+    false, down = Offence.FALSE_VERDICT, "1 n1 ended db"
+    back = "59 n2 serving db; 59 n1 ended address; 59.5 n2 serving address"
+    fails = f"{down}; 2 n1 began db start; 2 n1 sabotaged db start; 3 n1 began db stop; 4 n1 succeeded db stop"
+    check(suite, "health passes before a monitor can have noticed the outage", None, f"{down}; 12 n2 passed 0.1")
+    check(suite, "health passes while a service is down and nothing is done", false, f"{down}; 20 n2 passed 0.1")
+    check(suite, "health fails meanwhile", None, f"{down}; 20 n2 failed 0.1 not-running db")
+    check(suite, "health passes while its start runs", None, f"{down}; 12 n1 began db start; 20 n2 passed 0.1")
+    check(suite, "health passes after its start's time is over", false, f"{down}; 12 n1 began db start; 30 n2 passed 0.1")
+    check(suite, "health passes while it is stopped on purpose", None, f"{down}; 20 n2 passed 0.1; 20.1 n2 withheld db")
+    check(suite, "health passes long after it was last stopped on purpose", false, f"{down}; 5 n2 withheld db; 20 n2 passed 0.1")
+    check(suite, "health passes during a second start after a failed one", false, f"{fails}; 5 n1 began db start; 8 n2 passed 0.1")
+    check(suite, "health passes during a start after a cleanup", None,
+          f"{fails}; 5 n1 commanded crm_resource --cleanup; 5 n1 began db start; 8 n2 passed 0.1")
+    check(suite, "health passes after the service has returned", None,
+          f"{down}; 1 n1 ended address; {back}; 70 n2 passed 0.1")
+    passes = "96 - well; 97 n1 passed 0.1; 97 n2 passed 0.1"
+    check(suite, "health comes to pass when all is well", None, f"{passes}; 98 n3 failed 0.1 poor-link; 120 n3 passed 0.1")
+    check(suite, "health still fails on one node", false, f"{passes}; 157 n3 failed 0.1 poor-link")
+    check(suite, "health does not answer on one node", false, passes)
+
+
+def alerts(suite: Suite) -> None:
+    wrong, well = Offence.WRONG_ALERT, "96 - well; 97 n1 passed 0.1; 97 n2 passed 0.1; 97 n3 passed 0.1"
+    down, begin, end = f"{well}; 1 n1 ended db", "20 n3 alerted begin a not-running db", "100 n3 alerted end a not-running db"
+    check(suite, "an outage has one alert at its beginning and one at its end", None, f"{down}; {begin}; {end}")
+    check(suite, "a long outage has no alert", wrong, down)
+    check(suite, "a short outage has none", None, f"{down}; 9 n1 serving db")
+    check(suite, "an alert has no end", wrong, f"{down}; {begin}")
+    check(suite, "an end has no beginning", wrong, f"{well}; 100 n3 alerted end a link-down n2")
+    check(suite, "two nodes send the same alert", wrong, f"{down}; {begin}; 21 n2 alerted begin a not-running db; {end}")
+    check(suite, "another node repeats it after the sender's daemon was killed", None,
+          f"{down}; {begin}; 20 n3 struck crash; 25 n2 alerted begin a not-running db; {end}")
+    check(suite, "one outage has two incidents", wrong,
+          f"{down}; {begin}; {end}; 30 n3 alerted begin b blocked db; 100 n3 alerted end b blocked db")
+    check(suite, "the end comes while the service is down", wrong, f"{down}; {begin}; 50 n3 alerted end a not-running db")
+    check(suite, "an alert names a service that runs", wrong, f"{well}; 40 n3 alerted begin a not-running db; {end}")
+
+
 def doubles(suite: Suite) -> None:
     copies, primaries, left = Offence.TWO_COPIES, Offence.TWO_PRIMARIES, "1 n1 ended address; 1 n1 ended db"
     check(suite, "nothing happens", None, "")
@@ -285,5 +324,5 @@ def plans(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("chaos-judge", doubles, services, failovers, fencings, daemons, changes, stalls, runs, nodes, figures, plans,
-         needs_programs=False)
+    main("chaos-judge", doubles, services, failovers, fencings, daemons, changes, verdicts, alerts, stalls, runs, nodes, figures,
+         plans, needs_programs=False)

@@ -1,0 +1,189 @@
+"""Whether health and its alerts told the truth. Each function yields the time and the text of every lie that it finds."""
+import collections
+import dataclasses
+import math
+from collections.abc import Iterator
+
+from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT
+from records import ADDRESS, CACHE, DB, STORE, Record, What
+from shapes import Shape
+from truth import Truth
+
+Lies = Iterator[tuple[float, str]]
+SERVICES = (DB, STORE, CACHE)
+OUTAGE_KINDS = ("not-running", "no-primary", "blocked")
+SLACK = 3  # Seconds between one step of a recovery and the next, on a busy machine.
+NOTICING = MONITOR_INTERVAL + MONITOR_TIMEOUT + SLACK  # Also longer than a silent node is waited for.
+RECOVERY = 60  # Seconds after which health must pass again, and then again for the last alerts.
+ANNOUNCING = 30  # Seconds in which another node must have taken over from one that was lost before it could send an alert.
+UPSETS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.OFF, What.FENCED, What.LAUNCHED, What.EXITED, What.THAWED)
+
+
+@dataclasses.dataclass
+class Outage:
+    service: str
+    begin: float
+    end: float = math.inf
+    withheld: float = -math.inf  # When it was last seen to be stopped on purpose.
+
+
+def service_of(resource: str) -> str:
+    return DB if resource == ADDRESS else resource
+
+
+def outages(shape: Shape, records: list[Record]) -> list[Outage]:
+    truth, found = Truth(shape.nodes), []
+    ongoing: dict[str, Outage] = {}
+    for record in records:
+        truth.apply(record)
+        down = truth.unserved()
+        for service in SERVICES:
+            if service in down and service not in ongoing:
+                ongoing[service] = Outage(service, record.time)
+                found.append(ongoing[service])
+            elif service not in down and service in ongoing:
+                ongoing.pop(service).end = record.time
+        if record.what is What.WITHHELD and record.subject in ongoing:
+            ongoing[record.subject].withheld = record.time
+    return found
+
+
+def excused_until(outage: Outage, records: list[Record]) -> float:
+    """The cluster may not know of the outage yet, or an action that may be part of its recovery has not used up its time."""
+    until = outage.begin + NOTICING
+    running: dict[tuple[str, str], float] = {}
+    for record in records:
+        if record.what is What.BEGAN:
+            running[record.node, record.subject] = record.time
+        elif record.what in (What.SUCCEEDED, What.COMMANDED, What.WITHHELD):
+            running.pop((record.node, record.subject), None)
+            until = max(until, record.time + SLACK)
+        elif record.what in UPSETS and record.what is not What.SABOTAGED:
+            until = max(until, record.time + NOTICING)
+    return max([until, *(began + ACTION_TIMEOUT + SLACK for began in running.values())])
+
+
+def failed_attempt(outage: Outage, records: list[Record]) -> Record | None:
+    """A start or promotion of this outage that the cluster has seen fail, and that nothing has made it forget."""
+    action, sabotaged, failed = "promote" if outage.service == STORE else "start", None, None
+    for record in records:
+        if record.time < outage.begin:
+            continue
+        if record.what is What.SABOTAGED and service_of(record.subject) == outage.service and record.detail == action:
+            sabotaged = record
+        elif record.what is What.BEGAN and sabotaged and (record.node, record.subject) == (sabotaged.node, sabotaged.subject):
+            failed, sabotaged = sabotaged, None
+        elif record.what in (What.OFF, What.FENCED, What.EXITED, What.WITHHELD) or (
+                record.what is What.COMMANDED and ("--cleanup" in record.detail or "--refresh" in record.detail)):
+            sabotaged = failed = None
+    return failed
+
+
+def false_passes(shape: Shape, records: list[Record]) -> Lies:
+    """Health passed although a service was down for the whole check, and nothing excused that."""
+    for outage in outages(shape, records):
+        for answer in (each for each in records if each.what is What.PASSED):
+            asked = answer.time - float(answer.subject)
+            if not (outage.begin < asked and answer.time + 1 < outage.end) or asked < outage.withheld + SLACK:
+                continue
+            before = [each for each in records if each.time < answer.time]
+            if (failed := failed_attempt(outage, before)) and failed is failed_attempt(
+                    outage, [each for each in before if each.time < asked - 1]):
+                why = f"its {failed.detail} had failed on {failed.node}"
+            elif asked > excused_until(outage, before):
+                why = "no action was under way"
+            else:
+                continue
+            yield answer.time, f"health passed on {answer.node} while {outage.service} was down, and {why}"
+            break
+
+
+def false_alarms(shape: Shape, records: list[Record]) -> Lies:
+    """The last answer of each member, which was asked again and again once all was well."""
+    well = next((record.time for record in records if record.what is What.WELL), math.inf)
+    last = {each.node: each for each in records if each.what in (What.PASSED, What.FAILED) and each.time > well}
+    for node in shape.members if well < math.inf else []:
+        if node not in last:
+            yield well, f"health gave no answer on {node}"
+        elif last[node].what is What.FAILED:
+            yield last[node].time, f"health still failed on {node} when all was well: {last[node].detail}"
+
+
+@dataclasses.dataclass
+class Incident:
+    kind: str = ""
+    subject: str = ""
+    alerts: dict[str, list[Record]] = dataclasses.field(default_factory=lambda: {"begin": [], "end": []})
+
+    def first(self, state: str) -> float:
+        return self.alerts[state][0].time if self.alerts[state] else math.inf
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.subject}".strip()
+
+
+def incidents(records: list[Record]) -> list[Incident]:
+    by_id: dict[str, Incident] = collections.defaultdict(Incident)
+    for record in records:
+        if record.what is What.ALERTED:
+            name, kind, *subject = record.detail.split(maxsplit=2)
+            by_id[name].kind, by_id[name].subject = kind, "".join(subject)
+            by_id[name].alerts[record.subject].append(record)
+    return list(by_id.values())
+
+
+def open_incidents(records: list[Record]) -> list[Incident]:
+    return [each for each in incidents(records) if not each.alerts["end"]]
+
+
+def upset_between(records: list[Record], begin: float, end: float) -> bool:
+    return any(record.what in UPSETS and begin <= record.time <= end for record in records)
+
+
+def unpaired_alerts(_shape: Shape, records: list[Record]) -> Lies:
+    """An alert may be repeated, with its id, only if a node may have been lost before it could tell the others."""
+    for incident in incidents(records):
+        if not incident.alerts["end"]:
+            yield incident.first("begin"), f"the alert for {incident} has no end"
+        elif incident.first("end") < incident.first("begin"):
+            yield incident.first("end"), f"the end of {incident} came without its beginning"
+        for state, alerts in incident.alerts.items():
+            if len(alerts) > 1 and not upset_between(records, alerts[0].time - NOTICING, alerts[-1].time):
+                yield alerts[1].time, f"the alert '{state}' for {incident} was sent {len(alerts)} times"
+
+
+def unalerted_outages(shape: Shape, records: list[Record]) -> Lies:
+    """An outage that outlasts the time to notice and announce it needs an alert, if only for the loss of quorum."""
+    told = incidents(records)
+    for outage in outages(shape, records):
+        begin = max(outage.begin, outage.withheld, 0)
+        due = begin + NOTICING + 2 * ACTION_TIMEOUT + ANNOUNCING
+        own = [each for each in told if each.kind in ("no-quorum", "no-dc")
+               or (each.kind in OUTAGE_KINDS and service_of(each.subject) == outage.service)]
+        if due < min(outage.end, records[-1].time) and not any(
+                each.first("begin") < outage.end and each.first("end") > begin for each in own):
+            yield due, f"no alert was sent while {outage.service} was down"
+
+
+def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
+    """Of the alerts that name a service: each needs a cause, lasts as long as the outage, and is the only one."""
+    downs = outages(shape, records)
+    told = sorted((each for each in incidents(records) if each.kind in OUTAGE_KINDS), key=lambda each: each.first("begin"))
+    for number, incident in enumerate(told):
+        begin, end = incident.first("begin"), incident.first("end")
+        own = [each for each in downs if each.service == service_of(incident.subject)]
+        if not upset_between(records, begin - ANNOUNCING, begin) and not any(
+                each.begin < begin < each.end + ANNOUNCING for each in own):
+            yield begin, f"an alert for {incident} was sent without a cause"
+        # The address can run while the database, and so the group, is down.
+        if incident.subject != ADDRESS and any(
+                each.begin < min(begin, end - ANNOUNCING) and end < each.end and each.withheld < each.begin for each in own):
+            yield end, f"the end of {incident} was announced while the service was down"
+        # Each of two nodes that have lost each other has quorum, and speaks for the cluster.
+        for other in told[:number] if not shape.two_node else []:
+            if other.subject == incident.subject and other.first("end") > begin:
+                yield begin, f"a second alert for {incident} was sent before the first had ended"
+
+
+VERDICTS = (false_passes, false_alarms)
+ALERTS = (unpaired_alerts, unalerted_outages, wrong_alerts)
