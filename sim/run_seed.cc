@@ -27,7 +27,9 @@ class Run {
                    },
                    [this](const std::string& what) { checkers_.asked(what); },
                    [this](const std::string& what) { checkers_.answered(what); },
-                   [this](const std::string& what) { checkers_.bench().violated("S7 outsiders", what); }}) {}
+                   [this](const std::string& what) { checkers_.bench().violated("S7 outsiders", what); }}) {
+    if (options.checker != nullptr) checkers_.add(options.checker(checkers_.bench()));
+  }
 
   // A life that ends answers what was asked: whoever listens must still be there.
   ~Run() { cluster_->end(); }
@@ -67,6 +69,7 @@ class Run {
     shape.links = workload_.links;
     shape.drift = workload_.drift;
     shape.cib = workload_.cib;
+    shape.cib.insert(shape.cib.rfind("</configuration>"), options.alerts);
     shape.older = workload_.older;
     // Any of the versions before this one.
     const auto [oldest, newest] = membership::kLevels;

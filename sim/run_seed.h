@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -11,11 +12,16 @@
 
 namespace systole::sim {
 
+struct Bench;
+class Checker;
+
 struct SeedOptions {
   Profile profile = Profile::kMixed;
   std::string scenario;  // Empty: random faults.
   Drop drop;
   std::function<void(Time, std::string_view)> trace;  // Every line; empty: none.
+  std::string alerts;  // That section of the initial configuration; empty: none.
+  std::unique_ptr<Checker> (*checker)(Bench&) = nullptr;  // One more, which looks last.
 };
 struct SeedResult {
   std::string violation;  // "NAME: what"; empty: nothing found.

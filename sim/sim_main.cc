@@ -11,6 +11,7 @@
 #include "sim/checks/checkers.h"
 #include "sim/faults/faults.h"
 #include "sim/faults/scenarios.h"
+#include "sim/health/check_health.h"
 #include "sim/mutations.h"
 #include "sim/shrink.h"
 
@@ -25,7 +26,7 @@ struct Arguments {
   CampaignOptions campaign;
   std::uint64_t seed = 0;
   bool one = false, trace = false, trace_all = false, shrink = false, list = false, nightly = false,
-       ring = false, mutate = false;
+       ring = false, mutate = false, health = false;
   std::string profile = "mixed", mutation, restless_directory;
   std::vector<std::size_t> faults, resources, constraints;
 };
@@ -33,8 +34,8 @@ struct Arguments {
 std::string replay(const Arguments& a, const Finding& f, const Drop& drop) {
   if (a.ring) return fmt::format("ring_sim --first {} --seeds 1 --light --verbose", f.seed);
   return fmt::format(
-      "./dev sim{} --seed {}{}{}{} --trace", a.mutation.empty() ? "" : " --mutation " + a.mutation, f.seed,
-      a.profile == "mixed" ? "" : " --profile " + a.profile,
+      "./dev sim{}{} --seed {}{}{}{} --trace", a.mutation.empty() ? "" : " --mutation " + a.mutation,
+      a.health ? " --health" : "", f.seed, a.profile == "mixed" ? "" : " --profile " + a.profile,
       a.campaign.seed.scenario.empty() ? "" : " --scenario " + a.campaign.seed.scenario, to_options(drop));
 }
 
@@ -86,7 +87,7 @@ void list() {
 // said that a person should know. --trace-all has the rest.
 bool of_interest(std::string_view line) {
   for (const char* word : {"FAULT ", "WORLD ", "CALM ", "RESTLESS ", "VIOLATION ", "ACKNOWLEDGED ", "boot ",
-                           "crash ", "pause "}) {
+                           "crash ", "pause ", "ALERT "}) {
     if (line.starts_with(word)) return true;
   }
   if (line.starts_with("DOCUMENT ")) return false;
@@ -192,6 +193,8 @@ void add_options(CLI::App& app, Arguments& a) {
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
   app.add_option("--scenario", c.seed.scenario, "an incident by name (--list)")->check(CLI::IsMember(names));
   app.add_flag("--ring", a.ring, "rings alone instead of whole clusters");
+  app.add_flag("--health", a.health, "also run health alerts, and compare health with what is true")
+      ->excludes("--ring");
   app.add_flag("--list", a.list, "the names of faults, scenarios, checkers and mutations");
   app.add_flag("--mutate", a.mutate,
                "re-introduce known mistakes one by one and see which checker catches each");
@@ -224,6 +227,7 @@ int main(int argc, char** argv) {
                  : a.profile == "stacks"    ? Profile::kStacks
                  : a.profile == "remote"    ? Profile::kRemote
                                             : Profile::kMixed;
+  if (a.health) judge_health(seed);
   if (a.ring) a.campaign.arena = Arena::kRing;
   if (a.nightly) a.campaign.count = kNightly;
   if (a.list) {

@@ -30,7 +30,7 @@ MAY_USE = {
     "cli": {"admin", "importers", "base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
     "web": {"base", "ipc", "cib", "pengine", "report", "balancer", "lrmd", "admin"},
     "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller"},
-    "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
+    "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller", "ipc", "admin"},
 }
 
 # A module's subdirectories, lowest first. Each may include only those before it. Files at the top of a module are its
@@ -50,7 +50,7 @@ LAYERS = {
     "cli": "tool fencing agent pacemaker corosync crm",
     "cli/crm": "support bootstrap commands fencing takeover import availability lvs levels",
     "web": "http access api history metrics console server",
-    "sim": "world ring cluster faults fencing checks predictions",
+    "sim": "world ring cluster faults fencing checks predictions health",
 }
 # Headers that lower subdirectories may include all the same.
 SHARED = {

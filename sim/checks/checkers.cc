@@ -95,6 +95,11 @@ constexpr CheckerName kNames[] = {
     {"L15 notifications",
      "an instance that is active through another's start, stop, promotion or demotion is told afterwards, "
      "within 90 s"},
+    {"H1 no false pass",
+     "health fails for a service that is down beyond its timeouts, or after a failed attempt (--health)"},
+    {"H2 no false alarm", "a minute after all is well, health fails only for what is still true (--health)"},
+    {"H3 alerts",
+     "each lasting outage has one alert at its beginning, and each incident one at its end (--health)"},
     {"D determinism", "one seed gives one story (--twice)"},
 };
 
@@ -243,6 +248,10 @@ void Checkers::calm() { rest_->calm(); }
 
 void Checkers::idle() {
   for (auto& checker : checkers_) checker->idle();
+}
+
+void Checkers::add(std::unique_ptr<Checker> checker) {
+  bench_.cluster.observe(checkers_.emplace_back(std::move(checker)).get());
 }
 
 void Checkers::at_rest() {

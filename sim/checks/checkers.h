@@ -76,6 +76,7 @@ class Checkers {
   Checkers(const Checkers&) = delete;
   Checkers& operator=(const Checkers&) = delete;
 
+  void add(std::unique_ptr<Checker> checker);
   const std::string& violation() const { return bench_.violation; }
   Bench& bench() { return bench_; }
   // An administrator was told that a mark is there, or that it is not; nothing: it is being deleted.

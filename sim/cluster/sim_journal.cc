@@ -8,6 +8,7 @@ namespace systole::sim {
 Result<cib::Journal::Loaded> SimJournal::load() {
   Loaded loaded;
   loaded.unsaved_majority = disk_.unsaved_majority;
+  loaded.records = disk_.records.value_or(Records{});
   for (const cib::JournalEntry& entry : disk_.entries) {
     if (!entry.document.empty()) {
       auto document = cib::Document::parse(entry.document);
@@ -42,6 +43,13 @@ SimJournal::~SimJournal() {
 void SimJournal::append(cib::JournalEntry entry, std::function<void(Result<void>)> done) {
   waiting_.push_back({std::move(entry), std::move(done)});
   if (in_sync_ == 0) sync();
+}
+
+void SimJournal::store(Records records, std::function<void(Result<void>)> done) {
+  if (!disk_.records) return done({});
+  if (disk_.faults.full) return done(fail(Errc::kIo, "the disk is full"));
+  for (auto& [key, text] : records) (*disk_.records)[key] = std::move(text);
+  done({});
 }
 
 void SimJournal::sync() {

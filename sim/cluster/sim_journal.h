@@ -24,6 +24,7 @@ struct Disk {
   DiskFaults faults;
   std::vector<cib::JournalEntry> entries;  // Synced, oldest first.
   RingId unsaved_majority{};
+  std::optional<cib::Journal::Records> records;  // None: they are not kept.
   bool power_lost = false;                 // Now: set before a life ends that way.
   std::uint64_t lied = 0;                  // Entries that were said to be there and are not.
   std::size_t pending = 0;                 // Entries that a sync is at.
@@ -39,6 +40,7 @@ class SimJournal : public cib::Journal {
   Result<Loaded> load() override;
   void append(cib::JournalEntry entry, std::function<void(Result<void>)> done) override;
   Result<std::vector<cib::JournalEntry>> history(std::size_t most) override;
+  void store(Records records, std::function<void(Result<void>)> done) override;
   void note_unsaved_majority(RingId view) override {
     if (!disk_.faults.read_only) disk_.unsaved_majority = view;
   }

@@ -12,7 +12,8 @@ from truthfulness import RECOVERY, open_incidents
 
 INTERVAL = 2
 # What health rightly reports until a person acts.
-REMEDIES = {"too-many-failures": ["crm_resource", "--cleanup"], "dropped-change": ["crm", "-F", "history", "dismiss"]}
+REMEDIES = {"too-many-failures": ["crm_resource", "--cleanup"], "kept-off": ["crm_resource", "--cleanup"],
+            "dropped-change": ["crm", "-F", "history", "dismiss"], "fencing-failed": ["crm", "fencing", "cleanup"]}
 
 
 def wrong_findings(answer: Answer) -> list[dict[str, str]] | None:

@@ -1,0 +1,234 @@
+#include "sim/health/check_health.h"
+
+#include "cib/reading/resources.h"
+#include "sim/checks/liveness.h"
+#include "sim/health/monitored_life.h"
+
+namespace systole::sim {
+namespace {
+
+using Machine = Cluster::Machine;
+using Kind = cli::Finding::Kind;
+
+bool is_wrong(const cli::Finding& finding) { return finding.grade == cli::Finding::Grade::kWrong; }
+bool is_outage(const std::string& kind) { return controller::health::Finding{"", kind, ""}.is_outage(); }
+
+class HealthTruth : public Liveness {
+ public:
+  explicit HealthTruth(Bench& bench) : Liveness(bench) {
+    for (const auto& m : bench.cluster.machines()) {
+      m->disk.records.emplace();
+      if (m->alive()) monitor(*m);
+    }
+    bench_.world().after(kLook, [this] { follow_services(); });
+  }
+
+  void on_boot(Machine& m) override { monitor(m); }
+  void on_end(Machine& m) override {
+    lives_.erase(m.name);
+    upset_ = now();
+  }
+  void on_view(Machine& m, const membership::View& view) override {
+    Liveness::on_view(m, view);
+    upset_ = now();
+  }
+  void happened(const ClusterWorld::Event& event) override;
+  void at_rest() override;
+
+ private:
+  struct Outage {
+    Time since;
+    std::optional<Time> failed = {};  // When a start or promotion last failed.
+  };
+  struct Incident {
+    HealthAlert alert;
+    Time begun;
+    bool ended = false;
+  };
+
+  // Until a monitor has seen it, and then for a stop, a start and a promotion that use up their timeouts.
+  static constexpr Seconds kExcused{150};
+  static constexpr Seconds kLook{1}, kRecovery{60}, kAnnouncing{30};
+  // A failure counts from when all members must know it, and until the shortest failure-timeout.
+  static constexpr Seconds kKnown{3}, kRemembered{15};
+
+  Time now() const { return bench_.world().now(); }
+  void monitor(Machine& m) {
+    lives_[m.name] = std::make_unique<MonitoredLife>(
+        bench_.world(), m, [this, &m](const cli::Findings& findings) { evaluated(m, findings); },
+        [this, &m](const HealthAlert& alert) { alerted(m, alert); });
+  }
+  // The instances of a unique clone are one service, with the name of their primitive.
+  static std::string name_of(const Workload::Service& service) { return cib::configured_id(service.id); }
+  const Workload::Service* find(const std::string& name) const {
+    const auto found = std::ranges::find(bench_.workload.services, name, name_of);
+    return found == bench_.workload.services.end() ? nullptr : &*found;
+  }
+  bool is_down(const Workload::Service& service) const {
+    return std::ranges::all_of(bench_.workload.services, [&](const Workload::Service& each) {
+      return name_of(each) != name_of(service) ||
+             (each.promoted > 0 ? bench_.real().where_promoted(each.id) : bench_.real().where(each.id))
+                 .empty();
+    });
+  }
+  bool is_wanted(const Workload::Service& service);
+  void follow_services();
+  void look(const Machine& dc) override;
+  void evaluated(const Machine& m, const cli::Findings& findings);
+  void alerted(const Machine& m, const HealthAlert& alert);
+  bool is_true_at_rest(const cli::Finding& finding) const;
+
+  std::map<std::string, std::unique_ptr<MonitoredLife>> lives_;
+  std::map<std::string, Outage> outages_;      // By service, while it is wanted and down.
+  std::map<std::string, Incident> incidents_;  // By id.
+  Time upset_{};  // When a view last changed, a daemon ended or failures were erased.
+};
+
+// By every daemon's configuration. Whatever needs a ticket is left out while that is not granted.
+bool HealthTruth::is_wanted(const Workload::Service& service) {
+  const Workload& workload = bench_.workload;
+  const bool independent = std::ranges::count(workload.owed, service.top, &Workload::Owed::top) > 0;
+  return !service.comes_and_goes && std::ranges::all_of(bench_.cluster.machines(), [&](const auto& m) {
+    return !m->alive() ||
+           (is_configured(service.top, *m) && !in_maintenance(*m) &&
+            (independent || workload.ticket.empty() || ticket_granted(m->node->cib().document())));
+  });
+}
+
+// An outage that agents hide cannot be known.
+void HealthTruth::follow_services() {
+  bench_.world().after(kLook, [this] { follow_services(); });
+  const AgentFaults& agents = bench_.real().agents;
+  for (const Workload::Service& service : bench_.workload.services) {
+    if (is_down(service) && agents.start_lies + agents.monitor_lies == 0 && is_wanted(service))
+      outages_.try_emplace(name_of(service), Outage{now()});
+    else
+      outages_.erase(name_of(service));
+  }
+}
+
+void HealthTruth::happened(const ClusterWorld::Event& event) {
+  using Event = ClusterWorld::Event::Kind;
+  if (event.kind == Event::kForgotten || event.kind == Event::kHostLost || event.kind == Event::kPowerOff)
+    upset_ = now();
+  const auto outage = outages_.find(cib::configured_id(event.resource));
+  if (outage == outages_.end()) return;
+  const Workload::Service& service = *find(outage->first);
+  if (!is_down(service))
+    outages_.erase(outage);
+  else if (event.kind == Event::kAgentEnds && event.code > 0 &&
+           event.action == (service.promoted > 0 ? "promote" : "start") && !outage->second.failed)
+    outage->second.failed = now();
+}
+
+// What is wrong with the nodes or the quorum also stands for the services that it keeps down.
+void HealthTruth::evaluated(const Machine& m, const cli::Findings& findings) {
+  for (const auto& [id, outage] : outages_) {
+    const auto tells = [&, &top = find(id)->top](const cli::Finding& each) {
+      return is_wrong(each) && (each.object == id || each.object == top || each.area == "ring" ||
+                                each.area == "nodes" || each.area == "quorum" || each.kind == Kind::kUnclean);
+    };
+    if (std::ranges::any_of(findings, tells)) continue;
+    const Duration since_failure = now() - outage.failed.value_or(now());
+    if (now() - std::max(outage.since, upset_) > kExcused)
+      bench_.violated("H1 no false pass",
+                      fmt::format("{} has been down for {} s, and health on {} does not fail for it", id,
+                                  (now() - outage.since) / Seconds(1), m.name));
+    else if (since_failure > kKnown && since_failure < kRemembered && upset_ + kKnown < *outage.failed)
+      bench_.violated("H1 no false pass",
+                      fmt::format("{} is down after a failed attempt, and health on {} does not fail for it",
+                                  id, m.name));
+  }
+}
+
+void HealthTruth::alerted(const Machine& m, const HealthAlert& alert) {
+  const std::string what = fmt::format("{} {} {}", alert.kind, alert.object, alert.host);
+  bench_.world().trace(
+      fmt::format("ALERT {} of {} from {}: {}", alert.begins ? "begin" : "end", alert.id, m.name, what));
+  const auto violated = [&](std::string_view how) {
+    bench_.violated("H3 alerts", fmt::format("{} sends {}: {}", m.name, how, what));
+  };
+  const auto [known, is_new] = incidents_.try_emplace(alert.id, Incident{alert, now()});
+  Incident& incident = known->second;
+  if (is_new && !alert.begins) violated("an end without a beginning");
+  if (!is_new && (alert.begins || incident.ended) && now() - upset_ > kAnnouncing) violated("an alert again");
+  if (alert.begins || std::exchange(incident.ended, true) || !is_outage(alert.kind)) return;
+  if (const auto outage = outages_.find(alert.object);
+      outage != outages_.end() && outage->second.since < std::min(incident.begun, now() - kAnnouncing) &&
+      now() - upset_ > kAnnouncing)
+    violated("the end of an outage that goes on");
+}
+
+void HealthTruth::look(const Machine& /*dc*/) {
+  for (const auto& [id, outage] : outages_) {
+    if (now() - std::max(outage.since, upset_) < kExcused + kAnnouncing || !is_well_for(kAnnouncing))
+      continue;
+    const auto open = std::ranges::count_if(incidents_, [&, &top = find(id)->top](const auto& each) {
+      const HealthAlert& alert = each.second.alert;
+      return !each.second.ended && is_outage(alert.kind) && (alert.object == id || alert.object == top);
+    });
+    if (open != 1)
+      bench_.violated("H3 alerts", fmt::format("{} is down, and has {} open incidents", id, open));
+  }
+}
+
+// The world confirms it, or it lasts until a person acts.
+bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
+  const Workload::Service* service = find(finding.object);
+  const auto& machines = bench_.cluster.machines();
+  switch (finding.kind) {
+    case Kind::kNotRunning:
+    case Kind::kNoPrimary:
+      return service == nullptr || is_down(*service);
+    case Kind::kClockDiffers:
+      return std::ranges::any_of(
+          machines, [](const auto& m) { return m->host->wall_offset != Duration{} || m->host->drift != 0; });
+    case Kind::kConfDiffers:
+      return std::ranges::any_of(machines, [&](const auto& m) {
+        return m->node->config().totem.config_version != machines[0]->node->config().totem.config_version;
+      });
+    case Kind::kBlocked:
+    case Kind::kDroppedChange:
+    case Kind::kFencingFailed:
+    case Kind::kKeptOff:
+    case Kind::kTooManyFailures:
+      return true;
+    default:
+      return false;
+  }
+}
+
+void HealthTruth::at_rest() {
+  // A ring at rest sends no heartbeats, by which its links' figures recover.
+  for (const Time end = now() + kRecovery; now() < end; bench_.world().run_for(Milliseconds(100)))
+    bench_.cluster.disturb();
+  std::set<std::string> objects;  // Of the findings that are left.
+  for (const auto& [name, life] : lives_)
+    life->evaluate([&, name](const cli::Findings& findings) {
+      for (const cli::Finding& each : findings) {
+        if (!is_wrong(each)) continue;
+        objects.insert(each.object);
+        if (!is_true_at_rest(each))
+          bench_.violated("H2 no false alarm",
+                          fmt::format("{} on {}: {}", each.kind_name(), name, each.text));
+      }
+    });
+  bench_.world().run_for(kRecovery);
+  for (const auto& [id, incident] : incidents_)
+    if (!incident.ended && !objects.contains(incident.alert.object))
+      bench_.violated("H3 alerts", fmt::format("incident {} has no end: {} {}", id, incident.alert.kind,
+                                               incident.alert.object));
+}
+
+}  // namespace
+
+void judge_health(SeedOptions& options) {
+  options.alerts =
+      R"(<alerts><alert id="health" path="/bin/alert"><meta_attributes id="health-meta">)"
+      R"(<nvpair id="health-select" name="select-health" value="only"/></meta_attributes></alert></alerts>)";
+  options.checker = [](Bench& bench) -> std::unique_ptr<Checker> {
+    return std::make_unique<HealthTruth>(bench);
+  };
+}
+
+}  // namespace systole::sim
