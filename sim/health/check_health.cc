@@ -1,5 +1,7 @@
 #include "sim/health/check_health.h"
 
+#include <ranges>
+
 #include "cib/reading/resources.h"
 #include "sim/checks/liveness.h"
 #include "sim/health/monitored_life.h"
@@ -44,6 +46,7 @@ class HealthTruth : public Liveness {
     HealthAlert alert;
     Time begun;
     bool ended = false;
+    bool stored = true;  // False: its sender's disk was full, so a restart may have lost it.
   };
 
   // Until a monitor has seen it, and then for a stop, a start and a promotion that use up their timeouts.
@@ -58,8 +61,14 @@ class HealthTruth : public Liveness {
         bench_.world(), m, [this, &m](const cli::Findings& findings) { evaluated(m, findings); },
         [this, &m](const HealthAlert& alert) { alerted(m, alert); });
   }
-  // The instances of a unique clone are one service, with the name of their primitive.
-  static std::string name_of(const Workload::Service& service) { return cib::configured_id(service.id); }
+  // The instances of a unique clone are one service, with the name of their primitive. So are the
+  // containers and addresses of a bundle, with its name.
+  static std::string name_of(const Workload::Service& service) {
+    return service.id.starts_with(service.top + "-") ? service.top : cib::configured_id(service.id);
+  }
+  static bool concerns(const std::string& object, const Workload::Service& service) {
+    return object == name_of(service) || object == service.top || object.starts_with(service.top + "-");
+  }
   const Workload::Service* find(const std::string& name) const {
     const auto found = std::ranges::find(bench_.workload.services, name, name_of);
     return found == bench_.workload.services.end() ? nullptr : &*found;
@@ -111,7 +120,8 @@ void HealthTruth::happened(const ClusterWorld::Event& event) {
   using Event = ClusterWorld::Event::Kind;
   if (event.kind == Event::kForgotten || event.kind == Event::kHostLost || event.kind == Event::kPowerOff)
     upset_ = now();
-  const auto outage = outages_.find(cib::configured_id(event.resource));
+  const Workload::Service* acted_on = bench_.workload.service(event.resource);
+  const auto outage = acted_on == nullptr ? outages_.end() : outages_.find(name_of(*acted_on));
   if (outage == outages_.end()) return;
   const Workload::Service& service = *find(outage->first);
   if (!is_down(service))
@@ -124,8 +134,8 @@ void HealthTruth::happened(const ClusterWorld::Event& event) {
 // What is wrong with the nodes or the quorum also stands for the services that it keeps down.
 void HealthTruth::evaluated(const Machine& m, const cli::Findings& findings) {
   for (const auto& [id, outage] : outages_) {
-    const auto tells = [&, &top = find(id)->top](const cli::Finding& each) {
-      return is_wrong(each) && (each.object == id || each.object == top || each.area == "ring" ||
+    const auto tells = [&, &service = *find(id)](const cli::Finding& each) {
+      return is_wrong(each) && (concerns(each.object, service) || each.area == "ring" ||
                                 each.area == "nodes" || each.area == "quorum" || each.kind == Kind::kUnclean);
     };
     if (std::ranges::any_of(findings, tells)) continue;
@@ -148,7 +158,8 @@ void HealthTruth::alerted(const Machine& m, const HealthAlert& alert) {
   const auto violated = [&](std::string_view how) {
     bench_.violated("H3 alerts", fmt::format("{} sends {}: {}", m.name, how, what));
   };
-  const auto [known, is_new] = incidents_.try_emplace(alert.id, Incident{alert, now()});
+  const auto [known, is_new] =
+      incidents_.try_emplace(alert.id, Incident{alert, now(), false, !m.disk.faults.full});
   Incident& incident = known->second;
   if (is_new && !alert.begins) violated("an end without a beginning");
   if (!is_new && (alert.begins || incident.ended) && now() - upset_ > kAnnouncing) violated("an alert again");
@@ -163,11 +174,12 @@ void HealthTruth::look(const Machine& /*dc*/) {
   for (const auto& [id, outage] : outages_) {
     if (now() - std::max(outage.since, upset_) < kExcused + kAnnouncing || !is_well_for(kAnnouncing))
       continue;
-    const auto open = std::ranges::count_if(incidents_, [&, &top = find(id)->top](const auto& each) {
+    const bool has_parts = find(id)->id.starts_with(id + "-");
+    const auto open = std::ranges::count_if(incidents_, [&, &service = *find(id)](const auto& each) {
       const HealthAlert& alert = each.second.alert;
-      return !each.second.ended && is_outage(alert.kind) && (alert.object == id || alert.object == top);
+      return !each.second.ended && is_outage(alert.kind) && concerns(alert.object, service);
     });
-    if (open != 1)
+    if (open == 0 || (open > 1 && !has_parts))
       bench_.violated("H3 alerts", fmt::format("{} is down, and has {} open incidents", id, open));
   }
 }
@@ -180,6 +192,12 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
     case Kind::kNotRunning:
     case Kind::kNoPrimary:
       return service == nullptr || is_down(*service);
+    case Kind::kNoTakeover:
+      return service != nullptr && bench_.real().where(service->id).size() == 1;
+    case Kind::kBadOption:  // Of a resource that a fault has added.
+      return service == nullptr && finding.object.starts_with("broken");
+    case Kind::kCrashLoop:  // Its end is told by the clock.
+      return std::ranges::any_of(machines, [](const auto& m) { return m->host->wall_offset != Duration{}; });
     case Kind::kClockDiffers:
       return std::ranges::any_of(
           machines, [](const auto& m) { return m->host->wall_offset != Duration{} || m->host->drift != 0; });
@@ -214,8 +232,14 @@ void HealthTruth::at_rest() {
       }
     });
   bench_.world().run_for(kRecovery);
+  const auto is_overdue = [&](const Incident& incident) {
+    return !incident.ended && incident.stored && !objects.contains(incident.alert.object);
+  };
+  // An outage that has become intended, as by the loss of a ticket, ends last.
+  if (std::ranges::any_of(incidents_ | std::views::values, is_overdue))
+    bench_.world().run_for(controller::health::Tracker::kLongestNote);
   for (const auto& [id, incident] : incidents_)
-    if (!incident.ended && !objects.contains(incident.alert.object))
+    if (is_overdue(incident))
       bench_.violated("H3 alerts", fmt::format("incident {} has no end: {} {}", id, incident.alert.kind,
                                                incident.alert.object));
 }

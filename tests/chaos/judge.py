@@ -171,7 +171,9 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
 
     After a crash a daemon may stay out of the cluster. If it is stopped then, it exits with 1, because its services still run.
     A daemon that runs an action has joined, and the one after a boot has no crash behind it.
+    In its first second a daemon may not handle SIGTERM yet, and is then ended by it.
     """
+    launched: dict[str, float] = {}
     killed: set[str] = set()
     booted: set[str] = set()
     after_crash: set[str] = set()
@@ -180,6 +182,7 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
     for record in evidence.records:
         node = record.node
         if record.what is What.LAUNCHED:
+            launched[node] = record.time
             after_crash = after_crash | {node} if node in killed - booted else after_crash - {node}
             killed.discard(node)
             booted.discard(node)
@@ -193,6 +196,9 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
         elif record.what is What.STRUCK and record.subject == Fault.RESTART.value:
             stopped.add(node)
         elif record.what is What.EXITED and node in stopped and record.subject in ("0", "1" if node in after_crash else "0"):
+            continue
+        elif record.what is What.EXITED and node in stopped and record.subject == "143" and (
+                record.time < launched.get(node, -1) + 1):
             continue
         elif record.what is What.EXITED and node not in killed | named:
             named.add(node)

@@ -38,9 +38,12 @@ class Product:
 
     @contextlib.contextmanager
     def lab(self, name: str, shape: Shape) -> Iterator[Lab]:
-        """Its nodes are on, and their daemons have not started. Corosync would lengthen the token for each further node."""
+        """Its nodes are on, and their daemons have not started. Corosync would lengthen the token for each further node.
+
+        On a smaller disk, health would always fail for lack of space.
+        """
         with Lab.up(shape.size, name=name, mode="root", nets=shape.links, token=TOKEN * 1000, two_node=shape.two_node,
-                    options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), state_size="32m", start=False,
+                    options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), state_size="80m", start=False,
                     boot_delay=0, **self.description(shape)) as lab, self.prepared(lab, shape):
             yield lab
 

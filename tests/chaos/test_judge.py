@@ -193,6 +193,8 @@ def fencings(suite: Suite) -> None:
 
 
 def daemons(suite: Suite) -> None:
+    check(suite, "SIGTERM ends a daemon at its launch", None, "1 n2 launched; 1.1 n2 struck restart; 1.2 n2 exited 143")
+    check(suite, "SIGTERM ends a daemon that runs", Offence.CRASHED, "1 n2 launched; 5 n2 struck restart; 5.2 n2 exited 143")
     ended = Offence.CRASHED
     check(suite, "an abort", ended, "1 n2 exited 134")
     check(suite, "an exit that nobody asked for", ended, "1 n2 exited 0")
