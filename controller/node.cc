@@ -319,7 +319,8 @@ void Node::State::believe(const stonith::Outcome& outcome) {
 }
 
 bool Node::State::has_dc() const {
-  return replica.synced() && !dc_name().empty() &&
+  // Until the DC has noticed a quick restart, the state and its wish to stop are the previous daemon's.
+  return replica.synced() && !dc_name().empty() && known_life(replica.document(), name) == parts.self &&
          std::string_view(node_state(replica.document(), parts.self.node).attribute("join").value()) ==
              "member";
 }

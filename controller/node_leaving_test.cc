@@ -24,6 +24,27 @@ TEST_F(ClusterTest, ANodeThatIsStoppedHandsOverAndIsNotFenced) {
   EXPECT_EQ(cluster->query("n2", "//node_state[@uname='n1']//nvpair[@name='shutdown']"), "");
 }
 
+TEST_F(ClusterTest, ADaemonThatIsBackBeforeTheNextViewDoesNotObeyItsPredecessorsWishToStop) {
+  start();
+  cluster->primitive("r");
+  ASSERT_TRUE(cluster->settle());
+  cluster->node("n3").shutdown();
+  for (int i = 0; i < 1000 && cluster->query("n2", "//nvpair[@name='shutdown']").empty(); ++i)
+    cluster->run_for(std::chrono::microseconds(100));
+  cluster->boot("n3");
+  // It is applied as soon as the new view has one CIB.
+  for (int i = 0; i < 200; ++i) {
+    cluster->node("n2").cib().submit({.kind = cib::Op::Kind::kModify,
+                                      .section = "status",
+                                      .xml = fmt::format(R"(<node_state id="2" count="{}"/>)", i)},
+                                     [](const auto&) {});
+    cluster->run_for(Milliseconds(1));
+  }
+  cluster->run_for(Seconds(10));
+  ASSERT_TRUE(cluster->up("n3"));
+  EXPECT_FALSE(cluster->node("n3").status().state == std::string("S_STOPPING"));
+}
+
 TEST_F(ClusterTest, WhatWaitsForANodeThatWasStoppedDoesSoUntilItHasStartedThere) {
   start();
   cluster->primitive("r");
