@@ -3,7 +3,7 @@ compile_apart(ring_view_test.cc status_test.cc tools_test.cc)
 component(cli
   DIRECTORIES . tool fencing pacemaker corosync agent
   WITHOUT main.cc
-  USES admin
+  USES admin membership
   LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)
 
