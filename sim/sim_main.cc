@@ -193,11 +193,11 @@ void add_options(CLI::App& app, Arguments& a) {
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
   app.add_option("--scenario", c.seed.scenario, "an incident by name (--list)")->check(CLI::IsMember(names));
   app.add_flag("--ring", a.ring, "rings alone instead of whole clusters");
-  app.add_flag("--health", a.health, "also run health alerts, and compare health with what is true")
-      ->excludes("--ring");
   app.add_flag("--list", a.list, "the names of faults, scenarios, checkers and mutations");
   app.add_flag("--mutate", a.mutate,
                "re-introduce known mistakes one by one and see which checker catches each");
+  app.add_flag("--health", a.health, "also run health alerts, and compare health with what is true")
+      ->excludes("--ring", "--mutate");
   app.add_option("--mutation", a.mutation, "with this mistake only");
   app.add_option("--nodes", c.seed.drop.nodes,
                  "exactly so many nodes, of a reduced story fewer than drawn; 0: as drawn")
