@@ -320,9 +320,10 @@ void Node::State::believe(const stonith::Outcome& outcome) {
 
 bool Node::State::has_dc() const {
   // Until the DC has noticed a quick restart, the state and its wish to stop are the previous daemon's.
-  return replica.synced() && !dc_name().empty() && known_life(replica.document(), name) == parts.self &&
-         std::string_view(node_state(replica.document(), parts.self.node).attribute("join").value()) ==
-             "member";
+  const pugi::xml_node state = node_state(replica.document(), parts.self.node);
+  return replica.synced() && !dc_name().empty() &&
+         state.attribute("incarnation").as_ullong() == raw(parts.self.incarnation) &&
+         std::string_view(state.attribute("join").value()) == "member";
 }
 
 std::string Node::State::dc_name() const {

@@ -9,6 +9,11 @@
 namespace systole::cib {
 namespace {
 
+Op by_agent(Op op) {
+  op.client = "crm_attribute " + with_agent_remark("", "pgsql");
+  return op;
+}
+
 // A quorum device has given its vote to node 1 alone, which has added "late", and then to node 2 alone.
 class ContinuedCib : public ::testing::Test {
  protected:
@@ -210,15 +215,60 @@ TEST_F(FewDaemons, WithAMemberOfThePreviousReleaseTheLaterQuorumWins) {
 }
 
 TEST_F(FewDaemons, WhatAnAgentHasWrittenThereStaysEvenAfterARestart) {
-  Op mark = make_primitive("by-agent");
-  mark.client = "crm_attribute " + with_agent_remark("", "pgsql");
-  change(2, mark);
+  change(2, by_agent(make_primitive("by-agent")));
   restart(2);
   meet({2});
   change_alone();
   meet({1, 2, 3});
   EXPECT_EQ(bus_.resources(1), "early by-agent a b c ");
   EXPECT_EQ(dropped(), 1U);
+}
+
+TEST_F(FewDaemons, WhatAnAgentHasWrittenThereWithoutQuorumStays) {
+  meet({2}, false);
+  change(2, by_agent(make_primitive("by-agent")));
+  restart(2);
+  meet({2});
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(1), "early by-agent ");
+}
+
+TEST_F(FewDaemons, AValueThatAnAgentHasWrittenAgainThereStays) {
+  Op again = by_agent(make_primitive("early"));
+  again.kind = Op::Kind::kModify;
+  const Version before = bus_.node(2).replica->document().version();
+  change(2, again);
+  ASSERT_EQ(bus_.node(2).replica->document().version(), before);
+  change_alone();
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(1), "early a b c ");
+}
+
+TEST(FewOfFiveDaemons, WhatAnAgentHasWrittenStaysWhenItsCibContinuesAnotherMinoritys) {
+  TestBus bus(5);
+  bus.shares = bus.over_corosync = true;
+  const auto meet = [&](const std::vector<unsigned>& members) {
+    bus.view(members, true);
+    bus.run();
+  };
+  const auto change = [&](unsigned id, Op op) {
+    bus.submit(id, std::move(op));
+    bus.run();
+  };
+  for (const unsigned id : {1U, 2U, 3U, 4U, 5U}) {
+    bus.crash(id);
+    bus.start(id);
+  }
+  meet({1, 2, 3, 4, 5});
+  change(1, make_primitive("early"));
+  meet({3, 4, 5});
+  change(3, make_primitive("acknowledged"));
+  meet({1});
+  change(1, by_agent(make_primitive("by-agent")));
+  meet({2});
+  meet({1, 2});
+  meet({1, 2, 3});
+  EXPECT_EQ(bus.resources(3), "early by-agent ");
 }
 
 TEST_F(FewDaemons, AMarkOfThePreviousReleaseOverrulesNothing) {

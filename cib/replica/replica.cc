@@ -96,7 +96,8 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   // Only a lone member has changes_count, so no other needs to know whose the change is.
   const bool counts = has_majority || (changes_count && !of_dc);
   op_here.quorum_view = counts ? fmt::format("{}.{}", view.id.sequence, raw(view.id.representative)) : "";
-  const bool by_agent = daemons == Daemons::kFew && !Author::parse(author_of(op)).agent.empty();
+  const bool by_agent = (daemons == Daemons::kFew || mark.daemons == Daemons::kFew) &&
+                        !Author::parse(author_of(op)).agent.empty();
   op_here.quorum_backing = counts ? mark_here(by_agent).backing_text() : "";
   Result<Applied> result = cib::apply(document, op_here);
   stamped.reset();
@@ -104,13 +105,17 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
     log.info("a change by {} is refused: {}", author_of(op), result.error().message);
     return result;
   }
-  if (!result->changed_configuration && !result->changed_status) return result;
+  if (!result->changed_configuration && !result->changed_status) {
+    if (by_agent && op.kind != Op::Kind::kQuery && op.section != "status") protect_agents_write();
+    return result;
+  }
   remember();
   if (result->changed_configuration && counts) mark_majority(by_agent);
   if (result->changed_configuration) {
     keeper.changed(op_here, *result, author_of(op),
                    message == nullptr ? Journal::Word{} : word_for(*message));
     ancestry.add(document, op.origin);
+    if (by_agent) protect_agents_write();
     report_later();
   }
   Change change;

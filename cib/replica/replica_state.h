@@ -80,6 +80,7 @@ struct Replica::State {
     mark = mark_here(by_agent);
     missed_majority = {};
   }
+  void protect_agents_write();
   void keep_mark();
   void note_unsaved_majority();
   bool is_status_outdated() const;

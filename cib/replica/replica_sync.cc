@@ -63,6 +63,13 @@ MajorityMark Replica::State::mark_here(bool by_agent) const {
   return here;
 }
 
+// An agent also relies on a write that was made without quorum, or that found its value there already.
+void Replica::State::protect_agents_write() {
+  if (mark.daemons != Daemons::kFew) return;
+  mark = {mark.view, mark.epoch};
+  keep_mark();
+}
+
 // For the next life. Else nodes that have all started anew could believe a document of others that were not
 // in the last view with a majority: what those saw end well may have come back since, and be active.
 void Replica::State::keep_mark() {
@@ -233,7 +240,8 @@ void Replica::State::challenge_chosen(const std::string& xml) {
   } else if (may_continue(own) && ancestry.passes_through(*other)) {
     log.notice("This node's CIB {} continues the CIB {} of {}, so its later changes take effect",
                to_string(ancestry.head()), to_string(other->version()), name_of_source());
-    join_status_of(*other, chosen_mark);
+    const bool by_agent = own.majority.daemons == Daemons::kUncounted && chosen_mark.daemons == Daemons::kFew;
+    join_status_of(*other, by_agent ? MajorityMark{chosen_mark.view, chosen_mark.epoch} : chosen_mark);
   }
 }
 
@@ -356,7 +364,7 @@ void Replica::State::take_over_table() {
 
 void Replica::State::complete() {
   const auto first = std::exchange(first_choice, std::nullopt);
-  if (first && chosen_mark.backed() > first->mark.backed())
+  if (first && chosen_mark.daemons == Daemons::kFew && chosen_mark.backed() > first->mark.backed())
     log.warning(
         "The CIB {} of {} replaces the cluster's CIB {}, which lacks changes that were made with a majority "
         "of the daemons",
