@@ -21,7 +21,7 @@ struct SeedOptions {
   Drop drop;
   std::function<void(Time, std::string_view)> trace;  // Every line; empty: none.
   std::string alerts;  // That section of the initial configuration; empty: none.
-  std::unique_ptr<Checker> (*checker)(Bench&) = nullptr;  // One more, which looks last.
+  std::function<std::unique_ptr<Checker>(Bench&)> checker;  // One more, which looks last.
 };
 struct SeedResult {
   std::string violation;  // "NAME: what"; empty: nothing found.

@@ -36,7 +36,7 @@ THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_pa
 RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Suites that spend their time in simulations. They begin first, in halves, so that both cores have work to the end.
 # Only the part "asan" runs them with sanitizers.
-LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "qdevice_test", "pengine_test"]
+LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "sim_health_test", "qdevice_test", "pengine_test"]
 # They have no namespaces for a Corosync, or choose their own software. tests/storage has the watchdog and sbd over Corosync.
 WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py")
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h

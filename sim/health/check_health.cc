@@ -4,7 +4,6 @@
 
 #include "cib/reading/resources.h"
 #include "sim/checks/liveness.h"
-#include "sim/health/monitored_life.h"
 
 namespace systole::sim {
 namespace {
@@ -15,9 +14,20 @@ using Kind = cli::Finding::Kind;
 bool is_wrong(const cli::Finding& finding) { return finding.grade == cli::Finding::Grade::kWrong; }
 bool is_outage(const std::string& kind) { return controller::health::Finding{"", kind, ""}.is_outage(); }
 
+// The node cannot know how the services are, and says so.
+bool is_blind(Kind kind) {
+  return kind == Kind::kNoQuorum || kind == Kind::kNoDc || kind == Kind::kNoMembership ||
+         kind == Kind::kNotSynchronised || kind == Kind::kUnclean;
+}
+
+// Of what a finding or an incident tells. One outage can pass through several kinds.
+std::string topic(const std::string& kind, const std::string& object) {
+  return controller::health::Finding{"", kind, object}.subject();
+}
+
 class HealthTruth : public Liveness {
  public:
-  explicit HealthTruth(Bench& bench) : Liveness(bench) {
+  HealthTruth(Bench& bench, Distortion distortion) : Liveness(bench), distortion_(std::move(distortion)) {
     for (const auto& m : bench.cluster.machines()) {
       m->disk.records.emplace();
       if (m->alive()) monitor(*m);
@@ -40,13 +50,16 @@ class HealthTruth : public Liveness {
  private:
   struct Outage {
     Time since;
-    std::optional<Time> failed = {};  // When a start or promotion last failed.
+    std::optional<Time> failed = {};  // When a start or promotion first failed.
+    Time reported = {};               // When health last failed for it.
   };
   struct Incident {
     HealthAlert alert;
-    Time begun;
+    Time begun, whole;  // The second is whole_ at that time.
     bool ended = false;
     bool stored = true;  // False: its sender's disk was full, so a restart may have lost it.
+    Time told = {};      // When its last alert was sent, and by whom.
+    std::string sender = {};
   };
 
   // Until a monitor has seen it, and then for a stop, a start and a promotion that use up their timeouts.
@@ -58,8 +71,14 @@ class HealthTruth : public Liveness {
   Time now() const { return bench_.world().now(); }
   void monitor(Machine& m) {
     lives_[m.name] = std::make_unique<MonitoredLife>(
-        bench_.world(), m, [this, &m](const cli::Findings& findings) { evaluated(m, findings); },
-        [this, &m](const HealthAlert& alert) { alerted(m, alert); });
+        bench_.world(), m,
+        [this, &m](cli::Findings& findings) {
+          if (distortion_.of_findings) distortion_.of_findings(findings);
+          evaluated(m, findings);
+        },
+        [this, &m](const HealthAlert& alert) {
+          if (!distortion_.loses || !distortion_.loses(alert)) alerted(m, alert);
+        });
   }
   // The instances of a unique clone are one service, with the name of their primitive. So are the
   // containers and addresses of a bundle, with its name.
@@ -80,16 +99,37 @@ class HealthTruth : public Liveness {
                  .empty();
     });
   }
+  // A copy on a node that waits to be fenced is out of the cluster's sight.
+  bool runs_in_view_of(const Machine& m, const Workload::Service& service) const {
+    const auto hosts =
+        service.promoted > 0 ? bench_.real().where_promoted(service.id) : bench_.real().where(service.id);
+    return std::ranges::any_of(m.view.members, [&](const NodeLife& life) {
+      return std::ranges::count(hosts, bench_.cluster.machine(life.node)->name) > 0;
+    });
+  }
+  // A resource that a fault has added, or a part of a bundle.
+  bool is_unjudged(const std::string& name) const {
+    return name.starts_with("broken") ||
+           std::ranges::any_of(bench_.workload.services,
+                               [&](const Workload::Service& each) { return concerns(name, each); });
+  }
   bool is_wanted(const Workload::Service& service);
   void follow_services();
   void look(const Machine& dc) override;
   void evaluated(const Machine& m, const cli::Findings& findings);
   void alerted(const Machine& m, const HealthAlert& alert);
   bool is_true_at_rest(const cli::Finding& finding) const;
+  std::set<std::string> judge_at_rest();
+  // Whether all nodes have been together for long enough since then to know what was told.
+  bool have_met_since(Time time) const { return whole_ > time + kAnnouncing; }
 
+  Distortion distortion_;
   std::map<std::string, std::unique_ptr<MonitoredLife>> lives_;
   std::map<std::string, Outage> outages_;      // By service, while it is wanted and down.
   std::map<std::string, Incident> incidents_;  // By id.
+  std::map<std::string, Time> down_;           // By service: when it was last down or an action on it failed.
+  Time whole_{};                               // When all nodes had last been in one view for kAnnouncing.
+  Time acted_{};                               // When an action other than a monitor last ended.
   Time upset_{};  // When a view last changed, a daemon ended or failures were erased.
 };
 
@@ -108,7 +148,12 @@ bool HealthTruth::is_wanted(const Workload::Service& service) {
 void HealthTruth::follow_services() {
   bench_.world().after(kLook, [this] { follow_services(); });
   const AgentFaults& agents = bench_.real().agents;
+  const Machine* dc = quorate_dc();
+  if (dc != nullptr && dc->view.members.size() == bench_.cluster.machines().size() &&
+      now() - upset_ > kAnnouncing)
+    whole_ = now();
   for (const Workload::Service& service : bench_.workload.services) {
+    if (is_down(service) || agents.start_lies + agents.monitor_lies > 0) down_[name_of(service)] = now();
     if (is_down(service) && agents.start_lies + agents.monitor_lies == 0 && is_wanted(service))
       outages_.try_emplace(name_of(service), Outage{now()});
     else
@@ -121,6 +166,9 @@ void HealthTruth::happened(const ClusterWorld::Event& event) {
   if (event.kind == Event::kForgotten || event.kind == Event::kHostLost || event.kind == Event::kPowerOff)
     upset_ = now();
   const Workload::Service* acted_on = bench_.workload.service(event.resource);
+  if (acted_on != nullptr && (is_down(*acted_on) || (event.kind == Event::kAgentEnds && event.code != 0)))
+    down_[name_of(*acted_on)] = now();
+  if (event.kind == Event::kAgentEnds && event.action != "monitor") acted_ = now();
   const auto outage = acted_on == nullptr ? outages_.end() : outages_.find(name_of(*acted_on));
   if (outage == outages_.end()) return;
   const Workload::Service& service = *find(outage->first);
@@ -131,16 +179,19 @@ void HealthTruth::happened(const ClusterWorld::Event& event) {
     outage->second.failed = now();
 }
 
-// What is wrong with the nodes or the quorum also stands for the services that it keeps down.
 void HealthTruth::evaluated(const Machine& m, const cli::Findings& findings) {
-  for (const auto& [id, outage] : outages_) {
+  for (auto& [id, outage] : outages_) {
     const auto tells = [&, &service = *find(id)](const cli::Finding& each) {
-      return is_wrong(each) && (concerns(each.object, service) || each.area == "ring" ||
-                                each.area == "nodes" || each.area == "quorum" || each.kind == Kind::kUnclean);
+      return is_wrong(each) && (concerns(each.object, service) || is_blind(each.kind));
     };
-    if (std::ranges::any_of(findings, tells)) continue;
+    if (std::ranges::any_of(findings, tells)) {
+      outage.reported = now();
+      continue;
+    }
     const Duration since_failure = now() - outage.failed.value_or(now());
-    if (now() - std::max(outage.since, upset_) > kExcused)
+    // A service that could run nowhere, which was reported, is about to start once another has made room.
+    const bool under_way = now() - outage.reported < (acted_ > outage.reported ? kExcused : kRemembered);
+    if (now() - std::max(outage.since, upset_) > kExcused && !under_way)
       bench_.violated("H1 no false pass",
                       fmt::format("{} has been down for {} s, and health on {} does not fail for it", id,
                                   (now() - outage.since) / Seconds(1), m.name));
@@ -159,10 +210,18 @@ void HealthTruth::alerted(const Machine& m, const HealthAlert& alert) {
     bench_.violated("H3 alerts", fmt::format("{} sends {}: {}", m.name, how, what));
   };
   const auto [known, is_new] =
-      incidents_.try_emplace(alert.id, Incident{alert, now(), false, !m.disk.faults.full});
+      incidents_.try_emplace(alert.id, Incident{alert, now(), whole_, false, !m.disk.faults.full});
   Incident& incident = known->second;
   if (is_new && !alert.begins) violated("an end without a beginning");
-  if (!is_new && (alert.begins || incident.ended) && now() - upset_ > kAnnouncing) violated("an alert again");
+  if (!is_new && (alert.begins || incident.ended)) {
+    const bool could_know = m.name == incident.sender || have_met_since(incident.told);
+    if (could_know && now() - upset_ > kAnnouncing) violated("an alert again");
+  }
+  incident.told = now();
+  incident.sender = m.name;
+  if (is_new && alert.kind != "blocked" && is_outage(alert.kind) && find(alert.object) != nullptr &&
+      now() - std::max(down_[alert.object], upset_) > kAnnouncing && runs_in_view_of(m, *find(alert.object)))
+    violated("the beginning of an outage that did not happen");
   if (alert.begins || std::exchange(incident.ended, true) || !is_outage(alert.kind)) return;
   if (const auto outage = outages_.find(alert.object);
       outage != outages_.end() && outage->second.since < std::min(incident.begun, now() - kAnnouncing) &&
@@ -175,12 +234,16 @@ void HealthTruth::look(const Machine& /*dc*/) {
     if (now() - std::max(outage.since, upset_) < kExcused + kAnnouncing || !is_well_for(kAnnouncing))
       continue;
     const bool has_parts = find(id)->id.starts_with(id + "-");
-    const auto open = std::ranges::count_if(incidents_, [&, &service = *find(id)](const auto& each) {
-      const HealthAlert& alert = each.second.alert;
-      return !each.second.ended && is_outage(alert.kind) && concerns(alert.object, service);
-    });
-    if (open == 0 || (open > 1 && !has_parts))
-      bench_.violated("H3 alerts", fmt::format("{} is down, and has {} open incidents", id, open));
+    std::vector<const Incident*> open;
+    for (const Incident& each : incidents_ | std::views::values)
+      if (!each.ended && is_outage(each.alert.kind) && concerns(each.alert.object, *find(id)))
+        open.push_back(&each);
+    // Partitions that have not met each announce the outage.
+    std::ranges::sort(open, {}, &Incident::begun);
+    const bool twice =
+        open.size() > 1 && !has_parts && open.back()->whole > open.front()->begun + kAnnouncing;
+    if (twice || open.empty())
+      bench_.violated("H3 alerts", fmt::format("{} is down, and has {} open incidents", id, open.size()));
   }
 }
 
@@ -191,10 +254,11 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
   switch (finding.kind) {
     case Kind::kNotRunning:
     case Kind::kNoPrimary:
-      return service == nullptr || is_down(*service);
+      return service != nullptr ? is_down(*service) : is_unjudged(finding.object);
     case Kind::kNoTakeover:
       return service != nullptr && bench_.real().where(service->id).size() == 1;
     case Kind::kBadOption:  // Of a resource that a fault has added.
+    case Kind::kMissingAgent:
       return service == nullptr && finding.object.starts_with("broken");
     case Kind::kCrashLoop:  // Its end is told by the clock.
       return std::ranges::any_of(machines, [](const auto& m) { return m->host->wall_offset != Duration{}; });
@@ -216,28 +280,38 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
   }
 }
 
+// Returns the topics of the findings that are left.
+std::set<std::string> HealthTruth::judge_at_rest() {
+  const auto answers = std::make_shared<std::map<std::string, cli::Findings>>();
+  for (const auto& [name, life] : lives_)
+    life->evaluate([answers, name](const cli::Findings& findings) { (*answers)[name] = findings; });
+  bench_.world().run_for(kRecovery);
+  if (answers->size() < lives_.size())
+    bench_.violated("H2 no false alarm", "health gives no answer on a node");
+  std::set<std::string> topics;
+  for (const auto& [name, findings] : *answers)
+    for (const cli::Finding& each : findings | std::views::filter(is_wrong)) {
+      topics.insert(topic(each.kind_name(), each.object));
+      if (!is_true_at_rest(each))
+        bench_.violated("H2 no false alarm", fmt::format("{} on {}: {}", each.kind_name(), name, each.text));
+    }
+  return topics;
+}
+
 void HealthTruth::at_rest() {
   // A ring at rest sends no heartbeats, by which its links' figures recover.
   for (const Time end = now() + kRecovery; now() < end; bench_.world().run_for(Milliseconds(100)))
     bench_.cluster.disturb();
-  std::set<std::string> objects;  // Of the findings that are left.
-  for (const auto& [name, life] : lives_)
-    life->evaluate([&, name](const cli::Findings& findings) {
-      for (const cli::Finding& each : findings) {
-        if (!is_wrong(each)) continue;
-        objects.insert(each.object);
-        if (!is_true_at_rest(each))
-          bench_.violated("H2 no false alarm",
-                          fmt::format("{} on {}: {}", each.kind_name(), name, each.text));
-      }
-    });
-  bench_.world().run_for(kRecovery);
+  std::set<std::string> left = judge_at_rest();
   const auto is_overdue = [&](const Incident& incident) {
-    return !incident.ended && incident.stored && !objects.contains(incident.alert.object);
+    return !incident.ended && incident.stored &&
+           !left.contains(topic(incident.alert.kind, incident.alert.object));
   };
   // An outage that has become intended, as by the loss of a ticket, ends last.
-  if (std::ranges::any_of(incidents_ | std::views::values, is_overdue))
+  if (std::ranges::any_of(incidents_ | std::views::values, is_overdue)) {
     bench_.world().run_for(controller::health::Tracker::kLongestNote);
+    left = judge_at_rest();
+  }
   for (const auto& [id, incident] : incidents_)
     if (is_overdue(incident))
       bench_.violated("H3 alerts", fmt::format("incident {} has no end: {} {}", id, incident.alert.kind,
@@ -246,12 +320,12 @@ void HealthTruth::at_rest() {
 
 }  // namespace
 
-void judge_health(SeedOptions& options) {
+void judge_health(SeedOptions& options, const Distortion& distortion) {
   options.alerts =
       R"(<alerts><alert id="health" path="/bin/alert"><meta_attributes id="health-meta">)"
       R"(<nvpair id="health-select" name="select-health" value="only"/></meta_attributes></alert></alerts>)";
-  options.checker = [](Bench& bench) -> std::unique_ptr<Checker> {
-    return std::make_unique<HealthTruth>(bench);
+  options.checker = [distortion](Bench& bench) -> std::unique_ptr<Checker> {
+    return std::make_unique<HealthTruth>(bench, distortion);
   };
 }
 

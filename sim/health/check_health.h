@@ -2,10 +2,11 @@
 // story with these checkers than without them.
 #pragma once
 
+#include "sim/health/monitored_life.h"
 #include "sim/run_seed.h"
 
 namespace systole::sim {
 
-void judge_health(SeedOptions& options);
+void judge_health(SeedOptions& options, const Distortion& distortion = {});
 
 }  // namespace systole::sim

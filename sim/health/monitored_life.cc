@@ -70,8 +70,7 @@ void MonitoredLife::evaluate(const Evaluated& done) {
     ask(requests[i], [this, i, answers, missing, done](const ipc::Response& response) {
       (*answers)[i] = response;
       if (--*missing > 0 || !machine_.alive()) return;
-      const cli::Findings findings =
-          health_of(*answers, machine_.node->cib().document(), ports_.clock->wall());
+      cli::Findings findings = health_of(*answers, machine_.node->cib().document(), ports_.clock->wall());
       evaluated_(findings);
       if (done) done(findings);
     });

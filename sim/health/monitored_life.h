@@ -15,9 +15,15 @@ struct HealthAlert {
   bool begins = false;
 };
 
+// Makes the product lie, to show that the checkers notice it.
+struct Distortion {
+  std::function<void(cli::Findings&)> of_findings = {};
+  std::function<bool(const HealthAlert&)> loses = {};
+};
+
 class MonitoredLife : private Processes {
  public:
-  using Evaluated = std::function<void(const cli::Findings&)>;
+  using Evaluated = std::function<void(cli::Findings&)>;
   // `evaluated` hears of every evaluation, and `alerted` of every call of the alert agent.
   MonitoredLife(World& world, Cluster::Machine& machine, Evaluated evaluated,
                 std::function<void(const HealthAlert&)> alerted);

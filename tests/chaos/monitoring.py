@@ -46,10 +46,13 @@ class Monitoring:
             self.machines.after(INTERVAL, self._poll)
 
     def _record(self, answer: Answer, began: float) -> None:
-        if (wrong := wrong_findings(answer)) is None:
+        if answer.node == "-":
             return
-        self.machines.journal.note(answer.node, What.PASSED if answer.succeeded else What.FAILED, f"{time.time() - began:.2f}",
-                                   "; ".join(f"{each['kind']} {each['object']}: {each['text']}" for each in wrong))
+        wrong = wrong_findings(answer)
+        verdict = What.PASSED if answer.succeeded else What.UNANSWERED if wrong is None else What.FAILED
+        topics = " ".join(f"{each['kind']}:{each['object']}" for each in wrong or [])
+        self.machines.journal.note(answer.node, verdict, f"{time.time() - began:.2f}",
+                                   f"{topics} | {'; '.join(each['text'] for each in wrong)}" if wrong else "")
         if self.machines.truth.unserved():
             self.administrator.run_on(answer.node, QUERY, self._record_intent)
 

@@ -39,9 +39,11 @@ class What(enum.Enum):
     # From the test, about a command or a change.
     COMMANDED = "commanded"
     ACKNOWLEDGED = "acknowledged"
-    # From the monitoring. The subject of an answer of health is the seconds that it took, and the detail what is wrong.
+    # From the monitoring. The subject of an answer of health is the seconds that it took. The detail has "KIND:OBJECT" for each
+    # finding that is wrong, and their texts after " | ".
     PASSED = "passed"
     FAILED = "failed"
+    UNANSWERED = "unanswered"
     WITHHELD = "withheld"  # The configuration says that the subject, a service, is to be stopped.
     # From the alert agent. The subject is "begin" or "end", and the detail the incident's id, kind and object.
     ALERTED = "alerted"
@@ -55,7 +57,8 @@ class What(enum.Enum):
 
 
 STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
-OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.WITHHELD, What.ALERTED, What.WELL)
+OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
+                What.ALERTED, What.WELL)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -61,7 +61,12 @@ def verdicts(suite: Suite) -> None:
     fails = f"{down}; 2 n1 began db start; 2 n1 sabotaged db start; 3 n1 began db stop; 4 n1 succeeded db stop"
     check(suite, "health passes before a monitor can have noticed the outage", None, f"{down}; 12 n2 passed 0.1")
     check(suite, "health passes while a service is down and nothing is done", false, f"{down}; 20 n2 passed 0.1")
-    check(suite, "health fails meanwhile", None, f"{down}; 20 n2 failed 0.1 not-running db")
+    check(suite, "health fails meanwhile", None, f"{down}; 20 n2 failed 0.1 not-running:db | db is down")
+    check(suite, "health fails for something else", false, f"{down}; 20 n2 failed 0.1 dropped-change:1 not-running:cache | db")
+    check(suite, "health passes long before it is stopped on purpose", false, f"{down}; 20 n2 passed 0.1; 26 n2 withheld db")
+    check(suite, "health passes while another is stopped on purpose", false, f"{down}; 19 n2 withheld cache; 20 n2 passed 0.1")
+    check(suite, "health gives no answer", false, "20 n2 unanswered 0.1")
+    check(suite, "health gives no answer while its daemon restarts", None, "19 n2 struck crash; 20 n2 unanswered 0.1")
     check(suite, "health passes while its start runs", None, f"{down}; 12 n1 began db start; 20 n2 passed 0.1")
     check(suite, "health passes after its start's time is over", false, f"{down}; 12 n1 began db start; 30 n2 passed 0.1")
     check(suite, "health passes while it is stopped on purpose", None, f"{down}; 20 n2 passed 0.1; 20.1 n2 withheld db")
@@ -83,15 +88,27 @@ def alerts(suite: Suite) -> None:
     check(suite, "an outage has one alert at its beginning and one at its end", None, f"{down}; {begin}; {end}")
     check(suite, "a long outage has no alert", wrong, down)
     check(suite, "a short outage has none", None, f"{down}; 9 n1 serving db")
+    fails = "35 n2 failed 0.1 not-running:db; 40 n1 serving db"
+    check(suite, "health has had to fail for 15 s, and there is no alert", wrong, f"{down}; {fails}")
+    check(suite, "there is one by then", None, f"{down}; {fails}; {begin}; {end}")
+    check(suite, "only a short loss of quorum has an alert", wrong,
+          f"{down}; 2 n3 alerted begin q no-quorum; 5 n3 alerted end q no-quorum")
     check(suite, "an alert has no end", wrong, f"{down}; {begin}")
+    alone = f"{well}; 5 n3 struck full-disk; 6 n3 struck crash-loop; 20 n3 alerted begin a no-quorum; 25 n3 struck crash"
+    alone += "; 25 n3 exited 137"
+    check(suite, "a node that may be alone and has a full disk loses its daemon after its alert", None, alone)
+    check(suite, "it had room again before that", wrong, f"{alone}; 22 n3 mended full-disk")
     check(suite, "an end has no beginning", wrong, f"{well}; 100 n3 alerted end a link-down n2")
     check(suite, "two nodes send the same alert", wrong, f"{down}; {begin}; 21 n2 alerted begin a not-running db; {end}")
     check(suite, "another node repeats it after the sender's daemon was killed", None,
           f"{down}; {begin}; 20 n3 struck crash; 25 n2 alerted begin a not-running db; {end}")
     check(suite, "one outage has two incidents", wrong,
           f"{down}; {begin}; {end}; 30 n3 alerted begin b blocked db; 100 n3 alerted end b blocked db")
-    check(suite, "the end comes while the service is down", wrong, f"{down}; {begin}; 50 n3 alerted end a not-running db")
+    check(suite, "the end comes while the service is down", wrong,
+          f"{down}; {begin}; 51 n3 alerted end a not-running db; 60 n1 serving db")
     check(suite, "an alert names a service that runs", wrong, f"{well}; 40 n3 alerted begin a not-running db; {end}")
+    check(suite, "the loss of one link is no cause for that", wrong,
+          f"{well}; 35 n1 struck link-cut; 40 n3 alerted begin a not-running db; {end}")
 
 
 def doubles(suite: Suite) -> None:

@@ -4,7 +4,7 @@ import dataclasses
 import math
 from collections.abc import Iterator
 
-from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT
+from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Fault
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from shapes import Shape
 from truth import Truth
@@ -12,11 +12,16 @@ from truth import Truth
 Lies = Iterator[tuple[float, str]]
 SERVICES = (DB, STORE, CACHE)
 OUTAGE_KINDS = ("not-running", "no-primary", "blocked")
+BLIND_KINDS = ("no-quorum", "no-dc")  # The node cannot know how the services are, and says so.
+UNKNOWN_KINDS = (*BLIND_KINDS, "no-membership", "not-synchronised", "unclean")
 SLACK = 3  # Seconds between one step of a recovery and the next, on a busy machine.
 NOTICING = MONITOR_INTERVAL + MONITOR_TIMEOUT + SLACK  # Also longer than a silent node is waited for.
 RECOVERY = 60  # Seconds after which health must pass again, and then again for the last alerts.
 ANNOUNCING = 30  # Seconds in which another node must have taken over from one that was lost before it could send an alert.
+ALERTING = 15  # Seconds from when health must fail until the alert must have been sent.
 UPSETS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.OFF, What.FENCED, What.LAUNCHED, What.EXITED, What.THAWED)
+# No node loses sight of a service by these.
+HARMLESS = tuple(each.value for each in (Fault.LINK, Fault.FULL_DISK, Fault.SLOW_DEVICE, Fault.FAILING_DEVICE))
 
 
 @dataclasses.dataclass
@@ -48,6 +53,10 @@ def outages(shape: Shape, records: list[Record]) -> list[Outage]:
     return found
 
 
+def is_withheld(outage: Outage, record: Record) -> bool:
+    return record.what is What.WITHHELD and record.subject == outage.service
+
+
 def excused_until(outage: Outage, records: list[Record]) -> float:
     """The cluster may not know of the outage yet, or an action that may be part of its recovery has not used up its time."""
     until = outage.begin + NOTICING
@@ -55,7 +64,7 @@ def excused_until(outage: Outage, records: list[Record]) -> float:
     for record in records:
         if record.what is What.BEGAN:
             running[record.node, record.subject] = record.time
-        elif record.what in (What.SUCCEEDED, What.COMMANDED, What.WITHHELD):
+        elif record.what in (What.SUCCEEDED, What.COMMANDED) or is_withheld(outage, record):
             running.pop((record.node, record.subject), None)
             until = max(until, record.time + SLACK)
         elif record.what in UPSETS and record.what is not What.SABOTAGED:
@@ -73,35 +82,55 @@ def failed_attempt(outage: Outage, records: list[Record]) -> Record | None:
             sabotaged = record
         elif record.what is What.BEGAN and sabotaged and (record.node, record.subject) == (sabotaged.node, sabotaged.subject):
             failed, sabotaged = sabotaged, None
-        elif record.what in (What.OFF, What.FENCED, What.EXITED, What.WITHHELD) or (
+        elif record.what in (What.OFF, What.FENCED, What.EXITED) or is_withheld(outage, record) or (
                 record.what is What.COMMANDED and ("--cleanup" in record.detail or "--refresh" in record.detail)):
             sabotaged = failed = None
     return failed
 
 
+def unexcused(outage: Outage, records: list[Record], begin: float, end: float) -> str:
+    """Why health must have failed for the outage from `begin` to `end`; empty if it need not have."""
+    if not (outage.begin < begin and end + 1 < outage.end) or any(
+            is_withheld(outage, each) and begin - SLACK < each.time < end + SLACK for each in records):
+        return ""
+    before = [each for each in records if each.time < end]
+    if (failed := failed_attempt(outage, before)) and failed is failed_attempt(
+            outage, [each for each in before if each.time < begin - 1]):
+        return f"its {failed.detail} had failed on {failed.node}"
+    return "no action was under way" if begin > excused_until(outage, before) else ""
+
+
+def answers(records: list[Record]) -> list[Record]:
+    return [each for each in records if each.what in (What.PASSED, What.FAILED)]
+
+
+def tells_of(outage: Outage, kind: str, subject: str) -> bool:
+    return kind in OUTAGE_KINDS and service_of(subject) == outage.service
+
+
 def false_passes(shape: Shape, records: list[Record]) -> Lies:
-    """Health passed although a service was down for the whole check, and nothing excused that."""
+    """Health did not report a service that was down for the whole check, and nothing excused that."""
     for outage in outages(shape, records):
-        for answer in (each for each in records if each.what is What.PASSED):
-            asked = answer.time - float(answer.subject)
-            if not (outage.begin < asked and answer.time + 1 < outage.end) or asked < outage.withheld + SLACK:
+        for answer in answers(records):
+            found = [each.partition(":") for each in answer.detail.partition(" | ")[0].split()]
+            if answer.what is What.FAILED and any(kind in UNKNOWN_KINDS or tells_of(outage, kind, name) for kind, _, name in found):
                 continue
-            before = [each for each in records if each.time < answer.time]
-            if (failed := failed_attempt(outage, before)) and failed is failed_attempt(
-                    outage, [each for each in before if each.time < asked - 1]):
-                why = f"its {failed.detail} had failed on {failed.node}"
-            elif asked > excused_until(outage, before):
-                why = "no action was under way"
-            else:
-                continue
-            yield answer.time, f"health passed on {answer.node} while {outage.service} was down, and {why}"
-            break
+            if why := unexcused(outage, records, answer.time - float(answer.subject), answer.time):
+                yield answer.time, f"health on {answer.node} did not report that {outage.service} was down, and {why}"
+                break
+
+
+def silences(_shape: Shape, records: list[Record]) -> Lies:
+    for each in (each for each in records if each.what is What.UNANSWERED):
+        if not upset_between(records, each.time - float(each.subject) - NOTICING, each.time + SLACK):
+            yield each.time, f"health gave no answer on {each.node}, although nothing was disturbed"
+            return
 
 
 def false_alarms(shape: Shape, records: list[Record]) -> Lies:
     """The last answer of each member, which was asked again and again once all was well."""
     well = next((record.time for record in records if record.what is What.WELL), math.inf)
-    last = {each.node: each for each in records if each.what in (What.PASSED, What.FAILED) and each.time > well}
+    last = {each.node: each for each in answers(records) if each.time > well}
     for node in shape.members if well < math.inf else []:
         if node not in last:
             yield well, f"health gave no answer on {node}"
@@ -132,8 +161,23 @@ def incidents(records: list[Record]) -> list[Incident]:
     return list(by_id.values())
 
 
+def lost_with_its_sender(incident: Incident, records: list[Record]) -> bool:
+    """The documented limit: a node with a full disk announced it when it may have been alone, and ended before it had room."""
+    if not incident.alerts["begin"]:
+        return False
+    begin, full, apart = incident.alerts["begin"][0], 0, False
+    for record in records:
+        own = record.node == begin.node
+        if own and record.what in (What.STRUCK, What.MENDED) and record.subject == Fault.FULL_DISK.value:
+            full += 1 if record.what is What.STRUCK else -1
+        apart = apart or (record.time < begin.time and record.what in UPSETS and record.subject not in HARMLESS)
+        if record.time >= begin.time and (full <= 0 or (own and record.what in (What.OFF, What.FENCED, What.EXITED))):
+            return full > 0 and apart
+    return False
+
+
 def open_incidents(records: list[Record]) -> list[Incident]:
-    return [each for each in incidents(records) if not each.alerts["end"]]
+    return [each for each in incidents(records) if not each.alerts["end"] and not lost_with_its_sender(each, records)]
 
 
 def upset_between(records: list[Record], begin: float, end: float) -> bool:
@@ -142,10 +186,10 @@ def upset_between(records: list[Record], begin: float, end: float) -> bool:
 
 def unpaired_alerts(_shape: Shape, records: list[Record]) -> Lies:
     """An alert may be repeated, with its id, only if a node may have been lost before it could tell the others."""
+    for incident in open_incidents(records):
+        yield incident.first("begin"), f"the alert for {incident} has no end"
     for incident in incidents(records):
-        if not incident.alerts["end"]:
-            yield incident.first("begin"), f"the alert for {incident} has no end"
-        elif incident.first("end") < incident.first("begin"):
+        if incident.first("end") < incident.first("begin"):
             yield incident.first("end"), f"the end of {incident} came without its beginning"
         for state, alerts in incident.alerts.items():
             if len(alerts) > 1 and not upset_between(records, alerts[0].time - NOTICING, alerts[-1].time):
@@ -153,16 +197,16 @@ def unpaired_alerts(_shape: Shape, records: list[Record]) -> Lies:
 
 
 def unalerted_outages(shape: Shape, records: list[Record]) -> Lies:
-    """An outage that outlasts the time to notice and announce it needs an alert, if only for the loss of quorum."""
+    """An incident must be open, if only for the loss of quorum, once health has had to fail for a while, and in a long outage."""
     told = incidents(records)
     for outage in outages(shape, records):
-        begin = max(outage.begin, outage.withheld, 0)
-        due = begin + NOTICING + 2 * ACTION_TIMEOUT + ANNOUNCING
-        own = [each for each in told if each.kind in ("no-quorum", "no-dc")
-               or (each.kind in OUTAGE_KINDS and service_of(each.subject) == outage.service)]
-        if due < min(outage.end, records[-1].time) and not any(
-                each.first("begin") < outage.end and each.first("end") > begin for each in own):
-            yield due, f"no alert was sent while {outage.service} was down"
+        own = [each for each in told if each.kind in BLIND_KINDS or tells_of(outage, each.kind, each.subject)]
+        latest = max(outage.begin, outage.withheld, 0) + NOTICING + 2 * ACTION_TIMEOUT + ANNOUNCING
+        due = [each.time for each in answers(records) if unexcused(outage, records, each.time - ALERTING, each.time)]
+        for time in due + [latest] * (latest < min(outage.end, records[-1].time)):
+            if not any(each.first("begin") <= time < each.first("end") for each in own):
+                yield time, f"no incident was open while {outage.service} was down"
+                break
 
 
 def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
@@ -172,7 +216,7 @@ def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
     for number, incident in enumerate(told):
         begin, end = incident.first("begin"), incident.first("end")
         own = [each for each in downs if each.service == service_of(incident.subject)]
-        if not upset_between(records, begin - ANNOUNCING, begin) and not any(
+        if not upset_between([each for each in records if each.subject not in HARMLESS], begin - ANNOUNCING, begin) and not any(
                 each.begin < begin < each.end + ANNOUNCING for each in own):
             yield begin, f"an alert for {incident} was sent without a cause"
         # The address can run while the database, and so the group, is down.
@@ -185,5 +229,5 @@ def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
                 yield begin, f"a second alert for {incident} was sent before the first had ended"
 
 
-VERDICTS = (false_passes, false_alarms)
+VERDICTS = (false_passes, silences, false_alarms)
 ALERTS = (unpaired_alerts, unalerted_outages, wrong_alerts)
