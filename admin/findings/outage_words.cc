@@ -131,13 +131,9 @@ OutageWords failed_words(const pengine::Outage& outage) {
 }
 
 OutageWords score_words(const pengine::Outage& outage, const pengine::Reasons& reasons) {
-  const std::string since = outage.action.time > 0 ? " since " + ctime_text(outage.action.time) : "";
   if (outage.excused)
-    return {fmt::format("it has run{}, and its agent has yet to choose one, which may take a few monitors",
-                        since),
-            ""};
-  return {fmt::format("it has run{}, and its agent allows no promotion ({})", since,
-                      objections_text(outage, reasons)),
+    return {"it runs, and its agent has yet to choose one, which may take a few monitors", ""};
+  return {fmt::format("it runs, and its agent allows no promotion ({})", objections_text(outage, reasons)),
           fmt::format(
               "an agent gives a promotion score only to a replica with current data: check the "
               "replication, the node attributes (crm_mon -1A) and the log (journalctl SYSTOLE_RESOURCE={})",

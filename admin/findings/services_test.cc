@@ -226,7 +226,7 @@ TEST_F(Verdicts, AFirstPromotionGetsAFewMonitorsAndNoMore) {
   settle();
   pass(60);
   expect_wrong({});
-  EXPECT_THAT(text(), HasSubstr("note   resource pg has no primary: it has run since"));
+  EXPECT_THAT(text(), HasSubstr("note   resource pg has no primary: it runs, and its agent has yet"));
   pass(10);
   expect_wrong({"no-primary pg", "not-running ip"});
   EXPECT_THAT(text(), AllOf(HasSubstr("its agent allows no promotion"), HasSubstr("check the replication"),

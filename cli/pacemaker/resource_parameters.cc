@@ -193,8 +193,8 @@ int resource_parameters(const ResourceCall& call, const std::string& command) {
       {resource, set_tag(call), name, call.parsed.value("set-name"), call.parsed.value("nvpair")});
   if (pairs.size() > 1)
     return call.answer.fail(exit_status::kMultiple,
-                            fmt::format("{} has {} in {} sets: choose one by --set-name or --nvpair",
-                                        call.resource, name, pairs.size()));
+                            fmt::format("{} has {} in {} sets ({}): choose one by --set-name or --nvpair",
+                                        call.resource, name, pairs.size(), set_ids(pairs)));
   if (command != "set-parameter") return change_parameter(call, *document, resource, name, std::nullopt);
   if (!call.parsed.has("parameter-value"))
     return call.answer.usage("--set-parameter needs --parameter-value");

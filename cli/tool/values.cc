@@ -3,13 +3,22 @@
 #include "admin/checks/shared_sets.h"
 
 namespace systole::cli {
+
+std::string set_ids(const std::vector<pugi::xml_node>& pairs) {
+  std::vector<std::string> ids;
+  ids.reserve(pairs.size());
+  for (const pugi::xml_node pair : pairs) ids.emplace_back(pair.parent().attribute("id").value());
+  return fmt::to_string(fmt::join(ids, ", "));
+}
+
 namespace {
 
 Result<void> check_choice(const crm::Attribute& attribute) {
   const auto pairs = crm::own_pairs(attribute);
   if (pairs.size() > 1)
-    return fail(Errc::kInvalidArgument, "{} options are named {}: choose one by --set-name or --attr-id",
-                pairs.size(), attribute.name);
+    return fail(Errc::kInvalidArgument,
+                "{} options are named {} (in {}): choose one by --set-name or --attr-id", pairs.size(),
+                attribute.name, set_ids(pairs));
   if (pairs.empty() || !attribute.set.empty() || !attribute.pair.empty() ||
       pairs.front().parent().child("rule").empty())
     return {};

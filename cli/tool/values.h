@@ -8,6 +8,9 @@
 
 namespace systole::cli {
 
+// The ids of the sets that these are in, for a message.
+std::string set_ids(const std::vector<pugi::xml_node>& pairs);
+
 struct ValueChange {
   Session& session;
   LocalTime now;

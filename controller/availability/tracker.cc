@@ -139,6 +139,7 @@ void Tracker::on_operations(pugi::xml_node node_state, std::int64_t now) {
 
 void Tracker::on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::int64_t now) {
   const Recorded op = read_operation(lrm_rsc_op);
+  if (is_failure(op)) update_catalog();  // It may still call a resource stopped that has just been started.
   const std::string key = key_of(place.second);
   const auto& instances = primitives_[key].instances;
   const auto known = instances.find(place);

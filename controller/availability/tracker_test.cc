@@ -43,7 +43,7 @@ class AvailabilityTracker : public testing::Test {
     ASSERT_TRUE(applied) << applied.error().message;
     tracker->on_change({&op, applied->changed_configuration, applied->changed_status, {}, {}, applied->patch},
                        now);
-    tracker->update_catalog();
+    if (reads_at_once) tracker->update_catalog();
     write();
   }
   void write() {
@@ -127,6 +127,7 @@ class AvailabilityTracker : public testing::Test {
   std::vector<Entry> seen;
   FencedNodes fenced;
   Record record;
+  bool reads_at_once = true;  // The recorder reads a changed configuration a moment later.
   std::int64_t now = 0;
   int calls = 0;
 };
@@ -268,6 +269,20 @@ TEST_F(AvailabilityTracker, ALiveMigrationIsNoOutageAndKeepsItsCause) {
   run(2, "vm", "migrate_from");
   run(1, "vm", "stop");
   EXPECT_EQ(story("vm"), "2 up n1, 7 up standby n2");
+}
+
+TEST_F(AvailabilityTracker, AStartThatFailsAtOnceEndsAPlannedStop) {
+  begin(tracked_primitive("a"));
+  run(1, "a", "start");
+  meta("primitive", "a", "target-role", "Stopped");
+  run(1, "a", "stop");
+  reads_at_once = false;
+  meta("primitive", "a", "target-role", "Started");
+  run(1, "a", "start", 1);
+  run(1, "a", "stop");
+  tracker->update_catalog();
+  write();
+  EXPECT_EQ(story("a"), "2 up n1, 3 planned stopped n1, 6 unplanned failure n1");
 }
 
 TEST_F(AvailabilityTracker, MaintenanceIsUnknownAStopIsPlannedAndDeletionEndsTheRecord) {

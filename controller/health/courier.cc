@@ -10,9 +10,9 @@ AlertEvent incident_event(const Incident& incident, Told what) {
   const auto seconds = [](std::optional<WallTime> time) {
     return time ? std::to_string(epoch_seconds(*time)) : std::string();
   };
-  const std::string summary =
-      fmt::format("{}{}{} ({}): {}", what == Told::kEnd ? "Resolved" : "Problem",
-                  finding.host.empty() ? "" : " on ", finding.host, finding.area, finding.text);
+  const std::string summary = fmt::format(
+      "{}{}{} ({}): {}{}", what == Told::kEnd ? "Resolved" : "Problem", finding.host.empty() ? "" : " on ",
+      finding.host, finding.area, what == Told::kEnd ? "health no longer reports: " : "", finding.text);
   return {AlertEvent::Kind::kHealth,
           {{"kind", "health"},
            {"summary", summary},
