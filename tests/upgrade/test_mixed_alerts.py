@@ -18,8 +18,8 @@ def mixed(suite: Suite) -> None:
         cluster, log = Cluster(lab, every=0.2), pathlib.Path(lab.shared("alerts"))
 
         def told(*wanted: str) -> None:
-            wait_for(lambda: tuple(re.findall(r"(\w+) \(resource\): db", log.read_text())) == wanted, PATIENCE, "the alert", 0.2,
-                     log.read_text)
+            wait_for(lambda: tuple(re.findall(r"(\w+) \(resource\): .*?db should", log.read_text())) == wanted, PATIENCE,
+                     "the alert", 0.2, log.read_text)
 
         def restart(node: str, previous: bool) -> None:
             previous_release.install(lab, node, previous)
