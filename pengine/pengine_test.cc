@@ -485,6 +485,23 @@ TEST(Schedule, AnyWordOfUnfencingTurnsItOnForAll) {
   EXPECT_TRUE(has_action(plan, "stonith-n1-on", "n1"));
 }
 
+// Agents map a peer's name to its host by the two lists.
+TEST(Schedule, TheMetaAttributesOfABundlesPrimitiveAskForNotifications) {
+  const std::string bundle =
+      R"(<bundle id="b"><podman image="i"/><network control-port="3121"/>)"
+      R"(<primitive id="a" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m">)" +
+      nv("notify", "true") + nv("container-attribute-target", "host") +
+      "</meta_attributes></primitive></bundle>";
+  const Plan plan = plan_of(cib(nv("stonith-enabled", "false"), bundle, "", online("1")));
+  const auto notice = std::ranges::find_if(plan.graph.actions, [](const Action& action) {
+    return action.kind == Action::Kind::kResource && action.task == "notify";
+  });
+  ASSERT_NE(notice, plan.graph.actions.end());
+  std::map<std::string, std::string> told(notice->attributes.begin(), notice->attributes.end());
+  EXPECT_EQ(told["CRM_meta_notify_all_uname"], "b-0 n1 n2");
+  EXPECT_EQ(told["CRM_meta_notify_all_hosts"], "n1 n1 n2");
+}
+
 TEST(Schedule, ABundlesContainerNeedsWhatRunsInIt) {
   const std::string bundle =
       "<bundle id=\"b\"><podman image=\"i\"/><network control-port=\"3121\"/><primitive id=\"a\" "

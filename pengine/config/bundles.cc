@@ -125,6 +125,9 @@ class BundleReader {
       primitive_ = {};
       return;
     }
+    // Either may ask for notifications, whatever the other says.
+    if (cib::is_true(inner.meta.get("notify")))
+      config_.definitions[clone_definition].arrangement.notify = true;
     utilization_ = std::exchange(inner.utilization, {});
     const std::vector<DefinitionId> model{config_.definitions.add(std::move(inner))};
     const ResourceId id = add_resource(config_, clone_definition, Resource::Kind::kClone, bundle_);

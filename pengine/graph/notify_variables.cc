@@ -96,7 +96,8 @@ void put_nodes(const Stages& stages, ResourceId clone, AttributeMap& variables) 
   }
   variables.emplace("CRM_meta_notify_all_uname", blank_separated(all));
   variables.emplace("CRM_meta_notify_available_uname", blank_separated(available));
-  if (config.settings(clone).attributes_of_host)
+  const auto uses_host = [&](ResourceId instance) { return config.settings(instance).attributes_of_host; };
+  if (std::ranges::any_of(config.primitives(clone), uses_host))
     variables.emplace("CRM_meta_notify_all_hosts", blank_separated(hosts));
 }
 
