@@ -24,12 +24,14 @@ std::string agent_xml(const std::string& id, const char* type, const MetaValues&
 
 Part promotable_bundle(SeededRandom& random, RemoteShape& shape) {
   const unsigned replicas = 1 + static_cast<unsigned>(random.below(3));
-  Part part{
-      .id = "box", .xml = {}, .services = {{.id = "db", .top = "box", .most = replicas, .promoted = 1}}};
+  const bool notified = random.chance(0.7);
+  Part part{.id = "box",
+            .xml = {},
+            .services = {{.id = "db", .top = "box", .most = replicas, .promoted = 1, .notified = notified}}};
   part.xml = fmt::format(
       R"(<bundle id="box"><podman image="db:1" replicas="{}" promoted-max="1"/><network control-port="3122"/>{}</bundle>)",
       replicas,
-      agent_xml("db", "Stateful", {},
+      agent_xml("db", "Stateful", {{"notify", notified ? "true" : "false"}},
                 R"(<op id="db-pmon" name="monitor" interval="5s" timeout="5s" role="Promoted"/>)"));
   part.habits["db"].scores = {"", "5", "10"};
   for (unsigned i = 0; i < replicas; ++i) {
@@ -51,11 +53,12 @@ RemoteShape draw_remotes(SeededRandom& random, std::vector<Part>& parts, std::ve
         {.id = node, .xml = connection_xml(node, random.chance(0.7)) + bmc_xml(node), .services = {}});
   }
   if (shape.empty() || random.chance(0.3)) {
-    shape["guest1"] = "vm1";
-    parts.push_back({"vm1", agent_xml("vm1", "Dummy", {{"remote-node", "guest1"}}), {{"vm1", "vm1"}}, true});
+    shape["guest1"] = "kvm1";
+    parts.push_back(
+        {"kvm1", agent_xml("kvm1", "Dummy", {{"remote-node", "guest1"}}), {{"kvm1", "kvm1"}}, true});
   }
   for (std::size_t at = 0; at < ordinary; ++at) {
-    if (!random.chance(0.6)) continue;
+    if (!random.chance(parts[at].stacked ? 0.3 : 0.6)) continue;
     const std::string& node = std::next(shape.begin(), static_cast<int>(random.below(shape.size())))->first;
     ties.push_back({fmt::format(R"(<rsc_location id="away{}" rsc="{}" node="{}" score="{}"/>)", at,
                                 parts[at].id, node, 50 + random.below(500)),

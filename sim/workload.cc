@@ -32,6 +32,7 @@ class Draft {
     draw_tag();
     draw_date();
     if (shaping.remote) {
+      add_shape(seed, shaping);
       SeededRandom remotes(seed ^ 0x72656d6f7465ULL);
       w_.remotes = draw_remotes(remotes, parts_, ties_);
       return;

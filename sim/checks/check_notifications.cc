@@ -1,5 +1,6 @@
 // L15: an instance of a clone with notify=true that stays active through a start, stop, promotion or demotion
-// is told of it afterwards, whatever becomes of the membership and the DC meanwhile.
+// is told of it afterwards, whatever becomes of the membership and the DC meanwhile. A remote node counts as
+// in the view of the member that holds its connection, and stays owed when that moves.
 #include <algorithm>
 
 #include "sim/checks/liveness.h"
@@ -16,6 +17,7 @@ class Notifications : public Liveness {
   using Liveness::Liveness;
 
   void happened(const Event& event) override {
+    forget_lost_remotes();
     const Workload::Service* service = bench_.workload.service(event.resource);
     if (service == nullptr || !service->notified) return;
     if (event.kind == Kind::kAgentRuns) began(event);
@@ -35,16 +37,17 @@ class Notifications : public Liveness {
     Liveness::on_view(m, view);
     if (!m.quorum.quorate) forgive(m.name);
     std::erase_if(debts_, [&](const Debt& debt) {
-      return debt.to == m.name && (!debt.recorded || debt.comes_up()) &&
-             std::ranges::count(view.members, debt.actor) == 0;
+      return is_held_by(debt.to, m) && (!debt.recorded || (debt.comes_up() && !is_remote(debt.actor))) &&
+             std::ranges::count(view.members, debt.reporter) == 0;
     });
   }
   void on_change(Machine& m, const cib::Change& change) override {
     if (change.configuration && in_maintenance(m)) forgive(m.name);
     for (Debt& debt : debts_)
-      if (debt.to == m.name && debt.ended && !debt.recorded) debt.recorded = is_recorded(debt, m);
+      if (is_held_by(debt.to, m) && debt.ended && !debt.recorded) debt.recorded = is_recorded(debt, m);
   }
   void idle() override {
+    forget_lost_remotes();
     for (const Debt& debt : debts_)
       if (debt.ended) violated(debt);
   }
@@ -54,12 +57,28 @@ class Notifications : public Liveness {
 
   // A notification that an instance is owed, once the action has ended well.
   struct Debt {
-    std::string to, service, action;
-    NodeLife actor;
+    std::string to, service, action, actor;
+    NodeLife reporter;  // The actor, or the member that held its connection.
     std::optional<Time> ended;
     bool recorded = false;  // The result has reached the document of `to`.
     bool comes_up() const { return action == "start" || action == "promote"; }
   };
+
+  bool is_remote(const std::string& node) { return bench_.cluster.remotes().find(node) != nullptr; }
+  bool is_held_by(const std::string& node, const Machine& m) { return &bench_.cluster.through(node) == &m; }
+
+  // As when a member's daemon ends. So does an order's result that is lost with the connection.
+  void forget_lost_remotes() {
+    for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
+      const bool open = std::ranges::any_of(
+          remote.streams, [](const auto& stream) { return stream.lock() && stream.lock()->open(); });
+      const bool ended = std::exchange(remote_lives_[name], remote.host->life()) != remote.host->life();
+      std::erase_if(debts_, [&, &node = name](const Debt& debt) {
+        return debt.actor == node && (debt.recorded ? ended && debt.comes_up() : ended || !open);
+      });
+      if (ended) excuse(name);
+    }
+  }
 
   void began(const Event& event) {
     if (event.action == "notify") {
@@ -75,19 +94,21 @@ class Notifications : public Liveness {
     // A daemon that stops a service without an order tells nobody.
     const auto told = bench_.told_to_stop.find({event.node, event.resource});
     if (down && (told == bench_.told_to_stop.end() || told->second < ended_[event.node])) return;
-    const Machine& actor = bench_.cluster.machine(event.node);
-    if (!actor.quorum.quorate || in_maintenance(actor)) return;
-    for (const auto& m : bench_.cluster.machines()) {
-      const bool starts = m.get() == &actor && event.action == "start";
-      if (m->view == actor.view && (starts || up_.contains({m->name, event.resource})))
-        debts_.push_back({m->name, event.resource, event.action, actor.life, {}});
-    }
+    const Machine& reporter = bench_.cluster.through(event.node);
+    if (!reporter.alive() || !reporter.quorum.quorate || in_maintenance(reporter)) return;
+    std::set<std::string> owed;
+    if (event.action == "start") owed.insert(event.node);
+    for (const auto& [node, service] : up_)
+      if (service == event.resource && bench_.cluster.through(node).view == reporter.view) owed.insert(node);
+    for (const std::string& node : owed)
+      debts_.push_back({node, event.resource, event.action, event.node, reporter.life, {}});
   }
   void ended(const Event& event) {
     if (event.action == "notify") return;
     const bool well = event.code == 0 || (event.action == "monitor" && event.code == 8);
-    const auto is_its = [&, life = bench_.cluster.machine(event.node).life](const Debt& debt) {
-      return !debt.ended && debt.actor == life && debt.service == event.resource;
+    const auto is_its = [&, life = bench_.cluster.through(event.node).life](const Debt& debt) {
+      return !debt.ended && debt.actor == event.node && debt.reporter == life &&
+             debt.service == event.resource;
     };
     if (!well) std::erase_if(debts_, is_its);
     std::erase_if(debts_, [&](const Debt& debt) { return is_outdated(debt, event, well); });
@@ -100,9 +121,7 @@ class Notifications : public Liveness {
   }
   // What is no longer true need not be told: replicas are not to follow a primary that has failed since.
   bool is_outdated(const Debt& debt, const Event& event, bool well) {
-    if (!debt.ended || debt.service != event.resource ||
-        debt.actor.node != bench_.cluster.machine(event.node).id)
-      return false;
+    if (!debt.ended || debt.service != event.resource || debt.actor != event.node) return false;
     if (debt.action == "stop") return event.action == "start";
     if (debt.action == "demote") return event.action == "promote";
     return !well || event.action == "stop" || (debt.action == "promote" && event.action == "demote");
@@ -115,40 +134,41 @@ class Notifications : public Liveness {
     std::erase_if(up_, [&](const auto& place) { return is_meant(place.first, place.second); });
     std::erase_if(debts_, [&](const Debt& debt) { return is_meant(debt.to, debt.service); });
   }
-  // The cluster may not call the node's agents.
-  void forgive(const std::string& node) {
-    std::erase_if(debts_, [&](const Debt& debt) { return debt.to == node; });
+  // The cluster may not call the agents of that member, nor of the remote nodes that it holds.
+  void forgive(const std::string& member) {
+    std::erase_if(debts_, [&](const Debt& debt) { return bench_.cluster.through(debt.to).name == member; });
   }
   bool is_recorded(const Debt& debt, const Machine& m) {
-    const std::string& actor = bench_.cluster.machine(debt.actor.node)->name;
     const pugi::xml_node state =
-        m.node->cib().document().section("status").find_child_by_attribute("uname", actor.c_str());
+        m.node->cib().document().section("status").find_child_by_attribute("uname", debt.actor.c_str());
     const LastAction last = last_action(
         state.child("lrm").child("lrm_resources").find_child_by_attribute("id", debt.service.c_str()));
     return last.task == debt.action && last.rc == 0;
   }
 
   void look(const Machine& dc) override {
+    forget_lost_remotes();
     if (!is_well_for(kBound)) return;
     const Time now = bench_.world().now();
-    if (bench_.await_fencing.contains(dc.id)) fencing_ = now;
+    if (bench_.await_fencing.contains(dc.id) || !are_remotes_well(dc)) fencing_ = now;
     for (const Debt& debt : debts_) {
       const bool due = debt.ended && now - std::max(*debt.ended, fencing_) > kBound;
-      if (due && bench_.cluster.machine(debt.to).view == dc.view) violated(debt);
+      if (due && bench_.cluster.through(debt.to).view == dc.view) violated(debt);
     }
   }
   void violated(const Debt& debt) {
-    bench_.violated("L15 notifications",
-                    fmt::format("{} on {} was not told post-{}, which ended on {} at {} s", debt.service,
-                                debt.to, debt.action, bench_.cluster.machine(debt.actor.node)->name,
-                                debt.ended->time_since_epoch() / Seconds(1)));
+    bench_.violated(
+        "L15 notifications",
+        fmt::format("{} on {} was not told post-{}, which ended on {} at {} s", debt.service, debt.to,
+                    debt.action, debt.actor, debt.ended->time_since_epoch() / Seconds(1)));
   }
 
   std::vector<Debt> debts_;
+  std::map<std::string, std::uint64_t> remote_lives_;
   std::map<std::string, Time> ended_;  // Of each node's last daemon.
   std::set<std::pair<std::string, std::string>>
       up_;          // By node and service: its agent has said so in this life.
-  Time fencing_{};  // When the DC last waited for one.
+  Time fencing_{};  // When the DC last waited for one, or for a remote node.
 };
 
 }  // namespace

@@ -35,16 +35,23 @@ class Stacks : public Liveness {
  private:
   static constexpr Seconds kBound{90};
 
+  struct Life {  // Of a node's daemon.
+    std::string node;
+    std::uint64_t number;
+    auto operator<=>(const Life&) const = default;
+  };
+  Life life_of(const std::string& node) { return {node, bench_.cluster.machine(node).host->life()}; }
+
   // What is known of the stops of one service that failed.
   struct Stops {
-    std::set<NodeLife> failed;   // Since it last passed a monitor on a node where none failed.
-    std::set<NodeLife> blocked;  // Rightly: it may be active there, and that node is not to be fenced for it.
+    std::set<Life> failed;   // Since it last passed a monitor on a node where none failed.
+    std::set<Life> blocked;  // Rightly: it may be active there, and that node is not to be fenced for it.
   };
 
   // A failed stop blocks if the configuration says so, or if fencing has not helped and nothing shows that
   // the fault is one node's.
   void agent_ended(const Event& event, const Workload::Service& service) {
-    const NodeLife life = bench_.cluster.machine(event.node).life;
+    const Life life = life_of(event.node);
     Stops& stops = stops_[event.resource];
     stops.blocked.erase(life);
     if (event.action == "stop" && event.code != 0) {
@@ -53,7 +60,7 @@ class Stacks : public Liveness {
       if (service.blocks || repeated) stops.blocked.insert(life);
     }
     const bool well = event.action == "monitor" && (event.code == 0 || event.code == 8);
-    if (well && std::ranges::count(stops.failed, life.node, &NodeLife::node) == 0) stops.failed.clear();
+    if (well && std::ranges::count(stops.failed, life.node, &Life::node) == 0) stops.failed.clear();
   }
 
   void look(const Machine& dc) override {
@@ -61,7 +68,7 @@ class Stacks : public Liveness {
     for (std::size_t i = 0; i < missing_.size(); ++i) {
       const Workload::Stack& stack = bench_.workload.rules.stacks[i];
       const Machine* free = missed_holder(stack, dc);
-      if (free == nullptr || awaits_fencing(dc)) {
+      if (free == nullptr || awaits_fencing(dc) || !are_remotes_well(dc)) {
         missing_[i] = now;
       } else if (is_well_for(kBound) && now - missing_[i] > kBound) {
         violated(stack, *free, fmt::format("for {} s", kBound.count()));
@@ -84,6 +91,10 @@ class Stacks : public Liveness {
   const Machine* missed_holder(const Workload::Stack& stack, const Machine& dc) {
     if (!std::ranges::all_of(stack, [&](const Workload::Up& up) { return is_wanted(up.service, dc); }))
       return nullptr;
+    for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
+      const Machine& m = bench_.cluster.machine(name);
+      if (std::ranges::all_of(stack, [&](const Workload::Up& up) { return is_up(up, m); })) return nullptr;
+    }
     const Machine* free = nullptr;
     for (const NodeLife& life : dc.view.members) {
       const Machine& m = *bench_.cluster.machine(life.node);
@@ -100,8 +111,10 @@ class Stacks : public Liveness {
   // What is blocked on a node that has left is no excuse: that node is to be fenced.
   bool is_wanted(const std::string& service, const Machine& dc) {
     return is_configured(bench_.workload.service(service)->top, dc) &&
-           std::ranges::none_of(dc.view.members,
-                                [&](const NodeLife& life) { return stops_[service].blocked.contains(life); });
+           std::ranges::none_of(stops_[service].blocked, [&](const Life& life) {
+             return life == life_of(life.node) &&
+                    std::ranges::count(dc.view.members, bench_.cluster.through(life.node).life) > 0;
+           });
   }
   bool could_hold(const Workload::Up& up, const Machine& m, const Machine& dc) {
     const cib::Document& document = dc.node->cib().document();

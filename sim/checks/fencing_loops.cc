@@ -12,13 +12,12 @@ class FencingLoops : public Checker {
  public:
   using Checker::Checker;
 
-  void on_boot(Cluster::Machine& m) override {
-    nodes_[m.name].failed.clear();
-    nodes_[m.name].counted = false;
-  }
+  void on_boot(Cluster::Machine& m) override { begin_life(m.name); }
   void happened(const ClusterWorld::Event& event) override {
     using Kind = ClusterWorld::Event::Kind;
+    if (event.kind == Kind::kRemoteStarts) begin_life(event.node);
     if (event.kind == Kind::kAgentEnds) agent_ended(event);
+    if (event.kind == Kind::kAgentRuns && event.action == "stop") container_stops(event);
     if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") fenced(event);
   }
 
@@ -34,6 +33,18 @@ class FencingLoops : public Checker {
     std::map<std::string, unsigned> fencings;  // By resource, since its last successful action here.
     std::set<std::string> ran_elsewhere;       // Of those.
   };
+
+  void begin_life(const std::string& node) {
+    nodes_[node].failed.clear();
+    nodes_[node].counted = false;
+  }
+
+  // That is how a guest or a bundle's replica is fenced.
+  void container_stops(const ClusterWorld::Event& stop) {
+    for (const auto& [name, guest] : bench_.cluster.remotes().all())
+      if (guest.container == stop.resource && guest.carrier != nullptr && guest.carrier->name() == stop.node)
+        fenced({.kind = stop.kind, .node = name, .by = bench_.cluster.through(name).name});
+  }
 
   void agent_ended(const ClusterWorld::Event& event) {
     NodeHistory& node = nodes_[event.node];
@@ -58,7 +69,9 @@ class FencingLoops : public Checker {
     if (controller::attribute_value(by.node->cib().document(), event.node, "shutdown", false).value_or("0") !=
         "0")
       return false;
-    return std::ranges::count(by.view.members, bench_.cluster.machine(event.node).life) > 0;
+    const RemoteHosts::Remote* remote = bench_.cluster.remotes().find(event.node);
+    return (remote == nullptr || remote->node) &&
+           std::ranges::count(by.view.members, bench_.cluster.through(event.node).life) > 0;
   }
 
   // A blocked resource is not why its node is fenced, unless no other has failed there.

@@ -34,6 +34,20 @@ bool Liveness::is_well_for(Duration time) const {
   return now - troubled_ > time && now - unfenced_ > kFencing;
 }
 
+bool Liveness::are_remotes_well(const Cluster::Machine& dc) const {
+  return std::ranges::all_of(bench_.cluster.remotes().all(), [&](const auto& entry) {
+    const auto& [name, remote] = entry;
+    const auto is_open = [](const auto& stream) { return stream.lock() && stream.lock()->open(); };
+    const bool in_touch = remote.node && !remote.host->paused() &&
+                          std::ranges::any_of(remote.streams, is_open) &&
+                          bench_.cluster.through(name).view == dc.view;
+    const bool used = std::ranges::any_of(bench_.workload.services, [&, &node = name](const auto& service) {
+      return bench_.real().active(node, service.id);
+    });
+    return is_connected(dc.node->cib().document(), name) ? in_touch : !used;
+  });
+}
+
 bool Liveness::in_maintenance(const Cluster::Machine& dc) {
   return controller::property_is(dc.node->cib().document(), "maintenance-mode", false);
 }

@@ -20,6 +20,8 @@ class Liveness : public Checker {
   const Cluster::Machine* quorate_dc();  // Null: no view has quorum.
   // Whether that view has not changed for so long, nothing has ailed its members, and fencing devices work.
   bool is_well_for(Duration time) const;
+  // Each remote node on which something runs is connected to a member of that view.
+  bool are_remotes_well(const Cluster::Machine& dc) const;
   static bool in_maintenance(const Cluster::Machine& dc);
   // And is not to be stopped.
   static bool is_configured(const std::string& top, const Cluster::Machine& dc);

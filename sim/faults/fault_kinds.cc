@@ -272,7 +272,7 @@ Shape draw_which_shape(SeededRandom& random, Profile profile) {
 
 Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   SeededRandom shapes(seed ^ 0x736861706573ULL);
-  const Shape shape = profile == Profile::kRemote ? Shape::kNone : draw_which_shape(shapes, profile);
+  const Shape shape = draw_which_shape(shapes, profile);
   Workload w = draw_cluster(seed, 0, drop, {.shape = shape, .remote = profile == Profile::kRemote});
   // What happens to fewer nodes is what happened to all of them.
   const unsigned nodes = std::exchange(w.nodes, w.node_parts);
