@@ -104,7 +104,7 @@ endfunction()
 # systole: a cluster node.
 foreach(program ${all_programs})
   set(components systole)
-  if(program MATCHES "^(agent_IPaddr2|systole|systole-(bundle|execd|remote|unit))$")
+  if(program MATCHES "^(agent_(IPaddr2|LVSRealServer)|systole|systole-(bundle|execd|remote|unit))$")
     list(APPEND components remote)
   endif()
   foreach(component ${components})

@@ -2,4 +2,5 @@
 foreach(type vrrp-track vrrp-notify)
   configure_file(${type} ${CMAKE_BINARY_DIR}/resource.d/systole/${type} COPYONLY)
   install(PROGRAMS ${type} DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/systole/agents/systole COMPONENT systole)
+  install(PROGRAMS ${type} DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/systole/agents/systole COMPONENT remote EXCLUDE_FROM_ALL)
 endforeach()
