@@ -82,6 +82,16 @@ Result<void> link_tools(const fs::path& tools, const fs::path& links, bool helpe
   return {};
 }
 
+// Our compiled agents configure the host's network, and could not load their libraries in the container. A
+// script that says so takes their place.
+void replace_compiled_agents(Files& files, const Paths& paths, Mounts& mounts) {
+  const fs::path provider = fs::path(paths.own_agents) / "systole";
+  for (const std::string& name : files.list(provider).value_or(std::vector<std::string>{})) {
+    if (const auto content = files.read(provider / name); content && !as_text(*content).starts_with("#!"))
+      mounts[kTop / "agents/systole" / name] = fs::path(paths.tools) / "systole-in-bundle";
+  }
+}
+
 Result<Mounts> prepare(const Paths& paths, const std::string& node) {
   const auto files = posix_files();
   const auto key = lrmd::KeyFile::read(*files, lrmd::remote_key_path());
@@ -90,11 +100,12 @@ Result<Mounts> prepare(const Paths& paths, const std::string& node) {
   Mounts mounts{{kKeyInside, own / "authkey"},
                 {kTop / "bin", own / "bin"},
                 {kTop / "lib/ld.so", own_loader()},
-                {kTop / "agents/pacemaker", fs::path(paths.own_agents) / "pacemaker"}};
+                {kTop / "agents", paths.own_agents}};
   // So a run-command that ends in Pacemaker's daemon works too.
   for (const fs::path& name :
        {kTop / "run", fs::path("/usr/sbin/pacemaker-remoted"), fs::path("/usr/sbin/pacemaker_remoted")})
     mounts[name] = tools / "systole-in-bundle";
+  replace_compiled_agents(*files, paths, mounts);
   for (const char* program : {"systole-remote", "systole"})
     if (const auto added = add_program(tools / program, mounts); !added) return fail(added.error());
   const auto helper = add_program(tools / "systole-execd", mounts);
