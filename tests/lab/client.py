@@ -42,10 +42,11 @@ def binaries():
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
              state_size=None, boot_delay=None, daemon=None, host_bits=200,
-             provider=None, software=None, links=None, release=None, remotes=0, remote_daemon=None):
+             provider=None, software=None, links=None, release=None, remotes=0, remote_daemon=None, layers=()):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
     on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py.
-    Links: the networks that corosync.conf names; by default all. Remotes: so many further hosts r1, r2… run systole-remote."""
+    Links: the networks that corosync.conf names; by default all. Remotes: so many further hosts r1, r2… run systole-remote.
+    Layers: directories from packages.unpacked(), whose files the nodes have as if they were installed."""
     provider = provider or os.environ.get("SYSTOLE_LAB_PROVIDER", "ring")
     if provider not in ("ring", "corosync"):
         raise LabError(f"provider {provider} is not known: ring or corosync")
@@ -67,7 +68,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
                "remote": remote_daemon or [f"{files.LAB_BIN}/systole-remote"]} for i in range(1, remotes + 1)]
     return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
-            "links": list(links or range(nets)), "software": software, "release": release, "layers": [], "hidden": [],
+            "links": list(links or range(nets)), "software": software, "release": release, "layers": list(layers), "hidden": [],
             "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
             "companion": COROSYNC if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
@@ -116,8 +117,8 @@ class Lab:
         os.makedirs(directory, mode=0o755)
         if lab["software"]:
             try:
-                lab["layers"], lab["hidden"] = node_software.prepare(lab["software"], lab["bin"], f"{directory}/software",
-                                                                     lab["release"])
+                layers, lab["hidden"] = node_software.prepare(lab["software"], lab["bin"], f"{directory}/software", lab["release"])
+                lab["layers"] += layers
             except packages.PackageError as error:
                 shutil.rmtree(directory, ignore_errors=True)
                 raise LabError(str(error)) from None

@@ -19,6 +19,9 @@ SETS = {
     "pcs": (["pcs"], ("python3-",)),
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
     "pacemaker-remote": (["pacemaker-remote"], ("lib",)),
+    # Installed, it would make a database and start its server on this host.
+    "galera": (["mariadb-server", "mariadb-server-core", "mariadb-client", "mariadb-client-core", "galera-4", "rsync", "lsof"],
+               ("lib",)),
     "prometheus": (["prometheus"], ()),
     "snmptrapd": (["snmptrapd"], ("lib",)),  # Installed, it would listen on this host.
     "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.

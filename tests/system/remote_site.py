@@ -71,9 +71,10 @@ monitor) [ -e $state ] || exit 7; ! leads || exit 8 ;;
 esac
 """
 # A lab node has no control groups to give away, and crun only wants to see a file system in their place.
-PODMAN = """mount -t tmpfs none /sys/fs/cgroup; mkdir -p /etc/containers
+PODMAN_SETTINGS = """mount -t tmpfs none /sys/fs/cgroup; mkdir -p /etc/containers
 printf '[containers]\\ncgroups="disabled"\\ndefault_ulimits=[]\\n' >/etc/containers/containers.conf
-printf '[engine]\\ncgroup_manager="cgroupfs"\\nevents_logger="file"\\n' >>/etc/containers/containers.conf
+printf '[engine]\\ncgroup_manager="cgroupfs"\\nevents_logger="file"\\n' >>/etc/containers/containers.conf"""
+PODMAN = PODMAN_SETTINGS + """
 printf '[storage]\\ndriver="vfs"\\ngraphroot="/run/images"\\nrunroot="/run/containers"\\n' >/etc/containers/storage.conf
 podman import -q /run/lab/image.tar localhost/tiny"""
 

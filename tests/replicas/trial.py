@@ -1,0 +1,320 @@
+"""Plays the same losses on Systole and on Debian's Pacemaker while a client writes numbered rows, and compares the outcomes."""
+import concurrent.futures
+import contextlib
+import dataclasses
+import itertools
+import pathlib
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+
+from harness import Cluster, Lab, LabError, Suite, WaitError, accounts, expect, wait_for  # noqa: E402
+from image import write_image  # noqa: E402
+from products import Peer, Product, Systole  # noqa: E402
+from remote_site import PODMAN_SETTINGS  # noqa: E402
+from services import Service  # noqa: E402
+
+PATIENCE = 300
+ROWS = 10  # So many rows must be acknowledged after each loss.
+# All hosts read one copy of the image, and each keeps its containers on its own disk.
+STORAGE = """cat >/etc/containers/storage.conf <<END
+[storage]
+driver="overlay"
+graphroot="/srv/containers"
+runroot="/run/containers"
+[storage.options]
+additionalimagestores=["/run/lab/images"]
+END"""
+IMPORT = "podman --root /run/lab/images --runroot /run/import --tmpdir /run/import --storage-driver overlay import -q"
+
+
+@dataclasses.dataclass(frozen=True)
+class Layout:
+    members: int
+    remotes: int
+    hosts: tuple[str, ...]  # Of the replicas. The first primary is on the first.
+    bundle: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Loss:
+    what: str
+    cause: Callable[["Trial"], None]
+
+
+@dataclasses.dataclass
+class Outcome:
+    acknowledged: int = 0
+    lost: int = 0  # Rows that this loss took from any server.
+    outage: float = 0  # The longest time between two acknowledgements.
+    serves: bool = False
+    replicates: bool = False  # Every replica that can return has returned, and has the new rows.
+    fenced: tuple[str, ...] = ()  # Hosts that were fenced although they had not been lost.
+    played: bool = True  # False if the set-up or the loss itself failed. That excuses nothing.
+    evidence: str = ""
+
+
+def accounts_with(user: str) -> dict[str, bytes]:
+    texts = accounts.for_node()
+    if f"\n{user}:".encode() not in texts["passwd"]:
+        texts["passwd"] += f"{user}:x:64900:64900::/:/bin/false\n".encode()
+        texts["group"] += f"{user}:x:64900:\n".encode()
+    return texts
+
+
+class Client(threading.Thread):
+    """Stays with a server while that acknowledges, and otherwise tries the next one, as a proxy would."""
+
+    def __init__(self, write: Callable[[str, int], bool], hosts: Sequence[str]) -> None:
+        super().__init__()
+        self.write, self.hosts, self.ended = write, itertools.cycle(hosts), threading.Event()
+        self.host = hosts[0]  # The last one that acknowledged.
+        self.acknowledged: list[tuple[int, float]] = []  # Each row, with its time.
+
+    def run(self) -> None:
+        host = next(self.hosts)
+        for number in itertools.count(1):
+            if self.write(host, number):
+                self.host = host
+                self.acknowledged.append((number, time.monotonic()))
+            else:
+                host = next(self.hosts)
+            if self.ended.wait(0.4):
+                return
+
+
+class Trial:
+    def __init__(self, product: Product, lab: Lab, service: Service, layout: Layout, layers: Sequence[str]) -> None:
+        self.product, self.lab, self.service, self.layout, self.layers = product, lab, service, layout, layers
+        self.cluster = Cluster(lab, every=1)
+        self.client = Client(lambda host, number: service.write(lab, host, number), layout.hosts)
+        self.parent = f"{service.name}-{'bundle' if layout.bundle else 'clone'}"
+        self.alive = list(layout.hosts)  # The hosts whose replicas are expected to run.
+        self.killed: list[str] = []
+        self.lost: set[int] = set()
+
+    def member(self) -> str:
+        return next(name for name in self.lab.names if name not in self.killed)
+
+    def prepare_hosts(self) -> None:
+        lab, service = self.lab, self.service
+        for host in self.layout.hosts:
+            for name, text in accounts_with(service.user).items():
+                lab.exec(host, "tee", f"/etc/{name}", input=text.decode(), check=True)
+            lab.exec(host, "install", "-d", "-o", service.user, *(f"/srv/{name}" for name in service.folders), check=True)
+            for name, text in service.settings(host, self.layout.hosts).items():
+                lab.write(host, f"/srv/{name}", text)
+        service.make_data(lab, self.layout.hosts)
+        if self.layout.bundle:
+            write_image(lab.shared("image.tar"), service.files, self.layers, accounts_with(service.user))
+            lab.exec("n1", "sh", "-ec", f"{PODMAN_SETTINGS}\n{IMPORT} /run/lab/image.tar localhost/{service.name}", check=True,
+                     timeout=PATIENCE)
+            self.product.boot(lab, f"{PODMAN_SETTINGS}\n{STORAGE}\n")
+        else:
+            self.product.boot(lab, "".join(f"mkdir -p /srv/{name} {path}; mount --bind /srv/{name} {path}\n"
+                                           for name, path in service.folders.items()))
+
+    def configuration(self) -> list[str]:
+        service, hosts, parent = self.service, self.layout.hosts, self.parent
+        primaries = len(hosts) if service.every_replica_writes else 1
+        nodes = [f"{parent}-{number}" for number in range(len(hosts))] if self.layout.bundle else hosts
+        primitive, *others = service.resources(hosts, nodes, parent)
+        if self.layout.bundle:
+            if service.uses_host_attributes:
+                primitive = primitive.replace(" meta ", " meta container-attribute-target=host ")
+            mappings = " ".join(f"storage-mapping id={parent}-{name} source-dir=/srv/{name} target-dir={path} options=rw"
+                                for name, path in service.folders.items())
+            wrapper = (f"bundle {parent} podman image=localhost/{service.name} replicas={len(hosts)} promoted-max={primaries} "
+                       f"network=host network control-port=3123 storage {mappings} primitive {service.name}")
+        else:
+            meta = primitive.split(" meta ")[1].split(" op ")[0]
+            wrapper = f"clone {parent} {service.name} meta promotable=true clone-max={len(hosts)} {meta}"
+        return [primitive, wrapper, *others,
+                f"location {parent}-hosts {parent} resource-discovery=exclusive rule 0: {service.name}-role eq true"]
+
+    def set_up(self) -> None:
+        lab, service, (first, *others) = self.lab, self.service, self.layout.hosts
+        self.prepare_hosts()
+        self.cluster.wait_online(*lab.names, seconds=PATIENCE)
+        lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(lab.names + lab.remotes)}"',
+                 "op_defaults timeout=120s", "rsc_defaults resource-stickiness=100"]
+        for node, holder in zip(lab.remotes, itertools.cycle(reversed(lab.names))):
+            lines += [f"primitive {node} ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s timeout=20s",
+                      f"location {node}-holder {node} 10: {holder}"]
+        self.product.load(lab, lines + self.configuration())
+        self.cluster.wait("n1", lambda view: set(lab.remotes) <= set(view.online), PATIENCE, "the remote nodes")
+        for batch in ([first], others) if service.starts_alone else (self.layout.hosts,):
+            for host in batch:
+                lab.exec("n1", "crm_attribute", "--node", host, "--name", f"{service.name}-role", "--update", "true", check=True)
+            self.cluster.wait("n1", lambda view: view.root.find(".//resource[@role='Promoted']") is not None, PATIENCE, "a primary")
+        self.settle()
+        host = self.promoted_hosts()[0]
+        inside = ["podman", "exec", self.container_on(host)] if self.layout.bundle else []
+        service.create_table(lambda script: lab.exec(host, *inside, "sh", "-ec", script, check=True))
+        self.client.start()
+
+    def container_on(self, host: str) -> str:
+        return str(self.lab.exec(host, "podman", "ps", "--format", "{{.Names}}", check=True).stdout.strip())
+
+    def promoted_hosts(self) -> list[str]:
+        """As the cluster believes."""
+        view = self.cluster.view(self.member())
+        nodes = [node.get("name") for resource in view.root.iterfind(".//resource[@role='Promoted'][@failed='false']")
+                 if not resource.get("pending") for node in resource.iterfind("node")]
+        if self.layout.bundle:
+            return [host for node in nodes for host in view.running_on(node.replace("-bundle-", "-bundle-podman-"))]
+        return nodes
+
+    def settle(self) -> None:
+        """Until the cluster has all its hosts and as many primaries as it should, and has nothing left to do."""
+        wanted = len(self.alive) if self.service.every_replica_writes else 1
+        everyone = {*self.lab.names, *self.lab.remotes}
+        self.cluster.wait(self.member(), lambda view: everyone <= set(view.online), PATIENCE, "all hosts")
+        wait_for(lambda: len(self.promoted_hosts()) == wanted, PATIENCE, f"{wanted} promoted", every=2)
+        self.cluster.idle(self.member(), PATIENCE)
+
+    def lose_host(self, host: str) -> None:
+        self.killed.append(host)
+        self.lab.kill(host)
+
+    def lose_replica(self, whole_host: bool) -> None:
+        """Of the primary that the client writes to."""
+        host = self.client.host
+        if not self.service.rejoins:
+            self.alive.remove(host)
+        if whole_host:
+            self.lose_host(host)
+        else:
+            self.lab.exec(host, "podman", "kill", self.container_on(host), check=True)
+
+    def lose_holder(self) -> None:
+        (holder,) = self.cluster.view("n1").running_on(self.lab.remotes[0])
+        expect(holder not in self.layout.hosts, f"{holder} holds the connection, but also has a replica")
+        self.lose_host(holder)
+
+    def more_rows(self) -> None:
+        wanted = len(self.client.acknowledged) + ROWS
+        wait_for(lambda: len(self.client.acknowledged) >= wanted, PATIENCE, f"{ROWS} more acknowledged rows", every=0.5)
+
+    def replicating(self) -> None:
+        """By the service's own account there are as many primaries as there should be, and each feeds all other servers."""
+        def agreed() -> bool:
+            copies = [self.service.copies(self.lab, host) for host in self.alive]
+            primaries = len(copies) if self.service.every_replica_writes else 1
+            return sorted(copies) == [0] * (len(copies) - primaries) + [len(copies)] * primaries
+        wait_for(agreed, PATIENCE, f"replication between {' '.join(self.alive)}", every=2)
+
+    def count_rows(self, outcome: Outcome) -> None:
+        """A row is lost if a server that answers still lacks it after a while."""
+        acknowledged = {number for number, _ in self.client.acknowledged} - self.lost
+        for _ in range(10):
+            answers = [self.service.rows(self.lab, host) for host in self.alive]
+            missing = {number for rows in answers if rows is not None for number in acknowledged - rows}
+            if not missing and None not in answers:
+                break
+            time.sleep(1)
+        self.lost |= missing
+        outcome.lost = len(missing)
+        outcome.replicates &= None not in answers
+
+    def suffer(self, loss: Loss) -> Outcome:
+        outcome, began, rows, events = Outcome(), time.monotonic(), len(self.client.acknowledged), len(self.lab.events())
+        self.killed = []
+        try:
+            loss.cause(self)
+            self.more_rows()
+            outcome.serves = True
+            for host in self.killed:
+                wait_for(lambda: self.lab.status()["daemons"].get(host), PATIENCE, f"the fencing and the boot of {host}", every=1)
+            self.replicating()
+            self.settle()
+            self.replicating()
+            outcome.serves = False
+            self.more_rows()
+            outcome.serves = outcome.replicates = True
+        except WaitError as error:
+            outcome.evidence = f"{error}\n"
+        self.count_rows(outcome)
+        times = [began, *(when for _, when in self.client.acknowledged[rows:]), *([] if outcome.serves else [time.monotonic()])]
+        outcome.acknowledged = len(self.client.acknowledged) - rows
+        outcome.outage = max(later - earlier for earlier, later in itertools.pairwise(times))
+        outcome.fenced = tuple(event["node"] for event in self.lab.events()[events:]
+                               if event["what"] == "off" and event["node"] not in self.killed)
+        outcome.evidence += self.evidence()
+        return outcome
+
+    def evidence(self) -> str:
+        said = [self.cluster.text(self.member())]
+        for node in self.lab.names + self.lab.remotes:
+            said += [f"---- {node}'s log", *self.lab.log(node, self.product.log).splitlines()[-15:]]
+        return "\n".join(said)
+
+
+START = Loss("nothing", lambda trial: trial.replicating())
+CONTAINER = Loss("the primary's container", lambda trial: trial.lose_replica(whole_host=False))
+HOST = Loss("the primary's host", lambda trial: trial.lose_replica(whole_host=True))
+HOLDER = Loss("the connection's holder", Trial.lose_holder)
+
+
+@contextlib.contextmanager
+def trial_of(product: Product, service: Service, layout: Layout) -> Iterator[Trial]:
+    with tempfile.TemporaryDirectory() as adapted:
+        if isinstance(product, Peer):
+            service.adapt_to_pacemaker(adapted)
+        layers = [adapted, *service.layers]
+        with product.lab(service.name, layout.members, layout.remotes, layers) as lab:
+            trial = Trial(product, lab, service, layout, layers)
+            try:
+                yield trial
+            finally:
+                trial.client.ended.set()
+                if trial.client.is_alive():
+                    trial.client.join()
+
+
+def play(product: Product, service: Service, layout: Layout, losses: Sequence[Loss]) -> list[Outcome]:
+    """Ends at the first loss from which the service does not recover."""
+    with trial_of(product, service, layout) as trial:
+        outcomes = []
+        try:
+            trial.set_up()
+            for loss in losses:
+                outcomes.append(trial.suffer(loss))
+                if not outcomes[-1].replicates:
+                    break
+        except LabError as error:
+            outcomes.append(Outcome(played=False, evidence=f"{error}\n{trial.evidence()}"))
+        return outcomes
+
+
+def print_table(title: str, losses: Sequence[Loss], results: dict[str, list[Outcome]]) -> None:
+    row = "{:24} {:10} {:>12} {:>5} {:>9}  {}".format
+    print(f"{title}\n" + row("loss of", "product", "acknowledged", "lost", "outage, s", "afterwards"))
+    for number, loss in enumerate(losses):
+        for name, outcomes in results.items():
+            for each in outcomes[number:number + 1]:
+                state = "replicates" if each.replicates else "does not replicate" if each.serves else "is down"
+                print(row(loss.what, name, each.acknowledged, each.lost, f"{each.outage:.1f}",
+                          state + "".join(f"; {host} was fenced" for host in each.fenced)), flush=True)
+
+
+def compare(suite: Suite, title: str, service: Service, layout: Layout, *losses: Loss) -> None:
+    """Systole may fail only where Pacemaker fails in the same way. Where Pacemaker did not get so far, it may not fail."""
+    losses, products = (START, *losses), (Systole(), Peer())
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        ours, theirs = pool.map(lambda product: play(product, service, layout, losses), products)
+    print_table(title, losses, {"Systole": ours, "Pacemaker": theirs})
+    with suite.step(f"{title}: it replicates under Pacemaker, so the configuration is sound"):
+        expect(theirs[0].replicates and theirs[-1].played, theirs[-1].evidence)
+    flawless = itertools.repeat(Outcome(serves=True, replicates=True))
+    for loss, our, their in zip(losses, ours, itertools.chain(theirs, flawless)):
+        with suite.step(f"{title}: after the loss of {loss.what} it has every acknowledged row, and replicates"):
+            expect(not our.lost or their.lost, f"{our.lost} acknowledged rows are lost\n{our.evidence}")
+            expect(our.played and our.serves >= their.serves and our.replicates >= their.replicates, our.evidence)
+            expect(set(our.fenced) <= set(their.fenced), f"{' '.join(our.fenced)} was fenced\n{our.evidence}")
+    for loss in losses[len(ours):]:
+        suite.skip(f"{title}: the loss of {loss.what}", "neither product recovered from the loss before it")
