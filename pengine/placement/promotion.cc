@@ -116,6 +116,8 @@ class Election {
     if (is_group(config_[instance]))
       candidate.able = candidate.merit >= own_merit &&
                        !any_primitive(config_, instance, [&](ResourceId id) { return !board_[id].node; });
+    // An instance in a bundle keeps its node even if the container has none. It must not take the role there.
+    if (!board_.host(node) && observed[head_of(config_, instance)].active.empty()) candidate.able = false;
     // What keeps the role in place does not give it to an instance that may not have it.
     add_corrections(candidate, [&](const Term& term) { return term.score < 0 || candidate.merit >= 0; });
     return candidate;
