@@ -157,9 +157,10 @@ class Surveyor {
     const pugi::xml_node resources = base_.document.section("resources");
     for (const Service& s : expected_) {
       const pugi::xml_node primitive = resources.find_node([&](pugi::xml_node n) {
-        return std::string_view(n.name()) == "primitive" && s.id == n.attribute("id").value();
+        const std::string_view tag = n.name();
+        return (tag == "primitive" || tag == "bundle") && s.id == n.attribute("id").value();
       });
-      if (!primitive) continue;  // Implied by a bundle or guest.
+      if (!primitive) continue;
       targets_.push_back({s.id, components.of(s.id), !independent_ || touches_nodes(index, primitive)});
     }
     for (const Target& t : targets_) {

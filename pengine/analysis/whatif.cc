@@ -14,21 +14,40 @@ namespace {
 
 using Fate = ServiceOutcome::Fate;
 
-void gather(const ResourceStatus& r, const std::set<std::string>& alive,
-            const std::set<std::pair<std::string, std::string>>& failures,
-            std::map<std::string, Service>& out) {
-  for (const ResourceStatus& child : r.children) gather(child, alive, failures, out);
-  if (!r.children.empty() || r.orphaned || r.kind != ResourceStatus::Kind::kPrimitive) return;
-  Service& s = out[cib::configured_id(r.id)];
-  s.id = cib::configured_id(r.id);
-  s.blocked = s.blocked || r.blocked;
-  s.connects = r.agent == "ocf:pacemaker:remote";
-  for (const std::string& node : r.nodes) {
-    if (!alive.contains(node) || (r.failed && !r.failure_ignored && failures.contains({s.id, node})))
+struct ServiceInstance {
+  std::string service;
+  const ResourceStatus* status = nullptr;
+};
+
+// A bundle is one service, as a clone is: its primitive or, if it has none, its containers under its own id.
+void gather(const ResourceStatus& r, std::vector<ServiceInstance>& out) {
+  if (r.kind == ResourceStatus::Kind::kPrimitive && !r.orphaned)
+    out.push_back({cib::configured_id(r.id), &r});
+  for (const ResourceStatus& child : r.children) {
+    if (!child.is_replica()) {
+      gather(child, out);
       continue;
-    s.nodes.push_back(node);
-    if (r.role == Role::kPromoted) s.promoted.push_back(node);
+    }
+    // A replica has the id of its primitive, and is shown as its node. Otherwise both are its container's.
+    for (const ResourceStatus& part : child.children)
+      if (part.id == child.id && !part.orphaned)
+        out.push_back({child.id == child.shown_id ? r.id : cib::configured_id(part.id), &part});
   }
+}
+
+std::vector<ServiceInstance> service_instances(const ClusterStatus& status) {
+  std::vector<ServiceInstance> instances;
+  for (const ResourceStatus& r : status.resources) gather(r, instances);
+  return instances;
+}
+
+// The container that a bundle without a primitive has on the host.
+std::string container_on(const cib::Document& document, LocalTime now, const std::string& bundle,
+                         const std::string& host) {
+  const ClusterStatus status = cluster_status(document, now);
+  for (const auto& [service, instance] : service_instances(status))
+    if (service == bundle && std::ranges::count(instance->nodes, host) > 0) return instance->id;
+  return bundle;
 }
 
 // What happens to resources on the way: stops and demotions, by configured id.
@@ -207,7 +226,10 @@ bool fail_resource(Situation& s, const std::vector<Service>& services, const std
   });
   const bool promoted =
       std::find(service->promoted.begin(), service->promoted.end(), node) != service->promoted.end();
-  InjectedOp monitor{resource, "monitor", node, 10'000, promoted ? 9 : 1};
+  const bool is_bundle =
+      !s.document.section("resources").find_child_by_attribute("bundle", "id", resource.c_str()).empty();
+  const std::string failing = is_bundle ? container_on(s.document, now, resource, node) : resource;
+  InjectedOp monitor{failing, "monitor", node, 10'000, promoted ? 9 : 1};
   for (const pugi::xml_node op : primitive.child("operations").children("op")) {
     if (std::string_view(op.attribute("name").value()) != "monitor") continue;
     const std::int64_t interval = interval_ms(op.attribute("interval").value());
@@ -221,7 +243,7 @@ bool fail_resource(Situation& s, const std::vector<Service>& services, const std
   const pugi::xml_node state = s.document.section("status").find_child_by_attribute("uname", node.c_str());
   const auto is_monitor = [&](pugi::xml_node op) {
     return op.attribute("interval").as_llong() > 0 &&
-           cib::configured_id(op.parent().attribute("id").value()) == service->id;
+           cib::configured_id(op.parent().attribute("id").value()) == cib::configured_id(failing);
   };
   if (!state.child("lrm").find_node(is_monitor)) {
     s.doubts.notice = true;
@@ -229,7 +251,7 @@ bool fail_resource(Situation& s, const std::vector<Service>& services, const std
         "the cluster learns of the failure of {}, although no monitor of it runs on {}", resource, node));
   }
   if (!inject_op(s.document, monitor, now)) return false;
-  if (for_good) s.failing.push_back({resource, "start", node, 0, 1});
+  if (for_good) s.failing.push_back({failing, "start", node, 0, 1});
   return true;
 }
 
@@ -242,7 +264,19 @@ std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
   for (const FailureStatus& failure : status.failures)
     failures.emplace(cib::configured_id(failure.resource), failure.node);
   std::map<std::string, Service> all;
-  for (const ResourceStatus& r : status.resources) gather(r, alive, failures, all);
+  for (const auto& [id, r] : service_instances(status)) {
+    Service& s = all[id];
+    s.id = id;
+    s.blocked = s.blocked || r->blocked;
+    s.connects = r->agent == "ocf:pacemaker:remote";
+    for (const std::string& node : r->nodes) {
+      if (!alive.contains(node) ||
+          (r->failed && !r->failure_ignored && failures.contains({cib::configured_id(r->id), node})))
+        continue;
+      s.nodes.push_back(node);
+      if (r->role == Role::kPromoted) s.promoted.push_back(node);
+    }
+  }
   std::vector<Service> out;
   for (auto& [id, service] : all) {
     std::sort(service.nodes.begin(), service.nodes.end());
@@ -256,11 +290,15 @@ bool fail_remote_node(Situation& s, const std::string& node, LocalTime now) {
   const ClusterStatus status = cluster_status(s.document, now);
   const auto found = std::ranges::find(status.nodes, node, &NodeStatus::name);
   if (found == status.nodes.end() || found->kind == NodeStatus::Kind::kMember) return false;
-  const bool guest = found->kind == NodeStatus::Kind::kGuest;
-  fail_resource(s, services_of(s.document, now), guest ? found->container : node, "", false, now);
-  if (!guest)
-    for (const std::string& member : living_nodes(s.document))
-      s.failing.push_back({node, "start", member, 0, 1});
+  if (found->kind == NodeStatus::Kind::kGuest) {
+    const auto host = std::ranges::find(status.nodes, found->host, &NodeStatus::name);
+    if (host != status.nodes.end() && host->online)
+      fail_resource(s, {{found->container, {host->name}, {}}}, found->container, "", false, now);
+    return true;
+  }
+  fail_resource(s, services_of(s.document, now), node, "", false, now);
+  for (const std::string& member : living_nodes(s.document))
+    s.failing.push_back({node, "start", member, 0, 1});
   return true;
 }
 
@@ -281,6 +319,17 @@ Fate fate_of(const Service& before, const Service& after, bool touched) {
   const bool fewer =
       std::includes(before.nodes.begin(), before.nodes.end(), after.nodes.begin(), after.nodes.end());
   return fewer ? Fate::kFewer : Fate::kMoves;
+}
+
+// The primitives and connections of replicas whose containers do not run. A replica without a host is no more
+// a dead end than a clone's instance without a node, and a container whose start is blocked is told itself.
+std::set<std::string> waiting_for_containers(const ClusterStatus& status) {
+  std::set<std::string> ids;
+  for (const ResourceStatus& top : status.resources)
+    for (const ResourceStatus& replica : top.children)
+      if (replica.is_replica() && !replica.active() && replica.id != replica.shown_id)
+        ids.insert({replica.id, replica.shown_id});
+  return ids;
 }
 
 void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
@@ -306,8 +355,10 @@ void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
                                           plan.quorate ? "" : ": a partition without quorum fences nobody"));
   }
   std::set<std::string> said;
+  const std::set<std::string> waiting = waiting_for_containers(status);
   for (const BlockedAction& b : plan.reasons->blocked) {
     if (b.task == "monitor") continue;  // It only follows a start that is told.
+    if (waiting.contains(b.resource)) continue;
     const std::string text =
         fmt::format("the {} of {}{} is not possible{}", b.task, cib::configured_id(b.resource),
                     b.node.empty() ? "" : " on " + b.node, b.reason.empty() ? "" : ": " + b.reason);
@@ -352,6 +403,9 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
         "quorum is lost at this point of the recovery; which services have started by then depends on how "
         "long their agents take");
   const std::vector<Service> after = services_of(s.document, now);
+  const ClusterStatus status = cluster_status(s.document, now);
+  for (const auto& [service, instance] : service_instances(status))
+    if (s.touched.contains(instance->id)) s.touched.insert(service);
   for (const Service& was : before) {
     ServiceOutcome o{was.id, Fate::kUntouched, was.nodes, {}, was.promoted, {}};
     const auto is =
@@ -362,7 +416,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     o.fate = fate_of(was, now_is, s.touched.contains(was.id));
     out.services.push_back(std::move(o));
   }
-  for (const NodeStatus& node : cluster_status(s.document, now).nodes)
+  for (const NodeStatus& node : status.nodes)
     out.node_states.push_back(fmt::format("{}: {}", node.name, node.state_text()));
   dead_ends(s, now, out);
   out.steps = std::move(s.steps);

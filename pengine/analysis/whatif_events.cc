@@ -122,7 +122,7 @@ std::string node_event(Scene& scene, const std::string& node, const std::string&
   return "";
 }
 
-// Every primitive of a collection, first of all itself.
+// Every primitive of a collection, first of all itself. A bundle that has none stands for its containers.
 Words primitives_in(pugi::xml_node r) {
   Words ids;
   if (std::string_view(r.name()) == "primitive") ids.emplace_back(r.attribute("id").value());
@@ -130,6 +130,7 @@ Words primitives_in(pugi::xml_node r) {
     if (std::string_view(n.name()) == "primitive") ids.emplace_back(n.attribute("id").value());
     return false;
   });
+  if (ids.empty()) ids.emplace_back(r.attribute("id").value());
   return ids;
 }
 

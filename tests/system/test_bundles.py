@@ -47,7 +47,7 @@ def bundle(suite):
                 said = cluster.crm("n1", "resource", "status", name).stdout
                 expect(re.findall(r"on: (\S+)", said) == nodes and re.findall(r"(\S+) Promoted", said) == [primary], said)
             said = cluster.crm("n1", "whatif", f"{leader} dies").stdout
-            expect(re.search(f"box-podman-{leader[-1]} +restart", said), said)
+            expect(re.search("db +(restarts|moves)", said) and "Every service that ran runs again" in said, said)
             predicted = json.loads(cluster.crm("n1", "whatif", f"{host} dies", "--output-as=json").stdout)
             expect(any(service.get("promoted-after") not in (None, "", leader) for service in predicted["service"]), predicted)
         with suite.step("a container that dies is restarted, and there is one primary again"):

@@ -240,7 +240,8 @@ Json single_failures(const Sight& sight, LocalTime now) {
   for (const pengine::NodeStatus& node : crm::node_states(sight.whole())) {
     const pengine::Fault fault{pengine::Fault::Kind::kNode, node.name};
     const auto is_case = [&](const pengine::Casualty& casualty) { return casualty.faults.front() == fault; };
-    if (node.reachable && sight.sees_states() && std::ranges::none_of(survey.casualties, is_case))
+    const bool tried = node.reachable && node.kind != pengine::NodeStatus::Kind::kGuest;
+    if (tried && sight.sees_states() && std::ranges::none_of(survey.casualties, is_case))
       harmless.push_back(fault_json(fault));
   }
   return {{"nodes", survey.nodes},
