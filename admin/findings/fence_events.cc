@@ -32,7 +32,8 @@ std::string unfenced_remedy(const std::string& target, const FenceEvent* next) {
       next != nullptr ? "another attempt is under way; if that fails too, " : "", shell_quoted(target));
 }
 
-std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, const FenceEvent* next) {
+// `may_run`: nobody is to confirm that the target is off.
+std::optional<Finding> finding_of_event(const FenceEvent& event, bool may_run, const FenceEvent* next) {
   const std::string target = printable(event.target), remark = printable(event_remark(event));
   const std::string check = fmt::format(
       "crm fencing check {0}; after fixing the cause: crm fencing cleanup {0}", shell_quoted(target));
@@ -45,7 +46,7 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, co
                    fmt::format("{} was fenced by {}, but {}", target, printable(event.device), remark),
                    check);
   }
-  if (event.called_off || (event.withdrawn && member)) {
+  if (event.called_off || (event.withdrawn && may_run)) {
     if (event.failed_attempts.empty()) return std::nullopt;
     return finding(Finding::Grade::kNote, fmt::format("the fencing of {} was called off: {}", target, remark),
                    check);
@@ -55,7 +56,7 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, co
                  .text = event.action == "on" ? fmt::format("{} could not be unfenced: {}", target, remark)
                                               : fmt::format("{} could not be fenced ({}): {}", target,
                                                             printable(event.action), remark),
-                 .remedy = member || event.action == "on" ? check : unfenced_remedy(target, next),
+                 .remedy = may_run || event.action == "on" ? check : unfenced_remedy(target, next),
                  .kind = Finding::Kind::kFencingFailed,
                  .object = event.target};
 }
@@ -169,7 +170,8 @@ Finding miswiring_finding(const FenceEvent& event) {
           event.target};
 }
 
-std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info) {
+std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info,
+                                      const std::vector<pengine::NodeStatus>& nodes) {
   std::vector<Finding> findings;
   std::map<std::string, const FenceEvent*> last;
   for (const FenceEvent& event : events) {
@@ -183,8 +185,13 @@ std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, con
   for (const auto& [target, event] : last) {
     const ClusterInfo::Node* node = info.find(target);
     if (!event->miswired.empty()) continue;
-    if (auto finding =
-            finding_of_event(*event, node != nullptr && node->member, pending_fencing(events, target)))
+    // A guest ends with its container or its host, so it never waits for a confirmation of its own.
+    const auto state = std::ranges::find(nodes, target, &pengine::NodeStatus::name);
+    const bool may_run = node != nullptr
+                             ? node->member
+                             : state != nodes.end() && (state->kind == pengine::NodeStatus::Kind::kGuest ||
+                                                        (state->online && !state->unclean));
+    if (auto finding = finding_of_event(*event, may_run, pending_fencing(events, target)))
       findings.push_back(std::move(*finding));
   }
   return findings;
@@ -210,6 +217,19 @@ Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& 
                   next == nullptr ? "repair its fencing" : finding.remedy, shell_quoted(printable(node)));
   finding.fixes = {{Fix::Kind::kConfirmOff, "", node}};
   return finding;
+}
+
+Finding unclean_guest_finding(const pengine::NodeStatus& guest) {
+  return {
+      Finding::Grade::kWrong,
+      "fencing",
+      printable(guest.name + " is not connected: it may still run resources, so their recovery is blocked"),
+      printable(
+          fmt::format("wait until the cluster has connected to it or restarted it; if its host{} is lost, "
+                      "that host has to be fenced",
+                      guest.host.empty() ? "" : " " + guest.host)),
+      Finding::Kind::kUnclean,
+      guest.name};
 }
 
 }  // namespace systole::cli

@@ -30,11 +30,14 @@ const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const s
 Finding miswiring_finding(const FenceEvent& event);
 
 // For `crm cluster health`: pending requests, miswired devices, and what the last fencing of each node says
-// about its devices.
-std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info);
+// about its devices. `nodes` tells of remote and guest nodes, which `info` lacks.
+std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info,
+                                      const std::vector<pengine::NodeStatus>& nodes = {});
 
 // Of a node that is lost and not fenced yet.
 Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& events,
                         const ClusterInfo& info);
+// Of a guest whose connection is gone while its container or virtual machine may run.
+Finding unclean_guest_finding(const pengine::NodeStatus& guest);
 
 }  // namespace systole::cli

@@ -73,7 +73,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
     if (!status.properties.fencing)
       check_fencing(status);
     else
-      append(findings_, history_findings(in_.fencing, info_));
+      append(findings_, history_findings(in_.fencing, info_, status.nodes));
     append(findings_, failed_resource_findings(view_cluster(document, in_.now), info_));
     append(findings_, holdup_findings(document));
     return append(findings_, option_findings(document));
@@ -132,9 +132,10 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
     if (!status.properties.fencing || !node.unclean || info_.dc.empty() ||
         (known != nullptr && known->member))
       continue;
-    add(unclean_finding(node.name, in_.fencing, info_));
+    add(node.kind == pengine::NodeStatus::Kind::kGuest ? unclean_guest_finding(node)
+                                                       : unclean_finding(node.name, in_.fencing, info_));
   }
-  for (Finding& event : history_findings(in_.fencing, info_)) {
+  for (Finding& event : history_findings(in_.fencing, info_, status.nodes)) {
     if (event.kind == kFencingFailed)
       for (const std::string& device : paths.devices_for(event.object))
         event.fixes.push_back({Fix::Kind::kEdit, device});

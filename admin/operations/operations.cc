@@ -5,6 +5,7 @@
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/guests.h"
 
 namespace systole::crm {
 namespace {
@@ -118,7 +119,14 @@ Result<void> add(Workspace& workspace, const NodeMaintenance& request, Change& c
   return set_on_nodes(workspace, change, request.nodes, "maintenance", request.on ? "true" : "false");
 }
 
-Result<void> add(Workspace&, const Fence& request, Change& change) {
+Result<void> add(Workspace& workspace, const Fence& request, Change& change) {
+  const cib::Document& live = change.copy.base;
+  const LocalTime now = local_time(workspace.context().now());
+  // The daemon applies the same test, and sees the devices that ACLs may hide here.
+  if (!workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
+    if (const auto refusal = pengine::guest_fencing_refusal(pengine::cluster_status(live, now),
+                                                            pengine::FencingPaths(live, now), request.node))
+      return fail(Errc::kInvalidConfig, "{}", *refusal);
   change.orders.emplace_back(request);
   change.tell(request.node + " was fenced");
   return {};

@@ -4,6 +4,7 @@
 #include "controller/fencing/fence_check.h"
 #include "controller/records/node_states.h"
 #include "controller/records/remote_states.h"
+#include "pengine/analysis/guests.h"
 
 namespace systole::controller {
 namespace {
@@ -12,6 +13,12 @@ FenceCause::Kind requested_cause(const ipc::FenceRequest& body, const std::strin
   if (client == "dlm_stonith") return FenceCause::Kind::kLockManager;
   if (body.test()) return FenceCause::Kind::kTest;
   return body.by_person() ? FenceCause::Kind::kAdministrator : FenceCause::Kind::kProgram;
+}
+
+std::optional<std::string> refusal_for_guest(const cib::Document& document, LocalTime now,
+                                             const std::string& target) {
+  return pengine::guest_fencing_refusal(pengine::cluster_status(document, now),
+                                        pengine::FencingPaths(document, now), target);
 }
 
 }  // namespace
@@ -134,6 +141,10 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
         return reply(
             fail(Errc::kInvalidArgument, "a target node and an action (off, reboot or on) are required"));
       }
+      // The fencer would record a failure, although nothing is wrong with the guest or with any device.
+      if (node.config().find(request.target) == nullptr)
+        if (const auto refusal = refusal_for_guest(node.cib().document(), node.local_now(), request.target))
+          return reply(fail(Errc::kIo, "{}", *refusal));
       request.life = known_life(node.cib().document(), request.target);
       if (const auto* configured = node.config().find(request.target)) request.life.node = configured->id;
       request.timeout = body.timeout_ms() > 0 ? Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs))

@@ -218,13 +218,13 @@ def guest_node(suite):
             judge.check(on("move", "vm", node="n3"), "Move vm", "Restart inside")
             judge.check(on("clear", "vm"), "Move vm", "Restart inside")
             judge.check(on("refresh", "vm"), assumes="probes")
-        with suite.step("a fencing that no device can do is shown as blocked, and changes nothing"):
-            action, before = of_node("fence", "guest"), judge.operations()
-            preview = judge.alice.post("/api/v1/preview", action)
-            expect(all(step["blocked"] for step in preview["transition"]), preview)
-            refused(judge.alice.request("POST", "/api/v1/confirm", action | {"token": preview["token"]}), 422, "rejected")
+        with suite.step("a fencing that no device can do is refused, and changes nothing"):
+            before = judge.operations()
+            refused(judge.alice.request("POST", "/api/v1/preview", of_node("fence", "guest")), 422, "rejected")
+            said = lab.exec("n1", "stonith_admin", "--reboot", "guest")
+            expect(said.returncode != 0 and "crm resource restart vm" in said.stderr, said)
             cluster.idle("n1")
-            expect(judge.operations() == before, cluster.text("n1"))
+            expect(judge.operations() == before and not judge.alice.get("/api/v1/overview")["fencing"], cluster.text("n1"))
         with suite.step("its host is lost while no device can fence it, and is confirmed to be off"):
             judge.check(on("stop", "fencing"), "Stop fencing")
             lab.kill("n2")

@@ -99,7 +99,7 @@ std::string explain_unfenced(const cib::Document& document, LocalTime now,
     std::erase_if(events,
                   [&](const cli::FenceEvent& event) { return (event.action == "on") == node.unclean; });
     cli::Findings findings = node.unclean ? fencing_obstacles(document, now, node.name) : cli::Findings();
-    if (node.unclean || node.online) cli::append(findings, cli::history_findings(events, info));
+    if (node.unclean || node.online) cli::append(findings, cli::history_findings(events, info, {node}));
     for (const cli::Finding& finding : findings) {
       if (finding.grade != cli::Finding::Grade::kWrong) continue;
       text += finding.sentence() + '\n';
