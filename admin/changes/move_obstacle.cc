@@ -42,9 +42,13 @@ std::optional<std::string> promotion_obstacle(const pengine::Explanation& explan
 }  // namespace
 
 std::optional<std::string> move_obstacle(const cib::Document& moved, WallTime now,
-                                         const std::string& resource, const std::string& node) {
-  const auto explanation =
-      pengine::explain(moved, local_time(now), resource, {.node = node, .max_trials = 0});
+                                         const std::string& resource, const std::string& node,
+                                         const std::vector<std::string>& parts) {
+  auto explanation = pengine::explain(moved, local_time(now), resource, {.node = node, .max_trials = 0});
+  if (explanation && !parts.empty())
+    std::erase_if(explanation->instances, [&](const pengine::InstanceExplanation& instance) {
+      return std::ranges::count(parts, instance.placement.resource) == 0;
+    });
   if (!explanation || explanation->instances.empty()) return std::nullopt;
   const auto arrives = [&](const pengine::InstanceExplanation& instance) {
     return node.empty() ? !instance.placement.to.empty() : instance.placement.to == node;

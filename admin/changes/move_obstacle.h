@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/time.h"
 #include "cib/document.h"
@@ -10,8 +11,9 @@
 namespace systole::crm {
 
 // A sentence, if the scheduler will not put `resource` on `node`, or on any node if that is empty.
-// `moved` has the move's constraint.
+// `moved` has the move's constraint. If there are `parts`, only those instances count.
 std::optional<std::string> move_obstacle(const cib::Document& moved, WallTime now,
-                                         const std::string& resource, const std::string& node);
+                                         const std::string& resource, const std::string& node,
+                                         const std::vector<std::string>& parts = {});
 
 }  // namespace systole::crm

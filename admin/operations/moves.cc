@@ -1,6 +1,7 @@
 // Move, ban and clear: the constraints cli-prefer-RSC and cli-ban-RSC-on-NODE, with Pacemaker's ids.
 #include "admin/changes/forecast.h"
 #include "admin/changes/move_obstacle.h"
+#include "admin/operations/guest_moves.h"
 #include "admin/operations/operations.h"
 #include "admin/session/document_session.h"
 #include "admin/state/running.h"
@@ -42,18 +43,23 @@ std::string end_text(const Lifetime& lifetime, WallTime now) {
       cib::rules::add_duration({epoch_seconds(now), local_time(now).utc_offset.count()}, lifetime));
 }
 
+bool is_own_replica(pugi::xml_node whole, const std::string& node) {
+  const std::string prefix = object_id(whole) + "-";
+  return name_of(whole) == "bundle" && node.starts_with(prefix) &&
+         node.find_first_not_of("0123456789", prefix.size()) == std::string::npos;
+}
+
 // The scheduler ignores a constraint on the primitive of a clone while that has no history. Only a replica
 // of a bundle is no place for the bundle itself.
 std::string placed_id(const Configuration& configuration, const Ban& request) {
   const pugi::xml_node whole = moved_whole(configuration.find_resource(request.resource));
-  const std::string prefix = object_id(whole) + "-";
-  const bool on_replica = name_of(whole) == "bundle" && request.node.starts_with(prefix) &&
-                          request.node.find_first_not_of("0123456789", prefix.size()) == std::string::npos;
-  return on_replica && !request.promoted ? request.resource : object_id(whole);
+  return is_own_replica(whole, request.node) && !request.promoted ? request.resource : object_id(whole);
 }
 
-// It takes the place of one with the same id.
-void put_location(const Ban& request, const std::string& id, WallTime now, Configuration configuration) {
+// It takes the place of one with the same id. With `promotion`, it holds only while that score allows a
+// promotion: by itself, INFINITY for the promoted role would promote an instance that has no score.
+void put_location(const Ban& request, const std::string& id, WallTime now, Configuration configuration,
+                  const PromotionScore* promotion = nullptr) {
   pugi::xml_node place = configuration.make_section("constraints");
   pugi::xml_node constraint = place.find_child_by_attribute("rsc_location", "id", id.c_str());
   if (constraint.empty()) constraint = place.append_child("rsc_location");
@@ -64,7 +70,7 @@ void put_location(const Ban& request, const std::string& id, WallTime now, Confi
   set_attr(constraint, "role", request.promoted ? "Promoted" : "Started");
   const bool prefer = is_preference(constraint);
   const char* score = prefer ? "INFINITY" : "-INFINITY";
-  if (!request.lifetime) {
+  if (!request.lifetime && promotion == nullptr) {
     set_attr(constraint, "node", request.node);
     set_attr(constraint, "score", score);
     return;
@@ -78,8 +84,16 @@ void put_location(const Ban& request, const std::string& id, WallTime now, Confi
   const auto where = add_child(rule, "expression", part_id("expr"));
   set_attr(where, "attribute", "#uname");
   set_attr(where, "operation", "eq");
-  set_attr(where, "value", request.node);
+  set_attr(where, "value", promotion == nullptr ? request.node : promotion->node);
   set_attr(where, "type", "string");
+  if (promotion != nullptr) {
+    const auto able = add_child(rule, "expression", part_id("score"));
+    set_attr(able, "attribute", promotion->attribute);
+    set_attr(able, "operation", "gte");
+    set_attr(able, "value", "0");
+    set_attr(able, "type", "number");
+  }
+  if (!request.lifetime) return;
   const auto until = add_child(rule, "date_expression", part_id(prefer ? "lifetime-end" : "lifetime"));
   set_attr(until, "operation", "lt");
   set_attr(until, "end", end_text(*request.lifetime, now));
@@ -97,13 +111,13 @@ Result<std::string> node_meant(const Change& change, const std::string& id, cons
   return only_place(pengine::cluster_status(change.copy.base, local_time(now)), id);
 }
 
-// Replaces the bans from that node and, if `ends_preference`, the preference.
-void replace_moves(const Ban& request, const std::string& id, bool ends_preference, WallTime now,
-                   Change& change) {
+// Replaces the bans from that node and the preferences for which `ends` holds.
+void replace_moves(const Ban& request, const std::string& id, const std::function<bool(pugi::xml_node)>& ends,
+                   WallTime now, Change& change, const PromotionScore* promotion = nullptr) {
   for (const pugi::xml_node old : moves_of(change.configuration(), request.resource))
-    if (attr(old, "id") != id && (is_preference(old) ? ends_preference : concerns_node(old, request.node)))
+    if (attr(old, "id") != id && (is_preference(old) ? ends(old) : concerns_node(old, request.node)))
       old.parent().remove_child(old);
-  put_location(request, id, now, change.configuration());
+  put_location(request, id, now, change.configuration(), promotion);
   change.tell(request.lifetime ? fmt::format("It expires at {}; `crm resource clear {}` ends it earlier",
                                              end_text(*request.lifetime, now), request.resource)
                                : fmt::format("It stays until `crm resource clear {}`", request.resource));
@@ -156,30 +170,54 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   const bool away = request.node.empty();
   const auto node = node_meant(change, id, request.node, now);
   if (!node) return fail(node.error());
-  if (!away && !request.force && workspace.live()) {
-    const auto places = places_of(pengine::cluster_status(change.copy.base, local_time(now)), id);
+  const pugi::xml_node whole = moved_whole(change.configuration().find_resource(id));
+  const auto status = pengine::cluster_status(change.copy.base, local_time(now));
+  const auto meant = away ? std::optional<Handover>() : interpret_move(status, object_id(whole), request);
+  if (!meant) return fail(meant.error());
+  const std::optional<Handover>& handover = *meant;
+  if (!away && !handover && !request.force && workspace.live()) {
+    const auto places = places_of(status, id);
     if (places.size() == 1 && places.front().node == request.node)
       return fail(Errc::kExists,
                   "{} is already running on {}; nothing to move (force makes the constraint all the same)",
                   id, request.node);
   }
-  change.tell(fmt::format("Move constraint created for {} {} {}", id, away ? "away from" : "to", *node));
-  replace_moves({id, *node, request.lifetime, request.promoted},
-                away ? ban_id(id, *node) : "cli-prefer-" + id, true, now, change);
+  change.tell(fmt::format("Move constraint created for {}{} {} {}", handover ? "the primary of " : "", id,
+                          away ? "away from" : "to", *node));
+  // A bundle has one preference for its containers and one for its primary, which is named after its
+  // primitive.
+  const Ban place{handover ? handover->primitive : id, *node, request.lifetime, request.promoted || handover};
+  const auto ends = [&](pugi::xml_node preference) {
+    const bool of_primary = attr(preference, "role") == "Promoted" || attr(preference, "role") == "Master";
+    return away || name_of(whole) != "bundle" || of_primary == place.promoted;
+  };
+  replace_moves(place, away ? ban_id(id, *node) : "cli-prefer-" + place.resource, ends, now, change,
+                handover ? &handover->score : nullptr);
   if (!request.predicts || !workspace.live() || !has_status(change.copy.mine) ||
       workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
     return {};
-  if (const auto obstacle = move_obstacle(change.copy.mine, now, id, request.node))
+  const Words containers = containers_of(status, object_id(whole));
+  if (const auto obstacle =
+          handover ? move_obstacle(change.copy.mine, now, handover->primitive, handover->replica)
+                   : move_obstacle(change.copy.mine, now, containers.empty() ? id : object_id(whole),
+                                   request.node, containers))
     change.notes.push_back({Note::Severity::kWarning, Note::Kind::kConsequence, id, *obstacle});
   return {};
 }
 
 Result<void> add(Workspace& workspace, const Ban& request, Change& change) {
   const WallTime now = workspace.context().now();
+  const pugi::xml_node resource = change.configuration().find_resource(request.resource);
+  if (is_own_replica(resource, request.node) && !request.promoted)
+    return fail(
+        Errc::kInvalidArgument,
+        "{0} is a replica of {1}, and no host. Name its host, or the primitive of {1} to stop that in {0}",
+        request.node, request.resource);
   return node_meant(change, request.resource, request.node, now).map([&](const std::string& node) {
     change.tell(fmt::format("Ban constraint created for {} to {}", request.resource, node));
-    replace_moves({request.resource, node, request.lifetime, request.promoted},
-                  ban_id(request.resource, node), false, now, change);
+    replace_moves(
+        {request.resource, node, request.lifetime, request.promoted}, ban_id(request.resource, node),
+        [](pugi::xml_node) { return false; }, now, change);
   });
 }
 

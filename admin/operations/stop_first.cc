@@ -148,7 +148,9 @@ Result<void> add(Workspace& workspace, const StopFirst& request, Change& change)
     rest.serving[id] = serving_parts(status.resources, id);
     if (by_ban) {
       rest.node = request.node;
-      rest.ban = add_spare_ban(object_id(whole), request.node, configuration);
+      // A bundle runs on hosts, and its primitive on replicas.
+      rest.ban =
+          add_spare_ban(name_of(whole) == "bundle" ? id : object_id(whole), request.node, configuration);
     } else if (auto stopped = stop_by_role(resource, false, now, rest); !stopped) {
       return stopped;
     }
