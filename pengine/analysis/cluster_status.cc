@@ -258,6 +258,9 @@ class StatusReader {
       s.bundle_type = config_.definition(replica.container).agent.type;
       line.shown_id = config_[replica.connection ? replica.connection : replica.container].id;
       line.address = replica.address;
+      s.kept_unpromoted |=
+          replica.inner && (config_.settings(id).target_role == Role::kUnpromoted ||
+                            config_.settings(replica.inner).target_role == Role::kUnpromoted);
       line.nodes.assign(container.nodes.begin(), container.nodes.begin() + (container.nodes.empty() ? 0 : 1));
       line.on_unclean = container.on_unclean;
       for (const ResourceId part : {replica.ip, replica.inner, replica.container, replica.connection})

@@ -12,6 +12,7 @@
 #include "admin/state/votes.h"
 #include "base/ocf.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/guests.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/fencing_words.h"
@@ -96,6 +97,25 @@ Json nodes_json(const pengine::ClusterStatus& status, const cli::ClusterInfo& in
                      {"resources", node.resources_running}});
   }
   return nodes;
+}
+
+// What a guest has in addition to other nodes, by its name. `status` is that of the whole CIB.
+std::map<std::string, Json> guests_json(const Sight& sight, const pengine::ClusterStatus& status) {
+  std::map<std::string, Json> guests;
+  std::optional<pengine::FencingPaths> fencing;
+  for (const pengine::NodeStatus& node : status.nodes) {
+    if (node.kind != pengine::NodeStatus::Kind::kGuest) continue;
+    if (!fencing) fencing.emplace(sight.whole(), status.now);
+    const pengine::ResourceStatus* bundle = pengine::bundle_of_node(status, node.name);
+    Json& guest =
+        guests[node.name] = {{"replica", bundle != nullptr},
+                             {"has_device", !pengine::guest_fencing_refusal(status, *fencing, node.name)}};
+    const std::string& container = bundle != nullptr ? bundle->id : node.container;
+    if (sight.hides(container)) continue;
+    guest["container"] = container;
+    if (!node.host.empty()) guest["host"] = node.host;
+  }
+  return guests;
 }
 
 Json failures_json(const cib::Document& document, const pengine::ClusterStatus& status, Mask& mask) {
@@ -262,6 +282,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
                                               .now = now,
                                               .of_host = false});
   findings = sight.shown(std::move(findings));
+  const auto guests = guests_json(sight, status);
   status = sight.shown(std::move(status));
   std::erase_if(findings, [](const cli::Finding& each) { return each.grade == cli::Finding::Grade::kGood; });
   Mask mask;
@@ -276,6 +297,9 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
   if (std::ranges::count(findings, cli::Finding::Kind::kUnfenceable, &cli::Finding::kind) > 0)
     json["properties"]["can_fence"] = false;
   json["nodes"] = nodes_json(status, sight.info());
+  for (Json& node : json["nodes"])
+    if (const auto guest = guests.find(node["name"].get<std::string>()); guest != guests.end())
+      node.update(guest->second);
   json["resources"] = resource_rows(status, masked, findings);
   add_unknown_states(sight, json);
   json["failures"] = failures_json(sight.readable(), status, mask);

@@ -1,13 +1,13 @@
 // Which actions a resource, a node or the cluster offers in its current state.
 
 import type { Action, BulkVerb } from "../api/configuration";
-import type { ClusterNode, Fix, Overview, Resource, View } from "../api/overview";
+import type { ClusterNode, Fix, Overview, Resource } from "../api/overview";
 import { go } from "../app/addresses";
 import { capitalize, someOf } from "../format";
 import { failedResources } from "../pages/resource/labels";
 import type { MenuItem } from "../widgets/menu";
 import { type Proposal, propose } from "./dialog";
-import { proposeMove } from "./move";
+import { moveItems } from "./move";
 
 function item(label: string, title: string, action: Action, more: Partial<Proposal> = {}): MenuItem {
   return { label, danger: more.danger !== undefined, run: () => propose({ title, verb: label, action: () => action, ...more }) };
@@ -64,16 +64,13 @@ export function resourceActions(resource: Resource, overview: Overview): MenuIte
   const { id, disabled, kind, state } = resource;
   if (resource.orphaned) return [cleanup(id)];
   const failed = failedResources(overview).has(id);
-  const promotable = kind === "clone" && resource.promotable;
+  const promotable = (kind === "clone" || kind === "bundle") && resource.promotable;
   const hasPrimary = resource.on.some((place) => place.state === "promoted");
   const offered = [
     failed && cleanup(id),
     (disabled || state === "partial" || (state === "stopped" && !failed)) && bulkAction("start", [id]),
     (!disabled || resource.on.length > 0) && bulkAction("stop", [id]),
-    {
-      label: promotable ? (hasPrimary ? "Move the primary" : "Move an instance") : "Move",
-      run: () => proposeMove(resource, overview),
-    },
+    ...moveItems(resource, overview),
     resource.moved && item("Clear move", `Clear the move of ${id}`, { action: "clear", resource: id }),
     resource.on.length > 0 && bulkAction("restart", [id]),
     promotable && bulkAction(hasPrimary ? "demote" : "promote", [id]),
@@ -142,16 +139,37 @@ export function fixAction({ label, request, form, resource }: Fix): MenuItem {
   return request.action === "confirm-off" ? confirmOff(request.node) : item(label, label, request, { verb: "Apply" });
 }
 
-export function nodeActions({ name, state, standby, maintenance: inMaintenance }: ClusterNode, view: View): MenuItem[] {
+/** What can be done with a running guest through the resource that runs it. */
+function guestActions({ name, replica, container, host }: ClusterNode, { resources }: Overview): MenuItem[] {
+  if (!container || !host) return [];
+  if (!replica) return [item(`Restart ${container}`, `Restart ${container}`, { action: "restart", resources: [container] })];
+  const primitive = resources.find(({ parent }) => parent === container);
+  const follows =
+    !resources.find(({ id }) => id === container)?.demoted &&
+    primitive?.on.some(({ node, state }) => node === name && state === "unpromoted");
+  const promotion = item("Make primary", `Move the primary of ${container} to ${name}`, {
+    action: "move",
+    resource: container,
+    node: name,
+  });
+  const ban = item(`Move off ${host}`, `Keep ${container} off ${host}`, { action: "ban", resource: container, node: host });
+  return follows ? [promotion, ban] : [ban];
+}
+
+export function nodeActions(node: ClusterNode, overview: Overview): MenuItem[] {
+  const { name, state, standby, maintenance: inMaintenance } = node;
+  const { view } = overview;
+  const guest = node.kind === "guest";
   const unaccounted = !view.quorate && view.absent.includes(name) && !view.known_off.includes(name);
   const ownNode = name === view.node ? " This console runs on it and will lose its connection." : "";
   const danger = `${name} is rebooted at once, whatever stonith-action says. Its resources are not stopped cleanly.${ownNode}`;
   return [
-    ...(state === "unclean" || unaccounted ? [confirmOff(name)] : []),
+    ...(!guest && (state === "unclean" || unaccounted) ? [confirmOff(name)] : []),
     standby
       ? item("Bring online", `Bring ${name} online`, { action: "online", node: name })
       : item("Standby", `Put ${name} in standby`, { action: "standby", node: name }),
     maintenance(name, !inMaintenance, { node: name }),
-    item("Fence", `Fence ${name}`, { action: "fence", node: name }, { danger }),
+    ...guestActions(node, overview),
+    ...(!guest || node.has_device ? [item("Fence", `Fence ${name}`, { action: "fence", node: name }, { danger })] : []),
   ];
 }

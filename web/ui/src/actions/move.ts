@@ -1,6 +1,7 @@
 import type { Action } from "../api/configuration";
 import type { ClusterNode, Overview, Resource } from "../api/overview";
 import { type Choice, field, select } from "../widgets/fields";
+import type { MenuItem } from "../widgets/menu";
 import { propose } from "./dialog";
 
 const LIFETIMES: Choice[] = [
@@ -20,9 +21,14 @@ function placedBy(resource: Resource, resources: Resource[]): Resource {
   return outermost && outermost.kind !== "group" ? outermost : resource;
 }
 
-function targetsOf(resource: Resource, nodes: ClusterNode[]): Choice[] {
-  const promoted = resource.on.filter(({ state }) => state === "promoted");
-  const here = (promoted.length > 0 ? promoted : resource.on).map(({ node }) => node);
+/** A replica runs only its bundle's primitive, and nothing runs in its own guest. */
+function hostsFor({ id }: Resource, { nodes, resources }: Overview): ClusterNode[] {
+  const own = resources.filter((each) => each.id === id || each.parent === id).map((each) => each.id);
+  return nodes.filter(({ replica, container }) => !replica && !(container && own.includes(container)));
+}
+
+function targetsOf(leaving: Resource["on"], nodes: ClusterNode[]): Choice[] {
+  const here = leaving.map(({ node }) => node);
   const others = nodes.filter(({ name }) => !here.includes(name));
   const online = others.filter(({ state }) => state === "online");
   return [
@@ -38,14 +44,11 @@ function moveAction(resource: string, target: string, lifetime?: string): Action
     : { action: "move", resource, node: target || undefined, lifetime };
 }
 
-export function proposeMove(chosen: Resource, { resources, nodes }: Overview): void {
-  const resource = placedBy(chosen, resources);
-  const targets = targetsOf(resource, nodes);
+function proposeMove(resource: Resource, title: string, targets: Choice[]): void {
   let node = targets[0]?.[0] ?? "";
   let lifetime = "";
-  const ofInstance = resource.kind === "clone" && !resource.on.some(({ state }) => state === "promoted");
   propose({
-    title: ofInstance ? `Move an instance of ${resource.id}` : `Move ${resource.id}`,
+    title,
     verb: "Move",
     action: () => moveAction(resource.id, node, lifetime || undefined),
     fields: (changed) => [
@@ -65,4 +68,23 @@ export function proposeMove(chosen: Resource, { resources, nodes }: Overview): v
       ),
     ],
   });
+}
+
+export function moveItems(chosen: Resource, overview: Overview): MenuItem[] {
+  const resource = placedBy(chosen, overview.resources);
+  const { id, kind, on } = resource;
+  const hosts = hostsFor(resource, overview);
+  const primaries = on.filter(({ state }) => state === "promoted");
+  const move = (label: string, title: string, targets: Choice[]) => ({ label, run: () => proposeMove(resource, title, targets) });
+  if (kind === "bundle") {
+    const replica = move(resource.promotable ? "Move a replica" : "Move", `Move a replica of ${id}`, targetsOf(on, hosts));
+    // The promoted role can go only where a replica runs.
+    const occupied = hosts.filter(({ name }) => on.some(({ node }) => node === name));
+    const primary = move("Move the primary", `Move the primary of ${id}`, targetsOf(primaries, occupied));
+    return primaries.length > 0 ? [primary, replica] : [replica];
+  }
+  const named = chosen.kind === "clone" && chosen.promotable;
+  if (primaries.length > 0) return [move(named ? "Move the primary" : "Move", `Move ${id}`, targetsOf(primaries, hosts))];
+  const title = kind === "clone" ? `Move an instance of ${id}` : `Move ${id}`;
+  return [move(named ? "Move an instance" : "Move", title, targetsOf(on, hosts))];
 }

@@ -69,6 +69,11 @@ export interface ClusterNode {
   maintenance: boolean;
   dc: boolean;
   resources: number;
+  /** Only a guest has these. Its container is the bundle, or the resource of its virtual machine. */
+  replica?: boolean;
+  has_device?: boolean;
+  container?: string;
+  host?: string;
 }
 
 export interface Resource {

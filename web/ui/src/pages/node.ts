@@ -3,7 +3,7 @@
 import { nodeActions, resourceActions } from "../actions/catalog";
 import { type ClusterSettings, getSettings } from "../api/configuration";
 import type { ClusterNode, Overview } from "../api/overview";
-import { pageButton, resourceLink } from "../app/addresses";
+import { nodeLink, pageButton, resourceLink } from "../app/addresses";
 import type { Page } from "../app/page";
 import { type Child, h } from "../dom/build";
 import { patch } from "../dom/patch";
@@ -18,7 +18,7 @@ import { findingsPanel } from "./overview/findings";
 import { linksPanel } from "./overview/links";
 import { levelsText, valuesTable } from "./settings";
 
-function settingsView(name: string, { nodes }: ClusterSettings): Child {
+function settingsView(name: string, { nodes }: ClusterSettings, takesLevels: boolean): Child {
   const node = nodes.find((each) => each.name === name);
   return (
     node &&
@@ -27,9 +27,14 @@ function settingsView(name: string, { nodes }: ClusterSettings): Child {
       { class: "columns" },
       panel("Attributes", pageButton("Edit", "values", { node: name }), valuesTable(node.attributes)),
       panel("Attributes until its next start", undefined, valuesTable(node.transient)),
-      panel("Fencing levels", pageButton("Edit", "levels", { node: name }), padded(levelsText(node.levels))),
+      (takesLevels || node.levels.length > 0) &&
+        panel("Fencing levels", pageButton("Edit", "levels", { node: name }), padded(levelsText(node.levels))),
     )
   );
+}
+
+function guestText({ replica, container, host }: ClusterNode): Child {
+  return container && [replica ? "A replica of " : "The guest of ", resourceLink(container), host && [", on ", nodeLink(host)]];
 }
 
 function resourcesOn(name: string, overview: Overview): HTMLElement {
@@ -51,8 +56,9 @@ function resourcesOn(name: string, overview: Overview): HTMLElement {
 
 export class NodePage implements Page {
   readonly title: string;
+  private takesLevels = true;
   private readonly summary = h("div", { class: "stack wide-gaps" });
-  private readonly loader = new Loader(getSettings, (settings) => settingsView(this.title, settings));
+  private readonly loader = new Loader(getSettings, (settings) => settingsView(this.title, settings, this.takesLevels));
   readonly element = h("div", { class: "stack wide-gaps" }, this.summary, this.loader.element);
 
   constructor(query: URLSearchParams) {
@@ -61,6 +67,7 @@ export class NodePage implements Page {
 
   update(overview: Overview): void {
     const node = overview.nodes.find(({ name }) => name === this.title);
+    this.takesLevels = node?.has_device !== false;
     patch(this.summary, node ? this.view(node, overview) : [pageHeading(this.title), notice("info", "", "There is no such node.")]);
     this.loader.follow(overview.version);
   }
@@ -76,8 +83,8 @@ export class NodePage implements Page {
     return [
       pageHeading(
         [name, " ", stateBadge(node.state), " ", node.dc && tag("DC")],
-        undefined,
-        nodeActions(node, view).map(({ label, run }) => button(label, run)),
+        guestText(node),
+        nodeActions(node, overview).map(({ label, run }) => button(label, run)),
       ),
       findingsPanel(findings.filter(({ object }) => object === name)),
       panel(
@@ -89,7 +96,7 @@ export class NodePage implements Page {
         resourcesOn(name, overview),
       ),
       failuresPanel(failures.filter((failure) => failure.node === name)),
-      h("div", { class: "columns" }, fencingPanel(own), linksPanel(own)),
+      node.has_device !== false && h("div", { class: "columns" }, fencingPanel(own), linksPanel(own)),
     ];
   }
 }

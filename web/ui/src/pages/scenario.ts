@@ -52,8 +52,10 @@ function scenarioView({ services, dead_ends, assumptions, settled }: Scenario): 
 }
 
 function usualEvents({ nodes, resources }: Overview): string[] {
-  const ofNode = ({ name, online }: ClusterNode) =>
-    (online ? ["dies", "leaves", "standby"] : ["returns"]).map((verb) => `${name} ${verb}`);
+  const ofNode = ({ name, online, kind }: ClusterNode) =>
+    (online ? ["dies", "leaves", "standby"] : ["returns"])
+      .filter((verb) => kind !== "guest" || verb === "dies" || verb === "standby")
+      .map((verb) => `${name} ${verb}`);
   const ofResource = (each: Resource) =>
     isDevice(each) ? [`device ${each.id} fails`] : [`${each.id} fails`, `${each.id} fails for good`];
   return [...nodes.flatMap(ofNode), "quorum lost", ...resources.filter(({ kind }) => kind === "primitive").flatMap(ofResource)];

@@ -1,5 +1,5 @@
 import { nodeActions } from "../../actions/catalog";
-import type { ClusterNode, Overview, View } from "../../api/overview";
+import type { ClusterNode, Overview } from "../../api/overview";
 import { nodeLink } from "../../app/addresses";
 import { h } from "../../dom/build";
 import { count } from "../../format";
@@ -9,7 +9,7 @@ import { lookOf, stateBadge, tag } from "../../widgets/states";
 
 const MOST_LARGE_CARDS = 8;
 
-function card(node: ClusterNode, view: View): HTMLElement {
+function card(node: ClusterNode, overview: Overview): HTMLElement {
   const { name, state, kind } = node;
   return h(
     "li",
@@ -25,8 +25,8 @@ function card(node: ClusterNode, view: View): HTMLElement {
       { class: "name" },
       h("strong", {}, nodeLink(name)),
       node.dc && tag("DC", "Designated controller"),
-      name === view.node && tag("this node"),
-      kind !== "member" && tag(kind),
+      name === overview.view.node && tag("this node"),
+      kind !== "member" && tag(node.replica ? "replica" : kind),
       node.standby && state !== "standby" && tag("standby"),
       node.maintenance && state !== "maintenance" && tag("maintenance"),
     ),
@@ -35,12 +35,14 @@ function card(node: ClusterNode, view: View): HTMLElement {
       { class: "state" },
       stateBadge(state),
       state !== "unknown" && muted(state === "unclean" ? "lost, not fenced yet" : count(node.resources, "resource")),
+      node.host && muted(`on ${node.host}`),
     ),
-    actionsButton(`node ${name}`, () => nodeActions(node, view)),
+    actionsButton(`node ${name}`, () => nodeActions(node, overview)),
   );
 }
 
-export function nodeCards({ nodes, view }: Overview): HTMLElement {
-  const cards = nodes.map((node) => card(node, view));
+export function nodeCards(overview: Overview): HTMLElement {
+  const { nodes } = overview;
+  const cards = nodes.map((node) => card(node, overview));
   return h("ul", { class: nodes.length > MOST_LARGE_CARDS ? "nodes many" : "nodes", "aria-label": "Nodes" }, cards);
 }
