@@ -12,7 +12,8 @@ BUNDLE = ("bundle box podman image=localhost/tiny replicas=2 promoted-max=1 netw
 
 def texts(browser, container, items):
     browser.find(container)
-    return browser.run("return [...document.querySelectorAll(arguments[0])].map((each) => each.textContent)", f"{container} {items}")
+    script = "return [...document.querySelectorAll(arguments[0])].map((each) => each.textContent)"
+    return browser.run(script, f"{container} {items}")
 
 
 def menu(browser, subject):
