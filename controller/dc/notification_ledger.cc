@@ -86,6 +86,27 @@ bool probes_a_listener(const pengine::Graph& graph, const Announcement& entry) {
   });
 }
 
+// The remote nodes that the graph connects.
+std::vector<std::string> connected_by(const pengine::Graph& graph) {
+  std::vector<std::string> nodes;
+  for (const pengine::Action& action : graph.actions)
+    if (action.task == "start" && action.agent_type == "remote" && action.provider == "pacemaker")
+      nodes.push_back(action.resource);
+  return nodes;
+}
+
+// A plan calls no instance behind a connection that has failed, although the instance may outlast that.
+bool passes_by(const pengine::Graph& graph, const cib::Document& document, const Announcement& entry,
+               const std::string& remote) {
+  const auto calls_or_stops = [&](const pengine::Action& action) {
+    return action.node == remote && (action.task == "notify" || action.task == "stop") &&
+           (action.kind == pengine::Action::Kind::kPseudo ||
+            is_same_primitive(action.resource, entry.instance));
+  };
+  return pengine::engine::was_left_active(document, entry.instance, remote) &&
+         std::ranges::none_of(graph.actions, calls_or_stops);
+}
+
 std::string entry_path(const std::string& id) {
   return fmt::format("/cib/status/{}/{}[@id='{}']", kAnnouncementList, kAnnouncementEntry, id);
 }
@@ -97,6 +118,14 @@ std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, co
   rounds_.clear();
   round_of_.clear();
   const std::vector<Announcement> listed = pengine::engine::read_announcements(document);
+  const std::vector<std::string> connected = connected_by(graph);
+  const auto misses_a_remote = [&](const Announcement& entry) {
+    return std::ranges::any_of(
+        connected, [&](const std::string& node) { return passes_by(graph, document, entry, node); });
+  };
+  const auto stays = [&](const Announcement& entry) {
+    return probes_a_listener(graph, entry) || misses_a_remote(entry);
+  };
   std::vector<Announcement> owed;
   std::map<Claim, std::vector<std::size_t>> calls_by_claim;
   for (std::size_t i = 0; i < graph.actions.size(); ++i)
@@ -109,14 +138,15 @@ std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, co
     }
     Round& round = rounds_.emplace_back(Round{.calls = static_cast<unsigned>(calls.size())});
     for (Announcement& entry : entries_for(claim, listed, document)) {
-      if (claim.late && probes_a_listener(graph, entry)) continue;
+      if (claim.late && stays(entry)) continue;
       entry.listeners = listeners;
-      round.entries.push_back(add_entry(owed, std::move(entry)));
+      const bool ends_with_round = !misses_a_remote(entry);
+      std::string id = add_entry(owed, std::move(entry));
+      if (ends_with_round) round.entries.push_back(std::move(id));
     }
   }
   for (const Announcement& entry : listed)
-    if (entry.progress == Announcement::Progress::kDone && probes_a_listener(graph, entry))
-      add_entry(owed, entry);
+    if (entry.progress == Announcement::Progress::kDone && stays(entry)) add_entry(owed, entry);
   // The plan may not ask for it again, for example while a fencing fails. It ends all the same.
   for (const Announcement& entry : listed)
     if (entry.progress == Announcement::Progress::kUnderWay && !has_same_change(owed, entry))
