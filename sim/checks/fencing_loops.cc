@@ -74,14 +74,19 @@ class FencingLoops : public Checker {
            std::ranges::count(by.view.members, bench_.cluster.through(event.node).life) > 0;
   }
 
-  // A blocked resource is not why its node is fenced, unless no other has failed there.
+  static bool is_by_device(const ClusterWorld::Event& event) {
+    return event.kind == ClusterWorld::Event::Kind::kFenceRuns;
+  }
+
+  // A blocked resource is not why its node is fenced, unless no other has failed there. A container is
+  // stopped for many other reasons.
   std::set<std::string> causes(const ClusterWorld::Event& event, const std::set<std::string>& failed) {
     std::set<std::string> unblocked = failed;
     const cib::Document& document = bench_.cluster.machine(event.by).node->cib().document();
     std::erase_if(unblocked, [&](const std::string& resource) {
       return pengine::stop_failure_blocks(document, event.node, resource);
     });
-    return unblocked.empty() ? failed : unblocked;
+    return unblocked.empty() && is_by_device(event) ? failed : unblocked;
   }
 
   void fenced(const ClusterWorld::Event& event) {
@@ -89,10 +94,12 @@ class FencingLoops : public Checker {
     if (node.failed.empty() || node.counted || !is_for_failed_stop(event)) return;
     node.counted = true;
     const std::set<std::string> resources = causes(event, node.failed);
-    bool loop = true;
+    bool loop = !resources.empty();
     for (const std::string& resource : resources) {
-      const unsigned most = node.ran_elsewhere.contains(resource) ? kMostOfBrokenNode : kMostFencings;
-      loop = ++node.fencings[resource] > most && loop;
+      const bool broken = node.ran_elsewhere.contains(resource);
+      loop = ++node.fencings[resource] > (broken ? kMostOfBrokenNode : kMostFencings) && loop;
+      // A guest is never left off.
+      if (broken && !is_by_device(event)) loop = false;
     }
     if (!loop) return;
     bench_.violated("L13 no fencing loop",

@@ -38,6 +38,7 @@ class HealthTruth : public Liveness {
   void on_boot(Machine& m) override { monitor(m); }
   void on_end(Machine& m) override {
     lives_.erase(m.name);
+    std::erase_if(seen_, [&](const auto& place) { return place.second == m.name; });
     upset_ = now();
   }
   void on_view(Machine& m, const membership::View& view) override {
@@ -99,12 +100,13 @@ class HealthTruth : public Liveness {
                  .empty();
     });
   }
-  // A copy on a node that waits to be fenced is out of the cluster's sight.
+  // A copy that is not probed yet, or whose node waits to be fenced, is out of the cluster's sight.
   bool runs_in_view_of(const Machine& m, const Workload::Service& service) const {
     const auto hosts =
         service.promoted > 0 ? bench_.real().where_promoted(service.id) : bench_.real().where(service.id);
     return std::ranges::any_of(m.view.members, [&](const NodeLife& life) {
-      return std::ranges::count(hosts, bench_.cluster.machine(life.node)->name) > 0;
+      const std::string& node = bench_.cluster.machine(life.node)->name;
+      return std::ranges::count(hosts, node) > 0 && seen_.contains({service.id, node});
     });
   }
   // A resource that a fault has added, or a part of a bundle.
@@ -128,6 +130,10 @@ class HealthTruth : public Liveness {
   std::map<std::string, Outage> outages_;      // By service, while it is wanted and down.
   std::map<std::string, Incident> incidents_;  // By id.
   std::map<std::string, Time> down_;           // By service: when it was last down or an action on it failed.
+  std::set<std::pair<std::string, std::string>>
+      unrecovered_;  // Services with the node where an action failed.
+  std::set<std::pair<std::string, std::string>>
+      seen_;                                   // Services with a node whose daemon has run their agent.
   Time whole_{};                               // When all nodes had last been in one view for kAnnouncing.
   Time acted_{};                               // When an action other than a monitor last ended.
   Time upset_{};  // When a view last changed, a daemon ended or failures were erased.
@@ -153,7 +159,9 @@ void HealthTruth::follow_services() {
       now() - upset_ > kAnnouncing)
     whole_ = now();
   for (const Workload::Service& service : bench_.workload.services) {
-    if (is_down(service) || agents.start_lies + agents.monitor_lies > 0) down_[name_of(service)] = now();
+    const bool failed = std::ranges::count(unrecovered_ | std::views::keys, service.id) > 0;
+    if (failed || is_down(service) || agents.start_lies + agents.monitor_lies > 0)
+      down_[name_of(service)] = now();
     if (is_down(service) && agents.start_lies + agents.monitor_lies == 0 && is_wanted(service))
       outages_.try_emplace(name_of(service), Outage{now()});
     else
@@ -166,8 +174,18 @@ void HealthTruth::happened(const ClusterWorld::Event& event) {
   if (event.kind == Event::kForgotten || event.kind == Event::kHostLost || event.kind == Event::kPowerOff)
     upset_ = now();
   const Workload::Service* acted_on = bench_.workload.service(event.resource);
-  if (acted_on != nullptr && (is_down(*acted_on) || (event.kind == Event::kAgentEnds && event.code != 0)))
-    down_[name_of(*acted_on)] = now();
+  if (acted_on != nullptr && is_down(*acted_on)) down_[name_of(*acted_on)] = now();
+  if (acted_on != nullptr && event.kind == Event::kAgentEnds) {
+    const bool failed =
+        event.code != 0 && (event.action != "monitor" || (event.code != 7 && event.code != 8));
+    seen_.emplace(event.resource, event.node);
+    if (failed) unrecovered_.emplace(event.resource, event.node);
+    if (event.code == 0 && event.action != "monitor" && event.action != "notify")
+      unrecovered_.erase({event.resource, event.node});
+    if (failed) down_[name_of(*acted_on)] = now();
+  }
+  if (event.kind == Event::kHostLost || event.kind == Event::kPowerOff)
+    std::erase_if(unrecovered_, [&](const auto& place) { return place.second == event.node; });
   if (event.kind == Event::kAgentEnds && event.action != "monitor") acted_ = now();
   const auto outage = acted_on == nullptr ? outages_.end() : outages_.find(name_of(*acted_on));
   if (outage == outages_.end()) return;
