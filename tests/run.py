@@ -2,8 +2,9 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core chaos-few
-  further parts   unit servers fencing lvs clients migration storage corosync web remote differential asan tsan deadlines
+  default parts   layout fmt lint models sim unit-long conformance differential-few system remote browser readme asan-core
+                  chaos-few
+  further parts   unit servers fencing lvs clients migration storage corosync web replicas differential asan tsan deadlines
                   mutants fuzz tutorials upgrade
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
@@ -24,10 +25,10 @@ from typing import Callable, Iterable, Optional
 from tools import history, results, suites
 from tools.jobs import CORES, ROOT, Job, Runner, Stage
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "browser",
-           "readme", "asan-core", "chaos-few"]
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "remote",
+           "browser", "readme", "asan-core", "chaos-few"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
-NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "remote", "differential",
+NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "replicas", "differential",
          "tutorials", "chaos", "upgrade", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -40,6 +41,7 @@ LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "sim_health
 # They have no namespaces for a Corosync, or choose their own software. tests/storage has the watchdog and sbd over Corosync.
 WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py")
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
+REMOTE_SEEDS = ["664100122", "664100169"]  # Of the profile "remote": a notification while a connection is restarted.
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 # Seeds that once failed. What a seed draws changes with the simulator, so each of these faults has a test of its own too.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929"]
@@ -130,7 +132,8 @@ class Plan:
                 Job("sim-health", [program, "--health", "--seeds", str(seeds // 6)]),
                 Job("sim-restless", [*campaign, "--scenario", "never-rests", "--seeds", "1"]),
                 Job("sim-large", [program, "--seed", LARGE_SEED]),
-                *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS)]
+                *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS),
+                *(Job(f"sim-{seed}", [program, "--profile", "remote", "--seed", seed]) for seed in REMOTE_SEEDS)]
         self.add("sim", jobs, self.programs(), background=True)
 
     def differential(self, seeds: str) -> None:
@@ -166,7 +169,8 @@ def plan_parts(parts: list[str]) -> Plan:
     if {"upgrade", "fencing", "web", "corosync"} & set(parts):  # They have clusters of two releases.
         job = Job("build-previous", [sys.executable, "-m", "lab.previous_release"], results.of_build, 7200, {"PYTHONPATH": "tests"})
         plan.add(job.name, [job], plan.programs())
-    for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "upgrade"):
+    for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "replicas",
+                 "upgrade"):
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
     if "remote" in parts:

@@ -261,7 +261,7 @@ def secrets(suite):
                     content = path.read_bytes() if path.is_file() and not path.is_symlink() else b""
                     if b"MARKED" in (bz2.decompress(content) if path.suffix == ".bz2" else content):
                         holders.append((path.name, path.stat().st_mode & 0o77))
-            stores = r"journal\.|cib\.xml|pe-.*bz2|.*\.started"
+            stores = r"journal\.|cib\.xml|cib-\d+\.raw|pe-.*bz2|.*\.started"
             expect(holders and all(re.match(stores, name) and not mode for name, mode in holders), holders)
         with suite.step("a terminal shows none of a parameter, unless it is asked to"):
             for words, shown in (("", False), ("obscure:none", True)):
