@@ -16,13 +16,13 @@ using T = Option::Takes;
 
 Manual updater_manual() {
   return {"query and change transient node attributes",
-          "-n NAME (-Q | -U VALUE | -D) [options]",
+          "-n NAME [-Q | -U VALUE | -D] [options]",
           {{"Commands",
             {{"update", 'U', T::kValue, "VALUE", "Set the value; ++ and +=N increment it"},
              {"update-old", 'v', T::kValue, "VALUE", nullptr},
              {"update-both", 'B', T::kValue, "VALUE", "Set value and dampening"},
              {"update-delay", 'Y', T::kNothing, "", "Set the dampening only"},
-             {"query", 'Q', T::kNothing, "", "Print the value"},
+             {"query", 'Q', T::kNothing, "", "Print the value (the default)"},
              {"delete", 'D', T::kNothing, "", "Delete it"},
              {"refresh", 'R', T::kNothing, "", "No effect: every value is written to the CIB without it"}}},
            {"Options",
@@ -84,11 +84,11 @@ int run_attrd_updater(Context& context) {
   if (const auto done = begin(context, updater_manual(), parsed)) return *done;
   Answer answer(context, parsed);
   const std::string name = parsed.value("name"), pattern = parsed.value("pattern");
-  const std::string verb =
+  std::string verb =
       parsed.last_of({"update", "update-old", "update-both", "update-delay", "query", "delete", "refresh"});
   if (verb == "refresh") return answer.finish();
-  if (verb.empty() || (name.empty() && pattern.empty()))
-    return answer.usage("needs --name and one of --update, --query and --delete");
+  if (verb.empty()) verb = "query";
+  if (name.empty() && pattern.empty()) return answer.usage("needs --name or --pattern");
   const auto dampen = check_wait(parsed).and_then([&] { return time_option(parsed, "delay"); });
   if (!dampen) return answer.fail(dampen.error());
   auto session = context.session();
