@@ -39,7 +39,7 @@ LAYERS = {
     "base": "os",
     "membership": "config crypto transport quorum totem node corosync",
     "cib": "document reading rules fencing schema ops acl journal replica",
-    "pengine": "config observed verify placement lifecycle dependencies graph replan analysis",
+    "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",
     "report": "format status availability",
     "lrmd": "execd secrets systemd",
     "stonith": "watchdog devices power requests",

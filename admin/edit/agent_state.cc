@@ -6,7 +6,6 @@
 #include <set>
 
 #include "admin/language/xml.h"
-#include "base/sha256.h"
 #include "base/text.h"
 #include "cib/document.h"
 #include "cib/document/author.h"
@@ -44,13 +43,9 @@ Record record_of(const Configuration& configuration) {
   return record;
 }
 
-// Two agents that add the same entry at once give it the same id.
 void add_entry(pugi::xml_node set, const std::string& key, const std::string& agent,
                std::string_view old_id = {}) {
-  constexpr std::size_t kDigits = 16;
-  Sha256 sha;
-  sha.add(key);
-  const std::string id = fmt::format("{}-{}", kAgentRecord, hex(sha.finish()).substr(0, kDigits));
+  const std::string id = cib::record_entry_id(key);
   const pugi::xml_node entry = add_child(set, "nvpair", old_id.empty() ? std::string_view(id) : old_id);
   set_attr(entry, "name", key);
   set_attr(entry, "value", agent);

@@ -7,10 +7,11 @@
 #pragma once
 
 #include "admin/edit/parts.h"
+#include "cib/reading/agent_record.h"
 
 namespace systole::crm {
 
-inline constexpr const char* kAgentRecord = "systole-agent-state";  // The id of the set.
+using cib::kAgentRecord;
 
 struct AgentsPart {
   enum class Fate : unsigned char {

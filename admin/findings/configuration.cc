@@ -1,6 +1,7 @@
 #include "admin/findings/configuration.h"
 
 #include "admin/findings/idle_constraints.h"
+#include "admin/findings/remote_calls.h"
 #include "base/text.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
@@ -207,6 +208,7 @@ Findings configuration_findings(const cib::Document& document, LocalTime now) {
   append(findings, missing_colocation_findings(document, now));
   append(findings, lone_real_server_findings(document));
   append(findings, idle_constraint_findings(document, now));
+  append(findings, lacking_rights_findings(document, now));
   return findings;
 }
 

@@ -14,7 +14,7 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
 Findings missing_colocation_findings(const cib::Document& document, LocalTime now);
 // Resources of LVSRealServer whose stop does not stop a service, so that the director's checks go on passing.
 Findings lone_real_server_findings(const cib::Document& document);
-// Those three, and idle_constraint_findings().
+// Those three, idle_constraint_findings() and lacking_rights_findings().
 Findings configuration_findings(const cib::Document& document, LocalTime now);
 // Those of `after` that `before` does not have.
 Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now);

@@ -32,6 +32,8 @@ const char* Finding::kind_name() const {
                                      "kept-off",
                                      "stuck-action",
                                      "work-undone",
+                                     "refused-call",
+                                     "lacks-rights",
                                      "no-membership",
                                      "no-dc",
                                      "not-synchronised",

@@ -68,6 +68,8 @@ struct Finding {
     kKeptOff,
     kStuckAction,
     kWorkUndone,
+    kRefusedCall,
+    kLacksRights,
     kNoMembership,
     kNoDc,
     kNotSynchronised,

@@ -20,6 +20,7 @@
 #include "admin/findings/membership.h"
 #include "admin/findings/options.h"
 #include "admin/findings/outage.h"
+#include "admin/findings/remote_calls.h"
 #include "admin/findings/services.h"
 #include "admin/findings/weak_spots.h"
 #include "admin/session/fence_requests.h"
@@ -86,6 +87,8 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, option_findings(document));
   append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
+  append(findings_, refusal_findings(document, in_.now));
+  append(findings_, lacking_rights_findings(document, local_time(in_.now)));
   append(findings_, idle_constraint_findings(document, local_time(in_.now)));
 }
 

@@ -10,6 +10,7 @@
 #include "admin/session/local_agents.h"
 #include "admin/session/plain_answers.h"
 #include "admin/session/recorded_change.h"
+#include "cib/document/author.h"
 #include "cib/document/path_cost.h"
 #include "cib/document/portable.h"
 #include "cib/ops/op_target.h"
@@ -489,6 +490,14 @@ class LiveSession : public Session {
   Result<Response> call(Request request) { return call(std::move(request), usual_timeout_); }
 
   Result<Response> call(Request request, Duration timeout, const ipc::Patience& patience = {}) {
+    // The daemon keeps a fence agent's attribute through the fencing, and names the agent whose call it
+    // refuses.
+    const bool names_agent =
+        request.has_cleanup() || request.has_control() ||
+        (request.has_attribute() && request.attribute().kind() != ipc::AttributeRequest::WAITING);
+    if (const auto agent = names_agent && find_agent_ != nullptr ? find_agent_() : std::nullopt)
+      return LiveSession(paths_, cib::with_agent_remark(client_name_, *agent), who_)
+          .call(std::move(request), timeout, patience);
     if (auto allowed = judge_user(); !allowed) return fail(allowed.error());
     if (!client_) {
       auto connected = ipc::Client::connect(paths_.socket(), client_name_);

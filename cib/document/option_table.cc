@@ -162,6 +162,10 @@ constexpr Option kResourceOptions[] = {
     {"remote-connect-timeout", kDuration, "60s", "How long its guest node may take to accept the connection"},
     {"remote-node", kText, "", "Name of the guest node that runs inside it"},
     {"remote-port", kCount, "3121", "TCP port of systole-remote in its guest node"},
+    {"remote-rights", kChoice, "services",
+     "What its remote node, guest or replicas may write: the values of their services, or only their own "
+     "transient attributes",
+     "services own"},
     {"requires", kChoice, "", "What it needs in order to start; the default depends on class and fencing",
      "nothing quorum fencing unfencing"},
     {"resource-stickiness", kScore, "", "Preference for its current node; by default 1 in clones, else 0",

@@ -1,4 +1,5 @@
 // crm_verify: is this configuration valid, and would the cluster act on it?
+#include "admin/findings/remote_calls.h"
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
 #include "cib/document/check.h"
@@ -60,6 +61,8 @@ std::vector<Message> check_document(const cib::Document& document, WallTime now)
   }
   for (const cib::rules::SetClash& clash : cib::rules::set_clashes(document.section("configuration")))
     if (clash.tie) messages.push_back({Message::Severity::kWarning, clash.warning(), true});
+  for (const Finding& finding : lacking_rights_findings(document, local_time(now)))
+    messages.push_back({Message::Severity::kWarning, finding.sentence(), true});
   std::vector<pengine::Violation> withheld;
   for (const pengine::Problem& problem : pengine::verify(document, local_time(now), &withheld)) {
     if (told.contains(problem.message)) continue;

@@ -1,11 +1,15 @@
-// What programs on a remote node may ask of the local API. Pure.
+// What programs on a remote node may ask of the local API. pengine::WriteRights says which values are theirs.
+// Pure.
+//
+// The message of a kDenied error continues a sentence that begins with the node.
 #pragma once
 
+#include <optional>
 #include <string>
 
-#include "base/result.h"
-#include "cib/document.h"
+#include "controller/access/remote_writes.h"
 #include "controller/remote/link.h"
+#include "pengine/rights/write_rights.h"
 
 namespace systole::ipc {
 class Request;  // ipc/systole.pb.h
@@ -13,13 +17,21 @@ class Request;  // ipc/systole.pb.h
 
 namespace systole::controller {
 
-// It may read, and change its own transient attributes; with container-attribute-target=host, a bundle's
-// replica may also change those of its host that mean nothing to the cluster itself. Fills in its name where
-// the request means "this node". Error: kDenied, with a whole sentence.
-Result<void> confine_to_remote(const cib::Document& document, const RemoteAddress& from,
-                               ipc::Request& request);
+// Refuses a request that is neither an allowed query nor a possible write of one value.
+Result<void> check_remote_request(const cib::Document& document, const ipc::Request& request);
+// Whether tools make this request on their own, and do without the answer.
+bool is_optional_request(const ipc::Request& request);
+// "to fence a node"
+std::string purpose_of(const ipc::Request& request);
 
-// The CIB without what could hold a password: the parameters of resources and operations, and alerts.
-cib::Document remote_view(const cib::Document& document);
+// Refuses a write that is beyond the node's rights. It may turn the write into a deletion.
+Result<void> confine_write(const cib::Document& document, const pengine::WriteRights& rights,
+                           const RemoteAddress& from, RemoteWrite& write);
+
+// Whether remote nodes may not read an attribute, property or meta attribute of this name.
+bool is_hidden_from_remotes(const cib::Document& document, std::string_view name);
+// `part`, which is the CIB `whole` or some of it, without what could hold a password: the parameters of
+// resources and operations, alerts, and the values with a hidden name.
+cib::Document remote_view(const cib::Document& part, const cib::Document& whole);
 
 }  // namespace systole::controller

@@ -1,5 +1,6 @@
 #include "controller/api/service.h"
 
+#include "cib/document/author.h"
 #include "controller/api/service_state.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/dc.h"
@@ -87,6 +88,7 @@ void Service::State::observe() {
     const auto self = weak.lock();
     if (!self) return;
     self->for_remotes.reset();
+    if (change.configuration || change.op == nullptr) self->remote_rights.reset();
     if (change.configuration || change.op == nullptr)
       for (auto& entry : self->subscribers)
         for (Subscriber& subscriber : entry.second) self->update_event_rights(subscriber);
@@ -170,7 +172,8 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
     case Request::kStatus:
       return status(request.status(), reply);
     case Request::kAttribute:
-      return attribute(request.attribute(), reply);
+      return attribute(request.attribute(), reply,
+                       is_from_fence_agent(request.attribute(), cib::Author::parse(request.client()).agent));
     case Request::kAgent:
       return agent(request.agent(), reply);
     case Request::kFence:

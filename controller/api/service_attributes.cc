@@ -1,4 +1,5 @@
 // The local API's requests about node attributes, which may be written a while later.
+#include "cib/document/author.h"
 #include "controller/api/service_state.h"
 #include "controller/attributes/dampener.h"
 #include "controller/records/attributes.h"
@@ -12,7 +13,18 @@ constexpr Seconds kLongestTransientWrite{2};
 
 }  // namespace
 
-void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& reply) {
+// A fence agent may leave a message about its target, such as OpenStack's `evacuate`. What the cluster and
+// resource agents know of the target must not outlast the fencing.
+bool Service::State::is_from_fence_agent(const ipc::AttributeRequest& body, const std::string& agent) const {
+  if (body.kind() != ipc::AttributeRequest::SET || body.permanent() || cib::names_resource(agent) ||
+      pengine::is_cluster_attribute(body.name()) || body.name().starts_with(pengine::kPromotionScore))
+    return false;
+  return std::ranges::any_of(node.fencer().open_requests(), [&](const stonith::OpenRequest& open) {
+    return open.request.target == body.node() && open.request.action != "on";
+  });
+}
+
+void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& reply, bool outlasts_fencing) {
   const std::string on = body.node().empty() ? node.name() : body.node();
   if (body.kind() == ipc::AttributeRequest::QUERY) return query_attribute(body, on, reply);
   if (body.kind() == ipc::AttributeRequest::WAITING) return waiting_attributes(reply);
@@ -24,14 +36,14 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
     return reply(
         fail(Errc::kInvalidArgument, "no value given for the attribute {}: delete it instead", body.name()));
   }
-  if (body.dampen_ms() > 0 || node.dampener().handles(body.name(), body.permanent()))
+  if (!outlasts_fencing && (body.dampen_ms() > 0 || node.dampener().handles(body.name(), body.permanent())))
     return dampen(body, on, reply);
   const std::string value = sets ? body.value() : std::string();
   // A count is made from the present value, so the next one must not begin before this one is written.
   const bool counts =
       value.size() > 1 && (value[0] == '+' || value[0] == '-') && (value[1] == value[0] || value[1] == '=');
   body.permanent() || counts ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
-  const auto set = [self = shared_from_this(), on, body, value, reply] {
+  const auto set = [self = shared_from_this(), on, body, value, reply, outlasts_fencing] {
     const auto done = [self, reply, permanent = body.permanent(),
                        name = body.name()](const Result<void>& result) {
       if (!result && result.error().code == Errc::kUnavailable)
@@ -39,14 +51,22 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
       if (!result || self->over) return reply(result);
       reply(self->accepted(permanent, "a node attribute request"));
     };
-    self->node.set_attribute(on, body.name(), value, body.permanent(), done, body.is_private());
+    if (!outlasts_fencing)
+      return self->node.set_attribute(on, body.name(), value, body.permanent(), done, body.is_private());
+    const auto op = attribute_op(self->node.cib().document(), self->node.config(), on, body.name(), value,
+                                 false, body.is_private());
+    if (!op) return done(fail(op.error()));
+    self->node.cib().submit(outlasting_fencing(*op), [done](const Result<cib::Applied>& applied) {
+      done(applied.map([](const auto&) {}));
+    });
   };
   if (body.permanent()) return gate.pass(reply.timeout() / 2, set);
   set();
 }
 
 // A deletion waits only if its own request has a delay.
-void Service::State::dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply) {
+void Service::State::dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply,
+                            bool own_delay) {
   wire::AttributeChange change;
   if (body.kind() == ipc::AttributeRequest::SET_DAMPENING) change.set_kind(wire::AttributeChange::DELAY);
   if (body.kind() == ipc::AttributeRequest::DELETE && body.dampen_ms() == 0)
@@ -56,7 +76,8 @@ void Service::State::dampen(const ipc::AttributeRequest& body, const std::string
   change.set_permanent(body.permanent());
   change.set_node(on);
   change.set_is_private(body.is_private());
-  change.set_delay_ms(std::min(body.dampen_ms(), kTimeoutMostMs));
+  own_delay ? change.set_own_delay_ms(body.dampen_ms())
+            : change.set_delay_ms(std::min(body.dampen_ms(), kTimeoutMostMs));
   body.permanent() ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
   node.dampener().request(std::move(change), reply);
 }

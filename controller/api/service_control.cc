@@ -105,6 +105,7 @@ void Service::State::cleanup(const ipc::CleanupRequest& body, const std::string&
   reply.arm();
   node.cleanup(what, [self = shared_from_this(), reply, what, user](const Result<void>& r) {
     if (r) self->note_cleanup(what.resource, what.node, user);
+    if (r && !self->over) self->forget_refusals(what.resource, what.node);
     reply(r);
   });
 }

@@ -7,12 +7,15 @@
 #include <tuple>
 #include <vector>
 
+#include "controller/access/remote_budgets.h"
 #include "controller/access/request_rights.h"
 #include "controller/api/service.h"
 #include "controller/api/startup_gate.h"
 #include "controller/fencing/down_hosts.h"
 #include "controller/fencing/wiring_watch.h"
 #include "ipc/systole.pb.h"
+#include "pengine/rights/refusals.h"
+#include "pengine/rights/write_rights.h"
 
 namespace systole::controller {
 
@@ -92,6 +95,14 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
     Milliseconds timeout_{};
   };
 
+  // A request of a program on a remote node.
+  struct RemoteCall {
+    RemoteAddress from;
+    std::string program, agent;  // As the program says; `agent` as in cib::Author.
+    std::string purpose;         // "to clean up". Empty: a refusal is not worth recording.
+    Reply reply;
+  };
+
   struct Subscriber {
     std::uint64_t id = 0;  // Of the request.
     bool cib = false, view = false, fencing = false;
@@ -115,8 +126,11 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   // The answer to a successful change; `configuration`: it was one of the configuration.
   Response accepted(bool configuration, const std::string& author) const;
   void status(const ipc::StatusRequest& body, const Reply& reply);
-  void attribute(const ipc::AttributeRequest& body, const Reply& reply);
-  void dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
+  bool is_from_fence_agent(const ipc::AttributeRequest& body, const std::string& agent) const;
+  void attribute(const ipc::AttributeRequest& body, const Reply& reply, bool outlasts_fencing = false);
+  // `own_delay`: the request's delay is that of this value, and not of the attribute.
+  void dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply,
+              bool own_delay = false);
   void waiting_attributes(const Reply& reply);
   void query_attribute(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
   void agent(const ipc::AgentRequest& body, const Reply& reply);
@@ -146,6 +160,19 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void directors(const ipc::DirectorRequest& body, const Reply& reply);
   void test_alert(const Request& request, const Reply& reply);
   void remote_request(const RemoteAddress& from, const std::string& bytes, const RemoteAnswer& answer);
+  void remote_query(const ipc::CibRequest& body, const Reply& reply);
+  void remote_attribute(const RemoteCall& call, ipc::AttributeRequest body);
+  void remote_change(const RemoteCall& call, const ipc::CibRequest& body);
+  // `in_turn`: it has already waited for its turn to change the configuration.
+  void remote_write(const RemoteCall& call, RemoteWrite write, bool in_turn = false);
+  void write_through_dampener(const RemoteCall& call, const RemoteWrite& write);
+  void write_to_cib(const RemoteCall& call, const RemoteWrite& write, cib::Op op);
+  const pengine::WriteRights& rights_of_remotes();
+  // Answers with the error, and records it for health if it is kDenied.
+  void refuse_remote(const RemoteCall& call, const Error& error, const RemoteWrite* write = nullptr);
+  std::string agent_behind(const RemoteCall& call, const RemoteWrite* write);
+  void forget_refusal(const pengine::Refusal& refusal);
+  void forget_refusals(const std::string& resource, const std::string& on);  // Empty: of all.
   void observe();
   void count_joins(const membership::View& view);
   template <typename Wanted, typename Fill>
@@ -162,7 +189,10 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   WiringWatch wiring;
   DownHosts down_hosts;
   std::map<Connection, std::vector<Subscriber>> subscribers;
-  std::optional<cib::Document> for_remotes;  // remote_view(), until the next change.
+  std::optional<cib::Document> for_remotes;           // remote_view(), until the next change.
+  std::optional<pengine::WriteRights> remote_rights;  // Until the next change of the configuration.
+  RemoteBudgets remote_budgets;
+  std::map<std::string, Time> refusal_logged;  // By remote node: when last.
   std::vector<Reply> stopping;
   std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.
   membership::View last_view;

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "controller/records/attributes.h"
+#include "controller/records/properties.h"
+#include "controller/records/remote_states.h"
 
 namespace systole::controller {
 namespace {
@@ -65,8 +67,9 @@ void Dampener::on_message(NodeId sender, const wire::AttributeChanges& message) 
   for (const wire::AttributeChange& change : message.changes()) {
     if (change.kind() != wire::AttributeChange::KNOWN_DELAY) {
       apply(sender, change);
-    } else if (const Key key{change.name(), change.permanent()}; !attributes_.contains(key)) {
-      attributes_[key].delay = Milliseconds(change.delay_ms());
+    } else if (Attribute& attribute = attributes_[{change.name(), change.permanent()}];
+               !std::exchange(attribute.has_delay, true)) {
+      attribute.delay = Milliseconds(change.delay_ms());
     }
   }
 }
@@ -84,7 +87,10 @@ void Dampener::apply(NodeId sender, wire::AttributeChange change) {
   const Done done = take_request(sender, change.request());
   const bool delay_only = change.kind() == wire::AttributeChange::DELAY;
   const Milliseconds delay_before = attribute.delay;
-  if (delay_only || change.delay_ms() > 0) attribute.delay = Milliseconds(change.delay_ms());
+  if (delay_only || change.delay_ms() > 0) {
+    attribute.delay = Milliseconds(change.delay_ms());
+    attribute.has_delay = true;
+  }
   if (delay_only) {
     if (!attribute.waiting.empty() && attribute.delay != delay_before) wait(key, attribute.delay);
     return done({});
@@ -94,8 +100,10 @@ void Dampener::apply(NodeId sender, wire::AttributeChange change) {
   const auto earlier = attribute.waiting.find(node);
   const std::string newest = earlier == attribute.waiting.end() ? written(change) : earlier->second.value();
   change.set_value(counted(newest, change.value()));
-  const bool immediate =
-      change.kind() == wire::AttributeChange::IMMEDIATE || attribute.delay == Milliseconds::zero();
+  const bool shares_delay = attribute.delay > Milliseconds::zero();
+  const Milliseconds own_delay(change.own_delay_ms());
+  const bool immediate = change.kind() == wire::AttributeChange::IMMEDIATE ||
+                         (!shares_delay && own_delay == Milliseconds::zero());
   if (immediate || change.value() == written(change)) {
     attribute.waiting.erase(node);
     if (attribute.writes > 0) attribute.overtaking[node] = change;
@@ -104,13 +112,18 @@ void Dampener::apply(NodeId sender, wire::AttributeChange change) {
   if (attribute.waiting.empty()) {
     attribute.oldest = ports_.clock->now();
     attribute.senders.clear();
+    attribute.due = Time::max();
   }
   attribute.senders.insert(sender);
   attribute.overtaking.erase(node);
   if (change.value() != newest) {
     attribute.waiting[node] = std::move(change);
     const Duration left = attribute.oldest + kMostDelays * attribute.delay - ports_.clock->now();
-    wait(key, std::clamp<Duration>(left, Duration::zero(), attribute.delay));
+    // Values with delays of their own are written together, when the first of them is due.
+    if (shares_delay)
+      wait(key, std::clamp<Duration>(left, Duration::zero(), attribute.delay));
+    else if (ports_.clock->now() + own_delay < attribute.due)
+      wait(key, own_delay);
   }
   done({});
 }
@@ -123,6 +136,7 @@ std::string Dampener::written(const wire::AttributeChange& change) const {
 void Dampener::wait(const Key& key, Duration time) {
   Attribute& attribute = attributes_.at(key);
   ports_.timers->cancel(attribute.timer);
+  attribute.due = ports_.clock->now() + time;
   attribute.timer = ports_.timers->after(time, [this, key, watch = alive_.watch()] {
     if (watch) due(key);
   });
@@ -136,7 +150,11 @@ void Dampener::due(const Key& key) {
     return std::ranges::find(members_, sender, &NodeLife::node) != members_.end();
   });
   // A writer that has joined late may not know all values, so in the end everybody who does writes them.
-  const bool overdue = ports_.clock->now() - attribute.oldest > kMostDelays * attribute.delay + kWriteRetry;
+  Milliseconds longest = kMostDelays * attribute.delay;
+  if (longest == Milliseconds::zero())
+    for (const auto& [node, change] : attribute.waiting)
+      longest = std::max(longest, Milliseconds(change.own_delay_ms()));
+  const bool overdue = ports_.clock->now() - attribute.oldest > longest + kWriteRetry;
   const bool writes = overdue || writer == attribute.senders.end() || *writer == self_;
   if (writes && attribute.writes == 0 && replica_.synced())
     write(key, attribute.waiting, [](const Result<void>&) {});
@@ -197,9 +215,20 @@ void Dampener::wrote(const Key& key, const Result<void>& result) {
 
 void Dampener::on_cib_change() {
   for (auto& [key, attribute] : attributes_) {
-    std::erase_if(attribute.waiting,
-                  [this](const auto& entry) { return written(entry.second) == entry.second.value(); });
+    std::erase_if(attribute.waiting, [this](const auto& entry) {
+      const auto& [node, change] = entry;
+      // What a remote node has said of itself ends with its fencing.
+      return written(change) == change.value() ||
+             (change.own_delay_ms() > 0 &&
+              is_fenced_remote(node_state(replica_.document(), std::string_view(node))));
+    });
   }
+  std::erase_if(attributes_, [this](const auto& entry) {
+    const Attribute& attribute = entry.second;
+    if (attribute.has_delay || !attribute.waiting.empty() || attribute.writes > 0) return false;
+    ports_.timers->cancel(attribute.timer);
+    return true;
+  });
 }
 
 // A transient value ends with its node's membership, so one that still waits must not appear afterwards.

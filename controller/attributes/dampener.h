@@ -4,6 +4,9 @@
 // has passed, one member writes them all in one CIB update. So a loss of connectivity that all nodes see
 // moves no resource. Daemons that do not know these messages ignore them; the CIB changes only by ordinary
 // updates.
+//
+// A remote node cannot give an attribute a delay. Its value carries a delay of its own, which holds back no
+// other value.
 #pragma once
 
 #include <functional>
@@ -53,10 +56,12 @@ class Dampener {
   using Changes = std::map<std::string, wire::AttributeChange>;  // By node.
   struct Attribute {
     Milliseconds delay{0};
+    bool has_delay = false;  // A member has given it one, which may be zero.
     Changes waiting;
     std::set<NodeId> senders;  // Of `waiting`. The lowest one that is a member writes.
     Time oldest{};             // When `waiting` ceased to be empty.
     Timers::Id timer = 0;
+    Time due{};           // Of the timer.
     unsigned writes = 0;  // This node's updates under way.
     Changes overtaking;   // Requested during those, and not waiting: they have to be written again.
   };

@@ -1,6 +1,7 @@
 #include "controller/attributes/dampener.h"
 
 #include "controller/records/attributes.h"
+#include "controller/records/remote_states.h"
 #include "controller/testing/cluster_fixture.h"
 
 namespace systole::controller {
@@ -29,6 +30,16 @@ class DampenerTest : public ClusterTest {
                                            [=](const Result<void>& r) { *answered = r.has_value(); });
     cluster->run_for(Milliseconds(100));
     EXPECT_TRUE(*answered);
+  }
+  // As the member n2 asks for a remote node, which `node` stands for.
+  void change_with_own_delay(const std::string& node, const std::string& value, unsigned delay_s) {
+    wire::AttributeChange request;
+    request.set_name("pingd");
+    request.set_node(node);
+    request.set_value(value);
+    request.set_own_delay_ms(delay_s * 1000);
+    cluster->node("n2").dampener().request(request, [](const Result<void>& r) { EXPECT_TRUE(r); });
+    cluster->run_for(Milliseconds(100));
   }
   Values in_cib() { return attribute_values(cluster->node("n1").cib().document(), "pingd", false); }
 
@@ -80,6 +91,45 @@ TEST_F(DampenerTest, AFlappingNodeDoesNotHoldBackTheOthersForEver) {
     cluster->run_for(Seconds(1));
   }
   EXPECT_EQ(in_cib()["n1"], "7");
+}
+
+TEST_F(DampenerTest, AValuesOwnDelayHoldsBackNoOtherValue) {
+  change_with_own_delay("n3", "3", 60);
+  change("n1", "1", 0);
+  EXPECT_EQ(in_cib(), (Values{{"n1", "1"}}));
+  cluster->run_for(Seconds(58));
+  EXPECT_EQ(in_cib(), (Values{{"n1", "1"}}));
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(in_cib(), (Values{{"n1", "1"}, {"n3", "3"}}));
+  EXPECT_FALSE(cluster->node("n1").dampener().handles("pingd", false));
+}
+
+TEST_F(DampenerTest, ValuesWithTheirOwnDelaysAreWrittenTogetherWhenTheFirstIsDue) {
+  change_with_own_delay("n2", "2", 5);
+  cluster->run_for(Seconds(3));
+  change_with_own_delay("n3", "3", 600);
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(seen.back(), (Values{{"n2", "2"}, {"n3", "3"}}));
+  EXPECT_EQ(std::ranges::count(seen, Values{{"n2", "2"}}), 0);
+}
+
+TEST_F(DampenerTest, AValuesOwnDelayNeitherShortensNorLengthensTheAttributes) {
+  change("n1", "1", 5);
+  change_with_own_delay("n2", "2", 1);
+  change_with_own_delay("n3", "3", 600);
+  cluster->run_for(Seconds(4));
+  EXPECT_EQ(in_cib(), Values{});
+  cluster->run_for(Seconds(2));
+  EXPECT_EQ(in_cib().size(), 3U);
+}
+
+TEST_F(DampenerTest, AValueWithItsOwnDelayEndsWithTheFencingOfItsNode) {
+  cluster->configure("status", R"(<node_state id="far" uname="far" remote_node="true" remote-life="1"/>)");
+  change_with_own_delay("far", "1", 5);
+  ASSERT_EQ(cluster->node("n1").dampener().waiting().size(), 1U);
+  cluster->change(remote_fenced(cluster->node("n1").cib().document(), "far", 0, 1).value());
+  cluster->run_for(Seconds(10));
+  EXPECT_EQ(in_cib(), Values{});
 }
 
 TEST_F(DampenerTest, ValuesOutliveTheirWriterButNotTheirNode) {

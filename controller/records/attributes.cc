@@ -70,6 +70,21 @@ cib::Op setting(const cib::Document& document, const std::string& node, const st
 
 }  // namespace
 
+cib::Op outlasting_fencing(cib::Op setting) {
+  pugi::xml_document change;
+  change.load_string(setting.xml.c_str());
+  change.select_node("//nvpair").node().append_attribute(kOutlasts) = true;
+  setting.xml = cib::to_xml(change.first_child());
+  return setting;
+}
+
+void copy_attributes(pugi::xml_node from, pugi::xml_node to, bool outlasting) {
+  const pugi::xml_node copy = to.append_copy(from.child("transient_attributes"));
+  for (const pugi::xpath_node& pair : copy.select_nodes("*/nvpair"))
+    if (pair.node().attribute(kOutlasts).as_bool() != outlasting) pair.parent().remove_child(pair.node());
+  if (!copy.select_node("*/nvpair")) to.remove_child(copy);
+}
+
 pugi::xml_node find_pair(pugi::xml_node in, const std::string& name) {
   for (const pugi::xml_node set : in.children("instance_attributes")) {
     if (const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name.c_str())) return pair;

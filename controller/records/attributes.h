@@ -20,6 +20,12 @@ namespace systole::controller {
 Result<cib::Op> attribute_op(const cib::Document& document, const membership::ClusterConfig& config,
                              const std::string& node, const std::string& name, const std::string& value,
                              bool permanent, bool is_private = false);
+// Marks the transient attribute that `setting`, from attribute_op(), sets: it stays when its node has been
+// fenced, until the node returns.
+cib::Op outlasting_fencing(cib::Op setting);
+// Gives the <node_state> `to` the transient attributes of `from` that outlast a fencing, or else the others.
+void copy_attributes(pugi::xml_node from, pugi::xml_node to, bool outlasting);
+inline constexpr const char* kOutlasts = "outlasts-fencing";  // The mark, an XML attribute of the nvpair.
 // The nvpair, in whichever set of `in`, which is a <node> or <transient_attributes>.
 pugi::xml_node find_pair(pugi::xml_node in, const std::string& name);
 bool is_private_pair(pugi::xml_node pair);

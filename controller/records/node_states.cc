@@ -6,6 +6,7 @@
 #include "base/mutation.h"
 #include "base/version.h"
 #include "cib/document/member_release.h"
+#include "controller/records/attributes.h"
 #include "controller/records/properties.h"
 #include "controller/records/remote_states.h"
 
@@ -142,6 +143,8 @@ std::optional<cib::Op> forget_departed(const cib::Document& document, const memb
     }
     if (!paths.empty()) paths += " | ";
     paths += fmt::format("/cib/status/node_state[@id='{}']/transient_attributes", id);
+    if (state.find_node([](pugi::xml_node each) { return each.attribute(kOutlasts); }))
+      paths += fmt::format("/*/nvpair[not(@{})]", kOutlasts);
   }
   if (paths.empty()) return {};
   cib::Op op = status_op(cib::Op::Kind::kDeleteAll, "", clients::kController);
@@ -154,8 +157,10 @@ cib::Op confirmed_down(const cib::Document& document, const std::string& name, N
   pugi::xml_document change;
   const bool known = static_cast<bool>(node_state(document, id));
   pugi::xml_node parent = known ? pugi::xml_node(change) : change.append_child("status");
-  set_down(append_state(parent, id, name));
-  // Replacing what is there erases its history and attributes.
+  const pugi::xml_node state = append_state(parent, id, name);
+  set_down(state);
+  // Replacing what is there erases its history and its other attributes.
+  copy_attributes(node_state(document, id), state, true);
   return status_op(known ? cib::Op::Kind::kReplace : cib::Op::Kind::kModify,
                    cib::to_xml(change.first_child()), clients::kFencing);
 }
@@ -184,7 +189,11 @@ bool needs_confirmation(const cib::Document& document, const NodeLife& fenced, c
     return false;
   if (state.attribute("remote_node").as_bool()) return !is_fenced_remote(state);
   return std::string_view(state.attribute("expected").value()) != "down" ||
-         std::string_view(state.attribute("crmd").value()) != "offline" || state.first_child();
+         std::string_view(state.attribute("crmd").value()) != "offline" ||
+         state.select_node(
+             fmt::format("*[not(self::transient_attributes)] | transient_attributes/*/nvpair[not(@{})]",
+                         kOutlasts)
+                 .c_str());
 }
 
 cib::Op leaving(const std::string& name, NodeId id) {

@@ -91,7 +91,7 @@ std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWri
   if (!present.child("lrm") || present.attribute("remote-life").as_ullong() != life) {
     state.append_buffer(lrm.data(), lrm.size());
     // Without a life it was fenced or has never been connected, and has only what was set for it since.
-    if (!present.attribute("remote-life")) state.append_copy(present.child("transient_attributes"));
+    if (!present.attribute("remote-life")) copy_attributes(present, state, false);
     ops.push_back(replacing(document, state, clients::kJoin));
     return ops;
   }
@@ -151,6 +151,7 @@ std::optional<cib::Op> remote_fenced(const cib::Document& document, const std::s
   state.append_attribute("in_ccm") = "false";
   state.append_attribute("incarnation") = fenced;
   state.append_attribute("node_fenced") = now;
+  copy_attributes(present, state, true);
   return replacing(document, state, clients::kFencing);
 }
 

@@ -94,7 +94,7 @@ def restore(suite):
 
 
 def remote_node(suite):
-    with suite.laboratory(1, remotes=1) as lab, suite.step("an agent on a remote node cannot change the configuration"):
+    with suite.laboratory(1, remotes=1) as lab, suite.step("an agent on a remote node cannot set a property of others"):
         site = Site(lab)
         site.start_remote("r1")
         cluster = site.cluster

@@ -35,6 +35,10 @@ def bundle(suite):
             expect(site.shell("n1", "crm_attribute -l reboot -N n2 -n master-db -G -q") == "10\n", cluster.text("n1"))
             said = inside("n2", on["n2"], "head -1 /etc/pacemaker/authkey; crm_node -n; attrd_updater -N n2 -n rack -U 7")
             expect(said.returncode == 0 and said.stdout == f"systole-remote-key 1\n{on['n2']}\n", said)
+            said = inside("n2", on["n2"], "crm_attribute -t crm_config -s redis_replication -n db_REPL_INFO -v n2 &&"
+                                          "crm_attribute -N r1 -l reboot -n db-bootstrap -v true &&"
+                                          "crm_attribute -N n2 -l forever -n last-known-db -v rabbit@n2")
+            expect(said.returncode == 0 and not said.stderr, said)
             for command in ("-N n2 -n terminate -U true", "-N n2 -n master-other -U 1", "-N n1 -n rack -U 7"):
                 said = inside("n2", on["n2"], f"attrd_updater {command}")
                 expect(said.returncode != 0 and f"the remote node {on['n2']} may not" in said.stderr, said)

@@ -5,7 +5,7 @@ import re
 import time
 
 from harness import FENCING, expect, main, wait_for
-from remote_site import PATIENCE, Site, promoted
+from remote_site import PATIENCE, Site, hosts, promoted
 
 
 def ordinary_work(suite, site):
@@ -28,7 +28,7 @@ def ordinary_work(suite, site):
         said = site.shell("r1", "crm_node -n; attrd_updater -n rack -U 7;"
                                 " crm_attribute -l reboot -n rack -G -q; crm_mon -1 | grep -c db")
         expect(said.split()[:2] == ["r1", "7"] and site.shell("n3", "crm_attribute -l reboot -N r1 -n rack -G -q") == "7\n", said)
-    with suite.step("they cannot act for another node, change the configuration, fence, or read parameters"):
+    with suite.step("they cannot act for another node, change the cluster's options, fence, or read parameters"):
         for command in ("attrd_updater -N n1 -n rack -U 1", "crm_attribute -n maintenance-mode -v true", "stonith_admin -B n1",
                         "crm_resource -C -r app", "crm_standby -N n1 -v on"):
             done = lab.exec("r1", "sh", "-c", command)
@@ -213,6 +213,83 @@ def lost_with_its_holder(suite):
             expect(site.times_fenced("r1") and len(site.starts()) == 2, lab.log("n1"))
 
 
+def shared_state(suite, site):
+    lab, cluster = site.lab, site.cluster
+
+    def agent(script):
+        return site.shell("r1", f"export OCF_RESOURCE_INSTANCE=db; exec 2>&1; {script}")
+
+    def findings(member="n1"):
+        found = json.loads(cluster.crm(member, "cluster", "health", "--output-as=json", check=False).stdout)["findings"]
+        return {(each["kind"], each["grade"]): each["text"] for each in found if each["kind"] in ("refused-call", "lacks-rights")}
+
+    source = "crm_attribute --type crm_config --name db_REPL_INFO -s redis_replication"
+    with suite.step("an agent on a remote node writes its service's properties and its peers' attributes, and a load keeps them"):
+        site.shell("n1", "crm configure save /run/before.crm")
+        said = agent(f"{source} -v n1; {source} -v r1; {source} -Gq; crm_master -N n2 -l reboot -v 3\n"
+                     "crm_attribute -N n2 -l forever -n db-data -v LATEST; crm_attribute -N r1 -l forever -n known -v 1\n"
+                     "crm_attribute -N r1 -l forever -n known -D -q; crm_attribute -l reboot -n db-empty -v ''\n"
+                     "crm_mon -1 --output-as=xml >/dev/null; crm_node -p >/dev/null; crm_failcount -Gq")
+        expect(said == "r1\n0\n" and not findings(), (said, findings()))
+        expect("crm_attribute on r1 agent=db" in (said := site.shell("n1", "crm history log 3")), said)
+        site.shell("n1", "crm configure load replace /run/before.crm")
+        said = site.shell("n2", f"{source} -Gq; crm_attribute -N n2 -l forever -n db-data -Gq\n"
+                                "crm_attribute -l reboot -n master-db -Gq")
+        expect(said == "r1\nLATEST\n3\n", said)
+    with suite.step("its delays hold back only its own values, and it cannot read secrets"):
+        agent("attrd_updater -n pingd -B 1 -d 60s; attrd_updater -n pingd -U 2; attrd_updater -n standby -Y -d 60s")
+        site.shell("n2", "attrd_updater -n pingd -U 3; attrd_updater -n api_token -U hush; crm_attribute -n db_pw -v hush")
+        said = site.shell("n2", "cibadmin -Q --xpath \"//nvpair[@name='pingd']\"")
+        expect(sorted(re.findall(r'value="(\d)"', said)) == ["1", "3"], said)
+        expect("hush" not in (said := agent("cibadmin -Q; ! attrd_updater -N n2 -n api_token")), said)
+    with suite.step("a person's refused command is a note, and an agent's is wrong on every member until a cleanup"):
+        site.shell("r1", "! crm_standby -N n1 -v on")
+        expect(list(findings()) == [("refused-call", "note")], findings())
+        agent("! crm_attribute -N n1 -l reboot -n app-ready -v 1")
+        for member in lab.names:
+            text = findings(member).get(("refused-call", "wrong"), "")
+            expect(all(part in text for part in ("on r1", "agent of db", "crm_attribute to set the attribute app-ready")), text)
+        site.shell("n1", "crm_resource --cleanup -N r1")
+        wait_for(lambda: not findings(), PATIENCE, "the end of the findings")
+    with suite.step("remote-rights=own narrows the node, with a warning, and health passes once it is taken back"):
+        said = site.shell("n1", "crm configure rsc_defaults remote-rights=own 2>&1; crm_verify -L 2>&1")
+        expect(said.count("db cannot replicate on r1") == 2, said)
+        expect("remote-rights=own" in (said := agent(f"! {source} -v n2; crm_master -l reboot -v 20")), said)
+        expect(sorted(findings()) == [("lacks-rights", "wrong"), ("refused-call", "wrong")], findings())
+        site.shell("n1", "crm configure rsc_defaults remote-rights=services")
+        expect(list(findings()) == [("refused-call", "note")], findings())
+        agent(f"{source} -v r1")
+        wait_for(lambda: not findings(), PATIENCE, "the end of the finding")
+    with suite.step("a node cannot fill the CIB"):
+        said = agent("""value=$(head -c 4096 /dev/zero | tr '\\0' '"'); n=0
+                        while [ $n -lt 20 ] && attrd_updater -n q$n -U "$value"; do n=$((n + 1)); done""")
+        expect("may not store more than 256 KiB" in said and len(site.shell("n1", "cibadmin -Q")) < 300_000, said)
+
+
+def agents_rights(suite):
+    with suite.laboratory(2, token=3000, two_node=True, remotes=1) as lab:
+        site = Site(lab)
+        site.start_remote("r1")
+        for node in lab.names + lab.remotes:
+            site.shell(node, "mkdir -p /run/lab/primaries; cd /usr/lib/ocf/resource.d/trial; cp Primary redis")
+        site.shell("n1", """printf '#!/bin/sh\\n[ $1 = on ] || %s -p -n evacuate -N $2 -U yes' $(command -v attrd_updater) \\
+                            >/run/lab/nova; chmod 755 /run/lab/nova""")
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2 r1"), "primitive app ocf:trial:Service", "location away app -inf: r1",
+                          "primitive r1 ocf:pacemaker:remote params reconnect_interval=10min",
+                          "primitive db ocf:trial:redis", "clone dbs db meta promotable=true",
+                          'primitive nova stonith:fence_test params command="/run/lab/nova %a %n" pcmk_host_list=r1',
+                          "fencing_topology r1: fencing,nova")
+        site.cluster.wait("n1", lambda v: len(hosts(v, "db")) == 3 and promoted(v), PATIENCE, "three instances")
+        site.cluster.idle("n1")
+        shared_state(suite, site)
+        with suite.step("what a fence agent sets for its target outlasts the fencing, and the node's other attributes do not"):
+            lab.kill_daemon("r1")
+            wait_for(lambda: site.times_fenced("r1"), PATIENCE, "the fencing")
+            site.cluster.idle("n1")
+            said = site.shell("n2", "attrd_updater -n evacuate -A; attrd_updater -P . -N r1")
+            expect(said == 'name="evacuate" host="r1" value="yes"\n' * 2, said)
+
+
 def remote_node(suite):
     with suite.laboratory(3, token=3000, remotes=1) as lab:
         site = Site(lab)
@@ -258,4 +335,4 @@ def guest_node(suite):
 
 
 if __name__ == "__main__":
-    main("remote", remote_node, guest_node, unreachable, out_of_reach, lost_with_its_holder)
+    main("remote", remote_node, agents_rights, guest_node, unreachable, out_of_reach, lost_with_its_holder)
