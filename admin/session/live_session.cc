@@ -5,6 +5,7 @@
 #include <set>
 
 #include "admin/language/input_text.h"
+#include "admin/session/attribute_parts.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
@@ -219,12 +220,12 @@ class LiveSession : public Session {
     Request request;
     request.mutable_attribute()->set_kind(ipc::AttributeRequest::WAITING);
     const ipc::Response waiting = call(std::move(request)).value_or(ipc::Response());
-    cib::Op op;
-    op.section = "status";
-    const auto xml = cib(std::move(op), false);
-    if (!xml) return fail(xml.error());
-    const auto status = cib::Document::parse("<cib>" + *xml + "</cib>");
+    const auto status = read_parts(*this, {.node = node});
     if (!status) return fail(status.error());
+    // It is an error if ACLs hide the whole section.
+    if (status->section("status").first_child().empty())
+      if (const auto seen = send({.section = "status", .no_children = true}, false); !seen)
+        return fail(seen.error());
     std::vector<AttributeValue> values = transient_attributes(*status, name, node);
     for (const ipc::AttributeRequest& change : waiting.waiting()) {
       const bool wanted = (name.empty() || change.name() == name) && (node == "*" || change.node() == node);

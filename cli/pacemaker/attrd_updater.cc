@@ -1,4 +1,5 @@
 // attrd_updater and crm_failcount: transient attributes as agents set them, and fail counts.
+#include "admin/session/attribute_parts.h"
 #include "admin/session/node_names.h"
 #include "admin/state/running.h"
 #include "base/pattern.h"
@@ -52,7 +53,7 @@ int query_lines(Context& context, Answer& answer, Session& session, const Parsed
   auto found = session.attributes(name, *node);
   if (!found) return answer.fail(found.error());
   if (found->empty() || name.empty()) {
-    const auto document = session.document();
+    const auto document = read_parts(session, {.node = *node});
     if (!document) return answer.fail(document.error());
     std::ranges::move(transient_attributes(*document, name, *node, "utilization"),
                       std::back_inserter(*found));
@@ -157,7 +158,7 @@ int run_crm_failcount(Context& context) {
     return answer.finish(done);
   }
   if (!operation.empty()) operation += fmt::format("_{}", interval->value_or(Milliseconds(0)).count());
-  const auto document = (*session)->document();
+  const auto document = read_parts(**session, {.node = *node});
   if (!document) return answer.fail(document.error());
   const std::string name = cib::kFailCount + resource + (operation.empty() ? "" : "#" + operation);
   const auto own = transient_attributes(*document, name, *node);

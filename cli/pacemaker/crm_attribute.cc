@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "admin/operations/values.h"
+#include "admin/session/attribute_parts.h"
 #include "admin/session/node_names.h"
 #include "cib/reading/resources.h"
 #include "cli/pacemaker/option_lists.h"
@@ -113,8 +114,9 @@ Result<std::string> standby_scope(const Context& context, const std::string& giv
   auto session = context.session();
   if (!session) return fail(session.error());
   const auto node = given.empty() ? default_node(context, **session) : node_name(**session, given);
-  const auto document = (*session)->document();
-  if (!node || !document) return fail(node ? document.error() : node.error());
+  if (!node) return fail(node.error());
+  const auto document = read_parts(**session, {.section = "nodes", .node = *node});
+  if (!document) return fail(document.error());
   const auto is_set = [&](crm::SetValue::Of of) {
     return crm::attribute_of({.of = of, .owner = *node, .name = "standby"}, document->root())
         .map([](const crm::Attribute& standby) { return !crm::own_pairs(standby).empty(); });

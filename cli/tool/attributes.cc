@@ -1,5 +1,6 @@
 #include "cli/tool/attributes.h"
 
+#include "admin/session/attribute_parts.h"
 #include "admin/session/document_session.h"
 #include "admin/session/node_names.h"
 #include "base/pattern.h"
@@ -91,8 +92,22 @@ class Run {
             .force = command_.force};
   }
 
+  // Only a change needs the whole CIB, where the value's set may have other users. Agents often delete what
+  // is not there.
   Result<std::vector<Pair>> from_document() {
-    auto document = session_.document();
+    if (command_.verb == Verb::kSet || session_.place() != Session::Place::kLive)
+      return pairs_in(session_.document());
+    const bool reads = command_.verb == Verb::kGet;
+    auto found = pairs_in(read_parts(session_, {.section = transient() ? "nodes" : command_.scope,
+                                                .node = reads && !transient() ? "" : command_.node}));
+    if (!found || reads) return found;
+    const auto refers = [](pugi::xml_node part) { return !part.attribute("id-ref").empty(); };
+    const bool is_absent = found->empty() && command_.set.empty() && command_.id.empty() &&
+                           document_->root().find_node(refers).empty();
+    return is_absent ? found : pairs_in(session_.document());
+  }
+
+  Result<std::vector<Pair>> pairs_in(Result<cib::Document> document) {
     if (!document) return fail(document.error());
     document_.emplace(std::move(*document));
     const auto attribute =
