@@ -4,13 +4,14 @@
 #include "qdevice/channel.h"
 
 #include <google/protobuf/message_lite.h>
+#include <linux/sockios.h>
 #include <openssl/x509.h>
+#include <sys/ioctl.h>
 
 #include <array>
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/write.hpp>
 #include <deque>
 
 #include "ipc/framing.h"
@@ -47,7 +48,9 @@ struct Channel::State : std::enable_shared_from_this<State> {
   void ready(const std::string& certified);
   void read();
   void fed(const error_code& error, std::size_t size);
+  void hand_over();
   void write();
+  void wrote(const error_code& error, std::size_t size);
   void close(const std::string& why);
   void shut() {
     error_code ignored;
@@ -63,7 +66,9 @@ struct Channel::State : std::enable_shared_from_this<State> {
   std::size_t most_unsent;
   std::array<char, 16384> buffer{};
   std::deque<std::string> unsent;
-  std::size_t unsent_bytes = 0;
+  std::size_t unsent_bytes = 0, front_written = 0;
+  std::uint64_t written = 0;
+  bool heard = false, reading = false, paused = false;
   bool is_ready = false, writing = false, closed = false, finishing = false;
 };
 
@@ -94,7 +99,7 @@ void Channel::State::ready(const std::string& certified) {
 }
 
 void Channel::State::read() {
-  if (closed) return;
+  if (closed || std::exchange(reading, true)) return;
   auto done = [self = shared_from_this()](const error_code& error, std::size_t size) {
     self->fed(error, size);
   };
@@ -107,14 +112,21 @@ void Channel::State::read() {
 void Channel::State::fed(const error_code& error, std::size_t size) {
   if (closed) return;
   if (error) return close(error == asio::error::eof ? "it closed the connection" : error.message());
+  reading = false;
+  heard = true;
   reader.feed({buffer.data(), size});
-  while (!closed && !finishing) {
+  hand_over();
+  if (!closed && !finishing && reader.buffered() > 0 && handler.arriving) handler.arriving();
+}
+
+void Channel::State::hand_over() {
+  while (!closed && !finishing && !paused) {
     auto frame = reader.next();
     if (!frame) return close(frame.error().message);
     if (!*frame) break;
     handler.received(std::move(**frame));
   }
-  if (!finishing) read();
+  if (!finishing && !paused) read();
 }
 
 void Channel::State::write() {
@@ -124,18 +136,28 @@ void Channel::State::write() {
     return;
   }
   writing = true;
-  auto done = [self = shared_from_this()](const error_code& error, std::size_t) {
-    self->writing = false;
-    if (self->closed) return;
-    if (error) return self->close(error.message());
-    self->unsent_bytes -= self->unsent.front().size();
-    self->unsent.pop_front();
-    self->write();
+  auto done = [self = shared_from_this()](const error_code& error, std::size_t size) {
+    self->wrote(error, size);
   };
+  const asio::const_buffer rest = asio::buffer(unsent.front()) + front_written;
   if (tls)
-    asio::async_write(*tls, asio::buffer(unsent.front()), std::move(done));
+    tls->async_write_some(rest, std::move(done));
   else
-    asio::async_write(socket, asio::buffer(unsent.front()), std::move(done));
+    socket.async_write_some(rest, std::move(done));
+}
+
+void Channel::State::wrote(const error_code& error, std::size_t size) {
+  writing = false;
+  if (closed) return;
+  if (error) return close(error.message());
+  written += size;
+  unsent_bytes -= size;
+  front_written += size;
+  if (front_written < unsent.front().size()) return write();
+  front_written = 0;
+  unsent.pop_front();
+  write();
+  if (!finishing && handler.sent) handler.sent();
 }
 
 void Channel::State::close(const std::string& why) {
@@ -170,6 +192,23 @@ void Channel::send(const google::protobuf::MessageLite& message) {
     return;
   }
   state_->write();
+}
+
+void Channel::set_reading(bool reading) {
+  if (std::exchange(state_->paused, !reading) && reading)
+    asio::post(state_->socket.get_executor(), [s = state_] { s->hand_over(); });
+}
+
+std::size_t Channel::queued() const { return state_->unsent_bytes; }
+std::uint64_t Channel::written() const { return state_->written; }
+
+std::size_t Channel::unacknowledged() const {
+  int bytes = 0;
+  return ::ioctl(state_->socket.native_handle(), SIOCOUTQ, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
+}
+
+bool Channel::has_heard() const {
+  return state_->heard || (state_->tls && BIO_number_read(SSL_get_rbio(state_->tls->native_handle())) > 0);
 }
 
 void Channel::finish() {

@@ -25,6 +25,8 @@ class Channel {
     std::function<void(std::string frame)> received;
     std::function<void(const std::string& why)>
         closed;  // By the peer, or by what it sent. Once; the last call.
+    std::function<void()> arriving = {};  // A part of a frame has arrived.
+    std::function<void()> sent = {};      // The system has taken a frame to its end.
   };
   enum class Side { kServer, kClient };
   // `tls`: null for plain text; outlives the channel. Starts at once.
@@ -41,6 +43,12 @@ class Channel {
   void send(const google::protobuf::MessageLite& message);
   // Closes once what was sent is written, at most two seconds later. No callback any more.
   void finish();
+  void set_reading(bool reading);  // While false, no frame is handed over.
+
+  std::size_t queued() const;          // Bytes that the system has not taken yet.
+  std::uint64_t written() const;       // Bytes that it has taken, without those that TLS adds.
+  std::size_t unacknowledged() const;  // Bytes that it still holds, with those that TLS adds.
+  bool has_heard() const;              // Whether any byte has come, also of the handshake.
 
  private:
   struct State;

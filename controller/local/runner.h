@@ -32,6 +32,7 @@ namespace systole::controller {
 
 class Runner {
  public:
+  static constexpr std::size_t kTogether = 256;  // Results in one call of Effects::record, at most.
   using BuiltInDone = std::function<void(int rc, const std::string& reason)>;
   struct Effects {
     // Errors other than kUnavailable and kTimeout would come again for the same results.
@@ -191,7 +192,6 @@ class Runner {
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;
   unsigned refusals_ = 0;
-  static constexpr std::size_t kTogether = 256;
   std::size_t together_ = kTogether;  // Results in one change; fewer while it is refused.
   int device_calls_ = 0;
   Lifetime alive_;

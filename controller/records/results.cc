@@ -72,6 +72,21 @@ int expected_rc(const Recorded& op) {
   return key ? key->expected_rc : ocf::kOk;
 }
 
+pugi::xml_node append_lrm_resource(pugi::xml_node resources, const std::string& id,
+                                   const ResourceKind& kind) {
+  pugi::xml_node element = resources.append_child("lrm_resource");
+  element.append_attribute("id") = id.c_str();
+  element.append_attribute("type") = kind.type.c_str();
+  element.append_attribute("class") = kind.agent_class.c_str();
+  if (!kind.provider.empty()) element.append_attribute("provider") = kind.provider.c_str();
+  return element;
+}
+
+void append_entry(pugi::xml_node resource, const Entry& entry) {
+  pugi::xml_node op = resource.append_child("lrm_rsc_op");
+  for (const auto& [name, value] : entry) op.append_attribute(name.c_str()) = value.c_str();
+}
+
 }  // namespace
 
 std::string to_string(const TransitionKey& key) {
@@ -216,11 +231,10 @@ std::string LocalHistory::to_lrm(const std::string& node_id, pugi::xml_node know
   pugi::xml_document document;
   pugi::xml_node lrm = document.append_child("lrm");
   lrm.append_attribute("id") = node_id.c_str();
-  lrm.append_child("lrm_resources");
+  pugi::xml_node all = lrm.append_child("lrm_resources");
   for (const auto& [id, resource] : resources_) {
-    std::vector<Entry> entries;
-    for (const auto& [entry_id, op] : resource.entries) entries.push_back(entry(op, entry_id));
-    append_history(document, node_id, id, resource.kind, entries);
+    const pugi::xml_node element = append_lrm_resource(all, id, resource.kind);
+    for (const auto& [entry_id, op] : resource.entries) append_entry(element, entry(op, entry_id));
   }
   for (const pugi::xml_node held : known.child("lrm_resources").children("lrm_resource")) {
     if (lock_of(held) == 0) continue;
@@ -253,20 +267,13 @@ pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node
                               const std::vector<Entry>& entries) {
   pugi::xml_node resources = only_child(child_with_id(node_state, "lrm", node_id), "lrm_resources");
   pugi::xml_node element = resources.find_child_by_attribute("lrm_resource", "id", resource.c_str());
-  if (!element) {
-    element = resources.append_child("lrm_resource");
-    element.append_attribute("id") = resource.c_str();
-    element.append_attribute("type") = kind.type.c_str();
-    element.append_attribute("class") = kind.agent_class.c_str();
-    if (!kind.provider.empty()) element.append_attribute("provider") = kind.provider.c_str();
-  }
+  if (!element) element = append_lrm_resource(resources, resource, kind);
   for (const Entry& e : entries) {
     const std::string& id = e.front().second;
     // A later result of the same operation, in the same message, counts.
     if (pugi::xml_node older = element.find_child_by_attribute("lrm_rsc_op", "id", id.c_str()))
       element.remove_child(older);
-    pugi::xml_node op = element.append_child("lrm_rsc_op");
-    for (const auto& [name, value] : e) op.append_attribute(name.c_str()) = value.c_str();
+    append_entry(element, e);
   }
   return element;
 }

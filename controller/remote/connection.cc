@@ -5,6 +5,7 @@
 #include "controller/records/attributes.h"
 #include "controller/records/history_changes.h"
 #include "controller/records/properties.h"
+#include "controller/remote/limits.h"
 #include "controller/remote/updates.h"
 #include "lrmd/invocation.h"
 
@@ -15,7 +16,7 @@ constexpr Seconds kTick{1};
 constexpr unsigned kAttemptTicks = 10;  // For one attempt, up to the node's state.
 constexpr unsigned kLeavingTicks = 2;   // By then the DC knows that the node shuts down.
 constexpr Duration kMostExtraPatience = Seconds(300);
-constexpr std::size_t kMostResults = 256;
+constexpr std::size_t kPingsAlone = 4096;  // Bytes. More that are outstanding are not only pings.
 
 }  // namespace
 
@@ -47,20 +48,26 @@ void Connection::dial() {
                                            message.mutable_hello()->set_newest_version(kRemoteVersion);
                                            message.mutable_hello()->set_node(writer_.node);
                                            message.mutable_hello()->set_token(writer_.token);
+                                           message.mutable_hello()->set_takes_parts(true);
                                            send(message);
                                          },
                                          [this](const std::string& bytes) {
                                            if (const auto taken = receive(bytes); !taken)
                                              broke(taken.error().message);
                                          },
-                                         [this](const std::string& why) { broke(why); }});
+                                         [this](const std::string& why) { broke(why); }, [this] { heard(); },
+                                         [this] {
+                                           if (requests_) requests_->go_on();
+                                         }});
 }
 
 // Silence is counted in ticks, so a time in which this member stood still is not held against the node.
 void Connection::tick() {
   tick_ = parts_.ports.timers->after(kTick, [this] { tick(); });
-  messages_ = served_ = 0;
+  messages_ = bytes_ = 0;
   if (!link_) return;
+  link_->set_reading(true);
+  note_delivery();
   const bool greeting = phase_ == Phase::kDialing || phase_ == Phase::kGreeted;
   // Nor is a time in which it was cut off. That counts twice, because TCP may wait as long again to resend.
   if (silent_ticks_ > 0 && parts_.cut_off && parts_.cut_off())
@@ -79,7 +86,29 @@ void Connection::tick() {
   wire::ToRemote message;
   message.mutable_ping();
   send(message);
-  serve_requests();
+  requests_->on_second();
+}
+
+void Connection::heard() {
+  silent_ticks_ = 0;
+  extra_patience_ = {};
+  if (power_) power_->set_silent(false);
+}
+
+// A node of release 0.2.0 cannot answer a ping that waits behind a long message, so it counts that its host
+// takes that message. That it takes pings does not count: the host does so also for a daemon that hangs.
+void Connection::note_delivery() {
+  const Link::Delivery now = link_->delivery();
+  if (delivery_.outstanding > kPingsAlone && now.acknowledged > delivery_.acknowledged) heard();
+  delivery_ = {std::max(now.acknowledged, delivery_.acknowledged), now.outstanding};
+}
+
+void Connection::drop_link() {
+  requests_.reset();
+  link_.reset();
+  of_link_ = {};
+  delivery_ = {};
+  report_ = {};
 }
 
 void Connection::watch_power() {
@@ -95,10 +124,7 @@ void Connection::broke(const std::string& why) {
   if (up()) return end(Phase::kLost, why);
   problem_ = why;
   phase_ = Phase::kDialing;
-  link_.reset();
-  of_link_ = {};
-  requests_.clear();
-  unanswered_ = 0;
+  drop_link();
   leaving_ = recording_results_ = false;
   // It may still be booting.
   retry_ = parts_.ports.timers->after(retry_after_, [this] { dial(); });
@@ -109,9 +135,8 @@ void Connection::end(Phase phase, const std::string& why) {
   const bool was_up = std::exchange(phase_, phase) == Phase::kUp;
   problem_ = fmt::format("{} {} (port {}): {}", was_up ? "Lost the connection to" : "Could not connect to",
                          address_.host, address_.port, why);
-  link_.reset();
+  drop_link();
   power_.reset();
-  of_link_ = {};
   for (const Timers::Id timer : {deadline_, retry_, tick_}) parts_.ports.timers->cancel(timer);
   if (!was_up) return std::exchange(opened_, nullptr)(fail(Errc::kUnavailable, "{}", problem_));
   if (released())
@@ -162,13 +187,13 @@ void Connection::submit_all(std::vector<cib::Op> ops, std::function<void(const R
 // --- From the node ---
 
 Result<void> Connection::receive(const std::string& bytes) {
-  silent_ticks_ = 0;
-  extra_patience_ = {};
-  if (power_) power_->set_silent(false);
-  if (++messages_ > kMessagesPerSecond)
-    return fail(Errc::kParse, "it sent more than {} messages in a second", kMessagesPerSecond);
+  heard();
+  bytes_ += bytes.size();
+  if (++messages_ >= limits::kMessagesPerSecond || bytes_ >= limits::kBytesPerSecond)
+    link_->set_reading(false);
   wire::FromRemote message;
   if (!message.ParseFromString(bytes)) return fail(Errc::kParse, "it sent a malformed message");
+  if (message.has_history_part()) return on_history(message.history_part());
   if (message.has_state()) return on_state(message.state());
   if (message.has_refusal())
     return fail(Errc::kDenied, "it refuses: {}", lrmd::printable(message.refusal(), 300));
@@ -188,11 +213,7 @@ Result<void> Connection::receive(const std::string& bytes) {
       if (!std::exchange(leaving_, true) && up()) on_leaving();
       break;
     case wire::FromRemote::kRequest:
-      if (++unanswered_ > kMostRequests)
-        return fail(Errc::kParse, "it has more than {} requests under way", kMostRequests);
-      requests_.push_back(std::move(*message.mutable_request()));
-      serve_requests();
-      break;
+      return requests_->add(std::move(*message.mutable_request()));
     case wire::FromRemote::kSuperseded:
       if (!up()) return fail(Errc::kConflict, "another member has connected to it");
       end(Phase::kReleased, "another member has connected to it");
@@ -203,50 +224,61 @@ Result<void> Connection::receive(const std::string& bytes) {
   return {};
 }
 
+Result<void> Connection::on_history(const wire::FromRemote::Updates& part) {
+  if (!state_asked_) return fail(Errc::kParse, "it sent its state unasked");
+  report_.entries += static_cast<std::size_t>(part.updates_size());
+  report_.bytes += part.ByteSizeLong();
+  if (report_.entries > limits::kHistoryEntries || report_.bytes > limits::kHistory)
+    return fail(Errc::kParse, "its history has more than {} entries or {} MiB", limits::kHistoryEntries,
+                limits::kHistory >> 20);
+  for (const wire::Update& each : part.updates()) {
+    const auto update = from_wire(each, writer_.node);
+    if (!update) return fail(update.error());
+    report_.history.restore(*update);
+    report_.resources.insert(update->op.resource);
+    if (has_failed(update->op)) report_.failed.insert(update->op.resource);
+  }
+  return {};
+}
+
 Result<void> Connection::on_state(const wire::FromRemote::State& state) {
-  if (!std::exchange(state_asked_, false)) return fail(Errc::kParse, "it sent its state unasked");
   if (state.version() != kRemoteVersion)
     return fail(Errc::kUnsupported, "it speaks version {} of the protocol", state.version());
-  if (static_cast<std::size_t>(state.history().updates_size()) > kMostHistory)
-    return fail(Errc::kParse, "its history has more than {} entries", kMostHistory);
+  if (auto taken = on_history(state.history()); !taken) return taken;
+  state_asked_ = false;
+  Report report = std::exchange(report_, {});
   // It lacks what is pending by now.
   if (state.history().seen() != passed_on_ || beginning_ > 0) {
     report_again();
     return {};
   }
-  const auto history = history_of(state);
-  if (!history) return fail(history.error());
-  if (!up()) phase_ = Phase::kRecording;
-  submit_all(remote_state(parts_.document(), writer_, state.life(), *history),
+  for (auto& [resource, number] : last_ordered_) number = 0;
+  drop_cleaned_up(report, state.life());
+  reported_ = std::move(report.resources);
+  operations_.clear();
+  if (!up()) {
+    phase_ = Phase::kRecording;
+    requests_.emplace(*link_, state.takes_parts());
+  }
+  submit_all(remote_state(parts_.document(), writer_, state.life(), report.history),
              [this, alive = of_link_.watch()](const Result<void>& applied) {
                if (alive) state_recorded(applied);
              });
   return {};
 }
 
-Result<LocalHistory> Connection::history_of(const wire::FromRemote::State& state) {
-  LocalHistory history;
-  std::set<std::string> failed;
-  for (auto& [resource, number] : last_ordered_) number = 0;
-  for (const wire::Update& each : state.history().updates()) {
-    const auto update = from_wire(each, writer_.node);
-    if (!update) return fail(update.error());
-    history.restore(*update);
-    last_ordered_.try_emplace(update->op.resource);
-    if (has_failed(update->op)) failed.insert(update->op.resource);
-  }
-  if (last_ordered_.size() > kMostHistory) return fail(Errc::kParse, "it has reported too many resources");
-  // What has failed and is missing in the CIB was cleaned up while the node could not be told.
+// What has failed and is missing in the CIB was cleaned up while the node could not be told.
+void Connection::drop_cleaned_up(Report& report, std::uint64_t life) {
   const pugi::xml_node present = node_state(parts_.document(), std::string_view(writer_.node));
-  if (present.attribute("remote-life").as_ullong(~state.life()) != state.life()) return history;
+  if (present.attribute("remote-life").as_ullong(~life) != life) return;
+  for (const pugi::xml_node known : present.child("lrm").child("lrm_resources"))
+    report.failed.erase(known.attribute("id").value());
   wire::ToRemote message;
-  for (const std::string& resource : failed) {
-    if (present.child("lrm").child("lrm_resources").find_child_by_attribute("id", resource.c_str())) continue;
-    history.erase(resource);
+  for (const std::string& resource : report.failed) {
+    report.history.erase(resource);
     message.mutable_cleanup()->add_histories(resource);
   }
   if (message.has_cleanup()) send(message);
-  return history;
 }
 
 void Connection::state_recorded(const Result<void>& applied) {
@@ -262,28 +294,35 @@ void Connection::state_recorded(const Result<void>& applied) {
   parts_.ports.timers->cancel(deadline_);
   log_.notice("Connected to the remote node {}", writer_.node);
   watch_power();
-  serve_requests();
+  requests_->begin([this](const std::string& request, RemoteAnswer answer) {
+    parts_.request(address_, request, std::move(answer));
+  });
   std::exchange(opened_, nullptr)({});
 }
 
 Result<void> Connection::on_results(const wire::FromRemote::Updates& results) {
   if (std::exchange(recording_results_, true) ||
-      static_cast<std::size_t>(results.updates_size()) > kMostResults)
+      static_cast<std::size_t>(results.updates_size()) > limits::kUpdates)
     return fail(Errc::kParse, "it sent too many results at once");
   std::vector<HistoryUpdate> updates;
   for (const wire::Update& each : results.updates()) {
     auto update = from_wire(each, writer_.node);
     if (!update) return fail(update.error());
     const auto ordered = last_ordered_.find(update->op.resource);
-    if (ordered == last_ordered_.end()) continue;  // Such as a monitor of the last connection's time.
-    entries_.insert(operation_key(update->op.resource, update->op.task, update->op.interval_ms));
-    if (entries_.size() > 10 * kMostHistory) return fail(Errc::kParse, "it has reported too many operations");
+    const bool was_ordered = ordered != last_ordered_.end();
+    // Such as a monitor of the last connection's time.
+    if (!was_ordered && !reported_.contains(update->op.resource)) continue;
+    operations_.insert(operation_key(update->op.resource, update->op.task, update->op.interval_ms));
     // The CIB has a later action as pending, of which the node did not know yet.
-    if (ordered->second > results.seen())
+    if (was_ordered && ordered->second > results.seen())
       std::erase_if(update->entries,
                     [](const Entry& entry) { return entry.front().second.ends_with("_last_0"); });
     updates.push_back(std::move(*update));
   }
+  // Most may be those of deleted resources. The node's history shows what is left.
+  if (operations_.size() > 2 * limits::kHistoryEntries)
+    return fail(Errc::kParse, "it has reported too many operations");
+  if (operations_.size() > limits::kHistoryEntries) report_again();
   parts_.submit(remote_results(parts_.document(), writer_,
                                marked_for_recovery(updates, writer_.node, parts_.document(),
                                                    LocalTime(parts_.ports.clock->wall()))),
@@ -313,23 +352,6 @@ void Connection::on_leaving() {
   parts_.submit(std::move(*op), [this, alive = of_link_.watch()](const Result<cib::Applied>& applied) {
     if (alive && !applied) report_again();
   });
-}
-
-void Connection::serve_requests() {
-  while (up() && !requests_.empty() && served_ < kRequestsPerSecond) {
-    ++served_;
-    const wire::ApiMessage request = std::move(requests_.front());
-    requests_.pop_front();
-    parts_.request(address_, request.message(),
-                   [this, alive = of_link_.watch(), id = request.id()](std::string response) {
-                     if (!alive) return;
-                     --unanswered_;
-                     wire::ToRemote message;
-                     message.mutable_answer()->set_id(id);
-                     message.mutable_answer()->set_message(std::move(response));
-                     send(message);
-                   });
-  }
 }
 
 // --- To the node ---
@@ -443,8 +465,9 @@ Result<void> Connection::check_invariants() const {
   if (opening && ordered_ != 0) return broken("has taken orders before the node's state was recorded");
   if (passed_on_ + beginning_ > ordered_) return broken("has passed on orders that overtook earlier ones");
   if (state_wanted_ && beginning_ == 0) return broken("needs the node's state, and will not ask for it");
-  if (!ended && (requests_.size() > unanswered_ || unanswered_ > kMostRequests))
-    return broken("has miscounted the node's requests");
+  if (requests_.has_value() != (phase_ == Phase::kRecording || up()))
+    return broken("takes requests in the wrong phase");
+  if (requests_ && !requests_->is_sound()) return broken("has miscounted the node's requests");
   return {};
 }
 

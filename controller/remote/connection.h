@@ -1,10 +1,9 @@
 // Connection: a member's side of one remote node, from the start of its connection resource until the stop.
 //
 // Nothing is passed on before the CIB has it as pending, so that the next DC knows of it. What the node sends
-// is checked, and recorded only as its own; a node that breaks a limit loses its connection.
+// is checked, and recorded only as its own; a node that breaks the protocol loses its connection.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <set>
 
@@ -16,15 +15,12 @@
 #include "controller/remote.pb.h"
 #include "controller/remote/link.h"
 #include "controller/remote/power_watch.h"
+#include "controller/remote/request_queue.h"
 
 namespace systole::controller {
 
 class Connection {
  public:
-  static constexpr std::size_t kMostRequests = 16;  // Of the local API, unanswered.
-  static constexpr unsigned kRequestsPerSecond = 200, kMessagesPerSecond = 5000;
-  static constexpr std::size_t kMostHistory = 5000;  // Entries.
-
   struct Parts {
     Ports ports;
     Logger log;
@@ -72,21 +68,30 @@ class Connection {
 
  private:
   enum class Phase : std::uint8_t { kDialing, kGreeted, kRecording, kUp, kLost, kReleased };
+  // The node's history, as far as it has arrived.
+  struct Report {
+    LocalHistory history;
+    std::set<std::string> resources, failed;
+    std::size_t entries = 0, bytes = 0;
+  };
 
   void dial();
   void tick();
+  void heard();
+  void note_delivery();
+  void drop_link();
   void watch_power();
   void broke(const std::string& why);
   void end(Phase phase, const std::string& why);
   void send(const wire::ToRemote& message);
   Result<void> receive(const std::string& bytes);
+  Result<void> on_history(const wire::FromRemote::Updates& part);
   Result<void> on_state(const wire::FromRemote::State& state);
-  Result<LocalHistory> history_of(const wire::FromRemote::State& state);
+  void drop_cleaned_up(Report& report, std::uint64_t life);
   void submit_all(std::vector<cib::Op> ops, std::function<void(const Result<void>&)> done) const;
   void state_recorded(const Result<void>& applied);
   Result<void> on_results(const wire::FromRemote::Updates& results);
   void on_leaving();
-  void serve_requests();
   void begun(const wire::ToRemote::Orders& orders, bool recorded);
   void answer(const std::string& key, int rc, lrmd::OpStatus status);
 
@@ -102,21 +107,24 @@ class Connection {
   std::optional<PowerWatch> power_;  // While it is up.
   Timers::Id deadline_ = 0, retry_ = 0, tick_ = 0;
   Duration patience_ = Seconds(20), retry_after_ = Milliseconds(100);
-  unsigned silent_ticks_ = 0, messages_ = 0, served_ = 0;  // The latter two since the last tick.
-  Duration extra_patience_{};  // For the present silence, because this member was cut off in it.
+  unsigned silent_ticks_ = 0;
+  std::size_t messages_ = 0, bytes_ = 0;  // Received since the last tick.
+  Link::Delivery delivery_;               // At the last tick.
+  Duration extra_patience_{};             // For the present silence, because this member was cut off in it.
 
   std::uint64_t views_ = 0;
   std::uint64_t ordered_ = 0, passed_on_ = 0;  // Numbers of Orders.
   std::size_t beginning_ = 0;                  // Orders that are not yet recorded as pending.
-  std::map<std::string, std::uint64_t>
-      last_ordered_;               // By resource, of what does not recur; 0: it only reported.
-  std::set<std::string> entries_;  // The keys of all operations of which it has sent results.
+  // By resource, of what does not recur; 0: nothing else was ordered.
+  std::map<std::string, std::uint64_t> last_ordered_;
+  std::set<std::string> reported_;    // The resources in its last history.
+  std::set<std::string> operations_;  // The keys of those of which it has sent results since then.
+  Report report_;
   unsigned leaving_ticks_ = 0;
   std::set<std::string> awaited_;  // Transition keys for which the DC waits.
   bool state_wanted_ = false, state_asked_ = false, recording_results_ = false, leaving_ = false;
 
-  std::deque<wire::ApiMessage> requests_;
-  std::size_t unanswered_ = 0;
+  std::optional<RequestQueue> requests_;  // From the node's first state on, while there is a link.
 };
 
 }  // namespace systole::controller

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "controller/remote/limits.h"
 #include "controller/remote/updates.h"
 #include "controller/testing/remote_pair.h"
 
@@ -154,13 +155,13 @@ TEST_F(RemoteConnection, SilenceEndsItEarlyOnlyIfADeviceThatReadOnNowReadsOff) {
 TEST_F(RemoteConnection, RequestsWaitForTheNextConnectionAndForTheirTurn) {
   first_.reset();
   unsigned answered = 0;
-  for (int i = 0; i < 300; ++i)
+  for (int i = 0; i < 1300; ++i)
     node->request("x", Seconds(30), [&](const auto& answer) { answered += answer == "to x" ? 1U : 0U; });
   first_ = connect(11);
   loop.run_for(Milliseconds(900));
-  EXPECT_EQ(answered, Connection::kRequestsPerSecond);
+  EXPECT_EQ(answered, limits::kRequestsPerSecond);
   loop.run_for(Seconds(1));
-  EXPECT_EQ(answered, 300U);
+  EXPECT_EQ(answered, 1300U);
 }
 
 TEST_F(RemoteConnection, AResultThatWasNotAskedForIsIgnored) {
@@ -231,10 +232,12 @@ TEST_F(RemoteConnection, ANodeThatShutsDownIsReleasedOnceItRunsNothing) {
   EXPECT_STREQ(state().attribute("left").value(), "true");
 }
 
-TEST_F(RemoteConnection, AFloodEndsIt) {
-  for (unsigned i = 0; i <= Connection::kMessagesPerSecond; ++i) inject(true, "");
-  loop.run_for(Milliseconds(1));
-  EXPECT_THAT(losses, ElementsAre(HasSubstr("messages in a second")));
+TEST_F(RemoteConnection, AFloodIsNotReadUntilTheNextSecond) {
+  for (unsigned i = 0; i <= limits::kMessagesPerSecond; ++i) inject(true, "");
+  EXPECT_FALSE(member_reads());
+  loop.run_for(Seconds(1));
+  EXPECT_TRUE(member_reads());
+  EXPECT_THAT(losses, IsEmpty());
 }
 
 TEST_F(RemoteConnection, AFencingCountsOnlyForTheConnectionThatItWasOrderedFor) {

@@ -7,6 +7,8 @@
 #include <memory>
 #include <string>
 
+#include "base/result.h"
+
 namespace google::protobuf {
 class MessageLite;
 }
@@ -15,7 +17,6 @@ namespace systole::controller {
 
 constexpr std::uint32_t kRemoteVersion = 1;  // Of remote.proto.
 constexpr std::uint16_t kRemotePort = 3121;
-constexpr std::size_t kMostFromRemote = 4U << 20, kMostToRemote = 64U << 20;  // Bytes of one message.
 
 class Link {
  public:
@@ -24,10 +25,23 @@ class Link {
     std::function<void()> opened;
     std::function<void(const std::string& message)> received;
     std::function<void(const std::string& why)> closed;  // Once, and last; also instead of `opened`.
+    std::function<void()> arriving = {};                 // A part of a message has arrived.
+    std::function<void()> sent = {};                     // A message is no longer queued.
+  };
+  struct Delivery {
+    // About how many bytes the other host has acknowledged. It reaches a new maximum only if it has done so.
+    std::int64_t acknowledged = 0;
+    std::size_t outstanding = 0;  // The bytes that it has yet to acknowledge, with those that are queued.
   };
   virtual ~Link() = default;  // Closes; no event after it.
   virtual void send(const google::protobuf::MessageLite& message) = 0;
   virtual void finish() = 0;  // What was sent is still delivered after the destruction. No event after it.
+
+  // These are for links that take time to carry a message.
+  virtual std::size_t queued() const { return 0; }  // Bytes that wait for room in the network.
+  virtual Delivery delivery() const { return {}; }
+  virtual bool has_heard() const { return true; }  // Whether any byte has come, also before `opened`.
+  virtual void set_reading(bool /*reading*/) {}    // While false, what the other side sends waits.
 };
 
 struct RemoteAddress {

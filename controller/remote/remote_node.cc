@@ -1,11 +1,13 @@
 #include "controller/remote/remote_node.h"
 
 #include "base/ocf.h"
-#include "controller/remote/connection.h"
+#include "controller/remote/limits.h"
 #include "controller/remote/updates.h"
 #include "lrmd/invocation.h"
 
 namespace systole::controller {
+
+static_assert(Runner::kTogether <= limits::kUpdates);
 
 RemoteNode::RemoteNode(Parts parts) : parts_(std::move(parts)), life_(parts_.ports.random->next()) {}
 
@@ -20,19 +22,48 @@ RemoteNode::~RemoteNode() {
 void RemoteNode::accept(const std::string& peer,
                         const std::function<std::unique_ptr<Link>(Link::Events)>& make) {
   if (callers_.size() - callers_.count(member_) >= kMostCallers)
-    drop(std::ranges::find_if(callers_, [&](const auto& each) { return each.first != member_; })->first,
-         "too many others are connecting");
+    drop(caller_to_drop(), "too many others are connecting");
   const LinkId id = ++last_link_;
   callers_[id] = {
       peer,
-      make({[] {}, [this, id](const std::string& bytes) { receive(id, bytes); },
-            [this, id](const std::string& why) { drop(id, why); }}),
+      make({[this, id] { callers_.at(id).has_key = true; },
+            [this, id](const std::string& bytes) { receive(id, bytes); },
+            [this, id](const std::string& why) { drop(id, why); }, [this, id] { on_arriving(id); }}),
       parts_.ports.timers->after(kHelloWithin, [this, id] { drop(id, "it did not say hello in time"); })};
+}
+
+// The oldest caller of the address that has the most. One that has sent nothing weighs more, also against a
+// member that has a few attempts open, and one that has shown the key weighs nothing.
+RemoteNode::LinkId RemoteNode::caller_to_drop() const {
+  constexpr std::size_t kSilentWeight = 4;
+  std::map<std::string_view, std::size_t> of_address;
+  for (const auto& [id, caller] : callers_) ++of_address[caller.peer];
+  LinkId heaviest = 0;
+  std::size_t most = 0;
+  for (const auto& [id, caller] : callers_) {
+    const std::size_t weight =
+        caller.has_key ? 0 : of_address[caller.peer] * (caller.link->has_heard() ? 1 : kSilentWeight);
+    if (id == member_ || (heaviest != 0 && weight <= most)) continue;
+    heaviest = id;
+    most = weight;
+  }
+  return heaviest;
+}
+
+void RemoteNode::log_stranger(const std::string& peer, const std::string& why) {
+  if (++strangers_ <= kStrangersPerMinute) parts_.log.info("Closed a connection from {}: {}", peer, why);
+  if (minute_.pending()) return;
+  minute_.start(Seconds(60), [this] {
+    if (const unsigned all = std::exchange(strangers_, 0); all > kStrangersPerMinute)
+      parts_.log.warning("Closed {} more connections of callers without the key in the last minute",
+                         all - kStrangersPerMinute);
+  });
 }
 
 void RemoteNode::drop(LinkId link, const std::string& why) {
   const auto caller = callers_.extract(link);
   parts_.ports.timers->cancel(caller.mapped().deadline);
+  if (!caller.mapped().has_key) return log_stranger(caller.mapped().peer, why);
   if (link != member_) return parts_.log.info("Closed a connection from {}: {}", caller.mapped().peer, why);
   parts_.log.notice("The connection to the cluster through {} has ended: {}", caller.mapped().peer, why);
   disconnect();
@@ -40,20 +71,31 @@ void RemoteNode::drop(LinkId link, const std::string& why) {
 
 void RemoteNode::disconnect() {
   member_ = 0;
-  seen_ = unanswered_ = 0;
+  seen_ = large_ = unanswered_ = 0;
   recorded_ = nullptr;
   runner_->start_over();
-  for (auto& [id, request] : requests_) request.sent = false;
+  for (auto& [id, request] : requests_) {
+    request.sent = false;
+    request.answer.clear();
+  }
   go_on_leaving();
 }
 
 void RemoteNode::receive(LinkId from, const std::string& bytes) {
+  callers_.at(from).has_key = true;
   wire::ToRemote message;
   if (!message.ParseFromString(bytes) || message.has_hello() == (from == member_))
     return drop(from, "it sent a malformed message");
   if (from != member_) return greet(from, message.hello());
   heard_ = parts_.ports.clock->now();
   obey(message);
+}
+
+// The member's pings may wait behind this message for longer than the member waits for a pong.
+void RemoteNode::on_arriving(LinkId from) {
+  if (from != member_) return;
+  heard_ = parts_.ports.clock->now();
+  if (heard_ - ponged_ >= Seconds(1)) send_pong();
 }
 
 std::string RemoteNode::objection(const wire::ToRemote::Hello& hello) const {
@@ -93,6 +135,7 @@ void RemoteNode::greet(LinkId from, const wire::ToRemote::Hello& hello) {
   }
   member_ = from;
   token_ = hello.token();
+  member_takes_parts_ = hello.takes_parts();
   heard_ = parts_.ports.clock->now();
   parts_.ports.timers->cancel(callers_.at(from).deadline);
   parts_.log.notice("Connected to the cluster through {}, as the node {}", callers_.at(from).peer, name_);
@@ -156,17 +199,14 @@ void RemoteNode::obey(const wire::ToRemote& message) {
     case wire::ToRemote::kRecorded:
       if (const auto done = std::exchange(recorded_, nullptr)) done({});
       return;
-    case wire::ToRemote::kPing: {
-      wire::FromRemote pong;
-      pong.mutable_pong();
-      return send(pong);
-    }
+    case wire::ToRemote::kPing:
+      return send_pong();
     case wire::ToRemote::kAskState:
       return send_state();
+    case wire::ToRemote::kAnswerPart:
+      return on_answer(message.answer_part(), false);
     case wire::ToRemote::kAnswer:
-      if (unanswered_ > 0) --unanswered_;
-      end_request(message.answer().id(), message.answer().message());
-      return send_requests();
+      return on_answer(message.answer(), true);
     case wire::ToRemote::kGoodbye:
       drop(member_, "the cluster has stopped it");
       if (leaving_) parts_.stopped();
@@ -191,32 +231,52 @@ void RemoteNode::perform(const wire::ToRemote::Orders& orders) {
   }
 }
 
+void RemoteNode::send_pong() {
+  ponged_ = parts_.ports.clock->now();
+  wire::FromRemote message;
+  message.mutable_pong();
+  send(message);
+}
+
 void RemoteNode::send_state() {
   wire::FromRemote message;
   wire::FromRemote::State& state = *message.mutable_state();
   state.set_version(kRemoteVersion);
   state.set_life(life_);
-  state.mutable_history()->set_seen(seen_);
-  for (const HistoryUpdate& update : runner_->history().all())
-    *state.mutable_history()->add_updates() = to_wire(update);
+  state.set_takes_parts(true);
+  wire::FromRemote::Updates& history = *state.mutable_history();
+  for (const HistoryUpdate& update : runner_->history().all()) {
+    if (member_takes_parts_ && static_cast<std::size_t>(history.updates_size()) == limits::kUpdates) {
+      wire::FromRemote part;
+      part.mutable_history_part()->Swap(&history);
+      send(part);
+    }
+    *history.add_updates() = to_wire(update);
+  }
+  history.set_seen(seen_);
   send(message);
 }
 
 // --- Programs on this node ---
 
 void RemoteNode::request(std::string message, Duration timeout,
-                         std::function<void(std::optional<std::string>)> done) {
+                         std::function<void(std::optional<std::string>)> done, Size answer) {
   const std::uint64_t id = ++last_request_;
+  const bool large = answer == Size::kAny || message.size() > limits::kPart;
   requests_[id] = {std::move(message), std::move(done),
-                   parts_.ports.timers->after(timeout, [this, id] { end_request(id, std::nullopt); })};
+                   parts_.ports.timers->after(timeout, [this, id] { end_request(id, false); }), large};
   send_requests();
 }
 
+// A member of release 0.2.0 queues all answers at once, and ends the connection if they are too large
+// together.
 void RemoteNode::send_requests() {
   for (auto& [id, request] : requests_) {
-    if (member_ == 0 || unanswered_ == Connection::kMostRequests) return;
-    if (std::exchange(request.sent, true)) continue;
+    if (member_ == 0 || unanswered_ == limits::kOpenRequests) return;
+    if (request.sent || (request.large && large_ != 0)) continue;
+    request.sent = true;
     ++unanswered_;
+    if (request.large) large_ = id;
     wire::FromRemote message;
     message.mutable_request()->set_id(id);
     message.mutable_request()->set_message(request.message);
@@ -224,11 +284,21 @@ void RemoteNode::send_requests() {
   }
 }
 
-void RemoteNode::end_request(std::uint64_t id, std::optional<std::string> response) {
+void RemoteNode::on_answer(const wire::ApiMessage& part, bool is_last) {
+  if (const auto found = requests_.find(part.id()); found != requests_.end())
+    found->second.answer += part.message();
+  if (!is_last) return;
+  if (unanswered_ > 0) --unanswered_;
+  if (large_ == part.id()) large_ = 0;
+  end_request(part.id(), true);
+  send_requests();
+}
+
+void RemoteNode::end_request(std::uint64_t id, bool answered) {
   const auto request = requests_.extract(id);
   if (!request) return;
   parts_.ports.timers->cancel(request.mapped().deadline);
-  request.mapped().done(std::move(response));
+  request.mapped().done(answered ? std::optional(std::move(request.mapped().answer)) : std::nullopt);
 }
 
 // --- Leaving ---

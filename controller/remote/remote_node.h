@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "base/paths.h"
+#include "base/timer.h"
 #include "controller/local/runner.h"
 #include "controller/remote.pb.h"
 #include "controller/remote/link.h"
@@ -15,7 +16,9 @@ namespace systole::controller {
 
 class RemoteNode {
  public:
-  static constexpr std::size_t kMostCallers = 8;  // Links that have not said hello; the oldest makes room.
+  static constexpr std::size_t kMostCallers = 128;  // Links that have not said hello.
+  // Lines of the log about callers without the key. One more counts the rest.
+  static constexpr unsigned kStrangersPerMinute = 10;
   static constexpr Seconds kHelloWithin{10};
   // Of the present connection, after which a new one replaces it although its token is lower.
   static constexpr Seconds kStaleAfter{5};
@@ -29,6 +32,8 @@ class RemoteNode {
     std::function<void()> stopped;                   // The program may exit.
     bool ends_all = false;  // It is a container's first process, so all services end with it.
   };
+  enum class Size : std::uint8_t { kSmall, kAny };  // Of an answer.
+
   explicit RemoteNode(Parts parts);
   ~RemoteNode();
   RemoteNode(const RemoteNode&) = delete;
@@ -37,8 +42,11 @@ class RemoteNode {
   // Somebody has connected, from `peer`. `make` makes the link with these events.
   void accept(const std::string& peer, const std::function<std::unique_ptr<Link>(Link::Events)>& make);
   // Passes a serialized ipc.Request on to the cluster, as soon as there is a connection. Nothing: no answer
-  // in time.
-  void request(std::string message, Duration timeout, std::function<void(std::optional<std::string>)> done);
+  // in time. Of the requests that are large or may have a large answer, one is passed on at a time, and the
+  // others pass them.
+  void request(std::string message, Duration timeout, std::function<void(std::optional<std::string>)> done,
+               Size answer = Size::kSmall);
+  bool connected() const { return member_ != 0; }
   // Asks the cluster to stop everything here and to disconnect. Then Parts::stopped is called.
   void shutdown();
 
@@ -48,15 +56,21 @@ class RemoteNode {
     std::string peer;
     std::unique_ptr<Link> link;
     Timers::Id deadline = 0;
+    bool has_key = false;
   };
   struct Request {
     std::string message;
     std::function<void(std::optional<std::string>)> done;
     Timers::Id deadline = 0;
-    bool sent = false;  // On the present connection.
+    bool large = false;
+    bool sent = false;     // On the present connection; so is the next.
+    std::string answer{};  // As far as it has arrived.
   };
 
+  LinkId caller_to_drop() const;
+  void log_stranger(const std::string& peer, const std::string& why);
   void receive(LinkId from, const std::string& bytes);
+  void on_arriving(LinkId from);
   void drop(LinkId link, const std::string& why);
   void greet(LinkId from, const wire::ToRemote::Hello& hello);
   std::string objection(const wire::ToRemote::Hello& hello) const;
@@ -65,9 +79,11 @@ class RemoteNode {
   void obey(const wire::ToRemote& message);
   void perform(const wire::ToRemote::Orders& orders);
   void send(const wire::FromRemote& message);
+  void send_pong();
   void send_state();
   void send_requests();
-  void end_request(std::uint64_t id, std::optional<std::string> response);
+  void on_answer(const wire::ApiMessage& part, bool is_last);
+  void end_request(std::uint64_t id, bool answered);
   void go_on_leaving();
 
   Parts parts_;
@@ -80,12 +96,16 @@ class RemoteNode {
   std::map<LinkId, Caller> callers_;
   LinkId last_link_ = 0, member_ = 0;  // `member_`: one of `callers_`, or 0.
   std::uint64_t token_ = 0, seen_ = 0;
-  Time heard_{};
+  bool member_takes_parts_ = false;
+  Time heard_{}, ponged_{};
+  unsigned strangers_ = 0;  // Dropped since `minute_` was started.
+  Timer minute_{*parts_.ports.timers};
   std::function<void(const Result<void>&)> recorded_;
 
   std::map<std::uint64_t, Request> requests_;
   std::uint64_t last_request_ = 0;
   std::size_t unanswered_ = 0;  // On the present connection, also those whose time is over.
+  std::uint64_t large_ = 0;     // The large one among those, or 0.
   bool leaving_ = false;
   Timers::Id leave_ = 0;
 };

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "controller/remote/limits.h"
 #include "lrmd/invocation.h"
 
 namespace systole::controller {
 namespace {
 
+constexpr std::size_t kLongText = 4096;  // Bytes.
+
 // Names end up in XPath expressions, so they have no quotes.
-bool is_plain_word(std::string_view text, std::size_t most = 256) {
+bool is_plain_word(std::string_view text, std::size_t most = limits::kUpdate) {
   return text.size() <= most &&
          std::ranges::none_of(text,
                               [](char c) {
@@ -32,7 +35,8 @@ wire::Update to_wire(const HistoryUpdate& update) {
   w.set_transition_key(op.transition_key);
   w.set_digest(op.digest);
   w.set_started_digest(op.started_digest);
-  if (op.restart) {
+  // Without that record a change of any parameter restarts the resource, which is safe.
+  if (op.restart && is_plain_word(op.restart->parameters, kLongText)) {
     w.set_restart_parameters(op.restart->parameters);
     w.set_restart_digest(op.restart->digest);
   }
@@ -54,15 +58,15 @@ wire::Update to_wire(const HistoryUpdate& update) {
 }
 
 Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) {
-  constexpr std::size_t kLongText = 4096;
-  constexpr std::int64_t kLatest = std::int64_t{1} << 33;
+  // A wrong clock is no reason to refuse a result.
+  const auto in_range = [](std::int64_t time) {
+    return std::clamp<std::int64_t>(time, 0, std::int64_t{1} << 33);
+  };
   const auto words = {&w.resource(),       &w.agent_class(),    &w.provider(),      &w.type(),
                       &w.task(),           &w.transition_key(), &w.digest(),        &w.started_digest(),
                       &w.restart_digest(), &w.migrate_source(), &w.migrate_target()};
-  const auto numbers = {w.changed(), w.exec_ms(), w.queue_ms(), w.shutdown_lock()};
-  if (w.resource().empty() || w.task().empty() || !is_plain_word(w.restart_parameters(), kLongText) ||
+  if (w.resource().empty() || w.task().empty() || w.ByteSizeLong() > limits::kUpdate ||
       !std::ranges::all_of(words, [](const std::string* word) { return is_plain_word(*word); }) ||
-      std::ranges::any_of(numbers, [](std::int64_t number) { return number < 0 || number > kLatest; }) ||
       w.status() < static_cast<int>(lrmd::OpStatus::kPending) ||
       w.status() > static_cast<int>(lrmd::OpStatus::kInvalid))
     return fail(Errc::kParse, "it sent a malformed result");
@@ -80,12 +84,13 @@ Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) 
               .rc = w.rc(),
               .status = w.status(),
               .exit_reason = lrmd::printable(w.exit_reason(), kLongText),
-              .changed = w.changed(),
-              .exec_ms = w.exec_ms(),
-              .queue_ms = w.queue_ms(),
-              .shutdown_lock = w.shutdown_lock(),
+              .changed = in_range(w.changed()),
+              .exec_ms = in_range(w.exec_ms()),
+              .queue_ms = in_range(w.queue_ms()),
+              .shutdown_lock = in_range(w.shutdown_lock()),
               .degraded = w.degraded()};
-  if (!w.restart_digest().empty()) op.restart = RestartRecord{w.restart_parameters(), w.restart_digest()};
+  if (!w.restart_digest().empty() && is_plain_word(w.restart_parameters(), kLongText))
+    op.restart = RestartRecord{w.restart_parameters(), w.restart_digest()};
   HistoryUpdate update{op, history_entries(op)};
   std::erase_if(update.entries, [&](const Entry& entry) {
     return std::ranges::count(w.entries(), entry.front().second) == 0;

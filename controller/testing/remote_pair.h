@@ -1,6 +1,8 @@
 // For tests and a fuzz target: one RemoteNode, and Connections to it over links in memory, with one CIB.
 #pragma once
 
+#include <deque>
+
 #include "controller/actions.h"
 #include "controller/records/properties.h"
 #include "controller/remote/connection.h"
@@ -15,7 +17,10 @@ class RemotePair : public Dialer, public Processes {
   struct End {
     Link::Events events;
     std::weak_ptr<End> other;
-    bool open = true;
+    bool open = true, reading = true;
+    std::deque<std::string> queue{};      // On a slow link: what it has sent, and has not arrived.
+    std::size_t queued = 0, carried = 0;  // Bytes: all of that, and those of its first that have arrived.
+    std::int64_t acknowledged = 0;
   };
 
   RemotePair() {
@@ -40,7 +45,7 @@ class RemotePair : public Dialer, public Processes {
   }
 
   void restart() {
-    node.emplace(RemoteNode::Parts{member.ports, {}, {}, {}, [this] { stopped = true; }});
+    node.emplace(RemoteNode::Parts{member.ports, node_log, {}, {}, [this] { stopped = true; }});
   }
 
   std::unique_ptr<Connection> connect(std::uint64_t token, const std::string& name = "r1") {
@@ -78,6 +83,8 @@ class RemotePair : public Dialer, public Processes {
       Link::Events(end->events).received(bytes);
   }
 
+  bool member_reads() const { return member_end_.lock()->reading; }
+
   std::unique_ptr<Link> dial(const RemoteAddress&, Link::Events events) override {
     const auto near = std::make_shared<End>(End{std::move(events)});
     member_end_ = near;
@@ -103,6 +110,12 @@ class RemotePair : public Dialer, public Processes {
   Duration commit_takes = Milliseconds(2), agent_takes = Milliseconds(10);
   int agent_exit = 0;
   bool cut = false, stopped = false;  // `cut`: nothing arrives.
+  std::size_t bytes_per_second = 0;   // In each direction. 0: any message takes 1 ms.
+  std::size_t most_queued = 0;        // Bytes that have ever waited at one end.
+  bool old_member = false,
+       old_node = false;    // It acts as in release 0.2.0, where the other side can see that.
+  bool node_hangs = false;  // Its host still takes what is sent.
+  Logger node_log;
   unsigned requests = 0;
   std::vector<std::string> ran, losses;
   std::vector<wire::ActionResult> answers;
@@ -117,15 +130,65 @@ class RemotePair : public Dialer, public Processes {
     MemoryLink(const MemoryLink&) = delete;
     MemoryLink& operator=(const MemoryLink&) = delete;
     void send(const google::protobuf::MessageLite& message) override {
-      pair_.deliver(end_->other,
-                    [bytes = message.SerializeAsString()](const Events& to) { to.received(bytes); });
+      std::string bytes = pair_.as_sent(message, end_ == pair_.remote_end_.lock());
+      if (pair_.bytes_per_second == 0)
+        return pair_.deliver(end_->other, [bytes](const Events& to) { to.received(bytes); });
+      end_->queued += bytes.size();
+      pair_.most_queued = std::max(pair_.most_queued, end_->queued);
+      end_->queue.push_back(std::move(bytes));
+      if (end_->queue.size() == 1) pair_.carry(end_);
     }
+    std::size_t queued() const override { return end_->queued; }
+    Delivery delivery() const override {
+      if (pair_.old_member) return {};
+      return {end_->acknowledged, end_->queued};
+    }
+    void set_reading(bool reading) override { end_->reading = reading; }
     void finish() override { end_->open = false; }
 
    private:
     RemotePair& pair_;
     std::shared_ptr<End> end_;
   };
+
+  std::string as_sent(const google::protobuf::MessageLite& message, bool by_node) const {
+    std::string bytes = message.SerializeAsString();
+    if (wire::FromRemote copy; by_node && old_node && copy.ParseFromString(bytes) && copy.has_state()) {
+      copy.mutable_state()->clear_takes_parts();
+      return copy.SerializeAsString();
+    }
+    if (wire::ToRemote copy;
+        (old_member || old_node) && !by_node && copy.ParseFromString(bytes) && copy.has_hello()) {
+      copy.mutable_hello()->clear_takes_parts();
+      return copy.SerializeAsString();
+    }
+    return bytes;
+  }
+
+  // Moves the next bytes of a slow link.
+  void carry(const std::shared_ptr<End>& from) {
+    const std::size_t step = std::min<std::size_t>(from->queue.front().size() - from->carried, 16384);
+    loop.after(Duration(Seconds(1)) * step / bytes_per_second, [this, weak = std::weak_ptr(from), step] {
+      const auto end = weak.lock();
+      if (!end || cut) return;
+      const bool to_node = end != remote_end_.lock(), is_old = to_node ? old_node : old_member;
+      const auto to = to_node && node_hangs ? std::weak_ptr<End>() : end->other;
+      end->queued -= step;
+      end->carried += step;
+      end->acknowledged += static_cast<std::int64_t>(step);
+      if (end->carried < end->queue.front().size()) {
+        if (!is_old) deliver(to, [](const Link::Events& events) { events.arriving(); });
+        return carry(end);
+      }
+      deliver(to, [bytes = std::move(end->queue.front())](const Link::Events& events) {
+        events.received(bytes);
+      });
+      end->queue.pop_front();
+      end->carried = 0;
+      if (!end->queue.empty()) carry(end);
+      if (end->events.sent) end->events.sent();
+    });
+  }
 
   void deliver(const std::weak_ptr<End>& to, const std::function<void(const Link::Events&)>& event) {
     if (cut) return;

@@ -1,6 +1,7 @@
 // systole-remote: the daemon of a remote or guest node. Wires controller::RemoteNode to the real world.
 #include <utility>
 
+#include <malloc.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,8 +14,11 @@
 #include "base/os/log_writer.h"
 #include "base/text.h"
 #include "base/version.h"
+#include "cib/ops/attribute_queries.h"
+#include "controller/remote/limits.h"
 #include "controller/remote/remote_node.h"
 #include "daemon/agent_environment.h"
+#include "daemon/remote/first_process.h"
 #include "daemon/remote/tls_links.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
@@ -34,6 +38,16 @@ int refuse(const Error& error) {
   return exit_code(error.code);
 }
 
+bool is_first_process() { return ::getpid() == 1; }
+
+controller::RemoteNode::Size size_of_answer(const ipc::Request& request) {
+  using enum controller::RemoteNode::Size;
+  const ipc::CibRequest& body = request.cib();
+  if (!request.has_cib() || body.kind() != ipc::CibRequest::QUERY) return kSmall;
+  const cib::Op query{.section = body.section(), .xpath = body.xpath(), .no_children = body.no_children()};
+  return cib::is_attribute_query(query) ? kSmall : kAny;
+}
+
 class RemoteDaemon {
  public:
   RemoteDaemon(const Paths& paths, Files& files, const Logger& log, lrmd::HelperHandle helper)
@@ -51,7 +65,7 @@ class RemoteDaemon {
                paths,
                [this] { return environment_.current(); },
                [this] { end(0); },
-               ::getpid() == 1}),
+               is_first_process()}),
         api_(runtime_, log.named("ipc"), {std::bind_front(&RemoteDaemon::pass_on, this), [](auto) {}}),
         listener_(runtime_, files, lrmd::remote_key_path(),
                   std::bind_front(&controller::RemoteNode::accept, &node_)),
@@ -94,17 +108,19 @@ class RemoteDaemon {
     if (!peer.unrestricted)
       return answer(
           failure(Errc::kDenied, "Permission denied: on a remote node only root and hacluster may ask"));
-    if (request.ByteSizeLong() > controller::kMostFromRemote / 2)
+    if (request.ByteSizeLong() > controller::limits::kRequest)
       return answer(failure(Errc::kInvalidArgument, "the request is too large for a remote node"));
     node_.request(
         request.SerializeAsString(),
         request.timeout_ms() == 0 ? Seconds(30) : Milliseconds(request.timeout_ms()),
-        [answer, failure](const std::optional<std::string>& bytes) {
+        [this, answer, failure](const std::optional<std::string>& bytes) {
           ipc::Response response;
-          answer(bytes && response.ParseFromString(*bytes)
-                     ? response
-                     : failure(Errc::kUnavailable, "this remote node is not connected to the cluster"));
-        });
+          if (bytes && response.ParseFromString(*bytes)) return answer(std::move(response));
+          answer(failure(Errc::kUnavailable,
+                         node_.connected() ? "the cluster's answer has not reached this remote node in time"
+                                           : "this remote node is not connected to the cluster"));
+        },
+        size_of_answer(request));
   }
 
   Logger log_;
@@ -119,7 +135,7 @@ class RemoteDaemon {
   int exit_ = 0;
 };
 
-int start_remote(const RemoteOptions& options) {
+int start_remote(const RemoteOptions& options, const std::vector<std::string>& warnings) {
   const Paths paths = paths_from_environment();
   const auto files = posix_files();
   const auto key = lrmd::KeyFile::read(*files, lrmd::remote_key_path());
@@ -150,13 +166,21 @@ int start_remote(const RemoteOptions& options) {
   writer->start();
   ::umask(0027);
   std::signal(SIGPIPE, SIG_IGN);
-  return RemoteDaemon(paths, *files, Logger(writer->sink(), "remote"), *helper).run(paths.socket(), options);
+  if (is_first_process()) reap_orphans();
+  // A fixed threshold makes the C library return the memory of each large answer.
+  ::mallopt(M_MMAP_THRESHOLD, 4 * controller::limits::kPart);
+  const Logger log(writer->sink(), "remote");
+  for (const std::string& warning : warnings) log.warning("{}", warning);
+  return RemoteDaemon(paths, *files, log, *helper).run(paths.socket(), options);
 }
 
 }  // namespace
 }  // namespace systole::daemon
 
 int main(int argc, char** argv) {
+  // First, because the variables may stand for options.
+  const auto warnings = systole::daemon::is_first_process() ? systole::daemon::load_container_variables()
+                                                            : std::vector<std::string>();
   systole::CommandLine app{"systole-remote: the daemon of a remote or guest node; runs in the foreground"};
   app.about(
       "It runs resources for a cluster of which this host is not a member. The members connect to it, by "
@@ -175,5 +199,5 @@ int main(int argc, char** argv) {
   if (options.port == 0)
     return systole::daemon::refuse(
         {systole::Errc::kInvalidArgument, "the port must be a number from 1 to 65535"});
-  return systole::daemon::start_remote(options);
+  return systole::daemon::start_remote(options, warnings);
 }

@@ -3,6 +3,7 @@
 
 #include "daemon/remote/tls_links.h"
 
+#include <netinet/tcp.h>
 #include <openssl/ssl.h>
 
 #include <boost/asio/connect.hpp>
@@ -11,6 +12,7 @@
 #include <boost/asio/ssl/context.hpp>
 
 #include "base/lifetime.h"
+#include "controller/remote/limits.h"
 #include "lrmd/remote_keys.h"
 #include "qdevice/channel.h"
 
@@ -18,6 +20,7 @@ namespace systole::daemon {
 namespace {
 
 namespace asio = boost::asio;
+namespace limits = controller::limits;
 using asio::ip::tcp;
 using boost::system::error_code;
 using controller::Link;
@@ -93,14 +96,29 @@ class ChannelLink : public Link {
   void finish() override {
     if (channel_) channel_->finish();
   }
+  std::size_t queued() const override { return channel_ ? channel_->queued() : 0; }
+  Delivery delivery() const override {
+    if (!channel_) return {};
+    const std::size_t held = channel_->unacknowledged();
+    return {static_cast<std::int64_t>(channel_->written()) - static_cast<std::int64_t>(held),
+            held + channel_->queued()};
+  }
+  bool has_heard() const override { return channel_ && channel_->has_heard(); }
+  void set_reading(bool reading) override {
+    if (channel_) channel_->set_reading(reading);
+  }
+
   void open(tcp::socket socket, KeyedContext& tls, Channel::Side side, const Events& events) {
-    const bool member = side == Channel::Side::kClient;
+    // Otherwise the system takes megabytes, and no message can pass what it has taken.
+    const int most_unsent = limits::kPart;
+    (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &most_unsent,
+                       sizeof most_unsent);
     channel_ = std::make_unique<Channel>(
         std::move(socket), tls.get(), side,
         Channel::Handler{[opened = events.opened](const std::string&) { opened(); }, events.received,
-                         events.closed},
-        member ? Channel::Limits{controller::kMostFromRemote, controller::kMostToRemote}
-               : Channel::Limits{controller::kMostToRemote, 4 * controller::kMostFromRemote});
+                         events.closed, events.arriving, events.sent},
+        Channel::Limits{side == Channel::Side::kClient ? limits::kFromNode : limits::kToNode,
+                        limits::kUnread});
   }
 
  private:
@@ -151,7 +169,8 @@ class DialedLink : public ChannelLink {
           [this](const std::string& why) {
             if (opened_) return close(why);
             connect([this, why] { find_cause(why); });
-          }});
+          },
+          events_.arriving, events_.sent});
   }
 
   // Only pacemaker-remoted asks for a key under TLS 1.2. It is given none.

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "controller/remote.pb.h"
+#include "controller/remote/limits.h"
 #include "controller/testing/test_ports.h"
 #include "lrmd/remote_keys.h"
 
@@ -54,8 +55,52 @@ TEST(TlsLinks, AnotherKeyIsRefusedAlsoThatOfAnotherNode) {
 }
 
 TEST(TlsLinks, AnOversizedMessageEndsTheLink) {
-  EXPECT_LT(heard_from(shared_key().own_file("r1"), controller::kMostFromRemote + 1).size(), 200U);
-  EXPECT_GT(heard_from(shared_key().own_file("r1"), controller::kMostFromRemote / 2).size(), 200U);
+  EXPECT_LT(heard_from(shared_key().own_file("r1"), controller::limits::kFromNode + 1).size(), 200U);
+  EXPECT_GT(heard_from(shared_key().own_file("r1"), controller::limits::kFromNode / 2).size(), 200U);
+}
+
+TEST(TlsLinks, WhatIsNotReadWaitsAtTheSenderAndArrivesLater) {
+  constexpr std::size_t kMessages = 12;
+  AsioRuntime runtime;
+  controller::TestFiles files;
+  ASSERT_TRUE(files.write_atomic("/member", as_bytes(kSharedKey), 0600));
+  ASSERT_TRUE(files.write_atomic("/remote", as_bytes(shared_key().own_file("r1")), 0600));
+  std::unique_ptr<controller::Link> node, member;
+  std::size_t sent = 0, received = 0, arriving = 0;
+  const auto closed = [&](const std::string& why) {
+    ADD_FAILURE() << why;
+    runtime.stop();
+  };
+  const auto flood = [&] {
+    EXPECT_TRUE(node->has_heard());
+    controller::wire::FromRemote message;
+    message.set_refusal(std::string(controller::limits::kRequest, 'x'));
+    for (std::size_t i = 0; i < kMessages; ++i) node->send(message);
+  };
+  const auto resume = [&] {
+    EXPECT_EQ(received, 1U);
+    EXPECT_GT(node->delivery().outstanding, 0U);
+    EXPECT_GT(node->delivery().acknowledged, 0);
+    member->set_reading(true);
+  };
+  const auto receive = [&](const std::string&) {
+    if (++received == kMessages) runtime.stop();
+    if (received > 1) return;
+    member->set_reading(false);
+    runtime.timers().after(Milliseconds(100), resume);
+  };
+  TlsListener listener(runtime, files, "/remote", [&](const std::string&, const TlsListener::MakeLink& make) {
+    node = make({flood, [](const std::string&) {}, closed, {}, [&] { ++sent; }});
+  });
+  const auto port = listener.listen("127.0.0.1", 0);
+  ASSERT_TRUE(port);
+  member = TlsDialer(runtime, files, "/member")
+               .dial({"r1", "127.0.0.1", *port}, {[] {}, receive, closed, [&] { ++arriving; }});
+  runtime.timers().after(Seconds(60), [&] { runtime.stop(); });
+  runtime.run();
+  EXPECT_EQ(received, kMessages);
+  EXPECT_GE(sent, kMessages - 1);
+  EXPECT_GT(arriving, kMessages);
 }
 
 TEST(RemoteKeys, AreDerivedAsInEveryRelease) {

@@ -7,7 +7,9 @@ from harness import FENCING, expect, main, wait_for
 from remote_site import PATIENCE, Observer, Site, hosts, promoted
 
 BUNDLE = ('bundle box podman image=localhost/tiny replicas=2 promoted-max=1 network=host network control-port=3122 '
-          'storage storage-mapping source-dir=/run/lab target-dir=/run/lab primitive db meta container-attribute-target=host')
+          'storage storage-mapping source-dir=/run/lab target-dir=/run/lab '
+          'storage-mapping source-dir=/run/lab/init.env target-dir=/etc/pacemaker/pcmk-init.env '
+          'primitive db meta container-attribute-target=host')
 
 
 def bundle(suite):
@@ -21,6 +23,7 @@ def bundle(suite):
 
         with suite.step("its replicas run on a member and on a remote node, and one is promoted"):
             site.start_remote("r1")
+            site.shell("n1", "echo 'GREETING=\"good day\"' >/run/lab/init.env")
             cluster.load("n1", FENCING.format(nodes="n1 n2 r1"), "op_defaults timeout=60s", "primitive r1 ocf:pacemaker:remote",
                          "primitive db ocf:trial:Primary op monitor interval=1s role=Promoted op monitor interval=2s", BUNDLE,
                          "location off box -inf: n1")
@@ -42,6 +45,10 @@ def bundle(suite):
             for command in ("-N n2 -n terminate -U true", "-N n2 -n master-other -U 1", "-N n1 -n rack -U 7"):
                 said = inside("n2", on["n2"], f"attrd_updater {command}")
                 expect(said.returncode != 0 and f"the remote node {on['n2']} may not" in said.stderr, said)
+        with suite.step("its agents get the variables of pcmk-init.env, and orphans do not stay as zombies"):
+            expect("GREETING=good day\0" in (said := inside(host, leader, "cat /proc/$(pidof sleep)/environ")).stdout, said)
+            orphan = int(inside(host, leader, "usleep 100000 >/dev/null 2>&1 & echo $!").stdout)
+            wait_for(lambda: inside(host, leader, f"test ! -e /proc/{orphan}").returncode == 0, PATIENCE, "the orphan's end")
         with suite.step("health, explain and what-if know its nodes"):
             expect("WRONG" not in (said := cluster.crm("n1", "cluster", "health", check=False).stdout), said)
             said = cluster.crm("n1", "explain", "box").stdout
