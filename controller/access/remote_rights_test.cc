@@ -95,6 +95,14 @@ TEST_F(RemoteRights, ItSetsAndDeletesAPropertyInTheAgentsSet) {
   EXPECT_EQ(value_of("db_REPL_INFO"), "");
 }
 
+TEST_F(RemoteRights, AnOlderToolNamesTheNodeByItsId) {
+  EXPECT_FALSE(make(ipc::CibRequest::MODIFY, attribute(R"(id="9")", "nodes-9", kOwn)));
+  EXPECT_FALSE(make(ipc::CibRequest::MODIFY,
+                    attribute(R"(id="1")", "nodes-1", R"(id="x" name="standby" value="on")")));
+  ASSERT_TRUE(make(ipc::CibRequest::MODIFY, attribute(R"(id="1")", "nodes-1", kOwn)));
+  EXPECT_TRUE(document.root().select_node("//node[@uname='n1']//nvpair[@name='db-x']"));
+}
+
 TEST_F(RemoteRights, TheIdOfAPairCannotReplaceAnotherValue) {
   ASSERT_TRUE(make(ipc::CibRequest::MODIFY,
                    property(R"(id="cib-bootstrap-options")", R"(id="on" name="db-y" value="false")")));
