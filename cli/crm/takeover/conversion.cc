@@ -5,7 +5,6 @@
 
 #include "admin/edit/agent_state.h"
 #include "admin/findings/configuration.h"
-#include "admin/findings/remote_calls.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
 #include "admin/session/node_list.h"
@@ -149,8 +148,6 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
   for (const cli::Finding& finding : cli::remote_findings(pacemaker, cli::host_now()))
     (finding.grade == cli::Finding::Grade::kWrong ? conversion.errors : conversion.notes)
         .push_back(finding.sentence());
-  for (const cli::Finding& finding : cli::lacking_rights_findings(pacemaker, local_time(cli::host_now())))
-    conversion.warnings.push_back(finding.sentence());
   warn_of_tickets(conversion);
   return conversion;
 }
