@@ -2,6 +2,7 @@
 import contextlib
 import os
 import pathlib
+import re
 import shutil
 from collections.abc import Iterator, Sequence
 
@@ -32,6 +33,10 @@ class Product:
     def load(self, lab: Lab, lines: Sequence[str]) -> None:
         raise NotImplementedError
 
+    def refusals(self, lab: Lab, member: str) -> list[str]:
+        """What the product says that it has refused, or would refuse, to an agent."""
+        return []
+
     @contextlib.contextmanager
     def lab(self, title: str, members: int, remotes: int, layers: Sequence[str]) -> Iterator[Lab]:
         """Its daemons wait for boot()."""
@@ -58,6 +63,10 @@ class Systole(Product):
 
     def load(self, lab: Lab, lines: Sequence[str]) -> None:
         Cluster(lab).load("n1", *lines)
+
+    def refusals(self, lab: Lab, member: str) -> list[str]:
+        said = lab.exec(member, "crm", "cluster", "health", timeout=120).stdout + "".join(map(lab.log, lab.names))
+        return re.findall(r"^.*(?:refused a call|cannot replicate).*$", said, re.M | re.I)
 
 
 class Peer(Product):

@@ -54,6 +54,7 @@ class Outcome:
     serves: bool = False
     replicates: bool = False  # Every replica that can return has returned, and has the new rows.
     fenced: tuple[str, ...] = ()  # Hosts that were fenced although they had not been lost.
+    refusals: Sequence[str] = ()
     played: bool = True  # False if the set-up or the loss itself failed. That excuses nothing.
     evidence: str = ""
 
@@ -244,6 +245,7 @@ class Trial:
         outcome.outage = max(later - earlier for earlier, later in itertools.pairwise(times))
         outcome.fenced = tuple(event["node"] for event in self.lab.events()[events:]
                                if event["what"] == "off" and event["node"] not in self.killed)
+        outcome.refusals = self.product.refusals(self.lab, self.member())
         outcome.evidence += self.evidence()
         return outcome
 
@@ -316,5 +318,6 @@ def compare(suite: Suite, title: str, service: Service, layout: Layout, *losses:
             expect(not our.lost or their.lost, f"{our.lost} acknowledged rows are lost\n{our.evidence}")
             expect(our.played and our.serves >= their.serves and our.replicates >= their.replicates, our.evidence)
             expect(set(our.fenced) <= set(their.fenced), f"{' '.join(our.fenced)} was fenced\n{our.evidence}")
+            expect(not our.refusals, "\n".join(our.refusals))
     for loss in losses[len(ours):]:
         suite.skip(f"{title}: the loss of {loss.what}", "neither product recovered from the loss before it")
