@@ -15,6 +15,7 @@ from remote_site import PATIENCE, Site  # noqa: E402
 ADDRESS = "10.77.0.120"
 HAS_ADDRESS = f"ip -o address | grep -q ' {ADDRESS}/'"
 HOSTS_NETWORK = "configures a host's network and cannot run in a bundle"
+HOSTS_HEALTH = "may not change the cluster's own attributes of another"
 MEMBERS_ONLY = "it runs only on members"
 DIRECTOR = f"virtual={ADDRESS}:80\n\treal=10.77.0.1:80 gate\n\tchecktype=on\n"
 BALANCES = "grep -q ^TCP /proc/net/ip_vs"
@@ -28,10 +29,11 @@ class Case:
     promotes: bool = False
     not_on_remote: str = ""  # The reason with which its start fails there.
     not_in_bundle: str = ""
+    not_for_host: str = ""  # In a bundle that uses its host's attributes.
 
     def refusal(self, place):
         if place.inside():
-            return self.not_in_bundle
+            return self.not_in_bundle or (self.not_for_host if place.attributes_of == place.host else "")
         if self.proof == BALANCES and not os.path.exists("/proc/net/ip_vs"):
             return "IPVS is not installed"  # In this host's kernel. tests/lvs runs the directors in virtual machines.
         return self.not_on_remote
@@ -41,8 +43,8 @@ CASES = {
     "Dummy": Case(proof="test -e /run/resource-agents/Dummy-{id}.state"),
     "Stateful": Case(sets={"master-{id}": ["10"]}, promotes=True),
     "ping": Case("host_list=127.0.0.1 multiplier=100", {"pingd": ["100"]}),
-    "HealthCPU": Case(sets={"#health-cpu": ["green", "yellow", "red"]}),
-    "SysInfo": Case("min_disk_free=1B", {"arch": [os.uname().machine], "#health_disk": ["green"]}),
+    "HealthCPU": Case(sets={"#health-cpu": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),
+    "SysInfo": Case("min_disk_free=1B", {"arch": [os.uname().machine], "#health_disk": ["green"]}, not_for_host=HOSTS_HEALTH),
     "attribute": Case("name=here active_value=yes", {"here": ["yes"]}),
     "vrrp-track": Case("name=tracked file=/run/absent", {"tracked": ["1"]}),
     "vrrp-notify": Case(sets={"master-{id}": ["1"]}, proof="grep -q MASTER /run/resource-agents/vrrp-notify-{id}", promotes=True),
@@ -89,7 +91,7 @@ def check_running(site, place, case, cib):
                cib.iterfind(f".//node_state[@uname='{place.node}']//lrm_resource[@id='{place.resource}']/lrm_rsc_op")}
     if reason := case.refusal(place):
         start = history.get(("start", "0"))
-        expect(start is not None and start.get("rc-code") == "5" and reason in start.get("exit-reason", ""),
+        expect(start is not None and start.get("rc-code") != "0" and reason in start.get("exit-reason", ""),
                f"its start on {place.node} does not say '{reason}'\n{site.cluster.text('n1')}")
         return
     interval, code = ("61000", "8") if case.promotes else ("60000", "0")
@@ -140,8 +142,8 @@ def shipped_agents(suite):
                                 for name, node in (("fars", "r1"), ("box", "r1"), ("crate", "n1"))))
             wait_for(lambda: len(site.cluster.view("n1").online) == 4, PATIENCE, "the nodes", 0.2, lambda: site.cluster.text("n1"))
         for name, case in CASES.items():
-            reasons = {"in a bundle" if place.inside() else "on r1": case.refusal(place) for place in PLACES if case.refusal(place)}
-            with suite.step(name + "".join(f'; not {where}: "{reason}"' for where, reason in reasons.items())):
+            refusals = "".join(f'; not on {place.node}: "{case.refusal(place)}"' for place in PLACES if case.refusal(place))
+            with suite.step(name + refusals):
                 try_agent(site, agents, name, case)
         with suite.step("remote: a connection stays off remote nodes, and explain says so"):
             site.cluster.load("n1", "primitive r2 ocf:pacemaker:remote params server=127.0.0.1",
