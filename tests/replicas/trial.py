@@ -314,7 +314,8 @@ def compare(suite: Suite, title: str, service: Service, layout: Layout, *losses:
         expect(theirs[0].replicates and theirs[-1].played, theirs[-1].evidence)
     flawless = itertools.repeat(Outcome(serves=True, replicates=True))
     for loss, our, their in zip(losses, ours, itertools.chain(theirs, flawless)):
-        with suite.step(f"{title}: after the loss of {loss.what} it has every acknowledged row, and replicates"):
+        when = "at first" if loss is START else f"after the loss of {loss.what}"
+        with suite.step(f"{title}: {when} it has every acknowledged row, and replicates"):
             expect(not our.lost or their.lost, f"{our.lost} acknowledged rows are lost\n{our.evidence}")
             expect(our.played and our.serves >= their.serves and our.replicates >= their.replicates, our.evidence)
             expect(set(our.fenced) <= set(their.fenced), f"{' '.join(our.fenced)} was fenced\n{our.evidence}")
