@@ -279,6 +279,7 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
     down = confirmed_down(replica_.document(), target, id);
   if (!down) return;
   log_.about(target).notice("{} is confirmed down", target);
+  runner_.cancel_fencing_retry(target);
   for (cib::Op& mark : NotificationLedger::fenced(target, replica_.document()))
     submit(std::move(mark), "the notifications that are owed");
   // No plan has recorded them if an administrator has fenced the node, and its history is about to be erased.

@@ -27,6 +27,23 @@ TEST_F(FencingOptions, AfterTheMaximumOfAttemptsFencingWaitsForTheNextRecheck) {
   EXPECT_EQ(cluster->state("n3", "expected", "n1"), "down");
 }
 
+TEST_F(FencingOptions, AfterAConfirmationTheClusterIsIdleWithoutWaitingForTheNextAttempt) {
+  start();
+  cluster->fence_exit = 1;
+  cluster->crash("n3");
+  const stonith::Fencer& fencer = cluster->node("n1").fencer();
+  for (int step = 0; step < 3000 && fencer.history().size() < 6; ++step) cluster->run_for(Milliseconds(100));
+  ASSERT_EQ(fencer.history().size(), 6U);  // The next attempt is half a minute away.
+  bool idle = false;
+  cluster->node("n2").when_idle([&idle] { idle = true; });
+  cluster->run_for(Seconds(2));
+  EXPECT_FALSE(idle);
+  cluster->node("n2").fencer().confirm("n3", "root");
+  cluster->run_for(Seconds(2));
+  EXPECT_TRUE(idle);
+  EXPECT_EQ(cluster->state("n3", "expected", "n1"), "down");
+}
+
 TEST_F(FencingOptions, ARuleBansADeviceWhenATransientAttributeSaysSo) {
   start();
   cluster->configure(

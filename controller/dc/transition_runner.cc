@@ -323,12 +323,18 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
                              undone, failures, outcome.reason,
                              std::chrono::duration_cast<Seconds>(wait).count());
   confirm(index, false);
-  if (std::exchange(fence_retry_, true)) return;
-  ports_.timers->after(wait, [this, alive = alive_.watch()] {
+  const bool is_due = awaits_fencing_retry();
+  retried_.insert(target);
+  if (is_due) return;
+  retry_ = ports_.timers->after(wait, [this, alive = alive_.watch()] {
     if (!alive) return;
-    fence_retry_ = false;
+    retried_.clear();
     effects_.retry_fencing();
   });
+}
+
+void TransitionRunner::cancel_fencing_retry(const std::string& target) {
+  if (retried_.erase(target) > 0 && retried_.empty()) ports_.timers->cancel(retry_);
 }
 
 // Without this the scheduler would ask for it in each plan. With it goes what the devices were like, so that

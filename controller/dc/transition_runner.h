@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/lifetime.h"
@@ -57,7 +58,8 @@ class TransitionRunner {
 
   bool active() const { return transition_.has_value(); }
   bool finished() const { return transition_ && transition_->finished(); }
-  bool awaits_fencing_retry() const { return fence_retry_; }
+  bool awaits_fencing_retry() const { return !retried_.empty(); }
+  void cancel_fencing_retry(const std::string& target);  // It is down by other means.
   int next_id() const { return transition_id_ + 1; }
   // Whether the transition asked for the fencing that `xml`, a node_state, reports.
   bool fences(const std::string& xml) const;
@@ -120,7 +122,8 @@ class TransitionRunner {
   Time begun_{};
   std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
   std::map<std::string, Wait> waits_;   // For awaited nodes.
-  bool fence_retry_ = false;
+  std::set<std::string> retried_;       // Nodes whose fencing has failed, and that wait for `retry_`.
+  Timers::Id retry_ = 0;
   Lifetime alive_;
 };
 
