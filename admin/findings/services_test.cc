@@ -7,6 +7,7 @@
 #include "admin/edit/put_objects.h"
 #include "admin/edit/read_objects.h"
 #include "admin/findings/health.h"
+#include "admin/findings/weak_spots.h"
 #include "cib/reading/nodes.h"
 #include "pengine/analysis/whatif.h"
 #include "pengine/config/digest.h"
@@ -117,6 +118,26 @@ class Verdicts : public testing::Test {
   cib::Document document_ = cib::Document::empty();
   HealthInput input_;
 };
+
+TEST_F(Verdicts, ASecretOnARemoteNodeIsNotTakenForMissingSoftware) {
+  configure(
+      "primitive r1 ocf:pacemaker:remote\nprimitive app Dummy params passwd=lrm://\nprimitive plain Dummy");
+  pugi::xml_node state = document_.root().child("status").append_child("node_state");
+  for (const auto& [name, value] :
+       {std::pair("id", "r1"), {"uname", "r1"}, {"remote_node", "true"}, {"in_ccm", "true"}})
+    state.append_attribute(name) = value;
+  for (const char* resource : {"app", "plain"}) {
+    result(resource, "monitor", "r1", 5);
+    put(entry("r1", resource + std::string("_last_0")), "exit-reason", "run `cibsecret sync`");
+  }
+  const Findings findings = agent_findings(document_, input_.now);
+  ASSERT_EQ(findings.size(), 2U);
+  EXPECT_EQ(
+      findings[0].sentence(),
+      "app cannot run on r1, because only members get the parameters that cibsecret hides. Remedy: ban it "
+      "there with resource-discovery=never; or unstash its secrets, and then: crm resource refresh app r1");
+  EXPECT_THAT(findings[1].remedy, HasSubstr("install it there"));
+}
 
 TEST_F(Verdicts, AStartExcusesAServiceForItsTimeoutAndThoseBeforeIt) {
   run("primitive fs Dummy op start timeout=100s\nprimitive app Dummy\ngroup g fs app meta "

@@ -5,6 +5,7 @@
 #include "base/shell_quoted.h"
 #include "cib/reading/nodes.h"
 #include "cib/rules/resolver.h"
+#include "lrmd/secrets/secret.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/observed/history.h"
 #include "report/format/output.h"
@@ -66,6 +67,26 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
       {{Fix::Kind::kRefresh, id, node}}};
 }
 
+bool has_stashed_secret(const cib::Document& document, LocalTime now, const std::string& id,
+                        const std::string& node) {
+  return std::ranges::any_of(
+      cib::rules::Resolver(document.root(), now).parameters(find_resource(document, id), node),
+      [](const auto& parameter) { return parameter.second == lrmd::kSecretReference; });
+}
+
+Finding secret_on_remote_finding(const std::string& id, const std::string& node) {
+  return {Finding::Grade::kNote,
+          "resource",
+          printable(fmt::format(
+              "{} cannot run on {}, because only members get the parameters that cibsecret hides", id, node)),
+          printable(
+              fmt::format("ban it there with resource-discovery=never; or unstash its secrets, and then: crm "
+                          "resource refresh {} {}",
+                          id, shell_quoted(node))),
+          Finding::Kind::kUnsupported,
+          id};
+}
+
 }  // namespace
 
 Findings agent_findings(const cib::Document& document, LocalTime now) {
@@ -80,6 +101,13 @@ Findings agent_findings(const cib::Document& document, LocalTime now) {
       for (const pugi::xml_node op : history) {
         auto finding = agent_finding(document, op, node);
         if (!finding) continue;
+        if (finding->kind == Finding::Kind::kMissingAgent && finding->grade == Finding::Grade::kNote &&
+            state.attribute("remote_node").as_bool() &&
+            has_stashed_secret(document, now, finding->object, node)) {
+          finding = secret_on_remote_finding(finding->object, node);
+          if (!is_banned(document, now, finding->object, node)) findings.push_back(std::move(*finding));
+          break;
+        }
         if (finding->kind == Finding::Kind::kMissingAgent)
           finding->cause = printable("its agent is missing on " + node);
         if (finding->kind != Finding::Kind::kMissingAgent || finding->grade == Finding::Grade::kWrong ||
