@@ -119,8 +119,10 @@ Result<void> manage_tokens(const Options& options) {
                 "Give one of --create-token NAME --user ACCOUNT, --revoke-token NAME and --list-tokens");
   if (!options.revoke_token.empty()) return tokens.revoke(options.revoke_token);
   if (options.list_tokens) {
-    return tokens.list().map([](const std::vector<ApiToken>& all) {
-      for (const ApiToken& token : all)
+    return tokens.list().map([](const ApiTokens::Listing& all) {
+      for (const std::string& path : all.strays)
+        fmt::print(stderr, "systole-web: warning: {} cannot be read as a token, and is left out\n", path);
+      for (const ApiToken& token : all.tokens)
         fmt::print("{}\t{}\t{}\n", token.name, token.user, crm::utc_text(WallTime(Seconds(token.created))));
     });
   }
@@ -128,7 +130,7 @@ Result<void> manage_tokens(const Options& options) {
   if (!account)
     return fail(account.error().code, "No token was made for {}: {}", options.token_user,
                 account.error().message);
-  return tokens.create(options.create_token, account->name, epoch_seconds(cli::host_now()))
+  return tokens.create(options.create_token, account->name, account->uid, epoch_seconds(cli::host_now()))
       .map([](const std::string& token) { fmt::print("{}\n", token); });
 }
 
@@ -170,7 +172,7 @@ Result<ConsoleParts> console_parts(const Options& options, const std::optional<T
       .metrics_token = std::move(*token),
       .lifetime = {Seconds(options.idle_seconds), Seconds(options.session_seconds)},
       .trusted_proxies = proxies,
-      .token_user = std::bind_front(&ApiTokens::user_of, api_tokens(paths))};
+      .find_token = std::bind_front(&ApiTokens::find, api_tokens(paths))};
 }
 
 // Ends the process without waiting for workers, which may be blocked on a daemon that hangs.

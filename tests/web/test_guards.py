@@ -116,6 +116,26 @@ def api_tokens(suite):
             for token in ("of-alice", alice.token[:-1], bob.token.replace("bob", "alice")):
                 answer = bob.request("GET", "/api/v1/overview", headers={"Authorization": f"Bearer {token}"})
                 refused(answer, 401, "unauthenticated")
+        with suite.step("a stray file is named, and the tokens are listed all the same"):
+            lab.exec("n1", "sh", "-ec", "cd /etc/corosync/web-tokens; cp of-bob of-bob~", check=True)
+            done = lab.exec("n1", "systole-web", "--list-tokens", check=True)
+            expect(re.findall(r"^\S+", done.stdout, re.M) == ["of-alice", "of-bob"] and "of-bob~" in done.stderr, done)
+        with suite.step("an aged password stops a login, but not a token, and an expired account stops both"):
+            shadow = lab.disk("n1", "/etc/corosync/shadow")
+            entry = re.search("^bob:.*", pathlib.Path(shadow).read_text(), re.M)[0]
+            aged = ":".join(entry.split(":")[:2]) + ":1:0:30:7:::"
+            edit(shadow, entry, aged)
+            bob.get("/api/v1/overview")
+            expect(console.client().log_in("bob", console.password).status == 401, "a login")
+            edit(shadow, aged, aged[:-1] + "2:")
+            refused(bob.request("GET", "/api/v1/overview"), 401, "unauthenticated")
+            edit(shadow, aged[:-1] + "2:", entry)
+        with suite.step("a new account with the name of a deleted one does not get its token"):
+            passwd = f"/proc/{lab.pid('n1')}/root/etc/passwd"
+            account = re.search(r"^bob:x:\d+:", pathlib.Path(passwd).read_text(), re.M)[0]
+            edit(passwd, account, "bob:x:4711:")
+            refused(bob.request("GET", "/api/v1/overview"), 401, "unauthenticated")
+            edit(passwd, "bob:x:4711:", account)
         with suite.step("a token outlives a restart, but neither its revocation nor a lock of its account"):
             console.start("n1")
             lab.exec("n1", "systole-web", "--revoke-token", "of-alice", check=True)

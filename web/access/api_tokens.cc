@@ -15,6 +15,14 @@ namespace {
 
 constexpr std::string_view kTokenFormat = "systole-api-token 1";
 
+// The last line is optional, and release 0.2.0 does not read it.
+bool read_uid(std::istream& file, ApiToken& token) {
+  std::string label, number;
+  if (!(file >> label)) return true;
+  if (label == "uid" && file >> number) token.uid = number_from<unsigned>(number);
+  return token.uid.has_value();
+}
+
 }  // namespace
 
 Result<std::string> ApiTokens::path_of(std::string_view name) const {
@@ -32,12 +40,12 @@ Result<ApiToken> ApiTokens::read(std::string_view name) const {
   ApiToken token{std::string(name)};
   std::string format;
   if (std::getline(file, format) && format == kTokenFormat && std::getline(file, token.user) &&
-      file >> token.created >> token.digest)
+      file >> token.created >> token.digest && read_uid(file, token))
     return token;
   return fail(Errc::kCorrupt, "{} cannot be read as a token of the format \"{}\"", *path, kTokenFormat);
 }
 
-Result<std::string> ApiTokens::create(const std::string& name, const std::string& user,
+Result<std::string> ApiTokens::create(const std::string& name, const std::string& user, unsigned uid,
                                       std::int64_t now) const {
   const auto path = path_of(name);
   if (!path) return fail(path.error());
@@ -49,7 +57,8 @@ Result<std::string> ApiTokens::create(const std::string& name, const std::string
   if (!file.open() && errno == EEXIST)
     return fail(Errc::kExists, "There is a token {} already; revoke it, or choose another name", name);
   std::string secret = name + "." + random_secret();
-  const std::string content = fmt::format("{}\n{}\n{}\n{}\n", kTokenFormat, user, now, digest_of(secret));
+  const std::string content =
+      fmt::format("{}\n{}\n{}\n{}\nuid {}\n", kTokenFormat, user, now, digest_of(secret), uid);
   if (file.open() && ::fchmod(file.get(), 0644) == 0 &&
       ::write(file.get(), content.data(), content.size()) == std::ssize(content) && ::fsync(file.get()) == 0)
     return secret;
@@ -68,23 +77,25 @@ Result<void> ApiTokens::revoke(const std::string& name) const {
   return fail(Errc::kIo, "Cannot remove {}: {}", *path, std::strerror(errno));
 }
 
-Result<std::vector<ApiToken>> ApiTokens::list() const {
-  std::vector<ApiToken> tokens;
+Result<ApiTokens::Listing> ApiTokens::list() const {
+  Listing listing;
   std::error_code error;
   for (const auto& file : std::filesystem::directory_iterator(directory_, error)) {
-    auto token = read(file.path().filename().string());
-    if (!token) return fail(token.error());
-    tokens.push_back(std::move(*token));
+    if (auto token = read(file.path().filename().string()))
+      listing.tokens.push_back(std::move(*token));
+    else
+      listing.strays.push_back(file.path().string());
   }
   if (error && error != std::errc::no_such_file_or_directory)
     return fail(Errc::kIo, "Cannot read {}: {}", directory_, error.message());
-  std::ranges::sort(tokens, {}, &ApiToken::name);
-  return tokens;
+  std::ranges::sort(listing.tokens, {}, &ApiToken::name);
+  std::ranges::sort(listing.strays);
+  return listing;
 }
 
-std::optional<std::string> ApiTokens::user_of(std::string_view presented) const {
+std::optional<ApiToken> ApiTokens::find(std::string_view presented) const {
   const auto token = read(presented.substr(0, presented.find('.')));
-  return token && token->digest == digest_of(presented) ? std::optional(token->user) : std::nullopt;
+  return token && token->digest == digest_of(presented) ? std::optional(*token) : std::nullopt;
 }
 
 }  // namespace systole::web

@@ -13,6 +13,8 @@ struct ApiToken {
   std::string name, user;
   std::int64_t created = 0;  // Unix seconds.
   std::string digest;
+  // Keeps the token from a later account of the same name. Tokens of release 0.2.0 have none.
+  std::optional<unsigned> uid = {};
 };
 
 class ApiTokens {
@@ -20,11 +22,16 @@ class ApiTokens {
   explicit ApiTokens(std::string directory) : directory_(std::move(directory)) {}
 
   // Returns what a client presents, which is not stored. Errors: kInvalidArgument for the name, kExists, kIo.
-  Result<std::string> create(const std::string& name, const std::string& user, std::int64_t now) const;
+  Result<std::string> create(const std::string& name, const std::string& user, unsigned uid,
+                             std::int64_t now) const;
   Result<void> revoke(const std::string& name) const;
-  Result<std::vector<ApiToken>> list() const;
+  struct Listing {
+    std::vector<ApiToken> tokens;
+    std::vector<std::string> strays;  // Paths of the other files in the directory, which give no access.
+  };
+  Result<Listing> list() const;
 
-  std::optional<std::string> user_of(std::string_view presented) const;
+  std::optional<ApiToken> find(std::string_view presented) const;
 
  private:
   Result<std::string> path_of(std::string_view name) const;

@@ -21,6 +21,7 @@ struct Account {
   std::string stamp =
       {};  // Changes with the password, and when that is locked. It tells nothing of the password.
   ipc::Identity identity = {};
+  unsigned uid = 0;
 };
 
 // Blocks. Error: kDenied with the reason, which is for

@@ -9,12 +9,14 @@
 #include <cstring>
 #include <vector>
 
+#include "base/text.h"
+
 namespace systole::web {
 namespace {
 
 // A message is one packet of fields that each end in a zero byte.
 //   question: user, address, and the password if there is one
-//   answer:   a verdict, and then the reason, or the account's name, stamp, user and groups
+//   answer:   a verdict, and then the reason, or the account's name, stamp, uid, user and groups
 using Fields = std::vector<std::string>;
 constexpr const char *kAccepted = "accepted", *kRefused = "refused", *kFailed = "failed";
 
@@ -39,7 +41,7 @@ void send_answer(const Fd& socket, const Result<Account>& answer) {
     send_fields(socket, {answer.error().code == Errc::kDenied ? kRefused : kFailed, answer.error().message});
     return;
   }
-  Fields fields{kAccepted, answer->name, answer->stamp, answer->identity.user};
+  Fields fields{kAccepted, answer->name, answer->stamp, std::to_string(answer->uid), answer->identity.user};
   fields.insert(fields.end(), answer->identity.groups.begin(), answer->identity.groups.end());
   send_fields(socket, fields);
 }
@@ -47,8 +49,9 @@ void send_answer(const Fd& socket, const Result<Account>& answer) {
 Result<Account> receive_answer(const Fd& socket) {
   const Fields answer =
       receive_fields(socket, 128 << 10);  // A directory account may have thousands of groups.
-  if (answer.size() >= 4 && answer[0] == kAccepted)
-    return Account{answer[1], answer[2], {answer[3], {answer.begin() + 4, answer.end()}}};
+  if (const auto uid = answer.size() >= 5 ? number_from<unsigned>(answer[3]) : std::nullopt;
+      uid && answer[0] == kAccepted)
+    return Account{answer[1], answer[2], {answer[4], {answer.begin() + 5, answer.end()}}, *uid};
   if (answer.size() != 2) return fail(Errc::kUnavailable, "the login helper crashed or took too long");
   return fail(answer[0] == kRefused ? Errc::kDenied : Errc::kUnavailable, "{}", answer[1]);
 }

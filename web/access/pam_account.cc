@@ -44,7 +44,7 @@ Result<Account> member_named(const std::string& user) {
     return fail(Errc::kDenied, "the account of {} is locked", name);
   return Account{name,
                  digest_of(fmt::format("{} {} {}", uid, hash, shadow == nullptr ? 0 : shadow->sp_lstchg)),
-                 ipc::identity_of(uid, groups)};
+                 ipc::identity_of(uid, groups), uid};
 }
 
 // Answers each hidden prompt with the password. A visible prompt asks for something that we do not have.
@@ -78,6 +78,8 @@ Result<Account> ask_pam(const Account& account, const Credentials& credentials) 
   if (status == PAM_SUCCESS) {
     subject = "account";
     status = ::pam_acct_mgmt(pam, kFlags);
+    // The age of a password matters only to whoever presents it.
+    if (status == PAM_NEW_AUTHTOK_REQD && !credentials.password) status = PAM_SUCCESS;
   }
   const std::string reason = ::pam_strerror(pam, status);
   ::pam_end(pam, status);

@@ -98,7 +98,8 @@ Admission Console::admit_with_token(const RequestHead& head, const Route& route,
   Request request{route.method, route.path, std::move(target.query)};
   if (route.accepts_token && same_secret(token, parts_.metrics_token))
     return on_workers(head, route, std::move(request));
-  request.user = parts_.token_user(token).value_or("");
+  const ApiToken stored = parts_.find_token(token).value_or(ApiToken());
+  request.user = stored.user;
   if (request.user.empty())
     return token_needed(
         route.accepts_token
@@ -106,7 +107,7 @@ Admission Console::admit_with_token(const RequestHead& head, const Route& route,
             : "This node has no such API token; it may have been revoked");
   if (route.path == kSessionPath || route.path == kLogoutPath || route.path == kEventsPath)
     return error_response(403, "forbidden", "This request needs a login, not an API token");
-  return on_workers(head, route, std::move(request));
+  return on_workers(head, route, std::move(request), stored.uid);
 }
 
 Admission Console::admit_with_login(const RequestHead& head, const Route& route, Target target) {
@@ -135,28 +136,33 @@ Admission Console::admit_with_login(const RequestHead& head, const Route& route,
 }
 
 // The metrics token has workers of its own, so that no user can delay a scrape.
-Admission Console::on_workers(const RequestHead& head, const Route& route, Request request) {
+Admission Console::on_workers(const RequestHead& head, const Route& route, Request request,
+                              std::optional<unsigned> token_uid) {
   const std::size_t limit = route.method == "GET" ? 0 : limits::kBodyBytes;
   const std::size_t size = std::min(leading_number(head.header("content-length"), limit), limit);
   const std::pair claims((request.user.empty() ? scrapes_ : requests_).claim(request.user),
                          bodies_.claim(request.user, size));
   if (!claims.first || !claims.second) return try_later("requests");
-  auto serve = [this, &route, whole = std::move(request), claims, address = head.address](
+  auto serve = [this, &route, whole = std::move(request), claims, token_uid, address = head.address](
                    std::string body, const std::shared_ptr<Exchange>& exchange) mutable {
     whole.body = std::move(body);
     const std::string user = whole.user;
     (user.empty() ? scrapers_ : workers_)
-        .submit(user, [this, &route, asked = std::move(whole), claims, address, exchange] {
+        .submit(user, [this, &route, asked = std::move(whole), claims, token_uid, address, exchange] {
           exchange->respond(!asked.user.empty() && asked.identity.user.empty()
-                                ? run_with_token(route, asked, address)
+                                ? run_with_token(route, asked, address, token_uid)
                                 : run(route, asked));
         });
   };
   return Admitted{limit, std::move(serve), true};
 }
 
-Response Console::run_with_token(const Route& route, Request request, const std::string& address) const {
-  const auto account = parts_.check_account({request.user, std::nullopt, address});
+Response Console::run_with_token(const Route& route, Request request, const std::string& address,
+                                 std::optional<unsigned> uid) const {
+  auto account = parts_.check_account({request.user, std::nullopt, address});
+  if (account && uid && account->uid != *uid)
+    account =
+        fail(Errc::kDenied, "it was made for the uid {}, and the account now has {}", *uid, account->uid);
   if (!account) {
     parts_.log.notice("Refused an API token of {} from {}: {}", request.user, address,
                       account.error().message);

@@ -2,6 +2,7 @@
 // a session, an API token, or the metrics token where its route says so. Call it on the I/O thread only.
 #pragma once
 
+#include "web/access/api_tokens.h"
 #include "web/console/feed.h"
 #include "web/console/login_desk.h"
 #include "web/http/site.h"
@@ -25,8 +26,8 @@ struct ConsoleParts {
   std::string metrics_token = {};  // Empty: there is none.
   LoginLifetime lifetime = {};
   std::vector<std::string> trusted_proxies = {};
-  // The user for whom an API token stands.
-  std::function<std::optional<std::string>(std::string_view)> token_user = [](std::string_view) {
+  // By what a client presents.
+  std::function<std::optional<ApiToken>(std::string_view)> find_token = [](std::string_view) {
     return std::nullopt;
   };
 };
@@ -51,8 +52,10 @@ class Console {
   Admission admit_with_token(const RequestHead& head, const Route& route, Target target);
   Admission admit_with_login(const RequestHead& head, const Route& route, Target target);
   // Without an identity, the account of `request` is checked first.
-  Admission on_workers(const RequestHead& head, const Route& route, Request request);
-  Response run_with_token(const Route& route, Request request, const std::string& address) const;
+  Admission on_workers(const RequestHead& head, const Route& route, Request request,
+                       std::optional<unsigned> token_uid = {});
+  Response run_with_token(const Route& route, Request request, const std::string& address,
+                          std::optional<unsigned> uid) const;
   Response run(const Route& route, const Request& request) const;
   Response overview_for(const std::string& user);
   void open_stream(Stream stream);

@@ -44,9 +44,9 @@ ConsoleParts fuzzed_parts() {
           },
           .now = [] { return std::chrono::steady_clock::now(); },
           .trusted_proxies = {"127.0.0.1"},
-          .token_user =
+          .find_token =
               [](std::string_view token) {
-                return token == "fuzz" ? std::optional<std::string>("alice") : std::nullopt;
+                return token == "fuzz" ? std::optional(ApiToken{"fuzz", "alice"}) : std::nullopt;
               }};
 }
 
