@@ -40,6 +40,11 @@ Bytes serialized(const wire::Message& message) {
 
 void log_quorum(const Logger& log, const membership::Quorum& quorum) {
   if (quorum.quorate) return log.notice("This partition has quorum");
+  // Such as when Corosync has ended: its last count of the votes remains.
+  if (quorum.votes >= quorum.threshold)
+    return log.warning("This partition has lost quorum: {}; no-quorum-policy applies",
+                       quorum.waiting_for_all ? "wait_for_all makes it wait for the absent nodes"
+                                              : "the membership no longer confirms its votes");
   log.warning("This partition has lost quorum: it has {} of {} votes and needs {}; no-quorum-policy applies",
               quorum.votes, quorum.expected_votes, quorum.threshold);
 }

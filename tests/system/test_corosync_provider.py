@@ -99,6 +99,7 @@ def figures(suite):
             health = lambda: lab.exec("n1", "crm", "cluster", "health").stdout
             wait_for(lambda: "Corosync, the membership provider, is not running" in health(), 10, "that Corosync is dead", last=health)
             expect("GATHER" not in health(), health())
+            expect("lost quorum: the membership no longer confirms its votes" in lab.log("n1"), lab.log("n1")[-500:])
 
 
 def waiting_ended(suite):
@@ -220,6 +221,7 @@ def corosync_hangs(suite):
             lab.exec("n1", "kill", "-STOP", engine, check=True)
             wait_for(lambda: "partition has lost quorum" in lab.log("n1").partition("The membership thread has not responded")[2], 12,
                      "a word of the log", last=lambda: lab.log("n1")[-500:])
+            expect("lost quorum: the membership no longer confirms its votes" in lab.log("n1"), lab.log("n1")[-500:])
         with suite.step("it goes on in time: quorum is back, with all nodes"):
             lab.exec("n1", "kill", "-CONT", engine, check=True)
             wait_for(lambda: "Quorate:          Yes" in lab.exec("n1", "corosync-quorumtool", "-s").stdout, 40, "quorum again")
