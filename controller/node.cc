@@ -398,6 +398,9 @@ void Node::check_files(std::function<void(const FilesOnDisk&)> done) {
   state_->ring_changes.check_files(std::move(done));
 }
 void Node::rotate_key(RingChanges::Done done) { state_->ring_changes.rotate_key(std::move(done)); }
+void Node::check_remote_keys(bool renew, std::function<void(const ipc::RemoteKeys&)> done) {
+  state_->connections.check_keys(renew, std::move(done));
+}
 cib::Replica& Node::cib() { return state_->replica; }
 LocalTime Node::local_now() const { return state_->parts.local_now(); }
 lrmd::Executor& Node::executor() { return state_->executor; }

@@ -25,6 +25,10 @@
 #include "stonith/fencer.h"
 #include "stonith/watchdog/device.h"
 
+namespace systole::ipc {
+class RemoteKeys;
+}
+
 namespace systole::controller {
 
 class Dampener;
@@ -124,6 +128,8 @@ class Node {
   void reload_ring(RingChanges::Done done);
   void rotate_key(RingChanges::Done done);
   void check_files(std::function<void(const FilesOnDisk&)> done);
+  // Connections::check_keys().
+  void check_remote_keys(bool renew, std::function<void(const ipc::RemoteKeys&)> done);
   // The DC plans anew.
   void recheck();
   // `done` once the cluster is stable: no transition runs and none is due.

@@ -33,7 +33,7 @@
 #include "daemon/node_services.h"
 #include "daemon/nodes/node_list.h"
 #include "daemon/privileges.h"
-#include "daemon/remote/tls_links.h"
+#include "daemon/remote/keyed_dialer.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
 #include "daemon/watchdog/linux_watchdog.h"
@@ -126,7 +126,7 @@ class Daemon {
   std::unique_ptr<WorkerScheduler> scheduler_;
   std::unique_ptr<ConfigReader> config_reader_;
   Carriers carriers_;
-  TlsDialer dialer_{runtime_, *files_, lrmd::remote_key_path()};
+  KeyedDialer dialer_{runtime_, *files_, lrmd::remote_key_path()};
   NodeLife self_;
   std::unique_ptr<controller::Node> node_;
   std::unique_ptr<controller::Service> service_;

@@ -54,6 +54,13 @@ RemoteKey KeyFile::key_of(std::string_view node) const {
   return key;
 }
 
+std::uint64_t KeyFile::fingerprint() const {
+  const RemoteKey key = key_of("");  // No node has this name.
+  std::uint64_t number = 0;
+  for (std::size_t i = 0; i < sizeof number; ++i) number = number << 8U | key.at(i);
+  return number | 1U;
+}
+
 KeyFile KeyFile::for_replicas_on(std::string_view host) const {
   const RemoteKey key = key_of(host);
   KeyFile file;

@@ -55,6 +55,7 @@ const char* Finding::kind_name() const {
                                      "bad-option",
                                      "disk-full",
                                      "bad-file",
+                                     "remote-key",
                                      "outdated-daemon",
                                      "daemon-warning",
                                      "lock-manager"};

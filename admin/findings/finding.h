@@ -91,6 +91,7 @@ struct Finding {
     kBadOption,
     kDiskFull,
     kBadFile,
+    kRemoteKey,
     kOutdatedDaemon,
     kDaemonWarning,
     kLockManager

@@ -14,6 +14,7 @@
 #include "admin/findings/host/corosync_unit.h"
 #include "admin/findings/host/lock_manager.h"
 #include "admin/findings/host/missing_secrets.h"
+#include "admin/findings/host/remote_keys.h"
 #include "admin/findings/host/sbd_disk.h"
 #include "admin/findings/host/this_host.h"
 #include "admin/findings/idle_constraints.h"
@@ -174,6 +175,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   input.document = &document;
   input.of_host = of_host;
   input.now = context.now();
+  const pengine::ClusterStatus status = pengine::cluster_status(document, local_time(input.now));
+  input.status = &status;
   if (auto events = session.fence_history()) input.fencing = std::move(*events);
   if (auto versions = session.history(1); versions && !versions->empty())
     input.last_change = versions->front();
@@ -193,6 +196,7 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (!skipped.failover && !input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
   if (of_host && !skipped.secrets) append(findings, secret_findings(session, document));
+  if (of_host && !skipped.secrets) append(findings, remote_key_findings(session, status));
   if (of_host && input.info.engine) append(findings, corosync_unit_findings());
   append(findings, lock_policy_findings(document));
   if (const auto locks = of_host ? read_lock_manager() : std::nullopt)

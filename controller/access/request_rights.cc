@@ -199,6 +199,9 @@ class RequestRules {
       case ipc::ControlRequest::RELOAD:
       case ipc::ControlRequest::ROTATE_KEY:
         return administers("change quorum or membership settings");
+      case ipc::ControlRequest::CHECK_REMOTE_KEYS:
+      case ipc::ControlRequest::RENEW_CONNECTIONS:
+        return administers("check or change the keys of remote nodes");
       default:
         return unclassified();
     }

@@ -49,6 +49,9 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
         files.set_key_differs(found.key_differs);
         reply(std::move(response));
       });
+    case ipc::ControlRequest::CHECK_REMOTE_KEYS:
+    case ipc::ControlRequest::RENEW_CONNECTIONS:
+      return remote_keys(body, reply);
     case ipc::ControlRequest::FAIL_RESOURCE:
       return fail_resource(body, user, reply);
     case ipc::ControlRequest::REPROBE:

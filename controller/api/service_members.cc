@@ -67,6 +67,9 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     return request.director().except_node() == node.name() ? respond({})
                                                            : host.directors(request.director(), respond);
   if (request.has_test_alert() && host.test_alert) return host.test_alert(request.test_alert(), respond);
+  if (request.control().kind() == ipc::ControlRequest::CHECK_REMOTE_KEYS ||
+      request.control().kind() == ipc::ControlRequest::RENEW_CONNECTIONS)
+    return share_remote_keys(request.control(), respond);
   if (const ipc::ControlRequest& control = request.control();
       control.kind() == ipc::ControlRequest::FAIL_RESOURCE) {
     if (control.node() != node.name()) return respond({});

@@ -146,6 +146,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void ask_members(const Request& request, const Reply& reply);
   void do_members_part(const Request& request, const MemberPoll::Respond& respond);
   void control(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
+  void remote_keys(const ipc::ControlRequest& body, const Reply& reply);
+  void share_remote_keys(const ipc::ControlRequest& body, const MemberPoll::Respond& respond);
   void fail_resource(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
   Result<void> set_expected_votes(unsigned votes);
   void shutdown(const std::string& target, const Reply& reply);

@@ -8,7 +8,8 @@ namespace {
 
 bool covers(const Evaluation& evaluation, const Finding& finding) {
   if (!finding.host.empty()) return evaluation.hosts.contains(finding.host);
-  return finding.kind == "missing-secret" ? evaluation.of_secrets : evaluation.of_cluster;
+  const bool of_secrets = finding.kind == "missing-secret" || finding.kind == "remote-key";
+  return of_secrets ? evaluation.of_secrets : evaluation.of_cluster;
 }
 
 // By subject, the first that is wrong, or else a note of an outage.

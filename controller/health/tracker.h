@@ -16,8 +16,8 @@ namespace systole::controller::health {
 // One evaluation, and what it can vouch for. Findings and incidents outside that are left alone.
 struct Evaluation {
   std::vector<Finding> findings;
-  bool of_cluster = false;           // The findings without a host, except for missing secrets.
-  bool of_secrets = false;           // Missing secrets.
+  bool of_cluster = false;           // The findings without a host, except for those of the next line.
+  bool of_secrets = false;           // Missing secrets, and the keys of remote nodes.
   std::set<std::string> hosts = {};  // The findings of these hosts.
   // Of a partition without quorum or DC, or of a health check that has failed. It ends nothing, and of the
   // cluster's findings it begins only that quorum or a DC is missing: the services may run elsewhere.

@@ -39,6 +39,7 @@ Connection::~Connection() {
 }
 
 void Connection::dial() {
+  address_.key = parts_.dialer->key_for(attempts_++);
   silent_ticks_ = 0;
   link_ = parts_.dialer->dial(address_, {[this] {
                                            phase_ = Phase::kGreeted;

@@ -56,6 +56,13 @@ class Connection {
   bool released() const { return phase_ == Phase::kReleased; }
   const std::string& problem() const { return problem_; }  // Why it is not up.
   void set_patience(Duration silence) { patience_ = silence; }
+  Duration patience() const { return patience_; }
+  // Whether another connection could take its place without the loss of an action or a result.
+  bool quiet() const {
+    return up() && awaited_.empty() && beginning_ == 0 && !recording_results_ && !leaving_;
+  }
+  const RemoteAddress& address() const { return address_; }
+  std::uint64_t token() const { return writer_.token; }
 
   void perform(wire::ToRemote::Orders orders);
   void cleanup(const std::map<std::string, bool>& erased);  // As erased_histories() gives it.
@@ -97,7 +104,8 @@ class Connection {
 
   const Parts& parts_;
   const Logger log_;
-  const RemoteAddress address_;
+  RemoteAddress address_;  // With the key of the last attempt.
+  std::size_t attempts_ = 0;
   const RemoteWriter writer_;
   Opened opened_;
   Phase phase_ = Phase::kDialing;

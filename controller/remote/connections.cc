@@ -43,6 +43,7 @@ void Connections::reply(Runner::BuiltInDone done, int rc, std::string reason) co
 
 void Connections::operate(const wire::Action& action, Runner::BuiltInDone done) {
   const std::string &node = action.resource(), &task = action.task();
+  if (operate_while_renewing(action, done)) return;
   if (task == "start" || task == "migrate_from") return establish(action, std::move(done));
   if (task == "stop") return stop(node, std::move(done));
   if (task == "migrate_to") {
@@ -76,6 +77,7 @@ void Connections::establish(const wire::Action& action, Runner::BuiltInDone done
     return reply(std::move(done), ocf::kNotInstalled, no_key(key.error()));
   Held& held = held_[node];
   held.opening = std::move(done);
+  held.start_timeout = Milliseconds(action.timeout_ms());
   held.connection = std::make_unique<Connection>(
       parts_, std::move(*address), action.activation(), Milliseconds(action.timeout_ms()),
       [&held](const Result<void>& opened) {
@@ -97,6 +99,7 @@ void Connections::stop(const std::string& node, Runner::BuiltInDone done) {
 
 void Connections::close(const std::string& node) {
   const auto held = held_.extract(node);
+  if (held && held.mapped().renewal) end_renewal(held.mapped());
   if (held && held.mapped().opening)
     reply(held.mapped().opening, ocf::kGenericError, "the connection was closed before it was up");
 }
@@ -115,7 +118,12 @@ void Connections::perform(const wire::ActionBatch& batch, NodeId self) {
   }
   for (auto& [node, orders] : by_node) {
     orders.set_now_ms(batch.now_ms());
-    if (const auto found = held_.find(node); found != held_.end() && found->second.connection->up()) {
+    const auto found = held_.find(node);
+    if (found != held_.end() && found->second.renewal) {
+      found->second.renewal->orders.push_back(std::move(orders));
+      continue;
+    }
+    if (found != held_.end() && found->second.connection->up()) {
       found->second.connection->perform(std::move(orders));
       continue;
     }
@@ -125,11 +133,15 @@ void Connections::perform(const wire::ActionBatch& batch, NodeId self) {
 }
 
 void Connections::on_view() {
-  for (const auto& [node, held] : held_) held.connection->on_view();
+  for (auto& [node, held] : held_) {
+    held.connection->on_view();
+    if (held.renewal) held.renewal->orders.clear();
+  }
 }
 
 void Connections::on_fencing() {
   for (const auto& [node, held] : held_) held.connection->on_fencing();
+  end_fenced_renewals();
 }
 
 void Connections::on_cleanup(std::string_view patch) {

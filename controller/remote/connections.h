@@ -2,11 +2,17 @@
 // itself.
 #pragma once
 
+#include <list>
 #include <map>
 #include <memory>
 
 #include "controller/local/runner.h"
 #include "controller/remote/connection.h"
+#include "controller/remote/key_trial.h"
+
+namespace systole::ipc {
+class RemoteKeys;
+}
 
 namespace systole::controller {
 
@@ -22,6 +28,9 @@ class Connections {
   void operate(const wire::Action& action, Runner::BuiltInDone done);
   // Those of the batch's actions for remote nodes that go through `self`.
   void perform(const wire::ActionBatch& batch, NodeId self);
+  // Reports this member's keys, and which of them each of its connected nodes accepts. With `renew`, a quiet
+  // connection that was opened with another key is opened again, if its node accepts the member's first key.
+  void check_keys(bool renew, std::function<void(const ipc::RemoteKeys&)> done);
 
   void on_view();
   void on_fencing();
@@ -31,18 +40,32 @@ class Connections {
   Result<void> check_invariants() const;
 
  private:
+  // What waits while a connection is opened again. To the cluster it is up all the time.
+  struct Renewal {
+    std::vector<wire::ToRemote::Orders> orders;
+    std::function<void()> closing;  // Its stop or its migration.
+  };
   struct Held {
     std::unique_ptr<Connection> connection;
     Runner::BuiltInDone opening;  // Who waits for it.
     bool was_up = false;
+    Duration start_timeout{};
+    std::optional<Renewal> renewal;
   };
   void establish(const wire::Action& action, Runner::BuiltInDone done);
   void stop(const std::string& node, Runner::BuiltInDone done);
   void close(const std::string& node);
   void reply(Runner::BuiltInDone done, int rc, std::string reason = {}) const;
+  void renew(Held& held);
+  void end_renewal(Held& held);
+  bool operate_while_renewing(const wire::Action& action, const Runner::BuiltInDone& done);
+  void end_fenced_renewals();
+  void report_loss(const std::string& node, const std::string& why);
 
   Connection::Parts parts_;
   std::map<std::string, Held> held_;
+  std::list<std::unique_ptr<KeyTrial>> trials_;
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 
@@ -49,6 +50,13 @@ struct RemoteAddress {
   std::uint16_t port = kRemotePort;
   std::string container{};     // Of a guest: the resource that runs it.
   std::string replica_host{};  // Of a bundle's replica: the node that runs its container.
+  std::uint64_t key = 0;       // Which of the SharedKeys to dial with. If the member lacks it, its first.
+};
+
+// A member's shared keys. It has more than one only during a rotation.
+struct SharedKeys {
+  std::string path;
+  std::vector<std::uint64_t> fingerprints;  // Never 0. First that of the key in `path`.
 };
 
 class Dialer {
@@ -56,6 +64,12 @@ class Dialer {
   virtual ~Dialer() = default;
   virtual std::unique_ptr<Link> dial(const RemoteAddress& address, Link::Events events) = 0;
   virtual Result<void> check_key() const { return {}; }
+  virtual Result<SharedKeys> keys() const { return SharedKeys{"", {1}}; }
+  // A node has only one key, so successive attempts take turns with the member's. 0: it has none.
+  std::uint64_t key_for(std::size_t attempt) const {
+    const auto held = keys();
+    return held ? held->fingerprints.at(attempt % held->fingerprints.size()) : 0;
+  }
 };
 
 // The local API for programs on remote nodes, as serialized ipc.Request and ipc.Response. Answered once.

@@ -18,6 +18,7 @@
 #include "base/version_option.h"
 #include "lrmd/invocation.h"
 #include "lrmd/remote_keys.h"
+#include "lrmd/replica_keys.h"
 
 namespace systole::daemon {
 namespace {
@@ -94,10 +95,11 @@ void replace_compiled_agents(Files& files, const Paths& paths, Mounts& mounts) {
 
 Result<Mounts> prepare(const Paths& paths, const std::string& node) {
   const auto files = posix_files();
-  const auto key = lrmd::KeyFile::read(*files, lrmd::remote_key_path());
+  const auto key =
+      lrmd::write_replica_key(paths, lrmd::remote_key_path(), variable("OCF_RESKEY_CRM_meta_on_node"), node);
   if (!key) return fail(key.error());
-  const fs::path tools = paths.tools, own = fs::path(paths.run) / "bundles" / node;
-  Mounts mounts{{kKeyInside, own / "authkey"},
+  const fs::path tools = paths.tools, own = fs::path(*key).parent_path();
+  Mounts mounts{{kKeyInside, *key},
                 {kTop / "bin", own / "bin"},
                 {kTop / "lib/ld.so", own_loader()},
                 {kTop / "agents", paths.own_agents}};
@@ -110,11 +112,7 @@ Result<Mounts> prepare(const Paths& paths, const std::string& node) {
     if (const auto added = add_program(tools / program, mounts); !added) return fail(added.error());
   const auto helper = add_program(tools / "systole-execd", mounts);
   if (!helper) return fail(helper.error());
-  const std::string content = key->for_replicas_on(variable("OCF_RESKEY_CRM_meta_on_node")).own_file(node);
-  return files->make_directory(own.parent_path(), 0700)
-      .and_then([&] { return files->make_directory(own, 0700); })
-      .and_then([&] { return files->make_directory(own / "bin", 0755); })
-      .and_then([&] { return files->write_atomic(own / "authkey", as_bytes(content), 0600); })
+  return files->make_directory(own / "bin", 0755)
       .and_then([&] { return link_tools(tools, own / "bin", *helper); })
       .map([&] { return mounts; });
 }

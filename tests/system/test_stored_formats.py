@@ -65,6 +65,13 @@ def files_of_the_previous_release(suite: Suite) -> None:
             cluster.wait("n1", lambda view: "r1" in view.online, PATIENCE, "r1 online")
             derived = lab.exec("n1", "systole-remote", "--print-key", "r1", check=True).stdout
             expect(derived == (FIXTURES / "r1.key").read_text(), derived)
+        with suite.step("health accepts those keys, and fails when a member has another"):
+            def health() -> str:
+                return cluster.crm("n1", "cluster", "health", "--skip=failover", check=False).stdout
+            expect(re.search(r"^ok +keys", said := health(), re.M), said)
+            replace_key(lab, "n2", "deploy.token")
+            expect(re.search(r"^WRONG +keys +n2 has another key .* cannot connect to r1", said := health(), re.M), said)
+            replace_key(lab, "n2", "members.key")
         joined(suite, cluster)
         api_token(suite, lab)
 

@@ -14,7 +14,6 @@ namespace systole::crm::bootstrap {
 namespace {
 
 constexpr Duration kListenLimit = Seconds(10), kOnlineLimit = Seconds(90);
-constexpr std::size_t kSharedKeySize = 256;
 constexpr const char* kKeyPath = lrmd::kRemoteKeyPath;
 
 Result<void> check_host(Machine& host, const LiveCluster& cluster, const std::string& name) {
@@ -70,10 +69,23 @@ Result<void> write_key(Operation& op, Machine& machine, const std::string& conte
   return machine.host->write(kKeyPath, content, mode);
 }
 
+Result<void> check_no_rotation(Machine& member) {
+  for (const char* ending : {lrmd::kNextKeyEnding, lrmd::kOldKeyEnding}) {
+    const auto spare = member.host->read(std::string(kKeyPath) + ending);
+    if (!spare) return fail(spare.error());
+    if (*spare)
+      return fail(Errc::kConflict,
+                  "{} has {}{} from an unfinished rotation. First run: crm cluster rotate-key --remote",
+                  member.name(), kKeyPath, ending);
+  }
+  return {};
+}
+
 // The key that the members have, or a new one. Afterwards all have it.
 Result<lrmd::KeyFile> share_key(Operation& op, const std::vector<Machine*>& members) {
   FileContent shared;
   for (Machine* member : members) {
+    if (auto settled = check_no_rotation(*member); !settled) return fail(settled.error());
     const auto own = member->host->read(kKeyPath);
     if (!own) return fail(own.error());
     if (shared && *own && *own != shared)
@@ -81,7 +93,8 @@ Result<lrmd::KeyFile> share_key(Operation& op, const std::vector<Machine*>& memb
                   kKeyPath, member->name());
     if (*own) shared = *own;
   }
-  const auto content = shared ? Result<std::string>(*shared) : op.environment().random_bytes(kSharedKeySize);
+  const auto content =
+      shared ? Result<std::string>(*shared) : op.environment().random_bytes(kSharedRemoteKeySize);
   if (!content) return fail(content.error());
   auto key = lrmd::KeyFile::parse(Bytes(content->begin(), content->end()));
   if (!key || !key->is_shared())

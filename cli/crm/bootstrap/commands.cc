@@ -7,11 +7,14 @@
 #include <csignal>
 #include <cstring>
 
+#include "admin/findings/host/remote_keys.h"
 #include "admin/session/host.h"
 #include "cli/crm/bootstrap/arguments.h"
+#include "cli/crm/bootstrap/keys/key_rotation.h"
 #include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/bootstrap/ssh.h"
 #include "cli/crm/shell.h"
+#include "ipc/systole.pb.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -54,11 +57,12 @@ class SignalTrap {
 
 class ShellEnvironment final : public Environment {
  public:
-  explicit ShellEnvironment(Shell& shell) : shell_(shell) {}
+  explicit ShellEnvironment(Shell& shell, HostKeys host_keys = HostKeys::kAsConfigured)
+      : shell_(shell), host_keys_(host_keys) {}
 
   std::unique_ptr<Host> local_host() override { return make_local_host(shell_.context()); }
   std::unique_ptr<Host> remote_host(const std::string& destination) override {
-    return host_over(ssh_exchange(destination, SignalTrap::take));
+    return host_over(ssh_exchange(destination, SignalTrap::take, host_keys_));
   }
   Time now() override { return std::chrono::steady_clock::now(); }
   void sleep(Duration time) override { cli::sleep_for(time); }
@@ -89,6 +93,7 @@ class ShellEnvironment final : public Environment {
 
  private:
   Shell& shell_;
+  HostKeys host_keys_;
   SignalTrap trap_;
 };
 
@@ -101,6 +106,23 @@ bool run_bootstrap(Shell& shell, const Invocation& call) {
   ShellEnvironment environment(shell);
   Operation op(environment, command->flags);
   const auto done = op.run([&] { return command->run(op); });
+  return done ? true : shell.error(done.error());
+}
+
+bool run_remote_key_rotation(Shell& shell, const std::vector<std::string>& withdrawn) {
+  const cli::Context& context = shell.context();
+  const auto session = context.cluster();
+  if (!session) return shell.error(session.error());
+  const KeyedCluster cluster{[&] {
+                               return (*session)->document().map([&](const cib::Document& document) {
+                                 return keyed_nodes(document, context.now());
+                               });
+                             },
+                             [&](bool renew) { return cli::ask_for_remote_keys(**session, renew); }};
+  // Whoever has a leaked key may also answer at the node's address.
+  ShellEnvironment environment(shell, HostKeys::kKnownOnly);
+  Operation op(environment, {});
+  const auto done = rotate_remote_key(op, cluster, withdrawn);
   return done ? true : shell.error(done.error());
 }
 

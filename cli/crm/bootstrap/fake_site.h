@@ -29,6 +29,8 @@ struct FakeMachine {
   bool reachable = true, firewalled = false, port_taken = false, isolated = false, crashes = false,
        locked = false;
   std::vector<std::string> probes;
+  std::map<std::string, std::string> replica_keys;  // By the replica's name.
+  bool old_release = false;
 };
 
 class FakeSite final : public Environment {
@@ -49,13 +51,16 @@ class FakeSite final : public Environment {
 
   // Runs `crm cluster WORDS` on a machine. Returns the error message; empty: success.
   std::string run(const std::string& where, const std::vector<std::string>& words, bool force = false) {
-    here_ = where;
-    calls = 0;
     auto command = parse_command(words.front(), {words.begin() + 1, words.end()});
     if (!command) return command.error().message;
     command->flags.force = command->flags.force || force;
-    Operation op(*this, command->flags);
-    const auto done = op.run([&] { return command->run(op); });
+    return run_parsed(where, *command);
+  }
+  std::string run_parsed(const std::string& where, const ParsedCommand& command) {
+    here_ = where;
+    calls = 0;
+    Operation op(*this, command.flags);
+    const auto done = op.run([&] { return command.run(op); });
     check_one_quorum();
     return done ? "" : done.error().message;
   }
@@ -130,6 +135,7 @@ class FakeSite final : public Environment {
   std::optional<std::size_t> expected_votes;
   CibSummary cib;  // Without nodes.
   std::string output;
+  std::function<void()> on_key_change = [] {};  // Of a key for remote nodes.
 
   enum class Fault { kRefused, kReplyLost, kKilled };  // kKilled: all later calls fail too.
   Fault fault = Fault::kRefused;
@@ -295,6 +301,25 @@ class FakeHost final : public Host {
     EXPECT_EQ(site_.machines[server].files[lrmd::kRemoteKeyPath],
               lrmd::KeyFile::parse(Bytes(shared.begin(), shared.end()))->own_file(name));
     EXPECT_TRUE(site_.connections.emplace(name, server).second);
+    return {};
+  }
+  Result<std::string> remote_key_path() override {
+    if (machine_.old_release) return fail(Errc::kUnsupported, "Unknown request");
+    return lrmd::kRemoteKeyPath;
+  }
+  Result<void> write_remote_key(const std::string& path, const FileContent& content,
+                                const std::string& model) override {
+    EXPECT_TRUE(machine_.files.contains(model));
+    machine_.files.erase(path);
+    if (content) machine_.files[path] = *content;
+    site_.on_key_change();
+    return {};
+  }
+  Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) override {
+    const std::string& key = machine_.files[key_path];
+    for (auto& [replica, file] : machine_.replica_keys)
+      file = lrmd::KeyFile::parse(Bytes(key.begin(), key.end()))->for_replicas_on(node).own_file(replica);
+    site_.on_key_change();
     return {};
   }
 

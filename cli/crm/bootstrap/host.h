@@ -15,6 +15,7 @@ namespace systole::crm::bootstrap {
 inline constexpr const char* kUnit = "systole.service";
 inline constexpr const char* kRemoteUnit = "systole-remote.service";
 inline constexpr unsigned kRemotePort = 3121;
+inline constexpr std::size_t kSharedRemoteKeySize = 256;
 inline constexpr const char* kCorosyncUnit = "corosync.service";
 // The link that `systemctl add-requires` makes.
 inline constexpr const char* kCorosyncRequirement =
@@ -142,6 +143,11 @@ class Host {
   // kInvalidArgument, kExists: no remote node can have this name.
   virtual Result<RemoteNodeState> remote_node(const std::string& name) = 0;
   virtual Result<void> add_connection(const std::string& name, const std::string& server) = 0;
+  // These three are as in keys/key_file.h and lrmd/replica_keys.h. kUnsupported: the host has release 0.2.0.
+  virtual Result<std::string> remote_key_path() = 0;
+  virtual Result<void> write_remote_key(const std::string& path, const FileContent& content,
+                                        const std::string& model) = 0;
+  virtual Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) = 0;
 };
 
 }  // namespace systole::crm::bootstrap

@@ -12,9 +12,11 @@
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"
 #include "cli/crm/bootstrap/cib_summary.h"
+#include "cli/crm/bootstrap/keys/key_file.h"
 #include "cli/crm/bootstrap/network.h"
 #include "cli/crm/bootstrap/state_directory.h"
 #include "cli/crm/bootstrap/systemctl.h"
+#include "lrmd/replica_keys.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -173,6 +175,14 @@ class LocalHost final : public Host {
     return context_.cluster()
         .and_then([&](const auto& session) { return session->cib(op); })
         .map([](const auto&) {});
+  }
+  Result<std::string> remote_key_path() override { return configured_key_path(); }
+  Result<void> write_remote_key(const std::string& path, const FileContent& content,
+                                const std::string& model) override {
+    return named(replace_key_file(path, content, model));
+  }
+  Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) override {
+    return named(lrmd::renew_replica_keys(context_.paths, key_path, node));
   }
 
  private:

@@ -55,6 +55,14 @@ class RemoteHost final : public Host {
   Result<void> add_connection(const std::string& name, const std::string& server) override {
     return call<void>("add_connection", name, server);
   }
+  Result<std::string> remote_key_path() override { return call<std::string>("remote_key_path"); }
+  Result<void> write_remote_key(const std::string& path, const FileContent& content,
+                                const std::string& model) override {
+    return call<void>("write_remote_key", path, content, model);
+  }
+  Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) override {
+    return call<void>("renew_replica_keys", key_path, node);
+  }
 
  private:
   template <typename T, typename... Arguments>
@@ -150,6 +158,9 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "connect") return run_method(host, &Host::connect, in);
   if (method == "remote_node") return run_method(host, &Host::remote_node, in);
   if (method == "add_connection") return run_method(host, &Host::add_connection, in);
+  if (method == "remote_key_path") return run_method(host, &Host::remote_key_path, in);
+  if (method == "write_remote_key") return run_method(host, &Host::write_remote_key, in);
+  if (method == "renew_replica_keys") return run_method(host, &Host::renew_replica_keys, in);
   return error_reply(
       {Errc::kUnsupported, "Unknown request. Install the same version of Systole on all hosts"});
 }

@@ -71,10 +71,11 @@ struct Pipe {
   }
 };
 
-std::vector<std::string> ssh_command(const std::string& destination) {
+std::vector<std::string> ssh_command(const std::string& destination, HostKeys host_keys) {
   std::vector<std::string> command{
       "ssh", "-T", "-l", "root", "-oConnectTimeout=20", "-oServerAliveInterval=10"};
   if (!Fd(::open("/dev/tty", O_RDWR | O_CLOEXEC)).open()) command.emplace_back("-oBatchMode=yes");
+  if (host_keys == HostKeys::kKnownOnly) command.emplace_back("-oStrictHostKeyChecking=yes");
   command.insert(command.end(), {"--", destination, "systole crm cluster serve"});
   return command;
 }
@@ -107,8 +108,8 @@ Result<pid_t> spawn_ssh(std::vector<std::string> command, const std::array<int, 
 
 class SshSession {
  public:
-  SshSession(std::string destination, std::function<bool()> interrupted)
-      : destination_(std::move(destination)), interrupted_(std::move(interrupted)) {}
+  SshSession(std::string destination, std::function<bool()> interrupted, HostKeys host_keys)
+      : destination_(std::move(destination)), interrupted_(std::move(interrupted)), host_keys_(host_keys) {}
   SshSession(const SshSession&) = delete;
   SshSession& operator=(const SshSession&) = delete;
   ~SshSession() { close(true); }
@@ -147,7 +148,8 @@ class SshSession {
     Pipe in, out, err;
     if (!in.open() || !out.open() || !err.open())
       return fail(Errc::kIo, "Cannot create a pipe for ssh: {}", std::strerror(errno));
-    const auto pid = spawn_ssh(ssh_command(destination_), {in.read.get(), out.write.get(), err.write.get()});
+    const auto pid =
+        spawn_ssh(ssh_command(destination_, host_keys_), {in.read.get(), out.write.get(), err.write.get()});
     if (!pid) return fail(pid.error());
     pid_ = *pid;
     requests_ = std::move(in.write);
@@ -217,6 +219,7 @@ class SshSession {
 
   std::string destination_;
   std::function<bool()> interrupted_;
+  HostKeys host_keys_;
   pid_t pid_ = 0;  // 0: not connected.
   Fd requests_, replies_, diagnostics_;
   std::string output_, errors_;
@@ -224,8 +227,8 @@ class SshSession {
 
 }  // namespace
 
-Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted) {
-  return [session = std::make_shared<SshSession>(destination, std::move(interrupted))](
+Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted, HostKeys host_keys) {
+  return [session = std::make_shared<SshSession>(destination, std::move(interrupted), host_keys)](
              const std::string& request) { return session->exchange(request); };
 }
 

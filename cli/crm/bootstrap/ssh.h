@@ -11,9 +11,13 @@
 
 namespace systole::crm::bootstrap {
 
+// kKnownOnly: a host whose key is not in known_hosts is refused, whatever ssh's configuration says.
+enum class HostKeys : std::uint8_t { kAsConfigured, kKnownOnly };
+
 // Connects as root at the first request, and again after the session was lost. ssh asks for passwords and
 // about host keys if there is a terminal. `interrupted` is polled while connecting.
-Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted);
+Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted,
+                      HostKeys host_keys = HostKeys::kAsConfigured);
 
 // The other end: answers requests on standard input until it is closed.
 Result<void> serve_requests(Host& host);

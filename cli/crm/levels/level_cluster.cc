@@ -4,6 +4,7 @@
 #include "admin/session/host.h"
 #include "base/text.h"
 #include "cli/crm/bootstrap/commands.h"
+#include "cli/crm/bootstrap/keys/key_rotation.h"
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/commands/node_files.h"
 #include "cli/crm/commands/test_alert.h"
@@ -146,11 +147,20 @@ bool run_reload(Shell& shell, const Invocation& call) {
 }
 
 bool run_rotate_key(Shell& shell, const Invocation& call) {
-  if (!call.args.empty()) return shell.usage(call);
+  const auto parsed = cli::parse_options(
+      {"", "", {{"", {{"remote"}, {"withdraw", 0, cli::Option::Takes::kValue, "NODE"}}}}, ""}, call.args);
+  if (!parsed) return shell.error(parsed.error());
+  if (!parsed->operands.empty() || parsed->has("help") || parsed->has("version")) return shell.usage(call);
+  if (parsed->has("remote") || parsed->has("withdraw"))
+    return bootstrap::run_remote_key_rotation(shell, parsed->values("withdraw"));
   auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
   if (auto done = (*session)->rotate_key(); !done) return shell.error(done.error());
   shell.info("the cluster has a new key, and every node has stored it");
+  if (const auto document = (*session)->document();
+      document && !bootstrap::keyed_nodes(*document, shell.context().now()).empty())
+    shell.info(
+        "the keys of remote nodes are unchanged; to change them, run: crm cluster rotate-key --remote");
   return true;
 }
 
@@ -255,10 +265,14 @@ constexpr Command kCommands[] = {
          "on all members. If one is not ready, nothing changes. A node is stopped before it is removed.",
      .run = run_reload},
     {.name = "rotate-key",
-     .usage = "",
+     .usage = "[--remote] [--withdraw NODE]...",
      .brief = "a new cluster key on all nodes",
      .help =
-         "All configured nodes must be in the ring. Both keys are valid until every node has the new one.",
+         "All configured nodes must be in the ring. Both keys are valid until every node has the new one.\n\n"
+         "  --remote         instead, change the keys of all remote nodes, guests and replicas. Needs ssh "
+         "as\n"
+         "                   root to the members, the remote nodes and the guests\n"
+         "  --withdraw NODE  the same, but if NODE is stopped, it gets no new key and need not be reachable",
      .run = run_rotate_key},
     {.name = "status", .usage = "", .brief = "membership, quorum, links", .help = "", .run = run_status},
     {.name = "health",
@@ -268,8 +282,9 @@ constexpr Command kCommands[] = {
              "and this host's clock, disk, "
              "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.\n\n"
              "  --skip=failover  do not try single failures\n"
-             "  --skip=secrets   do not compare the members' secrets\n"
-             "  --skip=host      do not check this host's disk, files and programs, nor the secrets",
+             "  --skip=secrets   do not compare the members' secrets, nor the keys of remote nodes\n"
+             "  --skip=host      do not check this host's disk, files and programs, nor the secrets and "
+             "those keys",
      .run = run_health},
     {.name = "test-alert",
      .usage = "[--all] [ALERT]",

@@ -1,0 +1,42 @@
+#!/usr/bin/env python3
+"""The keys of remote nodes in a cluster with a member and a systole-remote of the previous release."""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
+
+from harness import Cluster, Suite, expect, main  # noqa: E402
+from lab import previous_release  # noqa: E402
+
+PATIENCE = 120
+KEY = "/etc/corosync/remote-key"
+
+
+def mixed(suite: Suite) -> None:
+    with suite.laboratory(2, token=3000, two_node=True, remotes=1, start=False, daemon=previous_release.DAEMON) as lab:
+        cluster = Cluster(lab, every=0.2)
+
+        def health() -> str:
+            return cluster.crm("n1", "cluster", "health", "--skip=failover", check=False).stdout
+
+        with suite.step("health names the older member that it cannot check, and checks an older remote node"):
+            key = lab.exec("n1", "systole-remote", "--print-key", "r1", check=True).stdout
+            lab.write("r1", KEY, key)
+            for node in lab.names + lab.remotes:
+                previous_release.install(lab, node, node != "n1")
+                lab.start(node)
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+            cluster.load("n1", "property stonith-enabled=false", "location home r1 inf: n1", "primitive r1 ocf:pacemaker:remote")
+            cluster.wait("n1", lambda view: "r1" in view.online, PATIENCE, "r1 online")
+            expect("n2 runs a release that cannot check them" in (said := health()) and "r1 would be" not in said, said)
+            lab.write("r1", KEY, "systole-remote-key 1\n" + 64 * "0")
+            expect("r1 would be fenced or restarted" in (said := health()), said)
+            lab.write("r1", KEY, key)
+        with suite.step("a rotation is refused, because that member could not accept two keys"):
+            said = lab.exec("n1", "crm", "cluster", "rotate-key", "--remote")
+            expect(said.returncode == 1 and "n2 runs a release that cannot accept two keys" in said.stderr, said)
+            expect(lab.exec("n1", "sh", "-c", f"ls {KEY}*").stdout == f"{KEY}\n", "a key was written")
+
+
+if __name__ == "__main__":
+    main("mixed-keys", mixed)
