@@ -24,6 +24,7 @@ import targets  # noqa: E402  pylint: disable=wrong-import-position
 from lab.client import LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
 from products import PEER, SYSTOLE  # noqa: E402  pylint: disable=wrong-import-position
 
+AS_PEER = "peer"  # A target: the peer's figure in the same run.
 # metric -> (what it is, unit, target, is less better)
 METRICS = {
     "start.online": ("three nodes from start to quorum, DC and all online", "s", 2.0, True),
@@ -49,8 +50,13 @@ METRICS = {
     "memory.idle": ("idle CPU of a node's daemons, the largest", "%", 0.5, True),
     "remote.running": ("200 remote nodes with 5 resources each, one commit to all running", "s", 60.0, True),
     "remote.member": ("… the daemons of a member then (PSS), the largest", "MiB", 150.0, True),
-    "remote.daemon": ("… of a remote node, with libraries shared among the 200", "MiB", 5.0, True),
-    "remote.resident": ("the daemons of a remote node, with all that they share (RSS)", "MiB", 5.0, True),
+    "remote.daemon": ("… of a remote node, with libraries shared among the 200", "MiB", None, True),
+    "remote.resident": ("the daemons of a remote node, with all that they share (RSS)", "MiB", None, True),
+    "remote.private": ("… without what they share", "MiB", AS_PEER, True),
+    "remote.crm_attribute.20": ("crm_attribute reads one attribute on a remote node, 20 resources", "ms", AS_PEER, True),
+    "remote.crm_attribute.2000": ("… 2,000 resources", "ms", AS_PEER, True),
+    "remote.attrd_updater.20": ("attrd_updater reads it, 20 resources", "ms", AS_PEER, True),
+    "remote.attrd_updater.2000": ("… 2,000 resources", "ms", AS_PEER, True),
     "remote.crash": ("a remote node's daemon killed, to its resources on members", "s", None, True),
     "remote.power": ("… its power lost", "s", None, True),
 }
@@ -82,9 +88,10 @@ class Report:
             values = self.runs.get(metric)
             if values:
                 median = statistics.median(values)
-                met = None if target is None else median <= target if less else median >= target
                 peer_runs = self.peer_runs.get(metric, [])
                 peer = statistics.median(peer_runs) if peer_runs else None
+                target = peer if target == AS_PEER else target
+                met = None if target is None else median <= target if less else median >= target
                 yield metric, {"what": text, "unit": unit, "median": median, "min": min(values), "max": max(values),
                                "runs": values, "target": target, "less_is_better": less, "met": met, "peer": peer,
                                "peer_runs": peer_runs, "ratio": ratio(median, peer, less)}

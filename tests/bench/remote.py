@@ -1,15 +1,18 @@
-"""Remote nodes: how soon many of them run their resources, their memory, and the recovery of a lost one."""
+"""Remote nodes: how soon many of them run their resources, their memory, the reading of an attribute, and a recovery."""
 import argparse
 import glob
 import time
 from typing import Any
 
 import probes
+from lab.client import LabError
 from lab.cluster_view import Cluster, wait_for
 from products import PATIENCE, SYSTOLE
 
 MANY, FEW, EACH = 200, 6, 5  # Remote nodes of the two parts, and resources on each.
 STATES = "/run/resource-agents"
+READERS = {"crm_attribute": "--lifetime reboot --name rack --query", "attrd_updater": "--name rack --query"}
+CALLS = 20  # Of one reader in one run, one after the other.
 
 
 def _dummies(node: str, constraint: str) -> list[str]:
@@ -75,6 +78,8 @@ def _recovery(report: Any, product: Any) -> None:
         _all_at_home(cluster)
         product.warm_up(lab)
         report.add("remote.resident", probes.pss_mib(probes.daemons(lab, "r1"), "Rss:"))
+        report.add("remote.private", sum(probes.pss_mib(probes.daemons(lab, "r1"), field)
+                                         for field in ("Private_Clean:", "Private_Dirty:")))
         for number, node in enumerate(lab.remotes):
             if product is SYSTOLE:
                 wait_for(lambda: any(f"query is ready for {node}" in lab.log(member) for member in lab.names), PATIENCE,
@@ -91,7 +96,34 @@ def _recovery(report: Any, product: Any) -> None:
             _bring_back(cluster, product, node)
 
 
+def _reading(report: Any, product: Any, runs: int) -> None:
+    """The resources are stopped and not probed, so the CIB has no history of them."""
+    with product.cluster("reading", None, remotes=1, count=2) as cluster:
+        lab = cluster.lab
+        product.start_remote(lab, "r1")
+        cluster.load("n1", "property stonith-enabled=false enable-startup-probes=false", "primitive r1 ocf:pacemaker:remote")
+        cluster.wait_running("r1", seconds=PATIENCE, asking="n1")
+        cluster.idle("n1", seconds=PATIENCE)
+        lab.exec("r1", "attrd_updater", "--name", "rack", "--update", "seven", check=True)
+        for first, count in ((0, 20), (20, 2000)):
+            primitives = "".join(
+                f'<primitive id="s{number}" class="ocf" provider="systole" type="Dummy"><meta_attributes id="s{number}-meta">'
+                f'<nvpair id="s{number}-role" name="target-role" value="Stopped"/></meta_attributes></primitive>'
+                for number in range(first, count))
+            lab.exec("n1", "cibadmin", "--create", "--scope", "resources", "--xml-pipe", check=True, timeout=PATIENCE,
+                     input=f"<resources>{primitives}</resources>")
+            cluster.idle("n1", seconds=PATIENCE)
+            for tool, options in list(READERS.items()) * runs:
+                began, *values, ended = lab.exec(
+                    "r1", "sh", "-ec", f"date +%s.%N; for i in $(seq {CALLS}); do {tool} {options}; done; date +%s.%N",
+                    check=True, timeout=PATIENCE).stdout.splitlines()
+                if sum("seven" in value for value in values) != CALLS:
+                    raise LabError(f"{tool} has not read the attribute: {values}")
+                report.add(f"remote.{tool}.{count}", 1000 * (float(ended) - float(began)) / CALLS)
+
+
 def measure(report: Any, options: argparse.Namespace, product: Any) -> None:
     for _ in range((options.runs or 1) if product is SYSTOLE else 0):
         _many(report)
     _recovery(report, product)
+    _reading(report, product, options.runs or 5)
