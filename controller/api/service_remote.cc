@@ -1,5 +1,6 @@
 // The local API's requests of programs on remote nodes.
 #include "cib/document/author.h"
+#include "cib/ops/attribute_queries.h"
 #include "controller/access/remote_rights.h"
 #include "controller/api/service_state.h"
 #include "controller/inputs/exported_xml.h"
@@ -66,11 +67,14 @@ void Service::State::remote_request(const RemoteAddress& from, const std::string
 
 void Service::State::remote_query(const ipc::CibRequest& body, const Reply& reply) {
   const cib::Document& document = node.cib().document();
-  if (!for_remotes) for_remotes = remote_view(document, document);
-  auto found = cib::apply(*for_remotes, {.section = body.section(),
-                                         .xpath = body.xpath(),
-                                         .no_children = body.no_children(),
-                                         .node_path = body.node_path()});
+  const cib::Op query{.section = body.section(),
+                      .xpath = body.xpath(),
+                      .no_children = body.no_children(),
+                      .node_path = body.node_path()};
+  std::optional<cib::Document> excerpt;
+  if (cib::is_attribute_query(query)) excerpt = remote_view(cib::excerpt_for(document, query), document);
+  if (!excerpt && !for_remotes) for_remotes = remote_view(document, document);
+  auto found = cib::apply(excerpt ? *excerpt : *for_remotes, query);
   if (!found) return reply(fail(found.error()));
   Response response;
   response.set_text(with_ordered_root(std::move(found->answer)));

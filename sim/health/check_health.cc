@@ -133,9 +133,9 @@ class HealthTruth : public Liveness {
   std::set<std::pair<std::string, std::string>>
       unrecovered_;  // Services with the node where an action failed.
   std::set<std::pair<std::string, std::string>>
-      seen_;                                   // Services with a node whose daemon has run their agent.
-  Time whole_{};                               // When all nodes had last been in one view for kAnnouncing.
-  Time acted_{};                               // When an action other than a monitor last ended.
+      seen_;      // Services with a node whose daemon has run their agent.
+  Time whole_{};  // When all nodes had last been in one view for kAnnouncing.
+  Time acted_{};  // When an action other than a monitor last ended.
   Time upset_{};  // When a view last changed, a daemon ended or failures were erased.
 };
 
