@@ -166,7 +166,7 @@ class Postgres(Service):
         subprocess.run([f"{ROOT}/tests/testbeds/install-packages", package], check=True)
         version = package.removeprefix("postgresql-")
         self.files = (f"{AGENTS}/pgsql", f"/usr/share/postgresql/{version}/timezonesets/*", "/usr/share/zoneinfo/UTC",
-                      f"/usr/lib/postgresql/{version}/lib/libpqwalreceiver.so",
+                      f"/usr/lib/postgresql/{version}/lib/libpqwalreceiver.so", "/usr/bin/perl",
                       *(f"{self.bin}/{name}" for name in ("postgres", "pg_ctl", "pg_controldata", "psql")))
 
     def adapt_to_pacemaker(self, layer: str) -> None:
