@@ -95,6 +95,8 @@ Result<void> confine_write(const cib::Document& document, const pengine::WriteRi
       !is_text(write.value.value_or(""), kLongestRemoteValue))
     return fail(Errc::kDenied, "may set only names of up to {} and values of up to {} bytes of text",
                 kLongestRemoteName, kLongestRemoteValue);
+  // Later values would stay private too, and the scheduler would not see an administrator's standby.
+  if (pengine::is_cluster_attribute(write.what.name)) write.is_private = false;
   return rights.check(document, {from.node, from.replica_host}, write.what, !write.value).and_then([&] {
     return confine_switch(document, write);
   });

@@ -145,6 +145,28 @@ TEST_F(RemoteRights, NothingElseInTheConfigurationCanBeChanged) {
   EXPECT_EQ(document.serialize(), before);
 }
 
+TEST_F(RemoteRights, ItMakesNoSetWithAStrangeIdAndNoneWithoutEnd) {
+  const auto transient = [](const char* set, const char* pair) {
+    return fmt::format(R"(<node_state id="r" uname="r"><transient_attributes id="r">)"
+                       R"(<instance_attributes id="{}"><nvpair {}/></instance_attributes>)"
+                       R"(</transient_attributes></node_state>)",
+                       set, pair);
+  };
+  EXPECT_TRUE(make(ipc::CibRequest::MODIFY, transient("status-r", kOwn)));
+  for (const char* set : {"db-1", "db-']|//rsc_location|x[@a='"})
+    EXPECT_FALSE(make(ipc::CibRequest::MODIFY, transient(set, R"(id="y" name="db-y" value="1")"))) << set;
+  EXPECT_FALSE(make(ipc::CibRequest::MODIFY, property(R"(id="db-'")", kOwn)));
+  int made = 0;
+  for (int i = 0; i < 100; ++i)
+    made += make(ipc::CibRequest::MODIFY, property(fmt::format(R"(id="db-{}")", i).c_str(), kOwn)) ? 1 : 0;
+  EXPECT_EQ(made, 62);
+}
+
+TEST_F(RemoteRights, ItsStandbyIsNeverPrivate) {
+  RemoteWrite write{.what = {kTransient, "r", "standby"}, .value = "on", .is_private = true};
+  EXPECT_TRUE(confined(write) && !write.is_private);
+}
+
 TEST_F(RemoteRights, SecretValuesCanBeNeitherReadNorGuessed) {
   const std::string view = remote_view(document, document).serialize();
   EXPECT_THAT(view, Not(HasSubstr("hush")));

@@ -8,6 +8,7 @@
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
 #include "ipc/systole.pb.h"
+#include "pengine/rights/write_rights.h"
 
 namespace systole::controller {
 namespace {
@@ -16,6 +17,7 @@ using pengine::NamedValue;
 using ValuePlace = NamedValue::Place;
 
 constexpr std::size_t kLongestRemoteChange = 64U << 10;  // Bytes of XML.
+constexpr std::ptrdiff_t kMostSets = 64;                 // Of one node, or of properties.
 
 tl::unexpected<Error> not_one_value() {
   return fail(Errc::kDenied,
@@ -177,10 +179,17 @@ Result<cib::Op> write_op(const cib::Document& document, const RemoteWrite& write
   if (set.child("rule") || pair.attribute("id-ref") || occurs_in(scope, "id-ref", set_id) ||
       occurs_in(scope, "id-ref", pair.attribute("id").value()))
     return fail(Errc::kDenied, "may not change a set that has a rule, or a set or value that is shared");
+  const bool is_known = set_id == usual || is_agents_set(what, owner, set_id);
   if (!set && (occurs_in(scope, "id", set_id) ||
-               !(set_id == usual || is_agents_set(what, owner, set_id) || is_own_id(set_id))))
+               !(is_known || (what.in_configuration() && id_part(set_id) == set_id && is_own_id(set_id)))))
     return fail(Errc::kDenied,
                 "may not make a set whose id is taken, or is not named after one of its resources");
+  // A set stays when its values are deleted.
+  const auto sets = holder_of_sets(owner).children(tag);
+  if (!set && !is_known && std::distance(sets.begin(), sets.end()) >= kMostSets)
+    return fail(Errc::kDenied, "may not make another set where there are {} already", kMostSets);
+  if (set_id.starts_with(cib::kPrivateSet) && write.value && pengine::is_cluster_attribute(what.name))
+    return fail(Errc::kDenied, "may not make one of the cluster's own attributes private");
 
   cib::Op op{.kind = write.value ? cib::Op::Kind::kModify : cib::Op::Kind::kDelete,
              .section = what.in_configuration() ? "" : "status"};

@@ -33,6 +33,8 @@ cib::Op deletion(const cib::Document& document, const std::string& node, const s
   op.xpath = permanent ? fmt::format("/cib/configuration/nodes/node[@uname='{}']", node)
                        : fmt::format("/cib/status/node_state[@uname='{}']/transient_attributes", node);
   op.xpath += fmt::format("/instance_attributes/nvpair[@id='{}']", id);
+  if (id.find('\'') != std::string::npos)
+    op.xpath = cib::path_of(pair);  // Ids in the status can be any text.
   return op;
 }
 

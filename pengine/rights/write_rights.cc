@@ -34,6 +34,17 @@ std::set<std::string> names_set_by_people(const cib::Document& document, const N
   return names;
 }
 
+// Whether `crm resource ban` or `move` has banned the primitive, or what it is in, from the node.
+bool is_moved_off(const cib::Document& document, const std::string& primitive, const std::string& node) {
+  const auto is_it = [&](pugi::xml_node each) { return primitive == each.attribute("id").value(); };
+  for (pugi::xml_node resource = document.section("resources").find_node(is_it); resource.attribute("id");
+       resource = resource.parent()) {
+    const std::string ban = fmt::format("cli-ban-{}-on-{}", resource.attribute("id").value(), node);
+    if (document.section("constraints").find_child_by_attribute("id", ban.c_str())) return true;
+  }
+  return false;
+}
+
 // In the rule of a constraint with rsc-pattern, "%1" stands for a part of a resource's id.
 bool fits_tested_name(std::string_view tested, std::string_view name) {
   const std::size_t first = tested.find('%');
@@ -151,11 +162,14 @@ bool WriteRights::steers_others(const std::string& name, const std::string& node
   });
 }
 
-// A resource that has just been banned from the node must still be able to stop there.
+// A resource that has just been banned from the node must still be able to stop there. The node's history is
+// its own word, so that opens its peers' values only during an administrator's move.
 Result<void> WriteRights::check_owners(const cib::Document& document, const Writer& writer,
                                        const NamedValue& value) const {
   for (const std::string& id : names_.of(value.name).ids) {
-    if (!may_run(id, writer.node) && !(value.node == writer.node && may_be_active(document, writer.node, id)))
+    if (may_run(id, writer.node)) continue;
+    if (!may_be_active(document, writer.node, id) ||
+        (value.node != writer.node && !is_moved_off(document, id, writer.node)))
       return fail(Errc::kDenied, "may not change a value of {}, which may not run on it", id);
   }
   if (value.place != ValuePlace::kProperty && is_administrators(value.name))

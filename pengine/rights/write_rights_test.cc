@@ -156,6 +156,19 @@ TEST_F(WriteRightsTest, ABannedResourceKeepsOnlyTheNodesOwnValuesUntilItHasStopp
   }
 }
 
+TEST_F(WriteRightsTest, APrimaryThatIsBeingMovedAwayStillWritesItsPeersValues) {
+  resources = promotable("db", "pgsql");
+  constraints = R"(<rsc_location id="cli-ban-dbs-on-r1" rsc="dbs" node="r1" score="-INFINITY"/>)";
+  for (const std::string_view task : {"promote", "stop"}) {
+    status = fmt::format(
+        R"(<node_state id="r1" uname="r1" remote_node="true"><lrm><lrm_resources><lrm_resource id="db">)"
+        R"(<lrm_rsc_op id="db_last_0" operation="{}" rc-code="0" op-status="0"/>)"
+        R"(</lrm_resource></lrm_resources></lrm></node_state>)",
+        task);
+    EXPECT_EQ(may(kPermanent, "r2", "db-data-status"), task == "promote");
+  }
+}
+
 TEST_F(WriteRightsTest, ANodeCannotMakeItselfEligibleOrSteerOtherResources) {
   resources = bundle("db", "pgsql") + primitive("web") + primitive("vip");
   of_n1 = pair("db-role", "true", "instance_attributes") +
