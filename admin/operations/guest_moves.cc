@@ -17,16 +17,6 @@ const ResourceStatus* find_bundle(const pengine::ClusterStatus& status, const st
   return found != status.resources.end() && found->kind == ResourceStatus::Kind::kBundle ? &*found : nullptr;
 }
 
-// The running replica that has this name or this host. Of several on a host, a promoted one is taken.
-const ResourceStatus* running_replica(const ResourceStatus& bundle, const std::string& node) {
-  const ResourceStatus* found = nullptr;
-  for (const ResourceStatus& replica : bundle.children)
-    if (replica.active() && (replica.shown_id == node || replica.nodes.front() == node) &&
-        (found == nullptr || replica.role == pengine::Role::kPromoted))
-      found = &replica;
-  return found;
-}
-
 // Nothing unless it allows a promotion. With container-attribute-target=host, the host has the attribute.
 std::optional<PromotionScore> usable_score(const pengine::ClusterStatus& status,
                                            const ResourceStatus& replica) {
@@ -81,23 +71,13 @@ Result<std::optional<Handover>> interpret_move(const pengine::ClusterStatus& sta
                                                const Move& request) {
   if (auto possible = check_guest_target(status, whole, request); !possible) return fail(possible.error());
   const ResourceStatus* bundle = find_bundle(status, whole);
-  if (bundle == nullptr) return std::nullopt;
-  const bool names_replica = pengine::bundle_of_node(status, request.node) != nullptr;
-  const ResourceStatus* replica = running_replica(*bundle, request.node);
-  if (request.promoted) {
-    if (replica != nullptr || request.force || !bundle->active()) return std::nullopt;
-    return fail(Errc::kInvalidArgument, "no replica of {} runs on {}, so none can be promoted there", whole,
-                request.node);
-  }
-  if (names_replica && replica == nullptr)
+  if (bundle == nullptr || request.promoted || pengine::bundle_of_node(status, request.node) == nullptr)
+    return std::nullopt;
+  const auto replica = std::ranges::find(bundle->children, request.node, &ResourceStatus::shown_id);
+  if (replica == bundle->children.end() || !replica->active())
     return fail(Errc::kInvalidArgument, "the replica {} is not running, so it cannot be promoted",
                 request.node);
-  if (!names_replica && (replica == nullptr || request.force)) return std::nullopt;
-  if (bundle->promotable) return hand_over(status, *bundle, *replica, request);
-  if (bundle->unique) return std::nullopt;  // A host may have several replicas.
-  return fail(Errc::kExists,
-              "{} is already running on {}; nothing to move (force makes the constraint all the same)", whole,
-              request.node);
+  return hand_over(status, *bundle, *replica, request);
 }
 
 Words containers_of(const pengine::ClusterStatus& status, const std::string& id) {

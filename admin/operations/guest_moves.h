@@ -1,5 +1,5 @@
 // What a move means if it names a bundle or a guest node. A preference for a host places only a bundle's
-// containers, and a preference for a replica places nothing, so neither would move the primary. Pure.
+// containers. One for a replica would place nothing, so that move hands over the promoted role. Pure.
 #pragma once
 
 #include <optional>

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "cib/document/values.h"
 #include "report/format/output.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::crm {
 namespace {
@@ -184,6 +185,10 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   }
   change.tell(fmt::format("Move constraint created for {}{} {} {}", handover ? "the primary of " : "", id,
                           away ? "away from" : "to", *node));
+  if (const auto* moved = cli::find_status(status.resources, object_id(whole));
+      name_of(whole) == "bundle" && moved != nullptr && moved->promotable && !away && !handover &&
+      !request.promoted)
+    change.tell("It places a container. To move the primary, name a replica instead of a host");
   // A bundle has one preference for its containers and one for its primary, which is named after its
   // primitive.
   const Ban place{handover ? handover->primitive : id, *node, request.lifetime, request.promoted || handover};

@@ -42,7 +42,7 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
   }
   std::vector<crm::Operation> requests;
   if (prefers)
-    requests.emplace_back(crm::Move{ban.resource, call.node, ban.lifetime, call.force, ban.promoted, false});
+    requests.emplace_back(crm::Move{ban.resource, call.node, ban.lifetime, true, ban.promoted, false});
   const bool bans = !prefers || (call.force && present && !is_there);
   if (bans && (moves || call.node.empty())) ban.node = *present;
   if (bans) requests.emplace_back(ban);

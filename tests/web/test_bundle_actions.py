@@ -51,7 +51,7 @@ def actions(suite):
             expect(choices == [second_host, f"Any node but {first_host}"], choices)
             browser.find(".transition tr", "Promote")
             inspect_page(browser, "bundle-move")
-            user.confirm(f"crm resource move box {second_host}", "Promote")
+            user.confirm(f"crm resource move box {second}", "Promote")
             leads(second)
         with suite.step("a replica has no Fence, and can be made the primary"):
             user.visit(f"node?name={first}")
@@ -65,7 +65,7 @@ def actions(suite):
             user.confirm(f"crm resource move box {first}", "Promote")
             leads(first)
         with suite.step("the previews of moves, demotion and promotion come true"):
-            judge.check(on("move", "box", node=second_host, lifetime="PT1H"), "Demote db", "Promote db")
+            judge.check(on("move", "box", node=second, lifetime="PT1H"), "Demote db", "Promote db")
             leads(second)
             judge.check(on("demote", "box"), "Demote db")
             expect(not observer.now(), observer.seen)
@@ -76,7 +76,7 @@ def actions(suite):
         with suite.step("a move does not keep the primary on a replica whose agent withdraws its score"):
             site.shell("n1", f"crm_attribute -l reboot -N {second_host} -n master-db -D")
             leads(first)
-            refused(judge.alice.request("POST", "/api/v1/preview", on("move", "box", node=second_host)), 422, "rejected")
+            refused(judge.alice.request("POST", "/api/v1/preview", on("move", "box", node=second)), 422, "rejected")
             judge.check(on("clear", "box"))
             site.shell("n1", f"crm_attribute -l reboot -N {second_host} -n master-db -v 10")
         with suite.step("the previews of a replica's standby and maintenance come true"):
@@ -91,8 +91,7 @@ def actions(suite):
                                     (f"stonith_admin --fence {second}", "nothing was done"),
                                     (f"crm resource move box {first}", "already promoted"),
                                     (f"crm resource ban box {first}", "is a replica of box"),
-                                    (f"crm_resource --ban -r box -N {first}", "is a replica of box"),
-                                    ("crm_resource --move --promoted -r box -N n1", "no replica of box runs on n1")):
+                                    (f"crm_resource --ban -r box -N {first}", "is a replica of box")):
                 said = lab.exec("n1", *command.split())
                 expect(said.returncode != 0 and reason in said.stderr, said)
             expect((judge.operations(), user.configuration()) == before, cluster.text("n1"))

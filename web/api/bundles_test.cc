@@ -57,24 +57,30 @@ class Bundles : public ApiTest {
   }
 };
 
-TEST_F(Bundles, AMoveToAReplicaOrItsHostMovesThePrimary) {
-  for (const char* words : {"box node2", "box box-1", "db node2", "db box-1", "box node2 PT1H"}) {
+TEST_F(Bundles, AMoveToAReplicaMovesThePrimary) {
+  for (const char* words : {"box box-1", "db box-1", "box box-1 PT1H"}) {
     EXPECT_THAT(run(fmt::format("resource move {}", words)), Not(HasSubstr("WARNING"))) << words;
     EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted") << words;
     run("resource clear box");
     EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted") << words;
   }
-  EXPECT_THAT(steps(preview({{"action", "move"}, {"resource", "box"}, {"node", "node2"}})),
+  EXPECT_THAT(steps(preview({{"action", "move"}, {"resource", "box"}, {"node", "box-1"}})),
               ElementsAre("Demote db:0 box-0>box-0", "Promote db:1 box-1>box-1"));
+}
+
+// A script that repeats the move of a container must not cause a switchover.
+TEST_F(Bundles, AMoveToAHostLeavesThePrimaryWhereItIs) {
+  EXPECT_THAT(run("resource move box node2"), HasSubstr("To move the primary, name a replica"));
+  EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted");
 }
 
 TEST_F(Bundles, AMovePromotesNoReplicaThatItsAgentHoldsBack) {
   for (const char* change : {"delete master-db", "set master-db -5", "set master-db -INFINITY"}) {
-    run("node attribute box-1 set master-db INFINITY\nresource move box node2");
+    run("node attribute box-1 set master-db INFINITY\nresource move box box-1");
     EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
     run(fmt::format("node attribute box-1 {}", change));
     EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted") << change;
-    EXPECT_THAT(refused("resource move box node2"), HasSubstr("has not given box-1 a promotion score"));
+    EXPECT_THAT(refused("resource move box box-1"), HasSubstr("has not given box-1 a promotion score"));
   }
   run("node attribute box-1 set master-db 0");
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
@@ -84,8 +90,10 @@ TEST_F(Bundles, AMovedReplicaStaysWhenThePrimaryFollows) {
   EXPECT_THAT(run("resource move box node3 PT1H"), Not(HasSubstr("WARNING")));
   ASSERT_THAT(places("box"), HasSubstr("node3"));
   const std::string other = places("box").substr(0, 5);
-  if (places("box").ends_with("node3 promoted")) run("resource move box " + other);
-  run("resource move box node3 PT1H");
+  const bool first_moved = node("box-0")["host"] == "node3";
+  if (places("box").ends_with("node3 promoted"))
+    run(first_moved ? "resource move box box-1" : "resource move box box-0");
+  run(first_moved ? "resource move box box-0 PT1H" : "resource move box box-1 PT1H");
   EXPECT_EQ(places("box"), other + " unpromoted, node3 promoted");
   run("resource clear box");
   EXPECT_THAT(shown(), Not(HasSubstr("cli-")));
@@ -94,7 +102,6 @@ TEST_F(Bundles, AMovedReplicaStaysWhenThePrimaryFollows) {
 TEST_F(Bundles, AMoveThatWouldDoNothingIsRefused) {
   add_machine();
   EXPECT_THAT(refused("resource move box box-0"), HasSubstr("already promoted on box-0"));
-  EXPECT_THAT(refused("resource move box node1"), HasSubstr("already promoted on node1"));
   EXPECT_THAT(refused("resource ban box box-0"), HasSubstr("box-0 is a replica of box"));
   EXPECT_THAT(refused("resource move web box-0"), HasSubstr("a replica of the bundle box"));
   EXPECT_THAT(refused("resource move vm guest"), HasSubstr("its own guest node"));
@@ -105,9 +112,8 @@ TEST_F(Bundles, AMoveThatWouldDoNothingIsRefused) {
       "primitive app Dummy\nbundle plain podman image=x replicas=2 network control-port=3123 primitive app\n"
       "location off plain -inf: node3\nnode plain-0:remote");
   EXPECT_THAT(refused("resource move plain plain-0"), HasSubstr("name a host"));
-  EXPECT_THAT(refused("resource move plain node1"), HasSubstr("already running on node1"));
   EXPECT_THAT(run("resource move plain node3"), HasSubstr("plain will not move to node3"));
-  run("resource move plain node1 force");
+  run("resource move plain node1");
   EXPECT_THAT(shown(), HasSubstr("cli-prefer-plain plain role=Started inf: node1"));
 }
 
@@ -116,7 +122,7 @@ TEST_F(Bundles, ADemotedBundleSaysSoAndAMoveOfItsPrimaryWarns) {
   settle();
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 unpromoted");
   EXPECT_EQ(row("box")["demoted"], true);
-  EXPECT_THAT(run("resource move box node2"), HasSubstr("db will not be promoted on box-1"));
+  EXPECT_THAT(run("resource move box box-1"), HasSubstr("db will not be promoted on box-1"));
   act({{"action", "promote"}, {"resource", "box"}});
   settle();
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");

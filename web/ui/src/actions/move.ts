@@ -78,9 +78,11 @@ export function moveItems(chosen: Resource, overview: Overview): MenuItem[] {
   const move = (label: string, title: string, targets: Choice[]) => ({ label, run: () => proposeMove(resource, title, targets) });
   if (kind === "bundle") {
     const replica = move(resource.promotable ? "Move a replica" : "Move", `Move a replica of ${id}`, targetsOf(on, hosts));
-    // The promoted role can go only where a replica runs.
+    // The promoted role can go only where a replica runs, and a move needs that replica's name.
     const occupied = hosts.filter(({ name }) => on.some(({ node }) => node === name));
-    const primary = move("Move the primary", `Move the primary of ${id}`, targetsOf(primaries, occupied));
+    const named = (host: string) => overview.nodes.find((node) => node.container === id && node.host === host)?.name ?? host;
+    const targets = targetsOf(primaries, occupied).map(([value, label]): Choice => [named(value), label]);
+    const primary = move("Move the primary", `Move the primary of ${id}`, targets);
     return primaries.length > 0 ? [primary, replica] : [replica];
   }
   const named = chosen.kind === "clone" && chosen.promotable;
