@@ -53,7 +53,8 @@ Filter = Callable[[str], bool]
 
 
 def script(path: str, prefix: str = "", **environment: str) -> Job:
-    return Job(prefix + os.path.basename(path).removesuffix(".py"), [sys.executable, path], results.of_script, 1800, environment)
+    limit = 3600 if path.startswith("tests/replicas/") else 1800  # Those also wait for Pacemaker's failovers.
+    return Job(prefix + os.path.basename(path).removesuffix(".py"), [sys.executable, path], results.of_script, limit, environment)
 
 
 def scripts_in(directory: str) -> list[str]:

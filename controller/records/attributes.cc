@@ -1,5 +1,6 @@
 #include "controller/records/attributes.h"
 
+#include "cib/document/path.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
