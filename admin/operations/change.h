@@ -47,7 +47,6 @@ struct AfterStop {
   std::string node = {}, ban = {};  // A single instance is kept off its node by this constraint instead.
   bool in_full = true;              // Otherwise it is enough that a part of each works again.
   Duration limit = Seconds(3600);   // Of each wait.
-  bool leaves_sets = false;         // A set that the role has left empty stays, as after Pacemaker's tools.
 
   // A role that someone has set since the first half stays.
   Result<void> apply(Configuration configuration) const;

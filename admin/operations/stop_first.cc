@@ -21,15 +21,11 @@ Role role_of(pugi::xml_node resource) {
   return role && is_private(role_attribute(resource), *role) ? Role(role->value) : std::nullopt;
 }
 
-void put_role(pugi::xml_node resource, const Role& role, bool leaves_set = false) {
-  if (role) {
+void put_role(pugi::xml_node resource, const Role& role) {
+  if (role)
     write_pair(role_attribute(resource), *role, Sharing::kSpared);
-  } else if (const auto own = main_source(role_attribute(resource)); own && role_of(resource)) {
-    if (leaves_set)
-      own->pair.parent().remove_child(own->pair);
-    else
-      remove_pair(own->pair);
-  }
+  else if (const auto own = main_source(role_attribute(resource)); own && role_of(resource))
+    remove_pair(own->pair);
 }
 
 // A member's own role would keep it running. A role that stops already is not touched: it may be that of
@@ -168,7 +164,7 @@ Result<void> AfterStop::apply(Configuration configuration) const {
   for (const auto& [id, role] : roles)
     if (const auto resource = configuration.find_resource(id);
         resource && role_of(resource) == role.meanwhile)
-      put_role(resource, role.before, leaves_sets);
+      put_role(resource, role.before);
   if (!ban.empty()) configuration.section("constraints").remove_child(configuration.find(ban));
   return {};
 }

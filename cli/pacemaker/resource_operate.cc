@@ -94,7 +94,6 @@ int restart(const ResourceCall& call) {
   if (!stop) return call.answer.fail(stop.error());
   auto& rest = std::get<crm::AfterStop>(stop->orders.front());
   rest.in_full = false;
-  rest.leaves_sets = true;
   rest.limit = limit(call);
   return call.answer.finish(
       rest.carry_out(call.session).and_then([&] { return wait_for_rest(call.session, limit(call)); }));
