@@ -1,5 +1,6 @@
 #include "controller/access/remote_budgets.h"
 
+#include <algorithm>
 #include <set>
 
 #include "cib/reading/agent_record.h"

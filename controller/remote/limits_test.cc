@@ -240,6 +240,7 @@ class RemoteCallers : public testing::Test, protected RemotePair {
   // Returns how many of them are still connected.
   std::size_t crowd(bool one_address, bool spoke) {
     std::vector<Lifetime::Watch> all;
+    all.reserve(3 * RemoteNode::kMostCallers);
     for (std::size_t i = 0; i < 3 * RemoteNode::kMostCallers; ++i)
       all.push_back(call(one_address ? "stranger" : fmt::format("stranger{}", i), spoke));
     return static_cast<std::size_t>(

@@ -25,7 +25,7 @@ class Bundles : public ApiTest {
     crm("configure\n" + lines + "\ncommit force\n");
     settle();
   }
-  std::string run(const std::string& command) {
+  std::string settled(const std::string& command) {
     std::string said = crm(command);
     settle();
     return said;
@@ -59,9 +59,9 @@ class Bundles : public ApiTest {
 
 TEST_F(Bundles, AMoveToAReplicaMovesThePrimary) {
   for (const char* words : {"box box-1", "db box-1", "box box-1 PT1H"}) {
-    EXPECT_THAT(run(fmt::format("resource move {}", words)), Not(HasSubstr("WARNING"))) << words;
+    EXPECT_THAT(settled(fmt::format("resource move {}", words)), Not(HasSubstr("WARNING"))) << words;
     EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted") << words;
-    run("resource clear box");
+    settled("resource clear box");
     EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted") << words;
   }
   EXPECT_THAT(steps(preview({{"action", "move"}, {"resource", "box"}, {"node", "box-1"}})),
@@ -70,32 +70,32 @@ TEST_F(Bundles, AMoveToAReplicaMovesThePrimary) {
 
 // A script that repeats the move of a container must not cause a switchover.
 TEST_F(Bundles, AMoveToAHostLeavesThePrimaryWhereItIs) {
-  EXPECT_THAT(run("resource move box node2"), HasSubstr("To move the primary, name a replica"));
+  EXPECT_THAT(settled("resource move box node2"), HasSubstr("To move the primary, name a replica"));
   EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted");
 }
 
 TEST_F(Bundles, AMovePromotesNoReplicaThatItsAgentHoldsBack) {
   for (const char* change : {"delete master-db", "set master-db -5", "set master-db -INFINITY"}) {
-    run("node attribute box-1 set master-db INFINITY\nresource move box box-1");
+    settled("node attribute box-1 set master-db INFINITY\nresource move box box-1");
     EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
-    run(fmt::format("node attribute box-1 {}", change));
+    settled(fmt::format("node attribute box-1 {}", change));
     EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted") << change;
     EXPECT_THAT(refused("resource move box box-1"), HasSubstr("has not given box-1 a promotion score"));
   }
-  run("node attribute box-1 set master-db 0");
+  settled("node attribute box-1 set master-db 0");
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
 }
 
 TEST_F(Bundles, AMovedReplicaStaysWhenThePrimaryFollows) {
-  EXPECT_THAT(run("resource move box node3 PT1H"), Not(HasSubstr("WARNING")));
+  EXPECT_THAT(settled("resource move box node3 PT1H"), Not(HasSubstr("WARNING")));
   ASSERT_THAT(places("box"), HasSubstr("node3"));
   const std::string other = places("box").substr(0, 5);
   const bool first_moved = node("box-0")["host"] == "node3";
   if (places("box").ends_with("node3 promoted"))
-    run(first_moved ? "resource move box box-1" : "resource move box box-0");
-  run(first_moved ? "resource move box box-0 PT1H" : "resource move box box-1 PT1H");
+    settled(first_moved ? "resource move box box-1" : "resource move box box-0");
+  settled(first_moved ? "resource move box box-0 PT1H" : "resource move box box-1 PT1H");
   EXPECT_EQ(places("box"), other + " unpromoted, node3 promoted");
-  run("resource clear box");
+  settled("resource clear box");
   EXPECT_THAT(shown(), Not(HasSubstr("cli-")));
 }
 
@@ -105,15 +105,15 @@ TEST_F(Bundles, AMoveThatWouldDoNothingIsRefused) {
   EXPECT_THAT(refused("resource ban box box-0"), HasSubstr("box-0 is a replica of box"));
   EXPECT_THAT(refused("resource move web box-0"), HasSubstr("a replica of the bundle box"));
   EXPECT_THAT(refused("resource move vm guest"), HasSubstr("its own guest node"));
-  run("resource stop box");
+  settled("resource stop box");
   EXPECT_THAT(refused("resource move box box-1"), HasSubstr("box-1 is not running"));
 
   configure(
       "primitive app Dummy\nbundle plain podman image=x replicas=2 network control-port=3123 primitive app\n"
       "location off plain -inf: node3\nnode plain-0:remote");
   EXPECT_THAT(refused("resource move plain plain-0"), HasSubstr("name a host"));
-  EXPECT_THAT(run("resource move plain node3"), HasSubstr("plain will not move to node3"));
-  run("resource move plain node1");
+  EXPECT_THAT(settled("resource move plain node3"), HasSubstr("plain will not move to node3"));
+  settled("resource move plain node1");
   EXPECT_THAT(shown(), HasSubstr("cli-prefer-plain plain role=Started inf: node1"));
 }
 
@@ -122,7 +122,7 @@ TEST_F(Bundles, ADemotedBundleSaysSoAndAMoveOfItsPrimaryWarns) {
   settle();
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 unpromoted");
   EXPECT_EQ(row("box")["demoted"], true);
-  EXPECT_THAT(run("resource move box box-1"), HasSubstr("db will not be promoted on box-1"));
+  EXPECT_THAT(settled("resource move box box-1"), HasSubstr("db will not be promoted on box-1"));
   act({{"action", "promote"}, {"resource", "box"}});
   settle();
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
@@ -164,7 +164,7 @@ TEST_F(Bundles, HealthNeverAdvisesToConfirmAGuestOrAConnectedNode) {
 
 TEST_F(Bundles, AReplicaWithoutAHostDoesNotKeepTheRoleFromAnother) {
   configure("location off box -inf: node3");
-  run("node standby node1");
+  settled("node standby node1");
   EXPECT_EQ(places("box"), "node2 promoted");
 }
 
