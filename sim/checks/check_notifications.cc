@@ -70,8 +70,7 @@ class Notifications : public Liveness {
   // As when a member's daemon ends. So does an order's result that is lost with the connection.
   void forget_lost_remotes() {
     for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
-      const bool open = std::ranges::any_of(
-          remote.streams, [](const auto& stream) { return stream.lock() && stream.lock()->open(); });
+      const bool open = remote.has_open_stream();
       const bool ended = std::exchange(remote_lives_[name], remote.host->life()) != remote.host->life();
       std::erase_if(debts_, [&, &node = name](const Debt& debt) {
         return debt.actor == node && (debt.recorded ? ended && debt.comes_up() : ended || !open);

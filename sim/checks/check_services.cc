@@ -262,8 +262,7 @@ class Recovery : public Checker {
     const RemoteHosts::Remote* remote = bench_.cluster.remotes().find(node);
     return remote != nullptr && remote->node &&
            std::ranges::count(here.view.members, bench_.cluster.through(node).life) > 0 &&
-           std::ranges::any_of(remote->streams,
-                               [](const auto& stream) { return stream.lock() && stream.lock()->open(); });
+           remote->has_open_stream();
   }
   void starts(const Event& event) {
     const auto* service = bench_.workload.service(event.resource);

@@ -37,9 +37,7 @@ bool Liveness::is_well_for(Duration time) const {
 bool Liveness::are_remotes_well(const Cluster::Machine& dc) const {
   return std::ranges::all_of(bench_.cluster.remotes().all(), [&](const auto& entry) {
     const auto& [name, remote] = entry;
-    const auto is_open = [](const auto& stream) { return stream.lock() && stream.lock()->open(); };
-    const bool in_touch = remote.node && !remote.host->paused() &&
-                          std::ranges::any_of(remote.streams, is_open) &&
+    const bool in_touch = remote.node && !remote.host->paused() && remote.has_open_stream() &&
                           bench_.cluster.through(name).view == dc.view;
     const bool used = std::ranges::any_of(bench_.workload.services, [&, &node = name](const auto& service) {
       return bench_.real().active(node, service.id);

@@ -2,6 +2,7 @@
 // and members reach it by streams. A guest lives for as long as its container is really active somewhere.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -28,6 +29,11 @@ class RemoteHosts {
     std::unique_ptr<Processes> processes;
     std::unique_ptr<controller::RemoteNode> node;
     std::vector<std::weak_ptr<Stream>> streams;
+
+    bool has_open_stream() const {
+      return std::ranges::any_of(streams,
+                                 [](const auto& each) { return each.lock() && each.lock()->open(); });
+    }
   };
 
   RemoteHosts(ClusterWorld& real, const RemoteShape& shape, const std::function<void(Host&)>& install);
