@@ -20,7 +20,7 @@ constexpr std::size_t kMostEntries = 2000;
 
 using Record = std::map<std::string, std::string, std::less<>>;  // Agents by key.
 
-// What Debian's agents and DRBD's handler write.
+// What Debian's agents and DRBD's handler write, and the progress of a roll.
 struct KnownName {
   Part::Of of;
   std::string_view prefix, suffix;
@@ -30,7 +30,8 @@ constexpr KnownName kKnownNames[] = {{Part::Of::kNode, "", "-data-status", true}
                                      {Part::Of::kNode, "rmq-node-attr-last-known-", "", true},
                                      {Part::Of::kNode, "db2hadr_", "_fal", false},
                                      {Part::Of::kSection, "", "_REPL_INFO", true},
-                                     {Part::Of::kObject, "drbd-fence-by-", "", false}};
+                                     {Part::Of::kObject, "drbd-fence-by-", "", false},
+                                     {Part::Of::kSection, "systole-roll-", "", false}};
 
 pugi::xml_node record_set(const Configuration& configuration) {
   return configuration.section("crm_config").find_child_by_attribute("id", kAgentRecord);

@@ -60,9 +60,18 @@ const char* Finding::kind_name() const {
                                      "remote-key",
                                      "outdated-daemon",
                                      "daemon-warning",
-                                     "lock-manager"};
-  static_assert(kNames.size() == static_cast<std::size_t>(Kind::kLockManager) + 1);
+                                     "lock-manager",
+                                     "roll",
+                                     "drill",
+                                     "busy"};
+  static_assert(kNames.size() == static_cast<std::size_t>(Kind::kBusy) + 1);
   return kNames.at(static_cast<std::size_t>(kind));
+}
+
+std::optional<Finding::Kind> Finding::kind_named(std::string_view name) {
+  for (int number = 0; number <= static_cast<int>(Kind::kBusy); ++number)
+    if (const Finding probe{.kind = static_cast<Kind>(number)}; name == probe.kind_name()) return probe.kind;
+  return std::nullopt;
 }
 
 std::string Finding::identity() const { return area + "/" + kind_name() + "/" + object; }

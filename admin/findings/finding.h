@@ -96,7 +96,10 @@ struct Finding {
     kRemoteKey,
     kOutdatedDaemon,
     kDaemonWarning,
-    kLockManager
+    kLockManager,
+    kRoll,
+    kDrill,
+    kBusy
   };
   // kHost: only the host that was asked can see it, and each host may have its own. kCluster: all members of
   // a partition find the same.
@@ -124,6 +127,7 @@ struct Finding {
     return grade == Grade::kGood ? "ok" : grade == Grade::kNote ? "note" : "wrong";
   }
   const char* kind_name() const;
+  static std::optional<Kind> kind_named(std::string_view name);
   const char* scope_name() const { return scope() == Scope::kHost ? "host" : "cluster"; }
 };
 using Findings = std::vector<Finding>;

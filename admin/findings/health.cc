@@ -21,6 +21,7 @@
 #include "admin/findings/membership.h"
 #include "admin/findings/options.h"
 #include "admin/findings/outage.h"
+#include "admin/findings/planned_work.h"
 #include "admin/findings/remote_calls.h"
 #include "admin/findings/services.h"
 #include "admin/findings/weak_spots.h"
@@ -45,6 +46,7 @@ class Checks : Checklist {
       check_cib(*in_.status);
     else if (in_.document != nullptr)
       check_cib(pengine::cluster_status(*in_.document, local_time(in_.now)));
+    if (in_.document != nullptr) append(findings_, planned_work_findings(*in_.document, in_.now));
     append(findings_, dropped_change_findings(in_.dropped));
     begin("daemon");
     for (const std::string& warning : info_.warnings)

@@ -7,6 +7,7 @@
 #include "report/status/fencing_words.h"
 #include "report/status/replication_words.h"
 #include "report/status/resource_tree.h"
+#include "report/status/roll_words.h"
 #include "report/status/status_words.h"
 
 namespace systole::cli {
@@ -74,6 +75,7 @@ class Text {
     if (o_.stack) item("Stack: " + printable(view_.stack));
     if (o_.dc) item("Current DC: " + dc());
     if (o_.dc) releases();
+    if (o_.dc) roll();
     if (o_.times) {
       item("Last updated: " + ctime_text(epoch_seconds(data_.input->now)));
       item("Last change:  " + last_change());
@@ -92,6 +94,11 @@ class Text {
     if (releases.mixed()) item(coloured("Releases: " + releases.members_text(), kYellow));
     if (!releases.outdated_daemon.empty())
       item(coloured("Restart needed: " + releases.outdated_text(), kYellow));
+  }
+
+  void roll() {
+    if (const auto progress = roll_progress(document_, data_.input->now))
+      item(coloured("Roll: " + progress->text, progress->needs_person ? kRed : kYellow));
   }
 
   std::string dc() const {

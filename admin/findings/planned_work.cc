@@ -1,0 +1,28 @@
+#include "admin/findings/planned_work.h"
+
+#include "base/local_time.h"
+#include "base/text.h"
+#include "cib/reading/nodes.h"
+#include "report/format/output.h"
+#include "report/status/roll_words.h"
+
+namespace systole::cli {
+
+Findings planned_work_findings(const cib::Document& document, WallTime now) {
+  Findings findings;
+  if (const auto roll = roll_progress(document, now))
+    findings.push_back({roll->needs_person ? Finding::Grade::kWrong : Finding::Grade::kNote, "roll",
+                        (roll->needs_person ? "the roll needs you: " : "a roll is under way: ") + roll->text,
+                        roll->needs_person ? roll->remedy : "crm cluster roll --follow shows its progress",
+                        Finding::Kind::kRoll});
+  for (const pugi::xml_node state : cib::all_node_states(document)) {
+    if (leading_number<std::int64_t>(cib::transient_value(state, kDrillAttribute)) <= epoch_seconds(now))
+      continue;
+    const std::string node = state.attribute("uname").value();
+    findings.push_back({Finding::Grade::kNote, "drill", printable("a drill is under way on " + node),
+                        "wait until it has ended", Finding::Kind::kDrill, node});
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

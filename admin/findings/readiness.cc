@@ -1,0 +1,117 @@
+#include "admin/findings/readiness.h"
+
+#include "admin/findings/host/drbd.h"
+#include "base/shell_quoted.h"
+#include "cib/reading/resources.h"
+#include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/replication_status.h"
+#include "pengine/analysis/service_review.h"
+#include "report/format/output.h"
+#include "report/status/replication_words.h"
+
+namespace systole::cli {
+namespace {
+
+// Under replication=strict, a primary without a replica runs, but its commits wait.
+bool needs_this_copy(const pengine::ReplicatedDatabase& database, const std::string& node) {
+  const pengine::DatabaseCopy* copy = database.find(node);
+  return database.mode() == cib::replication::Mode::kStrict && copy != nullptr && copy->runs &&
+         std::ranges::count_if(database.copies, &pengine::DatabaseCopy::runs) <= 2;
+}
+
+}  // namespace
+
+bool Tolerance::lets_stop(const cib::Document& document, const std::string& resource) const {
+  if (may_stop.empty()) return false;
+  for (pugi::xml_node each = cib::find_resource(document, resource); each; each = each.parent())
+    if (std::ranges::count(may_stop, std::string_view(each.attribute("id").value())) > 0) return true;
+  return false;
+}
+
+void Tolerance::drop_accepted(const cib::Document& document, Findings& findings) const {
+  using enum Finding::Kind;
+  // These say that a service is or would be down, and nothing about its data or about other services.
+  constexpr std::array kOutages{kNotRunning, kNoPrimary, kWritesWait, kNotSurvived, kNoTakeover, kUnmanaged};
+  std::erase_if(findings, [&](const Finding& each) {
+    return std::ranges::count(ignored, each.kind) > 0 ||
+           (std::ranges::count(kOutages, each.kind) > 0 && lets_stop(document, each.object));
+  });
+}
+
+Findings objections_of(Findings health, const cib::Document& document, LocalTime now) {
+  using enum Finding::Kind;
+  // Health only notes a service that is still coming up, as it does one that a ticket keeps down.
+  std::set<std::string> awaited;
+  for (const pengine::Outage& outage : pengine::review_services(document, now).outages)
+    if (outage.state != pengine::Outage::State::kOnPurpose) awaited.insert(outage.id);
+  std::erase_if(health, [&](const Finding& each) {
+    if (each.kind == kNotRunning || each.kind == kNoPrimary)
+      return each.grade != Finding::Grade::kWrong && !awaited.contains(each.object);
+    return each.grade != Finding::Grade::kWrong && each.kind != kUnmanaged && each.kind != kHidden &&
+           each.kind != kRoll && each.kind != kDrill;
+  });
+  for (const pengine::ReplicatedDatabase& database : pengine::replicated_databases(document, now))
+    for (const pengine::DatabaseCopy& copy : database.copies)
+      if (copy.runs && !copy.is(cib::replication::State::kStreaming) &&
+          !copy.is(cib::replication::State::kPrimary))
+        health.push_back({Finding::Grade::kWrong, "resource",
+                          printable(fmt::format("{} on {} {}", database.id, copy.node, activity_text(copy))),
+                          "crm status shows its progress", kReplication, database.id});
+  return health;
+}
+
+Result<Readiness> gather_readiness(const Context& context, Session& session, const Tolerance& tolerance) {
+  const auto idle = session.wait_idle(Seconds(1));
+  auto info = session.info(true);
+  if (!info) return fail(info.error());
+  auto document = session.document();
+  if (!document) return fail(document.error());
+  Findings objections =
+      objections_of(gather_health(context, session, *info, *document, true, {.failover = true}), *document,
+                    local_time(context.now()));
+  append(objections, drbd_findings());
+  tolerance.drop_accepted(*document, objections);
+  if (!idle)
+    objections.push_back({Finding::Grade::kNote, "resource", "the cluster has actions to carry out",
+                          "crm_resource --wait returns when it is idle", Finding::Kind::kBusy});
+  return Readiness{std::move(*info), std::move(*document), std::move(objections)};
+}
+
+Findings absence_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
+                          const std::string& node, const Tolerance& tolerance) {
+  using Fate = pengine::ServiceOutcome::Fate;
+  Findings findings;
+  const std::string event = fmt::format("node {} leaves", node);
+  const auto add = [&](Finding::Kind kind, const std::string& id, std::string_view what,
+                       std::string_view more = "") {
+    findings.push_back({Finding::Grade::kWrong, "failover",
+                        printable(fmt::format("without {}, {} {}{}", node, id, what, more)),
+                        printable(fmt::format("crm whatif {} shows what happens", shell_quoted(event))), kind,
+                        id});
+  };
+  const auto outcome = pengine::what_if(document, now, {event}, votes);
+  if (!outcome)
+    return {{Finding::Grade::kWrong, "failover", printable(node + " is not a node of the cluster"), "",
+             Finding::Kind::kNodeAbsent, node}};
+  const pengine::FencingPaths fencing(document, now);
+  for (const pengine::ServiceOutcome& service : outcome->services) {
+    if (service.fate == Fate::kStops && !fencing.is_device(service.id))
+      add(Finding::Kind::kNotSurvived, service.id, "would stop");
+    else if (service.fate == Fate::kLosesPromoted)
+      add(Finding::Kind::kNoTakeover, service.id, "would have no primary");
+  }
+  for (const pengine::ReplicatedDatabase& database : pengine::replicated_databases(document, now))
+    if (needs_this_copy(database, node))
+      add(Finding::Kind::kWritesWait, database.id, "would take no writes", ", because of replication=strict");
+  tolerance.drop_accepted(document, findings);
+  return findings;
+}
+
+bool passes_by_itself(const Finding& objection) {
+  using enum Finding::Kind;
+  return objection.kind == kBusy || objection.kind == kReplication || objection.kind == kNoTakeover ||
+         (objection.grade == Finding::Grade::kNote &&
+          (objection.kind == kNotRunning || objection.kind == kNoPrimary));
+}
+
+}  // namespace systole::cli
