@@ -3,7 +3,7 @@
 #include "admin/checks/metadata.h"
 #include "admin/checks/rule_dates.h"
 #include "admin/checks/shared_sets.h"
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
 #include "cib/document/agent_limits.h"

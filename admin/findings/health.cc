@@ -5,7 +5,9 @@
 #include <set>
 
 #include "admin/findings/checklist.h"
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
+#include "admin/findings/config/idle_constraints.h"
+#include "admin/findings/config/options.h"
 #include "admin/findings/dropped_changes.h"
 #include "admin/findings/failed_resources.h"
 #include "admin/findings/fence_devices.h"
@@ -17,9 +19,7 @@
 #include "admin/findings/host/remote_keys.h"
 #include "admin/findings/host/sbd_disk.h"
 #include "admin/findings/host/this_host.h"
-#include "admin/findings/idle_constraints.h"
 #include "admin/findings/membership.h"
-#include "admin/findings/options.h"
 #include "admin/findings/outage.h"
 #include "admin/findings/planned_work.h"
 #include "admin/findings/remote_calls.h"

@@ -427,6 +427,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   out.steps = std::move(s.steps);
   out.rounds = s.rounds;
   out.settled = s.settled;
+  out.end = std::make_shared<const cib::Document>(std::move(s.document));
   return out;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -93,6 +94,7 @@ struct WhatIf {
   std::vector<SimulatedStep> steps;
   int rounds = 0;
   bool settled = true;
+  std::shared_ptr<const cib::Document> end;  // The cluster afterwards, for a further question.
 };
 // Events in a small language, see event_help(). Errors: kInvalidArgument, listing what is understood;
 // kNotFound for a node, resource, device or ticket that is not there.

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/findings/services.h"
 #include "admin/operations/operations.h"
 #include "base/text.h"

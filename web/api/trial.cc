@@ -5,7 +5,7 @@
 #include "admin/changes/primaries.h"
 #include "admin/checks/judge.h"
 #include "admin/checks/validation.h"
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/findings/services.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <random>
 
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "cib/rules/resolver.h"
 #include "pengine/config/configuration.h"
 #include "report/status/status.h"

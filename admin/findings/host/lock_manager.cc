@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <map>
 
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/session/host.h"
 #include "admin/session/session.h"
 #include "base/text.h"

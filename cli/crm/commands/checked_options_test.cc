@@ -1,7 +1,7 @@
 // Nothing is accepted and then ignored: what the shell and the tools say to faulty options and names.
 #include <gmock/gmock.h>
 
-#include "admin/findings/options.h"
+#include "admin/findings/config/options.h"
 #include "cli/crm/testing/shell_test_support.h"
 #include "cli/tools.h"
 

@@ -1,6 +1,6 @@
 #include "cli/crm/commands/explain.h"
 
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/findings/fence_devices.h"
 #include "admin/findings/fence_events.h"
 #include "admin/session/host.h"

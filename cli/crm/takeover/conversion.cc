@@ -4,7 +4,7 @@
 #include <set>
 
 #include "admin/edit/agent_state.h"
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
 #include "admin/session/node_list.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 #include "admin/findings/host/corosync_unit.h"
 #include "admin/findings/host/lock_manager.h"
 #include "admin/language/input_text.h"

@@ -1,4 +1,4 @@
-#include "admin/findings/options.h"
+#include "admin/findings/config/options.h"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
-#include "admin/findings/configuration.h"
+#include "admin/findings/config/configuration.h"
 
-#include "admin/findings/idle_constraints.h"
+#include "admin/findings/config/idle_constraints.h"
 #include "admin/findings/remote_calls.h"
 #include "base/text.h"
 #include "cib/document/configuration_index.h"

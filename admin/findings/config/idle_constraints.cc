@@ -1,4 +1,4 @@
-#include "admin/findings/idle_constraints.h"
+#include "admin/findings/config/idle_constraints.h"
 
 #include <fmt/format.h>
 
