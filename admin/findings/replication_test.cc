@@ -13,7 +13,8 @@
 namespace systole::cli {
 namespace {
 
-using testing::AllOf, testing::ElementsAre, testing::HasSubstr, testing::IsEmpty, testing::Not;
+using testing::AllOf, testing::Contains, testing::ElementsAre, testing::HasSubstr, testing::IsEmpty,
+    testing::Not;
 
 // n1 is the primary, and n2 is in sync.
 class Replicated : public testing::Test {
@@ -76,11 +77,23 @@ class Replicated : public testing::Test {
     if (all.size() != 1) return fmt::format("{} findings", all.size());
     return fmt::format("{} {}: {}", all[0].grade_name(), all[0].kind_name(), all[0].sentence());
   }
-  std::vector<std::string> primary_if(const std::vector<std::string>& events) const {
-    const auto result = pengine::what_if(document_, now_, events);
+  std::vector<std::string> primary_if(const std::vector<std::string>& events,
+                                      const pengine::Votes& votes = {}) const {
+    const auto result = pengine::what_if(document_, now_, events, votes);
     if (!result) return {result.error().message};
     EXPECT_TRUE(result->settled);
     return std::ranges::find(result->services, "db", &pengine::ServiceOutcome::id)->promoted_after;
+  }
+  std::vector<std::string> dead_ends_if(const std::string& event) const {
+    const auto result = pengine::what_if(document_, now_, {event});
+    return result ? result->dead_ends : std::vector{result.error().message};
+  }
+  // What health says of the loss of each node.
+  std::vector<std::string> unsurvived() const {
+    std::vector<std::string> texts;
+    for (const Finding& each : survival_findings(document_, now_, {}))
+      if (each.object.starts_with('n')) texts.push_back(each.text);
+    return texts;
   }
 
   cib::Document document_ = cib::Document::empty();
@@ -287,6 +300,41 @@ TEST_F(Replicated, WhatIfFollowsTheAgentsScores) {
   EXPECT_THAT(primary_if({"n2 leaves", "n1 dies", "n2 returns"}), IsEmpty());
   configure("location home db-clone role=Promoted 100: n1");
   EXPECT_THAT(primary_if({"db fails"}), ElementsAre("n1")) << "it returns once it has caught up";
+}
+
+TEST_F(Replicated, WithoutFencingTheLastOfTwoNodesWaits) {
+  EXPECT_THAT(dead_ends_if("n2 dies"), IsEmpty());
+  EXPECT_THAT(unsurvived(), IsEmpty());
+  configure("property stonith-enabled=false");
+  EXPECT_THAT(primary_if({"n1 dies"}), IsEmpty());
+  EXPECT_THAT(dead_ends_if("n1 dies"),
+              Contains(HasSubstr("db has no primary until n1 is fenced or is back")));
+  EXPECT_THAT(dead_ends_if("n2 dies"), ElementsAre(HasSubstr("db lets writes wait until n2 is fenced")));
+  EXPECT_THAT(unsurvived(), ElementsAre("if n1 dies, these are not recovered: db (promoted), ip",
+                                        "if n2 dies, these are not recovered: db (writes)"));
+  EXPECT_THAT(primary_if({"n1 leaves"}), ElementsAre("n2"));
+  EXPECT_THAT(dead_ends_if("n2 leaves"), IsEmpty());
+}
+
+TEST_F(Replicated, WithoutFencingOnlyAPlainMajorityGoesOn) {
+  add_third_node();
+  configure("property stonith-enabled=false");
+  EXPECT_THAT(primary_if({"n1 dies"}), ElementsAre("n2"));
+  EXPECT_THAT(dead_ends_if("n2 dies"), IsEmpty());
+  EXPECT_THAT(primary_if({"n1 dies"}, {.device = 2}), IsEmpty());
+  EXPECT_THAT(primary_if({"n1 dies"}, {.tie_breaker = true}), IsEmpty());
+  configure("property no-quorum-policy=ignore");
+  EXPECT_THAT(primary_if({"n1 dies"}), IsEmpty());
+}
+
+TEST_F(Replicated, WhatIfSaysThatAStrictPrimaryWaitsWithoutAReplica) {
+  constexpr auto kStrict = cib::replication::Mode::kStrict;
+  agent_.report("n1", {.state = State::kPrimary, .mode = kStrict}, "1010");
+  agent_.report("n2", {.state = State::kStreaming, .mode = kStrict, .promotable = true}, "1000");
+  for (const char* event : {"n1 dies", "n2 standby"})
+    EXPECT_THAT(dead_ends_if(event), ElementsAre(HasSubstr("because of replication=strict"))) << event;
+  EXPECT_THAT(dead_ends_if("db fails on n2"), IsEmpty());
+  EXPECT_THAT(unsurvived(), Contains("if n1 dies, these are not recovered: db (writes)"));
 }
 
 TEST_F(Replicated, WhatIfGivesNoScoreToACopyUnderWay) {

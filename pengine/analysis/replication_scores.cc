@@ -1,23 +1,43 @@
 #include "pengine/analysis/replication_scores.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
+#include "cib/rules/properties.h"
 #include "pengine/analysis/replication_status.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
 namespace {
 
+// The holders that are lost and not fenced. The agent goes on without them only in a plain majority, because
+// they might otherwise have quorum too.
+std::set<std::string> awaited_holders(const cib::Document& document, const ReplicatedDatabase& database,
+                                      LocalTime now, const Votes& votes) {
+  std::set<std::string> lost;
+  for (const DatabaseCopy& copy : database.copies)
+    if (const pugi::xml_node state = cib::node_state(document, copy.node);
+        copy.holder && !copy.online && state &&
+        std::string_view(state.attribute("expected").value()) != "down")
+      lost.insert(copy.node);
+  const bool has_majority = document.root().attribute("have-quorum").as_bool() &&
+                            living_nodes(document).size() > 1 && votes.device == 0 && !votes.tie_breaker &&
+                            cib::ClusterProperties(document.root(), now).text("no-quorum-policy") != "ignore";
+  return has_majority ? std::set<std::string>() : lost;
+}
+
 class PaperAgent {
  public:
-  PaperAgent(cib::Document& document, const ReplicatedDatabase& database, cib::replication::Record record)
-      : document_(document), database_(database), record_(std::move(record)) {}
+  PaperAgent(cib::Document& document, const ReplicatedDatabase& database, cib::replication::Record record,
+             std::set<std::string> awaited)
+      : document_(document), database_(database), record_(std::move(record)), awaited_(std::move(awaited)) {}
 
   // Returns whether the steps have started, stopped, promoted or demoted an instance.
-  bool follow(const std::vector<SimulatedStep>& steps) {
+  bool follow(const std::vector<SimulatedStep>& steps, bool fences) {
     for (const SimulatedStep& step : steps)
       if (step.kind == SimulatedStep::Kind::kResource &&
           cib::without_instance(step.resource) == database_.id &&
@@ -26,10 +46,12 @@ class PaperAgent {
     for (const DatabaseCopy& copy : database_.copies)
       if (copy.online && (!copy.runs || changed_.contains(copy.node)))
         set_score(copy.node, is_demoted(copy) ? kHolder : -kInfinity);
-    if (database_.primary.empty())
+    if (!database_.primary.empty())
+      follow_primary();
+    else if (fences || awaited_.empty())  // A plan that fences them promotes afterwards.
       find_newest();
     else
-      follow_primary();
+      refuse_promotion();
     return !changed_.empty();
   }
 
@@ -39,6 +61,7 @@ class PaperAgent {
   void follow_primary() {
     record_.primary = database_.primary;
     record_.holders = {{database_.primary, {}}};
+    for (const std::string& node : awaited_) record_.holders.try_emplace(node);
     for (const DatabaseCopy& copy : database_.copies) {
       if (changed_.contains(copy.node) && copy.runs && !is_stuck(copy))
         set_score(copy.node, copy.node == database_.primary ? kPrimary : kHolder);
@@ -62,6 +85,11 @@ class PaperAgent {
     }
     // If none runs yet, the plan that starts them shows the promotion too.
     set_score(newest.empty() ? record_.primary : newest, kNewest);
+  }
+
+  void refuse_promotion() {
+    for (const DatabaseCopy& copy : database_.copies)
+      if (copy.online) set_score(copy.node, -kInfinity);
   }
 
   bool is_demoted(const DatabaseCopy& copy) const {
@@ -109,24 +137,46 @@ class PaperAgent {
   cib::Document& document_;
   const ReplicatedDatabase& database_;
   cib::replication::Record record_;
+  std::set<std::string> awaited_;
   std::map<std::string, std::string> changed_;  // The last action, by node.
 };
 
 }  // namespace
 
 std::set<std::string> follow_replication(Situation& situation, const std::vector<SimulatedStep>& previous,
-                                         LocalTime now) {
+                                         LocalTime now, const Votes& votes) {
   std::set<std::string> followed;
   for (const ReplicatedDatabase& database : replicated_databases(situation.document, now)) {
     if (!database.record) continue;  // Only the agent can tell which node has the database.
     followed.insert(database.id);
-    if (PaperAgent(situation.document, database, *database.record).follow(previous))
+    const bool fences = cib::ClusterProperties(situation.document.root(), now).flag("stonith-enabled");
+    PaperAgent agent(situation.document, database, *database.record,
+                     awaited_holders(situation.document, database, now, votes));
+    if (agent.follow(previous, fences))
       situation.assumptions.insert(
           fmt::format("a replica of {} that starts catches up; if all copies restart, the agent waits for "
                       "those that were in sync, and may then choose any of them",
                       database.id));
   }
   return followed;
+}
+
+std::map<std::string, std::string> waiting_databases(const cib::Document& document, LocalTime now,
+                                                     const Votes& votes) {
+  std::map<std::string, std::string> waiting;
+  for (const ReplicatedDatabase& database : replicated_databases(document, now)) {
+    if (std::ranges::none_of(database.copies, &DatabaseCopy::runs)) continue;
+    const bool has_primary = !database.primary.empty();
+    if (const std::set<std::string> lost = awaited_holders(document, database, now, votes); !lost.empty())
+      waiting[database.id] = fmt::format(
+          "{} {} until {} is fenced or is back, because the agent cannot know that it is down", database.id,
+          has_primary ? "lets writes wait" : "has no primary", fmt::join(lost, " and "));
+    else if (has_primary && database.mode() == cib::replication::Mode::kStrict &&
+             std::ranges::count_if(database.copies, &DatabaseCopy::holder) == 1)
+      waiting[database.id] = fmt::format(
+          "{} lets writes wait until it has a replica, because of replication=strict", database.id);
+  }
+  return waiting;
 }
 
 }  // namespace systole::pengine

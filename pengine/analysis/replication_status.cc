@@ -5,7 +5,6 @@
 #include <map>
 
 #include "cib/reading/resources.h"
-#include "cib/rules/properties.h"
 
 namespace systole::pengine {
 namespace {
@@ -137,12 +136,6 @@ ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTim
     };
     if (database.primary.empty() || std::ranges::none_of(database.copies, is_ready)) {
       database.failover = database.primary.empty() ? Failover::kNoPrimary : Failover::kNoReplica;
-      continue;
-    }
-    // Without fencing, the agent on the last of two nodes cannot know that the other is down.
-    if (!cib::ClusterProperties(document.root(), now).flag("stonith-enabled") &&
-        living_nodes(document).size() <= 2) {
-      database.failover = Failover::kPrevented;
       continue;
     }
     const auto [after, is_new] = without.try_emplace(database.primary);

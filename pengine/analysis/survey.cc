@@ -8,6 +8,7 @@
 #include "cib/document/configuration_index.h"
 #include "cib/rules/properties.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/replication_scores.h"
 
 namespace systole::pengine {
 namespace {
@@ -100,6 +101,7 @@ class Surveyor {
   Survey go() {
     settle(base_, now_, options_.votes);
     base_ = base_.copy();
+    waiting_ = waiting_databases(base_.document, now_, options_.votes);
     for (const Service& s : services_of(base_.document, now_)) {
       if (fencing_.is_device(s.id)) continue;
       if (s.nodes.empty())
@@ -209,6 +211,7 @@ class Surveyor {
     Outcome out;
     std::map<std::string, Service> now;
     for (Service& service : services_of(s.document, now_)) now.emplace(service.id, std::move(service));
+    const auto waiting = waiting_databases(s.document, now_, options_.votes);
     for (const Service& was : expected_) {
       if (was.connects) continue;  // It is no service, and what ran through it is named.
       const auto is = now.find(was.id);
@@ -216,6 +219,8 @@ class Surveyor {
         out.lost.insert(was.id);
       else if (!was.promoted.empty() && is->second.promoted.empty())
         out.lost.insert(was.id + " (promoted)");
+      else if (!was.promoted.empty() && waiting.contains(was.id) && !waiting_.contains(was.id))
+        out.lost.insert(was.id + " (writes)");
     }
     out.unfenced.assign(s.unfenced.begin(), s.unfenced.end());
     out.node_effects = s.node_effects;
@@ -443,6 +448,7 @@ class Surveyor {
   Situation base_;
   Survey result_;
   std::vector<Service> expected_;
+  std::map<std::string, std::string> waiting_;  // The databases that wait even without a fault.
   std::vector<std::string> nodes_;
   std::set<std::string> remotes_;  // Of those.
   std::vector<Target> targets_;

@@ -152,7 +152,7 @@ Situation Situation::copy() const {
 void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
   Options options;
   options.now = now;
-  const std::set<std::string> followed = follow_replication(s, {}, now);
+  const std::set<std::string> followed = follow_replication(s, {}, now, votes);
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
     const Plan plan = schedule(s.document, options);
     const bool idle = std::none_of(plan.graph.actions.begin(), plan.graph.actions.end(),
@@ -175,7 +175,7 @@ void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
     finish_shutdowns(s, done);
     for (const std::string& node : by_itself) inject_node(s.document, node, false, false);
     follow_departures(s, members, votes);
-    if (!followed.empty()) follow_replication(s, done.steps, now);
+    if (!followed.empty()) follow_replication(s, done.steps, now, votes);
   }
   s.settled = false;
 }
@@ -424,6 +424,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   for (const NodeStatus& node : status.nodes)
     out.node_states.push_back(fmt::format("{}: {}", node.name, node.state_text()));
   dead_ends(s, now, out);
+  for (auto& [id, why] : waiting_databases(s.document, now, votes)) out.dead_ends.push_back(std::move(why));
   out.steps = std::move(s.steps);
   out.rounds = s.rounds;
   out.settled = s.settled;
