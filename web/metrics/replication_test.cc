@@ -71,5 +71,27 @@ TEST_F(ReplicationShown, NotToAUserWhoMayNotReadTheResourceOrTheReports) {
   }
 }
 
+TEST_F(ReplicationShown, FindingsQuoteAReportOnlyToAUserWhoMayReadIt) {
+  using testing::HasSubstr, testing::Not;
+  const auto findings_with = [&](const char* rule) {
+    crm(fmt::format(
+        "configure\nrole team {} read xpath:/cib\nacl_target dave team\nproperty enable-acl=true\n"
+        "commit force\n",
+        rule));
+    user_ = "dave";
+    std::string said = get("health").dump() + get("overview").dump() + metrics();
+    crm("configure\ndelete dave\ndelete team\ncommit force\n");
+    return said;
+  };
+  const auto quotes = testing::AnyOf(HasSubstr("could not be rewound"), HasSubstr("/srv/pg"));
+  EXPECT_THAT(findings_with("deny ref:vault"),
+              testing::AllOf(HasSubstr("could not be rewound"), HasSubstr("/srv/pg.kept-*"),
+                             Not(HasSubstr("hunter22"))));
+  EXPECT_THAT(findings_with(R"(deny xpath:"//nvpair[@name='db-report']")"),
+              testing::AllOf(HasSubstr("db needs attention, for a reason that your ACLs hide"), Not(quotes)));
+  EXPECT_THAT(findings_with("deny ref:db-clone"),
+              testing::AllOf(Not(HasSubstr("db needs attention")), Not(quotes)));
+}
+
 }  // namespace
 }  // namespace systole::web
