@@ -16,6 +16,7 @@ namespace systole::agents::postgresql {
 namespace {
 
 constexpr Seconds kCallLimit{10};
+constexpr std::size_t kLargeCib = 64 << 10;
 
 ipc::Request status_request() {
   ipc::Request request;
@@ -104,11 +105,14 @@ Result<ClusterView> ClusterLink::read() {
     const Time began = clock_now();
     ipc::Request query;
     query.mutable_cib()->set_kind(ipc::CibRequest::QUERY);
-    auto parsed =
-        call(query).and_then([](const ipc::Response& whole) { return cib::Document::parse(whole.text()); });
+    const auto whole = call(query);
+    if (!whole) return fail(whole.error());
+    auto parsed = cib::Document::parse(whole->text());
     if (!parsed) return fail(parsed.error());
     document_ = std::move(*parsed);
-    rest_until_ = clock_now() + std::min<Duration>(4 * (clock_now() - began), Seconds(1));
+    // A small CIB that came late has only waited for the daemon, which is no reason to rest.
+    if (whole->text().size() > kLargeCib)
+      rest_until_ = clock_now() + std::min<Duration>(4 * (clock_now() - began), Seconds(1));
   }
   const cib::Document& document = *document_;
   const LocalTime now = local_time(std::chrono::system_clock::now());

@@ -160,7 +160,8 @@ std::uint32_t newest_timeline(const Layout& layout) {
   return newest;
 }
 
-Result<void> skip_to_timeline(const Layout& layout, std::uint32_t timeline) {
+Result<void> skip_to_timeline(const Layout& layout, const Control& earlier, std::uint32_t timeline) {
+  if (earlier.needed.timeline + 1 >= timeline) return {};
   const auto control = read_control(layout, layout.data);
   if (!control) return fail(control.error());
   // No copy can follow a timeline that leaves the first at its very beginning.

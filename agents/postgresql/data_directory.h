@@ -48,8 +48,8 @@ std::string standby_names(const Awaited& awaited);  // The value of synchronous_
 
 Forks forks_of(const Layout& layout, std::uint32_t timeline);
 std::uint32_t newest_timeline(const Layout& layout);
-// Makes the next promotion take this number, or a higher one.
-Result<void> skip_to_timeline(const Layout& layout, std::uint32_t timeline);
+// Makes the next promotion take this number, or a higher one. `earlier` may be outdated.
+Result<void> skip_to_timeline(const Layout& layout, const Control& earlier, std::uint32_t timeline);
 // A replica does not start if the newest history file is not of its own history.
 Result<void> drop_foreign_histories(const Layout& layout, const Control& control);
 

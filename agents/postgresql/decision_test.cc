@@ -255,6 +255,18 @@ TEST_F(Deciding, APrimaryThatHasRestartedOrLostItsMajorityDoesNotGoOnAlone) {
   EXPECT_EQ(after().awaited, Awaited{{"n1"}});
 }
 
+TEST_F(Deciding, OnlyAReplicaThatMayNeedARewindCausesACheckpoint) {
+  become_primary();
+  at_.server.senders.clear();
+  peer().state = State::kWaiting;
+  EXPECT_FALSE(after().checkpoint);
+  peer().life = {1, 2};
+  confirm(after());
+  EXPECT_TRUE(after().checkpoint);
+  at_.server.rewindable = true;
+  EXPECT_FALSE(after().checkpoint);
+}
+
 TEST_F(Deciding, AReplicaJoinsOnlyWithAllThatWasCommittedWithoutIt) {
   record_.holders.erase("n1");
   become_primary();

@@ -80,6 +80,12 @@ Result<Situation> Keeper::gather() {
   data_.facts.disowned = !data_.facts.record && has_void_record(layout_);
   server_.needs_restart |= instance_.is_adopted();
   if (auto found = find_wal_end(); !found) return fail(found.error());
+  if (server_.phase == ServerFacts::Phase::kDown && std::exchange(limits_unchecked_, false) &&
+      !has_answered_ && memory_.has_run) {
+    log("PostgreSQL has not started as a replica; it is tried again with limits as high as before");
+    memory_.has_run = false;
+    start_error_.clear();
+  }
   memory_.has_run =
       (memory_.has_run || server_.phase != ServerFacts::Phase::kDown) && !view_.facts.left_alone;
   if (server_.phase >= ServerFacts::Phase::kReplica && !std::exchange(has_answered_, true))
@@ -246,11 +252,17 @@ Result<void> Keeper::start_server() {
   settings["primary_conninfo"] = settings["primary_slot_name"] = "";
   has_answered_ = false;
   memory_.has_run = true;
+  // Asking for the configured limits takes longer than the start itself. Those of a demoted primary are too
+  // low only if they have been lowered since its start. It then ends at once, and gather() tries again.
+  const bool was_primary = data_.facts.record && data_.facts.record->primary == view_.facts.self;
+  limits_unchecked_ = !std::exchange(has_started_, true) && own_process_ && was_primary && data_.facts.clean;
   return instance_.set_adopted(false)
       .and_then([&] { return make_replica(layout_); })
       .and_then([&] { return configure(layout_, settings); })
       .and_then([&](bool) { return drop_foreign_histories(layout_, data_.control); })
       .and_then([&] {
+        // Nor does the keeper wait for it then, because the next primary waits for this node's report.
+        if (limits_unchecked_) return start_postmaster(layout_, {}, clock_now());
         return start_postmaster(layout_, raising_options(layout_, data_.control.least),
                                 clock_now() + kStartLimit);
       })
@@ -318,7 +330,7 @@ Result<void> Keeper::take_step(const Decision& decision) {
       return report_failure();
     case Decision::Step::kPromote:
       if (promote_sent_ || !data_.facts.record) break;
-      return skip_to_timeline(layout_, data_.facts.record->timeline)
+      return skip_to_timeline(layout_, data_.control, data_.facts.record->timeline)
           .and_then([&] { return promote_postmaster(layout_); })
           .map([&] { promote_sent_ = true; });
     case Decision::Step::kRewind:
@@ -340,10 +352,13 @@ Result<Decision> Keeper::round() {
   // never hear of it.
   const bool at_once = decision.step == Decision::Step::kPromote || decision.step == Decision::Step::kFail;
   const Result<void> begun = at_once ? take_step(decision) : Result<void>();
+  // The holders store the record of a promotion while this node prepares for it.
+  const bool announces = decision.report.state == State::kPromoting && !at_once;
+  Result<void> told = announces ? tell(decision.report, decision.score) : Result<void>();
   Result<void> applied = apply(decision);
-  const auto done = tell(decision.report, decision.score)
-                        .and_then([&] { return at_once ? begun : take_step(decision); })
-                        .and_then([&] { return applied; });
+  if (!announces) told = tell(decision.report, decision.score);
+  const auto done =
+      told.and_then([&] { return at_once ? begun : take_step(decision); }).and_then([&] { return applied; });
   if (own_process_) test_connections(decision);
   if (!done) return fail(done.error());
   return decision;

@@ -59,6 +59,7 @@ class Keeper {
   std::optional<std::pair<Time, Position>> waiting_;  // Since when a recovery has slept in which segment.
   std::optional<std::uint64_t> replay_began_;         // Where a promotion found the replay.
   bool starts_ = true, was_at_end_ = false;
+  bool has_started_ = false, limits_unchecked_ = false;
   bool inspected_ = false, has_answered_ = false, promote_sent_ = false;
   unsigned failed_repairs_ = 0;
   Time published_at_{}, tested_at_{}, hurry_until_{};

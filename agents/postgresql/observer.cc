@@ -32,10 +32,10 @@ SELECT 'unsafe', name FROM unnest(ARRAY['fsync', 'full_page_writes', 'synchronou
 SELECT pg_is_in_recovery() AS replica \gset
 \if :replica
 SELECT 'replica', coalesce(pg_last_wal_replay_lsn(), '0/0'), coalesce(pg_last_wal_receive_lsn(), '0/0'),
-  (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'startup'
+  (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'
     AND wait_event IN ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')),
   coalesce((SELECT received_tli FROM pg_stat_wal_receiver WHERE status = 'streaming'), 0);
-SELECT 'paused', name, setting FROM pg_settings WHERE pg_is_wal_replay_paused() AND starts_with(name, 'max_');
+SELECT 'paused', name, setting FROM pg_settings WHERE (SELECT pg_is_wal_replay_paused()) AND starts_with(name, 'max_');
 \else
 SELECT 'sender', slot_name, state, coalesce(flush_lsn, '0/0'), coalesce(replay_lsn, '0/0')
   FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid WHERE application_name = slot_name;
@@ -159,7 +159,29 @@ void Observer::read_row(const std::vector<std::string>& row,
   }
 }
 
-// Only the replication protocol tells which timeline a replica has replayed.
+// A replica's timeline is no older than its control file says, and no newer than its history files. Where
+// these differ, only the replication protocol tells, which costs another connection.
+Result<Position> Observer::ask_position() {
+  const auto least = query(
+      "SELECT greatest(timeline_id, min_recovery_end_timeline), pg_last_wal_replay_lsn() "
+      "FROM pg_control_checkpoint(), pg_control_recovery();");
+  if (!least) return fail(least.error());
+  if (least->size() == 1 && least->front().size() == 2)
+    if (const auto timeline = leading_number<std::uint32_t>(least->front()[0]);
+        timeline == newest_timeline(layout_))
+      return Position{timeline, parse_lsn(least->front()[1]).value_or(0)};
+
+  std::vector<std::string> words =
+      psql("dbname=postgres replication=database application_name=systole-agent");
+  words.insert(words.end(), {"-c", "IDENTIFY_SYSTEM", "-c", "SELECT pg_catalog.pg_last_wal_replay_lsn()"});
+  const auto said = run_tool(layout_.owner, words, kQueryLimit);
+  if (!said) return fail(said.error());
+  const auto fields = said->size() < 2 ? std::vector<std::string>() : split(said->at(said->size() - 2), "\t");
+  if (fields.size() < 2)
+    return fail(Errc::kParse, "IDENTIFY_SYSTEM was answered with: {}", last_words(*said));
+  return Position{leading_number<std::uint32_t>(fields[1]), parse_lsn(said->back()).value_or(0)};
+}
+
 Result<void> Observer::find_timeline(ServerFacts& facts, std::uint32_t timeline) {
   if (facts.phase != ServerFacts::Phase::kReplica) return {};
   if (facts.streams_timeline != 0 && facts.streams_timeline == timeline) {
@@ -168,19 +190,12 @@ Result<void> Observer::find_timeline(ServerFacts& facts, std::uint32_t timeline)
   }
   if (!facts.replayed_all) return {};
   if (identified_.lsn != facts.position.lsn) {
-    std::vector<std::string> words =
-        psql("dbname=postgres replication=database application_name=systole-agent");
-    words.insert(words.end(), {"-c", "IDENTIFY_SYSTEM", "-c", "SELECT pg_catalog.pg_last_wal_replay_lsn()"});
-    const auto said = run_tool(layout_.owner, words, kQueryLimit);
-    if (!said) return fail(said.error());
-    const auto fields =
-        said->size() < 2 ? std::vector<std::string>() : split(said->at(said->size() - 2), "\t");
-    if (fields.size() < 2)
-      return fail(Errc::kParse, "IDENTIFY_SYSTEM was answered with: {}", last_words(*said));
+    const auto asked = ask_position();
+    if (!asked) return fail(asked.error());
     // The two belong together only if it has replayed nothing in between.
-    facts.replayed_all = parse_lsn(said->back()) == facts.position.lsn;
+    facts.replayed_all = asked->lsn == facts.position.lsn;
     if (!facts.replayed_all) return {};
-    identified_ = {leading_number<std::uint32_t>(fields[1]), facts.position.lsn};
+    identified_ = *asked;
   }
   facts.position = identified_;
   return {};

@@ -36,6 +36,7 @@ class Observer {
   Result<Rows> query(const std::string& statements);
   void read_row(const std::vector<std::string>& row, const std::map<std::string, std::string>& node_of,
                 ServerFacts& facts);
+  Result<Position> ask_position();  // Of a replica. Its LSN is read after its timeline.
   Result<void> find_timeline(ServerFacts& facts, std::uint32_t timeline);
   void read_wal_directory(ServerFacts& facts, const Control& control);
   void follow_checkpoint();
@@ -51,7 +52,7 @@ class Observer {
   std::string standby_names_;                   // As the server has it.
   std::map<std::string, std::uint64_t> slots_;  // The agent's, by name. 0: it is over the limit.
   std::optional<std::map<std::string, unsigned>> paused_for_;  // Control::least, while its replay is paused.
-  Position identified_;                                        // The last answer to IDENTIFY_SYSTEM.
+  Position identified_;                                        // The last answer of ask_position().
   Time listed_{};  // When pg_wal was last read, which gave the next two.
   std::uint64_t oldest_wal_ = 0;
   std::uint32_t newest_timeline_ = 0;

@@ -127,8 +127,11 @@ class Leader {
 
   void judge_candidate(const std::string& node) {
     const Report* report = standing_.report_of(node);
-
-    if (report != nullptr && report->state == State::kWaiting && report->obstacle != Obstacle::kOtherDatabase)
+    // A rewind needs a checkpoint. A holder that needs a rewind begins a new life first.
+    const auto holder = next_.holders.find(node);
+    if (report != nullptr && report->state == State::kWaiting &&
+        report->obstacle != Obstacle::kOtherDatabase &&
+        (holder == next_.holders.end() || holder->second != report->life))
       decision_.checkpoint |= !server_.rewindable;
     const bool fit = may_write_ && !is_listed(node) && report != nullptr &&
                      report->state == State::kStreaming && report->system == newest_.system &&
