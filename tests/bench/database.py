@@ -15,6 +15,7 @@ The exit status is 1 if a run failed or a target is missed.
 """
 import argparse
 import dataclasses
+import itertools
 import json
 import os
 import statistics
@@ -26,7 +27,7 @@ TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
 
 from database_products import OURS, PACKAGE, PAF, PATRONI, PRODUCTS, Product  # noqa: E402
-from database_runs import FAULTS, Run, Trial, run as run_trial  # noqa: E402
+from database_runs import FAULTS, Run, Trial, run_together  # noqa: E402
 from lab import packages  # noqa: E402
 from lab.client import LabError, binaries, end_orderly  # noqa: E402
 from pair import NODES  # noqa: E402
@@ -56,19 +57,28 @@ def parse() -> argparse.Namespace:
     return options
 
 
-def measure(trials: list[Trial], logs: str | None) -> tuple[Results, list[Trial]]:
-    """The results, and the trials that failed. One lab runs at a time, because load would slow PAF more than the others."""
+def plan(options: argparse.Namespace) -> list[list[Trial]]:
+    """The trials that run side by side. After a fault the products mostly wait, but a switchover keeps the processors busy."""
+    groups: list[list[Trial]] = []
+    for number, fault in itertools.product(range(options.runs), options.fault):
+        trials = [Trial(product, fault, NODES[number % 2], number + 1) for product in options.product]
+        groups += [[trial] for trial in trials] if fault == "switchover" else [trials]
+    return groups
+
+
+def measure(groups: list[list[Trial]], logs: str | None) -> tuple[Results, list[Trial]]:
+    """The results, and the trials that failed."""
     results: Results = {}
     failed = []
-    for done, trial in enumerate(trials, 1):
-        try:
-            run = run_trial(trial, logs)
+    outcomes = (outcome for group in groups for outcome in run_together(group, logs).items())
+    for done, (trial, run) in enumerate(outcomes, 1):
+        if isinstance(run, Run):
             results.setdefault((trial.fault, trial.product), []).append(run)
             outcome = f"{run.successor} after {run.seconds:.2f} s, {run.lost} of {run.acknowledged} rows lost"
-        except (LabError, subprocess.TimeoutExpired) as error:
+        else:
             failed.append(trial)
-            outcome = f"FAILED: {error}"
-        print(f"[{done}/{len(trials)}] {trial}: {outcome}", flush=True)
+            outcome = f"FAILED: {run}"
+        print(f"[{done}/{sum(map(len, groups))}] {trial}: {outcome}", flush=True)
     return results, failed
 
 
@@ -107,12 +117,10 @@ def main() -> None:
     end_orderly()
     subprocess.run([f"{TESTS}/testbeds/install-packages", PACKAGE], check=True)
     install_devices()
-    # The products' runs of a fault are neighbours, so that they meet the same load.
-    trials = [Trial(product, fault, NODES[number % 2], number + 1)
-              for number in range(options.runs) for fault in options.fault for product in options.product]
+    groups = plan(options)
     load = os.getloadavg()[0]
-    print(f"Making {len(trials)} runs, of about a minute each. The load is {load:.1f}.", flush=True)
-    results, failed = measure(trials, options.logs)
+    print(f"Making {sum(map(len, groups))} runs in {len(groups)} groups of about a minute. The load is {load:.1f}.", flush=True)
+    results, failed = measure(groups, options.logs)
     met = targets(results)
     print("\nSeconds from the fault until a write succeeds again: the median, and the range. Lost rows are those of all runs.\n")
     print(*table(results, options), "", *(f"{text}: {'met' if ok else 'MISSED'}" for text, ok in met.items()), sep="\n")

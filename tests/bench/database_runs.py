@@ -1,4 +1,6 @@
-"""The faults of ./dev bench postgresql, and one run of a fault on one product."""
+"""The faults of ./dev bench postgresql, and the runs of a fault on the products."""
+import concurrent.futures
+import contextlib
 import dataclasses
 import itertools
 import os
@@ -79,11 +81,32 @@ def _keep_logs(lab: Lab, directory: str) -> None:
                         "-exec", "cp", "-t", f"{directory}/{node}", "{}", "+"], check=False)
 
 
-def run(trial: Trial, logs: str | None) -> Run:
-    with trial.product.lab(f"bench-pg-{os.getpid()}") as lab:
+def run_together(trials: list[Trial], logs: str | None) -> dict[Trial, Run | str]:
+    """Each trial's run, or why it has failed. No lab is set up or taken down while another is measured."""
+    outcomes: dict[Trial, Run | str] = {}
+    labs: dict[Trial, Lab] = {}
+
+    def attempt(trial: Trial, step: Callable[[Trial], None]) -> None:
         try:
-            trial.product.set_up(lab, trial.node)
-            return _measure(lab, trial)
-        finally:
-            if logs:
-                _keep_logs(lab, f"{logs}/{str(trial).replace(' ', '_')}")
+            if trial not in outcomes:
+                step(trial)
+        except (LabError, subprocess.TimeoutExpired) as error:
+            outcomes[trial] = str(error)
+
+    def create(trial: Trial) -> None:
+        labs[trial] = stack.enter_context(trial.product.lab(f"bench-pg-{os.getpid()}-{len(labs)}"))
+        if logs:
+            stack.callback(_keep_logs, labs[trial], f"{logs}/{str(trial).replace(' ', '_')}")
+
+    def set_up(trial: Trial) -> None:
+        trial.product.set_up(labs[trial], trial.node)
+
+    def measure(trial: Trial) -> None:
+        outcomes[trial] = _measure(labs[trial], trial)
+
+    with concurrent.futures.ThreadPoolExecutor(len(trials)) as pool, contextlib.ExitStack() as stack:
+        for trial in trials:
+            attempt(trial, create)
+        for step in (set_up, measure):
+            list(pool.map(attempt, trials, itertools.repeat(step)))
+    return {trial: outcomes[trial] for trial in trials}
