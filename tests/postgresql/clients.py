@@ -19,7 +19,7 @@ class Clients:
         self.writes: list[Write] = []
         self.hurry_until = 0.0
         self.connections: dict[str, Connection] = {}
-        self.threads = [threading.Thread(target=self._keep_writing, args=[target], daemon=True)
+        self.threads = [threading.Thread(target=self._keep_writing, args=[target], name=target, daemon=True)
                         for target in (*site.nodes, ADDRESS)]
         for thread in self.threads:
             thread.start()
@@ -35,6 +35,10 @@ class Clients:
     def hurry(self, seconds: float) -> None:
         """They write without pauses for so long, so that a fault meets commits that are under way."""
         self.hurry_until = time.monotonic() + seconds
+
+    def ended_early(self) -> list[str]:
+        """The targets whose client has crashed. The judge would not see what they acknowledge."""
+        return [] if self.ended.is_set() else [thread.name for thread in self.threads if not thread.is_alive()]
 
     def since(self, moment: float) -> list[Write]:
         """The acknowledged writes that were sent after it."""

@@ -28,7 +28,7 @@ class Game:
         self.site, self.plan, self.interrupted = site, plan, interrupted
         self.journal: list[str] = []
         self.violations: list[Violation] = []
-        self.hits: collections.Counter[Work] = collections.Counter()  # The faults that struck while such work went on.
+        self.hits: collections.Counter[Work] = collections.Counter()  # The sudden faults that struck during such work.
         self.faults, self.clients = Faults(site, self.note), Clients(site)
         self.tended = 0.0
 
@@ -69,8 +69,9 @@ class Game:
         began = time.monotonic()
 
         def whole() -> bool:
-            return bool(self.faults.take_commands_back() and not self.faults.to_start
-                        and any(write.through_address for write in self.clients.since(max(began, time.monotonic() - 1)))
+            """The primary's own client must write too, since only such a client would see a second primary."""
+            ways = {write.through_address for write in self.clients.since(max(began, time.monotonic() - 1))}
+            return bool(self.faults.take_commands_back() and not self.faults.to_start and ways == {False, True}
                         and self.site.streaming_primary())
 
         def ready() -> str | None:
@@ -92,6 +93,8 @@ class Game:
 
     def judge_writes(self, nodes: list[str], seconds: float = 20) -> None:
         """A replica gets so many seconds to replay what it has received."""
+        if crashed := self.clients.ended_early():
+            raise LabError(f"the client of {' and '.join(crashed)} has crashed")
         writes, rows = list(self.clients.writes), {}
 
         def complete() -> bool:

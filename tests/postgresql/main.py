@@ -146,13 +146,16 @@ def main() -> int:
         print(f"{int(caught > 0)} passed, {int(not caught)} failed, 0 skipped")
         return 0 if caught else 1
     hits = sum((result.hits for result in results), collections.Counter())
-    print(f"{sum(result.rows for result in results)} rows were acknowledged. Faults that struck during a "
+    print(f"{sum(result.rows for result in results)} rows were acknowledged. Power losses and freezes during a "
           + ", a ".join(f"{work.value}: {hits[work]}" for work in Work))
     failed = [result for result in results if not result.passed]
     for result in failed:
         print(f"FAIL {result.plan.title()}")
-    print(f"{len(results) - len(failed)} passed, {len(failed)} failed, 0 skipped")
-    return 1 if failed else 0
+    missed = [work for work in Work if not hits[work] and len(results) >= ROUNDS and not options.story]
+    for work in missed:
+        print(f"FAIL no fault has struck during a {work.value}")
+    print(f"{len(results) - len(failed)} passed, {len(failed) + len(missed)} failed, 0 skipped")
+    return 1 if failed or missed else 0
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ from .work import Lookout, Work
 ON_ONE_NODE = [fault for fault in Fault if fault not in (Fault.BLACKOUT, Fault.STOP)]
 HANDOVERS = (Fault.MOVE, Fault.STANDBY, Fault.SHUTDOWN)
 AMBUSHES = (*[Fault.POWER] * 4, *[Fault.BLACKOUT, Fault.KEEPER] * 2, *ON_ONE_NODE)
+SUDDEN = (Fault.POWER, Fault.BLACKOUT, Fault.FREEZE)  # The others take a command, by whose end the work may be over.
 WATCH = 20  # Seconds for which a stale replica with quorum is watched. A daemon that is alone holds changes for up to 15.
 
 
@@ -149,13 +150,13 @@ class Teller:
         """A fault strikes the node that does this work, or another. Sometimes the next attempt is struck too."""
         for seconds in (30, 10)[:self.dice.choice([1, 1, 2])]:
             fault, shift = self.dice.choice(AMBUSHES), self.dice.choice([0, 0, 0, 1, -1])
-            delay = self.dice.uniform(0, self.dice.choice([0.02, 0.1, 0.3]))
+            delay = self.dice.uniform(0, self.dice.choice([0.01, 0.05, 0.3]))
             if not (worker := self.game.wait(Lookout(self.site, work).worker, seconds, every=0.01)):
                 self.game.note(f"no {work.value} was seen")
                 return
             time.sleep(delay)
             during = work.goes_on(self.site, worker)
-            self.game.hits[work] += during
+            self.game.hits[work] += during and fault in SUDDEN
             self.game.note(f"{worker}: {delay:.3f} s after its {work.value} began, it {'goes on' if during else 'has ended'}")
             nodes = self.site.nodes
             mend = self.game.faults.strike(fault, nodes[(nodes.index(worker) + shift) % len(nodes)])

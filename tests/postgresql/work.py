@@ -7,6 +7,8 @@ from lab.client import LabError
 
 from .site import Site
 
+_HARMLESS = {"-V", "--version", "--dry-run"}  # With these options a tool changes nothing.
+
 
 class Work(enum.Enum):
     PROMOTION = "promotion"
@@ -17,7 +19,7 @@ class Work(enum.Enum):
         program = os.path.basename(argv[0])
         if self is Work.PROMOTION:
             return program == "PostgreSQL" and argv[1:] == ["promote"]
-        return program == ("pg_rewind" if self is Work.REWIND else "pg_basebackup") and not {"-V", "--version"} & set(argv)
+        return program == ("pg_rewind" if self is Work.REWIND else "pg_basebackup") and not _HARMLESS & set(argv)
 
     def goes_on(self, site: Site, node: str) -> bool:
         return any(map(self.is_done_by, site.processes(node).values()))
