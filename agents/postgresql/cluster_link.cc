@@ -118,11 +118,13 @@ Result<ClusterView> ClusterLink::read() {
   const LocalTime now = local_time(std::chrono::system_clock::now());
   const cib::replication::Replication found = cib::replication::read(document, resource_);
   const std::string& self = status.local_node();
+  const auto is_chosen = [&](const std::string& node) {
+    return cib::is_true(transient_value(document, node, cib::replication::choice_attribute(resource_)));
+  };
   ClusterView view{.facts = {.self = self,
                              .record = found.record,
                              .left_alone = !pengine::left_alone(document, now, self, {resource_}).empty(),
-                             .chosen = cib::is_true(transient_value(
-                                 document, self, cib::replication::choice_attribute(resource_))),
+                             .chosen = is_chosen(self),
                              .unix_time = static_cast<std::uint64_t>(epoch_seconds(now))},
                    .ring = status.ring_sequence(),
                    .score = transient_value(document, self, "master-" + resource_)};
@@ -136,7 +138,8 @@ Result<ClusterView> ClusterLink::read() {
         std::string_view(cib::node_state(document, node.name()).attribute("expected").value()) == "down";
     if (node.name() != self) {
       view.facts.peers[node.name()] = {node.member() ? std::optional(node.incarnation()) : std::nullopt,
-                                       !node.member() && down, current};
+                                       !node.member() && down, current,
+                                       node.member() && is_chosen(node.name())};
       continue;
     }
     view.incarnation = node.incarnation();
@@ -149,11 +152,12 @@ Result<ClusterView> ClusterLink::read() {
 }
 
 Result<void> ClusterLink::set_attribute(const std::string& name, const std::optional<std::string>& value,
-                                        bool is_private) {
+                                        bool is_private, const std::string& node) {
   ipc::Request request;
   ipc::AttributeRequest& attribute = *request.mutable_attribute();
   attribute.set_kind(value ? ipc::AttributeRequest::SET : ipc::AttributeRequest::DELETE);
   attribute.set_name(name);
+  attribute.set_node(node);
   attribute.set_value(value.value_or(""));
   attribute.set_is_private(is_private);
   document_.reset();
@@ -170,8 +174,8 @@ Result<void> ClusterLink::set_score(std::optional<int> score) {
                        false);
 }
 
-Result<void> ClusterLink::unchoose() {
-  return set_attribute(cib::replication::choice_attribute(resource_), std::nullopt, false);
+Result<void> ClusterLink::unchoose(const std::string& node) {
+  return set_attribute(cib::replication::choice_attribute(resource_), std::nullopt, false, node);
 }
 
 Result<void> ClusterLink::report_failure(const std::string& node) {

@@ -33,7 +33,7 @@ class ClusterLink {
 
   Result<void> publish(const Report& report);
   Result<void> set_score(std::optional<int> score);
-  Result<void> unchoose();
+  Result<void> unchoose(const std::string& node);
   Result<void> report_failure(const std::string& node);
   // It succeeds only if every quorum that trusts the CIB will have the record.
   Result<void> write(const Record& record, const ClusterView& view);
@@ -41,7 +41,7 @@ class ClusterLink {
  private:
   Result<ipc::Response> call(ipc::Request request);
   Result<void> set_attribute(const std::string& name, const std::optional<std::string>& value,
-                             bool is_private);
+                             bool is_private, const std::string& node = "");
 
   std::string resource_;
   std::optional<ipc::Client> client_;

@@ -74,7 +74,7 @@ Result<Inspection> inspect(const Layout& layout) {
     return Inspection{{.kind = DataFacts::Kind::kOtherFiles}, {}};
   const auto control = read_control(layout, layout.data);
   if (!control) return fail(control.error());
-  const bool damaged = read_text(rewind_mark(layout)) == identity_of(layout.data);
+  const bool damaged = unfinished_rewind(layout).has_value();
   return Inspection{{damaged ? DataFacts::Kind::kDamaged : DataFacts::Kind::kDatabase, control->system,
                      damaged ? std::nullopt : stored_record(layout), control->clean, control->unfinished},
                     *control};
@@ -99,8 +99,16 @@ unsigned kept_directories(const Layout& layout) {
                             [&](const std::string& name) { return name.starts_with(prefix); }));
 }
 
-Result<void> mark_rewinding(const Layout& layout, bool rewinding) {
-  return rewinding ? write_text(rewind_mark(layout), identity_of(layout.data)) : erase(rewind_mark(layout));
+Result<void> mark_rewinding(const Layout& layout, const Path& kept) {
+  return write_text(rewind_mark(layout), identity_of(layout.data) + "\n" + kept.string());
+}
+
+Result<void> unmark_rewinding(const Layout& layout) { return erase(rewind_mark(layout)); }
+
+std::optional<Path> unfinished_rewind(const Layout& layout) {
+  const auto lines = split(read_text(rewind_mark(layout)).value_or(""), "\n");
+  if (lines.size() != 2 || lines[0] != identity_of(layout.data)) return std::nullopt;
+  return lines[1];
 }
 
 Result<bool> configure(const Layout& layout, const Settings& settings) {

@@ -32,8 +32,10 @@ bool has_void_record(const Layout& layout);
 unsigned kept_directories(const Layout& layout);
 
 // While this mark is set, the directory counts as damaged. It does not pass to a directory that takes its
-// place.
-Result<void> mark_rewinding(const Layout& layout, bool rewinding);
+// place. `kept` has the node's own configuration files, which the rewind overwrites.
+Result<void> mark_rewinding(const Layout& layout, const Path& kept);
+Result<void> unmark_rewinding(const Layout& layout);
+std::optional<Path> unfinished_rewind(const Layout& layout);  // Its `kept`, if the mark is set.
 
 // Sets these in postgresql.auto.conf, and leaves its other lines. Returns whether that has changed anything.
 using Settings = std::map<std::string, std::string>;

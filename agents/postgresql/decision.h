@@ -28,6 +28,7 @@ struct ClusterFacts {
     std::optional<std::uint64_t> incarnation;  // Of its daemon, while that is a member.
     bool gone = false;                         // It was fenced, or has left in order.
     std::optional<Report> report;              // Only one from its present incarnation.
+    bool chosen = false;
   };
   std::string self;
   std::map<std::string, Peer> peers;  // All other configured members.
@@ -138,7 +139,7 @@ struct Decision {
   Report report;
   int score = kNever;
   std::optional<Record> promotion;  // What a promotion would have to record. Nothing: it must be refused.
-  bool unchoose = false;            // A person's choice has been used, or comes too late.
+  std::set<std::string> unchoose;   // A person's choice of these nodes has been used, or comes too late.
 
   // The keeper does these in this order.
   std::optional<Awaited> awaited;

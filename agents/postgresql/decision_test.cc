@@ -124,10 +124,18 @@ TEST_F(Deciding, ARestoredBackupIsNoHolder) {
 
 TEST_F(Deciding, APersonsChoiceBeginsAnEraAndLapsesOnceThereIsAPrimary) {
   at_.cluster.chosen = true;
-  EXPECT_TRUE(after().unchoose);
+  EXPECT_EQ(after().unchoose, Nodes{"n2"});
   restart();
   lose_peer(true);
   EXPECT_EQ(after().promotion, (Record{{5000, 1, 0}, "db", "n2", 4, 4, 900, {{"n2", {20, 1}}}}));
+}
+
+TEST_F(Deciding, APrimaryEndsTheChoiceOfANodeWhoseInstanceIsStopped) {
+  become_primary();
+  EXPECT_EQ(after().unchoose, Nodes{});
+  peer().state = State::kStopped;
+  at_.cluster.peers["n1"].chosen = true;
+  EXPECT_EQ(after().unchoose, Nodes{"n1"});
 }
 
 TEST_F(Deciding, WithoutARecordOneCopyMustContainAllOthers) {

@@ -51,6 +51,10 @@ Result<void> move_to(const Path& from, const Path& to) {
 Result<void> copy_to(const Path& from, const Path& to) {
   std::error_code error;
   copy_file(from, to, std::filesystem::copy_options::overwrite_existing, error);
+  // The library calls a write that was cut short an input/output error.
+  if (std::error_code ignored;
+      error == std::errc::io_error && space(to.parent_path(), ignored).available < file_size(from, ignored))
+    error = std::make_error_code(std::errc::no_space_on_device);
   if (error) return fail(Errc::kIo, "cannot copy {} to {}: {}", from.string(), to.string(), error.message());
   return sync_to_disk(to).and_then([&] { return sync_to_disk(to.parent_path()); });
 }

@@ -67,7 +67,15 @@ Result<Situation> Keeper::gather() {
   const bool runs = find_postmaster(layout_).has_value();
   // While a server runs, its directory stays what it is.
   if (!inspected_ || !runs || (data_.facts.unfinished && has_answered_)) {
-    const auto found = finish_exchange(layout_).and_then([&] { return inspect(layout_); });
+    if (const auto finished = finish_exchange(layout_); !finished) {
+      const Report stuck{.state = State::kWaiting,
+                         .life = *life,
+                         .mode = parameters_.policy.mode,
+                         .obstacle = Obstacle::kRepairFailed,
+                         .detail = finished.error().message};
+      return fail(tell(stuck, Decision::kNever).and_then([&] { return finished; }).error());
+    }
+    const auto found = inspect(layout_);
     if (!found) return fail(found.error());
     data_ = *found;
     inspected_ = true;
@@ -192,7 +200,7 @@ Result<void> Keeper::apply(const Decision& decision) {
     if (!in_force && hurry_until_ + kHurryFor < clock_now()) hurry_until_ = clock_now() + kCalm;
   }
   // A slot that cannot be made must not keep commits waiting for a lost replica.
-  const Result<void> slots = decision.slots ? observer_.keep_slots(*decision.slots) : Result<void>();
+  Result<void> slots = decision.slots ? observer_.keep_slots(*decision.slots) : Result<void>();
   if (decision.store && decision.store != data_.facts.record)
     if (auto stored = store_record(layout_, *decision.store); !stored) return stored;
   if (decision.write) {
@@ -214,7 +222,9 @@ Result<void> Keeper::apply(const Decision& decision) {
     if (auto set = observer_.set_source(source.for_streaming(self), replica_name(self)); !set) return set;
   }
   if (decision.checkpoint && decision.awaited && in_force) observer_.begin_checkpoint(*decision.awaited);
-  return slots.and_then([&] { return decision.unchoose ? link_.unchoose() : Result<void>(); });
+  for (const std::string& node : decision.unchoose)
+    if (auto removed = link_.unchoose(node); !removed) return removed;
+  return slots;
 }
 
 void Keeper::test_connections(const Decision& decision) {
@@ -256,7 +266,9 @@ Result<void> Keeper::start_server() {
   // low only if they have been lowered since its start. It then ends at once, and gather() tries again.
   const bool was_primary = data_.facts.record && data_.facts.record->primary == view_.facts.self;
   limits_unchecked_ = !std::exchange(has_started_, true) && own_process_ && was_primary && data_.facts.clean;
-  return instance_.set_adopted(false)
+  // No action `start` has checked a server that was found running.
+  return (instance_.is_adopted() ? check_installation(layout_, 2) : Result<void>())
+      .and_then([&] { return instance_.set_adopted(false); })
       .and_then([&] { return make_replica(layout_); })
       .and_then([&] { return configure(layout_, settings); })
       .and_then([&](bool) { return drop_foreign_histories(layout_, data_.control); })

@@ -51,7 +51,7 @@ class Leader {
     }
     decision_.awaited = awaited_;
     if (ready) admit();
-    decision_.unchoose = at_.cluster.chosen && unheard.empty();
+    if (unheard.empty()) end_choices();
     if (ready && at_.cluster.chosen && !unheard.empty())
       decision_.write = standing_.new_era(server_.position.timeline);
     else if (may_write_)
@@ -61,6 +61,13 @@ class Leader {
   }
 
  private:
+  // A node whose instance is stopped has no keeper. Its choice would promote a stale copy at a later start.
+  void end_choices() {
+    if (at_.cluster.chosen) decision_.unchoose.insert(at_.cluster.self);
+    for (const auto& [node, peer] : at_.cluster.peers)
+      if (peer.chosen) decision_.unchoose.insert(node);
+  }
+
   // Whether no other holder can be promoted without knowing of this term, and so take its number and its
   // timeline.
   bool is_announced() const {

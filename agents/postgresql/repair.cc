@@ -2,6 +2,7 @@
 
 #include <fmt/chrono.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -86,6 +87,7 @@ class Exchange {
   void link(const Path& target, const Path& name) {
     steps_ += fmt::format("link\t{}\t{}\n", target.string(), name.string());
   }
+  void remove_empty(const Path& directory) { steps_ += fmt::format("rmdir\t{}\n", directory.string()); }
   Result<void> run(const Layout& layout) const {
     return write_text(file(layout), steps_).and_then([&] { return finish_exchange(layout); });
   }
@@ -95,6 +97,10 @@ class Exchange {
 };
 
 Result<void> take_step(const std::vector<std::string>& step) {
+  if (step.size() == 2 && step[0] == "rmdir") {
+    ::rmdir(step[1].c_str());  // It may be gone already.
+    return sync_to_disk(Path(step[1]).parent_path());
+  }
   if (step.size() != 3) return fail(Errc::kCorrupt, "a stored step of a copy is damaged");
   if (step[0] == "move")
     return is_there(step[1]) && !is_there(step[2]) ? move_to(step[1], step[2]) : Result<void>();
@@ -124,6 +130,49 @@ Result<void> check_tablespace(const Layout& layout, const Path& place, const std
   return {};
 }
 
+std::vector<Path> tablespaces_of(const Layout& layout) {
+  std::vector<Path> places;
+  for (const std::string& oid : names_in(layout.data / "pg_tblspc"))
+    if (Path place = link_target(layout.data / "pg_tblspc" / oid); !place.empty())
+      places.push_back(std::move(place));
+  return places;
+}
+
+// What these directories of tablespaces have besides the database's files.
+std::vector<Path> strangers_in(const std::vector<Path>& places, const Layout& layout) {
+  const std::string own = fmt::format("PG_{}_", trimmed(read_text(layout.data / "PG_VERSION").value_or("")));
+  std::vector<Path> found;
+  for (const Path& place : places)
+    for (const std::string& name : names_in(place))
+      if (!name.starts_with(own)) found.push_back(place / name);
+  return found;
+}
+
+// A rewind also brings what the primary has kept aside there. These places had nothing of the kind before it.
+Result<void> erase_brought(const Layout& layout, const std::vector<Path>& places) {
+  for (const Path& path : strangers_in(places, layout))
+    if (path.filename().string().starts_with("systole."))
+      if (auto erased = erase(path); !erased) return erased;
+  return {};
+}
+
+// The node's configuration, and the WAL from `fork` to `end`.
+Result<void> keep_before_rewind(const Layout& layout, const Path& kept, std::uint64_t fork, std::uint64_t end,
+                                std::uint64_t segment_size, const Source::Progress& progress) {
+  if (auto made = make_directory(kept).and_then([&] { return copy_own_files(layout.data, kept); }); !made)
+    return made;
+  if (const Path own = layout.data / "postgresql.auto.conf"; is_there(own))
+    if (auto copied = copy_to(own, kept / own.filename()); !copied) return copied;
+  const Path wal = layout.data / "pg_wal";
+  for (const std::string& name : names_in(wal)) {
+    const auto start = segment_start(name, segment_size);
+    if (start ? start->lsn + segment_size <= fork || start->lsn > end : !name.ends_with(".history")) continue;
+    if (auto copied = copy_to(wal / name, kept / name); !copied) return copied;
+    progress(0, 0);
+  }
+  return {};
+}
+
 Result<void> exchange_for(const Layout& layout, const Path& fresh, const Path& wal) {
   const std::string suffix = kept_suffix(layout, "");
   const Path kept = beside(layout.data, suffix);
@@ -143,6 +192,7 @@ Result<void> exchange_for(const Layout& layout, const Path& fresh, const Path& w
       }
       exchange.move(made / version, place / version);
       exchange.link(place, fresh / "pg_tblspc" / oid);
+      exchange.remove_empty(made);
     }
   }
   if (!wal.empty()) {
@@ -164,7 +214,7 @@ Result<void> finish_exchange(const Layout& layout) {
   if (is_there(beside(layout.data, kFresh)))
     for (const std::string& line : split(*steps, "\n"))
       if (auto taken = take_step(split(line, "\t")); !taken) return taken;
-  return mark_rewinding(layout, false).and_then([&] { return erase(Exchange::file(layout)); });
+  return unmark_rewinding(layout).and_then([&] { return erase(Exchange::file(layout)); });
 }
 
 // The primary notices within 10 s that a replica is gone, and so frees its slot. Keepalives do that for the
@@ -204,6 +254,10 @@ Result<void> Source::test_queries() const {
 }
 
 Result<void> Source::rewind(Position end, const Control& control, const Progress& progress) const {
+  // pg_rewind removes from a tablespace's directory whatever the primary does not have there.
+  const std::vector<Path> places = tablespaces_of(layout_);
+  if (const auto others = strangers_in(places, layout_); !others.empty())
+    return fail(Errc::kUnsupported, "it would delete {}", others.front().string());
   std::vector<std::string> words = {
       layout_.tool("pg_rewind"),        "--target-pgdata",      layout_.data, "--source-server",
       connection_ + " dbname=postgres", "--no-ensure-shutdown", "--progress", "--dry-run"};
@@ -214,20 +268,14 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
                ? fail(Errc::kUnsupported, "{}", tried.error().message)
                : tried;
 
-  const Path kept = beside(layout_.data, kept_suffix(layout_, "-wal")), wal = layout_.data / "pg_wal";
+  const Path kept = beside(layout_.data, kept_suffix(layout_, "-wal"));
   const std::uint64_t fork = divergence(forks_of(layout_, end.timeline), end, primary_.forks);
-  if (auto made = make_directory(kept).and_then([&] { return copy_own_files(layout_.data, kept); }); !made)
-    return made;
-  if (const Path own = layout_.data / "postgresql.auto.conf"; is_there(own))
-    if (auto copied = copy_to(own, kept / own.filename()); !copied) return copied;
-  for (const std::string& name : names_in(wal)) {
-    const auto start = segment_start(name, control.segment_size);
-    if (start ? start->lsn + control.segment_size <= fork || start->lsn > end.lsn
-              : !name.ends_with(".history"))
-      continue;
-    if (auto copied = copy_to(wal / name, kept / name); !copied) return copied;
-    progress(0, 0);
-  }
+  if (auto ready =
+          keep_before_rewind(layout_, kept, fork, end.lsn, control.segment_size, progress).and_then([&] {
+            return mark_rewinding(layout_, kept);
+          });
+      !ready)  // Nothing has changed yet, and a part of the WAL must not fill the disk.
+    return unmark_rewinding(layout_).and_then([&] { return erase(kept); }).and_then([&] { return ready; });
   // The rewind would replace the server's own logs with the primary's.
   if (is_there(layout_.data / "log") && link_target(layout_.data / "log").empty())
     if (auto moved = move_to(layout_.data / "log", kept / "log"); !moved) return moved;
@@ -237,11 +285,11 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
     progress(done, total);
     return true;  // To give up would damage the directory, and the primary may still answer.
   };
-  return mark_rewinding(layout_, true)
-      .and_then([&] { return run_long(layout_.owner, words, goes_on); })
+  return run_long(layout_.owner, words, goes_on)
+      .and_then([&] { return erase_brought(layout_, places); })
       .and_then([&] { return copy_own_files(kept, layout_.data); })
       .and_then([&] { return make_replica(layout_); })
-      .and_then([&] { return mark_rewinding(layout_, false); });
+      .and_then([&] { return unmark_rewinding(layout_); });
 }
 
 Result<void> Source::copy(const Progress& progress) const {
@@ -289,11 +337,12 @@ Result<void> Source::copy(const Progress& progress) const {
     if (control.system == primary_.system) return {};
     return fail(Errc::kConflict, "the copy is of another database");
   };
+  const Path own_files = unfinished_rewind(layout_).value_or(layout_.data);
   auto copied = clear()
                     .and_then([&] { return run_long(layout_.owner, words, has_room); })
                     .and_then([&] { return read_control(layout_, fresh); })
                     .and_then(is_ours)
-                    .and_then([&] { return copy_own_files(layout_.data, fresh); })
+                    .and_then([&] { return copy_own_files(own_files, fresh); })
                     .and_then([&] { return write_text(fresh / "standby.signal", ""); })
                     .and_then([&] { return exchange_for(layout_, fresh, wal); });
   if (is_there(Exchange::file(layout_))) return copied;

@@ -19,7 +19,7 @@ class Follower {
         report_(decision.report) {}
 
   void run() {
-    decision_.unchoose = at_.cluster.chosen;
+    if (at_.cluster.chosen) decision_.unchoose.insert(at_.cluster.self);
     decision_.source = primary_;
     if (const auto asked = primary_.dismissed.find(at_.cluster.self);
         asked != primary_.dismissed.end() && asked->second == at_.life) {

@@ -1,11 +1,13 @@
 #include "agents/postgresql/settings.h"
 
+#include <fcntl.h>
 #include <glob.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 
 #include "agents/postgresql/child.h"
+#include "agents/postgresql/data_directory.h"
 #include "base/text.h"
 #include "cib/document/values.h"
 
@@ -112,13 +114,21 @@ Result<Layout> choose_layout(const Layout& given) {
   return layout;
 }
 
+// A directory of the same file system can be mounted too, which only Linux 5.8 and later tell.
+bool is_mount_point(const Path& path) {
+  struct statx own{}, parent{};
+  return ::statx(AT_FDCWD, path.c_str(), 0, 0, &own) == 0 &&
+         ::statx(AT_FDCWD, path.parent_path().c_str(), 0, 0, &parent) == 0 &&
+         ((own.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0 || own.stx_dev_major != parent.stx_dev_major ||
+          own.stx_dev_minor != parent.stx_dev_minor);
+}
+
 Result<void> check_replaceable(const Path& data) {
-  struct stat own{}, parent{};
-  if (::stat(data.parent_path().c_str(), &parent) != 0 || ::eaccess(data.parent_path().c_str(), W_OK) != 0)
+  if (::eaccess(data.parent_path().c_str(), W_OK) != 0)
     return fail(Errc::kInvalidConfig,
                 "the database's owner must be able to write to {}, where new copies are made",
                 data.parent_path().string());
-  if (::stat(data.c_str(), &own) == 0 && own.st_dev != parent.st_dev)
+  if (is_mount_point(data))
     return fail(Errc::kInvalidConfig,
                 "{} is a mount point, so it could not be replaced by a copy; use a directory in it",
                 data.string());
@@ -300,18 +310,23 @@ Result<void> check_installation(const Layout& layout, std::size_t nodes) {
     return fail(Errc::kInvalidConfig, "{} is of PostgreSQL {}, and the agent needs {} or later",
                 layout.data.string(), trimmed(*version), kOldestVersion);
   if (!is_there(layout.config) && layout.config.parent_path() == layout.data)
-    return {};  // It comes with the first copy.
+    return {};                               // It comes with the first copy.
+  if (unfinished_rewind(layout)) return {};  // Its files may be cut short, and a copy replaces them.
 
-  if (const auto named = configured_value(layout, "data_directory"); !named) {
+  // PostgreSQL reads no configuration unless the directory that it is given exists.
+  Layout present = layout;
+  if (!is_there(layout.data)) present.data = layout.config.parent_path();
+  if (const auto named = configured_value(present, "data_directory"); !named) {
     return fail(named.error());
-  } else if (std::error_code error; weakly_canonical(Path(*named), error) != layout.data) {
+  } else if (std::error_code error;
+             *named != present.data && weakly_canonical(Path(*named), error) != layout.data) {
     return fail(Errc::kInvalidConfig, "{} names the data directory {}, and not {}", layout.config.string(),
                 *named, layout.data.string());
   }
   const std::vector<Demand> all = demands(nodes);
   std::vector<Result<std::unique_ptr<Child>>> asked;
   asked.reserve(all.size());
-  for (const Demand& demand : all) asked.push_back(ask_for(layout, demand.setting));
+  for (const Demand& demand : all) asked.push_back(ask_for(present, demand.setting));
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto value = answer_of(asked[i]);
     if (!value) return fail(value.error());

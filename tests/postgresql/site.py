@@ -45,6 +45,7 @@ class Site:
         self.lab, self.installation, self.cluster = lab, installation, Cluster(lab, every=0.2)
         self.nodes: list[str] = lab.names
         self.client_pid = lab.pid("host")
+        self.sync_states = "'sync', 'quorum'"  # Those of a replica that is whole.
 
     @classmethod
     @contextlib.contextmanager
@@ -76,6 +77,8 @@ class Site:
             yield site
 
     def configure(self, **parameters: str) -> None:
+        if parameters.get("replication") == "async":
+            self.sync_states = "'async'"
         pairs = [f"{name}={value}" for name, value in (self.installation.parameters() | parameters).items()]
         lines = [line.format(parameters=" ".join(["params", *pairs]) if pairs else "") for line in RESOURCES]
         self.cluster.load("n1", FENCING.format(nodes=" ".join(self.nodes)), *lines)
@@ -127,7 +130,7 @@ class Site:
     def streaming_primary(self) -> str | None:
         """The node that has the address, if it is a primary from which all other nodes stream, and for which they confirm."""
         answer = self.query(ADDRESS, f"select {NODE_NAME}, host(client_addr) from pg_stat_replication "
-                            "where state = 'streaming' and sync_state in ('sync', 'quorum') and not pg_is_in_recovery()")
+                            f"where state = 'streaming' and sync_state in ({self.sync_states}) and not pg_is_in_recovery()")
         if not answer:
             return None
         primary = answer[0][0]

@@ -1,92 +1,363 @@
 #!/usr/bin/env python3
-"""What keeps a replica from starting or from answering, and a backup that is restored under the running cluster."""
+"""The agent with real PostgreSQL in cases that the random rounds lack: settings, backups, archives, links and full disks."""
+import contextlib
 import os
 import pathlib
 import sys
+import time
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 
-from harness import expect, main, wait_for  # noqa: E402
-from postgresql.site import Site  # noqa: E402
+from harness import expect, main  # noqa: E402
+from postgresql.faults import Fault, is_keeper  # noqa: E402
+from postgresql.installation import HOME, HOSTS_VERSION, LOGS, Installation  # noqa: E402
+from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
 
-DATA, PATIENCE = "/var/lib/postgresql/15/main", 60
-SUBTRANSACTIONS = ("do $$ begin for i in 1..100 loop begin insert into t values (0); "
+DEBIAN = Installation(segment=1, settings=SMALL_WAL)
+OWN_FILES = Installation(debian=False, segment=1, settings=SMALL_WAL)  # Its postgresql.conf is in the data directory.
+CONF_D, CTL = f"/etc/postgresql/{HOSTS_VERSION}/main/conf.d", f"pg_ctlcluster {HOSTS_VERSION} main"
+SPACE, WAL = f"{HOME}/space", f"{HOME}/disk/wal"
+SUBTRANSACTIONS = ("do $$ begin for i in 1..100 loop begin insert into numbers values (-i); "
                    "exception when others then null; end; end loop; end $$")
+BALLAST = "create table {} as select repeat('x', 1000) from generate_series(1, {} * 1000)"  # Of so many megabytes.
 
 
-def shell(site, node, command):
-    return site.lab.exec(node, "sh", "-ec", command, check=True, timeout=PATIENCE).stdout
+def maintenance(pair, word):
+    pair.shell("n1", f"crm -w resource maintenance db-clone {word}")
 
 
-def rows(site, node):
-    return [int(row[0]) for row in site.query(node, "select i from t order by i") or []]
+def expect_refusal(pair, node, cause):
+    pair.wait(lambda: cause in pair.shell(node, "crm_mon -1 --show-detail"), f"a failure that says: {cause}")
 
 
-def restart_with(site, connections):
-    shell(site, "n1", "crm -w resource stop db-clone")
-    for node, value in zip(site.nodes, connections):
-        shell(site, node, f"echo max_connections={value} >/etc/postgresql/15/main/conf.d/limit.conf")
-    shell(site, "n1", "crm -w resource start db-clone")
-    return site.wait_ready()
+def rows_in(pair, node, directory, statement="select id from numbers order by id"):
+    """It runs a kept or a restored directory by hand, as the guide says."""
+    options = f"-p 5433 -c config_file={HOME}/empty.conf -c hba_file={HOME}/hba.conf -c ident_file={HOME}/empty.conf"
+    said = pair.as_owner(node, f"""
+        : >empty.conf; echo local all all peer >hba.conf; rm -f {directory}/standby.signal
+        sed -i /synchronous_standby_names/d {directory}/postgresql.auto.conf
+        pg_ctl -s -D {directory} -o '{options} -c hot_standby=off' -l by-hand.log start || {{ cat by-hand.log; exit 1; }}
+        until pg_isready -q -p 5433; do pg_ctl -s -D {directory} status >/dev/null; sleep 0.1; done
+        psql -p 5433 -XAtc '{statement}'; pg_ctl -s -D {directory} stop""")
+    return [int(word) for word in said.split()]
 
 
-def hardships(suite):
-    with Site.up(f"pg-hardships-{os.getpid()}", 2) as site:
+def settings(suite):
+    with Pair.up(Installation()) as pair:
+        site = pair.site
         site.configure()
-        primary = site.wait_ready()
-        site.query(primary, "create table t (i int); insert into t values (1)")
+        pair.wait_whole()
         with suite.step("max_connections can be lowered"):
-            primary = restart_with(site, (15, 15))
-            expect(site.query(primary, "show max_connections") == [["15"]], site.state())
+            pair.shell("n1", "crm -w resource stop db-clone")
+            for node in site.nodes:
+                pair.shell(node, f"echo max_connections=15 >{CONF_D}/limit.conf")
+            pair.shell("n1", "crm -w resource start db-clone")
+            primary = pair.wait_whole()
+            expect(site.query(primary, "show max_connections") == [["15"]], pair.state())
         with suite.step("a replica follows a primary that has raised it"):
-            replica = next(node for node in site.nodes if node != primary)
-            shell(site, primary, "crm -w resource maintenance db-clone on; "
-                  "echo max_connections=200 >/etc/postgresql/15/main/conf.d/limit.conf; pg_ctlcluster 15 main restart")
-            shell(site, primary, "crm -w resource maintenance db-clone off")
-            wait_for(lambda: site.query(replica, "show max_connections") == [["200"]], PATIENCE, "its restart", 0.2, site.state)
-            expect(site.wait_ready() == primary, site.state())
+            replica = pair.other(primary)
+            maintenance(pair, "on")
+            pair.shell(primary, f"echo max_connections=200 >{CONF_D}/limit.conf; {CTL} restart")
+            maintenance(pair, "off")
+            pair.wait(lambda: site.query(replica, "show max_connections") == [["200"]], "its restart")
+            pair.wait_whole(primary)
+        with suite.step("a primary on which it was lowered since its start follows after a switchover"):
+            pair.shell(primary, f"echo max_connections=15 >{CONF_D}/limit.conf; crm_resource --move -r db-clone --promoted "
+                       f"-N {replica}; crm_resource --wait; crm_resource --clear -r db-clone")
+            primary, replica = pair.wait_whole(replica), primary
+            expect("tried again" in pair.shell(replica, f"cat {pair.data}.log") and "Failed" not in site.state(), pair.state())
         with suite.step("after a power cut during a transaction with many subtransactions, a node is promoted"):
-            session = site.connect(primary)
-            session.query("begin")
-            session.query(SUBTRANSACTIONS)
-            for node, statement in ((primary, "checkpoint"), (primary, "insert into t values (2)"), (replica, "checkpoint")):
-                expect(site.query(node, statement) is not None, statement)
-            for action in (site.power_off, site.power_on):
-                for node in (replica, primary):
-                    action(node)
-            session.close()
-            primary = site.wait_ready()
-            expect(all(rows(site, node) == [1, 2] for node in site.nodes), site.state())
-            expect(not any("kept" in report for report in site.reports().values()), site.state())
+            with contextlib.closing(site.connect(primary)) as session:
+                session.query("begin")
+                session.query(SUBTRANSACTIONS)
+                pair.sql(primary, "checkpoint")
+                pair.write(primary)
+                pair.sql(replica, "checkpoint")
+                pair.faults.strike(Fault.BLACKOUT, replica)()
+            primary = pair.wait_whole()
+            expect(not any(map(pair.kept, site.nodes)), pair.state())
         with suite.step("weakened settings are put back"):
-            for statement in ("alter system reset all", "alter system set synchronous_commit = off", "select pg_reload_conf()"):
-                site.query(primary, statement)
-            settings = "select current_setting('synchronous_commit'), current_setting('max_slot_wal_keep_size') <> '-1'"
-            wait_for(lambda: site.query(primary, settings) == [["on", "t"]], PATIENCE, "the settings")
-            site.wait_ready()
+            pair.sql(primary, "alter system reset all", "alter system set synchronous_commit = off", "select pg_reload_conf()")
+            in_files = ("select count(*) from pg_file_settings where applied and (name = 'max_slot_wal_keep_size' "
+                        "or (name, setting) = ('synchronous_commit', 'on'))")
+            in_force = "select current_setting('synchronous_commit'), current_setting('max_slot_wal_keep_size') <> '-1'"
+            pair.wait(lambda: site.query(primary, in_files) == [["2"]] and site.query(primary, in_force) == [["on", "t"]],
+                      "the settings")
+            pair.wait_whole(primary)
         with suite.step("a second resource leaves the data directory alone"):
-            said = shell(site, "n1", "crm -F configure primitive twin ocf:systole:PostgreSQL meta target-role=Stopped; "
-                         "crm_resource --wait; crm_resource -r twin -W 2>&1; crm configure delete twin")
-            expect("NOT running" in said and site.wait_ready() == primary, said + site.state())
+            said = pair.shell("n1", "crm -F configure primitive twin ocf:systole:PostgreSQL meta target-role=Stopped; "
+                              "crm_resource --wait; crm_resource -r twin -W 2>&1; crm configure delete twin")
+            expect("NOT running" in said, said)
+            pair.wait_whole(primary)
+
+
+def restored_backups(suite):
+    with Pair.up(DEBIAN) as pair:
+        site, data = pair.site, pair.data
+        take, put_back = f"{CTL} stop; cp -a {data} {data}.backup; {CTL} start", f"rm -r {data}; mv {data}.backup {data}"
+        site.configure()
+        pair.wait_whole("n1")
+        with suite.step("a replica with a restored backup is not promoted over the stopped primary"):
+            maintenance(pair, "on")
+            pair.shell("n2", take)
+            pair.wait_whole("n1")
+            pair.shell("n1", f"{CTL} stop")
+            pair.shell("n2", f"{CTL} stop; {put_back}; {CTL} start")
+            maintenance(pair, "off")
+            pair.wait_whole("n1")
         with suite.step("a primary with a restored backup takes no writes"):
-            replica = next(node for node in site.nodes if node != primary)
-            shell(site, primary, f"crm -w resource maintenance db-clone on; pg_ctlcluster 15 main stop; "
-                  f"cp -a {DATA} {DATA}.backup; pg_ctlcluster 15 main start")
-            site.wait_ready()
-            site.query(primary, "insert into t select generate_series(3, 2000)")
-            shell(site, primary, f"sleep 1; pg_ctlcluster 15 main stop; rm -r {DATA}; mv {DATA}.backup {DATA}; "
-                  "pg_ctlcluster 15 main start")
-            wait_for(lambda: site.reports()[primary].get("obstacle") == "unrecorded", PATIENCE, "the report", 0.2, site.state)
-            expect(site.query(primary, "insert into t values (-1)") is None, "it was acknowledged")
-        with suite.step("once it is chosen, the replica is replaced and kept aside"):
-            shell(site, primary, f"crm node status-attr {primary} set db-chosen true")
-            wait_for(lambda: site.query(primary, "insert into t values (3)") is not None, PATIENCE, "a write", 0.2, site.state)
-            shell(site, primary, "crm -w resource maintenance db-clone off")
-            expect(site.wait_ready() == primary, site.state())
-            wait_for(lambda: rows(site, replica) == rows(site, primary) and len(rows(site, replica)) < 10, PATIENCE, "the copy")
-            expect(site.reports()[replica].get("kept") == "1", site.state())
+            maintenance(pair, "on")
+            pair.shell("n1", take)
+            in_backup = list(pair.acknowledged)
+            pair.wait_whole("n1")
+            pair.sql("n1", BALLAST.format("ballast", 1))
+            pair.shell("n1", f"sleep 1; {CTL} stop; {put_back}; {CTL} start")
+            pair.wait_report("n1", "obstacle", "unrecorded")
+            expect(pair.rows("n1") == in_backup, f"it has {pair.rows('n1')}")
+            expect(site.query("n1", "create table waits ()") is None, "it was acknowledged")
+        with suite.step("once it is chosen, the replica is replaced, and its rows are kept aside"):
+            pair.shell("n1", "crm node status-attr n1 set db-chosen true")
+            on_replica, pair.acknowledged = pair.acknowledged, in_backup
+            pair.sql("n1", "create table goes_on ()")
+            maintenance(pair, "off")
+            pair.wait_whole("n1")
+            expect(rows_in(pair, "n2", pair.kept("n2")[-1]) == on_replica, "the kept copy has other rows")
+        with suite.step("a choice on a stopped node is removed, so that it does not promote a stale copy later"):
+            pair.shell("n1", "crm -w node standby n2; crm node status-attr n2 set db-chosen true")
+            pair.wait(lambda: "db-chosen" not in pair.shell("n1", "cibadmin -Q -o status"), "the removal of the choice")
+            pair.write("n1")
+            pair.shell("n1", "crm -w node standby n1; crm node online n2")
+            pair.wait_report("n2", "obstacle", "stale")
+            pair.shell("n1", "crm node online n1")
+            pair.wait_whole("n1")
+
+
+def archive(suite):
+    commands = ("archive_mode = on\narchive_command = 'test ! -f /run/lab/archive/%f && cp %p /run/lab/archive/%f'\n"
+                "restore_command = 'cp /run/lab/archive/%f %p'\n")
+    with Pair.up(Installation(segment=1, settings=SMALL_WAL + commands)) as pair:
+        site = pair.site
+
+        def archive_all(node):
+            [[name]] = site.query(node, "select pg_walfile_name(pg_switch_wal())")
+            pair.wait(lambda: site.query(node, f"select last_archived_wal >= '{name}' from pg_stat_archiver") == [["t"]], name)
+
+        pair.shell("n1", "install -d -o postgres /run/lab/archive")
+        site.configure()
+        pair.wait_whole("n1")
+        with suite.step("with a shared WAL archive, a former primary is rewound"):
+            pair.as_owner("n1", "pg_basebackup --checkpoint=fast -h n1 -U replicator -D backup")
+            pair.write("n1")
+            archive_all("n1")
+            archive_all(pair.lose_diverged("n1"))
+            site.power_on("n1")
+            pair.wait_whole("n2")
+            expect([name[-4:] for name in pair.kept("n1")] == ["-wal"], pair.state())
+        with suite.step("it archives again after a switchover, and a backup from before the failover recovers every row"):
+            pair.shell("n1", "crm -w resource move db-clone n1")
+            archive_all(pair.wait_whole("n1"))
+            pair.as_owner("n1", "touch backup/recovery.signal; "
+                          "echo \"restore_command = 'cp /run/lab/archive/%f %p'\" >>backup/postgresql.auto.conf")
+            expect((rows := rows_in(pair, "n1", "backup")) == pair.acknowledged, f"it has {rows}")
+
+
+def running_servers(suite):
+    with Pair.up(DEBIAN) as pair:
+        site = pair.site
+        pair.shell("n1", f"{CTL} start")
+        pair.as_owner("n2", f"pg_basebackup --checkpoint=fast -R -h n1 -U replicator -D {pair.data}")
+        pair.shell("n2", f"echo \"recovery_target_name = 'here'\" >{CONF_D}/own.conf; {CTL} start")
+        pair.write("n1")
+        with suite.step("a running replica that would stop replaying is refused with the cause"):
+            site.configure()
+            expect_refusal(pair, "n2", "recovery_target_name is 'here'")
+        with suite.step("a running primary and its replica are restarted with the agent's settings, and nothing is copied"):
+            pair.shell("n1", "crm -w resource stop db-clone; crm configure delete db-address db-clone db")
+            pair.shell("n2", f"rm {CONF_D}/own.conf")
+            for node in site.nodes:
+                pair.as_owner(node, f": >{pair.data}/postgresql.auto.conf")
+            pair.as_owner("n1", f"rm -f {pair.data}/standby.signal")
+            pair.shell("n1", f"{CTL} start -o '-c synchronous_commit=local'; crm resource refresh")
+            pair.shell("n2", f"{CTL} start")
+            pair.write("n1")
+            site.configure()
+            pair.wait_whole()
+            for node in site.nodes:
+                found = site.query(node, "select current_setting('wal_log_hints'), current_setting('synchronous_commit')")
+                expect(found == [["on", "on"]] and not pair.kept(node), f"{node} has {found}\n{pair.state()}")
+
+
+def asynchronous(suite):
+    with Pair.up(DEBIAN) as pair:
+        site = pair.site
+        site.configure(replication="async", max_lag="2MB", replica_timeout="1h")
+        pair.wait_whole("n1")
+        with suite.step("within max_lag a replica takes over, and the row that it lacks is in the WAL that is kept aside"):
+            reconnect = pair.faults.strike(Fault.PORT, "n1")
+            pair.sql("n1", "insert into numbers values (-1, 'only on n1')")
+            site.power_off("n1")
+            reconnect()
+            pair.wait(site.primaries, "the failover")
+            site.power_on("n1")
+            pair.wait_whole("n2")
+            expect(pair.shell("n1", f"grep -rl 'only on n1' {pair.kept('n1')[0]}"), "it is gone")
+        with suite.step("beyond max_lag it does not, and the primary returns with every row"):
+            reconnect = pair.faults.strike(Fault.PORT, "n2")
+            pair.sql("n2", BALLAST.format("ballast", 4))
+            pair.wait(lambda: "promotable" not in site.reports()["n1"], "a replica that may not be promoted")
+            pair.write("n2")
+            site.power_off("n2")
+            reconnect()
+            pair.wait(lambda: site.reports().get("n1", {}).get("obstacle") in ("stale", "unheard"), "a replica that waits")
+            site.power_on("n2")
+            pair.wait_whole("n2")
+        with suite.step("beyond max_lag, commits wait for a replica that cannot hear that it is behind"):
+            [keeper] = [pid for pid, argv in site.processes("n1").items() if is_keeper(argv)]
+            pair.shell("n1", f"kill -STOP {keeper}")
+            reconnect = pair.faults.strike(Fault.PORT, "n2")
+            pair.sql("n2", "set synchronous_commit = local", BALLAST.format("more", 4))
+            pair.wait_report("n2", "obstacle", "writes-wait")
+            pair.wait(lambda: site.query("n2", "show synchronous_standby_names") != [[""]], "the setting")
+            expect(site.query("n2", "create table waits ()") is None, "it was acknowledged")
+            pair.shell("n1", f"kill -CONT {keeper}")
+            pair.write("n2")
+            reconnect()
+            pair.wait_whole("n2")
+
+
+def link_wal(pair, node):
+    pair.as_owner(node, f"mkdir disk; mv {pair.data}/pg_wal {WAL}; ln -s {WAL} {pair.data}/pg_wal; sync --file-system .")
+
+
+def add_tablespace(pair, primary):
+    for node in pair.site.nodes:
+        pair.as_owner(node, f"mkdir -m 700 {SPACE}; sync --file-system .")
+    pair.sql(primary, f"create tablespace space location '{SPACE}'", "alter table numbers set tablespace space")
+
+
+def directories(suite):
+    with Pair.up(DEBIAN) as pair:
+        site, data = pair.site, pair.data
+        with suite.step("a pg_wal that is a mount point is refused, even if it is on the same file system"):
+            pair.shell("n1", f"mount --bind {data}/pg_wal {data}/pg_wal")
+            pair.shell("n2", f"rmdir {data}")
+            site.configure(wal_limit="8MB")
+            expect_refusal(pair, "n1", "pg_wal is a mount point")
+        with suite.step("a linked pg_wal is accepted, and a node without a data directory gets its copy"):
+            pair.shell("n1", f"umount {data}/pg_wal")
+            link_wal(pair, "n1")
+            pair.shell("n1", "crm resource cleanup db-clone")
+            pair.wait_whole("n1")
+        with suite.step("a rewind keeps the link, and repairs a tablespace"):
+            add_tablespace(pair, "n1")
+            pair.lose_diverged("n1")
+            site.power_on("n1")
+            pair.wait_whole("n2")
+            expect([name[-4:] for name in pair.kept("n1")] == ["-wal"], pair.state())
+            expect(pair.shell("n1", f"readlink {data}/pg_wal") == f"{WAL}\n", "the link is gone")
+        with suite.step("a new copy keeps the link too"):
+            in_kept = list(pair.acknowledged)
+            pair.outrun("n1")
+            pair.shell("n1", "crm node online n1")
+            pair.wait_whole("n2")
+            expect(pair.shell("n1", f"readlink {data}/pg_wal") == f"{WAL}\n", "the link is gone")
+            whole = pair.kept("n1")[-1]
+        with suite.step("the rewind of another node does not bring it the tablespace that is kept aside"):
+            pair.lose_diverged("n2")
+            site.power_on("n2")
+            pair.wait_whole("n1")
+            expect([name[-4:] for name in pair.kept("n2")] == ["-wal"], pair.state())
+            expect("kept" not in (names := pair.shell("n2", f"ls {SPACE}")), names)
+        with suite.step("a later repair leaves that tablespace alone, and the kept directory still runs"):
+            pair.lose_diverged("n1")
+            site.power_on("n1")
+            pair.wait_whole("n2")
+            expect((rows := rows_in(pair, "n1", whole)) == in_kept, f"it has {rows}")
+
+
+def interrupted_exchange(suite):
+    """A mount on a directory keeps it from being renamed, and so holds the exchange at that step until the power loss."""
+    with Pair.up(DEBIAN, losing_disks=512) as pair:
+        site, data = pair.site, pair.data
+        link_wal(pair, "n1")
+        site.configure(wal_limit="8MB")
+        add_tablespace(pair, pair.wait_whole("n1"))
+        pair.shell("n1", "crm -w resource move db-clone n2; crm resource clear db-clone")
+        for what, held in (("the tablespace", f"{SPACE}/PG_*"), ("the WAL", WAL)):
+            with suite.step(f"power is lost when the data directory is put aside and {what} is not; both copies are whole"):
+                pair.wait_whole("n2")
+                in_kept = list(pair.acknowledged)
+                pair.outrun("n1")
+                reconnect = pair.faults.strike(Fault.PORT, "n2")
+                pair.shell("n1", f"crm -w node online n1; mount --bind {held} {held}")
+                reconnect()
+                pair.wait(lambda: site.run("n1", "sh", "-c", f"[ -e {data}.exchange -a ! -e {data} ]") is not None, "the exchange")
+                time.sleep(1)
+                pair.faults.strike(Fault.POWER, "n1")()
+                pair.wait_whole("n2")
+                expect((rows := rows_in(pair, "n1", pair.kept("n1")[-1])) == in_kept, f"the kept copy has {rows}")
+                expect(not (left := pair.shell("n1", f"find {HOME} -name '*systole?new' -o -name '*.exchange'")), left)
+
+
+def full_disks(suite):
+    with Pair.up(OWN_FILES, losing_disks=256) as pair:
+        site, data = pair.site, pair.data
+        pair.as_owner("n1", f"echo \"cluster_name = 'own'\" >>{data}/postgresql.conf; sync --file-system .")
+        site.configure()
+        pair.wait_whole("n1")
+        pair.as_owner("n2", f"sed -i /cluster_name/d {data}/postgresql.conf; sync --file-system .")
+        with suite.step("the primary goes on without a replica whose disk is full, which returns once there is room"):
+            pair.fill_disk("n2")
+            pair.sql("n1", BALLAST.format("ballast", 12), "drop table ballast")
+            pair.write("n1")
+            expect("promotable" not in site.reports()["n2"], pair.state())
+            pair.free_disk("n2")
+            pair.shell("n1", "crm resource cleanup db-clone")
+            pair.wait_whole("n1")
+        with suite.step("a rewind that cannot keep the WAL aside changes nothing, and succeeds once there is room"):
+            reconnect = pair.faults.strike(Fault.PORT, "n1")
+            pair.sql("n1", "set synchronous_commit = local", "select pg_logical_emit_message(true, '', repeat('x', 4000000))")
+            pair.lose_diverged("n1")
+            reconnect()
+            pair.fill_disk("n1", spare=2)
+            site.power_on("n1")
+            pair.wait_report("n1", "detail", "space")
+            pair.free_disk("n1")
+            pair.wait_whole("n2")
+            expect([name[-4:] for name in pair.kept("n1")] == ["-wal"], f"{pair.kept('n1')}\n{pair.state()}")
+        with suite.step("a rewind fills the disk, and the copy that follows says that it has no room"):
+            pair.shell("n1", "crm -w resource move db-clone n1; crm resource clear db-clone")
+            pair.lose_diverged(pair.wait_whole("n1"))
+            pair.sql("n2", BALLAST.format("ballast", 24))
+            pair.fill_disk("n1", spare=8)
+            site.power_on("n1")
+            pair.wait_report("n1", "detail", "copy")
+            expect(site.run("n1", "ls", f"{data}.rewinding"), pair.state())
+        with suite.step("after a restart with enough room it gets a copy, and still has its own postgresql.conf"):
+            pair.shell("n1", "crm -w node standby n1")
+            pair.free_disk("n1")
+            pair.shell("n1", "crm node online n1")
+            pair.wait_whole("n2")
+            expect(site.query("n1", "show cluster_name") == [["own"]], pair.shell("n1", f"cat {data}/postgresql.conf"))
+        with suite.step("a primary crashes on a full disk, and no row is lost, whether it recovers or the replica takes over"):
+            much_wal = ("do $$ begin for i in 1..100000 loop perform pg_logical_emit_message(true, '', repeat('x', 1000)); "
+                        "end loop; end $$")
+            # With a full disk it may refuse new connections.
+            with contextlib.closing(site.connect("n2")) as session, contextlib.suppress(OSError):
+                pair.fill_disk("n2")
+                session.query(much_wal)
+            pair.wait(lambda: site.run("n2", "grep", "PANIC.*No space", f"{LOGS}/server.log"), "its crash")
+            time.sleep(5)
+            pair.free_disk("n2")
+            pair.shell("n1", "crm resource cleanup db-clone")
+            pair.wait_whole()
+
+
+def without_root(suite):
+    suite.skip("hardships", "PostgreSQL's own account needs root")
 
 
 if __name__ == "__main__":
-    main("postgresql-hardships", hardships)
+    SCENARIOS = (settings, restored_backups, archive, running_servers, asynchronous, directories, interrupted_exchange, full_disks)
+    main("postgresql-hardships", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))
