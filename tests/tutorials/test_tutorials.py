@@ -32,6 +32,13 @@ systemctl enable --now small-frames
 mkdir -p /etc/mysql/conf.d
 printf '[mysqld]\\ninnodb_log_file_size=8M\\nloose_innodb_buffer_pool_size_max=128M\\n' >/etc/mysql/conf.d/small.cnf
 """
+# The guests share the host's PostgreSQL, whose service is disabled. A new installation runs, and has a database of its own.
+NEW_POSTGRESQL = """
+[ ! -e /etc/postgresql/15/main ] || pg_dropcluster 15 main
+pg_createcluster 15 main
+systemctl enable postgresql
+systemctl start postgresql postgresql@15-main
+"""
 # The write fails if the lock was lost meanwhile.
 LOCK_HOLDER = """
 import fcntl, os, time
@@ -186,6 +193,7 @@ def postgresql(suite):
         suite.skip("postgresql", "the page has the paths of Debian 12")
         return
     with fenced_cluster(suite, "postgresql-15") as reader:
+        reader.lab.on_each(reader.lab.names, NEW_POSTGRESQL)
         reader.follow("postgresql", last="Lose the primary")
         switch_over(suite, reader)
         reader.check_the_end("postgresql", fenced="n1")
