@@ -73,7 +73,8 @@ Result<Situation> Keeper::gather() {
                          .mode = parameters_.policy.mode,
                          .obstacle = Obstacle::kRepairFailed,
                          .detail = finished.error().message};
-      return fail(tell(stuck, Decision::kNever).and_then([&] { return finished; }).error());
+      const auto told = tell(stuck, Decision::kNever);
+      return fail(told ? finished.error() : told.error());
     }
     const auto found = inspect(layout_);
     if (!found) return fail(found.error());
