@@ -15,7 +15,10 @@ const void* key(pugi::xml_node node) { return node.internal_object(); }
 
 }  // namespace
 
-Edit::Edit(Document& document) : document_(document), requested_version_(document.version()) {
+Edit::Edit(Document& document, Siblings* kept)
+    : document_(document),
+      siblings_(kept != nullptr ? *kept : own_siblings_),
+      requested_version_(document.version()) {
   fingerprint_before_ = document_.tracked_;
   if (fingerprint_before_) fingerprinter_.emplace();
 }
@@ -24,8 +27,11 @@ Edit::~Edit() {
   if (!committed_) {
     for (auto step = undo_.rbegin(); step != undo_.rend(); ++step) undo(*step);
     document_.tracked_ = fingerprint_before_;
+    if (!undo_.empty()) siblings_ = {};
   }
-  if (graveyard_) document_.xml_.remove_child(graveyard_);
+  if (!graveyard_) return;
+  siblings_.freeing(graveyard_);
+  document_.xml_.remove_child(graveyard_);
 }
 
 void Edit::touch(pugi::xml_node node) {

@@ -16,7 +16,8 @@ namespace systole::cib {
 
 class Edit {
  public:
-  explicit Edit(Document& document);
+  // `kept`: an index that has followed all earlier changes of the document, and is to follow this one.
+  explicit Edit(Document& document, Siblings* kept = nullptr);
   ~Edit();  // Undoes everything unless commit() was called.
   Edit(const Edit&) = delete;
   Edit& operator=(const Edit&) = delete;
@@ -100,7 +101,8 @@ class Edit {
   std::optional<Fingerprint> fingerprint_before_;
   std::optional<Fingerprinter> fingerprinter_;
   pugi::xml_node touched_;  // Its term is missing.
-  Siblings siblings_;
+  Siblings own_siblings_;
+  Siblings& siblings_;
   bool configuration_ = false, status_ = false, committed_ = false;
   Version requested_version_;
 

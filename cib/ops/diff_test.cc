@@ -5,6 +5,7 @@
 #include <ctime>
 #include <random>
 
+#include "cib/ops/indexed_document.h"
 #include "cib/ops/ops.h"
 
 namespace systole::cib {
@@ -167,6 +168,64 @@ TEST(DiffProperty, APatchOfManySiblingsLeadsThere) {
     ASSERT_TRUE(before && after);
     expect_round_trip(*before, *after, seed);
     if (HasFatalFailure()) return;
+  }
+}
+
+// One change among long lists, which are freed and made again, get twins and comments, and are renamed.
+Op change_of_long_lists(std::mt19937_64& random) {
+  const auto below = [&](std::uint64_t bound) { return random() % bound; };
+  const auto items = [&](std::uint64_t count) {
+    std::string out;
+    for (; count > 0; --count) {
+      const std::uint64_t id = below(90), value = below(4);
+      out += id < 3 ? "<!--c-->" : id < 5 ? "<x/>" : fmt::format(R"(<x id="i{}" a="{}"/>)", id, value);
+    }
+    return out;
+  };
+  const std::uint64_t which = below(2), draw = below(100);
+  const std::string list = fmt::format("/cib/status/list[@id='l{}']", which),
+                    item = fmt::format("{}/x[@id='i{}']", list, below(90));
+  const auto whole = [&](std::uint64_t count) {
+    return fmt::format(R"(<list id="l{}">{}</list>)", which, items(count));
+  };
+  if (draw < 2) return {.kind = Op::Kind::kDelete, .xpath = list};
+  if (draw < 5) return {.kind = Op::Kind::kReplace, .xpath = list, .xml = whole(60)};
+  if (draw < 7)  // It is refused after all its steps, because the version would go back.
+    return {.kind = Op::Kind::kModify, .xml = R"(<cib epoch="0"><status>)" + whole(9) + "</status></cib>"};
+  if (draw < 20)
+    return {.kind = Op::Kind::kModify, .xpath = item, .xml = fmt::format(R"(<x id="i{}"/>)", below(90))};
+  if (draw < 50) return {.kind = Op::Kind::kDeleteAll, .xpath = item};
+  return {
+      .kind = Op::Kind::kModify, .section = "status", .xml = whole(draw < 60 ? 50 : 2), .allow_create = true};
+}
+
+// Members of different ages must compute the same CIB, whatever their indexes hold.
+TEST(DiffProperty, AKeptIndexChangesNoResult) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    std::mt19937_64 random(seed);
+    Document plain = *Document::parse(
+        R"(<cib validate-with="none" epoch="1" num_updates="0" admin_epoch="0"><configuration/><status/></cib>)");
+    IndexedDocument indexed(plain.clone()), follower(plain.clone());
+    int refused = 0, changed = 0;
+    for (int step = 0; step < 500; ++step) {
+      const Op op = change_of_long_lists(random);
+      SCOPED_TRACE(fmt::format("seed {}, step {}: {} {}", seed, step, op.xpath, op.xml));
+      if (step % 50 == 0) {
+        ASSERT_EQ(indexed.is_in_effect(op), is_in_effect(plain, op));
+      }
+      const auto expected = apply(plain, op), got = indexed.apply(op);
+      ASSERT_EQ(got.has_value(), expected.has_value());
+      ASSERT_EQ(indexed->serialize(), plain.serialize());
+      refused += !got && got.error().code == Errc::kOld ? 1 : 0;
+      if (!got || expected->patch.empty()) continue;
+      ++changed;
+      ASSERT_EQ(got->patch, expected->patch);
+      Document replayed = follower->clone();
+      ASSERT_EQ(follower.replay(got->patch).has_value(), replay(replayed, got->patch).has_value());
+      ASSERT_EQ(follower->serialize(), replayed.serialize());
+    }
+    EXPECT_GT(refused, 0);
+    EXPECT_GT(changed, 200);
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include "cib/document/path.h"
 #include "cib/document/sections.h"
+#include "cib/ops/indexed_document.h"
 #include "cib/ops/ops_detail.h"
 #include "cib/schema/schema.h"
 
@@ -152,10 +153,10 @@ Result<Version> next_version(const Edit& edit, const Op& op, const Version& now,
   return now;
 }
 
-Result<Applied> apply_checked(Document& document, const Op& op) {
+Result<Applied> apply_checked(Document& document, const Op& op, Siblings* index) {
   const Version now = document.version();
   const std::string mark = document.root().attribute("update-quorum").value();
-  Edit edit(document);
+  Edit edit(document, index);
   auto target = perform(edit, op);
   if (!target) return fail(std::move(target.error()));
   auto next = next_version(edit, op, now, *target);
@@ -188,9 +189,7 @@ Result<Applied> apply_checked(Document& document, const Op& op) {
   return applied;
 }
 
-}  // namespace
-
-Result<Applied> apply(Document& document, const Op& op) {
+Result<Applied> apply_with(Document& document, const Op& op, Siblings* index) {
   if (op.kind == Op::Kind::kQuery) {
     auto answer = query(document, op);
     if (!answer) return fail(std::move(answer.error()));
@@ -198,33 +197,47 @@ Result<Applied> apply(Document& document, const Op& op) {
     applied.answer = std::move(*answer);
     return applied;
   }
-  return apply_checked(document, op);
+  return apply_checked(document, op, index);
 }
 
-bool is_in_effect(Document& document, Op op) {
+bool is_in_effect_with(Document& document, Op op, Siblings* index) {
   if (op.kind == Op::Kind::kCreate && op.xpath.empty())
     op.kind = Op::Kind::kModify;  // It would find its own.
   op.force = true;                // The version that it was made for is over.
   const Version now = document.version();
-  Edit edit(document);  // Undone at the end.
+  Edit edit(document, index);  // Undone at the end.
   auto target = perform(edit, op);
   if (!target) return false;
   const auto next = next_version(edit, op, now, *target);
   return next && *next == now;
 }
 
-Result<void> replay(Document& document, std::string_view patch) {
+Result<void> replay_with(Document& document, std::string_view patch, Siblings* index) {
   auto tree = parse_xml(patch, kMaxWritten);
   if (!tree) return fail(std::move(tree.error()));
   const Version source = version_of(tree->document_element().child("version").child("source"));
   const Version now = document.version();
   if (source.admin_epoch == now.admin_epoch && source.epoch == now.epoch) document.set_version(source);
-  Edit edit(document);
+  Edit edit(document, index);
   auto target = apply_patch(edit, patch, false, true);
   if (!target) return fail(std::move(target.error()));
   if (!*target) return fail(Errc::kParse, "the patch names no versions");
   edit.commit(**target);
   return {};
+}
+
+}  // namespace
+
+Result<Applied> apply(Document& document, const Op& op) { return apply_with(document, op, nullptr); }
+bool is_in_effect(Document& document, Op op) { return is_in_effect_with(document, std::move(op), nullptr); }
+Result<void> replay(Document& document, std::string_view patch) {
+  return replay_with(document, patch, nullptr);
+}
+
+Result<Applied> IndexedDocument::apply(const Op& op) { return apply_with(document_, op, &siblings_); }
+bool IndexedDocument::is_in_effect(Op op) { return is_in_effect_with(document_, std::move(op), &siblings_); }
+Result<void> IndexedDocument::replay(std::string_view patch) {
+  return replay_with(document_, patch, &siblings_);
 }
 
 }  // namespace systole::cib

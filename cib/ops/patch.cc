@@ -12,18 +12,25 @@ namespace {
 // Among its siblings. Those asked for before are known: mostly they come in ascending order.
 class Positions {
  public:
+  explicit Positions(const Siblings& siblings) : siblings_(siblings) {}
+
   std::size_t of(pugi::xml_node node) {
+    const auto count = siblings_.count(node.parent());
+    pugi::xml_node later = node;
     std::size_t after = 0;
     pugi::xml_node known = node;
     while (known && !positions_.contains(known.internal_object())) {
       known = known.previous_sibling();
+      later = later.next_sibling();
       ++after;
+      if (count && !later) return positions_[node.internal_object()] = *count - after;
     }
     const std::size_t position = known ? positions_[known.internal_object()] + after : after - 1;
     return positions_[node.internal_object()] = position;
   }
 
  private:
+  const Siblings& siblings_;
   std::unordered_map<const void*, std::size_t> positions_;
 };
 
@@ -92,7 +99,7 @@ std::string Edit::patch(const Version* before, const Version* after) const {
   for (const Modification& m : modifications_)
     if (attached(m.element) && !within(m.element, rewritten_set_)) append_modify(diff, m.element, m.old);
 
-  Positions positions;
+  Positions positions(siblings_);
   std::set<const void*> moved;
   for (const pugi::xml_node node : moved_) {
     if (!attached(node) || within(node, rewritten_set_) || !moved.insert(node.internal_object()).second)

@@ -23,7 +23,7 @@ Replica::State::State(Ports p, Logger l, NodeLife life, std::string name, Journa
       node_name(std::move(name)),
       effects(std::move(e)),
       keeper(
-          *ports.timers, log, j, [this]() -> const Document& { return document; },
+          *ports.timers, log, j, [this]() -> const Document& { return *document; },
           [this] { disk_progressed(); }, ports.clock),
       channel(*ports.timers, log, [this](Bytes m) { return effects.multicast(std::move(m)); }),
       shared(*ports.timers, log, [this](Bytes m) { return effects.share(std::move(m)); }),
@@ -41,11 +41,11 @@ Replica::State::~State() {
 }
 
 void Replica::State::submit(Op op, Done done) {
-  auto resolved = with_formats_resolved(document, std::move(op));
+  auto resolved = with_formats_resolved(*document, std::move(op));
   if (!resolved) return done(fail(std::move(resolved.error())));
   op = std::move(*resolved);
-  if (auto ok = admit(document, op); !ok) return done(fail(std::move(ok.error())));
-  if (op.kind == Op::Kind::kQuery) return done(cib::apply(document, op));
+  if (auto ok = admit(*document, op); !ok) return done(fail(std::move(ok.error())));
+  if (op.kind == Op::Kind::kQuery) return done(document.apply(op));
   if (pending.size() >= kMaxPending)
     return done(fail(Errc::kUnavailable, "{} CIB changes are already pending on {}: try again later",
                      pending.size(), node_name));
@@ -75,7 +75,7 @@ void Replica::State::on_op(const OpMessage& message) {
   Result<Applied> result = apply_here(message.op, &message, of_dc);
   // A change that finds all as it asks for rests on an earlier one, which may not be on the disks yet: it
   // waits too.
-  const Version now = document.version(), configuration{now.admin_epoch, now.epoch, 0};
+  const Version now = document->version(), configuration{now.admin_epoch, now.epoch, 0};
   const bool rests_on_earlier = result && !result->changed_configuration && !result->changed_status &&
                                 message.op.kind != Op::Kind::kQuery && message.op.section != "status" &&
                                 configuration > Version{};
@@ -91,7 +91,7 @@ void Replica::State::on_op(const OpMessage& message) {
 }
 
 Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* message, bool of_dc) {
-  const Version before = document.version();
+  const Version before = document->version();
   Op op_here = op;
   // Only a lone member has changes_count, so no other needs to know whose the change is.
   const bool counts = has_majority || (changes_count && !of_dc);
@@ -99,7 +99,7 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   const bool by_agent = (daemons == Daemons::kFew || mark.daemons == Daemons::kFew) &&
                         !Author::parse(author_of(op)).agent.empty();
   op_here.quorum_backing = counts ? mark_here(by_agent).backing_text() : "";
-  Result<Applied> result = cib::apply(document, op_here);
+  Result<Applied> result = document.apply(op_here);
   stamped.reset();
   if (!result) {
     log.info("a change by {} is refused: {}", author_of(op), result.error().message);
@@ -114,7 +114,7 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   if (result->changed_configuration) {
     keeper.changed(op_here, *result, author_of(op),
                    message == nullptr ? Journal::Word{} : word_for(*message));
-    ancestry.add(document, op.origin);
+    ancestry.add(*document, op.origin);
     if (by_agent) protect_agents_write();
     report_later();
   }
@@ -123,7 +123,7 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   change.configuration = result->changed_configuration;
   change.status = result->changed_status;
   change.before = before;
-  change.after = document.version();
+  change.after = document->version();
   change.patch = result->patch;
   if (effects.changed) effects.changed(change);
   return result;
@@ -135,12 +135,12 @@ void Replica::State::finish(std::uint64_t sequence, Result<Applied> result) {
 }
 
 const Stamp& Replica::State::stamp() {
-  if (!stamped) stamped = {document.version(), document.digest()};
+  if (!stamped) stamped = {document->version(), document->digest()};
   return *stamped;
 }
 
 void Replica::State::remember() {
-  digests[document.version()] = stamp().digest;
+  digests[document->version()] = stamp().digest;
   if (digests.size() > kRememberedDigests) digests.erase(digests.begin());
 }
 
@@ -202,8 +202,8 @@ Result<void> Replica::start() {
   auto loaded = state_->keeper.load(&records, &state_->missed_majority);
   if (!loaded) return fail(std::move(loaded.error()));
   state_->noted_majority = state_->missed_majority;
-  state_->document = std::move(*loaded);
-  state_->document.track_digest();
+  loaded->track_digest();
+  state_->document = IndexedDocument(std::move(*loaded));
   state_->stamped.reset();
   const auto history = state_->journal.history(Ancestry::kLength).value_or(std::vector<JournalEntry>{});
   state_->load_ancestry(records, history);
@@ -244,8 +244,8 @@ void Replica::close_dropped(const std::vector<std::string>& ids, std::function<v
   state_->dropped.close(ids, std::move(done));
 }
 bool Replica::synced() const { return state_->synced; }
-const Document& Replica::document() const { return state_->document; }
-Version Replica::version() const { return state_->document.version(); }
+const Document& Replica::document() const { return *state_->document; }
+Version Replica::version() const { return state_->document->version(); }
 RingId Replica::last_majority() const { return state_->known_mark().view; }
 
 }  // namespace systole::cib

@@ -141,7 +141,7 @@ Journal::Word Replica::State::word_for(const OpMessage& message) {
   word.sync = sync_id();
   word.seen = stamp();
   word.durable = true;
-  word.journaled = document.version();
+  word.journaled = document->version();
   return {raw(message.from.node),
           [tell = effects.tell, to = message.from.node, bytes = encode(word)] { tell(to, bytes); },
           in_reserve_for(message.from.node)};

@@ -5,6 +5,7 @@
 #include <deque>
 
 #include "base/lifetime.h"
+#include "cib/ops/indexed_document.h"
 #include "cib/replica/ancestry.h"
 #include "cib/replica/channel.h"
 #include "cib/replica/dropped_list.h"
@@ -124,7 +125,7 @@ struct Replica::State {
   NodeLife self;
   std::string node_name;
   Effects effects;
-  Document document = Document::empty();
+  IndexedDocument document{Document::empty()};
   std::optional<Stamp> stamped;  // None after each change of the document.
   Keeper keeper;
   Channel channel;

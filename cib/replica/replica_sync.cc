@@ -48,14 +48,14 @@ Document with_status_of(const Document& own, const Document& other, const Majori
 
 // The document's own, or what this life knows if that is later.
 MajorityMark Replica::State::known_mark() const {
-  return std::max(MajorityMark::parse(document.root().attribute(kMarkAttribute).value()).value_or(mark),
+  return std::max(MajorityMark::parse(document->root().attribute(kMarkAttribute).value()).value_or(mark),
                   mark);
 }
 
 // What an agent has written, such as that a replica is stale, must never give way to an older value. So few
 // daemons are no longer counted from its first change until they are enough again.
 MajorityMark Replica::State::mark_here(bool by_agent) const {
-  MajorityMark here{view.id, document.version().epoch};
+  MajorityMark here{view.id, document->version().epoch};
   if (!view.speaks(membership::Feature::kBackedMarks)) return here;
   if (daemons == Daemons::kFew && (by_agent || mark.daemons == Daemons::kUncounted)) return here;
   here.daemons = daemons;
@@ -98,7 +98,7 @@ void Replica::State::erase_status() {
       "The cluster had quorum in a view that no member has a record of, because a disk was full: the state "
       "of "
       "absent nodes is unknown");
-  Document erased = document.clone();
+  Document erased = document->clone();
   erased.section("status").remove_children();
   erased.track_digest();
   replace(std::move(erased), kMajorityNote);
@@ -175,7 +175,7 @@ void Replica::State::choose() {
            states.size());
   if (source != self.node) return;
   share(ancestry.to_xml());
-  channel.send(encode(DocumentMessage{sync_id(), document.serialize()}));
+  channel.send(encode(DocumentMessage{sync_id(), document->serialize()}));
 }
 
 void Replica::State::on_document(NodeId sender, const DocumentMessage& message) {
@@ -250,7 +250,7 @@ void Replica::State::join_status_of(const Document& other, const MajorityMark& j
   mark = joined_mark;
   lineage = {};
   for (const auto& [life, theirs] : states.at(source).applied) applied[life].add(theirs);
-  replace(with_status_of(document, other, mark), kMajorityNote);
+  replace(with_status_of(*document, other, mark), kMajorityNote);
   keep_mark();
 }
 
@@ -270,7 +270,7 @@ bool Replica::State::adopt(const std::string& xml) {
   const Version mine = ancestry.head();
   const bool described = source_ancestry && source_ancestry->ends_at(*parsed);
   Ancestry winner = described ? std::move(*source_ancestry) : Ancestry(*parsed);
-  const bool other_configuration = parsed->configuration_digest() != document.configuration_digest();
+  const bool other_configuration = parsed->configuration_digest() != document->configuration_digest();
   const Version fork = ancestry.fork_from(winner, {mine.admin_epoch, known_mark().backed().epoch, 0});
   if (other_configuration) keep_superseded(winner, fork);
   const bool only_status = !other_configuration && winner.head() == mine;
@@ -292,7 +292,7 @@ void Replica::State::keep_ancestry() {
 
 void Replica::State::load_ancestry(const Journal::Records& records,
                                    const std::vector<JournalEntry>& history) {
-  ancestry = Ancestry::from_journal(document, history);
+  ancestry = Ancestry::from_journal(*document, history);
   const auto record = records.find(kAncestryRecord);
   if (record == records.end()) return;
   const auto xml = parse_xml(record->second, kMaxWritten);
@@ -317,9 +317,9 @@ void Replica::State::keep_superseded(const Ancestry& winner, const Version& fork
 void Replica::State::replace(Document other, const std::string& note) {
   Change change;
   change.configuration = change.status = true;
-  change.before = document.version();
+  change.before = document->version();
   change.after = other.version();
-  document = std::move(other);
+  document = IndexedDocument(std::move(other));
   stamped.reset();
   keeper.replaced(note);
   if (effects.changed) effects.changed(change);
@@ -328,12 +328,12 @@ void Replica::State::replace(Document other, const std::string& note) {
 // A round has failed. Nobody could take over a document that is read as another one than it is here: so it
 // becomes what is read, at all who have it.
 void Replica::State::reread() {
-  auto read = Document::parse(document.serialize(), kMaxWritten);
+  auto read = Document::parse(document->serialize(), kMaxWritten);
   if (!read) return log.critical("Could not parse this node's own CIB again: {}", read.error().message);
   read->track_digest();
   if (read->digest() == stamp().digest) return;
   log.critical("This node's CIB {} changed when it was parsed again; using the parsed version",
-               to_string(document.version()));
+               to_string(document->version()));
   ancestry = Ancestry(*read);
   replace(std::move(*read), "as it was read again");
 }
@@ -368,13 +368,13 @@ void Replica::State::complete() {
     log.warning(
         "The CIB {} of {} replaces the cluster's CIB {}, which lacks changes that were made with a majority "
         "of the daemons",
-        to_string(document.version()), name_of_source(), to_string(first->version));
-  else if (first && document.version().epoch > first->version.epoch)
+        to_string(document->version()), name_of_source(), to_string(first->version));
+  else if (first && document->version().epoch > first->version.epoch)
     log.warning(
         "The CIB {} of {} continues the cluster's CIB {}, so its later changes take effect, even if they "
         "were "
         "dropped and dismissed before: check the configuration",
-        to_string(document.version()), name_of_source(), to_string(first->version));
+        to_string(document->version()), name_of_source(), to_string(first->version));
   take_over_table();
   disks.clear();
   for (const auto& [node, state] : states)
@@ -392,10 +392,10 @@ void Replica::State::complete() {
   digests.clear();
   remember();
   log.info("in view {}.{} all {} members have the CIB {}", view.id.sequence, raw(view.id.representative),
-           view.members.size(), to_string(document.version()));
+           view.members.size(), to_string(document->version()));
   reported = {};
   awaited = {};
-  awaited.version = document.version();  // Of changes that an earlier view left open.
+  awaited.version = document->version();  // Of changes that an earlier view left open.
   awaited.version.num_updates = 0;
   collected = {};
   keeper.collect();
@@ -423,9 +423,9 @@ void Replica::State::resume_pending() {
         known.push_back(sequence);
         continue;
       }
-      if (!is_in_effect(document, p.op)) unknown.push_back(sequence);
+      if (!document.is_in_effect(p.op)) unknown.push_back(sequence);
       p.applied = true;
-      p.version = document.version();
+      p.version = document->version();
       p.version.num_updates = 0;  // Status changes are not journaled.
       p.result.changed_configuration = true;
     }

@@ -38,7 +38,7 @@ void collect_watched(pugi::xml_node node, std::set<std::string, std::less<>>& ou
 }  // namespace
 
 void Follower::take(cib::Document document) {
-  document_ = std::move(document);
+  document_.emplace(std::move(document));
   changes_ = {};
 }
 
@@ -48,7 +48,7 @@ Result<void> Follower::follow(std::string_view patch) {
     if (!tree) return fail(std::move(tree.error()));
     for (const auto change : tree->document_element().children("change")) note(change);
   }
-  return cib::replay(*document_, patch);
+  return document_->replay(patch);
 }
 
 void Follower::note(pugi::xml_node change) {
@@ -66,13 +66,25 @@ void Follower::note(pugi::xml_node change) {
       changes_.resources.emplace(id);
       return;
     }
+  } else if (operation == "create" && within(path, "/cib/status/node_state") &&
+             !within(path, "/utilization")) {
+    return note_attributes(change.first_child());
   } else if (within(path, "/transient_attributes") && !within(path, "/utilization")) {
     // The patch names the attribute, but for one that goes.
-    auto pair = operation == "create" ? change.first_child() : change.child("change-result").first_child();
-    if (operation == "delete") pair = document_->root().select_node(std::string(path).c_str()).node();
+    auto pair = change.child("change-result").first_child();
+    if (operation == "delete") pair = document().root().select_node(std::string(path).c_str()).node();
     if (std::string_view(pair.name()) == "nvpair") return note_attribute(pair.attribute("name").value());
   }
   changes_.anything = true;
+}
+
+// A node's first attribute comes with the elements that hold it.
+void Follower::note_attributes(pugi::xml_node element) {
+  const std::string_view tag = element.name();
+  if (tag == "nvpair") return note_attribute(element.attribute("name").value());
+  if ((tag != "transient_attributes" && tag != "instance_attributes") || element.attribute("id-ref"))
+    changes_.anything = true;
+  for (const pugi::xml_node child : element.children()) note_attributes(child);
 }
 
 // A fail count or promotion score speaks of one resource; any other attribute may mean anything.
@@ -90,9 +102,9 @@ void Follower::note_attribute(std::string_view name) {
 pengine::Plan Follower::plan(const pengine::Options& options) {
   if (changes_.anything) {
     watched_.clear();
-    collect_watched(document_->root().child("configuration"), watched_);
+    collect_watched(document().root().child("configuration"), watched_);
   }
-  pengine::Plan plan = scheduler_.plan(*document_, changes_, options);
+  pengine::Plan plan = scheduler_.plan(document(), changes_, options);
   changes_ = {.anything = false, .resources = {}};
   return plan;
 }

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "cib/document.h"
+#include "cib/ops/indexed_document.h"
 #include "pengine/replan/incremental.h"
 
 namespace systole::controller {
@@ -21,14 +21,15 @@ class Follower {
   // What schedule() says of the document. Only after take().
   pengine::Plan plan(const pengine::Options& options);
 
-  const cib::Document& document() const { return *document_; }
+  const cib::Document& document() const { return **document_; }
   const pengine::Scheduler& scheduler() const { return scheduler_; }
 
  private:
   void note(pugi::xml_node change);
+  void note_attributes(pugi::xml_node element);
   void note_attribute(std::string_view name);
 
-  std::optional<cib::Document> document_;
+  std::optional<cib::IndexedDocument> document_;
   pengine::Scheduler scheduler_;
   pengine::Scheduler::Changes changes_;
   std::set<std::string, std::less<>> watched_;  // Node attributes that the configuration speaks of.

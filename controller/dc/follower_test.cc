@@ -65,11 +65,22 @@ TEST(Follower, PlansWhatItFollows) {
   const auto record = [](char id) {
     return fmt::format("{}/lrm/lrm_resources/lrm_resource[@id='{}']", kStates, id);
   };
+  const auto first_attribute = [](const char* name, const char* value) {
+    return op(
+        Kind::kCreate, kStates,
+        fmt::format(R"(<transient_attributes id="1"><instance_attributes id="s">)"
+                    R"(<nvpair id="s-y" name="{}" value="{}"/></instance_attributes></transient_attributes>)",
+                    name, value));
+  };
   const Case cases[] = {
       {"a resource has stopped", op(Kind::kReplace, record('b'), history("b", "stop", 3, 0)), 1},
       // What has something to do elsewhere is taken over from the last plan.
       {"another one's fail count goes", op(Kind::kDelete, "//nvpair[@id='s-x']"), 1},
       {"a record goes", op(Kind::kDelete, record('c')), 1},
+      {"all attributes go", op(Kind::kDelete, "//transient_attributes"), 6},
+      {"the first attribute is a fail count", first_attribute("fail-count-d#start_0", "INFINITY"), 1},
+      {"all attributes go again", op(Kind::kDelete, "//transient_attributes"), 6},
+      {"the first attribute is another", first_attribute("standby", "on"), 6},
       {"the node is lost",
        op(Kind::kModify, kStates, R"(<node_state id="1" in_ccm="false" crmd="offline" join="down"/>)"), 6},
       {"a resource is new", op(Kind::kCreate, "/cib/configuration/resources", resource("g")), 7},
