@@ -71,8 +71,7 @@ Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
       state_(graph_.actions.size(), Progress::kWaiting),
       priority_(graph_.actions.size(), 0),
       missing_(graph_.actions.size(), -1),
-      dependents_(graph_.actions.size()),
-      ready_(ByPriority{&priority_}) {
+      dependents_(graph_.actions.size()) {
   let_probes_end_before_shutdown(graph_);
   let_probes_end_before_notifications(graph_);
   const auto known = [this](int i) { return i >= 0 && static_cast<std::size_t>(i) < state_.size(); };
@@ -89,11 +88,20 @@ Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
       dependents_[static_cast<std::size_t>(input)].push_back(synapse.action);
     }
   }
-  for (std::size_t i = 0; i < missing_.size(); ++i) {
-    if (missing_[i] != 0) continue;
-    state_[i] = Progress::kReady;
-    ready_.insert(static_cast<int>(i));
-  }
+  for (std::size_t i = 0; i < missing_.size(); ++i)
+    if (missing_[i] == 0) make_ready(static_cast<int>(i));
+}
+
+Transition::Limited Transition::limited(const pengine::Action& a) {
+  if (a.kind == pengine::Action::Kind::kPseudo && a.task != "stonith") return Limited::kNot;
+  if (a.kind != pengine::Action::Kind::kResource) return Limited::kAsEvent;
+  if (is_probe(a)) return Limited::kAsProbe;
+  return is_migration(a) ? Limited::kAsMigration : Limited::kAsOperation;
+}
+
+void Transition::make_ready(int i) {
+  progress(i) = Progress::kReady;
+  ready_.try_emplace({limited(action(i)), action(i).node}, ByPriority{&priority_}).first->second.insert(i);
 }
 
 bool Transition::has_room(const pengine::Action& a) const {
@@ -118,33 +126,33 @@ void Transition::count(const pengine::Action& a, int change) {
 
 std::vector<int> Transition::next() {
   std::vector<int> start;
-  for (auto it = ready_.begin(); it != ready_.end();) {
-    const int i = *it;
-    if (priority_of(i) < abort_priority_) break;  // All after it are no higher.
-    const pengine::Action& a = action(i);
-    if (a.kind == pengine::Action::Kind::kPseudo && a.task != "stonith") {
-      ready_.erase(it);
+  for (;;) {
+    auto best = ready_.end();
+    for (auto queue = ready_.begin(); queue != ready_.end(); ++queue) {
+      const int first = *queue->second.begin();
+      if (priority_of(first) < abort_priority_) continue;
+      if (best != ready_.end() && !ByPriority{&priority_}(first, *best->second.begin())) continue;
+      if (queue->first.first == Limited::kNot || has_room(action(first))) best = queue;
+    }
+    if (best == ready_.end()) return start;
+    const int i = best->second.extract(best->second.begin()).value();
+    if (best->second.empty()) ready_.erase(best);
+    if (limited(action(i)) == Limited::kNot) {
       progress(i) = Progress::kSucceeded;
       release(i);
-      it = ready_.begin();  // What it released may come before.
-    } else if (has_room(a)) {
-      it = ready_.erase(it);
-      progress(i) = Progress::kInFlight;
-      count(a, 1);
-      start.push_back(i);
     } else {
-      ++it;
+      progress(i) = Progress::kInFlight;
+      count(action(i), 1);
+      start.push_back(i);
     }
   }
-  return start;
 }
 
 void Transition::release(int ended) {
   for (const int dependent : dependents_[static_cast<std::size_t>(ended)]) {
     if (--missing_[static_cast<std::size_t>(dependent)] > 0 || progress(dependent) != Progress::kWaiting)
       continue;
-    progress(dependent) = Progress::kReady;
-    ready_.insert(dependent);
+    make_ready(dependent);
   }
 }
 
@@ -185,7 +193,8 @@ int Transition::index_of(int action_id) const {
 
 bool Transition::finished() const {
   if (in_flight_ > 0) return false;
-  return ready_.empty() || priority_of(*ready_.begin()) < abort_priority_;
+  return std::ranges::all_of(
+      ready_, [this](const auto& queue) { return priority_of(*queue.second.begin()) < abort_priority_; });
 }
 
 std::vector<std::string> Transition::failed_targets(Fencing kind) const {

@@ -62,6 +62,7 @@ class Transition {
   Progress& progress(int i) { return state_[static_cast<std::size_t>(i)]; }
   bool has_room(const pengine::Action& action) const;
   void count(const pengine::Action& action, int change);
+  void make_ready(int index);
   void release(int ended);  // An input of others is satisfied.
   int priority_of(int action_index) const { return priority_[static_cast<std::size_t>(action_index)]; }
 
@@ -76,7 +77,10 @@ class Transition {
     const std::vector<int>* priority;
     bool operator()(int a, int b) const;
   };
-  std::set<int, ByPriority> ready_;
+  // The same limits apply to all actions of one queue, so only its first has to be looked at. None is empty.
+  enum class Limited : std::uint8_t { kNot, kAsEvent, kAsProbe, kAsMigration, kAsOperation };
+  static Limited limited(const pengine::Action& action);
+  std::map<std::pair<Limited, std::string>, std::set<int, ByPriority>> ready_;  // The string is the node.
   std::map<int, int> by_id_;
   std::map<std::string, int> running_on_, migrating_on_;
   std::size_t in_flight_ = 0;

@@ -33,6 +33,21 @@ class Drawn {
   pengine::Graph graph_;
 };
 
+TEST(Transition, AnActionWithoutRoomHoldsUpNoOtherKindAndNoOtherNode) {
+  Drawn g;
+  const int first = g.action("a_migrate_to"), second = g.action("b_migrate_to");
+  const int elsewhere = g.action("c_start", "n2"), start = g.action("d_start"),
+            probe = g.action("e_monitor_0");
+  const int urgent = g.action("f_start", "n3", Kind::kResource, {}, 5);
+  Transition t = g.begin({.migrations = 1});
+  t.hold_resources(true);
+  EXPECT_EQ(t.next(), std::vector{probe});
+  t.hold_resources(false);
+  EXPECT_EQ(t.next(), (std::vector{urgent, first, elsewhere, start}));
+  t.confirm(first, true);
+  EXPECT_EQ(t.next(), std::vector{second});
+}
+
 TEST(Transition, AnActionStartsOnceAllItsInputsHaveEndedWell) {
   Drawn g;
   const int stop = g.action("a_stop"), other = g.action("b_stop");
