@@ -2,12 +2,13 @@
 compile_apart(ring_view_test.cc status_test.cc tools_test.cc)
 component(cli
   DIRECTORIES . tool fencing pacemaker corosync agent
-  WITHOUT main.cc
+  WITHOUT late_crypto.cc main.cc
   USES admin membership
   LINKS ncurses)
 add_subdirectory(crm)
 
-program(systole SOURCES main.cc USES crm_shell cli)
+compile_apart(late_crypto.cc)
+program(systole SOURCES late_crypto.cc main.cc USES crm_shell cli shared_library)
 set(names attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-quorumtool crm crm_attribute crm_diff
     crm_error crm_failcount crm_master crm_mon crm_node crm_report crm_resource crm_rule crm_shadow crm_simulate crm_standby
     crm_ticket crm_verify crmadmin dlm_stonith iso8601 pacemakerd stonith_admin systole-agent systole-ring)

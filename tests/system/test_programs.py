@@ -56,7 +56,7 @@ def libraries(suite):
     with suite.step("the tools load no library that only the daemons need, because loading is most of their start"):
         dynamic = subprocess.run(["readelf", "-d", f"{binaries()}/systole"], capture_output=True, text=True, check=True).stdout
         needed = set(re.findall(r"NEEDED.*\[lib(.*?)\.so", dynamic))
-        allowed = {"bz2", "c", "crypto", "edit", "fmt", "gcc_s", "m", "ncursesw", "protobuf-lite", "pugixml", "stdc++", "tinfo"}
+        allowed = {"bz2", "c", "edit", "fmt", "gcc_s", "m", "ncursesw", "protobuf-lite", "pugixml", "stdc++", "tinfo"}
         expect("c" in needed and needed <= allowed, f"{needed - allowed}")
 
 
