@@ -1,7 +1,9 @@
 #include "base/local_time.h"
 
+#include <cstdlib>
 #include <ctime>
 #include <mutex>
+#include <optional>
 
 namespace systole {
 
@@ -11,7 +13,11 @@ LocalTime local_time(WallTime t) {
   // The C library locks this itself, but ThreadSanitizer cannot see that lock.
   static std::mutex zone;
   const std::lock_guard lock(zone);
-  ::tzset();  // The zone may have been changed since the last time.
+  // The zone may have been changed. Without TZ, tzset() looks at a file, and once in a second is enough.
+  static std::optional<std::time_t> file_read_at;
+  const auto asked_at = std::getenv("TZ") == nullptr ? std::optional(seconds) : std::nullopt;
+  if (!asked_at || asked_at != file_read_at) ::tzset();
+  file_read_at = asked_at;
   if (::localtime_r(&seconds, &tm) == nullptr) return t;
   return {t, Seconds(tm.tm_gmtoff)};
 }

@@ -31,24 +31,29 @@ const char* append_character(std::string& out, const char* text) {
 }
 
 void escape(std::string& out, const char* text, bool attribute) {
-  while (*text != 0) {
+  const auto is_plain = [](unsigned char c) {
+    return c >= ' ' && c < 0x80 && c != '&' && c != '<' && c != '>' && c != '"';
+  };
+  for (;;) {
+    const char* const run = text;
+    while (is_plain(static_cast<unsigned char>(*text))) ++text;
+    out.append(run, static_cast<std::size_t>(text - run));
     const char c = *text;
+    if (c == 0) return;
     if (c == '&')
       out += "&amp;";
     else if (c == '<')
       out += "&lt;";
     else if (c == '>')
       out += "&gt;";
-    else if (c == '"' && attribute)
-      out += "&quot;";
+    else if (c == '"')
+      out += attribute ? "&quot;" : "\"";
     else if (c == '\n' && attribute)
       out += "&#10;";
     else if (c == '\t' && attribute)
       out += "&#9;";
     else if (c == '\r')
       out += "&#13;";
-    else if (c >= ' ' && static_cast<unsigned char>(c) < 0x80)
-      out += c;
     else {  // A control character, or not ASCII.
       text = append_character(out, text);
       continue;
