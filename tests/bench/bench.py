@@ -5,6 +5,7 @@ Medians of several runs with their spread. Targets are the project's. With --pee
 measured in the same way. Absolute times move with the machine's load.
 """
 import argparse
+import collections
 import json
 import os
 import statistics
@@ -24,7 +25,8 @@ import targets  # noqa: E402  pylint: disable=wrong-import-position
 from lab.client import LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
 from products import PEER, SYSTOLE  # noqa: E402  pylint: disable=wrong-import-position
 
-AS_PEER = "peer"  # A target: the peer's figure in the same run.
+TimesPeer = collections.namedtuple("TimesPeer", "factor")  # A target: a multiple of the peer's figure in the same run.
+AS_PEER = TimesPeer(1)
 # metric -> (what it is, unit, target, is less better)
 METRICS = {
     "start.online": ("three nodes from start to quorum, DC and all online", "s", 2.0, True),
@@ -43,11 +45,27 @@ METRICS = {
     "recovery.running": ("a failed Dummy, from detected to running again", "s", 0.050, True),
     "bulk.heartbeat": ("200 ocf:heartbeat:Dummy in one commit to all running", "s", 10.0, True),
     "bulk.systole": ("200 of our own ocf:systole:Dummy, likewise", "s", 10.0, True),
-    "changes.connection": ("durable changes over one connection", "/s", 1000.0, False),
+    "changes.disk": ("syncs of the lab's disk, by one writer", "/s", None, False),
+    "changes.connection": ("durable changes over one connection", "/s", None, False),
+    "changes.share": ("… divided by the disk's syncs", "×", 0.25, False),
     "changes.concurrent": ("… over 8 connections at once, all together", "/s", None, False),
-    "changes.processes": ("durable changes, a cibadmin process each", "/s", 150.0, False),
+    "changes.processes": ("durable changes, a cibadmin process each", "/s", TimesPeer(6), False),
     "memory.pss": ("daemons of a node with 200 resources (PSS), the largest", "MiB", 40.0, True),
     "memory.idle": ("idle CPU of a node's daemons, the largest", "%", 0.5, True),
+    "growth.start.200": ("200 resources, from one commit to all running", "s", None, True),
+    "growth.start.2000": ("… 2,000 resources", "s", None, True),
+    "growth.start": ("… the growth", "×", 11.0, True),
+    "growth.node.200": ("200 resources, from the view without the DC to all running", "s", None, True),
+    "growth.node.2000": ("… 2,000 resources", "s", None, True),
+    "growth.node": ("… the growth", "×", 11.0, True),
+    "growth.memory.200": ("200 resources, the daemons of a node (PSS), the largest", "MiB", None, True),
+    "growth.memory.2000": ("… 2,000 resources", "MiB", None, True),
+    "growth.memory": ("… the growth", "×", 11.0, True),
+    "growth.failure.20": ("one of 20 resources, from its failed monitor to running again", "s", None, True),
+    "growth.failure.2000": ("… one of 2,000", "s", None, True),
+    "growth.failure": ("… the growth", "×", 2.0, True),
+    "churn.ceiling": ("the daemons of a node under churn (PSS), the most", "MiB", None, True),
+    "churn.growth": ("… divided by the most in the first half of the run", "×", 1.05, True),
     "remote.running": ("200 remote nodes with 5 resources each, one commit to all running", "s", 60.0, True),
     "remote.member": ("… the daemons of a member then (PSS), the largest", "MiB", 150.0, True),
     "remote.daemon": ("… of a remote node, with libraries shared among the 200", "MiB", None, True),
@@ -77,7 +95,7 @@ class Report:
     def __init__(self):
         self.runs = {}
         self.peer_runs = {}
-        self.ring = self.formation = self.engine = self.arbitrator = None
+        self.ring = self.formation = self.engine = self.arbitrator = self.churn = None
 
     def add(self, metric, value):
         self.runs.setdefault(metric, []).append(value)
@@ -90,7 +108,8 @@ class Report:
                 median = statistics.median(values)
                 peer_runs = self.peer_runs.get(metric, [])
                 peer = statistics.median(peer_runs) if peer_runs else None
-                target = peer if target == AS_PEER else target
+                if isinstance(target, TimesPeer):
+                    target = None if peer is None else target.factor * peer
                 met = None if target is None else median <= target if less else median >= target
                 yield metric, {"what": text, "unit": unit, "median": median, "min": min(values), "max": max(values),
                                "runs": values, "target": target, "less_is_better": less, "met": met, "peer": peer,
@@ -115,7 +134,7 @@ class Report:
             load = float(file.read().split()[0])
         return {"when": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), "cores": os.cpu_count(), "load_average": load,
                 "binaries": binaries(), "metrics": dict(self.rows()), "ring": self.ring, "formation": self.formation, "engine": self.engine,
-                "arbitrator": self.arbitrator}
+                "arbitrator": self.arbitrator, "churn": self.churn}
 
 
 def main():
@@ -133,9 +152,10 @@ def main():
     arguments.add_argument("--baseline", metavar="DIR", help="engine: also run another release's programs from DIR")
     arguments.add_argument("--seconds", type=float, default=2.0, help="ring: length of each measurement (default 2)")
     arguments.add_argument("--clusters", type=int, default=1000, metavar="N", help="arbitrator: of how many clusters (default 1000)")
+    arguments.add_argument("--transitions", type=int, default=50000, metavar="N", help="churn: how many (default 50000)")
     options = arguments.parse_args()
     end_orderly()
-    wanted = options.names or list(measures.ALL)
+    wanted = options.names or [name for name in measures.ALL if name not in measures.LONG]
     unknown = [name for name in wanted if name not in names]
     if unknown:
         sys.exit(f"./dev bench: no such benchmark: {' '.join(unknown)}; there are: {' '.join(names)}")

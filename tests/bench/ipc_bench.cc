@@ -3,10 +3,13 @@
 //     prints, as they come true, "WALL-SECONDS WHAT" for connected, quorate, dc, online
 //   systole-bench-ipc changes COUNT [CONNECTIONS]
 //     COUNT durable configuration changes one after another, over each connection; prints the seconds for all
+//   systole-bench-ipc transitions
+//     reads lines "modify XML" and "delete XML" for the resources, and waits after each until the DC is idle
 #include <unistd.h>
 
 #include <chrono>
 #include <cstdio>
+#include <iostream>
 #include <string>
 #include <thread>
 #include <vector>
@@ -117,18 +120,36 @@ int changes(unsigned count, unsigned connections, const std::string& socket) {
   return 0;
 }
 
+int transitions(const std::string& socket) {
+  auto client = Client::connect(socket, "bench");
+  if (!client) return complain(client.error());
+  for (std::string verb, xml; std::getline(std::cin >> verb, xml);) {
+    Request change, wait;
+    auto* cib = change.mutable_cib();
+    cib->set_kind(verb == "delete" ? systole::ipc::CibRequest::DELETE : systole::ipc::CibRequest::MODIFY);
+    cib->set_section("resources");
+    cib->set_allow_create(true);
+    cib->set_xml(xml);
+    wait.mutable_control()->set_kind(systole::ipc::ControlRequest::WAIT_IDLE);
+    for (const Request& request : {change, wait})
+      if (const Result<Response> answer = client->call(request); !answer) return complain(answer.error());
+  }
+  return 0;
+}
+
 unsigned number(const std::string& text) { return systole::leading_number<unsigned>(text, 0); }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
-  const std::string command = words.size() < 2 ? "" : words[0],
+  const std::string command = words.empty() ? "" : words[0],
                     socket = systole::paths_from_environment().socket();
   const unsigned count = words.size() < 2 ? 0 : number(words[1]);
   const unsigned connections = words.size() < 3 ? 1 : number(words[2]);
   if (command == "await" && count > 0 && words.size() == 2) return await(count, socket);
   if (command == "changes" && count > 0 && connections > 0) return changes(count, connections, socket);
-  std::fprintf(stderr, "usage: systole-bench-ipc await NODES | changes COUNT [CONNECTIONS]\n");
+  if (command == "transitions" && words.size() == 1) return transitions(socket);
+  std::fprintf(stderr, "usage: systole-bench-ipc await NODES | changes COUNT [CONNECTIONS] | transitions\n");
   return 64;
 }

@@ -1,8 +1,10 @@
 """The benchmarks themselves. Each takes a report to add its runs to, the command's options, and the product to measure."""
-import glob
 import os
 import time
 
+import churn
+import dummies
+import growth
 import pauses
 import probes
 import remote
@@ -13,7 +15,6 @@ from products import PATIENCE, SYSTOLE
 VIP = "10.77.0.100"
 DUMMIES = 200
 DEFAULT_TOKEN = 3650  # Of both products, with three nodes.
-STATES = "/run/resource-agents"  # Where the Dummies keep their state: their default differs between releases.
 
 
 def _service(cluster):
@@ -128,49 +129,13 @@ def standby(report, options, product):
 
 def recovery(report, options, product):
     with product.cluster("recovery", options.token) as cluster:
-        lab = cluster.lab
-        cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:systole:Dummy params "
-                     f"envfile=/tmp/called state={STATES}/Dummy-app.state op monitor interval=1s "
-                     "meta migration-threshold=0")
+        cluster.load("n1", "property stonith-enabled=false", dummies.WATCHED)
         for _ in range(options.runs or 5):
-            node = cluster.wait_running("app")
-            cluster.idle("n1")
-            root = f"/proc/{lab.pid(node)}/root"
-            report.add("recovery.running", _fail_dummy(root))
-
-
-def _fail_dummy(root):
-    """Removes the state file. Seconds from the monitor that finds it gone (seen by the file that the agent writes at
-    each call) until the state file is back."""
-    state, called = f"{root}{STATES}/Dummy-app.state", f"{root}/tmp/called"
-    mtime = lambda: os.stat(called).st_mtime_ns
-    before = mtime()
-    wait_for(lambda: mtime() != before, 10, "a monitor of the Dummy", every=0.001)
-    time.sleep(0.2)
-    before = mtime()
-    os.unlink(state)
-    wait_for(lambda: mtime() != before, 10, "the monitor that finds it gone", every=0.0005)
-    detected = time.monotonic()
-    wait_for(lambda: os.path.exists(state), 20, "the Dummy running again", every=0.0005)
-    return time.monotonic() - detected
+            report.add("recovery.running", dummies.recover_watched(cluster))
 
 
 def _load_dummies(cluster, agent):
-    """200 of them; returns the seconds until all run."""
-    lab = cluster.lab
-    lines = ["property stonith-enabled=false"]
-    lines += [f"primitive r{i} {agent} params state={STATES}/Dummy-r{i}.state "
-              "op monitor interval=30s op start timeout=60s op stop timeout=60s"
-              for i in range(DUMMIES)]
-    roots = [f"/proc/{lab.pid(node)}/root/run/resource-agents" for node in lab.names]
-    count = lambda: sum(len(glob.glob(f"{root}/Dummy-r[0-9]*.state")) for root in roots)
-    began = time.monotonic()
-    cluster.load("n1", *lines)
-    wait_for(lambda: count() >= DUMMIES, 300, f"{DUMMIES} Dummies running", every=0.05,
-             last=lambda: f"{count()} run")
-    took = time.monotonic() - began
-    cluster.idle("n1", seconds=120)
-    return took
+    return dummies.start(cluster, DUMMIES, agent, also=["property stonith-enabled=false"])
 
 
 def bulk(report, options, product):
@@ -213,7 +178,11 @@ def changes(report, options, product):
             for node in (dc, next(n for n in lab.names if n != dc)):
                 if product is SYSTOLE:  # The program speaks only our protocol.
                     count = 1000
-                    report.add("changes.connection", count / float(probes.bench_program(lab, node, "changes", str(count))))
+                    syncs = probes.disk_syncs(lab, node)
+                    rate = count / float(probes.bench_program(lab, node, "changes", str(count)))
+                    report.add("changes.disk", syncs)
+                    report.add("changes.connection", rate)
+                    report.add("changes.share", rate / syncs)
                     report.add("changes.concurrent",
                                8 * count / float(probes.bench_program(lab, node, "changes", str(count), "8")))
                 report.add("changes.processes", _by_processes(lab, node, 60))
@@ -229,4 +198,5 @@ def _by_processes(lab, node, count):
 
 
 ALL = {"start": start, "failover": failover, "pause": pause, "standby": standby, "recovery": recovery, "bulk": bulk,
-       "changes": changes, "memory": memory, "remote": remote.measure}
+       "changes": changes, "memory": memory, "growth": growth.measure, "churn": churn.measure, "remote": remote.measure}
+LONG = ["churn"]  # They run only when they are named.

@@ -5,6 +5,7 @@ import os
 import signal
 import re
 import subprocess
+import tempfile
 import threading
 import time
 
@@ -89,5 +90,19 @@ def dummy_files(lab, pattern):
             for path in glob.glob(f"/proc/{record['pid']}/root/run/resource-agents/{pattern}")]
 
 
-def bench_program(lab, node, *words, timeout=180):
-    return lab.exec(node, f"{LAB_BIN}/systole-bench-ipc", *words, check=True, timeout=timeout).stdout
+def bench_program(lab, node, *words, timeout=180, input=None):
+    return lab.exec(node, f"{LAB_BIN}/systole-bench-ipc", *words, check=True, timeout=timeout, input=input).stdout
+
+
+def disk_syncs(lab, node, count=2000):
+    """Syncs a second beside the node's journal. Like the journal, the writer overwrites pages that are allocated already."""
+    page = os.urandom(4096)
+    with tempfile.TemporaryFile(dir=lab.disk(node, "/var/lib/systole"), buffering=0) as file:
+        for _ in range(count):
+            file.write(bytes(len(page)))
+        os.fsync(file.fileno())
+        began = time.monotonic()
+        for i in range(count):
+            os.pwrite(file.fileno(), page, i * len(page))
+            os.fdatasync(file.fileno())
+        return count / (time.monotonic() - began)

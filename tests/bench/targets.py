@@ -10,6 +10,7 @@ _RING = ["systole-bench-ring", "ring_formation", "systole-sim", *(["systole-benc
 # Every other benchmark needs only the target `node`.
 _TARGETS = {
     "changes": ["node", "systole-bench-ipc"],
+    "churn": ["node", "systole-bench-ipc"],
     "remote": ["node", "systole-remote"],
     "ring": _RING,
     "formation": _RING,
