@@ -11,20 +11,20 @@ Without a name it runs the default parts, as CI does. docs/design/testing.md des
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
   postgresql      random faults against PostgreSQL under our agent; it takes options too: ./dev test postgresql --help
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
+  release         every part with real programs, with a record of what has passed: ./dev test release --help
   built NAME      the unit suites that are built in build/NAME, as by a cross build
 
 The output of each job is kept in build/test-logs/.
 """
-import fnmatch
 import os
 import shutil
-import signal
 import subprocess
 import sys
 from typing import Callable, Iterable, Optional
 
 from tools import history, results, suites
-from tools.jobs import CORES, ROOT, Job, Runner, Stage
+from tools.jobs import CORES, ROOT, Job, Runner, Stage, exit_on_signals
+from tools.touched import SUBJECTS, Scripts
 
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "remote",
            "browser", "readme", "asan-core", "chaos-few"]
@@ -40,7 +40,8 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "sim_health_test", "qdevice_test", "pengine_test"]
 # They have no namespaces for a Corosync, or choose their own software. tests/storage has the watchdog and sbd over Corosync.
-WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py")
+WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py",
+                    "test_release.py")
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 REMOTE_SEEDS = ["664100122", "664100169"]  # Of the profile "remote": a notification while a connection is restarted.
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
@@ -189,7 +190,7 @@ def plan_parts(parts: list[str]) -> Plan:
     for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "replicas",
                  "roll", "upgrade"):
         if part in parts:
-            plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
+            plan.real(part, scripts_in(part), "" if part == "system" else f"{part}-", CORES + 1 if part == "system" else 1)
     if "remote" in parts:
         ordinary = [] if "system" in parts else ["tests/system/test_bundles.py", "tests/system/test_remote_nodes.py"]
         plan.real("remote", scripts_in("remote") + ordinary, at_once=CORES)
@@ -246,14 +247,10 @@ def plan_parts(parts: list[str]) -> Plan:
         command = [sys.executable, "tests/portability/builds.py", "--only", part.replace("-", "_")]
         plan.add(part, [Job(part, command, results.of_script, 3 * 3600)])
     if "deadlines" in parts:  # Last, when the background lane has nothing left to do.
-        timed = [path for part in ("system", "web", "lvs") for path in scripts_in(part) if "deadline(" in (ROOT / path).read_text()]
-        plan.real("deadlines", timed, "deadlines-", SYSTOLE_DEADLINES="1")
+        for part in ("system", "web", "lvs"):
+            timed = [path for path in scripts_in(part) if "deadline(" in (ROOT / path).read_text()]
+            plan.real(f"deadlines, {part}", timed, f"deadlines-{part}-", SYSTOLE_DEADLINES="1")
     return plan
-
-
-def changed_scripts(files: set[str], directory: str, support: list[str]) -> list[str]:
-    everything = any(fnmatch.fnmatch(file, pattern) for file in files for pattern in support)
-    return [path for path in scripts_in(directory) if everything or path in files]
 
 
 def plan_changed(files: set[str]) -> Plan:
@@ -263,23 +260,23 @@ def plan_changed(files: set[str]) -> Plan:
 
     chosen = [suite for suite in targets_of("asan") if touched(suite, files)]
     sources = [file for file in files if not file.endswith(suites.TEST_SOURCES)]
-    system = changed_scripts(files, "system", ["tests/lab/*", "tests/system/harness.py"])
+    scripts = Scripts(ROOT)
+    likely = {part: [path for path in scripts_in(part) if scripts.likely_touched(path, files)] for part in SUBJECTS}
+    system = likely.pop("system")
     if any(file.startswith(("agents/postgresql/", "tests/postgresql/")) for file in sources):
         system.append("tests/system/test_postgresql.py")
     if touched("systoled", sources) or touched("systole", sources):
         system.append("tests/system/test_failover.py")
-    if any(file.startswith(("tests/tools/", "tests/run.py")) for file in files):
-        system.append("tests/system/test_tools.py")
+    if any(file.startswith(("tests/tools/", "tests/run.py", "tests/release.py")) for file in files):
+        system += ["tests/system/test_tools.py", "tests/system/test_release.py"]
 
     plan = Plan()
     plan.sources(["layout", "fmt"])
     if quick := [suite for suite in chosen if suite not in LONG]:
         plan.suites("asan", "asan", plan.build("asan", "asan", quick, background=False), quick.__contains__)
     plan.real("system", sorted(set(system)))
-    plan.real("servers", changed_scripts(files, "servers", ["tests/testbeds/*", "packaging/*", "debian/*", "cmake/install.cmake"]))
-    plan.real("fencing", changed_scripts(files, "fencing", ["agents/fence/*"]))
-    plan.real("lvs", changed_scripts(files, "lvs", ["agents/lvs/*", "balancer/ipvs/*"]))
-    plan.real("web", changed_scripts(files, "web", ["web/*", "tests/web/browser.py", "tests/web/console_lab.py"]))
+    for part, paths in likely.items():
+        plan.real(part, paths, f"{part}-")
     plan.lint(sorted(files))
     if touched("systole-sim", sources):
         plan.sim()
@@ -310,7 +307,7 @@ def plan_for(arguments: list[str]) -> Optional[Plan]:
         plan.add(arguments[1], list(suite_jobs(arguments[1], lambda suite: True, **FEW_SEEDS)))
         return plan
     if unknown := [part for part in arguments if part not in DEFAULT + NAMED + ["all"]]:
-        sys.exit(f"./dev test: no such part: {' '.join(unknown)}; there are: {' '.join(DEFAULT + NAMED)} all changed")
+        sys.exit(f"./dev test: no such part: {' '.join(unknown)}; there are: {' '.join(DEFAULT + NAMED)} all changed release")
     return plan_parts(DEFAULT + NAMED if "all" in arguments else arguments or DEFAULT)
 
 
@@ -318,8 +315,7 @@ def main() -> int:
     if {"-h", "--help"} & set(sys.argv[1:]):
         print(__doc__, end="")
         return 0
-    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    exit_on_signals()
     plan = plan_for(sys.argv[1:])
     if plan is None:
         return 0

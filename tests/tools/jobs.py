@@ -13,6 +13,7 @@ import pathlib
 import re
 import signal
 import subprocess
+import sys
 import threading
 import time
 from typing import Callable, Iterable
@@ -153,6 +154,12 @@ class Runner:
             processes = list(self.running.values())
         for process in processes:
             end(process)
+
+
+def exit_on_signals() -> None:
+    """Lets Runner.run() end its jobs when this program is told to end."""
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda received, _: sys.exit(128 + received))
 
 
 def end(process: subprocess.Popen[bytes]) -> None:
