@@ -1,4 +1,4 @@
-# A cross build for arm64 on Debian: cmake --toolchain cmake/arm64.cmake (docs/guide/building.md).
+# A cross build for arm64 on Debian: cmake --toolchain cmake/arm64.cmake (packaging/README.md).
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)

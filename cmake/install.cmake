@@ -1,4 +1,4 @@
-# What `cmake --install` installs; docs/guide/building.md has the layout. The components are the packages: systole, qnetd,
+# What `cmake --install` installs; packaging/README.md has the layout. The components are the packages: systole, qnetd,
 # compat and remote. compat takes the names of Pacemaker's tools and remote is a part of systole, so both must be asked for.
 
 set(private_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/bin)  # Programs find each other and ../agents here (base/paths.cc).
@@ -202,8 +202,11 @@ install_reference(fence-plugins systole-fence-plugins.7 "fencing through IPMI, R
 install_reference(lvs-agents systole-lvs-agents.7 "the resource agents of the load balancer")
 install_reference(options systole-options.7 "cluster properties, meta attributes and attributes of operations")
 install_reference(ports-and-files systole-ports-and-files.7 "the ports, accounts and files of a node")
-install_reference(quorum systole-quorum.7 "votes and the options of quorum")
-install_reference(quorum-devices systole-quorum-devices.7 "arbitrators and quorum disks")
+install_reference(quorum systole-quorum.7 "votes, arbitrators and quorum disks")
+if(can_print)  # Earlier releases had a page of this name.
+  install_step(systole install_link ${CMAKE_INSTALL_MANDIR}/man7/systole-quorum-devices.7
+    ${CMAKE_INSTALL_MANDIR}/man7/systole-quorum.7)
+endif()
 install_service(systole systole)
 install_service(systole systole-roll)
 install_step(systole install_configured ${packaging_dir}/systemd/systole.tmpfiles.in lib/tmpfiles.d/systole.conf)

@@ -1,4 +1,4 @@
-# What a packager can choose. docs/guide/building.md describes each option.
+# What a packager can choose. docs/guide/building.md and packaging/README.md describe each option.
 
 option(BUILD_TESTING "Build tests, benchmarks, fuzz targets and the simulator; they need test libraries" OFF)
 option(SYSTOLE_FUZZ "Build only the fuzz targets; needs clang" OFF)
