@@ -59,7 +59,7 @@ def words_of(text):
 
 def manual_pages(suite):
     pages = {"crm": "man8/systole-crm.8", "corosync-conf": "man5/systole-corosync.conf.5"}
-    for name in ("agents", "fence-plugins", "lvs-agents", "options", "ports-and-files", "quorum", "quorum-devices"):
+    for name in ("agents", "fence-plugins", "lvs-agents", "options", "ports-and-files", "quorum"):
         pages[name] = f"man7/systole-{name}.7"
     with suite.step("outside compat, every manual page has a name of Systole's own, so no other package has it"):
         names = [path.name for path in installation("systole", "qnetd", "remote").glob("share/man/*/*")]
@@ -67,6 +67,9 @@ def manual_pages(suite):
     with suite.step("compat offers the pages of crm and corosync.conf under their usual names"):
         for usual, ours in (("man8/crm.8", pages["crm"]), ("man5/corosync.conf.5", pages["corosync-conf"])):
             expect((everything() / "share/man" / usual).samefile(everything() / "share/man" / ours), usual)
+    with suite.step("the page on quorum also has the name that systole-qnetd refers to"):
+        link = everything() / "share/man/man7/systole-quorum-devices.7"
+        expect(link.samefile(everything() / "share/man" / pages["quorum"]), link)
     if not shutil.which("groff"):
         return suite.skip("the reference as manual pages", "groff is not installed")
     with suite.step("the reference's manual pages format without a warning, and lose no word of the text"):
