@@ -1,6 +1,6 @@
 // Roster: the node list of a cluster whose corosync.conf has none. Nodes announce their rosters to the
 // multicast group, and a roster only grows, by a reload of the ring. Quorum counts the roster, never the
-// nodes that answer (docs/design/node-discovery.md).
+// nodes that answer (docs/design/membership.md).
 #pragma once
 
 #include "membership/config/config.h"
