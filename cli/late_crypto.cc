@@ -1,6 +1,7 @@
 // Loading libcrypto takes a third of the time of a short tool such as cibadmin, which needs nothing from it.
 // These functions stand in for OpenSSL's in the program `systole`, and load the library at the first call.
-// If the tools use a function that is missing here, the linker adds the library again.
+// If the tools use a function that is missing here, the linker adds the library again. A bundle's container
+// has the library because systole-remote links it.
 #define OPENSSL_SUPPRESS_DEPRECATED  // See base/sha256.cc.
 #include <openssl/evp.h>
 #include <openssl/hmac.h>

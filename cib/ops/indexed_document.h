@@ -1,5 +1,5 @@
 // IndexedDocument: a document that is changed again and again. It keeps the index of its long lists from one
-// operation to the next, so that recording a result costs the same among 20 resources and among 2,000.
+// operation to the next, so that applying a result does not search the histories of all resources.
 #pragma once
 
 #include <string_view>

@@ -4,6 +4,7 @@ Every round brings resources and attributes with new names and removes them agai
 That also fills the availability record to its limit.
 """
 import re
+import statistics
 
 import probes
 from lab.cluster_view import wait_for
@@ -55,6 +56,11 @@ def _transitions(lab):
     return int(re.findall(r"transition (\d+) begins", log[-100_000:])[-1])
 
 
+def _slope(points, node):
+    """Bytes for each transition."""
+    return statistics.linear_regression([p["transitions"] for p in points], [p[node] * 2**20 for p in points]).slope
+
+
 def measure(report, options, product):
     if product is not SYSTOLE:
         return
@@ -67,11 +73,11 @@ def measure(report, options, product):
             probes.bench_program(lab, STEADY[turn % 2], "transitions", input="\n".join(_changes(turn)), timeout=600)
             _administer(cluster, turn)
             _restart(cluster, turn)
-            memory = {node: probes.pss_mib(probes.daemons(lab, node)) for node in lab.names}
+            memory = {node: probes.pss_mib(probes.daemons(lab, node), "Anonymous:") for node in lab.names}
             curve.append({"transitions": _transitions(lab), **memory})
             sizes = ", ".join(f"{node} {mib:.1f} MiB" for node, mib in memory.items())
             print(f"   {curve[-1]['transitions']:6} transitions: {sizes}", flush=True)
+        report.add("churn.peak", max(probes.peak_mib(probes.daemons(lab, node)) for node in lab.names))
     report.churn = curve
-    earlier = curve[:len(curve) // 2]
     report.add("churn.ceiling", max(point[node] for point in curve for node in lab.names))
-    report.add("churn.growth", max(max(p[node] for p in curve) / max(p[node] for p in earlier) for node in lab.names))
+    report.add("churn.slope", max(_slope(curve[len(curve) // 2 - 1:], node) for node in STEADY))

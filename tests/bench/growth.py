@@ -8,12 +8,22 @@ from products import SYSTOLE
 FEW, SOME, MANY = 20, 200, 2000
 FAILURES = 7
 # Each figure among MANY resources is divided by that among so many.
-COMPARED_WITH = {"start": SOME, "node": SOME, "memory": SOME, "failure": FEW}
+COMPARED_WITH = {"start": SOME, "node": SOME, "failure": FEW}
 
 
 def _recover_failures(cluster):
     cluster.load("n1", dummies.WATCHED)
-    return statistics.median(dummies.recover_watched(cluster) for _ in range(FAILURES))
+    times = [dummies.recover_watched(cluster) for _ in range(FAILURES)]
+    return {"failure": statistics.median(times), "first": times[0]}
+
+
+def _recover_with_whole_plan(cluster):
+    """A placement strategy is one of the settings with which the scheduler cannot plan one resource alone."""
+    cluster.load("n1", "property placement-strategy=utilization")
+    took = dummies.recover_watched(cluster)
+    cluster.load("n1", "property placement-strategy=default")
+    cluster.idle("n1")
+    return took
 
 
 def _recover_node(cluster, victim, count):
@@ -32,8 +42,9 @@ def costs(count, token):
                      "property stonith-early-query=false", "rsc_defaults resource-stickiness=100")
         cluster.idle("n1")
         found = {"start": dummies.start(cluster, count)}
-        found["failure"] = _recover_failures(cluster)
-        found["memory"] = max(probes.pss_mib(probes.daemons(lab, node)) for node in lab.names)
+        found |= _recover_failures(cluster)
+        found["members"] = [probes.pss_mib(probes.daemons(lab, node)) for node in lab.names]
+        found["whole"] = _recover_with_whole_plan(cluster)
         found["node"] = _recover_node(cluster, cluster.view("n1").dc, count)
         return found
 
@@ -47,3 +58,8 @@ def measure(report, options, product):
             for count in (fewer, MANY):
                 report.add(f"growth.{name}.{count}", found[count][name])
             report.add(f"growth.{name}", found[MANY][name] / found[fewer][name])
+        for name in ("first", "whole"):
+            report.add(f"growth.{name}.{MANY}", found[MANY][name])
+        for count in (SOME, MANY):
+            report.add(f"growth.memory.{count}", max(found[count]["members"]))
+        report.add("growth.memory", max(many / some for many, some in zip(found[MANY]["members"], found[SOME]["members"])))

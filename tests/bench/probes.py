@@ -78,6 +78,15 @@ def pss_mib(pids, field="Pss:"):
     return total / 1024
 
 
+def peak_mib(pids):
+    """The sum of the largest resident sizes that these processes ever had, with programs and libraries."""
+    total = 0
+    for pid in pids:
+        with open(f"/proc/{pid}/status", encoding="ascii") as file:
+            total += next(int(line.split()[1]) for line in file if line.startswith("VmHWM:"))
+    return total / 1024
+
+
 def cpu_seconds(pids):
     ticks = os.sysconf("SC_CLK_TCK")
     fields = [process.stat_fields(pid) for pid in pids]
