@@ -25,6 +25,8 @@ UNDIVIDED = {"unit": ["unit"], "asan-core": ["asan-core"], "tsan": ["tsan"], "si
 # All of their scenarios test Systole's own ring, so they can never pass.
 ALWAYS_SKIPPED = ("corosync-test_early_query", "corosync-test_quorum_devices")
 READ_ALL = ("layout", "fmt", "lint")
+READ_SUITE = ("conformance", "unit", "asan-core", "tsan")
+DRAW_SEEDS = ("chaos", "postgresql")
 # Guests see this machine's root, which another job's apt would change under them. They also share build/packages and a kernel.
 HAS_GUESTS = r"(^|/)(vmlab|debian-root)$|qemu-system"
 # These parts and jobs share packages, measure times, or run several labs themselves.
@@ -35,7 +37,8 @@ ALONE_JOBS = ("postgresql", "postgresql-stale-unrecorded", "postgresql-old-recor
 
 def checks_of(part: str, scripts: Scripts) -> Iterator[Check]:
     if part in UNDIVIDED:
-        yield Check(part, Job(part, [sys.executable, RUNNER, *UNDIVIDED[part]], results.of_script, 6 * 3600))
+        yield Check(part, Job(part, [sys.executable, RUNNER, *UNDIVIDED[part]], results.of_script, 6 * 3600),
+                    reads_suite=part in READ_SUITE)
         return
     planned = [(stage, job) for stage in run.plan_parts([part]).stages for job in stage.jobs()]
     builds = [job for _, job in planned if job.count is results.of_build]
@@ -48,7 +51,8 @@ def checks_of(part: str, scripts: Scripts) -> Iterator[Check]:
         needed = tuple(build for build in builds if build.name != "build-previous" or "tests/lab/previous_release.py" in used)
         # A job takes longer beside others, or if it is the first to install its packages.
         yield Check(part, dataclasses.replace(job, name=name, timeout=2 * job.timeout), needed,
-                    1 if alone else max(stage.at_once, CORES), part in READ_ALL)
+                    1 if alone else max(stage.at_once, CORES), reads_all=part in READ_ALL, reads_suite=part in READ_SUITE,
+                    draws_seeds=name in DRAW_SEEDS)
 
 
 def all_checks(scripts: Scripts) -> list[Check]:

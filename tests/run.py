@@ -247,7 +247,7 @@ def plan_parts(parts: list[str]) -> Plan:
         command = [sys.executable, "tests/portability/builds.py", "--only", part.replace("-", "_")]
         plan.add(part, [Job(part, command, results.of_script, 3 * 3600)])
     if "deadlines" in parts:  # Last, when the background lane has nothing left to do.
-        for part in ("system", "web", "lvs"):
+        for part in sorted({path.parent.name for path in ROOT.glob("tests/*/test_*.py")}):
             timed = [path for path in scripts_in(part) if "deadline(" in (ROOT / path).read_text()]
             plan.real(f"deadlines, {part}", timed, f"deadlines-{part}-", SYSTOLE_DEADLINES="1")
     return plan

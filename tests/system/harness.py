@@ -16,6 +16,7 @@ from lab import accounts, files, web  # noqa: E402, F401  pylint: disable=unused
 from lab.client import Lab, LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
 from lab.cluster_view import FENCING, Cluster, WaitError, wait_for  # noqa: E402, F401  pylint: disable=wrong-import-position
 from lab.watch import Watch  # noqa: E402, F401  pylint: disable=wrong-import-position
+from tools.results import BY_DESIGN  # noqa: E402
 
 LOG_LINES = 25
 
@@ -42,7 +43,7 @@ def own_ring(what):
         @functools.wraps(scenario)
         def run(suite, *arguments):
             if os.environ.get("SYSTOLE_LAB_PROVIDER") == "corosync":
-                return suite.skip(scenario.__name__, f"it tests {what} of Systole's own ring")
+                return suite.skip(scenario.__name__, f"it tests {what} of Systole's own ring", by_design=True)
             return scenario(suite, *arguments)
         return run
     return mark
@@ -78,9 +79,9 @@ class Suite:
         self.passed += 1
         print(f"ok   {sentence} ({time.monotonic() - began:.2f} s)", flush=True)
 
-    def skip(self, sentence, why):
+    def skip(self, sentence, why, by_design=False):
         self.skipped.append(sentence)
-        print(f"skipped: {sentence}: {why}", flush=True)
+        print(f"skipped: {sentence}: {why}{BY_DESIGN if by_design else ''}", flush=True)
 
     def show_logs(self):
         if self.lab is None or not self.lab.running():

@@ -14,7 +14,7 @@ def switched_off(lab):
 def power_loss_and_pause(suite):
     with suite.laboratory(3) as lab:
         if lab.lab["provider"] != "ring":
-            return suite.skip("the early power query", "Corosync does not report silent members")
+            return suite.skip("the early power query", "Corosync does not report silent members", by_design=True)
         cluster = Cluster(lab)
         with suite.step("three nodes with default timers; the device reads the running nodes as on"):
             cluster.wait_online(*lab.names)

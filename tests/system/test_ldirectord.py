@@ -66,7 +66,7 @@ def dry_run(suite):
                     expect("IPVS" in ldirectord(5, "start"), "the message does not name IPVS")
                     ldirectord(3, "status")
             else:
-                suite.skip("a kernel without IPVS", "this kernel may have it, or this is not root")
+                suite.skip("a kernel without IPVS", "this kernel may have it, or this is not root", by_design=os.geteuid() == 0)
             with suite.step("the weight follows the server's page"):
                 ldirectord(0, "--dry-run", "start")
                 expect("running" in ldirectord(0, "status"), "status does not say so")

@@ -1,39 +1,45 @@
 #!/usr/bin/env python3
 """./dev test release and ./dev fmt --check, with small jobs and sources in repositories of their own."""
 import contextlib
+import io
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
+from unittest import mock
 
-from harness import expect, main, wait_for
+from harness import Suite, expect, main, own_ring, wait_for
 import release
 from tools.jobs import ROOT
 from tools.touched import Scripts
 
-# The command itself, with the jobs a and b in the part "first", and c and its build in the part "second".
+# The command itself, with the jobs a and b in the part "first", and the campaign c and its build in the part "second".
 COMMAND = """
+import os
 from release import *
+os.geteuid = lambda: int(os.environ.get("user", "0"))
 def job(name, count=results.of_script):
     return Job(name, [sys.executable, f"tests/fake/{name}.py"], count)
-sys.exit(main(Scripts(ROOT), [Check("first", job("a"), at_once=2), Check("first", job("b"), at_once=2),
-                              Check("second", job("c"), (job("make", results.of_build),))]))
+sys.exit(main(Scripts(ROOT), [Check("first", job("a"), at_once=2), Check("first", job("b"), at_once=2, reads_suite=True),
+                              Check("second", job("c"), (job("make", results.of_build),), draws_seeds=True)]))
 """
 # A job notes its name, and runs the shell command in the variable of that name.
 JOB = """import os, sys
 name = os.path.basename(sys.argv[0])[:-3]
-os.execlp("sh", "sh", "-c", f"echo {name} >>../ran; echo 1 passed, 0 failed; " + os.environ.get(name, ""))
+os.execlp("sh", "sh", "-c", f"echo {name} >>../ran; echo 1 passed, 0 failed; " + os.environ.get(name, ""), *sys.argv)
 """
 ALL = ["a", "b", "c", "make"]
+OWN_PATH = "tests/system/test_release.py"
 
 
 class Repository:
     def __init__(self, directory):
         self.top, self.root, self.said = directory, directory / "main", ""
-        self.environment = {"PATH": os.environ["PATH"], "HOME": str(directory), "PYTHONPATH": "tests"}
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(directory), "PYTHONPATH": "tests", "SYSTOLE_SUITE": "."}
         (directory / ".gitconfig").write_text("[user]\nname = test\nemail = test@example.org\n")
         shutil.copytree(ROOT / "tests/tools", self.root / "tests/tools")
         self.shell("git init")
@@ -109,8 +115,18 @@ def sittings(suite):
             repo.gives(1, [], says="is damaged")
 
 
+def skip_over_corosync():
+    with mock.patch.dict(os.environ, SYSTOLE_LAB_PROVIDER="corosync"), contextlib.redirect_stdout(io.StringIO()) as said:
+        own_ring("the token")(sittings)(Suite("ring"))
+    return said.getvalue()
+
+
 def false_passes(suite):
     with repository() as repo:
+        with suite.step("a run needs root, and the scheduler cases if a due job reads them"):
+            repo.gives(1, [], says="run it as root", user="1000")
+            for directory in ("", "missing"):
+                repo.gives(1, [], says="scheduler cases for b", SYSTOLE_SUITE=directory)
         with suite.step("other programs, a choice of cases and a dirty tree are refused"):
             repo.gives(1, [], says="unset GTEST_FILTER, SYSTOLE_BIN.", SYSTOLE_BIN="bin", GTEST_FILTER="A", SYSTOLE_SUITE="cases")
             repo.shell("touch new")
@@ -121,16 +137,48 @@ def false_passes(suite):
                 repo.gives(1, ["make"], "second", says="changed during a job", make=change)
             expect(not (repo.root / ".git/release-tests/record.jsonl").exists(), "there is a record")
         with suite.step("a job that failed, skipped everything or lacks its build has not passed"):
-            repo.gives(1, ["a", "b", "make"], says="not passed: b ran no case", a="echo the cause; exit 1", make="exit 1",
-                       b="echo 0 passed, 0 failed, 1 skipped")
-        with suite.step("flakes are kept with their logs, and skipped cases with their reasons"):
-            repo.gives(0, ALL, b="echo skipped: disks: no root; echo 1 passed, 0 failed, 1 skipped")
-            repo.gives(0, [], "--status", says="skipped: b: disks: no root")
+            repo.gives(1, ["a", "b", "make"], says="incomplete: b ran no case", a="echo the cause; exit 1", make="exit 1",
+                       b="echo 0 passed, 0 failed")
+        with suite.step("a job stays due until it skips only by design"):
+            ring = f'echo "{skip_over_corosync()}"'
+            repo.gives(1, ALL, b=f"{ring}; echo skipped: seed 7: void; echo 1 passed, 0 failed, 2 skipped")
+            repo.gives(1, [], "--status", says="incomplete: b skipped seed 7: void\n")
+            repo.gives(0, ["b"], b=f"{ring}; echo 1 passed, 0 failed, 1 skipped")
+            repo.gives(0, [], "--status", says="skipped: b: sittings: it tests the token", user="1000")
+        with suite.step("flakes stay listed with their logs, also after a commit that touches them"):
+            repo.commit({"source": "\n"})
+            repo.gives(1, [], "--status", "--exact", says="Flakes: 2.")
+            repo.gives(0, ALL)
             flakes = {line.split()[1]: line.split()[-1] for line in repo.said.splitlines() if line.startswith("flake: ")}
             expect(set(flakes) == {"a", "make"} and "the cause" in pathlib.Path(flakes["a"]).read_text(), repo.said)
+        with suite.step("a failed build fails the status until it is repeated, although no job is due"):
+            head = repo.commit({"page.md": "\n"})
+            repo.gives(1, ["make"], "second", "--exact", make="exit 1")
+            repo.gives(1, [], "--status", says=f"failed: make on {head}")
+            repo.commit({"page.md": "\n"})
+            repo.gives(1, [], "--status", says=f"failed: make on {head}")
+            repo.gives(0, ["make"], SYSTOLE_SUITE="")
         with suite.step("the status of a dirty tree is no pass"):
             repo.shell("echo more >source")
             repo.gives(1, [], "--status", says="uncommitted")
+
+
+def campaigns(suite):
+    with repository() as repo:
+        def seed_of(status, ending=""):
+            repo.gives(status, ["c", "make"], "second", c=f"echo $* >../arguments; {ending}")
+            return int((repo.top / "arguments").read_text().removeprefix("--first "))
+
+        with suite.step("a campaign keeps its seeds through an interruption, a failure, void rounds and a commit"):
+            seeds = {seed_of(143, "kill $PPID; exec sleep 600"), seed_of(1, "exit 1"),
+                     seed_of(1, "echo 1 passed, 0 failed, 19 skipped")}
+            repo.commit({"source": "\n"})
+            expect(seeds == {seed_of(0)}, seeds)
+        with suite.step("after a pass it gets new seeds, whose failure the earlier pass does not cancel"):
+            repo.commit({"source": "\n"})
+            failed = seed_of(1, "exit 1")
+            repo.shell("git revert --no-edit HEAD")
+            expect(failed not in seeds and seed_of(0) == failed, failed)
 
 
 def real_jobs(suite):
@@ -144,6 +192,15 @@ def real_jobs(suite):
         for name in ("lvs-test_failover", "storage-test_gfs2", "roll-test_servers", *release.ALONE_JOBS):
             expect(checks[name].at_once == 1, name)
         expect([len(checks[name].builds) for name in ("fmt", "web-test_access", "web-test_availability")] == [0, 1, 2], "builds")
+    with suite.step("the jobs that draw seeds or read the scheduler cases are marked"):
+        for name, check in checks.items():
+            text = "".join((ROOT / word).read_text() for word in check.job.command if word in scripts.paths - {OWN_PATH})
+            expect(check.draws_seeds == ("SystemRandom" in text and not {"--first", "--seed"} & {*check.job.command}), name)
+            expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
+    with suite.step("every script with a deadline has a job that enforces it"):
+        timed = {path for path in scripts.paths if re.search(r"(?<!def )(?<![\w\"])deadline\(", (ROOT / path).read_text())}
+        enforced = {check.job.command[1] for check in listed if "SYSTOLE_DEADLINES" in check.job.environment}
+        expect(timed == enforced and "tests/migration/test_pgsql.py" in timed, timed ^ enforced)
     with suite.step("a file touches the jobs that import or may read it"):
         names = failover, guides, roll, unit = "system-test_failover", "system-test_guides", "roll-test_servers", "unit"
         for file, wanted in (("cib/document.cc", names), ("tests/lab/power.sh", names), ("tests/unknown/data", names),
@@ -172,4 +229,4 @@ def formatting(suite):
 
 
 if __name__ == "__main__":
-    main("release", sittings, false_passes, real_jobs, formatting, needs_programs=False)
+    main("release", sittings, false_passes, campaigns, real_jobs, formatting, needs_programs=False)

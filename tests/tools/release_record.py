@@ -1,25 +1,27 @@
 """The record of ./dev test release: how each job has ended on which commit, and which of that holds for HEAD."""
+import collections
 import dataclasses
 import enum
 import json
 import os
 import pathlib
+import random
 import shlex
 import shutil
 import sys
 import time
-from typing import Optional
+from typing import Iterator, Optional
 
 from . import history
 from .jobs import Job
-from .results import Counts
+from .results import Counts, of_build
 from .touched import Scripts
 
 
 class State(str, enum.Enum):
     """The worst comes first."""
     FAILED = "failed"
-    SKIPPED = "skipped"  # No case ran.
+    INCOMPLETE = "incomplete"  # No case ran, or one was skipped other than by design.
     DUE = "due"
     PASSED = "passed"
 
@@ -32,6 +34,8 @@ class Check:
     builds: tuple[Job, ...] = ()  # Each needs those before it.
     at_once: int = 1  # How many jobs of its part may run together.
     reads_all: bool = False  # Every file touches it.
+    reads_suite: bool = False  # It needs SYSTOLE_SUITE.
+    draws_seeds: bool = False  # It plays new seeds, unless --first names one.
 
 
 @dataclasses.dataclass
@@ -49,18 +53,22 @@ class Entry:
 
 
 @dataclasses.dataclass
+class Flake:
+    """Nothing that touches the job has changed between these two runs."""
+    failed: Entry
+    passed: Entry
+
+
+@dataclasses.dataclass
 class Standing:
     """A job's entries that hold for HEAD. The last one decides."""
     check: Check
     entries: list[Entry]
+    flakes: list[Flake]  # Of all commits.
 
     @property
     def state(self) -> State:
         return self.entries[-1].state if self.entries else State.DUE
-
-    @property
-    def flakes(self) -> list[Entry]:
-        return [entry for entry in self.entries if entry.state is State.FAILED and self.state is State.PASSED]
 
 
 def call_of(job: Job) -> str:
@@ -77,7 +85,17 @@ class Record:
         common, self.head = history.git("rev-parse", "--git-common-dir", "HEAD", root=self.root)
         self.directory = self.root / common / "release-tests"
         self.file = self.directory / "record.jsonl"
-        self.differences: dict[str, Optional[set[str]]] = {}
+        self.differences: dict[tuple[str, str], Optional[set[str]]] = {}
+
+    def seed_file(self, job: Job) -> pathlib.Path:
+        """It exists from a campaign's start until its pass, because an interrupted campaign may have had a failed round too."""
+        return self.directory / f"{job.name}.seed"
+
+    def first_seed(self, job: Job) -> str:
+        file = self.seed_file(job)
+        if not file.exists() or not file.read_text():  # A crash may have left it empty.
+            file.write_text(str(random.randrange(10**6, 10**9)))
+        return file.read_text()
 
     def add(self, job: Job, state: State, counts: Counts, seconds: float, log: pathlib.Path) -> None:
         kept = shutil.copy(log, self.directory / f"{job.name}.{time.time_ns()}.log") if state is State.FAILED else ""
@@ -88,6 +106,8 @@ class Record:
             file.write(json.dumps(dataclasses.asdict(entry)).encode() + b"\n")
             file.flush()
             os.fsync(file.fileno())
+        if state is State.PASSED:
+            self.seed_file(job).unlink(missing_ok=True)
 
     def entries(self) -> list[Entry]:
         entries = []
@@ -98,18 +118,42 @@ class Record:
                 sys.exit(f"./dev test release: line {number} of {self.file} is damaged ({error}). Mend it, or remove the file")
         return entries
 
-    def holds(self, commit: str, check: Check) -> bool:
-        """Whether nothing that differs between this commit and HEAD touches the job."""
-        if commit not in self.differences:
+    def untouched(self, check: Check, old: str, new: str) -> bool:
+        """Whether nothing that differs between these commits touches the job."""
+        if old == new:
+            return True
+        if (old, new) not in self.differences:
             try:
-                self.differences[commit] = set(history.git("diff", "--name-only", "--no-renames", commit, self.head, "--",
-                                                           root=self.root))
-            except history.GitError:  # The commit no longer exists.
-                self.differences[commit] = None
-        files = self.differences[commit]
+                self.differences[old, new] = set(history.git("diff", "--name-only", "--no-renames", old, new, "--", root=self.root))
+            except history.GitError:  # A commit no longer exists.
+                self.differences[old, new] = None
+        files = self.differences[old, new]
         return files is not None and not (files if check.reads_all else self.scripts.possibly_touched(check.job.command, files))
 
+    def flakes(self, check: Check, runs: list[Entry]) -> Iterator[Flake]:
+        for number, run in enumerate(runs):
+            passes = (later for later in runs[number:]
+                      if later.state is State.PASSED and self.untouched(check, run.commit, later.commit))
+            if run.state is State.FAILED and (passed := next(passes, None)):
+                yield Flake(run, passed)
+
+    def standing(self, check: Check, runs: list[Entry], exact: bool) -> Standing:
+        holding = [run for run in runs if self.untouched(check, run.commit, self.head)
+                   and (not exact or run.commit == self.head or run.state is not State.PASSED)]
+        if holding and holding[-1].state is State.PASSED and self.seed_file(check.job).exists():
+            holding = []  # That pass was with other seeds.
+        if check.job.count is of_build:
+            holding = holding or runs[-1:]  # Every commit touches a build, but need not make a job due that repeats it.
+        return Standing(check, holding, list(self.flakes(check, runs)))
+
     def standings(self, checks: list[Check], exact: bool) -> list[Standing]:
-        entries = [entry for entry in self.entries() if not exact or entry.commit == self.head or entry.state is State.FAILED]
-        return [Standing(check, [entry for entry in entries if entry.call == call and self.holds(entry.commit, check)])
-                for check in checks for call in [call_of(check.job)]]
+        runs = collections.defaultdict(list)
+        for entry in self.entries():
+            runs[entry.call].append(entry)
+        return [self.standing(check, runs[call_of(check.job)], exact) for check in checks]
+
+    def builds(self, checks: list[Check]) -> list[Standing]:
+        """The builds that these jobs need. Each is the last of its own `builds`."""
+        builds = {build.name: Check(build.name, build, check.builds[:number], reads_all=True)
+                  for check in checks for number, build in enumerate(check.builds, 1)}
+        return self.standings(list(builds.values()), exact=False)

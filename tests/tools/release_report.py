@@ -6,6 +6,7 @@ from typing import Iterator
 
 from .release_record import Check, Record, Standing, State
 from .release_run import uncommitted
+from .results import BY_DESIGN
 
 
 def state_of(jobs: list[Standing]) -> State:
@@ -22,18 +23,19 @@ def passes_of(jobs: list[Standing]) -> dict[str, list[str]]:
 
 
 def remarks_on(job: Standing) -> Iterator[str]:
-    name, last = job.check.job.name, job.entries[-1]
+    name = job.check.job.name
     if job.state is State.FAILED:
-        yield f"failed: {name} on {last.commit[:8]}: {last.log}"
-    if job.state is State.SKIPPED:
-        yield f"not passed: {name} ran no case"
-    for failure in job.flakes:
-        yield f"flake: {name} failed on {failure.commit[:8]} and then passed on {last.commit[:8]}: {failure.log}"
+        yield f"failed: {name} on {job.entries[-1].commit[:8]}: {job.entries[-1].log}"
+    if job.state is State.INCOMPLETE:
+        missing = [case for case in job.entries[-1].skipped if not case.endswith(BY_DESIGN)]
+        yield f"incomplete: {name} skipped {'; '.join(missing)}" if missing else f"incomplete: {name} ran no case"
+    for flake in job.flakes:
+        yield f"flake: {name} failed on {flake.failed.commit[:8]} and then passed on {flake.passed.commit[:8]}: {flake.failed.log}"
 
 
 def described(job: Standing) -> dict[str, object]:
     return {"name": job.check.job.name, "state": job.state, "commit": job.entries[-1].commit if job.entries else None,
-            "flake": bool(job.flakes), "runs": [dataclasses.asdict(entry) for entry in job.entries]}
+            "flakes": list(map(dataclasses.asdict, job.flakes)), "runs": list(map(dataclasses.asdict, job.entries))}
 
 
 class Report:
@@ -41,10 +43,10 @@ class Report:
         self.head, self.unasked, self.outside = record.head, unasked, outside
         self.jobs = record.standings(checks, exact)
         self.parts = {check.part: [job for job in self.jobs if job.check.part == check.part] for check in checks}
-        builds = {build.name: Check("build", build, reads_all=True) for check in checks for build in check.builds}
-        self.builds = record.standings(list(builds.values()), exact)
+        self.builds = record.builds(checks)
         self.dirty = bool(uncommitted(record.root))
-        self.passed = state_of(self.jobs) is State.PASSED and not self.dirty
+        built = all(build.state is not State.FAILED for build in self.builds)
+        self.passed = state_of(self.jobs) is State.PASSED and built and not self.dirty
 
     def as_json(self) -> str:
         parts = {part: {"state": state_of(jobs), "commits": list(passes_of(jobs)), "jobs": list(map(described, jobs))}
@@ -54,14 +56,14 @@ class Report:
                            "not_asked_for": self.unasked, "outside": self.outside}, indent=2)
 
     def lines(self) -> Iterator[str]:
-        ran = [job for job in self.builds + self.jobs if job.entries]
-        skipped = [f"skipped: {job.check.job.name}: {case}" for job in ran for case in job.entries[-1].skipped]
+        everything = self.builds + self.jobs
+        skipped = [f"skipped: {job.check.job.name}: {case}" for job in self.jobs if job.entries for case in job.entries[-1].skipped]
         yield from skipped
-        yield f"{'part':<14}{'state':<9}{'jobs':>7}  passed on"
+        yield f"{'part':<14}{'state':<11}{'jobs':>7}  passed on"
         for part, jobs in self.parts.items():
             share = f"{sum(job.state is State.PASSED for job in jobs)}/{len(jobs)}"
-            yield f"{part:<14}{state_of(jobs).value:<9}{share:>7}  {' '.join(commit[:8] for commit in passes_of(jobs))}".rstrip()
-        for job in ran:
+            yield f"{part:<14}{state_of(jobs).value:<11}{share:>7}  {' '.join(commit[:8] for commit in passes_of(jobs))}".rstrip()
+        for job in everything:
             yield from remarks_on(job)
         yield f"Outside the release test: {' '.join(self.outside)}"
         if self.dirty:
@@ -73,7 +75,7 @@ class Report:
         subject = f"The selection ({' '.join(self.parts)})" if self.unasked else "The release test"
         yield (f"{subject} has {'passed' if self.passed else 'NOT passed'} for {self.head[:8]}: of {len(self.jobs)} jobs, "
                f"{here} passed on this commit and {sum(map(len, passes.values()))} on another. "
-               f"Flakes: {sum(bool(job.flakes) for job in ran)}. Skipped cases: {len(skipped)}.")
+               f"Flakes: {sum(bool(job.flakes) for job in everything)}. Skipped cases: {len(skipped)}.")
 
     def passed_on(self, commit: str) -> Iterator[str]:
         """Whole parts by their names, and the jobs of the others."""

@@ -1,5 +1,6 @@
 """Runs the jobs that are due for a release, and records each result that is known to belong to HEAD."""
 import collections
+import dataclasses
 import fcntl
 import os
 import pathlib
@@ -25,10 +26,16 @@ def write_times(root: pathlib.Path) -> dict[str, int]:
 
 
 class RecordingRunner(Runner):
-    def __init__(self, record: Record) -> None:
+    def __init__(self, record: Record, checks: list[Check]) -> None:
         super().__init__(record.root / "build" / "test-logs" / "release")
         self.kept, self.times = record, write_times(record.root)
         self.changed: list[str] = []
+        self.campaigns = {check.job.name: check.job for check in checks if check.draws_seeds}
+
+    def run_job(self, job: Job, background: bool) -> bool:
+        if job.name in self.campaigns and not self.interrupted:
+            job = dataclasses.replace(job, command=[*job.command, "--first", self.kept.first_seed(job)])
+        return super().run_job(job, background)
 
     def changes(self) -> list[str]:
         root = self.kept.root
@@ -44,8 +51,9 @@ class RecordingRunner(Runner):
             print(f"     {job.name} is not recorded", flush=True)
             return
         ran = counts.passed or job.count is results.of_build
-        state = State.FAILED if counts.failed else State.PASSED if ran else State.SKIPPED
-        self.kept.add(job, state, counts, seconds, self.log_of(job.name))
+        complete = ran and all(case.endswith(results.BY_DESIGN) for case in counts.skipped)
+        state = State.FAILED if counts.failed else State.PASSED if complete else State.INCOMPLETE
+        self.kept.add(self.campaigns.get(job.name, job), state, counts, seconds, self.log_of(job.name))
         super().record(job, counts, ending, seconds)
 
     def show_summary(self, stages: list[Stage]) -> None:
@@ -66,11 +74,13 @@ def stages_of(checks: list[Check]) -> list[Stage]:
                 builds[name] = Stage(name, [build].copy, tuple(needs))
                 stages.append(builds[name])
             needs.append(builds[name])
-        stages.append(Stage(part, [check.job for check in group].copy, tuple(needs), at_once))
+        stages.append(Stage(part, [check.job for check in group if check.job not in check.builds].copy, tuple(needs), at_once))
     return stages
 
 
 def run_due(record: Record, checks: list[Check], exact: bool) -> None:
+    if os.geteuid() != 0:
+        sys.exit("./dev test release: run it as root, because many cases are skipped otherwise")
     if names := sorted(name for name in os.environ if SUBSTITUTING.fullmatch(name) and name not in HARMLESS):
         sys.exit(f"./dev test release: unset {', '.join(names)}. Only this commit's own programs and all of its cases count")
     if files := uncommitted(record.root):
@@ -81,10 +91,14 @@ def run_due(record: Record, checks: list[Check], exact: bool) -> None:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit("./dev test release: it is already running in a worktree of this repository. --status shows how far it is")
-        runner = RecordingRunner(record)
+        runner = RecordingRunner(record, checks)
         due = [standing.check for standing in record.standings(checks, exact) if standing.state is not State.PASSED]
+        readers = [check.job.name for check in due if check.reads_suite]
+        if readers and not os.path.isdir(os.environ.get("SYSTOLE_SUITE", "")):
+            sys.exit(f"./dev test release: SYSTOLE_SUITE must name the directory of the scheduler cases for {', '.join(readers)}")
+        failed_builds = [build.check for build in record.builds(checks) if build.state is State.FAILED]
         print(f"{len(due)} of {len(checks)} jobs are due on {record.head[:8]}.", flush=True)
-        runner.run(stages_of(due))
+        runner.run(stages_of(due + failed_builds))
     if runner.changed:
         sys.exit("\n".join(["./dev test release: stopped, with the earlier results kept, because this changed during a job:",
                             *runner.changed]))

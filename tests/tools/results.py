@@ -5,6 +5,7 @@ import re
 from xml.etree import ElementTree
 
 WARNING = re.compile(r": warning: .*\[-W")  # Of a compiler.
+BY_DESIGN = " (by design)"  # It ends the reason for skipping a case that does not apply. A release allows no other skip.
 
 
 @dataclasses.dataclass
