@@ -121,6 +121,29 @@ def late_certificates(suite):
     return None
 
 
+@own_ring("the quorum devices")
+def lost_with_arbitrator(suite):
+    with suite.laboratory(2, token=1000, start=False) as lab:
+        if lab.loopback:
+            return suite.skip("a node lost while the arbitrator is down", "it needs network namespaces")
+        cluster, qnetd = Cluster(lab), Qnetd(lab)
+        qnetd.certify()
+        qnetd.start()
+        try:
+            configure(lab, f"    model: net\n    votes: 1\n    timeout: 3000\n    net {{\n      host: {lab.address('host')}\n    }}\n")
+            service(cluster)
+            wait_for(lambda: quorum(lab, "n2")[:2] == (True, 3), 15, "three votes", last=qnetd.log)
+        finally:
+            qnetd.kill()
+        with suite.step("a node that is lost while the arbitrator is down is not replaced until start-without"):
+            cluster.wait_without("n1", "n2", lab.kill("n1"), 30)
+            wait_for(lambda: quorum(lab, "n2")[:2] == (False, 1), 30, "n2 without quorum")
+            expect(cluster.holders(SERVICE) == [], "the service runs without quorum")
+            cluster.crm("n2", "-F", "cluster", "start-without", "n1")
+            wait_for(lambda: cluster.holders(SERVICE) == ["n2"], 30, "the service on n2", last=lambda: cluster.text("n2"))
+    return None
+
+
 def steps_of_arbitrator(suite, lab, cluster, qnetd, ping):
     with suite.step("two nodes and an arbitrator have three votes, and the tools say so"):
         service(cluster)
@@ -332,4 +355,4 @@ def change_of_an_absent_node(suite):
 
 
 if __name__ == "__main__":
-    main("quorum-devices", arbitrator, late_certificates, disk, late_disk, mistyped_heuristics, change_of_an_absent_node)
+    main("quorum-devices", arbitrator, late_certificates, lost_with_arbitrator, disk, late_disk, mistyped_heuristics, change_of_an_absent_node)
