@@ -96,6 +96,8 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
         if (!applied && std::ranges::count(pending, director->node) == 0) pending.push_back(director->node);
         found = true;
         connections += count_in(entry, "open_connections");
+        has_udp_flows |= count_in(entry, "open_connections") > 0 &&
+                         service->value("service", std::string()).starts_with("udp ");
         persistent_clients += evicted ? 0 : count_in(entry, "persistent_clients");
       }
     }

@@ -12,6 +12,7 @@ struct DrainProgress {
   std::vector<std::string> pending = {};  // The nodes whose director still gives the server new clients.
   std::int64_t connections = 0;           // Established ones, and UDP flows.
   std::int64_t persistent_clients = 0;
+  bool has_udp_flows = false;
   bool answered = false, found = false;  // Some director has reported; some director has the server.
 
   // With `evicted`, persistent clients do not count: their next connection goes elsewhere.

@@ -84,9 +84,8 @@ constexpr std::array kParameters = std::to_array<Parameter>({
      "`crm lvs drain` and `undrain` edit it.",
      kWithFile},
     {"evict", "string", "", "Drained servers that lose their persistent clients",
-     "Like drain, but the next connection of a persistent client goes to another server. `crm lvs drain "
-     "--now` and "
-     "`undrain` edit it.",
+     "Like drain, but UDP flows and the next connection of a persistent client go to another server. "
+     "`crm lvs drain --now` and `undrain` edit it.",
      kWithFile},
     {"revision", "string", "", "Revision of the configuration file",
      "Any change of it makes every director read configfile again. `crm lvs reload` edits it.", kWithFile},

@@ -74,7 +74,12 @@ void Director::announce_drains(const Config& config) {
 
 void Director::assign_checks() {
   std::vector<const Check*> checks;
-  std::vector<std::pair<Managed*, std::size_t>> owners;
+  struct Owner {
+    Managed* managed;
+    std::size_t server;
+    bool leaves;
+  };
+  std::vector<Owner> owners;
   for (auto& [id, managed] : services_) {
     const VirtualService& service = managed.pool.service();
     const bool suspended = service.needs_address && id.protocol != Protocol::kMark &&
@@ -84,18 +89,38 @@ void Director::assign_checks() {
       if (suspended) continue;
       for (const Check& check : service.servers[i].checks) {
         checks.push_back(&check);
-        owners.emplace_back(&managed, i);
+        owners.push_back({&managed, i, false});
+      }
+    }
+    for (std::size_t i = 0; i < managed.pool.leaving().size(); ++i) {
+      LeavingServer& server = managed.pool.leaving()[i];
+      server.histories.clear();
+      if (suspended) continue;
+      for (const Check& check : server.checks) {
+        checks.push_back(&check);
+        owners.push_back({&managed, i, true});
       }
     }
   }
   const std::vector<CheckId> ids = checker_.set(checks);
-  for (auto& [id, watched] : checks_) watched.servers.clear();
+  for (auto& [id, watched] : checks_) {
+    watched.servers.clear();
+    watched.left.clear();
+  }
   for (std::size_t i = 0; i < ids.size(); ++i) {
     Watched& watched = checks_[ids[i]];
-    watched.servers.push_back(owners[i]);
-    owners[i].first->pool.states()[owners[i].second].checks.push_back(&watched.history);
+    const auto [managed, server, leaves] = owners[i];
+    if (leaves) {
+      watched.left.push_back(managed->pool.service().id);
+      managed->pool.leaving()[server].histories.push_back(&watched.history);
+    } else {
+      watched.servers.emplace_back(managed, server);
+      managed->pool.states()[server].checks.push_back(&watched.history);
+    }
   }
-  std::erase_if(checks_, [](const auto& entry) { return entry.second.servers.empty(); });
+  std::erase_if(checks_,
+                [](const auto& entry) { return entry.second.servers.empty() && entry.second.left.empty(); });
+  has_spare_checks_ = false;
 }
 
 void Director::on_result(CheckId id, const CheckResult& result) {
@@ -106,6 +131,7 @@ void Director::on_result(CheckId id, const CheckResult& result) {
   history.last = result;
   history.failures = result.healthy ? 0 : std::min(history.failures + 1, 1 << 30);
   history.checked = effects_.wall_time();
+  if (!result.healthy) dirty_.insert(found->second.left.begin(), found->second.left.end());
   for (const auto& [managed, index] : found->second.servers) {
     const VirtualService& service = managed->pool.service();
     const RealServer& server = service.servers[index];
@@ -197,6 +223,12 @@ void Director::decide(Managed& managed, unsigned phase) {
   const bool was_in_panic = pool.in_panic();
   const bool was_serving = pool.role() == Role::kServing;
   for (const Pool::Change& change : pool.update(circumstances_)) announce_server(pool, change, phase);
+  for (const auto& [server, reason] : pool.drop_failed_leavers()) {
+    log_.notice("Server {} has left {}, because it is down: {}", to_string(server),
+                service_label(pool.service()), reason);
+    has_spare_checks_ = true;
+    dirty_.insert(pool.service().id);  // It may have been this host, whose role then changes.
+  }
   if (const bool serving = pool.role() == Role::kServing; serving != was_serving) {
     log_.notice("This host {} {}",
                 serving
@@ -272,12 +304,18 @@ Result<void> Director::write_servers(Managed& managed, const TableService& wante
 }
 
 void Director::retire_servers(Managed& managed) {
-  if (managed.pool.leaving().empty()) return;
+  const bool evicts = managed.pool.evicts_when_idle();
+  if (managed.pool.leaving().empty() && !evicts) return;
   const VirtualService& service = managed.pool.service();
   const auto traffic = table_.traffic(service.id);
   if (!traffic) return;
+  if (evicts) {
+    managed.pool.note_idle_servers(*traffic);
+    dirty_.insert(service.id);
+  }
   for (const Endpoint& server : managed.pool.retire(*traffic, effects_.now())) {
     log_.notice("Server {} has left {}", to_string(server), service_label(service));
+    has_spare_checks_ = true;
     dirty_.insert(service.id);
   }
 }
@@ -300,6 +338,7 @@ void Director::repair() {
 void Director::inspect() {
   for (auto& [id, managed] : services_) retire_servers(managed);
   flush();
+  if (has_spare_checks_) assign_checks();
   repair();
   for (auto& [id, managed] : services_) {
     const Seconds repeat = managed.pool.service().alerts.repeat;

@@ -65,6 +65,7 @@ class Director {
   struct Watched {
     CheckHistory history;
     std::vector<std::pair<Managed*, std::size_t>> servers;
+    std::vector<ServiceId> left;  // The services in which a leaving server has this check.
   };
 
   void assign_checks();
@@ -95,6 +96,7 @@ class Director {
   std::vector<ServiceId> foreign_;  // The table's other services, as of the last inspection.
   Time sends_until_ = Time::min();
   Circumstances circumstances_;
+  bool has_spare_checks_ = false;  // Of servers that have left.
   bool configured_ = false;
   bool notify_at_start_ = false;
   std::string last_error_;

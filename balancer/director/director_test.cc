@@ -54,6 +54,7 @@ class DirectorTest : public testing::Test, public Checker, public Effects {
  protected:
   std::vector<CheckId> set(const std::vector<const Check*>& checks) override {
     std::vector<CheckId> result;
+    running_checks = checks.size();
     result.reserve(checks.size());
     for (const Check* check : checks) result.push_back(ids.try_emplace(*check, ids.size()).first->second);
     return result;
@@ -97,6 +98,7 @@ class DirectorTest : public testing::Test, public Checker, public Effects {
   }
 
   std::map<Check, CheckId> ids;
+  std::size_t running_checks = 0;
   Time clock;
   std::vector<std::string> commands, subjects;
   std::string log;
@@ -209,6 +211,7 @@ TEST_F(DirectorTest, AServerThatReturnsAndAFallbackThatLeavesKeepTheirConnection
                     both = one + "\treal=10.0.0.2 gate\n";
   start_healthy(both);
   table.busy[server(2)].active = table.busy[server(9)].active = 1;
+  configure("checkinterval=7\n" + both);  // The server returns with another check than it left with.
   configure(one);
   configure(both);
   for (int i = 0; i < 3; ++i) director->inspect();
@@ -229,6 +232,44 @@ TEST_F(DirectorTest, ARemovedServerThatStaysBusyLeavesInTheEnd) {
   director->inspect();
   clock += Pool::kLongestLeave;
   director->inspect();
+  EXPECT_EQ(weights(), "1=1");
+}
+
+TEST_F(DirectorTest, ARemovedServerIsCheckedUntilItHasLeft) {
+  const std::string both = std::string(kWeb) + "\tfailurecount=2\n",
+                    one = "virtual=10.0.0.100:80\n\treal=10.0.0.1 gate\n";
+  start_healthy(both);
+  table.busy[server(2)].active = 1;
+  configure(one);
+  configure(both);
+  EXPECT_EQ(weights(), "1=2 2=5");
+  for (int i = 0; i < 2; ++i) configure(one);
+  report(2, false);
+  EXPECT_EQ(weights(), "1=1 2=0");
+  report(2, false);
+  EXPECT_EQ(weights(), "1=1");
+  director->inspect();
+  EXPECT_EQ(running_checks, 1U);
+}
+
+TEST_F(DirectorTest, TheFallbackReplacesARemovedServerThatFailsBeforeItsSuccessorIsChecked) {
+  start_healthy("virtual=10.0.0.100:80\n\treal=10.0.0.2 gate\n");
+  configure("virtual=10.0.0.100:80\n\treal=10.0.0.3 gate\n\tfallback=127.0.0.9\n");
+  EXPECT_EQ(weights(), "2=1");
+  report(2, false);
+  EXPECT_EQ(weights(), "9=1");
+}
+
+TEST_F(DirectorTest, AnEvictedServerLeavesAUdpServiceIfAnotherCanServe) {
+  const std::string text = std::string(kWeb) + "\tprotocol=udp\n";
+  start_healthy(text);
+  configure(text, "10.0.0.1");
+  EXPECT_EQ(weights(), "1=0 2=5");
+  configure(text, "", "10.0.0.1");
+  EXPECT_EQ(weights(), "2=5");
+  configure(text, "10.0.0.1", "10.0.0.2");
+  EXPECT_EQ(weights(), "1=0 2=0");
+  configure("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate\n\tprotocol=udp\n", "", "10.0.0.2");
   EXPECT_EQ(weights(), "1=1");
 }
 

@@ -55,6 +55,19 @@ bool has_virtual_address(const VirtualService& service, const std::set<Address>&
   });
 }
 
+enum class Udp { kNever, kPerhaps, kOnly };
+
+Udp udp_in(const VirtualService& service) {
+  if (service.id.protocol != Protocol::kMark)
+    return service.id.protocol == Protocol::kUdp ? Udp::kOnly : Udp::kNever;
+  if (service.mark_rules.empty()) return Udp::kPerhaps;
+  const auto rules = std::ranges::count(service.mark_rules, Protocol::kUdp, &MarkRule::protocol);
+  return rules == 0 ? Udp::kNever : rules == std::ssize(service.mark_rules) ? Udp::kOnly : Udp::kPerhaps;
+}
+
+// A connection that is opening or closing is not counted as established, so one look is not enough.
+constexpr int kIdleLooks = 2;
+
 }  // namespace
 
 std::uint32_t open_connections(const ServiceId& id, const Traffic& traffic) {
@@ -91,7 +104,9 @@ void Pool::keep_removed_servers(const Pool& previous, const TableService& found)
   for (std::size_t i = 0; i < previous.states_.size(); ++i) {
     const ServerState& state = previous.states_[i];
     if (state.failing && !previous.panic_) continue;
-    leaving_.push_back({previous.service_.servers[i].destination});
+    const RealServer& server = previous.service_.servers[i];
+    leaving_.push_back(
+        {.destination = server.destination, .checks = server.checks, .failure_count = server.failure_count});
     leaving_.back().destination.weight = previous.serves(state) && !state.drained ? state.weight : 0;
   }
   const std::optional<Fallback>& fallback = previous.service_.fallback;
@@ -123,6 +138,35 @@ std::vector<Endpoint> Pool::retire(const std::map<Endpoint, Traffic>& traffic, T
     return std::ranges::count(gone, server.destination.endpoint) > 0;
   });
   return gone;
+}
+
+std::map<Endpoint, std::string> Pool::drop_failed_leavers() {
+  std::map<Endpoint, std::string> failed;
+  // In a panic the checks are not believed, and until all servers are checked there may be one.
+  if (panic_ || (service_.panic_threshold > 0 && is_bridging())) return failed;
+  for (const LeavingServer& server : leaving_) {
+    for (const CheckHistory* check : server.histories) {
+      if (check->failures >= server.failure_count)
+        failed.emplace(server.destination.endpoint, check->last->reason);
+    }
+  }
+  if (failed.empty()) return failed;
+  std::erase_if(leaving_,
+                [&](const LeavingServer& server) { return failed.contains(server.destination.endpoint); });
+  update_fallback();
+  return failed;
+}
+
+bool Pool::evicts_when_idle() const {
+  return udp_in(service_) == Udp::kPerhaps && std::ranges::any_of(states_, &ServerState::evicted);
+}
+
+void Pool::note_idle_servers(const std::map<Endpoint, Traffic>& traffic) {
+  for (std::size_t i = 0; i < states_.size(); ++i) {
+    const auto counts = traffic.find(service_.servers[i].destination.endpoint);
+    const bool idle = states_[i].evicted && (counts == traffic.end() || counts->second.active == 0);
+    states_[i].idle_looks = idle ? std::min(states_[i].idle_looks + 1, kIdleLooks) : 0;
+  }
 }
 
 bool Pool::is_bridging() const {
@@ -177,6 +221,7 @@ std::vector<Pool::Change> Pool::update(const Circumstances& circumstances) {
     ServerState& state = states_[i];
     const Change before{i, state.up, state.known, state.weight};
     state.evicted = is_among(server.destination.endpoint, circumstances.evicted);
+    if (!state.evicted) state.idle_looks = 0;
     state.drained = state.evicted || is_among(server.destination.endpoint, circumstances.drained);
     state.in_maintenance = is_among(server.destination.endpoint, circumstances.maintenance);
     judge_checks(server, state);
@@ -189,6 +234,8 @@ std::vector<Pool::Change> Pool::update(const Circumstances& circumstances) {
       changes.push_back(before);
     }
   }
+  for (LeavingServer& server : leaving_)
+    server.evicted = is_among(server.destination.endpoint, circumstances.evicted);
   update_panic();
   update_quorum();
   update_fallback();
@@ -246,9 +293,28 @@ void Pool::add_servers(const TableService& current, TableService& table) const {
   }
 }
 
+// The kernel keeps a UDP flow on its server, whatever the weight, until the server leaves the table. Flows
+// that no other server could take stay.
+void Pool::remove_evicted(TableService& table) const {
+  const Udp udp = udp_in(service_);
+  const auto has_weight = [](const auto& entry) { return entry.second.weight > 0; };
+  if (udp == Udp::kNever || std::ranges::none_of(table.destinations, has_weight)) return;
+  std::set<Endpoint> evicted;
+  for (std::size_t i = 0; i < states_.size(); ++i) {
+    if (states_[i].evicted && (udp == Udp::kOnly || states_[i].idle_looks == kIdleLooks))
+      evicted.insert(service_.servers[i].destination.endpoint);
+  }
+  for (const LeavingServer& server : leaving_) {
+    if (server.evicted && udp == Udp::kOnly) evicted.insert(server.destination.endpoint);
+  }
+  std::erase_if(table.destinations,
+                [&](const auto& entry) { return !has_weight(entry) && evicted.contains(entry.first); });
+}
+
 TableService Pool::wanted(const TableService& current) const {
   TableService table{service_.options, {}};
   add_servers(current, table);
+  remove_evicted(table);
   if (role_ == Role::kServing) {
     // The others stay, so that the connections and persistent clients that are synchronised to this host find
     // them.

@@ -25,7 +25,8 @@ struct ServerState {
   bool known = false;  // If not, `up` is an assumption.
   bool failing = false;  // Its checks have taken it out.
   bool drained = false;
-  bool evicted = false;  // Drained, and its persistent clients are to go elsewhere.
+  bool evicted = false;  // Drained, and its persistent clients and UDP flows are to go elsewhere.
+  int idle_looks = 0;    // While evicted: the inspections in a row that found no established connection.
   bool in_maintenance = false;
   std::int32_t weight = 0;  // While it serves.
   std::string reason;
@@ -53,12 +54,16 @@ enum class Role {
 std::uint32_t open_connections(const ServiceId& id, const Traffic& traffic);
 
 // A server that a reload has removed, or a fallback that is no longer needed. It has weight 0 until its
-// connections have ended.
+// connections have ended, or until its checks fail.
 struct LeavingServer {
   Destination destination;
   bool was_fallback = false;
   std::optional<Time> deadline;
   bool was_idle = false;
+  bool evicted = false;
+  std::vector<Check> checks = {};  // As they were configured last.
+  int failure_count = 1;
+  std::vector<const CheckHistory*> histories = {};
 };
 
 class Pool {
@@ -72,6 +77,7 @@ class Pool {
   const VirtualService& service() const { return service_; }
   std::vector<ServerState>& states() { return states_; }
   const std::vector<ServerState>& states() const { return states_; }
+  std::vector<LeavingServer>& leaving() { return leaving_; }
   const std::vector<LeavingServer>& leaving() const { return leaving_; }
   Role role() const { return role_; }
   bool in_panic() const { return panic_; }
@@ -91,6 +97,12 @@ class Pool {
   // Forgets the leaving servers that had no connection now and at the last call, or whose time is up. Returns
   // them.
   std::vector<Endpoint> retire(const std::map<Endpoint, Traffic>& traffic, Time now);
+  // Forgets the leaving servers whose checks have failed. Returns each with the reason.
+  std::map<Endpoint, std::string> drop_failed_leavers();
+  // Whether an evicted server may have UDP flows beside its connections. The flows end only when the server
+  // leaves the table, so that has to wait for the connections.
+  bool evicts_when_idle() const;
+  void note_idle_servers(const std::map<Endpoint, Traffic>& traffic);
   // What the table should hold, given what it holds. Full NAT appears as NAT, as in the kernel.
   TableService wanted(const TableService& current) const;
   // The servers of weight 0 in `current` that persistent clients must not return to.
@@ -101,6 +113,7 @@ class Pool {
   void update_fallback();
   void update_role(const HostAddresses& addresses);
   void add_servers(const TableService& current, TableService& table) const;
+  void remove_evicted(TableService& table) const;
   bool serves(const ServerState& state) const;
   void update_panic();
   void update_quorum();

@@ -64,6 +64,11 @@ std::string Director::status(const Process& process) {
     for (std::size_t i = 0; i < service.servers.size(); ++i) {
       servers.push_back(destination_status(id, service.servers[i].destination, managed.written, traffic));
       add_health(managed.pool.states()[i], servers.back());
+      // Until it has left the table, any of its inactive connections may be a UDP flow.
+      if (managed.pool.states()[i].evicted && managed.pool.evicts_when_idle()) {
+        const Traffic& counts = traffic[service.servers[i].destination.endpoint];
+        servers.back()["open_connections"] = counts.active + counts.inactive;
+      }
     }
     if (service.fallback)
       servers.push_back(destination_status(id, service.fallback->destination, managed.written, traffic));
@@ -72,7 +77,8 @@ std::string Director::status(const Process& process) {
       servers.push_back(destination_status(id, server.destination, managed.written, traffic));
       servers.back()["state"] = "drained";
       servers.back()["reason"] =
-          "it was removed from the configuration, and leaves when its connections have ended";
+          "it was removed from the configuration, and leaves when its connections have ended or its check "
+          "fails";
     }
     const Role role = managed.pool.role();
     services.push_back({{"service", to_string(id)},

@@ -52,7 +52,7 @@ constexpr Command kLvsCommands[] = {
      .help = "Sets its weight to 0 in the named resources, or in all that have it. Open connections go on,\n"
              "and persistent clients keep the server until their persistence ends.\n"
              "The setting is in the CIB, so it survives a reload and a failover.\n"
-             "  --now    the next connection of a persistent client goes to another server\n"
+             "  --now    UDP flows, and the next connection of a persistent client, go to another server\n"
              "  --wait   return when the server is idle, or fail after --timeout\n\n"
              "  drain --wait 10.0.0.2   on all ports\n  drain 10.0.0.2:80 web   in one service",
      .run = run_lvs_drain,

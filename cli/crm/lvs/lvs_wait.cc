@@ -61,6 +61,15 @@ std::string progress_text(const DrainProgress& progress) {
                      progress.persistent_clients == 1 ? "" : "s");
 }
 
+const char* drain_advice(const DrainProgress& progress, bool now) {
+  if (progress.persistent_clients > 0) return "; --now sends persistent clients elsewhere";
+  if (progress.has_udp_flows)
+    return now ? "; UDP flows stay while no other server can take them"
+               : "; a UDP flow lasts as long as its client sends, and --now moves it to another server";
+  if (progress.connections == 0) return "";
+  return "; the director also counts broken connections until tcp_timeout, so compare `ss -tn` on the server";
+}
+
 // Asks `obstacle` until it has had none twice in a row: a connection that is opening or closing is not
 // counted. Returns the last obstacle if the time runs out.
 Result<std::string> wait_for_server(Shell& shell, const std::string& server,
@@ -88,10 +97,7 @@ bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Millisec
   const char* advice = "";
   const auto left = wait_for_server(shell, drain.server, timeout, [&] {
     return drain_progress(shell, drain, server).map([&](const DrainProgress& progress) {
-      advice = progress.persistent_clients > 0 ? "; --now sends persistent clients elsewhere"
-               : progress.connections > 0      ? "; the director also counts broken connections until "
-                                                 "tcp_timeout, so compare `ss -tn` on the server"
-                                               : "";
+      advice = drain_advice(progress, drain.now);
       return progress.idle() ? "" : progress_text(progress);
     });
   });
