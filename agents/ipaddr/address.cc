@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include <bit>
+#include <charconv>
 #include "base/text.h"
 
 namespace systole::agents {
@@ -66,6 +67,18 @@ std::optional<Address> offset_address(const Address& address, unsigned offset) {
     carry >>= 8U;
   }
   return carry == 0 ? std::optional(result) : std::nullopt;
+}
+
+std::optional<Mac> parse_mac_digits(std::string_view text) {
+  std::string digits(text);
+  std::erase_if(digits, [](char c) { return c == ':' || c == '-'; });
+  Mac mac{};
+  if (digits.size() != 2 * mac.size()) return std::nullopt;
+  for (std::size_t i = 0; i < mac.size(); ++i) {
+    const char* first = digits.data() + 2 * i;
+    if (std::from_chars(first, first + 2, mac[i], 16).ptr != first + 2) return std::nullopt;
+  }
+  return mac;
 }
 
 }  // namespace systole::agents

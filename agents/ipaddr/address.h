@@ -26,6 +26,7 @@ struct Address {
 Result<Address> parse_address(std::string_view text);  // kInvalidArgument.
 std::string to_string(const Address& address);
 std::string to_string(const Mac& mac);
+std::optional<Mac> parse_mac_digits(std::string_view text);  // Colons and hyphens are passed over.
 
 // A prefix length ("24") or, for IPv4, a dotted mask ("255.255.255.0"). kInvalidArgument.
 Result<unsigned> parse_prefix(std::string_view text, bool v6);

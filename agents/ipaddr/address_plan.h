@@ -18,6 +18,7 @@ struct Link {
   bool loopback = false;
   bool ethernet = false;
   Mac mac{};
+  int macvlan_of = 0;  // For a macvlan, the index of the link below it.
 };
 
 struct AddressEntry {

@@ -9,6 +9,7 @@
 
 #include "agents/ipaddr/netlink.h"
 #include "agents/ipaddr/packet.h"
+#include "balancer/ipvs/machine.h"
 
 namespace systole::agents {
 namespace {
@@ -21,8 +22,11 @@ bool still_here(Netlink& netlink, const Address& address, const Link& link) {
 }
 
 std::vector<Bytes> frames_for(const Address& address, const Link& link, const AnnounceOptions& options) {
+  const bool router =
+      address.v6 &&
+      balancer::real_machine().read_sysctl("net/ipv6/conf/" + link.name + "/forwarding").value_or("0") != "0";
   return options.shared ? shared_announcements(address, *options.shared, link.mac)
-                        : announcements(address, link.mac);
+                        : announcements(address, link.mac, router);
 }
 
 void rest_of_train(PacketSocket& socket, const Address& address, const Link& link,
@@ -32,6 +36,7 @@ void rest_of_train(PacketSocket& socket, const Address& address, const Link& lin
   for (unsigned i = 1; i < options.count; ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(options.interval_ms));
     if (!still_here(*netlink, address, link)) return;
+    if (options.before_repeat) options.before_repeat();
     for (const Bytes& frame : frames_for(address, link, options)) (void)socket.send(frame);
   }
 }

@@ -73,11 +73,11 @@ Bytes neighbour_body(std::uint8_t type, std::uint8_t flags, const Address& targe
   return body;
 }
 
-Bytes advertisement(const Address& address, const Mac& mac) {
+Bytes advertisement(const Address& address, const Mac& mac, bool router) {
   Address all_nodes{true, {0xff, 0x02}};
   all_nodes.bytes[15] = 1;
-  constexpr std::uint8_t kOverride = 0x20;
-  Bytes body = neighbour_body(kAdvertisement, kOverride, address);
+  constexpr std::uint8_t kOverride = 0x20, kRouter = 0x80;
+  Bytes body = neighbour_body(kAdvertisement, router ? kRouter | kOverride : kOverride, address);
   put(body, Bytes{2, 1});  // Option: the target's link-layer address, in units of 8 bytes.
   put(body, mac);
   return icmpv6(mac, address, all_nodes, std::move(body));
@@ -104,8 +104,8 @@ Mac mac_at(ByteView frame, std::size_t at) {
 
 }  // namespace
 
-std::vector<Bytes> announcements(const Address& address, const Mac& mac) {
-  if (address.v6) return {advertisement(address, mac)};
+std::vector<Bytes> announcements(const Address& address, const Mac& mac, bool router) {
+  if (address.v6) return {advertisement(address, mac, router)};
   return {arp(kArpRequest, mac, address, Mac{}, address), arp(kArpReply, mac, address, kBroadcast, address)};
 }
 
@@ -113,6 +113,14 @@ std::vector<Bytes> shared_announcements(const Address& address, const Mac& share
   std::vector<Bytes> frames = announcements(address, shared);
   for (Bytes& frame : frames) std::copy(own.begin(), own.end(), frame.begin() + sizeof(Mac));
   return frames;
+}
+
+Bytes switch_reminder(const Mac& mac) {
+  constexpr std::uint16_t kLocalExperimentType = 0x88b5;
+  constexpr std::size_t kShortestFrame = 60;
+  Bytes frame = ethernet(kBroadcast, mac, kLocalExperimentType);
+  frame.resize(kShortestFrame);
+  return frame;
 }
 
 Bytes probe(const Address& address, const Mac& mac) {

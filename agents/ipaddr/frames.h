@@ -12,9 +12,13 @@ namespace systole::agents {
 
 // "This address is here, at this hardware address": everybody's caches are to be corrected. For IPv4 both a
 // request and a reply, as some stacks heed only one of them; for IPv6 one unsolicited advertisement.
-std::vector<Bytes> announcements(const Address& address, const Mac& mac);
+// An IPv6 host drops its default route through an address that is advertised without `router`.
+std::vector<Bytes> announcements(const Address& address, const Mac& mac, bool router = false);
 // The same for an IPv4 address that is at `shared`, a multicast address, which may not be a frame's source.
 std::vector<Bytes> shared_announcements(const Address& address, const Mac& shared, const Mac& own);
+
+// Shows the switches where `mac` is. Hosts ignore it.
+Bytes switch_reminder(const Mac& mac);
 
 // "Does anybody have this address?", asked without claiming it.
 Bytes probe(const Address& address, const Mac& mac);

@@ -14,6 +14,8 @@
 #include "agents/ipaddr/announce.h"
 #include "agents/ipaddr/netlink.h"
 #include "agents/ipaddr/packet.h"
+#include "agents/ipaddr/refresh.h"
+#include "agents/ipaddr/virtual_mac.h"
 #include "agents/shared_address/share_filter.h"
 
 namespace systole::agents {
@@ -21,6 +23,7 @@ namespace {
 
 constexpr unsigned kMostAnnouncements = 1000, kMostIntervalMs = 60000, kMostConflictCheckMs = 10000;
 constexpr unsigned kMostLifetimeS = 0xfffffffeU;
+constexpr unsigned kMostRefreshS = 86400;
 
 struct Settings {
   Wish wish;
@@ -29,6 +32,8 @@ struct Settings {
   unsigned conflict_check_ms = 20;
   bool lvs_support = false;
   bool check_link = true;
+  RefreshOptions refresh;
+  std::optional<VirtualMac> virtual_mac;
 };
 
 Ocf code_of(const Error& error) {
@@ -72,6 +77,11 @@ Result<Address> instance_address() {
               offset);
 }
 
+Result<VirtualMac> virtual_mac_parameters() {
+  const std::string nic = parameter("nic");
+  return parse_virtual_mac(parameter("virtual_mac"), parameter("virtual_nic"), nic.substr(0, nic.find(':')));
+}
+
 // Fails only if the parameters name no address. Other bad values are left to check_parameters(), so that stop
 // and monitor still find an address that is set.
 Result<Settings> settings() {
@@ -90,6 +100,10 @@ Result<Settings> settings() {
   if (boolean_parameter("nodad", false)) s.conflict_check_ms = 0;
   s.lvs_support = boolean_parameter("lvs_support", false);
   s.check_link = boolean_parameter("check_link_status", true);
+  if (const auto wanted = virtual_mac_parameters()) s.virtual_mac = *wanted;
+  s.refresh = {number_parameter("arp_count_refresh", 0, kMostAnnouncements),
+               number_parameter("arp_refresh_interval", 0, kMostRefreshS),
+               number_parameter("CRM_meta_interval", 0, UINT_MAX), s.virtual_mac.has_value()};
   return s;
 }
 
@@ -118,6 +132,21 @@ Result<void> check_clone(const Address& address) {
   return shared_address(address).map([](const SharedAddress&) {});
 }
 
+Result<void> check_virtual_mac() {
+  if (parameter("virtual_mac").empty() && parameter("virtual_nic").empty()) return {};
+  if (clone_max() > 1)
+    return fail(Errc::kInvalidArgument,
+                "the parameter virtual_mac cannot be used in a clone: only one node may have it");
+  return virtual_mac_parameters().map([](const VirtualMac&) {});
+}
+
+Result<void> check_refresh(const RefreshOptions& options) {
+  if (auto valid = check_number_parameter("arp_count_refresh", kMostAnnouncements); !valid) return valid;
+  if (options.interval_s > 0 && options.count == 0)
+    return fail(Errc::kInvalidArgument, "the parameter arp_refresh_interval needs arp_count_refresh");
+  return check_number_parameter("arp_refresh_interval", kMostRefreshS);
+}
+
 // For start and validate-all.
 Result<void> check_parameters(const Settings& s) {
   if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
@@ -137,6 +166,7 @@ Result<void> check_parameters(const Settings& s) {
                            "noprefixroute", "unique_clone_address"}) {
     if (auto valid = check_boolean_parameter(name); !valid) return valid;
   }
+  if (auto valid = check_refresh(s.refresh).and_then(check_virtual_mac); !valid) return valid;
   return check_clone(s.wish.ip);
 }
 
@@ -161,8 +191,14 @@ Result<void> enter_network_namespace() {
 struct Holding {
   std::optional<AddressEntry> entry;  // The address, where it counts as served.
   std::optional<Link> link;
+  std::vector<AddressEntry> copies;         // `entry`, and with a virtual MAC also one on the parent.
   std::optional<AddressEntry> on_loopback;  // Of a director's real server, aside from the service.
 };
+
+bool is_virtual_link(const Settings& s, const Link& link, const std::vector<Link>& links) {
+  const auto parent = std::ranges::find(links, link.macvlan_of, &Link::index);
+  return s.virtual_mac && parent != links.end() && parent->name == s.virtual_mac->parent;
+}
 
 Result<Holding> look(Netlink& netlink, const Settings& s) {
   const auto links = netlink.links();
@@ -177,9 +213,11 @@ Result<Holding> look(Netlink& netlink, const Settings& s) {
         std::find_if(links->begin(), links->end(), [&](const Link& l) { return l.index == entry.link; });
     if (link == links->end()) continue;
     // Real servers behind a director have its address on the loopback: that is not the service.
-    if (nic.empty() ? !link->loopback : link->name == nic) {
+    if (nic.empty() ? !link->loopback : link->name == nic || is_virtual_link(s, *link, *links)) {
       holding.entry = entry;
       holding.link = *link;
+      if (!s.virtual_mac) holding.copies.clear();
+      holding.copies.push_back(entry);
     } else if (link->loopback && s.lvs_support) {
       holding.on_loopback = entry;
     }
@@ -239,7 +277,8 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
 
 Result<void> refuse_conflict(const Settings& s, const Link& link) {
   if (s.conflict_check_ms == 0 || !link.ethernet) return {};
-  const auto other = find_other_holder(s.wish.ip, link, static_cast<int>(s.conflict_check_ms));
+  const auto other = find_other_holder(s.wish.ip, link, static_cast<int>(s.conflict_check_ms),
+                                       s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt);
   if (!other) return fail(other.error());
   if (!*other) return {};
   return fail(Errc::kConflict,
@@ -248,33 +287,73 @@ Result<void> refuse_conflict(const Settings& s, const Link& link) {
               to_string(s.wish.ip), link.name, to_string(**other));
 }
 
+// For an address that is set already.
+Result<void> keep_virtual_mac(Netlink& netlink, const Settings& s, const Holding& held) {
+  if (!s.virtual_mac || !held.link) return {};
+  if (held.copies.size() > 1)
+    return fail(Errc::kConflict, "{} is set more than once, and belongs only on {}", to_string(s.wish.ip),
+                s.virtual_mac->name);
+  const Link& link = *held.link;
+  if (link.name != s.virtual_mac->name || link.mac != s.virtual_mac->mac)
+    return fail(Errc::kConflict, "{} is on {} with the hardware address {}, and not on {} with {}",
+                to_string(s.wish.ip), link.name, to_string(link.mac), s.virtual_mac->name,
+                to_string(s.virtual_mac->mac));
+  return claim_virtual_mac(netlink, *s.virtual_mac, s.wish.ip).map([](const Link&) {});
+}
+
+Result<void> set_address(Netlink& netlink, const Settings& s, const Placement& placement) {
+  auto added = netlink.add_address(s.wish.ip, placement, s.options);
+  if (!added && added.error().code != Errc::kExists)
+    return fail(added.error().code, "{} could not be set on {}: {}", to_string(s.wish.ip),
+                placement.link.name, added.error().message);
+  return announce(s.wish.ip, placement.link, s.announce);
+}
+
+Result<void> stop(Netlink& netlink, const Settings& s);
+
+// Only after the check for another holder: any frame of the new link would take the traffic from that host.
+Result<void> set_virtual_address(Netlink& netlink, const Settings& s, const VirtualMac& wanted,
+                                 Placement placement) {
+  Settings own = s;
+  own.options.route_metric = kVirtualRouteMetric;
+  own.announce.before_repeat = [&] { (void)tune_virtual_link(wanted, s.wish.ip.v6); };
+  auto started = claim_virtual_mac(netlink, wanted, s.wish.ip).and_then([&](const Link& link) {
+    placement.link = link;
+    return set_address(netlink, own, placement);
+  });
+  if (const auto undone = started ? started : stop(netlink, s); !undone) say(undone.error().message);
+  return started;
+}
+
 Result<void> start(Netlink& netlink, const Settings& s) {
   auto held = look(netlink, s);
   if (!held) return fail(held.error());
-  if (held->entry) return announce(s.wish.ip, *held->link, s.announce);
+  if (held->entry) {
+    if (auto kept = keep_virtual_mac(netlink, s, *held); !kept) return kept;
+    return announce(s.wish.ip, *held->link, s.announce);
+  }
   auto placement = place_here(netlink, s);
   if (!placement) return fail(placement.error());
   if (auto up = await_link(netlink, s, placement->link); !up) return up;
   if (auto clear = refuse_conflict(s, placement->link); !clear) return clear;
   if (held->on_loopback) take_off_loopback(netlink, s, *held->on_loopback);
-  auto added = netlink.add_address(s.wish.ip, *placement, s.options);
-  if (!added && added.error().code != Errc::kExists)
-    return fail(added.error().code, "{} could not be set on {}: {}", to_string(s.wish.ip),
-                placement->link.name, added.error().message);
-  return announce(s.wish.ip, placement->link, s.announce);
+  if (s.virtual_mac) return set_virtual_address(netlink, s, *s.virtual_mac, *placement);
+  return set_address(netlink, s, *placement);
 }
 
 Result<void> stop(Netlink& netlink, const Settings& s) {
   const auto held = look(netlink, s);
   if (!held) return fail(held.error());
-  if (held->entry) {
-    auto removed = netlink.delete_address(*held->entry);
+  for (const AddressEntry& entry : held->copies) {
+    auto removed = netlink.delete_address(entry);
     if (!removed && removed.error().code != Errc::kNotFound)
       return fail(removed.error().code, "{} could not be removed from {}: {}", to_string(s.wish.ip),
                   held->link->name, removed.error().message);
   }
   if (s.lvs_support) put_back_on_loopback(netlink, s);
-  return {};
+  forget_refresh(s.wish.ip);
+  if (!s.virtual_mac) return {};
+  return release_virtual_mac(netlink, s.virtual_mac->parent, s.wish.ip);
 }
 
 Ocf monitor(Netlink& netlink, const Settings& s) {
@@ -295,6 +374,12 @@ Ocf monitor(Netlink& netlink, const Settings& s) {
                             to_string(s.wish.ip), held->link->name));
     return Ocf::kGeneric;
   }
+  if (const auto kept = keep_virtual_mac(netlink, s, *held); !kept) {
+    exit_reason(kept.error().message);
+    return Ocf::kGeneric;
+  }
+  if (const auto sent = refresh(s.wish.ip, *held->link, s.refresh, s.announce.shared); !sent)
+    say(sent.error().message);
   return Ocf::kSuccess;
 }
 
@@ -319,7 +404,6 @@ Result<void> start_share(Netlink& netlink, Settings& s, ShareFilter& filter, uns
   if (!placement) return fail(placement.error());
   if (auto changed = filter.change(*shared, placement->link, shares); !changed) return changed;
   s.conflict_check_ms = 0;
-  s.announce.shared = shared->mac;
   return {};
 }
 
@@ -348,6 +432,10 @@ std::optional<Ocf> share_action(std::string_view action, Netlink& netlink, Setti
     if (!filter) return report(filter.error());
     if (clone_max() <= 1 && filter->shares().here.empty()) return std::nullopt;
     if (action == "stop") return done(stop_share(netlink, s, *filter, *instance));
+    if (const auto shared = shared_address(s.wish.ip))
+      s.announce.shared = shared->mac;
+    else
+      s.refresh.count = 0;
     if (action != "start")
       return filter->shares().here.contains(*instance) ? monitor(netlink, s) : Ocf::kNotRunning;
     if (const auto begun = start_share(netlink, s, *filter, *instance); !begun) return report(begun.error());

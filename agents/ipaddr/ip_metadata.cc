@@ -32,7 +32,16 @@ constexpr Parameter kParameters[] = {
      "The pause between two announcements."},
     {"arp_bg", "boolean", "true", "Announce in the background",
      "Whether start returns after the first announcement, the others following in the background."},
-    {"arp_count_refresh", "integer", "0", "Accepted for compatibility", "Has no effect."},
+    {"arp_count_refresh", "integer", "0", "Number of announcements at a monitor",
+     "How many times a recurring monitor announces the address again."},
+    {"arp_refresh_interval", "integer", "0", "Seconds between the monitors that announce",
+     "It is rounded to a multiple of the monitor's interval. With 0, every monitor announces."},
+    {"virtual_mac", "string", "", "MAC address that moves with the address",
+     "The address is set on a macvlan interface above nic, which has this unicast hardware address and "
+     "exists only on the holder. Addresses with the same virtual_mac must be in one group. Each recurring "
+     "monitor shows the switches where it is."},
+    {"virtual_nic", "string", "", "Name of the interface with virtual_mac",
+     "Default: vmac, a dot and the last six digits of virtual_mac."},
     {"arp_sender", "string", "", "Accepted for compatibility",
      "Has no effect: the agent sends announcements itself."},
     {"send_arp_opts", "string", "", "Accepted for compatibility", "Has no effect."},

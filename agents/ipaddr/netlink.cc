@@ -48,11 +48,17 @@ Link read_link(const nlmsghdr* message, const ifinfomsg* info) {
             (info->ifi_flags & IFF_LOOPBACK) != 0,
             info->ifi_type == ARPHRD_ETHER,
             {}};
+  int below = 0;
+  const nlattr* kind = nullptr;
   attributes(message, info, [&](const nlattr* a) {
+    if (nla_type(a) == IFLA_LINK) below = static_cast<int>(nla_get_u32(a));
+    if (nla_type(a) == IFLA_LINKINFO)
+      kind = nla_find(static_cast<const nlattr*>(nla_data(a)), nla_len(a), IFLA_INFO_KIND);
     if (nla_type(a) == IFLA_IFNAME) link.name = nla_get_string(a);
     if (nla_type(a) == IFLA_ADDRESS && nla_len(a) == std::ssize(link.mac))
       std::memcpy(link.mac.data(), nla_data(a), link.mac.size());
   });
+  if (kind != nullptr && nla_strcmp(kind, "macvlan") == 0) link.macvlan_of = below;
   return link;
 }
 
@@ -92,6 +98,14 @@ class Exchange {
 
   void attribute(int type, const void* data, std::size_t size) {
     if (error_ == 0 && nla_put(request_.get(), type, static_cast<int>(size), data) < 0) error_ = EMSGSIZE;
+  }
+
+  // The attributes that `fill` adds go inside this one.
+  void nested(int type, const std::function<void()>& fill) {
+    if (error_ != 0) return;
+    nlattr* begun = nla_nest_start(request_.get(), type);
+    fill();
+    if (begun == nullptr || nla_nest_end(request_.get(), begun) < 0) error_ = EMSGSIZE;
   }
 
   // kConflict: the kernel's table changed during a dump.
@@ -179,6 +193,8 @@ Result<void> Netlink::add_address(const Address& address, const Placement& place
   const std::uint32_t flags = (options.no_prefix_route ? IFA_F_NOPREFIXROUTE : 0U) |
                               (address.v6 && options.no_dad ? IFA_F_NODAD : 0U);
   message.attribute(IFA_FLAGS, &flags, sizeof flags);
+  if (options.route_metric != 0)
+    message.attribute(IFA_RT_PRIORITY, &options.route_metric, sizeof options.route_metric);
   if (options.preferred_lft_s) {
     ifa_cacheinfo life{};
     life.ifa_prefered = *options.preferred_lft_s;
@@ -197,6 +213,24 @@ Result<void> Netlink::delete_address(const AddressEntry& entry) {
 Result<void> Netlink::set_up(int link) {
   Exchange message(RTM_NEWLINK, 0, ifinfomsg{.ifi_index = link, .ifi_flags = IFF_UP, .ifi_change = IFF_UP});
   return message.run(socket_.get(), "setting the interface up");
+}
+
+Result<void> Netlink::add_macvlan(const std::string& name, int parent, const Mac& mac) {
+  Exchange message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, ifinfomsg{});
+  message.attribute(IFLA_IFNAME, name.c_str(), name.size() + 1);
+  message.attribute(IFLA_LINK, &parent, sizeof parent);
+  message.attribute(IFLA_ADDRESS, mac.data(), mac.size());
+  // In private mode the parent would not get the multicasts of another host that has this hardware address.
+  const std::uint32_t mode = MACVLAN_MODE_BRIDGE;
+  message.nested(IFLA_LINKINFO, [&] {
+    message.attribute(IFLA_INFO_KIND, "macvlan", sizeof "macvlan");
+    message.nested(IFLA_INFO_DATA, [&] { message.attribute(IFLA_MACVLAN_MODE, &mode, sizeof mode); });
+  });
+  return message.run(socket_.get(), "adding a macvlan interface");
+}
+
+Result<void> Netlink::delete_link(int link) {
+  return Exchange(RTM_DELLINK, 0, ifinfomsg{.ifi_index = link}).run(socket_.get(), "removing the interface");
 }
 
 }  // namespace systole::agents

@@ -14,6 +14,7 @@ struct AddressOptions {
   bool no_prefix_route = false;
   bool no_dad = false;                      // IPv6: skip the kernel's own duplicate detection.
   std::optional<unsigned> preferred_lft_s;  // Absent: for ever.
+  std::uint32_t route_metric = 0;           // Of the prefix route. 0: the kernel's default.
 };
 
 class Netlink {
@@ -27,6 +28,8 @@ class Netlink {
   Result<void> add_address(const Address& address, const Placement& placement, const AddressOptions& options);
   Result<void> delete_address(const AddressEntry& entry);  // Absent: kNotFound.
   Result<void> set_up(int link);
+  Result<void> add_macvlan(const std::string& name, int parent, const Mac& mac);  // It is down at first.
+  Result<void> delete_link(int link);
 
  private:
   Netlink() = default;

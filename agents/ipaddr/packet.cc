@@ -61,11 +61,17 @@ std::optional<Bytes> PacketSocket::receive(int wait_ms) {
   return frame;
 }
 
-Result<std::optional<Mac>> find_other_holder(const Address& address, const Link& link, int wait_ms) {
+Result<std::optional<Mac>> find_other_holder(const Address& address, const Link& link, int wait_ms,
+                                             const std::optional<Mac>& suspect) {
   using Clock = std::chrono::steady_clock;
   auto socket = PacketSocket::open(link, address.v6);
   if (!socket) return fail(socket.error());
   if (auto sent = socket->send(probe(address, link.mac)); !sent) return fail(sent.error());
+  if (suspect) {
+    Bytes direct = probe(address, link.mac);
+    std::memcpy(direct.data(), suspect->data(), suspect->size());
+    if (auto sent = socket->send(direct); !sent) return fail(sent.error());
+  }
   const auto deadline = Clock::now() + std::chrono::milliseconds(wait_ms);
   while (true) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();

@@ -23,6 +23,8 @@ class PacketSocket {
 };
 
 // Asks for `wait_ms` whether another host on the link has the address. Its hardware address if one answers.
-Result<std::optional<Mac>> find_other_holder(const Address& address, const Link& link, int wait_ms);
+// `suspect` is also asked directly: a macvlan gets broadcasts from a queue, which is late on a busy host.
+Result<std::optional<Mac>> find_other_holder(const Address& address, const Link& link, int wait_ms,
+                                             const std::optional<Mac>& suspect = {});
 
 }  // namespace systole::agents

@@ -38,18 +38,6 @@ std::set<unsigned> numbers_between(std::string_view text, std::string_view begin
   return numbers;
 }
 
-std::optional<Mac> parse_mac_digits(std::string_view text) {
-  std::string digits(text);
-  std::erase_if(digits, [](char c) { return c == ':' || c == '-'; });
-  Mac mac{};
-  if (digits.size() != 2 * mac.size()) return std::nullopt;
-  for (std::size_t i = 0; i < mac.size(); ++i) {
-    const char* first = digits.data() + 2 * i;
-    if (std::from_chars(first, first + 2, mac[i], 16).ptr != first + 2) return std::nullopt;
-  }
-  return mac;
-}
-
 }  // namespace
 
 Result<ShareHash> parse_share_hash(std::string_view text) {

@@ -47,6 +47,7 @@ CASES = {
     "SysInfo": Case("min_disk_free=1B", {"arch": [os.uname().machine], "#health_disk": ["green"]}, not_for_host=HOSTS_HEALTH),
     "attribute": Case("name=here active_value=yes", {"here": ["yes"]}),
     "vrrp-track": Case("name=tracked file=/run/absent", {"tracked": ["1"]}),
+    "vrrp-preempt": Case("name=due delay=0", {"due": ["1"]}, proof="test -e /run/resource-agents/vrrp-preempt-{id}"),
     "vrrp-notify": Case(sets={"master-{id}": ["1"]}, proof="grep -q MASTER /run/resource-agents/vrrp-notify-{id}", promotes=True),
     "IPaddr2": Case(f"ip={ADDRESS}", proof=HAS_ADDRESS, not_in_bundle=HOSTS_NETWORK),
     "LVSRealServer": Case(f"ip={ADDRESS}", proof=HAS_ADDRESS, not_in_bundle=HOSTS_NETWORK),
