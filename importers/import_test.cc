@@ -396,13 +396,14 @@ TEST_F(Import, CmanExclusiveServicesTakeAllCapacityOfANode) {
   };
   EXPECT_THAT(imported(""), AllOf(HasSubstr("node c utilization service-slots=1000\n"),
                                   HasSubstr("ip=192.0.2.8 utilization service-slots=1000 "),
-                                  HasSubstr("resource-stickiness=100000 utilization service-slots=1 "),
-                                  HasSubstr("db ip-192.0.2.8 meta resource-stickiness=1\n"),
+                                  HasSubstr(" utilization service-slots=1 "),
+                                  HasSubstr(" web-holder meta resource-stickiness=100000\n"),
+                                  HasSubstr("db ip-192.0.2.8 db-holder meta resource-stickiness=1\n"),
                                   HasSubstr("placement-strategy=minimal"), Not(HasSubstr("colocation"))));
   EXPECT_THAT(reports, Not(HasSubstr("fail back")));
   EXPECT_THAT(imported("c"), Not(HasSubstr("service-slots=1 ")));
-  EXPECT_THAT(imported("a"), AllOf(HasSubstr("resource-stickiness=1 utilization service-slots=1 "),
-                                   HasSubstr("db ip-192.0.2.8 meta resource-stickiness=100000\n")));
+  EXPECT_THAT(imported("a"), AllOf(HasSubstr(" web-holder meta resource-stickiness=1\n"),
+                                   HasSubstr("db ip-192.0.2.8 db-holder meta resource-stickiness=100000\n")));
   EXPECT_THAT(reports, HasSubstr("does not fail back, because it could displace \"vm:web\""));
   EXPECT_THAT(cman("<vm name='web' exclusive='0'/>"), Not(HasSubstr("service-slots")));
 }

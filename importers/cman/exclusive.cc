@@ -52,6 +52,8 @@ void reserve_exclusive_nodes(ClusterFile& file, std::vector<Service>& services) 
   }
 }
 
+std::size_t fewest_members(const Service& service) { return service.utilization.all().empty() ? 1 : 2; }
+
 void leave_node_with(CrmText& crm, const Service& service, const std::string& id, const Primitive& member) {
   if (service.utilization.all().empty()) return;
   std::string rule = fmt::format("-inf: {}{}#start_0 number:gte 1", cib::kFailCount, id);

@@ -113,6 +113,8 @@ class ServiceWriter {
     const std::vector<std::string> clones = shared.add_clones(service);
     // A clone runs as long as any instance does, so `depend` needs a resource that stands for this node's.
     if (shared.replace(service) && std::ranges::count(services_, service.key, &Service::needs) == 0) return;
+    if (service.id.empty() && fewest_members(service) > 1)
+      service.id = crm_.reserve_id(service.tree.members[0].name, "service");
     service.id.empty() ? write_machine(service, shared) : write_group(service, clones, shared);
     for (const auto& [node, score] : service.domain.scores) crm_.prefer(service.id, node, score);
     if (service.domain.restricted) crm_.restrict_to(service.id, service.nodes);
@@ -122,7 +124,6 @@ class ServiceWriter {
     const TreeMember& machine = service.tree.members[0];
     Primitive primitive = machine.primitive;
     for (const auto& [name, value] : service.meta.all()) primitive.meta.set(name, value);
-    primitive.utilization = service.utilization;
     service.id = crm_.add_primitive(machine.name, primitive);
     shared.keep_apart(service, machine, service.id);
   }
@@ -139,7 +140,7 @@ class ServiceWriter {
       at(file_.place(member.definition), [&] { add(member.name, member.primitive); });
       shared.keep_apart(service, member, ids.back());
     }
-    if (ids.empty()) add(service.id + "-holder", {"ocf:pacemaker:Dummy", {}});
+    while (ids.size() < fewest_members(service)) add(service.id + "-holder", {"ocf:pacemaker:Dummy", {}});
     crm_.add_group(service.id, ids, service.meta);
     for (const std::string& clone : clones) {
       crm_.colocate("inf", service.id, clone);

@@ -15,8 +15,8 @@ from harness import expect, main
 ADDRESSES = itertools.cycle(range(1, 255))
 
 
-def service(name, attributes=""):
-    members = "".join(f"<ip address='192.0.2.{next(ADDRESSES)}'/>" for _ in range(2))
+def service(name, attributes="", size=2):
+    members = "".join(f"<ip address='192.0.2.{next(ADDRESSES)}'/>" for _ in range(size))
     return f"<service name='{name}' {attributes}>{members}</service>"
 
 
@@ -63,6 +63,26 @@ def exclusive_services(suite):
         expect_places(cluster, db="n3", web="n1")
         cluster.crm("resource", "stop", "web")
         expect_places(cluster, db="n1")
+
+
+def unequal_services(suite):
+    shapes = {"one address each": lambda name, attributes: service(name, attributes, 1),
+              "one and three addresses": lambda name, attributes: service(name, attributes, 1 if name == "db" else 3),
+              "virtual machines": lambda name, attributes: f"<vm name='{name}' path='/srv' {attributes}/>"}
+    for (title, shape), seeker in itertools.product(shapes.items(), ("db", "web", "neither")):
+        parts = [shape(name, f"exclusive='{int(name == 'db')}'" + " domain='d'" * (name == seeker)) for name in ("web", "db")]
+        with suite.step(f"{title}, of which {seeker} fails back: each keeps its node when the other's is lost or in standby"), \
+                simulated(2, domain("d", "n1", "n2"), *parts) as cluster:
+            before, saved = cluster.places(), cluster.cib.read_text()
+            for (lost, kept), dies in itertools.product(itertools.permutations(("db", "web")), (True, False)):
+                cluster.cib.write_text(saved)
+                steps = cluster.happen(f"--node-fail={before[lost]}") if dies else cluster.crm("node", "standby", before[lost])
+                expect({action for action, _ in steps} == {"Stop"}, steps)
+                expect_places(cluster, **{kept: before[kept]})
+    with suite.step("an exclusive virtual machine migrates live to an empty node"), \
+            simulated(2, shapes["virtual machines"]("db", "exclusive='1'")) as cluster:
+        steps = cluster.crm("node", "standby", cluster.places()["db"])
+        expect("Migrate" in dict(steps), steps)
 
 
 def failed_members(suite):
@@ -113,7 +133,7 @@ def random_clusters(suite):
                 restricted = bool(preferred) and chance.random() < 0.4
                 services[name] = exclusive, preferred, set(preferred if restricted else nodes)
                 parts += [domain(name, *preferred, restricted=int(restricted)),
-                          service(name, f"domain='{name}' exclusive='{int(exclusive)}'")]
+                          service(name, f"domain='{name}' exclusive='{int(exclusive)}'", 1 + (seed + index) % 3)]
             with simulated(len(nodes), *parts) as cluster:
                 up, after = set(nodes), cluster.places()
                 for _ in range(8):
@@ -158,4 +178,4 @@ def script_on_each_node(suite):
 
 if __name__ == "__main__":
     subprocess.run([TESTS / "testbeds" / "install-packages", "cluster-glue"], check=True)
-    main("cman-placement", exclusive_services, failed_members, random_clusters, script_on_each_node)
+    main("cman-placement", exclusive_services, unequal_services, failed_members, random_clusters, script_on_each_node)
