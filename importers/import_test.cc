@@ -141,13 +141,63 @@ TEST_F(Import, TrackersBecomeRules) {
   EXPECT_THAT(reports, HasSubstr("\"none\" is not defined"));
 }
 
+// The names and addresses are those that keepalived 2.2.7 gives.
+TEST_F(Import, VirtualMacsKeepTheirAddressesAndNames) {
+  const std::string text = keepalived(
+      instance("A", "192.0.2.1\n192.0.2.2 dev eth1\n192.0.2.3 dev eth1 use_vmac\n192.0.2.4 dev vrrp.7",
+               "virtual_router_id 7\nuse_vmac\ntrack_interface {\nvrrp.7\nfoo\n}") +
+      instance("B", "2001:db8::1", "virtual_router_id 7\nuse_vmac") +
+      instance("C", "192.0.2.5\n192.0.2.6 dev eth1",
+               "virtual_router_id 26\nuse_vmac foo 2:0:0:0:1\nuse_vmac_addr"));
+  for (const auto& [ip, nic, rest] :
+       {std::tuple("192.0.2.1", "eth0", "virtual_mac=00:00:5e:00:01:07 virtual_nic=vrrp.7"),
+        {"192.0.2.2", "eth1", "meta"},
+        {"192.0.2.3", "eth1", "virtual_mac=00:00:5e:00:01:07 virtual_nic=vrrp1.7"},
+        {"192.0.2.4", "eth0", "virtual_mac=00:00:5e:00:01:07 virtual_nic=vrrp.7"},
+        {"2001:db8::1", "eth0", "virtual_mac=00:00:5e:00:02:07 virtual_nic=vrrp6.7"},
+        {"192.0.2.5", "eth0", "virtual_mac=02:00:00:00:01:1a virtual_nic=foo"},
+        {"192.0.2.6", "eth1", "virtual_mac=02:00:00:00:01:1a virtual_nic=vrrp.26"}})
+    EXPECT_THAT(text, testing::ContainsRegex(
+                          fmt::format("ip={} [^\n]*nic={} [^\n]*status=false {} ", ip, nic, rest)));
+  EXPECT_THAT(text, AllOf(Not(HasSubstr("link-vrrp")), Not(HasSubstr("link-foo"))));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.1", "use_vmac")),
+              HasSubstr("k:6: a virtual MAC address needs"));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.1", "use_vmac x 1:0:0:0:0")), HasSubstr("not a unicast"));
+}
+
+TEST_F(Import, AnInstanceOverridesTheGlobalRefresh) {
+  const auto with = [&](const std::string& own) {
+    return keepalived("global_defs {\nvrrp_garp_master_refresh 60\nvrrp_garp_master_refresh_repeat 2\n}\n" +
+                      instance("A", "192.0.2.1", own));
+  };
+  EXPECT_THAT(with(""), HasSubstr("arp_count_refresh=2 arp_refresh_interval=60 "));
+  EXPECT_THAT(with("garp_master_refresh 0"), Not(HasSubstr("refresh")));
+  EXPECT_THAT(with("garp_master_refresh 14\ngarp_master_refresh_repeat 3"),
+              AllOf(HasSubstr("arp_count_refresh=3 arp_refresh_interval=14 "), HasSubstr("interval=7s")));
+  with("garp_master_refresh 61");
+  EXPECT_THAT(reports, HasSubstr("every 60 s, and not every 61 s"));
+}
+
+TEST_F(Import, PreemptDelayCountsWhereKeepalivedHeedsIt) {
+  EXPECT_THAT(run(Format::kKeepalived,
+                  {{"k", instance("A", "192.0.2.1", "priority 150\npreempt_delay 4.2")},
+                   {"l", instance("A", "192.0.2.1", "")}},
+                  "a,b"),
+              AllOf(HasSubstr("delay=5 node_delays=\"b=0\""), HasSubstr("A-delay 300: a")));
+  for (const std::string more : {"state MASTER", "nopreempt", "strict_mode"}) {
+    EXPECT_THAT(keepalived(instance("A", "192.0.2.1", "preempt_delay 9\n" + more)),
+                Not(HasSubstr("vrrp-preempt")));
+    EXPECT_THAT(reports, HasSubstr("k:6: preempt_delay is left out"));
+  }
+}
+
 TEST_F(Import, WhatHasNoEquivalentIsReportedByLine) {
   keepalived(instance("A", "192.0.2.9 scope link",
-                      "use_vmac\nvirtual_routes {\nblackhole 198.51.100.0/24\n}\npriorty 3") +
+                      "use_ipvlan\nvirtual_routes {\nblackhole 198.51.100.0/24\n}\npriorty 3") +
              "static_routes {\n}\n");
   EXPECT_THAT(
       reports,
-      AllOf(HasSubstr("k:4: scope"), HasSubstr("k:6: use_vmac"),
+      AllOf(HasSubstr("k:4: scope"), HasSubstr("k:6: use_ipvlan"),
             HasSubstr("k:8: the route is not imported: the Route agent does not support \"blackhole\""),
             HasSubstr("did you mean priority?"), HasSubstr("k:12: static_routes")));
   heartbeat("serial /dev/ttyS0\ndeadtme 3\nrespawn root /opt/x", "");

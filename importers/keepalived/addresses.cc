@@ -53,7 +53,7 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
     } else if (word == "scope" || word == "peer") {
       if (argument(entry, ++i) != "global")
         translation.warn(entry.place, "{} {} is not imported", word, shown(entry.words[i]));
-    } else if (word != "no_track") {
+    } else if (!is_one_of(word, "no_track use_vmac")) {
       translation.warn(entry.place, "the address option {} is not imported", shown(word));
     }
   }

@@ -165,6 +165,7 @@ Tracker Scripts::link_tracker(const std::string& interface, const std::string& p
   const std::string command = fmt::format("ip link show dev {} | grep -q LOWER_UP", shell_word(interface));
   Tracker tracker = new_tracker("link-" + interface, place, {{"script", command}}, Seconds(2), Seconds(10));
   tracker.passes_at_first = true;
+  tracker.interface = interface;
   return tracker;
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "importers/keepalived/addresses.h"
+#include "importers/keepalived/link_layer.h"
 #include "importers/keepalived/scripts.h"
 
 namespace systole::importers {
@@ -12,16 +13,15 @@ constexpr std::string_view kProtocolSettings =
     "track_src_ip "
     "check_unicast_src unicast_fault_no_peer old_unicast_checksum down_timer_adverts lower_prio_no_advert "
     "higher_prio_send_advert skip_check_adv_addr strict_mode kernel_rx_buf_size native_ipv6 debug accept "
-    "linkbeat_use_polling garp_lower_prio_delay garp_lower_prio_repeat notify_master_rx_lower_pri";
+    "linkbeat_use_polling garp_lower_prio_delay garp_lower_prio_repeat notify_master_rx_lower_pri "
+    "vmac_xmit_base";
 
 constexpr std::pair<std::string_view, std::string_view> kUnsupportedInRouter[] = {
-    {"use_vmac use_vmac_addr vmac_xmit_base use_ipvlan",
-     "the address gets the interface's own hardware address, which is announced at each move"},
+    {"use_ipvlan", "the address gets the interface's own hardware address, which is announced at each move"},
     {"virtual_rules", "put the routing rules into each host's network configuration"},
-    {"preempt_delay", "the addresses return to the preferred node at once"},
     {"no_accept", "the holder accepts packets for its addresses"},
     {"track_bfd", "Systole does not speak BFD; ocf:pacemaker:ping can follow a neighbour"},
-    {"garp_master_delay garp_master_repeat garp_master_refresh garp_master_refresh_repeat garp_extra_if",
+    {"garp_master_delay garp_master_repeat garp_extra_if",
      "see the parameters arp_count, arp_interval and arp_count_refresh of IPaddr2"},
     {"promote_secondaries", "set the interface's sysctl of that name"},
     {"vrf notify_deleted notify_priority_changes", "there is no equivalent"},
@@ -58,6 +58,7 @@ class VrrpReader {
       at(instance->place, [&] { config_.routers.push_back(read_instance(*instance)); });
     for (const Statement* group : root_.all("vrrp_sync_group"))
       at(group->place, [&] { merge_sync_group(*group); });
+    for (Router& router : config_.routers) avoid_virtual_links(router);
     scripts_.report_unused();
     report_unsupported(root_, kUnsupportedAtTop);
     for (const Statement* setting : root_.all("instance use_pid_dir child_wait_time include_check"))
@@ -102,11 +103,14 @@ class VrrpReader {
       translation_.note(setting.place, "{} holds only for the director's mail", keyword);
     } else if (keyword == "smtp_alert" || keyword == "smtp_alert_vrrp") {
       mails_ = flag_in(&setting);
+    } else if (keyword == "vrrp_strict") {
+      strict_ = true;
+      translation_.note(setting.place, "vrrp_strict only turns preempt_delay off");
     } else if (keyword == "default_interface") {
       default_interface_ = text_in(&setting);
     } else if (is_one_of(keyword, kUnsupportedGlobals)) {
       translation_.warn(setting.place, "{} is not imported: there is no equivalent", keyword);
-    } else if (!is_one_of(keyword, kDirectorGlobals)) {
+    } else if (!is_one_of(keyword, kDirectorGlobals) && !link_layer_.read_global(setting)) {
       translation_.note(setting.place, "{} is left out: it concerns VRRP or keepalived's processes",
                         shown(keyword));
     }
@@ -127,6 +131,7 @@ class VrrpReader {
     router.priority =
         balancer::number_in<std::int64_t>(block.last("priority"), router.master ? 255 : 100, 0, 255);
     read_preemption(block, router);
+    read_preempt_delay(block, router);
     read_members(block, router);
     router.mails = flag_in(block.last("smtp_alert"), mails_);
     if (auto notifier = scripts_.notifier_of(block, "INSTANCE", router.priority))
@@ -135,9 +140,11 @@ class VrrpReader {
         std::max(config_.advert_interval, timer_in(block.last("advert_int"), Seconds(1)));
     config_.source_address = text_in(block.last("unicast_src_ip"), config_.source_address);
     config_.sync_interface = text_in(block.last("lvs_sync_daemon_interface"), config_.sync_interface);
-    for (const Statement* setting : block.all(kProtocolSettings))
+    for (const Statement* setting : block.all(kProtocolSettings)) {
+      if (link_layer_.uses(setting)) continue;
       translation_.note(setting->place, "{} is not needed: the cluster's ring replaces VRRP",
                         setting->words[0]);
+    }
     report_unsupported(block, kUnsupportedInRouter);
     report_unknown(translation_, block);
     return router;
@@ -154,9 +161,45 @@ class VrrpReader {
     }
   }
 
+  void read_preempt_delay(Block& block, Router& router) {
+    const Statement* setting = block.last("preempt_delay");
+    const Seconds delay = std::chrono::ceil<Seconds>(timer_in(setting, {}));
+    if (delay.count() == 0) return;
+    if (router.master || !router.preempts || flag_in(block.last("strict_mode"), strict_)) {
+      return translation_.warn(setting->place, "preempt_delay is left out, because keepalived ignores it {}",
+                               router.master     ? "with state MASTER"
+                               : router.preempts ? "in strict mode"
+                                                 : "with nopreempt");
+    }
+    router.preempt_delay = delay;
+  }
+
+  // Only the holder has a virtual interface, so a node that waited for it would never become the holder.
+  void avoid_virtual_links(Router& router) {
+    for (Tracker& tracker : router.trackers) {
+      if (const std::string real = link_layer_.real_interface(tracker.interface); real != tracker.interface)
+        tracker.resource = Scripts::link_tracker(real, tracker.resource.place).resource;
+    }
+    std::set<std::string> present;
+    for (NamedPrimitive& member : router.members) {
+      Pairs& parameters = member.primitive.params;
+      present.insert(parameters.get("virtual_nic"));
+      for (const char* name : {"nic", "device"}) {
+        const std::string link = parameters.get(name), real = link_layer_.real_interface(link);
+        if (real == link || present.contains(link)) continue;
+        translation_.warn(member.place,
+                          "{} is used in place of {}, which only the holder of its addresses has",
+                          shown(real), shown(link));
+        parameters.set(name, real);
+      }
+    }
+  }
+
   void read_members(Block& block, Router& router) {
     const std::string interface = text_in(block.last("interface"));
     const bool tracks_primary = block.last("dont_track_primary") == nullptr;
+    const std::string& device = interface.empty() ? default_interface_ : interface;
+    link_layer_.begin_instance(block, device);
     std::set<std::string> links;
     if (tracks_primary && !interface.empty()) links.insert(interface);
     const auto add = [&](const Statement& entry, std::optional<NamedPrimitive> member) {
@@ -170,9 +213,13 @@ class VrrpReader {
     for (const Statement* list : block.all("virtual_ipaddress virtual_ipaddress_excluded")) {
       if (list->words.size() > 1)
         translation_.warn(list->place, "{} is not imported; write it between braces", shown(list->words[1]));
-      const std::string& device = interface.empty() ? default_interface_ : interface;
-      for (const Statement& entry : list->block)
-        at(entry.place, [&] { add(entry, address_resource(translation_, entry, device)); });
+      for (const Statement& entry : list->block) {
+        at(entry.place, [&] {
+          auto address = address_resource(translation_, entry, device);
+          if (address) link_layer_.apply(entry, address->primitive);
+          add(entry, std::move(address));
+        });
+      }
     }
     for (const Statement* list : block.all("virtual_routes")) {
       for (const Statement& entry : list->block)
@@ -227,6 +274,7 @@ class VrrpReader {
       translation_.note(instance.place, "the sync group has the priority of its first instance, {}",
                         group.priority);
     group.preempts &= instance.preempts;
+    group.preempt_delay = std::max(group.preempt_delay, instance.preempt_delay);
     group.mails |= instance.mails;
     group.members.insert(group.members.end(), instance.members.begin(), instance.members.end());
     group.notifiers.insert(group.notifiers.end(), instance.notifiers.begin(), instance.notifiers.end());
@@ -246,7 +294,8 @@ class VrrpReader {
   Translation& translation_;
   Block root_;
   VrrpConfig config_;
-  bool mails_ = false;
+  bool mails_ = false, strict_ = false;
+  LinkLayer link_layer_{translation_};
   std::string default_interface_ = "eth0";
   Scripts scripts_;  // Last: it is made from the globals, which set the members above.
 };

@@ -20,6 +20,7 @@ struct Tracker {
   std::int64_t weight = 0;  // 0: a failure takes the node out. Otherwise a success adds |weight|.
   bool reverse = false;
   bool passes_at_first = false;  // Until its first result.
+  std::string interface = {};    // If it follows one.
 };
 
 // What moves as one: an instance, or the instances of a sync group.
@@ -27,6 +28,7 @@ struct Router {
   std::string name, place;
   bool master = false, preempts = true, mails = false;
   std::int64_t priority = 100;
+  Seconds preempt_delay{};
   std::vector<NamedPrimitive> members;  // Addresses and routes.
   std::vector<Tracker> trackers;
   std::vector<NamedPrimitive> notifiers;
