@@ -236,8 +236,8 @@ TEST_F(DirectorTest, ARemovedServerThatStaysBusyLeavesInTheEnd) {
 }
 
 TEST_F(DirectorTest, ARemovedServerIsCheckedUntilItHasLeft) {
-  const std::string both = std::string(kWeb) + "\tfailurecount=2\n",
-                    one = "virtual=10.0.0.100:80\n\treal=10.0.0.1 gate\n";
+  const std::string both = std::string(kWeb) + "\tfailurecount=2\n\tprotocol=udp\n",
+                    one = "virtual=10.0.0.100:80\n\treal=10.0.0.1 gate\n\tprotocol=udp\n";
   start_healthy(both);
   table.busy[server(2)].active = 1;
   configure(one);
@@ -257,7 +257,31 @@ TEST_F(DirectorTest, TheFallbackReplacesARemovedServerThatFailsBeforeItsSuccesso
   configure("virtual=10.0.0.100:80\n\treal=10.0.0.3 gate\n\tfallback=127.0.0.9\n");
   EXPECT_EQ(weights(), "2=1");
   report(2, false);
-  EXPECT_EQ(weights(), "9=1");
+  EXPECT_EQ(weights(), "2=0 9=1");
+}
+
+TEST_F(DirectorTest, ARemovedServerThatStopsListeningCompletesItsTcpConnections) {
+  start_healthy(kWeb);
+  table.busy[server(2)].active = 1;
+  configure("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate\n");
+  report(2, false);
+  for (int i = 0; i < 3; ++i) director->inspect();
+  EXPECT_EQ(weights(), "1=1 2=0");
+  table.busy[server(2)].active = 0;
+  for (int i = 0; i < 2; ++i) director->inspect();
+  EXPECT_EQ(weights(), "1=1");
+}
+
+TEST_F(DirectorTest, UnderAMarkARemovedServerThatFailsStaysOnlyIfItIsQuiescent) {
+  for (const auto& [quiescent, left] : {std::pair("no", "1=1"), std::pair("yes", "1=1 2=0")}) {
+    const std::string one = fmt::format(
+        "quiescent={}\nvirtual=7\n\tprotocol=fwm\n\tchecktype=connect\n\treal=10.0.0.1:80 masq\n", quiescent);
+    start_healthy(one + "\treal=10.0.0.2:80 masq\n");
+    configure(one);
+    EXPECT_EQ(weights(), "1=1 2=0");
+    report(2, false);
+    EXPECT_EQ(weights(), left);
+  }
 }
 
 TEST_F(DirectorTest, AnEvictedServerLeavesAUdpServiceIfAnotherCanServe) {

@@ -105,8 +105,10 @@ void Pool::keep_removed_servers(const Pool& previous, const TableService& found)
     const ServerState& state = previous.states_[i];
     if (state.failing && !previous.panic_) continue;
     const RealServer& server = previous.service_.servers[i];
-    leaving_.push_back(
-        {.destination = server.destination, .checks = server.checks, .failure_count = server.failure_count});
+    leaving_.push_back({.destination = server.destination,
+                        .checks = server.checks,
+                        .failure_count = server.failure_count,
+                        .quiescent = server.quiescent});
     leaving_.back().destination.weight = previous.serves(state) && !state.drained ? state.weight : 0;
   }
   const std::optional<Fallback>& fallback = previous.service_.fallback;
@@ -144,13 +146,16 @@ std::map<Endpoint, std::string> Pool::drop_failed_leavers() {
   std::map<Endpoint, std::string> failed;
   // In a panic the checks are not believed, and until all servers are checked there may be one.
   if (panic_ || (service_.panic_threshold > 0 && is_bridging())) return failed;
-  for (const LeavingServer& server : leaving_) {
+  const Udp udp = udp_in(service_);
+  for (LeavingServer& server : leaving_) {
     for (const CheckHistory* check : server.histories) {
-      if (check->failures >= server.failure_count)
+      if (check->failures < server.failure_count) continue;
+      server.destination.weight = 0;
+      // A server that shuts down in order fails its checks while it completes its connections.
+      if (udp == Udp::kOnly || (udp == Udp::kPerhaps && !server.quiescent))
         failed.emplace(server.destination.endpoint, check->last->reason);
     }
   }
-  if (failed.empty()) return failed;
   std::erase_if(leaving_,
                 [&](const LeavingServer& server) { return failed.contains(server.destination.endpoint); });
   update_fallback();

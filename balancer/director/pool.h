@@ -54,7 +54,7 @@ enum class Role {
 std::uint32_t open_connections(const ServiceId& id, const Traffic& traffic);
 
 // A server that a reload has removed, or a fallback that is no longer needed. It has weight 0 until its
-// connections have ended, or until its checks fail.
+// connections have ended.
 struct LeavingServer {
   Destination destination;
   bool was_fallback = false;
@@ -63,6 +63,7 @@ struct LeavingServer {
   bool evicted = false;
   std::vector<Check> checks = {};  // As they were configured last.
   int failure_count = 1;
+  bool quiescent = false;
   std::vector<const CheckHistory*> histories = {};
 };
 
@@ -97,7 +98,8 @@ class Pool {
   // Forgets the leaving servers that had no connection now and at the last call, or whose time is up. Returns
   // them.
   std::vector<Endpoint> retire(const std::map<Endpoint, Traffic>& traffic, Time now);
-  // Forgets the leaving servers whose checks have failed. Returns each with the reason.
+  // A leaving server whose checks have failed gets no more clients. Forgets those that would hold on to UDP
+  // flows, and returns each with the reason.
   std::map<Endpoint, std::string> drop_failed_leavers();
   // Whether an evicted server may have UDP flows beside its connections. The flows end only when the server
   // leaves the table, so that has to wait for the connections.

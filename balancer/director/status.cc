@@ -77,8 +77,7 @@ std::string Director::status(const Process& process) {
       servers.push_back(destination_status(id, server.destination, managed.written, traffic));
       servers.back()["state"] = "drained";
       servers.back()["reason"] =
-          "it was removed from the configuration, and leaves when its connections have ended or its check "
-          "fails";
+          "it was removed from the configuration, and leaves when its connections have ended";
     }
     const Role role = managed.pool.role();
     services.push_back({{"service", to_string(id)},
