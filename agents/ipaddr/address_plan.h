@@ -26,6 +26,7 @@ struct AddressEntry {
   Address address;
   unsigned prefix = 0;
   bool dad_failed = false;
+  bool no_dad = false;  // Every IPv6 address of the agent has this flag, and none that the kernel makes.
 };
 
 struct Route {

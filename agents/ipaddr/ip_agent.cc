@@ -140,15 +140,19 @@ Result<void> check_virtual_mac() {
   return virtual_mac_parameters().map([](const VirtualMac&) {});
 }
 
-Result<void> check_refresh(const RefreshOptions& options) {
-  if (auto valid = check_number_parameter("arp_count_refresh", kMostAnnouncements); !valid) return valid;
+Result<void> check_refresh(std::string_view action, const RefreshOptions& options) {
+  if (auto valid = check_number_parameter("arp_count_refresh", kMostAnnouncements); !valid) {
+    // Release 0.2.0 starts with any value, and an upgrade must not leave the address down.
+    if (action != "start" || options.interval_s > 0) return valid;
+    say(valid.error().message + ", so no monitor announces the address");
+  }
   if (options.interval_s > 0 && options.count == 0)
     return fail(Errc::kInvalidArgument, "the parameter arp_refresh_interval needs arp_count_refresh");
   return check_number_parameter("arp_refresh_interval", kMostRefreshS);
 }
 
 // For start and validate-all.
-Result<void> check_parameters(const Settings& s) {
+Result<void> check_parameters(std::string_view action, const Settings& s) {
   if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
     if (const auto prefix = parse_prefix(mask, s.wish.ip.v6); !prefix)
       return fail(Errc::kInvalidArgument, "the parameter cidr_netmask: {}", prefix.error().message);
@@ -166,7 +170,7 @@ Result<void> check_parameters(const Settings& s) {
                            "noprefixroute", "unique_clone_address"}) {
     if (auto valid = check_boolean_parameter(name); !valid) return valid;
   }
-  if (auto valid = check_refresh(s.refresh).and_then(check_virtual_mac); !valid) return valid;
+  if (auto valid = check_refresh(action, s.refresh).and_then(check_virtual_mac); !valid) return valid;
   return check_clone(s.wish.ip);
 }
 
@@ -298,7 +302,7 @@ Result<void> keep_virtual_mac(Netlink& netlink, const Settings& s, const Holding
     return fail(Errc::kConflict, "{} is on {} with the hardware address {}, and not on {} with {}",
                 to_string(s.wish.ip), link.name, to_string(link.mac), s.virtual_mac->name,
                 to_string(s.virtual_mac->mac));
-  return claim_virtual_mac(netlink, *s.virtual_mac, s.wish.ip).map([](const Link&) {});
+  return claim_virtual_mac(netlink, *s.virtual_mac, s.wish.ip, true).map([](const Link&) {});
 }
 
 Result<void> set_address(Netlink& netlink, const Settings& s, const Placement& placement) {
@@ -317,7 +321,7 @@ Result<void> set_virtual_address(Netlink& netlink, const Settings& s, const Virt
   Settings own = s;
   own.options.route_metric = kVirtualRouteMetric;
   own.announce.before_repeat = [&] { (void)tune_virtual_link(wanted, s.wish.ip.v6); };
-  auto started = claim_virtual_mac(netlink, wanted, s.wish.ip).and_then([&](const Link& link) {
+  auto started = claim_virtual_mac(netlink, wanted, s.wish.ip, false).and_then([&](const Link& link) {
     placement.link = link;
     return set_address(netlink, own, placement);
   });
@@ -353,7 +357,7 @@ Result<void> stop(Netlink& netlink, const Settings& s) {
   if (s.lvs_support) put_back_on_loopback(netlink, s);
   forget_refresh(s.wish.ip);
   if (!s.virtual_mac) return {};
-  return release_virtual_mac(netlink, s.virtual_mac->parent, s.wish.ip);
+  return release_virtual_mac(netlink, *s.virtual_mac, s.wish.ip, held->entry.has_value());
 }
 
 Ocf monitor(Netlink& netlink, const Settings& s) {
@@ -461,7 +465,8 @@ Ocf ip_action(std::string_view action) {
   }
   const auto s = settings();
   if (!s) return cannot_exist(action, s.error());
-  if (const auto valid = checks ? check_parameters(*s) : Result<void>(); !valid) return report(valid.error());
+  if (const auto valid = checks ? check_parameters(action, *s) : Result<void>(); !valid)
+    return report(valid.error());
   if (const auto entered = enter_network_namespace(); !entered)
     return entered.error().code == Errc::kDenied ? report(entered.error())
                                                  : cannot_exist(action, entered.error());

@@ -65,6 +65,7 @@ Link read_link(const nlmsghdr* message, const ifinfomsg* info) {
 AddressEntry read_address(const nlmsghdr* message, const ifaddrmsg* info) {
   AddressEntry entry{
       static_cast<int>(info->ifa_index), {}, info->ifa_prefixlen, (info->ifa_flags & IFA_F_DADFAILED) != 0};
+  entry.no_dad = (info->ifa_flags & IFA_F_NODAD) != 0;
   bool local = false;
   attributes(message, info, [&](const nlattr* a) {
     // On a point-to-point link IFA_ADDRESS is the other end's.

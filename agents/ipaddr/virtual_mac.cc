@@ -67,6 +67,23 @@ Result<void> create_macvlan(Netlink& netlink, const VirtualMac& wanted) {
               added.error().message, wanted.parent);
 }
 
+// For a ledger that was lost, or could not be written.
+Result<void> delete_unused_link(Netlink& netlink, const VirtualMac& wanted) {
+  const auto link = find_macvlan(netlink, wanted, true);
+  if (!link) return link.error().code == Errc::kNotFound ? Result<void>() : fail(link.error());
+  const auto uses_link = [&](const AddressEntry& entry) {
+    return entry.link == link->index && (!entry.address.v6 || entry.no_dad);
+  };
+  for (const bool v6 : {false, true}) {
+    const auto entries = netlink.addresses(v6);
+    if (!entries) return fail(entries.error());
+    if (std::ranges::any_of(*entries, uses_link)) return {};
+  }
+  auto deleted = netlink.delete_link(link->index);
+  const auto left = link_named(netlink, wanted.name);  // The stop of another address may have been faster.
+  return !left && left.error().code == Errc::kNotFound ? Result<void>() : deleted;
+}
+
 // Keys: "sysctl PATH", and with the values "yes" and "no", "macvlan NAME PARENT MAC".
 class VirtualMacSettings : public balancer::Settings {
  public:
@@ -126,17 +143,24 @@ Result<void> check_arp_sysctls() {
   return {};
 }
 
-Result<void> record_needs(Netlink& netlink, const std::string& parent, const Address& address,
-                          const std::vector<Setting>& needs) {
+std::string ledger_owner(const VirtualMac& wanted, const Address& address) {
+  return fmt::format("IPaddr2 {} on {}", to_string(address), wanted.parent);
+}
+
+Logger ledger_log() {
+  return Logger([](Level, std::string_view, std::string_view message, const LogSubject&) { say(message); },
+                "");
+}
+
+// An address that is served does not fail with the ledger.
+Result<void> record_needs(Netlink& netlink, const VirtualMac& wanted, const Address& address, bool is_set) {
   auto ledger = balancer::Ledger::open(balancer::ledger_directory());
-  if (!ledger) return fail(ledger.error());
-  const std::string owner = fmt::format("IPaddr2 {} on {}", to_string(address), parent);
-  VirtualMacSettings settings(netlink, needs.empty());
-  if (ledger->in_force(owner) != needs) {
-    const Logger log(
-        [](Level, std::string_view, std::string_view message, const LogSubject&) { say(message); }, "");
-    return ledger->claim(owner, needs, settings, log);
-  }
+  if (!ledger && !is_set) return fail(ledger.error());
+  if (!ledger) say(ledger.error().message);
+  const std::string owner = ledger_owner(wanted, address);
+  const std::vector<Setting> needs = virtual_mac_needs(wanted, address.v6);
+  VirtualMacSettings settings(netlink, false);
+  if (ledger && ledger->in_force(owner) != needs) return ledger->claim(owner, needs, settings, ledger_log());
   // The ledger is not written again, so that a full disk does not fail a monitor.
   for (const Setting& need : needs) {
     if (settings.holds(need)) continue;
@@ -190,14 +214,12 @@ Result<void> tune_virtual_link(const VirtualMac& wanted, bool v6) {
   return set_sysctls(6, wanted.name, {inherited(6, "forwarding"), {"disable_ipv6", "0"}});
 }
 
-Result<Link> claim_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address) {
-  auto link =
-      (address.v6 ? Result<void>() : check_arp_sysctls())
-          .and_then([&] {
-            return record_needs(netlink, wanted.parent, address, virtual_mac_needs(wanted, address.v6));
-          })
-          .and_then([&] { return tune_virtual_link(wanted, address.v6); })
-          .and_then([&] { return find_macvlan(netlink, wanted); });
+Result<Link> claim_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address,
+                               bool is_set) {
+  auto link = (address.v6 ? Result<void>() : check_arp_sysctls())
+                  .and_then([&] { return record_needs(netlink, wanted, address, is_set); })
+                  .and_then([&] { return tune_virtual_link(wanted, address.v6); })
+                  .and_then([&] { return find_macvlan(netlink, wanted); });
   if (!link || link->up) return link;
   if (const auto up = netlink.set_up(link->index); !up)
     return fail(up.error().code, "{} with virtual_mac {}: {}", wanted.name, to_string(wanted.mac),
@@ -205,9 +227,21 @@ Result<Link> claim_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const
   return link;
 }
 
-Result<void> release_virtual_mac(Netlink& netlink, const std::string& parent, const Address& address) {
-  if (::access(balancer::ledger_directory().c_str(), F_OK) != 0) return {};
-  return record_needs(netlink, parent, address, {});
+Result<void> release_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address,
+                                 bool was_set) {
+  if (::access(balancer::ledger_directory().c_str(), F_OK) == 0) {
+    VirtualMacSettings settings(netlink, true);
+    const auto released =
+        balancer::Ledger::open(balancer::ledger_directory()).and_then([&](balancer::Ledger ledger) {
+          return ledger.claim(ledger_owner(wanted, address), {}, settings, ledger_log());
+        });
+    if (!released) {
+      say(fmt::format("the ARP settings of {} may not be restored: {}", wanted.parent,
+                      released.error().message));
+      return delete_unused_link(netlink, wanted);
+    }
+  }
+  return was_set ? delete_unused_link(netlink, wanted) : Result<void>();
 }
 
 }  // namespace systole::agents

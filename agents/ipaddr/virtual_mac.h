@@ -20,10 +20,13 @@ Result<VirtualMac> parse_virtual_mac(const std::string& mac, const std::string& 
                                      const std::string& parent);
 
 // Makes the link ready for `address`, or restores what another program has changed. Returns the link.
-Result<Link> claim_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address);
+Result<Link> claim_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address,
+                               bool is_set);
 // The part of it that concerns the macvlan's own sysctls. udev overwrites them soon after a link appears.
 Result<void> tune_virtual_link(const VirtualMac& wanted, bool v6);
-// The last address takes the link with it. Succeeds if nothing was claimed.
-Result<void> release_virtual_mac(Netlink& netlink, const std::string& parent, const Address& address);
+// The last address takes the link with it. Succeeds if nothing was claimed, and if the ledger cannot be
+// used: a failed stop would get the node fenced.
+Result<void> release_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address,
+                                 bool was_set);
 
 }  // namespace systole::agents

@@ -116,7 +116,8 @@ def faults(suite):
                 ({"nic": ""}, 6, "needs nic"), ({"virtual_mac": "", "virtual_nic": "x"}, 6, "needs virtual_mac"),
                 ({"virtual_nic": "a/b"}, 6, "virtual_nic"), ({"CRM_meta_clone_max": 2}, 6, "in a clone"),
                 ({"virtual_mac": "", "arp_refresh_interval": 5}, 6, "needs arp_count_refresh"),
-                ({"arp_count_refresh": "x"}, 6, "not a number"), ({"nic": "eth9"}, 5, "no network interface"),
+                ({"arp_refresh_interval": 5, "arp_count_refresh": "x"}, 6, "not a number"),
+                ({"nic": "eth9"}, 5, "no network interface"),
                 ({"nic": "lo"}, 1, "Ethernet"), ({"virtual_nic": "taken"}, 1, "another interface"),
                 ({"virtual_mac": own_mac}, 1, "already in use"), ({"ip": "ff02::77"}, 5, "could not be set")):
             with suite.step(f"a start with a wrong {list(parameters)[-1]} says '{reason}', and leaves nothing"), host.unchanged():
@@ -148,6 +149,26 @@ def faults(suite):
             host.agent("stop")
             expect(host.shell(f"cat {CONF}/eth0/arp_ignore") == "1", "arp_ignore was restored early")
             host.agent("stop", SECOND, virtual_mac="00:00:5e:00:01:08")
+        with suite.step("a wrong arp_count_refresh, with which 0.2.0 starts, is named and does not keep the address down"):
+            for action, code in (("validate-all", 6), ("start", 0)):
+                expect("not a number" in host.agent(action, code=code, virtual_mac="", arp_count_refresh="5s"), action)
+
+
+def broken_ledger(suite):
+    addresses = (ADDRESS, SECOND, ADDRESS6)
+    with two_hosts(suite) as (_, _, host, _):
+        for state, damage in (("damaged", "echo x >ledger"), ("not writable", "mkdir ledger.new"), ("lost", "rm ledger")):
+            with suite.step(f"with a ledger that is {state}, no monitor or stop fails, and the last address removes the MAC"):
+                for address in addresses:
+                    host.agent("start", address)
+                host.shell(f"cd /run/systole-lvs/net-*; {damage}")
+                for address in addresses:
+                    expect(address in host.shell(f"ip addr show {LINK}"), f"{address} has gone with another address")
+                    if state != "lost":  # A monitor would write it again.
+                        host.agent("monitor", address)
+                    host.agent("stop", address)
+                expect(MAC not in host.shell("ip link"), "the interface is left")
+                host.shell("rm -r /run/systole-lvs/net-*")
 
 
 def refreshes(suite):
@@ -177,4 +198,4 @@ def refreshes(suite):
 
 
 if __name__ == "__main__":
-    main("virtual-mac", traffic, faults, refreshes)
+    main("virtual-mac", traffic, faults, broken_ledger, refreshes)
