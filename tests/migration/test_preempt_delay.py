@@ -38,10 +38,10 @@ vrrp_instance site {{
 
 
 class Pair:
-    def __init__(self, lab, client, delays):
+    def __init__(self, lab, client, delays, conf):
         self.lab, self.client = lab, client
         for node, priority, delay in zip(lab.names, (101, 100), delays):
-            lab.write("n1", f"/srv/{node}.conf", CONF.format(priority=priority, delay=delay))
+            lab.write("n1", f"/srv/{node}.conf", conf.format(priority=priority, delay=delay))
         self.set("n1", "fault", 1)
         client.pin(ADDRESS, MAC)
         self.cluster = import_and_start(lab, "keepalived", "/srv/n1.conf", "/srv/n2.conf", "--nodes", "n1,n2")
@@ -78,16 +78,12 @@ class Pair:
 
 
 @contextlib.contextmanager
-def pair_with(suite, *delays):
+def pair_with(suite, *delays, conf=CONF):
     with suite.laboratory(2, start=False) as lab, neighbour_of(lab) as client:
-        yield Pair(lab, client, delays)
+        yield Pair(lab, client, delays, conf)
 
 
-def restarts(suite, pair, holder):
-    for node in pair.lab.names:
-        with suite.step(f"the daemon of {node} is killed and restarts: {holder} keeps the address"), pair.undisturbed(holder):
-            pair.restart_daemon(node)
-            pair.wait_timer("n1")
+def long_absence(suite, pair, holder):
     with suite.step("the holder's daemon stays away until the other node has tried to take over"), pair.undisturbed(holder):
         other, = set(pair.lab.names) - {holder}
         pair.lab.kill_daemon(holder)
@@ -97,6 +93,14 @@ def restarts(suite, pair, holder):
         pair.cluster.wait_online(*pair.lab.names, seconds=PATIENCE)
         pair.cluster.wait(holder, lambda view: not view.failures, PATIENCE, "the failure to expire")
         pair.wait_timer("n1")
+
+
+def restarts(suite, pair, holder):
+    for node in pair.lab.names:
+        with suite.step(f"the daemon of {node} is killed and restarts: {holder} keeps the address"), pair.undisturbed(holder):
+            pair.restart_daemon(node)
+            pair.wait_timer("n1")
+    long_absence(suite, pair, holder)
     for words in ([], ["--node", "n1"], ["--node", "n2"], ["--resource", "site"], ["--resource", "site-delay"],
                   ["--force", "--resource", f"ip-{ADDRESS}"]):
         with suite.step(f"a reprobe of {words[-1] if words else 'everything'} moves nothing"), pair.undisturbed(holder):
@@ -169,5 +173,18 @@ def after_the_delay(suite):
             pair.wait_server("n1")
 
 
+def slow_tracker(suite):
+    """The probe of the tracker, which brings its attribute back, ends long after those of the addresses."""
+    conf = 'vrrp_script slow {{\nscript "/bin/sleep 3"\ninterval 20\n}}\n'
+    conf += CONF.replace("use_vmac", "use_vmac\ntrack_script {{\nslow\n}}")
+    with pair_with(suite, ENDLESS, ENDLESS, conf=conf) as pair:
+        with suite.step("the worse node holds the address"):
+            pair.wait_server("n2")
+            pair.wait_attribute("n2", "track-slow", 1)
+            pair.set("n1", "fault", 0)
+            pair.wait_timer("n1")
+        long_absence(suite, pair, "n2")
+
+
 if __name__ == "__main__":
-    main("preempt-delay", during_the_delay, after_the_delay)
+    main("preempt-delay", during_the_delay, after_the_delay, slow_tracker)
