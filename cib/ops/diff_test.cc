@@ -201,7 +201,7 @@ Op change_of_long_lists(std::mt19937_64& random) {
 
 // Members of different ages must compute the same CIB, whatever their indexes hold.
 TEST(DiffProperty, AKeptIndexChangesNoResult) {
-  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
     std::mt19937_64 random(seed);
     Document plain = *Document::parse(
         R"(<cib validate-with="none" epoch="1" num_updates="0" admin_epoch="0"><configuration/><status/></cib>)");

@@ -66,7 +66,7 @@ METRICS = {
     "growth.failure": ("… the growth", "×", 2.0, True),
     "growth.first.2000": ("… the first of these failures among 2,000", "s", None, True),
     "growth.whole.2000": ("… a failure among 2,000 where all must be planned again", "s", None, True),
-    "churn.ceiling": ("anonymous memory of a node's daemons under churn, the most", "MiB", None, True),
+    "churn.ceiling": ("anonymous memory of a node's daemons after a round, the most", "MiB", None, True),
     # The smallest block that malloc() can leak takes 32 bytes.
     "churn.slope": ("… its growth for each transition, in the second half", "B", 16.0, True),
     "churn.peak": ("… their peak resident size, with programs and libraries", "MiB", None, True),

@@ -5,28 +5,31 @@ That also fills the availability record to its limit.
 """
 import re
 import statistics
+import time
 
 import probes
 from lab.cluster_view import wait_for
 from products import PATIENCE, SYSTOLE
 
 CHANGES = 1000  # In a round. Each causes a transition.
+REST = 7  # Seconds after a round, in which the daemons return freed memory. The peak size covers the time before.
 DUMMY = 'class="ocf" provider="systole" type="Dummy"'
 STEADY, RESTARTING = ("n1", "n2"), "n3"  # n1 stays the DC.
 
 
 def _changes(turn):
-    """Lines for systole-bench-ipc: a group stops and starts, and every tenth time a resource is added and deleted."""
-    yield f'modify <group id="g{turn}"><primitive id="in{turn}" {DUMMY}/></group>'
+    """Lines for systole-bench-ipc: a cloned group stops and starts, and every tenth time a resource is added and deleted."""
+    yield (f'modify <clone id="c{turn}"><meta_attributes id="meta"><nvpair id="max" name="clone-max" value="1"/>'
+           f'</meta_attributes><group id="g{turn}"><primitive id="in{turn}" {DUMMY}/></group></clone>')
     for i in range(CHANGES // 2):
         if i % 10 == 0:
             yield f'modify <primitive id="new-{turn}-{i}" {DUMMY}/>'
             yield f'delete <primitive id="new-{turn}-{i}"/>'
             continue
         for role in ("Stopped", "Started"):
-            yield (f'modify <group id="g{turn}"><meta_attributes id="meta">'
-                   f'<nvpair id="role" name="target-role" value="{role}"/></meta_attributes></group>')
-    yield f'delete <group id="g{turn}"/>'
+            yield (f'modify <clone id="c{turn}"><meta_attributes id="meta">'
+                   f'<nvpair id="role" name="target-role" value="{role}"/></meta_attributes></clone>')
+    yield f'delete <clone id="c{turn}"/>'
 
 
 def _administer(cluster, turn):
@@ -73,6 +76,7 @@ def measure(report, options, product):
             probes.bench_program(lab, STEADY[turn % 2], "transitions", input="\n".join(_changes(turn)), timeout=600)
             _administer(cluster, turn)
             _restart(cluster, turn)
+            time.sleep(REST)
             memory = {node: probes.pss_mib(probes.daemons(lab, node), "Anonymous:") for node in lab.names}
             curve.append({"transitions": _transitions(lab), **memory})
             sizes = ", ".join(f"{node} {mib:.1f} MiB" for node, mib in memory.items())
