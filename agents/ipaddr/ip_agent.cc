@@ -279,12 +279,15 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
   return {};
 }
 
-Result<void> refuse_conflict(const Settings& s, const Link& link) {
-  if (s.conflict_check_ms == 0 || !link.ethernet) return {};
-  const auto other = find_other_holder(s.wish.ip, link, static_cast<int>(s.conflict_check_ms),
+// Returns the socket that asked. Closing it takes about 10 ms, so keep it until the address is announced.
+Result<std::optional<PacketSocket>> refuse_conflict(const Settings& s, const Link& link) {
+  if (s.conflict_check_ms == 0 || !link.ethernet) return std::nullopt;
+  auto socket = PacketSocket::open(link, s.wish.ip.v6);
+  if (!socket) return fail(socket.error());
+  const auto other = find_other_holder(*socket, s.wish.ip, link, static_cast<int>(s.conflict_check_ms),
                                        s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt);
   if (!other) return fail(other.error());
-  if (!*other) return {};
+  if (!*other) return std::optional(std::move(*socket));
   return fail(Errc::kConflict,
               "{} is already in use on the network of {}, by the host with hardware address {}: remove it "
               "there first (conflict_check=0 skips this check)",
@@ -339,7 +342,8 @@ Result<void> start(Netlink& netlink, const Settings& s) {
   auto placement = place_here(netlink, s);
   if (!placement) return fail(placement.error());
   if (auto up = await_link(netlink, s, placement->link); !up) return up;
-  if (auto clear = refuse_conflict(s, placement->link); !clear) return clear;
+  const auto clear = refuse_conflict(s, placement->link);
+  if (!clear) return fail(clear.error());
   if (held->on_loopback) take_off_loopback(netlink, s, *held->on_loopback);
   if (s.virtual_mac) return set_virtual_address(netlink, s, *s.virtual_mac, *placement);
   return set_address(netlink, s, *placement);

@@ -29,7 +29,8 @@ Errc code_of(int number) { return number == EPERM ? Errc::kDenied : Errc::kIo; }
 
 Result<PacketSocket> PacketSocket::open(const Link& link, bool v6) {
   const std::uint16_t protocol = v6 ? ETH_P_IPV6 : ETH_P_ARP;
-  const int fd = ::socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(protocol));
+  // With a protocol the socket would receive at once, and bind() would wait about 10 ms to detach it again.
+  const int fd = ::socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
   if (fd < 0) return fail(code_of(errno), "opening a packet socket: {}", std::strerror(errno));
   PacketSocket opened(fd, link.index);
   const sockaddr_ll address = on_link(link.index, protocol);
@@ -61,22 +62,20 @@ std::optional<Bytes> PacketSocket::receive(int wait_ms) {
   return frame;
 }
 
-Result<std::optional<Mac>> find_other_holder(const Address& address, const Link& link, int wait_ms,
-                                             const std::optional<Mac>& suspect) {
+Result<std::optional<Mac>> find_other_holder(PacketSocket& socket, const Address& address, const Link& link,
+                                             int wait_ms, const std::optional<Mac>& suspect) {
   using Clock = std::chrono::steady_clock;
-  auto socket = PacketSocket::open(link, address.v6);
-  if (!socket) return fail(socket.error());
-  if (auto sent = socket->send(probe(address, link.mac)); !sent) return fail(sent.error());
+  if (auto sent = socket.send(probe(address, link.mac)); !sent) return fail(sent.error());
   if (suspect) {
     Bytes direct = probe(address, link.mac);
     std::memcpy(direct.data(), suspect->data(), suspect->size());
-    if (auto sent = socket->send(direct); !sent) return fail(sent.error());
+    if (auto sent = socket.send(direct); !sent) return fail(sent.error());
   }
   const auto deadline = Clock::now() + std::chrono::milliseconds(wait_ms);
   while (true) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();
     if (left <= 0) return std::optional<Mac>{};
-    if (const auto frame = socket->receive(static_cast<int>(left)))
+    if (const auto frame = socket.receive(static_cast<int>(left)))
       if (const auto other = claimed_by_other(*frame, address, link.mac)) return other;
   }
 }

@@ -24,7 +24,7 @@ class PacketSocket {
 
 // Asks for `wait_ms` whether another host on the link has the address. Its hardware address if one answers.
 // `suspect` is also asked directly: a macvlan gets broadcasts from a queue, which is late on a busy host.
-Result<std::optional<Mac>> find_other_holder(const Address& address, const Link& link, int wait_ms,
-                                             const std::optional<Mac>& suspect = {});
+Result<std::optional<Mac>> find_other_holder(PacketSocket& socket, const Address& address, const Link& link,
+                                             int wait_ms, const std::optional<Mac>& suspect = {});
 
 }  // namespace systole::agents
