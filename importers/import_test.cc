@@ -347,13 +347,46 @@ TEST_F(Import, HeartbeatAndKeepalivedKeepTheirWholeDetectionTime) {
   heartbeat("deadtime 10", "a 192.0.2.9");
   EXPECT_THAT(conf, AllOf(HasSubstr("token: 10000\n"), no_wait));
   keepalived(instance("v", "192.0.2.9", ""));
-  EXPECT_THAT(conf, AllOf(Not(HasSubstr("token")), no_wait));
-  keepalived(instance("v", "192.0.2.9", "advert_int 2"));
-  EXPECT_THAT(conf, AllOf(HasSubstr("token: 7300\n"), no_wait));
-  EXPECT_THAT(reports, Not(HasSubstr("a silent node")));
+  EXPECT_THAT(conf, AllOf(HasSubstr("token: 2689\nhold: 100\n"), no_wait));
+  keepalived(instance("v", "192.0.2.9", "version 3\nadvert_int 0.1"));
+  EXPECT_THAT(conf, AllOf(HasSubstr("token: 250\nhold: 10\n"), no_wait));
+  EXPECT_THAT(reports, HasSubstr("after about 260 to 270 ms, and with keepalived after 260 to 360 ms"));
+}
+
+TEST_F(Import, KeepalivedsPatienceFollowsVersionPriorityAndMissedAdvertisements) {
+  const auto expect = [&](const std::string& text, int least, int most) {
+    keepalived(text);
+    EXPECT_THAT(reports, AllOf(HasSubstr(fmt::format("after about {} to", least)),
+                               HasSubstr(fmt::format("keepalived after {} to {} ms", least, most))))
+        << text;
+  };
+  const std::string globals = "global_defs {\nvrrp_version 3\nvrrp_down_timer_adverts 5\n}\n";
+  expect(instance("v", "192.0.2.9", "advert_int 3"), 6609, 9609);
+  expect(instance("v", "192.0.2.9", "advert_int 3\nversion 3"), 7828, 10828);
+  expect(instance("v", "2001:db8::9", "advert_int 0.1"), 260, 360);
+  expect(instance("v", "192.0.2.9", "priority 64"), 2750, 3750);
+  expect(instance("v", "192.0.2.9", "priority 250"), 2609, 3609);  // The backup's is not known.
+  expect(globals + instance("v", "192.0.2.9", "advert_int 0.1"), 460, 560);
+  expect(globals + instance("v", "192.0.2.9", "advert_int 3\nversion 2\ndown_timer_adverts 2"), 3609, 6609);
+  run(Format::kKeepalived,
+      {{"a", instance("v", "192.0.2.9", "priority 250")}, {"b", instance("v", "192.0.2.9", "priority 192")}},
+      "a,b");
+  EXPECT_THAT(reports, HasSubstr("keepalived after 2250 to 3250 ms"));
+}
+
+TEST_F(Import, KeepalivedTimersThatChangeAreReported) {
   keepalived(instance("v", "192.0.2.9", "advert_int 0.1"));
-  EXPECT_THAT(conf, AllOf(HasSubstr("token: 1000\n"), no_wait));
-  EXPECT_THAT(reports, HasSubstr("after 1000 ms, and not after about 365 ms"));
+  EXPECT_THAT(conf, HasSubstr("token: 2689\n"));
+  EXPECT_THAT(reports, HasSubstr("advert_int is taken as 1000 ms: VRRP version 2"));
+  keepalived(instance("v", "192.0.2.9", "version 3\nadvert_int 0.01"));
+  EXPECT_THAT(conf, HasSubstr("token: 100\n"));
+  EXPECT_THAT(reports, HasSubstr("keepalived after 26 to 36 ms; token in corosync.conf is at its limit"));
+  keepalived(instance("v", "192.0.2.9", "version 3\nadvert_int 0.1") + instance("w", "192.0.2.10", ""));
+  EXPECT_THAT(conf, HasSubstr("token: 2689\n"));
+  EXPECT_THAT(reports, HasSubstr("this instance gets the slower timers of k:"));
+  keepalived("vrrp_script s {\nscript /bin/true\ninterval 0.5\n}\n" +
+             instance("v", "192.0.2.9", "track_script {\ns\n}"));
+  EXPECT_THAT(reports, HasSubstr("rounded up to whole seconds"));
 }
 
 TEST_F(Import, CmanKeepsTokenAndConsensus) {

@@ -119,24 +119,23 @@ void add_mail_alert(Translation& translation, const VrrpConfig& config) {
                    "smtp_alert becomes an alert that mails each start, stop and failure of a resource");
 }
 
-void set_membership(Translation& translation, const VrrpConfig& config) {
+void set_membership(Translation& translation, const std::vector<VrrpConfig>& configs) {
   Membership& membership = translation.membership();
   membership.cluster_name = "keepalived";
   membership.two_node = membership.starts_alone = true;
-  // A backup waits for three to four advertisements. For one a second, that is the default token.
-  const Milliseconds wait = config.advert_interval * 365 / 100, shortest = Seconds(1);
-  if (wait.count() > 0 && config.advert_interval != Seconds(1)) membership.token = std::max(shortest, wait);
-  membership.wait_for_consensus = false;
+  std::vector<VrrpTimers> timers;
+  for (const VrrpConfig& config : configs)
+    timers.insert(timers.end(), config.timers.begin(), config.timers.end());
+  set_ring_timers(translation, std::move(timers), configs.size() > 1);
   translation.crm().set_property("stonith-enabled", "false");
   const std::string& path = translation.request().files[0];
-  if (wait.count() > 0 && wait < shortest)
-    translation.warn(path,
-                     "a silent node is given up after {} ms, and not after about {} ms as with this "
-                     "advert_int; lower token in corosync.conf if the nodes never stall for that long",
-                     shortest.count(), wait.count());
   translation.note(path,
                    "fencing is off, as with keepalived; a node does not take an address while another host "
                    "answers for it");
+  if (!configs[0].routers.empty())
+    translation.note(path,
+                     "tracked links are checked every 2 s, and processes and files every second; keepalived "
+                     "notices their changes at once");
   if (translation.nodes().size() > 2)
     translation.warn(path, "unlike with VRRP, the addresses are served only while most of the nodes are up");
 }
@@ -173,7 +172,7 @@ void translate_keepalived(Translation& translation) {
       table ? add_director(translation, files[director_file].path, configs[director_file]) : "";
   add_routers(translation, configs, each_node, director);
   add_mail_alert(translation, configs[0]);
-  set_membership(translation, configs[0]);
+  set_membership(translation, configs);
 }
 
 }  // namespace systole::importers

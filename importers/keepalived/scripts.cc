@@ -101,6 +101,9 @@ Tracker Scripts::script_tracker(Block& block) {
   if (block.last("init_fail") != nullptr) parameters.set("init_fail", "true");
   const Milliseconds interval = timer_in(block.last("interval"), Seconds(1));
   const Milliseconds timeout = timer_in(block.last("timeout"), interval);
+  if (interval.count() % 1000 != 0 || timeout.count() % 1000 != 0)
+    translation_.warn(block.statement().place,
+                      "the script's interval and timeout are rounded up to whole seconds");
   return new_tracker(block.statement().words[1], block.statement().place, parameters, interval,
                      timeout.count() == 0 ? interval : timeout);
 }

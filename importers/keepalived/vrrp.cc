@@ -9,9 +9,9 @@ namespace systole::importers {
 namespace {
 
 constexpr std::string_view kProtocolSettings =
-    "virtual_router_id version authentication mcast_src_ip mcast_dst_ip unicast_peer unicast_ttl "
+    "virtual_router_id authentication mcast_src_ip mcast_dst_ip unicast_peer unicast_ttl "
     "track_src_ip "
-    "check_unicast_src unicast_fault_no_peer old_unicast_checksum down_timer_adverts lower_prio_no_advert "
+    "check_unicast_src unicast_fault_no_peer old_unicast_checksum lower_prio_no_advert "
     "higher_prio_send_advert skip_check_adv_addr strict_mode kernel_rx_buf_size native_ipv6 debug accept "
     "linkbeat_use_polling garp_lower_prio_delay garp_lower_prio_repeat notify_master_rx_lower_pri "
     "vmac_xmit_base";
@@ -110,7 +110,8 @@ class VrrpReader {
       default_interface_ = text_in(&setting);
     } else if (is_one_of(keyword, kUnsupportedGlobals)) {
       translation_.warn(setting.place, "{} is not imported: there is no equivalent", keyword);
-    } else if (!is_one_of(keyword, kDirectorGlobals) && !link_layer_.read_global(setting)) {
+    } else if (!is_one_of(keyword, kDirectorGlobals) && !is_one_of(keyword, kTimerGlobals) &&
+               !link_layer_.read_global(setting)) {
       translation_.note(setting.place, "{} is left out: it concerns VRRP or keepalived's processes",
                         shown(keyword));
     }
@@ -136,8 +137,7 @@ class VrrpReader {
     router.mails = flag_in(block.last("smtp_alert"), mails_);
     if (auto notifier = scripts_.notifier_of(block, "INSTANCE", router.priority))
       router.notifiers.push_back(std::move(*notifier));
-    config_.advert_interval =
-        std::max(config_.advert_interval, timer_in(block.last("advert_int"), Seconds(1)));
+    config_.timers.push_back(read_timers(translation_, root_.statement(), block, router.priority));
     config_.source_address = text_in(block.last("unicast_src_ip"), config_.source_address);
     config_.sync_interface = text_in(block.last("lvs_sync_daemon_interface"), config_.sync_interface);
     for (const Statement* setting : block.all(kProtocolSettings)) {

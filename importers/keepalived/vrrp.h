@@ -2,6 +2,7 @@
 #pragma once
 
 #include "balancer/config/keepalived_block.h"
+#include "importers/keepalived/timing.h"
 #include "importers/translation.h"
 
 namespace systole::importers {
@@ -39,7 +40,7 @@ struct VrrpConfig {
   Pairs mail_settings;
   std::vector<std::string> mail_recipients;
   std::string source_address, sync_interface;
-  Milliseconds advert_interval{};  // The longest.
+  std::vector<VrrpTimers> timers;  // Of each instance.
 };
 
 VrrpConfig read_vrrp(Translation& translation, const Statement& root);

@@ -39,6 +39,7 @@ void write_totem(ConfWriter& conf, const Membership& membership) {
     conf.set("token", std::clamp<std::int64_t>(membership.token->count(), 100, 3'600'000));
   if (membership.consensus)  // It must not be below the default of `join`.
     conf.set("consensus", std::clamp<std::int64_t>(membership.consensus->count(), 50, 3'600'000));
+  if (membership.hold) conf.set("hold", membership.hold->count());
   if (!membership.keyfile.empty()) conf.set("keyfile", membership.keyfile);
   std::size_t links = 1;
   for (const Node& node : membership.nodes) links = std::max(links, node.addresses.size());

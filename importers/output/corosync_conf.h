@@ -25,7 +25,7 @@ struct QuorumDisk {
 struct Membership {
   std::string cluster_name;
   std::vector<Node> nodes;
-  std::optional<Milliseconds> token, consensus;
+  std::optional<Milliseconds> token, consensus, hold;
   bool wait_for_consensus = true;  // False: `token` is the whole time until a silent node is lost.
   std::optional<std::uint16_t> port;
   std::string keyfile;

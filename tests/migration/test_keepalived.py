@@ -2,6 +2,7 @@
 """keepalived pairs, imported and run in namespaces: track scripts, notify scripts, mail, and a blocked heartbeat."""
 import pathlib
 import subprocess
+import time
 
 from imported import ADDRESS, PATIENCE, TESTS, import_and_start, wait_holder, wait_page
 
@@ -58,6 +59,20 @@ class Session(socketserver.StreamRequestHandler):
                     box.write(b"".join(iter(self.rfile.readline, b".\\r\\n")))
             self.wfile.write(b"221 bye\\r\\n" if line.startswith(b"QUIT") else b"250 fine\\r\\n")
 socketserver.ThreadingTCPServer(("127.0.0.1", 2525), Session).serve_forever()
+"""
+FAST = """global_defs {
+    vrrp_version 3
+}
+vrrp_instance gateway {
+    state BACKUP
+    interface eth0
+    virtual_router_id 7
+    priority 100
+    advert_int 0.1
+    virtual_ipaddress {
+        10.77.0.100/24
+    }
+}
 """
 BLOCK_RING = ("add table inet block; add chain inet block out { type filter hook output priority 0; }; "
               "add rule inet block out udp dport 5405 drop")
@@ -145,6 +160,44 @@ def weights_and_notifications(suite):
                 lab.end_of(server)
 
 
+def fast_timers(suite):
+    with suite.laboratory(2, start=False, provider="ring") as lab:
+        def served_by(node):
+            wait_holder(cluster, node)
+            wait_page(lab, node)
+        web.install(lab)
+        with suite.step("advert_int 0.1 gives the daemons a token of 250 ms"):
+            for node in lab.names:
+                lab.exec(node, "/etc/init.d/httpd", "start", check=True)
+            lab.write("n1", "/srv/fast.conf", FAST)
+            cluster = import_and_start(lab, "keepalived", "/srv/fast.conf", "--nodes", "n1,n2")
+            served_by("n2")
+            token = lab.exec("n2", "corosync-cmapctl", "-g", "runtime.config.totem.token", check=True).stdout
+            expect(token.split()[-1] == "250", token)
+        with suite.step("the holder is cut off: the other node serves, and afterwards the client finds the holder again"):
+            lab.cut("n2")
+            wait_page(lab, "n1")
+            lab.heal()
+            served_by("n2")
+        with suite.step("the holder's daemon is away for longer than the token: the address stays"):
+            cluster.idle("n1")
+            starts = lab.log("n1").count(f"start of ip-{ADDRESS}")
+            lab.kill_daemon("n2")
+            time.sleep(1)
+            lab.start("n2")
+            cluster.wait_online("n1", "n2", seconds=PATIENCE)
+            cluster.idle("n1")
+            expect(lab.log("n1").count(f"start of ip-{ADDRESS}") == starts, lab.log("n1"))
+            served_by("n2")
+        with suite.step("the holder's processes stall: it is given up, but the address keeps one holder"):
+            lab.freeze("n2")
+            wait_for(lambda: "is already in use" in lab.log("n1"), PATIENCE, "n1 to refuse the address")
+            expect(cluster.holders(ADDRESS) == ["n2"], f"it is on {cluster.holders(ADDRESS)}")
+        with suite.step("it then loses power: the refused start is tried again"):
+            lab.kill("n2")
+            served_by("n1")
+
+
 if __name__ == "__main__":
     subprocess.run([TESTS / "testbeds" / "install-packages", "nginx-light", "curl", "nftables"], check=True)
-    main("keepalived", nginx_pair, weights_and_notifications)
+    main("keepalived", nginx_pair, weights_and_notifications, fast_timers)
