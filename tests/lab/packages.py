@@ -27,6 +27,7 @@ SETS = {
     "paf": (["resource-agents-paf"], ()),  # Installed, it would bring Pacemaker.
     "patroni": (["patroni", "python3-etcd", "etcd-server"], ("python3-",)),  # Installed, etcd would listen on this host.
     "firewalld": (["firewalld", "python3-firewall"], ("python3-", "gir1.2-", "dbus")),  # Installed, it would filter on this host.
+    "keepalived": (["keepalived"], ("lib",)),
     "prometheus": (["prometheus"], ()),
     "snmptrapd": (["snmptrapd"], ("lib",)),  # Installed, it would listen on this host.
     "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.
