@@ -238,6 +238,9 @@ void TotemRing::advance_gather() {
 
 // Whether `other` would be missed more than this node: more of the others hear it.
 bool TotemRing::yields_to(NodeId other) const {
+  // Of two nodes each ends up alone, whichever gives up first. Beside a grace, the time saved would not
+  // count.
+  if (parameters_.nodes.size() == 2 && parameters_.grace == Duration{}) return false;
   const auto deaf_to = [&](NodeId node) {
     return std::ranges::count_if(ring_->others, [&](NodeId third) {
       const Peer* peer = peers_.find(third);

@@ -57,5 +57,57 @@ TEST_P(RingCuts, AreOneRingAgainSoonAfterTheNetworkIs) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, RingCuts, ::testing::Range<std::uint64_t>(1, kSeeds + 1));
 
+// The timers that the import makes of advert_int 0.1. The parameter chooses the node that falls silent, and
+// the millisecond of the token's rest.
+class FastPair : public ::testing::TestWithParam<unsigned> {
+ protected:
+  static membership::ClusterConfig config() {
+    auto config = RingCluster::make_config(2);
+    config.totem.token = Milliseconds(250);
+    config.totem.hold = Milliseconds(10);
+    return config;
+  }
+  void SetUp() override {
+    ASSERT_TRUE(cluster.start(0) && cluster.start(1));
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.agreed(); }, Seconds(3))) << cluster.describe();
+    ASSERT_FALSE(splits_within(Milliseconds(500 + GetParam() / 2)));
+  }
+  bool alone(std::size_t node) const { return cluster.view(node)->members.size() == 1; }
+  bool splits_within(Duration time) {
+    return cluster.run_until([&] { return alone(0) || alone(1); }, time);
+  }
+
+  World world{1};
+  RingCluster cluster{world, 2, config(), Logger()};
+  const std::size_t silent = GetParam() % 2;
+};
+
+TEST_P(FastPair, SurvivesAPauseJustBelowItsLimit) {
+  cluster.host(silent).pause(Milliseconds(258));
+  EXPECT_FALSE(splits_within(Seconds(1)));
+}
+
+TEST_P(FastPair, SurvivesACutAsLongAsItsToken) {
+  cluster.partition({{0}, {1}});
+  EXPECT_FALSE(splits_within(Milliseconds(250)));
+  world.heal();
+  EXPECT_FALSE(splits_within(Seconds(1)));
+}
+
+TEST_P(FastPair, EitherNodeGivesTheOtherUpEquallySoon) {
+  cluster.power_off(silent);
+  EXPECT_TRUE(cluster.run_until([&] { return alone(1 - silent); }, Milliseconds(278)));
+}
+
+TEST_P(FastPair, AOneWayCutLeavesBothAloneUntilItHeals) {
+  cluster.cut(silent, 1 - silent);
+  EXPECT_TRUE(cluster.run_until([&] { return alone(0) && alone(1); }, Seconds(1)));
+  EXPECT_FALSE(cluster.run_until([&] { return !alone(0) || !alone(1); }, Seconds(2)));
+  world.heal();
+  EXPECT_TRUE(cluster.run_until([&] { return cluster.agreed(); }, Milliseconds(500))) << cluster.describe();
+}
+
+INSTANTIATE_TEST_SUITE_P(Phases, FastPair, ::testing::Range(0U, 22U));
+
 }  // namespace
 }  // namespace systole::sim
