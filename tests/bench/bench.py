@@ -144,7 +144,9 @@ class Report:
 def main():
     alone = ["ring", "formation", "engine", "arbitrator"]  # Without a laboratory.
     names = [*measures.ALL, *alone]
-    arguments = argparse.ArgumentParser(prog="./dev bench", description=__doc__.splitlines()[0])
+    arguments = argparse.ArgumentParser(prog="./dev bench", description=__doc__.splitlines()[0],
+                                        epilog="These run alone and have their own --help: address balancer cli fencing "
+                                               "postgresql two-nodes web.")
     arguments.add_argument("names", nargs="*", metavar="NAME", help=" ".join(names))
     arguments.add_argument("--json", metavar="FILE", help="also write the figures to FILE")
     arguments.add_argument("--peer", action="store_true",
