@@ -9,6 +9,7 @@
 #include <chrono>
 #include <climits>
 #include <cstdio>
+#include <cstdlib>
 #include <thread>
 
 #include "agents/ipaddr/announce.h"
@@ -23,13 +24,14 @@ namespace {
 
 constexpr unsigned kMostAnnouncements = 1000, kMostIntervalMs = 60000, kMostConflictCheckMs = 10000;
 constexpr unsigned kMostLifetimeS = 0xfffffffeU;
-constexpr unsigned kMostRefreshS = 86400;
+constexpr unsigned kMostRefreshS = 86400, kMostConflictWatchS = 60;
 
 struct Settings {
   Wish wish;
   AddressOptions options;
   AnnounceOptions announce;
   unsigned conflict_check_ms = 20;
+  unsigned conflict_watch_s = 0;
   bool lvs_support = false;
   bool check_link = true;
   RefreshOptions refresh;
@@ -98,6 +100,7 @@ Result<Settings> settings() {
   s.announce = announce_options();
   s.conflict_check_ms = number_parameter("conflict_check", 20, kMostConflictCheckMs);
   if (boolean_parameter("nodad", false)) s.conflict_check_ms = 0;
+  s.conflict_watch_s = number_parameter("conflict_watch", 0, kMostConflictWatchS);
   s.lvs_support = boolean_parameter("lvs_support", false);
   s.check_link = boolean_parameter("check_link_status", true);
   if (const auto wanted = virtual_mac_parameters()) s.virtual_mac = *wanted;
@@ -160,7 +163,8 @@ Result<void> check_parameters(std::string_view action, const Settings& s) {
   for (const auto& [name, most] :
        {std::pair("arp_count", kMostAnnouncements), std::pair("ARP_REPEAT", kMostAnnouncements),
         std::pair("arp_interval", kMostIntervalMs), std::pair("ARP_INTERVAL_MS", kMostIntervalMs),
-        std::pair("conflict_check", kMostConflictCheckMs)}) {
+        std::pair("conflict_check", kMostConflictCheckMs),
+        std::pair("conflict_watch", kMostConflictWatchS)}) {
     if (auto valid = check_number_parameter(name, most); !valid) return valid;
   }
   if (s.options.preferred_lft_s) {
@@ -279,6 +283,38 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
   return {};
 }
 
+// Whether `holder` and all other hosts stop answering for the address within conflict_watch.
+bool conflict_ends(const Settings& s, const Link& link, const Mac& holder) {
+  constexpr unsigned kPaceMs = 200, kUnansweredProbes = 3;
+  const int wait_ms = static_cast<int>(std::max(kPaceMs, s.conflict_check_ms));
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(s.conflict_watch_s);
+  for (unsigned unanswered = 0; unanswered < kUnansweredProbes;) {
+    if (std::chrono::steady_clock::now() >= end) return false;
+    auto socket = PacketSocket::open(link, s.wish.ip.v6);  // A new socket has no old answers queued.
+    if (!socket) return false;
+    const auto other = find_other_holder(*socket, s.wish.ip, link, wait_ms, holder);
+    if (!other) return false;
+    unanswered = *other ? 0 : unanswered + 1;
+    if (*other) std::this_thread::sleep_for(std::chrono::milliseconds(kPaceMs));
+  }
+  return true;
+}
+
+// The child never sets the address. It only clears the failure, so the cluster decides and start checks
+// again.
+void clear_failure_when_free(const Settings& s, const Link& link, const Mac& holder) {
+  const char* resource = std::getenv("OCF_RESOURCE_INSTANCE");
+  const std::string node = parameter("CRM_meta_on_node");
+  if (s.conflict_watch_s == 0 || resource == nullptr || node.empty()) return;
+  const pid_t child = ::fork();
+  if (child < 0) say("could not start a process for conflict_watch");
+  if (child != 0) return;
+  if (::daemon(0, 0) == 0 && conflict_ends(s, link, holder))
+    ::execlp("crm_resource", "crm_resource", "--cleanup", "--force", "--resource", resource, "--node",
+             node.c_str(), "--operation", "start", nullptr);
+  ::_exit(0);
+}
+
 // Returns the socket that asked. Closing it takes about 10 ms, so keep it until the address is announced.
 Result<std::optional<PacketSocket>> refuse_conflict(const Settings& s, const Link& link) {
   if (s.conflict_check_ms == 0 || !link.ethernet) return std::nullopt;
@@ -288,6 +324,7 @@ Result<std::optional<PacketSocket>> refuse_conflict(const Settings& s, const Lin
                                        s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt);
   if (!other) return fail(other.error());
   if (!*other) return std::optional(std::move(*socket));
+  clear_failure_when_free(s, link, **other);
   return fail(Errc::kConflict,
               "{} is already in use on the network of {}, by the host with hardware address {}: remove it "
               "there first (conflict_check=0 skips this check)",

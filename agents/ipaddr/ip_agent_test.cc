@@ -237,9 +237,10 @@ TEST_F(IpAgent, NamesWhatIsWrongWithItsParameters) {
   refused({{"ip", kAddress}, {"cidr_netmask", "99"}}, 6, "cidr_netmask");
   refused({{"ip", kAddress}, {"nic", "nosuch0"}}, 5, "nosuch0");
   refused({{"ip", "203.0.113.1"}}, 5, "no network of this host contains 203.0.113.1");
-  for (const char* name : {"arp_count", "arp_interval", "arp_bg", "ARP_REPEAT", "ARP_INTERVAL_MS",
-                           "ARP_BACKGROUND", "broadcast", "check_link_status", "conflict_check",
-                           "lvs_support", "nodad", "noprefixroute", "preferred_lft", "unique_clone_address"})
+  for (const char* name :
+       {"arp_count", "arp_interval", "arp_bg", "ARP_REPEAT", "ARP_INTERVAL_MS", "ARP_BACKGROUND", "broadcast",
+        "check_link_status", "conflict_check", "conflict_watch", "lvs_support", "nodad", "noprefixroute",
+        "preferred_lft", "unique_clone_address"})
     refused({{"ip", kAddress}, {name, "abc"}}, 6, name);
   refused({{"ip", kAddress}, {"arp_count", "1001"}}, 6, "from 0 to 1000");
   refused({{"ip", kAddress}, {"iflabel", "much-too-long-a-label"}}, 6, "iflabel");

@@ -22,6 +22,9 @@ constexpr Parameter kParameters[] = {
     {"conflict_check", "integer", "20", "Duration of the address conflict check, in milliseconds",
      "Before setting the address, wait this long for another host to claim it; if one does, the start fails "
      "and names that host. 0 skips the check."},
+    {"conflict_watch", "integer", "0", "Time to watch a conflict, in seconds",
+     "After a start that failed because another host has the address, keep asking for this long (at most "
+     "60). If no host answers any more, clear the failure, so that the cluster can try again at once."},
     {"check_link_status", "boolean", "true", "Watch the link",
      "Whether an interface that is down or has no carrier makes start and monitor fail."},
     {"arp_count", "integer", "5", "Number of announcements",

@@ -58,6 +58,7 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
     }
   }
   if (!label.empty()) set_label(translation, entry, label, parameters);
+  parameters.set("conflict_watch", "12");        // It outlasts failure-timeout.
   parameters.set("check_link_status", "false");  // A tracker does that, and knows when the link is back.
   Primitive primitive("ocf:systole:IPaddr2", parameters);
   // A start fails while another host holds the address, and has to be tried again.

@@ -129,9 +129,10 @@ void set_membership(Translation& translation, const std::vector<VrrpConfig>& con
   set_ring_timers(translation, std::move(timers), configs.size() > 1);
   translation.crm().set_property("stonith-enabled", "false");
   const std::string& path = translation.request().files[0];
-  translation.note(path,
-                   "fencing is off, as with keepalived; a node does not take an address while another host "
-                   "answers for it");
+  translation.note(
+      path,
+      "fencing is off, as with keepalived; a node does not take an address while another host "
+      "answers for it, even if that host's daemon hangs, and takes it about 1 s after the answers end");
   if (!configs[0].routers.empty())
     translation.note(path,
                      "tracked links are checked every 2 s, and processes and files every second; keepalived "

@@ -165,6 +165,17 @@ def fast_timers(suite):
         def served_by(node):
             wait_holder(cluster, node)
             wait_page(lab, node)
+
+        def refusals():
+            return lab.log("n1").count("is already in use")
+
+        def stall_holder():
+            cluster.idle("n1")
+            served_by("n2")
+            earlier = refusals()
+            lab.freeze("n2")
+            wait_for(lambda: refusals() > earlier, PATIENCE, "n1 to refuse the address")
+        resource = f"ip-{ADDRESS}"
         web.install(lab)
         with suite.step("advert_int 0.1 gives the daemons a token of 250 ms"):
             for node in lab.names:
@@ -189,11 +200,28 @@ def fast_timers(suite):
             cluster.idle("n1")
             expect(lab.log("n1").count(f"start of ip-{ADDRESS}") == starts, lab.log("n1"))
             served_by("n2")
-        with suite.step("the holder's processes stall: it is given up, but the address keeps one holder"):
-            lab.freeze("n2")
-            wait_for(lambda: "is already in use" in lab.log("n1"), PATIENCE, "n1 to refuse the address")
+        with suite.step("the holder's processes stall: the address keeps one holder, and the health check reports it"):
+            # From here on, only the agent's watch can end a failure.
+            expect("conflict_watch=12" in lab.exec("n1", "crm", "configure", "show", check=True).stdout, "no watch is imported")
+            lab.exec("n1", "crm", "resource", "meta", resource, "delete", "failure-timeout", check=True)
+            lab.exec("n1", "crm", "resource", "param", resource, "set", "conflict_watch", "60", check=True)
+            stall_holder()
+            cluster.idle("n1")
+            before = refusals()
+            time.sleep(2)
+            health = lab.exec("n1", "crm", "cluster", "health").stdout
+            expect(any("WRONG" in line and resource in line for line in health.splitlines()), health)
+            expect(refusals() == before, lab.log("n1"))
             expect(cluster.holders(ADDRESS) == ["n2"], f"it is on {cluster.holders(ADDRESS)}")
-        with suite.step("it then loses power: the refused start is tried again"):
+        with suite.step("it resumes and is then stopped: the refused start is tried again"):
+            lab.thaw("n2")
+            cluster.wait_online("n1", "n2", seconds=PATIENCE)
+            lab.stop("n2")
+            served_by("n1")
+            lab.start("n2")
+            cluster.wait_online("n1", "n2", seconds=PATIENCE)
+        with suite.step("it stalls and then loses power: the refused start is tried again"):
+            stall_holder()
             lab.kill("n2")
             served_by("n1")
 
