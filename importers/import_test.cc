@@ -371,7 +371,7 @@ TEST_F(Import, KeepalivedsPatienceFollowsVersionPriorityAndMissedAdvertisements)
   run(Format::kKeepalived,
       {{"a", instance("v", "192.0.2.9", "priority 250")}, {"b", instance("v", "192.0.2.9", "priority 192")}},
       "a,b");
-  EXPECT_THAT(reports, HasSubstr("keepalived after 2250 to 3250 ms"));
+  EXPECT_THAT(reports, HasSubstr("keepalived after 2250 to 3250 ms if the backup has priority 192"));
 }
 
 TEST_F(Import, KeepalivedTimersThatChangeAreReported) {
@@ -380,7 +380,8 @@ TEST_F(Import, KeepalivedTimersThatChangeAreReported) {
   EXPECT_THAT(reports, HasSubstr("advert_int is taken as 1000 ms: VRRP version 2"));
   keepalived(instance("v", "192.0.2.9", "version 3\nadvert_int 0.01"));
   EXPECT_THAT(conf, HasSubstr("token: 100\n"));
-  EXPECT_THAT(reports, HasSubstr("keepalived after 26 to 36 ms; token in corosync.conf is at its limit"));
+  EXPECT_THAT(reports, HasSubstr("keepalived after 26 to 36 ms"));
+  EXPECT_THAT(reports, HasSubstr("priority 100; token in corosync.conf is at its limit"));
   keepalived(instance("v", "192.0.2.9", "version 3\nadvert_int 0.1") + instance("w", "192.0.2.10", ""));
   EXPECT_THAT(conf, HasSubstr("token: 2689\n"));
   EXPECT_THAT(reports, HasSubstr("this instance gets the slower timers of k:"));

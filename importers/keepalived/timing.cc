@@ -73,8 +73,10 @@ void set_ring_timers(Translation& translation, std::vector<VrrpTimers> instances
   membership.token = std::clamp(wanted + hold - kLastCalls, kShortestToken, kLongestToken);
   const Milliseconds survived = *membership.token - hold + kLastCalls;
   const std::string comparison = fmt::format(
-      "a silent node is given up after about {} to {} ms, and with keepalived after {} to {} ms",
-      survived.count(), (survived + hold).count(), wanted.count(), (wanted + slowest.interval).count());
+      "a silent node is given up after about {} to {} ms, and with keepalived after {} to {} ms "
+      "if the backup has priority {}",
+      survived.count(), (survived + hold).count(), wanted.count(), (wanted + slowest.interval).count(),
+      slowest.priority);
   if (survived == wanted) {
     translation.note(slowest.place, "{}; raise token in corosync.conf if nodes stall for that long",
                      comparison);
