@@ -18,6 +18,9 @@ parts   gaps         how long echo requests, one each millisecond, get no answer
         pauses       which pauses of the holder's processes pass without the backup giving it up
         load         how often the backup gives the holder up or takes the address, beside eight busy processes for each processor
 
+Both run with their defaults, so Systole's ring has real-time priority and keepalived has none. In the rows `daemon`,
+Systole's address stays where it is: they compare a restart with a takeover.
+
 The exit status is 1 if a run failed or a target is missed.
 """
 import argparse
