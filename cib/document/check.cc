@@ -90,6 +90,7 @@ class ConfigurationCheck {
     check_sets("op_defaults", configuration_.child("op_defaults"), "meta_attributes",
                OptionScope::kOperation);
     check_features();
+    check_virtual_macs();
     for (Unpassable& each : unpassable_parameters(document_))
       add("", {ProblemKind::kUnpassable, std::move(each.message), false, each.resource});
     return std::move(problems_);
@@ -106,6 +107,39 @@ class ConfigurationCheck {
     check_aliases(owner, element, set_tag, scope);
     for (const auto& pair : index_.pairs(element, set_tag))
       if (auto problem = check_option(scope, pair.name, pair.value)) add(owner, std::move(*problem));
+  }
+
+  static pugi::xml_node outermost(pugi::xml_node resource) {
+    while (resource && std::string_view(resource.parent().name()) != "resources")
+      resource = resource.parent();
+    return resource;
+  }
+
+  // Only a group keeps the addresses of one MAC address on one node. Another nic is another network.
+  void check_virtual_macs() {
+    std::map<std::pair<std::string, std::string_view>, pugi::xml_node> first_users;
+    for (const pugi::xml_node address : index_.resources()) {
+      if (std::string_view(address.name()) != "primitive") continue;
+      if (!index_.agent_part(address, "type").starts_with("IPaddr")) continue;
+      const pugi::xml_node top = outermost(address);
+      std::map<std::string_view, std::string_view> given;
+      for (const pugi::xml_node owner : {address, index_.template_of(address), address.parent(), top})
+        for (const auto& pair : index_.pairs(owner, "instance_attributes"))
+          given.emplace(pair.name, pair.value);
+      std::string mac = lower_case(given["virtual_mac"]);
+      std::erase_if(mac, [](char c) { return c == ':' || c == '-'; });
+      if (mac.empty()) continue;
+      const std::string_view id = address.attribute("id").value(),
+                             nic = given["nic"].substr(0, given["nic"].find(':'));
+      const pugi::xml_node first = first_users.try_emplace({mac, nic}, address).first->second;
+      if (const std::string_view kind = top.name(); kind == "clone" || kind == "master")
+        add(id, {ProblemKind::kBadValue, "virtual_mac cannot be used in a clone: only one node may have it"});
+      else if (outermost(first) != top)
+        add(id, {ProblemKind::kBadValue,
+                 fmt::format("has the same virtual_mac on {} as {}, so two nodes could have it at once; put "
+                             "both into one group, or change one virtual_mac",
+                             excerpt(nic), excerpt(first.attribute("id").value()))});
+    }
   }
 
   void check_aliases(std::string_view owner, pugi::xml_node element, const char* set_tag, OptionScope scope) {
