@@ -183,11 +183,14 @@ Result<VirtualMac> parse_virtual_mac(const std::string& mac, const std::string& 
   if (name.empty())
     return VirtualMac{*bytes, fmt::format("vmac.{:02x}{:02x}{:02x}", (*bytes)[3], (*bytes)[4], (*bytes)[5]),
                       parent};
+  if (name == parent)
+    return fail(Errc::kInvalidArgument, "the parameter virtual_nic: '{}' is nic itself; name a new interface",
+                name);
   if (name.size() > kLongestLinkName || name.find_first_of("/:% \t\r\n") != std::string::npos ||
-      name == parent || name == "all" || name == "default" || name.starts_with('.'))
+      name == "all" || name == "default" || name.starts_with('.'))
     return fail(Errc::kInvalidArgument,
                 "the parameter virtual_nic: '{}' cannot be the name of a new interface, which has at most {} "
-                "characters",
+                "characters, has no '/', ':', '%', space or leading dot, and is not 'all' or 'default'",
                 name, kLongestLinkName);
   return VirtualMac{*bytes, name, parent};
 }

@@ -97,6 +97,11 @@ LinkLayer::VirtualLink LinkLayer::link_for(const std::string& parent, bool ipv6,
     name = fmt::format("{}{}.{}", prefix, number, id);
   if (name.size() > kLongestInterfaceName)
     refuse("the interface name {} is longer than {} characters", shown(name), kLongestInterfaceName);
+  if (name == parent)
+    refuse("the virtual interface cannot have the name of its parent {}; choose another name", shown(name));
+  if (name.find_first_of("/:% \t") != std::string::npos || name.starts_with('.') ||
+      is_one_of(name, "all default"))
+    refuse("{} is not a valid interface name; choose one such as vrrp.{}", shown(name), id);
   links_.push_back({name, parent, mac, instance_.id});
   return links_.back();
 }
@@ -137,7 +142,10 @@ void LinkLayer::set_refresh(const Statement& entry, Primitive& address) {
   std::int64_t monitor = std::min(seconds, kAddressMonitorS);
   while (seconds % monitor != 0 && monitor > kAddressMonitorS / 2) --monitor;
   seconds -= seconds % monitor;
-  if (seconds != wanted.seconds)
+  if (wanted.seconds > kLongestRefreshS)
+    translation_.warn(entry.place, "garp_master_refresh {} becomes {}, which is the longest time",
+                      wanted.seconds, seconds);
+  else if (seconds != wanted.seconds)
     translation_.note(entry.place, "the address is announced again every {} s, and not every {} s", seconds,
                       wanted.seconds);
   address.params.set("arp_count_refresh", std::to_string(std::max<std::int64_t>(wanted.count, 1)));

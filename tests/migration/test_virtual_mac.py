@@ -114,7 +114,8 @@ def faults(suite):
         for parameters, code, reason in (
                 ({"virtual_mac": "01:00:5e:00:01:07"}, 6, "not a unicast"), ({"virtual_mac": "7"}, 6, "not a unicast"),
                 ({"nic": ""}, 6, "needs nic"), ({"virtual_mac": "", "virtual_nic": "x"}, 6, "needs virtual_mac"),
-                ({"virtual_nic": "a/b"}, 6, "virtual_nic"), ({"CRM_meta_clone_max": 2}, 6, "in a clone"),
+                ({"virtual_nic": "a/b"}, 6, "has no '/'"), ({"virtual_nic": "eth0"}, 6, "nic itself"),
+                ({"CRM_meta_clone_max": 2}, 6, "in a clone"),
                 ({"virtual_mac": "", "arp_refresh_interval": 5}, 6, "needs arp_count_refresh"),
                 ({"arp_refresh_interval": 5, "arp_count_refresh": "x"}, 6, "not a number"),
                 ({"nic": "eth9"}, 5, "no network interface"),
