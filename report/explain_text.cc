@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "pengine/analysis/vrrp/attributes.h"
 #include "report/cause_text.h"
 
 namespace systole::report {
@@ -67,6 +68,13 @@ std::string commands_text(const std::vector<Change>& changes) {
   for (const Change& change : changes)
     if (const std::string command = change_command(change); !command.empty()) parts.push_back(command);
   return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+const Reason* delayed_move(const InstanceExplanation& i) {
+  for (const NodeExplanation& n : i.nodes)
+    if (const auto found = std::ranges::find_if(n.reasons, is_delayed_move); found != n.reasons.end())
+      return &*found;
+  return nullptr;
 }
 
 class ExplanationPrinter {
@@ -139,7 +147,7 @@ class ExplanationPrinter {
   void instances() {
     for (const InstanceExplanation& i : e_.instances) {
       if (spare(i)) continue;
-      text_ += headline(i.placement) + "\n";
+      text_ += headline(i.placement, delayed_move(i)) + "\n";
       for (const NodeExplanation& n : i.nodes)
         if (n.here) say("Why", {n.verdict.node}, score_of(n), lines(i.placement, n));
       if (i.placement.promotable && !i.placement.to.empty()) promotion(i);
@@ -244,7 +252,7 @@ class ExplanationPrinter {
         p.promoted_max);
   }
 
-  static std::string headline(const InstancePlacement& p) {
+  static std::string headline(const InstancePlacement& p, const Reason* delayed) {
     const std::string from = fmt::format("{}", fmt::join(p.from, ", "));
     const bool role = p.next_role != "Started" && p.next_role != "Stopped";
     const std::string as = role ? fmt::format(" as {}", p.next_role) : "";
@@ -255,6 +263,9 @@ class ExplanationPrinter {
       text = fmt::format("{} is stopped, and is to run on {}{}", p.resource, p.to, as);
     else if (p.to.empty())
       text = fmt::format("{} runs on {}, and is to stop", p.resource, from);
+    else if (from == p.to && delayed != nullptr)
+      text = fmt::format("{} runs on {}{}, and is to move to {} after the delay of {}", p.resource, p.to, as,
+                         delayed->node, delayed->other);
     else if (p.from.size() == 1 && p.from.front() == p.to)
       text = fmt::format("{} runs on {}, and is to stay there{}", p.resource, p.to, as);
     else
@@ -289,7 +300,10 @@ class ExplanationPrinter {
   }
 
   void suggest(const Suggestion& s, const std::string& remark) {
-    text_ += fmt::format("    * if {}{}\n", changes_text(s.changes), remark);
+    const bool ends_delay = std::ranges::count(s.changes, Change::Kind::kStickiness, &Change::kind) > 0 &&
+                            std::ranges::any_of(e_.instances, delayed_move);
+    text_ += fmt::format("    * if {}{}{}\n", changes_text(s.changes), remark,
+                         ends_delay ? " (this switches the delay off, for later moves too)" : "");
     if (const std::string commands = commands_text(s.changes); !commands.empty())
       text_ += fmt::format("        {}\n", commands);
   }
@@ -363,7 +377,10 @@ std::string reason_text(const Reason& r) {
   const std::string what = effect(r.score);
   switch (r.cause) {
     case Cause::kLocation:
-      return fmt::format("location constraint {} {}", r.id, what);
+      if (is_delayed_move(r))
+        return fmt::format("location constraint {} moves it to {} only after the delay of {}", r.id, r.node,
+                           r.other);
+      return fmt::format("location constraint {} {}{}{}", r.id, what, r.other.empty() ? "" : ": ", r.other);
     case Cause::kStickiness:
       return fmt::format("{} runs there, and its stickiness {}", r.other.empty() ? "it" : r.other, what);
     case Cause::kHealth:

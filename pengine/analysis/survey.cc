@@ -9,6 +9,7 @@
 #include "cib/rules/properties.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/vrrp/attributes.h"
 
 namespace systole::pengine {
 namespace {
@@ -332,6 +333,11 @@ class Surveyor {
     if (std::ranges::any_of(row_.layers, [](const Situation& s) { return s.doubts.notice; }))
       result_.assumptions.emplace(
           "the cluster learns of each failure, although some resources have no monitor");
+    for (const VrrpAttribute& attribute : vrrp_attributes(base_.document))
+      if (!attribute.delayed)
+        result_.assumptions.insert(fmt::format(
+            "{} keeps its value when {} fails; ask about that failure to see which services follow it",
+            attribute.name, attribute.resource));
     for (const Target& t : targets_) casualty({{Fault::Kind::kResource, t.id}}, row_.of[t.id], {});
   }
 

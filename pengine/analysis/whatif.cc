@@ -7,6 +7,7 @@
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/xml.h"
 
@@ -385,7 +386,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   const FencingPaths fencing(document, now);
   Situation s{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false};
   WhatIf out;
-  settle(s, now, votes);
+  settle_with_vrrp(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
   const std::vector<Service> before = services_of(s.document, now);
@@ -395,7 +396,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     if (!understood) return tl::make_unexpected(understood.error());
     out.events.push_back(std::move(*understood));
   }
-  settle(s, now, votes);
+  settle_with_vrrp(s, now, votes, Delays::kEnd);
   for (std::string& assumed : vote_assumptions(votes)) out.assumptions.push_back(std::move(assumed));
   out.assumptions.insert(out.assumptions.end(), s.assumptions.begin(), s.assumptions.end());
   out.doubts = s.doubts;

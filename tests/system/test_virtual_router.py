@@ -1,8 +1,14 @@
 #!/usr/bin/env python3
 """An imported keepalived.conf with use_vmac, preempt_delay and garp_master_refresh. tests/migration has the hard cases."""
+import contextlib
+import os
+import re
+import subprocess
+import tempfile
 import time
+from pathlib import Path
 
-from harness import Cluster, expect, main, wait_for
+from harness import Cluster, binaries, expect, main, wait_for
 from lab.neighbour import neighbour_of
 
 ADDRESS, MAC, DELAY, PATIENCE = "10.77.0.100", "00:00:5e:00:01:07", 3, 60
@@ -55,5 +61,104 @@ def virtual_router(suite):
             return serve(suite, lab, client)
 
 
+class CibFile:
+    """Two nodes without a daemon."""
+
+    def __init__(self, folder):
+        self.path, self.input = Path(folder, "cib.xml"), Path(folder, "input")
+        self.path.write_text('<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">'
+                             '<configuration><crm_config/><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>'
+                             '<resources/><constraints/></configuration><status/></cib>')
+
+    def call(self, tool, *words):
+        own = {"CIB_file": str(self.path), "SYSTOLE_AGENTS_DIR": f"{binaries()}/../resource.d"}
+        return subprocess.run([f"{binaries()}/{tool}", *words], env=os.environ | own, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, timeout=PATIENCE, check=False)
+
+    def run(self, *words, says=(), fails=False):
+        done = self.call(*words)
+        text = done.stdout + done.stderr
+        expect(bool(done.returncode) == fails and all(re.search(each, text) for each in says), f"{words}: {says}: {text}")
+        return done.stdout
+
+    def translate(self, conf, **expected):
+        self.input.write_text(conf)
+        return self.run("crm", "import", "keepalived", self.input, "--nodes", "n1,n2", **expected)
+
+    def load(self, text, *options, **expected):
+        self.input.write_text(text)
+        self.run("crm", *options, "configure", "load", "update", self.input, **expected)
+
+    def simulate(self, *events):
+        self.run("crm_simulate", "-x", self.path, "-S", "-O", self.path, *events)
+
+    def publish(self, node, name, value):
+        self.run("crm_attribute", "-N", node, "-l", "reboot", "-n", name, "-v", value)
+
+
+@contextlib.contextmanager
+def cib_file():
+    with tempfile.TemporaryDirectory() as folder:
+        yield CibFile(folder)
+
+
+def answers_on_file(suite):
+    back, away = (f"ip-{ADDRESS} +moves +{way}" for way in ("n2 -> n1", "n1 -> n2"))
+    with cib_file() as cib:
+        with suite.step("what-if predicts the move to a node that returns"):
+            conf = "vrrp_script chk {\nscript /bin/true\n}\n" + CONF.replace("use_vmac", "track_script {\nchk\n}")
+            cib.load(cib.translate(conf))
+            cib.simulate("--node-up", "n2", "--node-down", "n1")
+            cib.publish("n2", "track-chk", "1")
+            cib.simulate()
+            cib.publish("n2", "preempts-gateway", "1")
+            cib.run("crm", "whatif", "n1 returns", says=[back, "gateway-delay sets preempts-gateway to 1 on n1, after its delay"])
+            cib.run("crm", "node", "standby", "n1")
+            cib.simulate("--node-up", "n1")
+            cib.run("crm", "whatif", "n1 online", says=[back, "chk sets track-chk to 1 on n1"])
+        with suite.step("explain names the tracker that keeps the address away, and what-if does not take it to recover"):
+            cib.run("crm", "node", "online", "n1")
+            cib.simulate()
+            cib.publish("n1", "track-chk", "0")
+            cib.run("crm", "explain", "gateway", says=["is to stay there", "track-chk, which chk sets, is 0"])
+            cib.run("crm", "whatif", "n2 dies", says=[f"ip-{ADDRESS} +stops"])
+        with suite.step("during the delay, explain tells of the move, and the loss of the holder still counts"):
+            cib.publish("n1", "track-chk", "1")
+            cib.simulate()
+            cib.run("crm_attribute", "-N", "n2", "-l", "reboot", "-n", "preempts-gateway", "-D")
+            cib.run("crm", "explain", "gateway", says=["is to move to n1 after the delay of gateway-delay", "the delay off"])
+            cib.run("crm", "whatif", "n2 dies", says=[back])
+        with suite.step("a tracker that fails for good moves the address, and one that restarts is named as a doubt"):
+            cib.publish("n1", "preempts-gateway", "1")
+            cib.simulate()
+            cib.run("crm", "explain", "gateway", says=["runs on n1, and is to stay there"])
+            cib.run("crm", "whatif", "chk fails for good on n1", says=[away])
+            cib.run("crm", "whatif", "chk fails on n1", says=["chk sets track-chk on n1 again"])
+            expect(ADDRESS not in cib.run("crm", "whatif", "chk fails for good on n2"), "the holder is not concerned")
+            cib.run("crm", "whatif", "--all-single", says=["track-chk keeps its value when chk fails"])
+
+
+def shared_mac_on_file(suite):
+    for title, nic, more, error in (("in one group", "eth0", "group g a b", ""), ("on two nics", "eth1", "", ""),
+                                    ("without a group", "eth0:1", "", "b: has the same virtual_mac on eth0 as a"),
+                                    ("in two groups", "eth0", "group g a\ngroup h b", "same virtual_mac"),
+                                    ("in a clone", "eth0", "group g a b\nclone c g", "cannot be used in a clone")):
+        with suite.step(f"one MAC address {title} is {'refused' if error else 'accepted'}"), cib_file() as cib:
+            text = (f"primitive a ocf:systole:IPaddr2 params ip=192.0.2.1 nic=eth0 virtual_mac={MAC}\n"
+                    f"primitive b ocf:systole:IPaddr2 params ip=192.0.2.2 nic={nic} virtual_mac=00-00-5E-00-01-07\n"
+                    f"property stonith-enabled=false\n{more}\n")
+            cib.load(text, says=[error], fails=bool(error))
+            cib.load(text, "--force")
+            cib.run("crm", "configure", "verify", says=[error], fails=bool(error))
+
+
+def import_on_file(suite):
+    for line, fails, message in (("use_vmac eth0", True, "name of its parent"), ("use_vmac a/b", True, "not a valid interface"),
+                                 ("preempt_delay 1 20", False, "WARNING.*takes one number"),
+                                 ("garp_master_refresh 100000", False, "WARNING.*100000 becomes 86400")):
+        with suite.step(f"the import reports {line}"), cib_file() as cib:
+            cib.translate(re.sub(line.split()[0] + ".*", line, CONF), says=[message], fails=fails)
+
+
 if __name__ == "__main__":
-    main("virtual-router", virtual_router)
+    main("virtual-router", virtual_router, answers_on_file, shared_mac_on_file, import_on_file)
