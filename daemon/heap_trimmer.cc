@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <mutex>
 
 namespace systole::daemon {
 namespace {
@@ -13,7 +14,27 @@ constexpr Seconds kTrimInterval{5};
 constexpr std::int64_t kWorthTrimming = 2 << 20;
 constexpr int kKeptAtTop = 4 << 20;
 
+// Of /proc/self/status; 0: unknown.
+std::int64_t status_bytes(Files& files, std::string_view field) {
+  const std::string status(as_text(files.read("/proc/self/status").value_or(Bytes())));
+  const std::size_t at = status.find(field);
+  return at == std::string::npos ? 0 : std::strtoll(status.c_str() + at + field.size(), nullptr, 10) * 1024;
+}
+
 }  // namespace
+
+void release_to_kernel(Files& files, const std::function<void()>& release) {
+  static std::mutex unlocking;
+  const std::lock_guard one_at_a_time(unlocking);
+  // The ring's thread has locked all memory where it may, and the kernel takes no locked page back.
+  const bool locked = status_bytes(files, "VmLck:") > 0;
+  if (locked) ::munlockall();
+  ::mallopt(M_TRIM_THRESHOLD, 0);
+  release();
+  ::mallopt(M_TRIM_THRESHOLD, kKeptAtTop);
+  ::malloc_trim(0);
+  if (locked) ::mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+}
 
 // Left alone, the library raises its thresholds to 32 and 64 MiB once it has seen large blocks.
 HeapTrimmer::HeapTrimmer(Timers& timers, Files& files) : timers_(timers), files_(files) {
@@ -25,15 +46,9 @@ HeapTrimmer::HeapTrimmer(Timers& timers, Files& files) : timers_(timers), files_
 
 HeapTrimmer::~HeapTrimmer() { timers_.cancel(timer_); }
 
-std::int64_t HeapTrimmer::status_bytes(std::string_view field) const {
-  const std::string status(as_text(files_.read("/proc/self/status").value_or(Bytes())));
-  const std::size_t at = status.find(field);
-  return at == std::string::npos ? 0 : std::strtoll(status.c_str() + at + field.size(), nullptr, 10) * 1024;
-}
-
 std::int64_t HeapTrimmer::overhead() const {
   const struct mallinfo2 heap = ::mallinfo2();
-  return status_bytes("RssAnon:") - static_cast<std::int64_t>(heap.uordblks + heap.hblkhd);
+  return status_bytes(files_, "RssAnon:") - static_cast<std::int64_t>(heap.uordblks + heap.hblkhd);
 }
 
 void HeapTrimmer::check() {
@@ -41,11 +56,7 @@ void HeapTrimmer::check() {
   const std::int64_t now = overhead();
   least_overhead_ = std::min(least_overhead_, now);
   if (now < least_overhead_ + kWorthTrimming) return;
-  // The ring's thread has locked all memory where it may, and the kernel takes no locked page back.
-  const bool locked = status_bytes("VmLck:") > 0;
-  if (locked) ::munlockall();
-  ::malloc_trim(0);
-  if (locked) ::mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+  release_to_kernel(files_, [] {});
   least_overhead_ = overhead();
 }
 

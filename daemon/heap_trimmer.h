@@ -3,10 +3,16 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 
 #include "base/ports.h"
 
 namespace systole::daemon {
+
+// Calls `release`, which frees much memory and must not block, and returns that memory to the kernel. A
+// thread other than the main one needs this: if its heap shrinks while memory is locked, the pages beyond the
+// new end stay resident, and no later trim finds them.
+void release_to_kernel(Files& files, const std::function<void()>& release);
 
 class HeapTrimmer {
  public:
@@ -17,7 +23,6 @@ class HeapTrimmer {
 
  private:
   void check();
-  std::int64_t status_bytes(std::string_view field) const;  // Of /proc/self/status; 0: unknown.
   std::int64_t overhead() const;                            // Resident bytes that are not allocated.
 
   Timers& timers_;

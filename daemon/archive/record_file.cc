@@ -5,6 +5,7 @@
 
 #include "base/os/fd.h"
 #include "controller/availability/encoding.h"
+#include "daemon/heap_trimmer.h"
 
 namespace systole::daemon {
 namespace {
@@ -13,6 +14,7 @@ namespace availability = controller::availability;
 
 constexpr unsigned kRecordMode = 0600;  // Exit reasons may quote passwords.
 constexpr Seconds kSaveRetry{5};
+constexpr std::size_t kLargeRecordFile = 64 << 10;  // Its record takes several times as much in memory.
 
 bool append_to(const std::string& path, ByteView bytes) {
   const Fd file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW));
@@ -108,12 +110,20 @@ Result<void> RecordFile::rewrite(const Record& news) {
   if (!record) return fail(record.error());
   record->merge(news.everything());
   Bytes content = availability::file_header();
-  const Bytes frames = availability::file_frames(record->everything());
+  Bytes frames = availability::file_frames(record->everything());
   content.insert(content.end(), frames.begin(), frames.end());
-  return files_.write_atomic(path_, content, kRecordMode).map([&] {
+  Result<void> written = files_.write_atomic(path_, content, kRecordMode).map([&] {
     size_ = rewritten_size_ = content.size();
     appendable_ = true;
   });
+  if (content.size() >= kLargeRecordFile) {
+    release_to_kernel(files_, [&] {
+      *record = Record();
+      frames = Bytes();
+      content = Bytes();
+    });
+  }
+  return written;
 }
 
 // A failure is logged when it begins, not each time.
