@@ -61,6 +61,8 @@ class Directors:
     def lost_connections(self, fault: str) -> int:
         """A power loss is not repaired, so it must come last."""
         self._settle()
+        # After a healed cut, keepalived leaves the client with the backup's hardware address for some seconds.
+        self.client.shell("ip neighbour flush all")
         over = threading.Event()
         with concurrent.futures.ThreadPoolExecutor(CONNECTIONS) as pool:
             try:
