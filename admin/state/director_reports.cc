@@ -87,6 +87,11 @@ std::map<std::string, DirectorReports> ask_directors(
   return reports;
 }
 
+bool ServiceReport::is_udp() const {
+  if (service->contains("protocol")) return (*service)["protocol"] == "udp";
+  return service->value("service", std::string()).starts_with("udp ");  // A director of 0.2.0.
+}
+
 std::vector<std::vector<ServiceReport>> working_directors(const DirectorReports& reports) {
   std::vector<std::vector<ServiceReport>> services;
   std::map<std::string, std::size_t> places;

@@ -29,6 +29,7 @@ struct ServiceReport {
   const nlohmann::json* service;
 
   bool has_address() const { return service->value("has_address", nlohmann::json()) == true; }
+  bool is_udp() const;
 };
 // For each virtual service, the directors that may have clients, the likeliest first: those with the virtual
 // address, or else all. The others count nothing, or connections of which they have only been told.

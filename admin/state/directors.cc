@@ -68,6 +68,7 @@ LvsJson configured_services(const balancer::Config& config) {
       servers.push_back(std::move(entry));
     }
     services.push_back({{"service", to_string(service.id)},
+                        {"protocol", to_string(service.id.protocol)},
                         {"scheduler", service.options.scheduler},
                         {"node", nullptr},
                         {"has_address", nullptr},

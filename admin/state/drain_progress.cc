@@ -81,7 +81,8 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
   answered |= !services.empty();
   std::ranges::copy(silent_directors(reports), std::back_inserter(unknown));
   for (const std::vector<ServiceReport>& directors : services) {
-    for (const auto& [director, service] : directors) {
+    for (const ServiceReport& report : directors) {
+      const auto& [director, service] = report;
       for (const nlohmann::json& entry : (*service)["servers"]) {
         if (!is_named(server, entry)) continue;
         const nlohmann::json state = entry.value("state", nlohmann::json());
@@ -96,8 +97,7 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
         if (!applied && std::ranges::count(pending, director->node) == 0) pending.push_back(director->node);
         found = true;
         connections += count_in(entry, "open_connections");
-        has_udp_flows |= count_in(entry, "open_connections") > 0 &&
-                         service->value("service", std::string()).starts_with("udp ");
+        has_udp_flows |= count_in(entry, "open_connections") > 0 && report.is_udp();
         persistent_clients += evicted ? 0 : count_in(entry, "persistent_clients");
       }
     }

@@ -38,6 +38,17 @@ TEST(DrainProgress, WithoutAKnownAddressAllDirectorsCount) {
   EXPECT_EQ(progress.connections, 3);
 }
 
+TEST(DrainProgress, TheProtocolTellsUdpFlows) {
+  DirectorReport report = director_report("n1", true, "drained", 3);
+  EXPECT_TRUE(progress_of({report}).has_udp_flows);  // A director of 0.2.0 gives only the label.
+  nlohmann::json& service = (*report.status)["services"][0];
+  service["protocol"] = "tcp";
+  EXPECT_FALSE(progress_of({report}).has_udp_flows);
+  service["protocol"] = "udp";
+  service["service"] = "dns";
+  EXPECT_TRUE(progress_of({report}).has_udp_flows);
+}
+
 TEST(DrainProgress, ASilentDirectorMayBeTheActiveOne) {
   const DirectorReport silent{"n2", fail(Errc::kTimeout, "no answer")};
   EXPECT_THAT(progress_of({director_report("n1", false, "drained", 0), silent}).unknown,

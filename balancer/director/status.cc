@@ -81,6 +81,7 @@ std::string Director::status(const Process& process) {
     }
     const Role role = managed.pool.role();
     services.push_back({{"service", to_string(id)},
+                        {"protocol", to_string(id.protocol)},
                         {"has_address", role == Role::kUnknown ? Json() : Json(role == Role::kActive)},
                         {"scheduler", service.options.scheduler},
                         {"panic", managed.pool.in_panic()},
