@@ -147,6 +147,7 @@ class KeepalivedReader {
         "linkbeat_interfaces "
         "interface_up_down_delays instance use_pid_dir namespace_with_ipsets child_wait_time include_check");
     root_.warn_of_rest(loaded_);
+    std::ranges::copy(surplus_warnings(root_.statement()), std::back_inserter(loaded_.warnings));
     return std::move(loaded_);
   }
 

@@ -1,11 +1,103 @@
 #include "balancer/config/keepalived_block.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include "base/text.h"
 
 namespace systole::balancer {
+namespace {
+
+struct Arity {
+  std::size_t values;
+  std::string_view keywords;      // Empty: any.
+  std::string_view blocks = {};   // Empty: any.
+  std::string_view options = {};  // One of them may end the statement.
+};
+
+// The first row that fits counts. A keyword without a row is not used, or its reader judges every word.
+constexpr Arity kArities[] = {
+    {2, "fwmark", "virtual_server_group"},
+    {1, "", "virtual_server_group"},
+    {1, "weight", "virtual_server real_server"},
+    {1, "weight", "", "reverse noreverse no_reverse"},
+    {1, "init_file", "", "overwrite"},
+    {0, kCheckerKeywords},
+    {0,
+     "SSL dont_track_primary dynamic flag-1 flag-2 flag-3 full_command global_defs global_tracking group "
+     "host init_fail mh-fallback mh-port nopreempt preempt sh-fallback sh-port sync_group_tracking_weight "
+     "url use_vmac_addr virtual_routes vrrp_strict"},
+    {1,  // Of the director.
+     "alpha bind_if bind_port bindto certificate checker_log_all_failures connect_ip connect_port "
+     "connect_timeout delay_before_retry delay_loop digest enable_sni file fwmark ha_suspend helo_name "
+     "http_protocol hysteresis inhibit_on_failure ip_family key lb_algo log_all_failures lthreshold "
+     "lvs_sched max_reply_length min_reply_length misc_dynamic misc_timeout name nb_get_retry "
+     "notification_email_from omega ops password path persistence_engine persistence_granularity "
+     "persistence_timeout protocol quorum regex regex_max_offset regex_min_offset regex_no_match retry "
+     "rs_init_notifies smtp_alert smtp_alert_checker smtp_connect_timeout smtp_helo_name snmp_name "
+     "sorry_server_inhibit track_file type uthreshold virtual_server_group virtualhost warmup"},
+    {1,  // Of VRRP.
+     "advert_int default_interface delay down_timer_adverts fall fork_delay garp_master_refresh "
+     "garp_master_refresh_repeat interface interval lvs_sync_daemon_interface param_match preempt_delay "
+     "priority quorum_max rise smtp_alert_vrrp state strict_mode terminate_delay timeout unicast_src_ip "
+     "version virtual_router_id vmac_addr_prefix vmac_prefix vrrp_down_timer_adverts "
+     "vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat vrrp_instance vrrp_script vrrp_sync_group "
+     "vrrp_track_file vrrp_track_process vrrp_version"},
+    {2, "real_server script_user smtp_server sorry_server user virtual_server"},
+    {3,
+     "notify notify_backup notify_down notify_fault notify_master notify_stop notify_up quorum_down "
+     "quorum_up"},
+};
+
+// The blocks that hold keywords, besides the checkers. Others list names, which may look like keywords.
+constexpr std::string_view kKeywordSections =
+    "SSL global_defs track_file virtual_server virtual_server_group vrrp_instance vrrp_script "
+    "vrrp_sync_group vrrp_track_file vrrp_track_process";
+constexpr std::string_view kInnerKeywordBlocks = "host real_server url";
+
+bool lists_keyword(std::string_view list, std::string_view word) {
+  for (std::size_t start = list.find(word); start < list.size(); start = list.find(word, start + 1)) {
+    if ((start == 0 || list[start - 1] == ' ') && list.substr(start, list.find(' ', start) - start) == word)
+      return true;
+  }
+  return false;
+}
+
+// It does not quote the words, which may be the rest of a password.
+void warn_of_surplus(const Statement& statement, std::string_view block, std::vector<std::string>& warnings) {
+  constexpr std::array kAmounts{"no value", "one value", "at most two values", "at most three values"};
+  const std::vector<std::string>& words = statement.words;
+  const auto arity = std::ranges::find_if(kArities, [&](const Arity& row) {
+    return (row.blocks.empty() || lists_keyword(row.blocks, block)) &&
+           (row.keywords.empty() || lists_keyword(row.keywords, words[0]));
+  });
+  if (arity == std::end(kArities)) return;
+  const std::size_t used = arity->values + (lists_keyword(arity->options, words.back()) ? 2U : 1U);
+  if (words.size() <= used) return;
+  const std::size_t surplus = words.size() - used;
+  warnings.push_back(fmt::format("{}: {} takes {}, so {} extra {} ignored", statement.place, shown(words[0]),
+                                 kAmounts.at(arity->values), surplus,
+                                 surplus == 1 ? "word is" : "words are"));
+}
+
+void warn_of_surplus_below(const Statement& parent, std::vector<std::string>& warnings) {
+  const std::string block = parent.words.empty() ? "" : parent.words[0];
+  for (const Statement& child : parent.block) {
+    warn_of_surplus(child, block, warnings);
+    if (lists_keyword(block.empty() ? kKeywordSections : kInnerKeywordBlocks, child.words[0]) ||
+        lists_keyword(kCheckerKeywords, child.words[0]))
+      warn_of_surplus_below(child, warnings);
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> surplus_warnings(const Statement& root) {
+  std::vector<std::string> warnings;
+  warn_of_surplus_below(root, warnings);
+  return warnings;
+}
 
 std::vector<const Statement*> Block::all(std::string_view keywords) {
   const std::vector<std::string> names = split(keywords);

@@ -29,6 +29,9 @@ class Block {
   std::set<std::string> known_;
 };
 
+// One for each statement of the file that has more words than its keyword takes. The readers ignore those.
+std::vector<std::string> surplus_warnings(const Statement& root);
+
 const std::string& argument(const Statement& statement, std::size_t index = 1);
 
 // As at() for its place, and a refusal remembers the statement.

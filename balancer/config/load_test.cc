@@ -227,6 +227,31 @@ TEST_F(Load, KeepalivedMarksKeepPortsOnlyForNat) {
       "-a -f 5 -r 10.0.0.3:0 -i -w 1 --tun-type gue --tun-port 6080 --tun-csum\n");
 }
 
+TEST_F(Load, KeepalivedWarnsOfExtraWordsAndUsesTheValue) {
+  const auto loaded = file(
+      "virtual_server 10.0.0.1 80 {\nprotocol TCP UDP\nreal_server 10.0.0.2 80 81 {\nweight 3 reverse\n"
+      "TCP_CHECK {\nconnect_port 82 retry 2\n}\n}\n}\nSSL {\npassword top secret\n}\n");
+  EXPECT_THAT(outcome(loaded), HasSubstr("-a -t 10.0.0.1:80 -r 10.0.0.2:80 -m -w 3\n"));
+  EXPECT_THAT(loaded.value().warnings,
+              ElementsAre(HasSubstr(":2: \"protocol\" takes one value"),
+                          HasSubstr(":3: \"real_server\" takes at most two values"),
+                          HasSubstr(":4: \"weight\" takes one value"),
+                          "/etc/lb:6: \"connect_port\" takes one value, so 2 extra words are ignored",
+                          "/etc/lb:11: \"password\" takes one value, so 1 extra word is ignored"));
+  EXPECT_TRUE(loaded->mistakes.empty());
+}
+
+TEST_F(Load, KeepalivedKeywordsWithSeveralWordsGetNoWarning) {
+  const auto loaded = file(
+      "global_defs {\nsmtp_server 10.0.0.9 25\nlvs_timeouts tcp 5 udp 6\n}\n"
+      "track_file f {\nfile /f\nweight 2 reverse\ninit_file 1 overwrite\n}\n"
+      "vrrp_sync_group s {\ntrack_file {\nstate weight 2\n}\n}\n"
+      "virtual_server_group g {\nfwmark 3 inet\n10.0.0.1 80\n}\n"
+      "virtual_server group g {\nprotocol TCP\nreal_server 10.0.0.2 80 {\nnotify_up /up me us\n"
+      "HTTP_GET {\nurl {\nstatus_code 200 301\n}\n}\n}\n}\n");
+  EXPECT_THAT(loaded.value().warnings, testing::Each(testing::Not(HasSubstr("extra word"))));
+}
+
 TEST_F(Load, ResourceParameters) {
   EXPECT_EQ(resource({{"ip", "10.0.0.1"},
                       {"port", "www"},

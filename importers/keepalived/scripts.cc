@@ -117,9 +117,10 @@ Tracker Scripts::process_tracker(Block& block) {
   std::string pattern = literal_pattern(fmt::format("{}", fmt::join(words, " ")));
   const Statement* match = block.last("param_match");
   const bool whole_line = block.last("full_command") != nullptr || words.size() > 1 || match != nullptr;
-  if (match != nullptr && match->words.back() == "initial") {
+  const std::string extent = match != nullptr && match->words.size() > 1 ? match->words[1] : "";
+  if (extent == "initial") {
     pattern += ".*";
-  } else if (whole_line && (match != nullptr ? match->words.back() == "partial" : words.size() == 1)) {
+  } else if (whole_line && (match != nullptr ? extent == "partial" : words.size() == 1)) {
     pattern += "( .*)?";
   }
   const std::string options = fmt::format("{}-x {}", whole_line ? "-f " : "", shell_word(pattern));

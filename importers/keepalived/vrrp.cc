@@ -66,6 +66,8 @@ class VrrpReader {
                         setting->words[0]);
     root_.all("virtual_server virtual_server_group SSL");
     report_unknown(translation_, root_);
+    for (const std::string& warning : balancer::surplus_warnings(root_.statement()))
+      translation_.relay(Report::Kind::kWarning, warning);
     return std::move(config_);
   }
 
@@ -164,9 +166,6 @@ class VrrpReader {
   void read_preempt_delay(Block& block, Router& router) {
     const Statement* setting = block.last("preempt_delay");
     const Seconds delay = std::chrono::ceil<Seconds>(timer_in(setting, {}));
-    if (setting != nullptr && setting->words.size() > 2)
-      translation_.warn(setting->place, "preempt_delay takes one number, so what follows {} is left out",
-                        shown(setting->words[1]));
     if (delay.count() == 0) return;
     if (router.master || !router.preempts || flag_in(block.last("strict_mode"), strict_)) {
       return translation_.warn(setting->place, "preempt_delay is left out, because keepalived ignores it {}",

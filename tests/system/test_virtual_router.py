@@ -154,7 +154,7 @@ def shared_mac_on_file(suite):
 
 def import_on_file(suite):
     for line, fails, message in (("use_vmac eth0", True, "name of its parent"), ("use_vmac a/b", True, "not a valid interface"),
-                                 ("preempt_delay 1 20", False, "WARNING.*takes one number"),
+                                 ("preempt_delay 1 20", False, "WARNING.*takes one value"),
                                  ("garp_master_refresh 100000", False, "WARNING.*100000 becomes 86400")):
         with suite.step(f"the import reports {line}"), cib_file() as cib:
             cib.translate(re.sub(line.split()[0] + ".*", line, CONF), says=[message], fails=fails)
