@@ -7,6 +7,7 @@
 #include "agents/ocf.h"
 #include "balancer/ipvs/ledger.h"
 #include "balancer/ipvs/machine.h"
+#include "base/interface_name.h"
 #include "base/text.h"
 
 namespace systole::agents {
@@ -15,7 +16,6 @@ namespace {
 using balancer::real_machine;
 using balancer::Setting;
 
-constexpr std::size_t kLongestLinkName = 15;
 constexpr std::string_view kSysctlKey = "sysctl ";
 
 std::string link_sysctl(int family, std::string_view link, std::string_view name) {
@@ -186,12 +186,11 @@ Result<VirtualMac> parse_virtual_mac(const std::string& mac, const std::string& 
   if (name == parent)
     return fail(Errc::kInvalidArgument, "the parameter virtual_nic: '{}' is nic itself; name a new interface",
                 name);
-  if (name.size() > kLongestLinkName || name.find_first_of("/:% \t\r\n") != std::string::npos ||
-      name == "all" || name == "default" || name.starts_with('.'))
+  if (!can_name_new_interface(name))
     return fail(Errc::kInvalidArgument,
                 "the parameter virtual_nic: '{}' cannot be the name of a new interface, which has at most {} "
                 "characters, has no '/', ':', '%', space or leading dot, and is not 'all' or 'default'",
-                name, kLongestLinkName);
+                name, kLongestInterfaceName);
   return VirtualMac{*bytes, name, parent};
 }
 

@@ -1,12 +1,12 @@
 #include "importers/keepalived/link_layer.h"
 
+#include "base/interface_name.h"
 #include "base/text.h"
 
 namespace systole::importers {
 namespace {
 
 constexpr std::int64_t kAddressMonitorS = 10, kLongestRefreshS = 86400, kMostRefreshes = 1000;
-constexpr std::size_t kLongestInterfaceName = 15;
 
 bool is_ipv6_entry(const Statement& entry) { return entry.words[0].find(':') != std::string::npos; }
 
@@ -99,8 +99,7 @@ LinkLayer::VirtualLink LinkLayer::link_for(const std::string& parent, bool ipv6,
     refuse("the interface name {} is longer than {} characters", shown(name), kLongestInterfaceName);
   if (name == parent)
     refuse("the virtual interface cannot have the name of its parent {}; choose another name", shown(name));
-  if (name.find_first_of("/:% \t") != std::string::npos || name.starts_with('.') ||
-      is_one_of(name, "all default"))
+  if (!can_name_new_interface(name))
     refuse("{} is not a valid interface name; choose one such as vrrp.{}", shown(name), id);
   links_.push_back({name, parent, mac, instance_.id});
   return links_.back();
