@@ -1,12 +1,12 @@
 #include "importers/keepalived/routers.h"
 
+#include "cib/reading/vrrp_track.h"
+
 namespace systole::importers {
 namespace {
 
 constexpr int kNoPreemptStickiness = 10000;  // Above any priority with its weights.
 constexpr int kPreemptScore = 10 * kNoPreemptStickiness;
-constexpr const char* kNeutralFileScore =
-    "254";  // What vrrp-track publishes for a weighted file that holds 0.
 
 // One router as each file has it. Null: that file lacks it.
 using Views = std::vector<const Router*>;
@@ -220,7 +220,7 @@ class RouterWriter {
       }
       if (tracker.weight != 0 && !scales) continue;
       faults.insert(attribute);
-      translation_.set_healthy_value(attribute, scales ? kNeutralFileScore : "1");
+      translation_.set_healthy_value(attribute, cib::healthy_track_value(scales));
       add_rule("needs", tracker.passes_at_first
                             ? fmt::format("-inf: {} eq 0", attribute)
                             : fmt::format("-inf: not_defined {0} or {0} eq 0", attribute));
