@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "pengine/analysis/vrrp/attributes.h"
 #include "report/cause_text.h"
 
 namespace systole::report {
@@ -72,7 +71,7 @@ std::string commands_text(const std::vector<Change>& changes) {
 
 const Reason* delayed_move(const InstanceExplanation& i) {
   for (const NodeExplanation& n : i.nodes)
-    if (const auto found = std::ranges::find_if(n.reasons, is_delayed_move); found != n.reasons.end())
+    if (const auto found = std::ranges::find_if(n.reasons, &Reason::delayed); found != n.reasons.end())
       return &*found;
   return nullptr;
 }
@@ -377,7 +376,7 @@ std::string reason_text(const Reason& r) {
   const std::string what = effect(r.score);
   switch (r.cause) {
     case Cause::kLocation:
-      if (is_delayed_move(r))
+      if (r.delayed)
         return fmt::format("location constraint {} moves it to {} only after the delay of {}", r.id, r.node,
                            r.other);
       return fmt::format("location constraint {} {}{}{}", r.id, what, r.other.empty() ? "" : ": ", r.other);

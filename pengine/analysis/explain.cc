@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "cib/document/values.h"
-#include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/reasons.h"
@@ -104,7 +103,7 @@ class Explainer {
     find_linked();
     for (InstanceExplanation& i : result_.instances) i.nodes = nodes_of(i.placement, options_.node);
     for (const VrrpAttribute& attribute : vrrp_)
-      if (attribute.delayed) find_delayed_moves(attribute);
+      if (attribute.delayed) add_delayed_moves(document_, now_, *why_, attribute, result_.instances);
     if (options_.max_trials > 0) {
       decisive();
       ways();
@@ -197,44 +196,12 @@ class Explainer {
         if (r.node != v.node || r.score == 0 || !bears_on(r, p)) continue;
         Reason reason = r;
         if (r.cause == Cause::kStopped && r.id == "target-role") reason.other = target_role(p);
-        if (r.cause == Cause::kLocation) reason.other = values_read(r.id, r.node);
+        if (r.cause == Cause::kLocation) reason.other = vrrp_values_read(document_, vrrp_, r.id, r.node);
         add_or_merge(e.reasons, std::move(reason));
       }
       nodes.push_back(std::move(e));
     }
     return nodes;
-  }
-
-  std::string values_read(const std::string& rule, const std::string& node) const {
-    std::vector<std::string> values;
-    for (const VrrpAttribute& attribute : vrrp_) {
-      if (!attribute.rules.contains(rule)) continue;
-      const std::string_view value = cib::transient_value(cib::node_state(document_, node), attribute.name);
-      values.push_back(fmt::format("the node attribute {}, which {} sets, is {}", attribute.name,
-                                   attribute.resource, value.empty() ? "not set" : value));
-    }
-    return fmt::format("{}", fmt::join(values, "; "));
-  }
-
-  // Schedules as if the delay had passed.
-  void find_delayed_moves(const VrrpAttribute& attribute) {
-    const auto timer = std::ranges::find(why_->placements, attribute.resource, &InstancePlacement::resource);
-    if (timer == why_->placements.end() || timer->to.empty()) return;
-    cib::Document later = document_.clone();
-    bool changed = false;
-    for (const NodeVerdict& v : timer->nodes)
-      changed |= publish(later, attribute, v.node, v.node == timer->to ? attribute.good_value : "");
-    if (!changed) return;
-    const Plan plan = run(later);
-    const auto& places = plan.reasons->placements;
-    for (InstanceExplanation& i : result_.instances) {
-      const auto then = std::ranges::find(places, i.placement.resource, &InstancePlacement::resource);
-      const auto here = std::ranges::find_if(i.nodes, &NodeExplanation::here);
-      if (then == places.end() || here == i.nodes.end() || then->to.empty() || then->to == i.placement.to)
-        continue;
-      here->reasons.push_back(
-          {then->resource, then->to, Cause::kLocation, 0, *attribute.rules.begin(), attribute.resource});
-    }
   }
 
   // The members of a group mostly share one root cause; the first member's chain stands for all.

@@ -344,5 +344,13 @@ TEST(Reasons, AddUpToTheScoresInTheSharedCases) {
   }
 }
 
+TEST(ReasonText, OnlyADelayedReasonSpeaksOfADelay) {
+  Reason reason{.resource = "web", .node = "n2", .id = "back", .other = "timer"};
+  EXPECT_EQ(report::reason_text(reason).find("delay"), std::string::npos);
+  reason.delayed = true;
+  EXPECT_EQ(report::reason_text(reason),
+            "location constraint back moves it to n2 only after the delay of timer");
+}
+
 }  // namespace
 }  // namespace systole::pengine

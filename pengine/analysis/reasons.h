@@ -35,6 +35,9 @@ struct Reason {
   int count = 0, limit = 0;
   bool promotion = false;  // Counts for the choice of who is promoted, not for the place.
   std::optional<FailedOperation> failure = {};  // Of kFailure; of kThreshold, the latest one there.
+  // Only in explanations: the location rule counts once the delay of the resource `other` has passed, and
+  // then moves the resource to `node`.
+  bool delayed = false;
 };
 
 struct NodeVerdict {

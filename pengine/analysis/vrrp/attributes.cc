@@ -5,12 +5,12 @@
 #include "cib/document/configuration_index.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/vrrp_track.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
 namespace {
 
-constexpr const char* kNeutralFileValue = "254";  // Of a weighted file that holds 0.
 constexpr int kMostAttributeRounds = 10;
 
 std::set<std::string> rules_reading(const cib::Document& document, const std::string& name) {
@@ -74,7 +74,7 @@ std::vector<VrrpAttribute> vrrp_attributes(const cib::Document& document) {
     if (given["name"].empty()) continue;
     const bool weighted = !given["file"].empty() && !given["weight"].empty() && given["weight"] != "0";
     if (auto rules = rules_reading(document, given["name"]); !rules.empty())
-      found.push_back({primitive.attribute("id").value(), given["name"], weighted ? kNeutralFileValue : "1",
+      found.push_back({primitive.attribute("id").value(), given["name"], cib::healthy_track_value(weighted),
                        type == "vrrp-preempt", std::move(rules)});
   }
   return found;
@@ -109,6 +109,43 @@ void settle_with_vrrp(Situation& s, LocalTime now, const Votes& votes, Delays de
     s.rounds += earlier;
   }
   s.settled = false;
+}
+
+std::string vrrp_values_read(const cib::Document& document, const std::vector<VrrpAttribute>& attributes,
+                             const std::string& rule, const std::string& node) {
+  std::vector<std::string> values;
+  for (const VrrpAttribute& attribute : attributes) {
+    if (!attribute.rules.contains(rule)) continue;
+    const std::string_view value = cib::transient_value(cib::node_state(document, node), attribute.name);
+    values.push_back(fmt::format("the node attribute {}, which {} sets, is {}", attribute.name,
+                                 attribute.resource, value.empty() ? "not set" : value));
+  }
+  return fmt::format("{}", fmt::join(values, "; "));
+}
+
+void add_delayed_moves(const cib::Document& document, LocalTime now, const Reasons& why,
+                       const VrrpAttribute& attribute, std::vector<InstanceExplanation>& instances) {
+  const auto timer = std::ranges::find(why.placements, attribute.resource, &InstancePlacement::resource);
+  if (timer == why.placements.end() || timer->to.empty()) return;
+  cib::Document later = document.clone();
+  bool changed = false;
+  for (const NodeVerdict& v : timer->nodes)
+    changed |= publish(later, attribute, v.node, v.node == timer->to ? attribute.good_value : "");
+  if (!changed) return;
+  const Plan plan = schedule(later, {.now = now, .reasons = true});
+  const auto& places = plan.reasons->placements;
+  for (InstanceExplanation& i : instances) {
+    const auto then = std::ranges::find(places, i.placement.resource, &InstancePlacement::resource);
+    const auto here = std::ranges::find_if(i.nodes, &NodeExplanation::here);
+    if (then == places.end() || here == i.nodes.end() || then->to.empty() || then->to == i.placement.to)
+      continue;
+    here->reasons.push_back({.resource = then->resource,
+                             .node = then->to,
+                             .cause = Cause::kLocation,
+                             .id = *attribute.rules.begin(),
+                             .other = attribute.resource,
+                             .delayed = true});
+  }
 }
 
 }  // namespace systole::pengine

@@ -1,7 +1,7 @@
 // The node attributes that the agents vrrp-track and vrrp-preempt set, for what-if and explain. Pure.
 #pragma once
 
-#include "pengine/analysis/reasons.h"
+#include "pengine/analysis/explain.h"
 #include "pengine/analysis/whatif.h"
 
 namespace systole::pengine {
@@ -22,10 +22,12 @@ bool publish(cib::Document& document, const VrrpAttribute& attribute, const std:
 enum class Delays : std::uint8_t { kGoOn, kEnd };
 void settle_with_vrrp(Situation& s, LocalTime now, const Votes& votes, Delays delays);
 
-// In an explanation, a rule that counts nothing yet. It moves the resource to `node` when the delay of the
-// resource `other` has passed. Of any other location rule, `other` tells the values of these attributes.
-inline bool is_delayed_move(const Reason& reason) {
-  return reason.cause == Cause::kLocation && reason.score == 0 && !reason.other.empty();
-}
+// Tells the node's values of those attributes that the location rule reads.
+std::string vrrp_values_read(const cib::Document& document, const std::vector<VrrpAttribute>& attributes,
+                             const std::string& rule, const std::string& node);
+
+// Schedules as if the attribute's delay had passed, and gives each instance that then moves a delayed Reason.
+void add_delayed_moves(const cib::Document& document, LocalTime now, const Reasons& why,
+                       const VrrpAttribute& attribute, std::vector<InstanceExplanation>& instances);
 
 }  // namespace systole::pengine
