@@ -21,6 +21,7 @@ HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, 
       log_(std::move(log)),
       node_(node),
       check_(std::move(check)),
+      started_(ports.clock->now()),
       cluster_{Pacer(ports, kClusterPeriod, [this] { this->check(cluster_); })},
       host_{Pacer(ports, kHostPeriod, [this] { this->check(host_); })},
       courier_(
@@ -306,7 +307,10 @@ void HealthAlerts::save(const std::function<void()>& then) {
 
 void HealthAlerts::dispatch() {
   if (!announcer_) return courier_.stand_down();
-  if (agreed_ && !unsaved_timer_.pending()) courier_.dispatch(ledger_);
+  // A daemon is alone for a moment after its start, and the others may have sent what its stored ledger owes.
+  const bool joining =
+      !node_.quorum().quorate && ports_.clock->now() - started_ < Tracker::kNoQuorumBeginAfter;
+  if (agreed_ && !joining && !unsaved_timer_.pending()) courier_.dispatch(ledger_);
 }
 
 }  // namespace systole::controller::health

@@ -75,6 +75,7 @@ class HealthAlerts {
   Logger log_;
   Node& node_;
   Check check_;
+  Time started_;
   Ledger ledger_;
   enum class Storage : std::uint8_t { kUnread, kWritable, kNewerFormat } storage_ = Storage::kUnread;
   Watch cluster_, host_;

@@ -209,6 +209,34 @@ TEST_F(HealthAlertsTest, ANodeThatReturnsWithAnOldLedgerRepeatsNothing) {
   EXPECT_EQ(lives["n3"]->health.ledger().digest(), lives["n1"]->health.ledger().digest());
 }
 
+TEST_F(HealthAlertsTest, ANodeThatIsAloneForAMomentAfterItsStartRepeatsNothing) {
+  begin();
+  down = {"db"};
+  pass_until([this] { return !received.empty(); });
+  cluster->run_for(Milliseconds(200));
+  crash("n1");  // Its disk has the incident, but not that the recipient was told.
+  down.clear();
+  pass(60);
+  cluster->partition({{"n1"}, {"n2", "n3"}});
+  boot("n1");
+  pass(5);
+  cluster->partition({{"n1", "n2", "n3"}});
+  pass(60);
+  EXPECT_THAT(stories(), ElementsAre("begin;end;", "begin;end;"));
+}
+
+TEST_F(HealthAlertsTest, ANodeThatStaysAloneAfterItsStartSendsWhatItOwes) {
+  begin();
+  refuses = [](Variables&) { return true; };
+  down = {"db"};
+  pass(20);
+  for (const char* name : {"n1", "n2", "n3"}) crash(name);
+  refuses = nullptr;
+  boot("n1");
+  pass(30);
+  EXPECT_THAT(news(), UnorderedElementsAre("begin not-running db", "begin no-quorum"));
+}
+
 TEST_F(HealthAlertsTest, AMinoritySaysOnlyThatItHasNoQuorumAndTheMergeEndsThat) {
   begin();
   cluster->partition({{"n1", "n2"}, {"n3"}});
