@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "admin/session/environment_files.h"
 #include "cli/crm/bootstrap/fake_site.h"
 
 namespace systole::crm::bootstrap {
@@ -260,6 +261,14 @@ TEST_F(BootstrapTest, DeadNodesAreRemovedOnceTheAdministratorHasRestoredQuorum) 
   site.expected_votes = 1;
   ASSERT_EQ(site.run("n1", {"remove", "-F", "n2", "n3"}), "");
   expect_cluster(site, {"n1"});
+}
+
+TEST_F(BootstrapTest, AStartWaitsOutTheDelayAfterABoot) {
+  form_cluster(site, 3);
+  ASSERT_EQ(site.run("n1", {"stop"}), "");
+  site.machines["n1"].files[cli::kSbdSettings] = "SBD_DELAY_START=300\n";
+  site.machines["n1"].absent_until = site.now() + Seconds(300);
+  EXPECT_EQ(site.run("n1", {"start"}), "");
 }
 
 TEST_F(BootstrapTest, StopsAndStartsNodes) {

@@ -31,6 +31,7 @@ struct FakeMachine {
   std::vector<std::string> probes;
   std::map<std::string, std::string> replica_keys;  // By the replica's name.
   bool old_release = false;
+  Time absent_until{};  // Its daemon runs, but does not answer yet.
 };
 
 class FakeSite final : public Environment {
@@ -236,7 +237,7 @@ class FakeHost final : public Host {
   Result<std::string> service_log() override { return "the daemon's last words"; }
 
   Result<DaemonState> daemon() override {
-    if (!machine_.loaded) return DaemonState{};
+    if (!machine_.loaded || site_.now() < machine_.absent_until) return DaemonState{};
     const auto& config = machine_.loaded->config();
     const auto members = site_.members_with(machine_);
     return DaemonState{true,

@@ -1,13 +1,11 @@
 // crm cluster start, stop, restart, enable and disable
 #include <algorithm>
 
-#include "admin/session/environment_files.h"
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/corosync_steps.h"
 #include "cli/crm/bootstrap/steps.h"
 #include "cli/tool/output.h"
-#include "lrmd/host_settings.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -111,10 +109,7 @@ Result<void> report_missing_quorum(Operation& op, Machine& machine) {
 
 // A restart of one node after the other would otherwise end with no node that may run a service.
 void warn_of_host_settings(Operation& op, Machine& machine) {
-  const lrmd::HostSettings settings =
-      lrmd::host_settings(cli::read_daemon_environment([&](const std::string& path) {
-        return machine.host->read(path).value_or(FileContent()).value_or("");
-      }));
+  const lrmd::HostSettings settings = host_settings_of(machine);
   if (settings.start_state == lrmd::StartState::kStandby)
     op.warn(fmt::format(
         "{0} joins in standby, as PCMK_node_start_state says. It runs no resource until: crm node online {0}",

@@ -2,6 +2,7 @@
 
 #include <fmt/chrono.h>
 
+#include "admin/session/environment_files.h"
 #include "cli/crm/bootstrap/corosync_steps.h"
 #include "membership/crypto/key.h"
 
@@ -197,10 +198,17 @@ Result<void> stop_node(Operation& op, Machine& machine) {
   return stop_together(op, {&machine});
 }
 
+lrmd::HostSettings host_settings_of(Machine& machine) {
+  return lrmd::host_settings(cli::read_daemon_environment([&](const std::string& path) {
+    return machine.host->read(path).value_or(FileContent()).value_or("");
+  }));
+}
+
 Result<void> start_together(Operation& op, const std::vector<Machine*>& machines) {
   if (auto asked = request_all(op, machines, ServiceAction::kStart); !asked) return asked;
   for (Machine* machine : machines) {
-    auto started = op.wait_for(fmt::format("the daemon on {} to start", machine->name()), kStartLimit,
+    auto started = op.wait_for(fmt::format("the daemon on {} to start", machine->name()),
+                               kStartLimit + host_settings_of(*machine).boot_delay,
                                [&] { return has_started(*machine); });
     if (!started) return started;
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/crm/bootstrap/operation.h"
+#include "lrmd/host_settings.h"
 
 namespace systole::crm::bootstrap {
 
@@ -34,6 +35,8 @@ Result<void> change_nodelist(Operation& op, const std::vector<Machine*>& members
 Result<void> set_enabled(Operation& op, Machine& machine, bool enabled);
 Result<void> start_node(Operation& op, Machine& machine, const ConfFile& conf);
 Result<void> stop_node(Operation& op, Machine& machine);
+
+lrmd::HostSettings host_settings_of(Machine& machine);
 
 // Without undo. All machines are asked before the first is waited for.
 Result<void> start_together(Operation& op, const std::vector<Machine*>& machines);
