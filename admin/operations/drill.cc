@@ -153,7 +153,7 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
       return fail(Errc::kUnsupported, "that failure would get {} fenced, so drill its fencing instead",
                   step.node);
 
-  Prediction prediction{*node, {}, *notice, !outcome->doubts.places};
+  Prediction prediction{*node, {}, *notice, !outcome->doubts.places && !outcome->doubts.delay};
   const pengine::FencingPaths paths(document, now);
   const auto waiting = pengine::waiting_databases(*outcome->end, now, cli::votes_of(cluster.info));
   for (const pengine::ServiceOutcome& each : outcome->services) {

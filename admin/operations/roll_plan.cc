@@ -4,6 +4,7 @@
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/vrrp/attributes.h"
 
 namespace systole::crm::roll {
 namespace {
@@ -47,12 +48,24 @@ class Planner {
     std::shared_ptr<const cib::Document> end;
   };
 
+  // A tracker that finds a fault now is expected to find it again.
+  std::shared_ptr<const cib::Document> with_first_verdicts(const cib::Document& document,
+                                                           const std::string& node) const {
+    auto copy = std::make_shared<cib::Document>(document.clone());
+    for (const pengine::VrrpAttribute& attribute : pengine::vrrp_attributes(first_)) {
+      const std::string verdict(cib::transient_value(cib::node_state(first_, node), attribute.name));
+      if (!attribute.delayed) pengine::publish(*copy, attribute, node, verdict);
+    }
+    return copy;
+  }
+
   // The node does not leave on paper, where no agent would give it its promotion scores again.
   Tried tried(const cib::Document& document, const std::string& node) const {
     Tried result{{node, standby_of(first_, node, now_).standing != Standing::kOnline},
                  std::make_shared<const cib::Document>(document.clone())};
     if (result.turn.in_standby) return result;
     for (const bool returns : {false, true}) {
+      if (returns) result.end = with_first_verdicts(*result.end, node);
       const auto outcome = pengine::what_if(
           *result.end, now_, {fmt::format("node {} {}", node, returns ? "online" : "standby")}, votes_);
       if (!outcome) break;

@@ -3,6 +3,7 @@
 
 #include "admin/findings/host/drbd.h"
 #include "admin/operations/drill.h"
+#include "admin/operations/roll_plan.h"
 #include "admin/operations/roll_step.h"
 
 namespace systole::crm::roll {
@@ -88,6 +89,42 @@ TEST(Roll, APersonsStandbyIsNeitherTakenNorEnded) {
   EXPECT_EQ(next_step(facts).record.halted, "");
   facts.standing = Standing::kOnline;
   EXPECT_THAT(next_step(facts).record.halted, HasSubstr("ended the standby"));
+}
+
+// The address prefers n1, and needs the attribute that the agent sets. That is 1 on n2.
+cib::Document tracked_address(const char* agent, const char* value_on_n1) {
+  const auto state = [](int node, const char* value) {
+    return fmt::format(
+        R"(<node_state id="{0}" uname="n{0}" in_ccm="true" crmd="online" join="member" expected="member">
+        <transient_attributes id="{0}"><instance_attributes id="s{0}"><nvpair id="v{0}" name="up" value="{1}"/>
+        </instance_attributes></transient_attributes></node_state>)",
+        node, value);
+  };
+  const std::string xml = fmt::format(
+      R"(<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1"><configuration><crm_config>
+      <cluster_property_set id="p"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>
+      </crm_config><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources>
+      <clone id="checks"><primitive id="check" class="ocf" provider="systole" type="{}">
+      <instance_attributes id="i"><nvpair id="n" name="name" value="up"/></instance_attributes></primitive></clone>
+      <primitive id="ip" class="ocf" provider="systole" type="Dummy"/></resources><constraints>
+      <rsc_location id="prefers" rsc="ip" node="n1" score="100"/><rsc_location id="needs" rsc="ip">
+      <rule id="r" score="-500"><expression id="e" attribute="up" operation="ne" value="1"/></rule></rsc_location>
+      </constraints></configuration><status>{}{}</status></cib>)",
+      agent, state(1, value_on_n1), state(2, "1"));
+  return cib::Document::parse(xml).value();
+}
+
+TEST(Roll, ThePlanMovesNothingToANodeWhoseTrackerFindsAFault) {
+  EXPECT_EQ(plan_turns(tracked_address("vrrp-track", "1"), {}, {}, {"n1"}).at(0).interruptions.size(), 2U);
+  EXPECT_EQ(plan_turns(tracked_address("vrrp-track", "0"), {}, {}, {"n1"}).at(0).interruptions.size(), 0U);
+}
+
+TEST(Drill, PlacesAreInDoubtOnlyWhileAPreemptDelayRuns) {
+  for (const bool passed : {false, true}) {
+    const auto outcome =
+        pengine::what_if(tracked_address("vrrp-preempt", passed ? "1" : ""), {}, {"ip fails"});
+    EXPECT_EQ(outcome.value().doubts.delay, !passed);
+  }
 }
 
 TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {

@@ -390,7 +390,9 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
   const std::vector<Service> before = services_of(s.document, now);
+  std::set<std::string> assumed_before = std::move(s.assumptions);
   s = s.copy();
+  s.assumptions = std::move(assumed_before);
   for (const std::string& text : events) {
     auto understood = apply_event(text, s, fencing, votes, now);
     if (!understood) return tl::make_unexpected(understood.error());

@@ -36,6 +36,7 @@ struct Doubts {
   bool starts = false;  // Quorum is lost while resources are being started.
   bool power = false;   // The fencing of a member fails, perhaps after one device has switched it off.
   bool notice = false;  // A resource fails where no monitor of it runs.
+  bool delay = false;   // Until a delay of vrrp-preempt has passed, services may run on other nodes.
 };
 
 // A cluster on paper: the document and what is broken beyond it.

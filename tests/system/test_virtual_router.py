@@ -119,6 +119,7 @@ def answers_on_file(suite):
         with suite.step("explain names the tracker that keeps the address away, and what-if does not take it to recover"):
             cib.run("crm", "node", "online", "n1")
             cib.simulate()
+            cib.run("crm", "whatif", "n2 dies", says=[back, "chk sets track-chk to 1 on n1, because it finds no fault"])
             cib.publish("n1", "track-chk", "0")
             cib.run("crm", "explain", "gateway", says=["is to stay there", "track-chk, which chk sets, is 0"])
             cib.run("crm", "whatif", "n2 dies", says=[f"ip-{ADDRESS} +stops"])

@@ -40,6 +40,7 @@ bool follow_attribute(Situation& s, const VrrpAttribute& attribute, const std::s
     return false;
   }
   if (attribute.delayed && delays == Delays::kGoOn) return false;
+  s.doubts.delay |= attribute.delayed;
   s.assumptions.insert(fmt::format("{} sets {} to {} on {}, {}", attribute.resource, attribute.name,
                                    attribute.good_value, node,
                                    attribute.delayed ? "after its delay" : "because it finds no fault"));
