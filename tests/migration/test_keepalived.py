@@ -220,6 +220,14 @@ def fast_timers(suite):
             served_by("n1")
             lab.start("n2")
             cluster.wait_online("n1", "n2", seconds=PATIENCE)
+        with suite.step("it stalls and misses the probes: both hold the address until it resumes"):
+            stall_holder()
+            lab.cut("n2")
+            wait_for(lambda: cluster.holders(ADDRESS) == ["n1", "n2"], PATIENCE, "two holders")
+            lab.heal()
+            lab.thaw("n2")
+            cluster.wait_online("n1", "n2", seconds=PATIENCE)
+            served_by("n2")
         with suite.step("it stalls and then loses power: the refused start is tried again"):
             stall_holder()
             lab.kill("n2")
