@@ -10,6 +10,7 @@
 #include "cib/document/options.h"
 #include "cib/document/values.h"
 #include "cib/fencing/action_parameter.h"
+#include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
 
 namespace systole::cib::fencing {
@@ -239,12 +240,12 @@ Registry parse_registry(pugi::xml_node cib, const std::string& node, LocalTime n
     const rules::AttributeMap attributes = resolver.permanent_attributes(name);
     registry.attributes[name] = {attributes.begin(), attributes.end()};
   }
-  for (const auto found : configuration.child("resources").select_nodes(".//primitive")) {
-    if (std::string_view(resolver.definition(found.node()).attribute("class").value()) != "stonith") continue;
-    Device device = read_device(resolver, found.node(), node);
+  for (const pugi::xml_node primitive : primitives_in(configuration.child("resources"))) {
+    if (std::string_view(resolver.definition(primitive).attribute("class").value()) != "stonith") continue;
+    Device device = read_device(resolver, primitive, node);
     if (device.id.empty()) continue;
     for (const auto location : configuration.child("constraints").children("rsc_location"))
-      if (may_ban(location) && constrains(location, found.node()))
+      if (may_ban(location) && constrains(location, primitive))
         read_bans(resolver, registry, location, device);
     (device.stopped_by.empty() ? registry.devices : registry.stopped).emplace(device.id, device);
   }

@@ -14,6 +14,8 @@ constexpr std::size_t kIncidentsPerMessage = 32;  // Even with the longest texts
 constexpr Seconds kSaveDelay{1};
 constexpr Seconds kLongestSave{1};  // A disk that hangs must not hold back the alert.
 
+bool has_alerts(const cib::Document& document) { return !document.section("alerts").child("alert").empty(); }
+
 }  // namespace
 
 HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, Check check)
@@ -42,7 +44,8 @@ HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, 
   node.on_view([this](const membership::View&) { on_view(); });
   node.on_change([this](const cib::Change& change) {
     if (cluster_.pacer.active()) cluster_.pacer.hurry(ports_.clock->now());
-    if (change.configuration) review_timer_.start(Duration::zero(), [this] { review(); });
+    if (change.configuration && (host_.pacer.active() || has_alerts(node_.cib().document())))
+      review_timer_.start(Duration::zero(), [this] { review(); });
   });
   node.on_shared([this](NodeId sender, ByteView message) {
     if (message.size() >= 2 && Shared{message[0]} == Shared::kHealthAlerts && !finished_)
@@ -79,8 +82,7 @@ void HealthAlerts::review() {
   const cib::Document& document = node_.cib().document();
   if (!finished_ && !node_.cib().synced()) return review_timer_.start(kSyncPoll, [this] { review(); });
   const bool wanted = !finished_ && !health_recipients(document, node_.local_now()).empty();
-  if (!finished_ && document.section("alerts").child("alert"))
-    review_timer_.start(kReviewPeriod, [this] { review(); });
+  if (!finished_ && has_alerts(document)) review_timer_.start(kReviewPeriod, [this] { review(); });
   const bool was_agreed =
       std::exchange(agreed_, wanted && (waited_ || roll_.complete(node_.view().members.size())));
   if (agreed_ || !wanted) {
