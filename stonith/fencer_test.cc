@@ -65,6 +65,29 @@ TEST(Fencer, ANodeWithTwoFeedsIsDownOnlyWhenBothAreOffAtOneTime) {
   EXPECT_EQ(c.plant.off, (std::set<std::string>{"pdu-a n3", "pdu-b n3"}));
 }
 
+// The order for the second feed takes effect late, perhaps just after another node has restored the first.
+TEST(Fencer, AnAttemptThatIsBrokenOffSucceedsOnlyIfBothFeedsWereOffAtOneTime) {
+  const auto succeeds = [](Milliseconds late, bool restored) {
+    TestCluster c(3, device("pdu-a", {}) + device("pdu-b", {}),
+                  R"(<fencing-level id="l1" target="n3" index="1" devices="pdu-a,pdu-b"/>)");
+    c.plant.devices["pdu-b"].hangs = true;
+    c.fence(1, c.request("n3"));
+    c.time.run(Seconds(1));
+    EXPECT_EQ(c.plant.calls, (Calls{"n1 pdu-a off n3", "n1 pdu-b off n3"}));
+    c.time.after(late, [&] {
+      if (restored) c.plant.off.erase("pdu-a n3");
+      c.plant.off.insert("pdu-b n3");
+    });
+    c.time.run(Milliseconds(1));
+    for (const auto& [id, node] : c.nodes) node->fencer->on_quorum(false);
+    c.time.run(Seconds(5));
+    return c.answers.at(0).succeeded;
+  };
+  EXPECT_TRUE(succeeds(Milliseconds(0), false));
+  for (Milliseconds late{0}; late < Milliseconds(300); late += Milliseconds(25))
+    EXPECT_FALSE(succeeds(late, true)) << late.count();
+}
+
 TEST(Fencer, AFeedThatWasCutInVainForARebootGetsPowerAgainBeforeAnotherMemberTries) {
   TestCluster c(3, device("pdu-a", {}) + device("pdu-b", {}),
                 R"(<fencing-level id="l1" target="n3" index="1" devices="pdu-a,pdu-b"/>)");

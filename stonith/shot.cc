@@ -61,10 +61,13 @@ bool Shot::conclude(const std::string& why) {
   return true;
 }
 
+// The last feed is read first, because its order may take effect at any moment. The others were off before
+// that order, so if they are still off afterwards, all were off at one time.
 void Shot::read_last(std::size_t index, const std::string& why) {
   const auto& devices = levels_[level_].devices;
   if (index == devices.size()) return succeed();
-  read_back(registry_.devices.at(devices[index]), 1, [this, index, why](bool off, const std::string&) {
+  const Device& device = registry_.devices.at(devices[devices.size() - 1 - index]);
+  read_back(device, 1, [this, index, why](bool off, const std::string&) {
     if (off) return read_last(index + 1, why);
     const auto keep = shared_from_this();
     world_.log.about(request_.target).notice("Cancelled fencing of {}: {}", request_.target, why);
