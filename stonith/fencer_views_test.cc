@@ -143,6 +143,19 @@ TEST(Fencer, WhoIsCutOffFromTheOthersGivesBackPowerWhereThatMisleadsNobody) {
     }
 }
 
+// The others do not read such a feed again, so they would not notice that it has come on.
+TEST(Fencer, AnOutvotedNodeRestoresNoFeedWhoseOffIsRenamed) {
+  TestCluster c(3, device("pdu", {{"pcmk_off_action", "halt"}}) + device("pdu-b", {}),
+                R"(<fencing-level id="l1" target="n3" index="1" devices="pdu,pdu-b"/>)");
+  c.plant.devices["pdu-b"].hangs = true;
+  c.view({1, 2});
+  c.fence(1, c.request("n3", "reboot"));
+  c.time.run(Seconds(1));
+  c.view({1});
+  c.time.run(Seconds(30));
+  EXPECT_EQ(c.plant.calls, (Calls{"n1 pdu halt n3", "n1 pdu-b off n3"}));
+}
+
 // The CIB still has a node that was removed, and both devices wait alike.
 TEST(Fencer, TheHigherOfTwoWaitsLongerWhateverElseIsConfigured) {
   for (const char* const delay : {"0s", "5s"}) {

@@ -62,7 +62,8 @@ bool Shot::conclude(const std::string& why) {
 }
 
 // The last feed is read first, because its order may take effect at any moment. The others were off before
-// that order, so if they are still off afterwards, all were off at one time.
+// that order, so if they are still off afterwards, all were off at one time. No reading shows a feed that
+// came on and went off again in between.
 void Shot::read_last(std::size_t index, const std::string& why) {
   const auto& devices = levels_[level_].devices;
   if (index == devices.size()) return succeed();
@@ -430,7 +431,8 @@ std::string Shot::advice(const DeviceRunner::Answer& answer) const {
 }
 
 bool Shot::tells_state(const Device& device) const {
-  return world_.runner->known_facts(device).offers("status") && !mutation("device-trusted");
+  const Task off{request_.target, "off", world_.self, request_.timeout};
+  return plan_step(device, world_.runner->known_facts(device), off, true).reads_back;
 }
 
 void Shot::read_back(const Device& device, int checks_left, Next next) {
