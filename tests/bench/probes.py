@@ -73,11 +73,8 @@ def end_remote_daemon(lab, node):
 def pss_mib(pids, field="Pss:"):
     total = 0
     for pid in pids:
-        try:
-            with open(f"/proc/{pid}/smaps_rollup", encoding="ascii") as file:
-                total += next(int(line.split()[1]) for line in file if line.startswith(field))
-        except (FileNotFoundError, ProcessLookupError):  # An agent has its parent's name until it calls exec.
-            print(f"   process {pid} ended before its memory was read, and is left out", flush=True)
+        with open(f"/proc/{pid}/smaps_rollup", encoding="ascii") as file:
+            total += next(int(line.split()[1]) for line in file if line.startswith(field))
     return total / 1024
 
 
