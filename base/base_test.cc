@@ -206,6 +206,14 @@ TEST(Text, BeginsWithWholeCharacters) {
     EXPECT_EQ(beginning(text, most), text.substr(0, lengths[most])) << most;
 }
 
+TEST(Text, FindsOnlyWholeWordsInAList) {
+  for (const char* word : {"host", "real_server", "url"})
+    EXPECT_TRUE(is_one_of(word, " host  real_server url")) << word;
+  for (const char* word : {"", " ", "real", "server", "urls", "real_server url"})
+    EXPECT_FALSE(is_one_of(word, " host  real_server url")) << word;
+  EXPECT_FALSE(is_one_of("", ""));
+}
+
 TEST(Sha256, KnownSums) {  // FIPS 180-4's examples.
   Sha256 sha;
   sha.add(std::string_view("abc"));

@@ -70,6 +70,15 @@ std::vector<Part> split(std::string_view text, std::string_view separators = " \
   return parts;
 }
 
+constexpr bool is_one_of(std::string_view word, std::string_view space_separated) {
+  for (std::string_view rest = space_separated; !rest.empty();) {
+    const std::size_t end = std::min(rest.find(' '), rest.size());
+    if (end > 0 && rest.substr(0, end) == word) return true;
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+  }
+  return false;
+}
+
 // Nothing unless the whole text is a decimal number that fits.
 template <typename Number>
 std::optional<Number> number_from(std::string_view text) {

@@ -83,10 +83,6 @@ const Node* find_node(const std::vector<Node>& nodes, std::string_view name) {
   return found == nodes.end() ? nullptr : &*found;
 }
 
-bool is_one_of(std::string_view word, std::string_view space_separated) {
-  return std::ranges::count(split(space_separated), word) > 0;
-}
-
 std::string plain_value(std::string_view value) {
   std::string plain;
   while (!value.empty()) {  // Piece by piece, because with_plain_blanks() spares what follows a quote.

@@ -64,7 +64,6 @@ class Translation {
 
 bool is_host_name(std::string_view text);
 const Node* find_node(const std::vector<Node>& nodes, std::string_view name);  // In any letter case.
-bool is_one_of(std::string_view word, std::string_view space_separated);
 // With ASCII spaces for no-break spaces and their like, and without zero-width characters.
 std::string plain_value(std::string_view value);
 std::string directory_of(const std::string& path);  // With the final slash; empty if there is none.

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/interface_name.h"
+
 namespace systole::agents {
 namespace {
-
-constexpr std::size_t kLabelMost = 15;  // IFNAMSIZ - 1
 
 const Link* find_link(const std::vector<Link>& links, const std::string& name) {
   const auto it = std::find_if(links.begin(), links.end(), [&](const Link& l) { return l.name == name; });
@@ -83,9 +83,9 @@ Result<Placement> place(const Wish& wish, const std::vector<Link>& links, const 
   Placement placement{*found->link, found->prefix, std::nullopt, ""};
   if (!label.empty() && !wish.ip.v6) {
     placement.label = placement.link.name + ":" + label;
-    if (placement.label.size() > kLabelMost)
+    if (placement.label.size() > kLongestInterfaceName)
       return fail(Errc::kInvalidArgument, "the label {} is longer than {} characters: shorten iflabel",
-                  placement.label, kLabelMost);
+                  placement.label, kLongestInterfaceName);
   }
   if (!wish.ip.v6 && wish.broadcast != "-") {
     if (wish.broadcast.empty() || wish.broadcast == "+") {

@@ -56,24 +56,16 @@ constexpr std::string_view kKeywordSections =
     "vrrp_sync_group vrrp_track_file vrrp_track_process";
 constexpr std::string_view kInnerKeywordBlocks = "host real_server url";
 
-bool lists_keyword(std::string_view list, std::string_view word) {
-  for (std::size_t start = list.find(word); start < list.size(); start = list.find(word, start + 1)) {
-    if ((start == 0 || list[start - 1] == ' ') && list.substr(start, list.find(' ', start) - start) == word)
-      return true;
-  }
-  return false;
-}
-
 // It does not quote the words, which may be the rest of a password.
 void warn_of_surplus(const Statement& statement, std::string_view block, std::vector<std::string>& warnings) {
   constexpr std::array kAmounts{"no value", "one value", "at most two values", "at most three values"};
   const std::vector<std::string>& words = statement.words;
   const auto arity = std::ranges::find_if(kArities, [&](const Arity& row) {
-    return (row.blocks.empty() || lists_keyword(row.blocks, block)) &&
-           (row.keywords.empty() || lists_keyword(row.keywords, words[0]));
+    return (row.blocks.empty() || is_one_of(block, row.blocks)) &&
+           (row.keywords.empty() || is_one_of(words[0], row.keywords));
   });
   if (arity == std::end(kArities)) return;
-  const std::size_t used = arity->values + (lists_keyword(arity->options, words.back()) ? 2U : 1U);
+  const std::size_t used = arity->values + (is_one_of(words.back(), arity->options) ? 2U : 1U);
   if (words.size() <= used) return;
   const std::size_t surplus = words.size() - used;
   warnings.push_back(fmt::format("{}: {} takes {}, so {} extra {} ignored", statement.place, shown(words[0]),
@@ -85,8 +77,8 @@ void warn_of_surplus_below(const Statement& parent, std::vector<std::string>& wa
   const std::string block = parent.words.empty() ? "" : parent.words[0];
   for (const Statement& child : parent.block) {
     warn_of_surplus(child, block, warnings);
-    if (lists_keyword(block.empty() ? kKeywordSections : kInnerKeywordBlocks, child.words[0]) ||
-        lists_keyword(kCheckerKeywords, child.words[0]))
+    if (is_one_of(child.words[0], block.empty() ? kKeywordSections : kInnerKeywordBlocks) ||
+        is_one_of(child.words[0], kCheckerKeywords))
       warn_of_surplus_below(child, warnings);
   }
 }

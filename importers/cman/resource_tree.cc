@@ -1,4 +1,5 @@
 #include "importers/cman/resource_tree.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {

@@ -1,5 +1,6 @@
 #include "importers/cman/services.h"
 
+#include "base/text.h"
 #include "importers/cman/exclusive.h"
 #include "importers/cman/shared_resources.h"
 

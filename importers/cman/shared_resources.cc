@@ -1,4 +1,5 @@
 #include "importers/cman/shared_resources.h"
+#include "base/text.h"
 
 namespace systole::importers {
 

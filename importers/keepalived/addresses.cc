@@ -1,4 +1,5 @@
 #include "importers/keepalived/addresses.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {
