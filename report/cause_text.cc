@@ -220,17 +220,4 @@ std::string transition_text(const pengine::Reasons& reasons,
          (actions.empty() ? "\nNo action is planned.\n" : "\nPlanned actions:\n" + actions_text(actions));
 }
 
-void transition_tree(const pengine::Reasons& reasons, const std::vector<pengine::ActionExplanation>& actions,
-                     pugi::xml_node parent) {
-  pugi::xml_node root = parent.append_child("transition");
-  root.append_attribute("quorum") = reasons.quorum.held;
-  for (const pengine::UnfencedNode& node : reasons.unfenced) {
-    pugi::xml_node unfenced = root.append_child("unfenced");
-    unfenced.append_attribute("node") = node.node.c_str();
-    unfenced.append_attribute("reason") = node.reason.c_str();
-  }
-  blocked_tree(reasons.blocked, root);
-  actions_tree(actions, root);
-}
-
 }  // namespace systole::report

@@ -31,8 +31,5 @@ std::string blocked_text(const std::vector<pengine::BlockedAction>& blocked);
 // What the cluster is about to do, after what it cannot do and why.
 std::string transition_text(const pengine::Reasons& reasons,
                             const std::vector<pengine::ActionExplanation>& actions);
-// The same as <transition> below `parent`.
-void transition_tree(const pengine::Reasons& reasons, const std::vector<pengine::ActionExplanation>& actions,
-                     pugi::xml_node parent);
 
 }  // namespace systole::report

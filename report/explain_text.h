@@ -1,4 +1,4 @@
-// An explanation in plain sentences, and as a tree for XML and JSON.
+// An explanation in plain sentences.
 #pragma once
 
 #include "pengine/analysis/explain.h"
@@ -12,15 +12,11 @@ std::vector<std::string> placement_clauses(const pengine::Explanation& e,
                                            const pengine::NodeExplanation& node);
 std::vector<std::string> promotion_clauses(const pengine::Explanation& e,
                                            const pengine::InstanceExplanation& instance);
-// <explanation> below `parent`.
-void explanation_tree(const pengine::Explanation& e, pugi::xml_node parent);
-void actions_tree(const std::vector<pengine::ActionExplanation>& actions,
-                  pugi::xml_node parent);  // <action>s
-void blocked_tree(const std::vector<pengine::BlockedAction>& blocked, pugi::xml_node parent);
 std::string reason_text(const pengine::Reason& reason);  // "location constraint c1 gives it 50"
 std::string change_text(const pengine::Change& change);  // "constraint web-not-on-n2 is removed"
 std::string change_command(
     const pengine::Change& change);  // "crm configure delete web-not-on-n2"; may be empty.
+std::string task_text(const std::string& task, const std::string& resource, const std::string& node);
 std::string action_text(const pengine::ActionExplanation& a);  // "start of web on node1"
 std::string actions_text(const std::vector<pengine::ActionExplanation>& actions);
 

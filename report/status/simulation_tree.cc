@@ -1,6 +1,6 @@
 #include "report/status/simulation_tree.h"
 
-#include "report/explain_text.h"
+#include "report/explain_tree.h"
 #include "report/format/output.h"
 #include "report/status/status_words.h"
 

@@ -10,6 +10,7 @@
 #include "cib/reading/resources.h"
 #include "pengine/analysis/survey.h"
 #include "report/explain_text.h"
+#include "report/explain_tree.h"
 #include "web/api/hidden_reasons.h"
 #include "web/api/mask.h"
 

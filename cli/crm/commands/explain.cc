@@ -12,6 +12,7 @@
 #include "report/cause_text.h"
 #include "report/crm_simulate.h"
 #include "report/explain_text.h"
+#include "report/explain_tree.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::crm {
