@@ -4,7 +4,9 @@
 #include <sys/mman.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
+#include <cstring>
 #include <mutex>
 
 namespace systole::daemon {
@@ -23,7 +25,7 @@ std::int64_t status_bytes(Files& files, std::string_view field) {
 
 }  // namespace
 
-void release_to_kernel(Files& files, const std::function<void()>& release) {
+void release_to_kernel(Files& files, const Logger& log, const std::function<void()>& release) {
   static std::mutex unlocking;
   const std::lock_guard one_at_a_time(unlocking);
   // The ring's thread has locked all memory where it may, and the kernel takes no locked page back.
@@ -33,11 +35,14 @@ void release_to_kernel(Files& files, const std::function<void()>& release) {
   release();
   ::mallopt(M_TRIM_THRESHOLD, kKeptAtTop);
   ::malloc_trim(0);
-  if (locked) ::mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+  if (locked && ::mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0)
+    log.warning("Memory could not be locked again, so swapping can cause token loss: {}",
+                std::strerror(errno));
 }
 
 // Left alone, the library raises its thresholds to 32 and 64 MiB once it has seen large blocks.
-HeapTrimmer::HeapTrimmer(Timers& timers, Files& files) : timers_(timers), files_(files) {
+HeapTrimmer::HeapTrimmer(Timers& timers, Files& files, Logger log)
+    : timers_(timers), files_(files), log_(std::move(log)) {
   ::mallopt(M_MMAP_THRESHOLD, kKeptAtTop / 2);
   ::mallopt(M_TRIM_THRESHOLD, kKeptAtTop);
   least_overhead_ = overhead();
@@ -56,7 +61,7 @@ void HeapTrimmer::check() {
   const std::int64_t now = overhead();
   least_overhead_ = std::min(least_overhead_, now);
   if (now < least_overhead_ + kWorthTrimming) return;
-  release_to_kernel(files_, [] {});
+  release_to_kernel(files_, log_, [] {});
   least_overhead_ = overhead();
 }
 

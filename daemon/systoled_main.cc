@@ -426,7 +426,7 @@ int Daemon::run() {
   watch_signals();
   // From the event loop: the local API answers by then.
   if (notifier_.enabled()) runtime_.timers().post([this] { keep_systemd_informed(); });
-  const HeapTrimmer trimmer(runtime_.timers(), *files_);
+  const HeapTrimmer trimmer(runtime_.timers(), *files_, log_);
   runtime_.run();
   signals_.reset();
   service_.reset();

@@ -117,7 +117,7 @@ Result<void> RecordFile::rewrite(const Record& news) {
     appendable_ = true;
   });
   if (content.size() >= kLargeRecordFile) {
-    release_to_kernel(files_, [&] {
+    release_to_kernel(files_, log_, [&] {
       *record = Record();
       frames = Bytes();
       content = Bytes();
