@@ -250,7 +250,7 @@ void Shot::give_back(const std::string& id, unsigned tries_left, const std::func
                        if (answer.succeeded()) return done();
                        if (tries_left > 0) return self->give_back(id, tries_left - 1, done);
                        self->world_.log.about(self->request_.target)
-                           .warning("{} is off, but device {} could not turn it on again: {}",
+                           .warning("{} may be off, and device {} could not turn it on again: {}",
                                     self->request_.target, id, answer.words);
                        done();
                      });

@@ -130,7 +130,7 @@ TEST_F(StopFailures, TheSecondFailureOnANodeBlocksAndDoesNotExpire) {
   EXPECT_THAT(fenced(), IsEmpty());
   EXPECT_FALSE(starts_web());
   ASSERT_EQ(blocked().size(), 1U);
-  EXPECT_THAT(blocked()[0].cause, HasSubstr("failed to stop again after n2 was fenced"));
+  EXPECT_THAT(blocked()[0].cause, HasSubstr("failed to stop again after n2 was chosen for fencing"));
   EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
 }
 

@@ -26,7 +26,7 @@ bool shows_blocked(const std::vector<ResourceStatus>& resources, const FailedSto
 BlockedStop explain_block(const FailedStop& failure, const FailedStop& earlier) {
   const std::string event =
       earlier.node == failure.node
-          ? fmt::format("it failed to stop again after {} was fenced for that", failure.node)
+          ? fmt::format("it failed to stop again after {} was chosen for fencing for that", failure.node)
           : fmt::format("it failed to stop, and {} was already chosen for fencing for the same failure",
                         earlier.node);
   return {
@@ -62,8 +62,9 @@ BlockedStop explain_ban(const StopFailureRecord& record, const std::string& reso
       own ? "its probe failed there" : fmt::format("the probe of {} failed there", resource);
   BlockedStop ban{
       node, resource,
-      fmt::format("Resource {0} is kept off {1}: {1} was fenced because {2} failed to stop, and then {3}",
-                  resource, node, unstopped, excluded ? "it failed to stop there again" : probe),
+      fmt::format(
+          "Resource {0} is kept off {1}: {1} was chosen for fencing because {2} failed to stop, and then {3}",
+          resource, node, unstopped, excluded ? "it failed to stop there again" : probe),
       fmt::format("Repair {}, then run: crm resource cleanup {}", node,
                   shell_quoted(engine::without_instance(resource))),
       excluded ? BlockedStop::Kind::kExcluded : BlockedStop::Kind::kProbeFails};
