@@ -51,6 +51,12 @@ class AddressEvents:
         self.stop()
 
 
+def _is_agent(pid):
+    """Between fork and exec an agent has the name of the executor, whose only other child is its guard."""
+    fields = process.stat_fields(pid)
+    return not fields or (process.name(fields[1]).endswith("-execd") and process.name(pid) != "execd-guard")
+
+
 def daemons(lab, node):
     """Process ids, on this host, of the node's daemons (not of agents that they run)."""
     found = []
@@ -62,7 +68,7 @@ def daemons(lab, node):
             continue
         if os.path.basename(program).startswith(("systole", "pacemaker", "corosync")) and not program.endswith("bench-ipc"):
             found.append(pid)
-    return found
+    return [pid for pid in found if not _is_agent(pid)]
 
 
 def end_remote_daemon(lab, node):
