@@ -436,9 +436,9 @@ std::string task_text(const std::string& task, const std::string& resource, cons
   return text;
 }
 
-// The same kind of action with the same reason, on several nodes or of several resources, is one line.
 namespace {
 
+// The same kind of action with the same reason, on several nodes or of several resources, is one line.
 std::string waits_text(const std::vector<Wait>& waits) {
   constexpr std::size_t kShown = 4;
   struct Line {

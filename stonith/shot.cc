@@ -129,7 +129,7 @@ void Shot::fail() {
   if (to_give_back_.empty()) return over();
   if (!may_give_back()) {
     world_.log.about(request_.target)
-        .warning("{} stays without power from {} until another node restores it", request_.target,
+        .warning("{} may stay without power from {} until another node restores it", request_.target,
                  fmt::join(to_give_back_, " and "));
     return over();
   }

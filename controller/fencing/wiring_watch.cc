@@ -226,8 +226,8 @@ void WiringWatch::record_others_lost(const std::string& target, const Watch& wat
     event.set_action(watch.action);
     event.set_instead_of(target);
     event.set_origin(watch.origin);
-    event.set_reason(
-        fmt::format("{} went down while {} was fenced: the outlets are probably swapped", lost, target));
+    event.set_reason(fmt::format("{} went down while {} was being fenced: the outlets are probably swapped",
+                                 lost, target));
     for (const std::string& device : watch.devices) add_miswired(event, target, device);
     for (const std::string& device : devices_of_same_kind(node_.fencer(), lost, watch.devices))
       add_miswired(event, lost, device);
