@@ -23,11 +23,11 @@ class AgentStateTest : public ClusterShellTest {
     crm(std::string("configure\n") + kServices + "commit\n");
   }
 
-  std::string tool(int (*run)(cli::Context&), const std::string& arguments) {
+  std::string tool(int (*program)(cli::Context&), const std::string& arguments) {
     cli::Context c = cluster_context();
     c.args = *split_words(arguments);
     c.choice.shadow_dir = paths_.cib;
-    EXPECT_EQ(run(c), 0) << arguments << "\n" << console_.all;
+    EXPECT_EQ(program(c), 0) << arguments << "\n" << console_.all;
     return console_.all;
   }
   std::string attribute(const std::string& arguments) { return tool(cli::run_crm_attribute, arguments); }

@@ -19,8 +19,8 @@ class DrawnConf {
     line_end_ = pick({"\n", "\n", "\r\n", "\r"});
     step_ = pick({"  ", "    ", "\t", ""});
     mark_ = pick({"", "", "\xef\xbb\xbf"});
-    nodes = 3 + (random_() % 3);
-    for (unsigned turn = random_() % 3, written = 0; written < 3; ++written, ++turn) {
+    nodes = 3 + static_cast<unsigned>(random_() % 3);
+    for (unsigned turn = static_cast<unsigned>(random_() % 3), written = 0; written < 3; ++written, ++turn) {
       if (turn % 3 == 0) write_totem(token, config_version);
       if (turn % 3 == 1) write_nodes();
       if (turn % 3 == 2) write_quorum();

@@ -34,9 +34,9 @@ class SetScoresTest : public ShellTest {
     keep_ranking_of_sets(*document_, conversion);
     return conversion;
   }
-  std::string tool(int (*run)(cli::Context&), const std::string& arguments) {
+  std::string tool(int (*program)(cli::Context&), const std::string& arguments) {
     cli::Context c = context(*split_words(arguments));
-    EXPECT_EQ(run(c), 0) << console_.all;
+    EXPECT_EQ(program(c), 0) << console_.all;
     return console_.all;
   }
   std::string value_of(const std::string& id) { return tool(cli::run_crm_resource, "-g fake -r " + id); }
