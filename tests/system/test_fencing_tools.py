@@ -24,7 +24,8 @@ def secret_check_history(suite):
             expect(code == 1 and "n3 cannot rely on secret password of fencing device pdu" in said, said)
             lab.exec("n1", "cibsecret", "sync", check=True)
             said = site.run("n3", "crm", "cluster", "health")[1]
-            expect("ok     secrets" in said and "if n1 is lost, at least 6.6 s until recovery starts" in said, said)
+            notice = {"ring": 6.6, "corosync": 8.0}[lab.lab["provider"]]  # Corosync's token is 650 ms longer for a third node.
+            expect("ok     secrets" in said and f"if n1 is lost, at least {notice} s until recovery starts" in said, said)
         with suite.step("the check says from where each node can be fenced"):
             site.put("dead.pdu.n3")
             report = site.check()
