@@ -22,6 +22,12 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND fmt_VERSION MATCHES "^10\\.")
   target_compile_definitions(options INTERFACE FMT_CONSTEVAL=)
 endif()
 
+# CMake gives -include an absolute path, which ccache hashes, so no other checkout would find the result.
+# The option must stay: without it, ccache would not notice a change of the header.
+if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE> -Xclang -include -Xclang cmake/precompiled.h)
+endif()
+
 # precompiled(name header...): a target whose precompiled headers others reuse.
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cc CONTENT "")
 function(precompiled name)
