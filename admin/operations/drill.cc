@@ -95,11 +95,13 @@ Result<Milliseconds> time_to_fence(const Trial& trial, const cli::ClusterInfo& i
   return Milliseconds(outage->most) + (outage->complete ? Seconds(0) : kUntimedDevice);
 }
 
-std::string disagreement_of(const Comparison& each, bool certain_places) {
+std::string disagreement_of(const Comparison& each, bool killed, bool certain_places) {
   // A recovery on a loaded machine is slower than the starts from which it was predicted.
   constexpr Seconds kSlack{5};
   const Forecast& forecast = each.forecast;
-  if (!each.was_down || forecast.nodes.empty()) return "";
+  if (forecast.nodes.empty()) return "";
+  if (!each.was_down)
+    return killed && forecast.interrupted ? "it was killed, but no outage is on record" : "";
   if (each.is_down) return "it has not come back";
   if (!forecast.interrupted && !forecast.may_pause) return "no outage was predicted";
   if (certain_places && std::ranges::count(forecast.nodes, each.node) == 0)
@@ -203,6 +205,7 @@ std::vector<Comparison> compare(const Trial& trial, const Prediction& prediction
     const auto resource =
         std::ranges::find(record.resources(), forecast.service, &ipc::Availability::Resource::id);
     if (resource == record.resources().end()) continue;
+    const bool killed = trial.kind == Trial::Kind::kKill && forecast.service == trial.target;
     // The newest comes first. A planned one is a move back to the node that has returned.
     for (const ipc::Availability::Outage& outage : resource->outages()) {
       if (outage.planned() || (outage.end_ms() != 0 && outage.end_ms() <= struck_ms)) continue;
@@ -211,11 +214,10 @@ std::vector<Comparison> compare(const Trial& trial, const Prediction& prediction
       row.node = outage.recovered_on();
       row.outage += Milliseconds(outage.down_ms());
       // The record begins when a monitor finds the failure, and clients notice it at once.
-      if (trial.kind == Trial::Kind::kKill && forecast.service == trial.target &&
-          &outage == &*resource->outages().rbegin())
+      if (killed && &outage == &*resource->outages().rbegin())
         row.outage += Milliseconds(std::max<std::int64_t>(0, outage.begin_ms() - struck_ms));
     }
-    row.disagreement = disagreement_of(row, prediction.certain_places);
+    row.disagreement = disagreement_of(row, killed, prediction.certain_places);
     if (row.was_down || forecast.interrupted) rows.push_back(std::move(row));
   }
   return rows;

@@ -149,5 +149,16 @@ TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {
   EXPECT_EQ(judged(false, 2000, "n2", true), "");
 }
 
+TEST(Drill, AKillWithoutAnOutageOnRecordIsNotAsPredicted) {
+  ipc::Availability record;
+  record.add_resources()->set_id("web");
+  const auto rows = [&](bool interrupted) {
+    return drill::compare({drill::Trial::Kind::kKill, "web"},
+                          {"n1", {{"web", interrupted, true, {"n1"}, Seconds(2)}}}, record, 1000);
+  };
+  EXPECT_THAT(rows(true).at(0).disagreement, HasSubstr("no outage is on record"));
+  EXPECT_TRUE(rows(false).empty());  // A clone that keeps an instance.
+}
+
 }  // namespace
 }  // namespace systole::crm::roll

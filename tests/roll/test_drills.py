@@ -95,6 +95,18 @@ def slow_stop(suite):
         expect("kill server: as predicted" in (said := drill.communicate(timeout=PATIENCE)[0]), said)
 
 
+def quick_recovery(suite):
+    with bed(suite, 2) as site, suite.step("an outage is measured even if it ends before the availability record has it"):
+        site.serve()
+        # The drill polls, so the intervals spread the recovery over its period.
+        for interval in range(500, 700, 10):
+            name = f"quick{interval}"
+            site.load("n1", f"primitive {name} ocf:pacemaker:Dummy op monitor interval={interval}ms",
+                      f"location at-{name} {name} inf: n1")
+            site.idle("n1")
+            site.says("n1", f"crm -F cluster drill kill {name}", ": as predicted", "measured: on n1")
+
+
 def database(suite):
     with Pair.up(Installation()) as pair:
         pair.site.configure(replication="strict")
@@ -122,4 +134,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    main("drills", *((exposures, killed_drill, wrong_outlet, slow_stop, database) if os.geteuid() == 0 else (without_root,)))
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, database)
+    main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))
