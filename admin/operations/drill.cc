@@ -99,12 +99,12 @@ std::string disagreement_of(const Comparison& each, bool killed, bool certain_pl
   // A recovery on a loaded machine is slower than the starts from which it was predicted.
   constexpr Seconds kSlack{5};
   const Forecast& forecast = each.forecast;
-  if (forecast.nodes.empty()) return "";
   if (!each.was_down)
     return killed && forecast.interrupted ? "it was killed, but no outage is on record" : "";
+  if (forecast.nodes.empty()) return "";
   if (each.is_down) return "it has not come back";
   if (!forecast.interrupted && !forecast.may_pause) return "no outage was predicted";
-  if (certain_places && std::ranges::count(forecast.nodes, each.node) == 0)
+  if (certain_places && !each.node.empty() && std::ranges::count(forecast.nodes, each.node) == 0)
     return "it came back on another node";
   return each.outage > 2 * forecast.outage + kSlack ? "it was down much longer" : "";
 }

@@ -42,7 +42,7 @@ Result<void> check_wiring_is_proven(const std::string& node, const std::vector<c
 struct Comparison {
   Forecast forecast;
   bool was_down = false, is_down = false;
-  std::string node = {};  // On which it came back.
+  std::string node = {};  // On which it came back. The record has none for a clone without a primary.
   Milliseconds outage{0};
   std::string disagreement = {};  // Empty if there is none.
 };

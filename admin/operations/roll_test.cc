@@ -144,6 +144,7 @@ TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {
   EXPECT_EQ(judged(true, 10'000, "n1"), "");
   EXPECT_THAT(judged(true, 10'001, "n1"), HasSubstr("longer"));
   EXPECT_THAT(judged(true, 2000, "n2"), HasSubstr("another node"));
+  EXPECT_EQ(judged(true, 2000, ""), "");  // A clone.
   EXPECT_THAT(judged(true, 0, ""), HasSubstr("not come back"));
   EXPECT_THAT(judged(false, 2000, "n1"), HasSubstr("no outage was predicted"));
   EXPECT_EQ(judged(false, 2000, "n2", true), "");

@@ -107,6 +107,18 @@ def quick_recovery(suite):
             site.says("n1", f"crm -F cluster drill kill {name}", ": as predicted", "measured: on n1")
 
 
+def other_kills(suite):
+    with bed(suite, 2) as site:
+        monitored = "ocf:pacemaker:Dummy op monitor interval=1s"
+        site.serve(f"primitive single {monitored}", "clone singles single meta clone-max=1",
+                   f"primitive both {monitored}", "clone pair both", f"primitive fragile {monitored} on-fail=stop")
+        with suite.step("a clone is as predicted, whether or not it keeps an instance"):
+            site.says("n1", "crm -F cluster drill kill single", ": as predicted", "measured: back after")
+            expect("measured" not in (said := site.says("n1", "crm -F cluster drill kill both", ": as predicted")), said)
+        with suite.step("a service that is predicted to stop is measured as down"):
+            site.says("n1", "crm -F cluster drill kill fragile --may-stop fragile", ": as predicted", "measured: still down")
+
+
 def database(suite):
     with Pair.up(Installation()) as pair:
         pair.site.configure(replication="strict")
@@ -134,5 +146,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, database)
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, database)
     main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))

@@ -49,9 +49,11 @@ std::string entry_text(const Entry& entry) {
             ? "no outage"
             : fmt::format("on {} within about {}", join(forecast.nodes, ", "), time(forecast.outage)));
     if (entry.outcome)
-      text += "; measured: " + (!row.was_down ? "no outage"
-                                : row.is_down ? "still down after " + time(row.outage)
-                                              : fmt::format("on {} after {}", row.node, time(row.outage)));
+      text +=
+          "; measured: " + (!row.was_down      ? "no outage"
+                            : row.is_down      ? "still down after " + time(row.outage)
+                            : row.node.empty() ? "back after " + time(row.outage)
+                                               : fmt::format("on {} after {}", row.node, time(row.outage)));
     text += row.disagreement.empty() ? "\n" : fmt::format("; WRONG: {}\n", row.disagreement);
   }
   for (const std::string& fault : entry.outcome.value_or(drill::Outcome()).faults)

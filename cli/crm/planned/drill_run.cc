@@ -31,7 +31,6 @@ class Run {
       return fail(struck.error());
     if (struck_ms_ == 0) return outcome_;
     await_recovery();
-    await_record();
     note_waiting_writes();
     if (const auto record = read_record())
       outcome_.services = compare(trial_, prediction_, *record, struck_ms_);
@@ -58,8 +57,10 @@ class Run {
   }
   void await_recovery() {
     const auto has_recovered = [&] {
-      return cli::wait_for_rest(session_, Seconds(1)) &&
-             all_services([](const Comparison& each) { return !each.is_down; });
+      if (!cli::wait_for_rest(session_, Seconds(1))) return false;
+      await_record();
+      return all_interrupted(
+          [](const Comparison& each) { return !each.is_down || each.forecast.nodes.empty(); });
     };
     constexpr Seconds kRemindEvery{30};
     for (Seconds left = limit_; !await(std::min(left, kRemindEvery), has_recovered);) {
@@ -74,9 +75,7 @@ class Run {
   // The record follows the cluster with a short delay, within which a quick recovery can begin and end.
   void await_record() {
     cli::sleep_for(Milliseconds(250));  // For outages that were not predicted, and so cannot be awaited.
-    await(Seconds(5), [&] {
-      return all_services([](const Comparison& each) { return each.was_down && !each.is_down; });
-    });
+    await(Seconds(5), [&] { return all_interrupted([](const Comparison& each) { return each.was_down; }); });
   }
   // Far beyond the prediction, so that a slow reaction is measured and not cut short.
   Seconds patience() const { return std::chrono::ceil<Seconds>(2 * prediction_.notice) + Seconds(15); }
@@ -94,12 +93,10 @@ class Run {
   Result<void> note_time() {
     return read_record().map([&](const ipc::Availability& record) { struck_ms_ = record.until_ms(); });
   }
-  // Of those that are predicted or found to be interrupted, and should come back.
-  bool all_services(bool (*holds)(const Comparison&)) {
+  // Asks about the services that are predicted or found to be interrupted.
+  bool all_interrupted(bool (*holds)(const Comparison&)) {
     const auto record = read_record();
-    return record && std::ranges::all_of(
-                         compare(trial_, prediction_, *record, struck_ms_),
-                         [&](const Comparison& each) { return each.forecast.nodes.empty() || holds(each); });
+    return record && std::ranges::all_of(compare(trial_, prediction_, *record, struck_ms_), holds);
   }
   // Connects first, so that ssh's time is not part of the outage.
   Result<std::unique_ptr<bootstrap::Host>> reach() {
