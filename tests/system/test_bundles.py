@@ -77,7 +77,7 @@ def bundle(suite):
             site.shell("n1", f"crm resource clear box; crm_resource -r box --ban --promoted -N {other}; crm_resource --wait")
             expect(cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") != [other], cluster.text("n1"))
             site.shell("n1", "crm resource clear box; crm resource promote box; crm_verify -L; crm_resource --wait")
-            expect(re.search(r"^db +up", said := site.shell("n1", "crm availability"), re.M), said)
+            wait_for(lambda: re.search(r"^db +up", site.shell("n1", "crm availability"), re.M), PATIENCE, "the primary on record")
         with suite.step("with one replica less there is a primary again, and nothing is left to fence"):
             site.shell("n1", "crm configure show box | sed s/replicas=2/replicas=1/ | crm configure load update -\n"
                              "crm_resource --wait")

@@ -39,7 +39,7 @@ def ordinary_work(suite, site):
         site.shell("r1", "kill $(cat /run/app.pid)")
         wait_for(lambda: site.starts() == before + ["r1"], PATIENCE, "the restart")
         expect(site.settled("app", "r1") and site.shell("n1", "crm_failcount -G -q -r app -N r1") == "1\n", cluster.text("n1"))
-        expect("failed on r1" in (said := site.shell("n1", "crm availability")), said)
+        wait_for(lambda: "failed on r1" in site.shell("n1", "crm availability"), PATIENCE, "the failure on record")
         site.shell("n1", "crm_resource -C -r app -N r1; crm_resource --wait")
         expect(not cluster.view("n1").failures and site.starts() == before + ["r1"], cluster.text("n1"))
 
