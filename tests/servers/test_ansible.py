@@ -195,7 +195,7 @@ def under_systemd(suite, lab):
         expect({node for node, _ in lab.power_requests()} == {holder}, f"fenced: {lab.power_requests()}")
         lines = [line for name in others
                  for line in lab.output(name, f"journalctl -u systole -p warning -o cat SYSTOLE_NODE={holder}").splitlines()]
-        expect(lines.count(f"[controller] warning: fencing {holder} (reboot)") == 1, lines)
+        expect(lines.count(f"[controller] warning: fencing {holder} (reboot) because it was lost") == 1, lines)
         starts = "".join(lab.output(name, "journalctl -o cat SYSTOLE_RESOURCE=nginx") for name in others)
         expect("start of nginx" in starts and "address" not in starts, starts)
     with suite.step("crm report has the other survivor's part and the scheduler's inputs, and names the node that it lacks"):
