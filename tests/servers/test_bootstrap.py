@@ -7,6 +7,7 @@ Programs built with AddressSanitizer do not start in these guests.
 import os
 import pathlib
 import re
+import shutil
 import sys
 
 from servers import NETWORK, ROOT, TESTBEDS, run, servers
@@ -42,7 +43,11 @@ def install(lab):
     share = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), lab.name, "share")
     (share / "bin").mkdir()
     for program in pathlib.Path(binaries()).glob("systole*"):
-        if not program.is_symlink() and program.name != "systole-sim":
+        if program.is_symlink() or program.name == "systole-sim":
+            continue
+        if program.read_bytes().startswith(b"#!"):
+            shutil.copy(program, share / "bin")
+        else:
             run("strip", "-o", share / "bin" / program.name, program)
     (share / "bin" / "crm_attribute").symlink_to("systole")  # Programs recognise the tools' directory by it.
     unit = (ROOT / "packaging" / "systemd" / "systole.service.in").read_text()
