@@ -146,7 +146,7 @@ def ipv6(suite):
                 expect("(fd77::1->fd77::2)" in shown, shown)
                 work(lab, 1)
             with suite.step(f"IPv6, {how}: a daemon is killed, a host loses its power: each is out of the view, and back"):
-                for kill, bound in ((lab.kill_daemon, 0.5), (lab.kill, 2)):  # Known by its end, or by its silence.
+                for kill, bound in ((lab.kill_daemon, 0.5), (lab.kill, 3)):  # Known by its end, or by 2.2 s of silence.
                     began = time.time()
                     kill("n3")
                     taken = cluster.wait_without("n3", "n1", began, 5) - began
