@@ -99,6 +99,22 @@ std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Docum
   return steps;
 }
 
+std::vector<std::string> fencing_doubts(const cib::Document& after, const std::vector<ForecastStep>& steps,
+                                        WallTime now) {
+  std::vector<std::string> sentences;
+  for (const ForecastStep& step : steps) {
+    if (step.decision.action != "Fence") continue;
+    const auto doubts = pengine::FencingPaths(after, local_time(now)).doubts(step.decision.from);
+    if (doubts.empty()) continue;
+    sentences.push_back(fmt::format(
+        "This assumes that {} can be fenced, although device {} has failed. Until it is fenced, steps may "
+        "wait, "
+        "and a service that moves or restarts may stay stopped. To test the device, run: crm fencing check",
+        step.decision.from, doubts.front().device));
+  }
+  return sentences;
+}
+
 bool has_status(const cib::Document& document) { return !document.section("status").empty(); }
 
 std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now,
@@ -114,6 +130,7 @@ std::string preview_text(const cib::Document& before, const cib::Document& after
   for (const ForecastStep& step : steps)
     text += fmt::format("  * {}{}\n", step.decision.text, step.caused ? "" : "  [also without this change]");
   if (steps.empty()) text += "  * nothing would change\n";
+  for (const std::string& doubt : fencing_doubts(after, steps, now)) text += doubt + "\n";
   for (const std::string& doubt : primary_doubts(after, steps, now)) text += doubt + "\n";
   return cli::printable_lines(text);
 }

@@ -17,6 +17,10 @@ struct ForecastStep {
 // In the order in which they happen.
 std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now);
 
+// A sentence for each fencing among the steps that needs a device whose start or monitor has failed.
+std::vector<std::string> fencing_doubts(const cib::Document& after, const std::vector<ForecastStep>& steps,
+                                        WallTime now);
+
 // Whether the CIB has a status to plan from. ACLs may hide it.
 bool has_status(const cib::Document& document);
 

@@ -386,6 +386,9 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   const FencingPaths fencing(document, now);
   Situation s{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false};
   WhatIf out;
+  // A device also fails for a fencing that is already pending. Errors are reported below, in order.
+  for (const std::string& text : events)
+    if (is_device_event(text)) (void)apply_event(text, s, fencing, votes, now);
   settle_with_vrrp(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");

@@ -199,6 +199,11 @@ std::string event_help() {
          "  (\"node\" or \"resource\" may stand before a name)\n";
 }
 
+bool is_device_event(const std::string& text) {
+  const Words words = split(text);
+  return !words.empty() && words[0] == "device";
+}
+
 Result<std::string> apply_event(const std::string& text, Situation& s, const FencingPaths& fencing,
                                 const Votes& votes, LocalTime now) {
   Scene scene{s, fencing, votes, now};
@@ -212,7 +217,7 @@ Result<std::string> apply_event(const std::string& text, Situation& s, const Fen
     return "quorum is " + words[1];
   }
   if (first == "ticket") return ticket_event(scene, text, words);
-  if (first == "device") {
+  if (is_device_event(text)) {
     if (words.size() != 3 || !one_of(words[2], {"fails", "dies"}))
       return unknown(scene, text, "a device fails");
     if (!fencing.is_device(words[1]))

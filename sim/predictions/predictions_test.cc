@@ -185,7 +185,9 @@ class Experiment {
     crm::WorkingCopy change = crm::prepare(workspace, live().clone(), operation).value().copy;
     story_ += crm::preview_text(change.base, change.mine, world_.wall());
     std::set<std::string> announced, remaining = running();
-    for (const crm::ForecastStep& step : crm::forecast(change.base, change.mine, world_.wall()))
+    const auto steps = crm::forecast(change.base, change.mine, world_.wall());
+    const bool in_doubt = !crm::fencing_doubts(change.mine, steps, world_.wall()).empty();
+    for (const crm::ForecastStep& step : steps)
       if (const std::string id = step.decision.resource.substr(0, step.decision.resource.find(':'));
           !step.decision.blocked && std::ranges::count(drawn_.services, id) > 0)
         announced.insert(id);
@@ -199,6 +201,11 @@ class Experiment {
     std::ranges::set_difference(remaining, running(), std::inserter(stopped, stopped.end()));
     if (const auto* stop = std::get_if<crm::SetMeta>(&operation))
       stopped.erase(stop->resources[0] == "dbs" ? "db" : stop->resources[0]);
+    // A doubt about a fencing excuses steps that wait, but none that was not announced.
+    if (in_doubt && std::ranges::includes(announced, touched_)) {
+      ++tally_["preview: waits where it had said so"];
+      return;
+    }
     compare("what is started, stopped or moved", announced, touched_);
     compare("what stops as a side effect", warned, stopped);
     ++tally_[warned.empty() ? "preview: no side effect" : "preview: a side effect"];
@@ -229,6 +236,7 @@ TEST(Predictions, AgreeWithWhatHappens) {
                            "preview: a side effect"})
     EXPECT_GT(tally[kind], 0) << kind;
   EXPECT_LT(tally["what-if: differs where it had said so"] * 10, tally["what-if: all survive"]);
+  EXPECT_LT(tally["preview: waits where it had said so"] * 10, tally["preview: no side effect"]);
 }
 
 }  // namespace

@@ -208,6 +208,7 @@ std::vector<std::string> Trial::assumptions(const std::vector<crm::ForecastStep>
           "This assumes that the agent of {} sets no promotion score. If it sets one after the start, an "
           "instance is promoted, and what waits for a primary starts.",
           id));
+  std::ranges::move(crm::fencing_doubts(after_, steps, now_), std::back_inserter(list));
   std::ranges::move(crm::primary_doubts(after_, steps, now_), std::back_inserter(list));
   std::erase_if(list, [this](const std::string& sentence) { return sight_.is_revealing(sentence); });
   return list;
