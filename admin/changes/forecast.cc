@@ -9,6 +9,7 @@
 #include "admin/changes/primaries.h"
 #include "admin/changes/step_order.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
@@ -86,6 +87,13 @@ std::vector<ForecastStep> feasible_steps(const cib::Document& document, const pe
   return steps;
 }
 
+bool is_guest(const cib::Document& document, const std::string& name, WallTime now) {
+  return std::ranges::any_of(pengine::cluster_status(document, local_time(now)).nodes,
+                             [&](const pengine::NodeStatus& node) {
+                               return node.name == name && node.kind == pengine::NodeStatus::Kind::kGuest;
+                             });
+}
+
 }  // namespace
 
 std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now) {
@@ -103,9 +111,9 @@ std::vector<std::string> fencing_doubts(const cib::Document& after, const std::v
                                         WallTime now) {
   std::vector<std::string> sentences;
   for (const ForecastStep& step : steps) {
-    if (step.decision.action != "Fence") continue;
+    if (step.decision.action != "Fence" || step.decision.fence_action == "on") continue;
     const auto doubts = pengine::FencingPaths(after, local_time(now)).doubts(step.decision.from);
-    if (doubts.empty()) continue;
+    if (doubts.empty() || is_guest(after, step.decision.from, now)) continue;  // A guest is stopped instead.
     sentences.push_back(fmt::format(
         "This assumes that {} can be fenced, although device {} has failed. Until it is fenced, steps may "
         "wait, "

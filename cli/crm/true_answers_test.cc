@@ -83,7 +83,8 @@ TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
   pengine::inject_node(cluster_.document, "node3", false, false);
   cluster_.info.nodes[2].member = false;
   EXPECT_THAT(crm("explain app"), HasSubstr("device f3 has failed on node1, node2 (start"));
-  EXPECT_THAT(crm("whatif device f3 fails"), HasSubstr("node3: UNCLEAN")) << "its fencing is pending";
+  EXPECT_THAT(crm("whatif device f3 fails"), AllOf(HasSubstr("node3: UNCLEAN"), HasSubstr("not survive")))
+      << "its fencing is pending";
   EXPECT_THAT(crm("configure\nprimitive more Dummy\ncommit --dry-run\n"),
               HasSubstr("assumes that node3 can be fenced, although device f3 has failed"));
 }

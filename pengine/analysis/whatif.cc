@@ -392,7 +392,16 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   settle_with_vrrp(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
-  const std::vector<Service> before = services_of(s.document, now);
+  std::vector<Service> before = services_of(s.document, now);
+  if (!s.failed_devices.empty() && !s.unfenced.empty()) {
+    // What that fencing would have recovered is lost through the device, and must not pass as untouched.
+    Situation hoped{document.clone()};
+    settle_with_vrrp(hoped, now, votes, Delays::kGoOn);
+    for (Service& recovered : services_of(hoped.document, now))
+      if (const auto was = std::ranges::find(before, recovered.id, &Service::id);
+          was != before.end() && (was->nodes.empty() || was->promoted.size() < recovered.promoted.size()))
+        *was = std::move(recovered);
+  }
   std::set<std::string> assumed_before = std::move(s.assumptions);
   s = s.copy();
   s.assumptions = std::move(assumed_before);

@@ -202,7 +202,8 @@ class Experiment {
     if (const auto* stop = std::get_if<crm::SetMeta>(&operation))
       stopped.erase(stop->resources[0] == "dbs" ? "db" : stop->resources[0]);
     // A doubt about a fencing excuses steps that wait, but none that was not announced.
-    if (in_doubt && std::ranges::includes(announced, touched_)) {
+    if (in_doubt && (announced != touched_ || warned != stopped) &&
+        std::ranges::includes(announced, touched_)) {
       ++tally_["preview: waits where it had said so"];
       return;
     }
