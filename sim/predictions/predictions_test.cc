@@ -7,6 +7,7 @@
 #include "admin/findings/services.h"
 #include "admin/operations/operations.h"
 #include "base/text.h"
+#include "cib/reading/resources.h"
 #include "report/whatif_text.h"
 #include "sim/cluster/cluster.h"
 #include "sim/predictions/drawn_cluster.h"
@@ -176,6 +177,17 @@ class Experiment {
     return names;
   }
 
+  void stop_failed_devices(cib::Document& document) {
+    const pengine::FencingPaths paths(document, world_.wall());
+    for (const pengine::DeviceFailure& failure : paths.failures()) {
+      pugi::xml_node pair = cib::find_resource(document, failure.device)
+                                .prepend_child("meta_attributes")
+                                .append_child("nvpair");
+      pair.append_attribute("name") = "target-role";
+      pair.append_attribute("value") = "Stopped";
+    }
+  }
+
   void try_preview() {
     cib::Document copy = live().clone();
     const auto session = cli::memory_session(copy, {}, "crm");
@@ -185,15 +197,18 @@ class Experiment {
     crm::WorkingCopy change = crm::prepare(workspace, live().clone(), operation).value().copy;
     story_ += crm::preview_text(change.base, change.mine, world_.wall());
     std::set<std::string> announced, remaining = running();
-    const auto steps = crm::forecast(change.base, change.mine, world_.wall());
-    const bool in_doubt = !crm::fencing_doubts(change.mine, steps, world_.wall()).empty();
-    for (const crm::ForecastStep& step : steps)
+    // Where the preview says that it counts on a failed device, the prediction without it must hold.
+    cib::Document before = change.base.clone(), after = change.mine.clone();
+    if (!crm::fencing_doubts(after, crm::forecast(before, after, world_.wall()), world_.wall()).empty()) {
+      stop_failed_devices(before);
+      stop_failed_devices(after);
+    }
+    for (const crm::ForecastStep& step : crm::forecast(before, after, world_.wall()))
       if (const std::string id = step.decision.resource.substr(0, step.decision.resource.find(':'));
           !step.decision.blocked && std::ranges::count(drawn_.services, id) > 0)
         announced.insert(id);
     std::set<std::string> warned, stopped;
-    for (const cli::Finding& finding :
-         cli::side_effect_findings(change.base, change.mine, world_.wall(), votes()))
+    for (const cli::Finding& finding : cli::side_effect_findings(before, after, world_.wall(), votes()))
       if (finding.kind == cli::Finding::Kind::kNotRunning) warned.insert(finding.object);
 
     submit(crm::next_version_patch(change.base, change.mine));
@@ -201,12 +216,6 @@ class Experiment {
     std::ranges::set_difference(remaining, running(), std::inserter(stopped, stopped.end()));
     if (const auto* stop = std::get_if<crm::SetMeta>(&operation))
       stopped.erase(stop->resources[0] == "dbs" ? "db" : stop->resources[0]);
-    // A doubt about a fencing excuses steps that wait, but none that was not announced.
-    if (in_doubt && (announced != touched_ || warned != stopped) &&
-        std::ranges::includes(announced, touched_)) {
-      ++tally_["preview: waits where it had said so"];
-      return;
-    }
     compare("what is started, stopped or moved", announced, touched_);
     compare("what stops as a side effect", warned, stopped);
     ++tally_[warned.empty() ? "preview: no side effect" : "preview: a side effect"];
@@ -237,7 +246,6 @@ TEST(Predictions, AgreeWithWhatHappens) {
                            "preview: a side effect"})
     EXPECT_GT(tally[kind], 0) << kind;
   EXPECT_LT(tally["what-if: differs where it had said so"] * 10, tally["what-if: all survive"]);
-  EXPECT_LT(tally["preview: waits where it had said so"] * 10, tally["preview: no side effect"]);
 }
 
 }  // namespace

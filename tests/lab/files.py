@@ -37,9 +37,10 @@ def corosync_conf(lab):
     quorum = {"provider": "corosync_votequorum"}
     if lab.get("two_node"):
         quorum["two_node"] = "1"
+    systole = {"provider": "corosync"} if lab["provider"] == "corosync" else {}
     for option, value in lab.get("options", {}).items():
         section, _, name = option.partition(".")
-        {"totem": totem, "quorum": quorum}[section][name] = value
+        {"totem": totem, "quorum": quorum, "systole": systole}[section][name] = value
     block = lambda title, body: title + " {\n" + "".join(f"  {line}\n" for line in body) + "}\n"
     pairs = lambda values: [f"{name}: {value}" for name, value in values.items()]
     text = block("totem", pairs(totem)) + block("quorum", pairs(quorum))
@@ -49,8 +50,8 @@ def corosync_conf(lab):
         nodes.append("node {")
         nodes += [f"  ring{k}_addr: {node['addresses'][net]}" for k, net in enumerate(lab["links"])]
         nodes += [f"  name: {node['name']}", f"  nodeid: {node['id']}", "}"]
-    if lab["provider"] == "corosync":
-        text += block("systole", ["provider: corosync"])
+    if systole:
+        text += block("systole", pairs(systole))
     return text + block("nodelist", nodes)
 
 

@@ -219,18 +219,18 @@ def stalled_manager(suite):
 @own_ring("the failure detection")
 def many_nodes(suite):
     """Corosync needs 650 ms longer for each node to see that one is silent."""
-    with suite.laboratory(8, token=1000) as lab, Watch(lab, VIP) as ping:
+    with suite.laboratory(8, token=1000, options={"systole.wait_for_consensus": "no"}) as lab, Watch(lab, VIP) as ping:
         cluster = Cluster(lab)
         with suite.step("eight nodes with a token of 1 s serve an address"):
             serve(cluster, lab.names)
         for turn in range(2):
-            with suite.step("who holds it falls silent: out of all views within 3 s, and the address answers within 4 s"):
+            with suite.step("who holds it falls silent: out of all views within 2 s, and the address answers within 4 s"):
                 victim, began = one_holder(cluster)[0], time.time()
                 others = [n for n in lab.names if n != victim]
                 lab.cut(victim)
                 slowest = max(cluster.wait_without(victim, node, began, 10) - began for node in others)
                 wait_for(lambda since=began: ping.answered_since(since + 0.5), 10, "an answer of the address")
-                deadline(slowest, 3, f"the slowest view without {victim} came after")  # token plus consensus is 2.2 s.
+                deadline(slowest, 2, f"the slowest view without {victim} came after")
                 deadline(ping.outage(began)[0], 4, "the address was silent for")
                 expect(switched_off(lab, began) == [victim], f"switched off: {switched_off(lab, began)}")
                 lab.heal()

@@ -133,7 +133,7 @@ def groups(suite):
 def ipv6(suite):
     for how, options, section in (("unicast", {}, ""),
                                   ("the group ff15::77", {"totem.transport": "udp"}, "  interface {\n    mcastaddr: ff15::77\n  }\n")):
-        with suite.laboratory(3, token=1000, options=options, start=False) as lab:
+        with suite.laboratory(3, token=1000, options=options | {"systole.wait_for_consensus": "no"}, start=False) as lab:
             cluster = Cluster(lab)
             with suite.step(f"IPv6, {how}: three nodes form a view and work together"):
                 rewrite(lab, lambda text, more=section: text.replace("10.77.0.", "fd77::").replace("}\n", more + "}\n", 1))
@@ -146,7 +146,7 @@ def ipv6(suite):
                 expect("(fd77::1->fd77::2)" in shown, shown)
                 work(lab, 1)
             with suite.step(f"IPv6, {how}: a daemon is killed, a host loses its power: each is out of the view, and back"):
-                for kill, bound in ((lab.kill_daemon, 0.5), (lab.kill, 3)):  # Known by its end, or by 2.2 s of silence.
+                for kill, bound in ((lab.kill_daemon, 0.5), (lab.kill, 2)):  # Known by its end, or by its silence.
                     began = time.time()
                     kill("n3")
                     taken = cluster.wait_without("n3", "n1", began, 5) - began
