@@ -128,9 +128,11 @@ TEST(Drill, PlacesAreInDoubtOnlyWhileAPreemptDelayRuns) {
 }
 
 TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {
-  const auto judged = [](bool interrupted, std::int64_t end_ms, const char* node, bool planned = false) {
+  auto state = ipc::Availability::UP;
+  const auto judged = [&](bool interrupted, std::int64_t end_ms, const char* node, bool planned = false) {
     ipc::Availability record;
     record.add_resources()->set_id("web");
+    record.mutable_resources(0)->set_state(state);
     ipc::Availability::Outage& outage = *record.mutable_resources(0)->add_outages();
     outage.set_begin_ms(1000);
     outage.set_end_ms(end_ms);
@@ -148,6 +150,8 @@ TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {
   EXPECT_THAT(judged(true, 0, ""), HasSubstr("not come back"));
   EXPECT_THAT(judged(false, 2000, "n1"), HasSubstr("no outage was predicted"));
   EXPECT_EQ(judged(false, 2000, "n2", true), "");
+  state = ipc::Availability::DELETED;
+  EXPECT_THAT(judged(true, 2000, ""), HasSubstr("not come back"));
 }
 
 TEST(Drill, AKillWithoutAnOutageOnRecordIsNotAsPredicted) {
