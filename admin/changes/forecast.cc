@@ -113,11 +113,13 @@ std::vector<std::string> fencing_doubts(const cib::Document& after, const std::v
   for (const ForecastStep& step : steps) {
     if (step.decision.action != "Fence" || step.decision.fence_action == "on") continue;
     const auto doubts = pengine::FencingPaths(after, local_time(now)).doubts(step.decision.from);
-    if (doubts.empty() || is_guest(after, step.decision.from, now)) continue;  // A guest is stopped instead.
+    // The scheduler stops a guest's container instead. A fencing that a user orders does need the device.
+    const bool is_scheduled = !step.decision.fence_action.empty();
+    if (doubts.empty() || (is_scheduled && is_guest(after, step.decision.from, now))) continue;
     sentences.push_back(fmt::format(
         "This assumes that {} can be fenced, although device {} has failed. Until it is fenced, steps may "
-        "wait, "
-        "and a service that moves or restarts may stay stopped. To test the device, run: crm fencing check",
+        "wait, and a service that moves or restarts may stay stopped. To test the device, run: "
+        "crm fencing check",
         step.decision.from, doubts.front().device));
   }
   return sentences;

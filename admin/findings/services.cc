@@ -144,10 +144,39 @@ bool asks_in_vain(const ServiceState& state, const pengine::Plan& plan, const st
          });
 }
 
-cib::Document settled(const cib::Document& document, LocalTime now, const pengine::Votes& votes) {
-  pengine::Situation situation{document.clone()};
+cib::Document settled(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
+                      const std::set<std::string>& failed_devices = {}) {
+  pengine::Situation situation{.document = document.clone(), .failed_devices = failed_devices};
   pengine::settle(situation, now, votes);
   return std::move(situation.document);
+}
+
+// The outages that the change brings about if the failed devices that these fencings need do not work.
+Findings doubtful_outages(const cib::Document& before, const cib::Document& after,
+                          const ServiceStates& present, const std::vector<std::string>& to_fence,
+                          LocalTime now, const pengine::Votes& votes) {
+  std::set<std::string> devices;
+  for (const std::string& node : to_fence)
+    for (const pengine::DeviceFailure& doubt : pengine::FencingPaths(after, now).doubts(node))
+      devices.insert(doubt.device);
+  if (devices.empty()) return {};
+  ServiceStates with = states_of(pengine::cluster_status(settled(after, now, votes, devices), now));
+  ServiceStates without = states_of(pengine::cluster_status(settled(before, now, votes, devices), now));
+  Findings findings;
+  for (const auto& [id, is] : present) {
+    const bool stops = is.active && without[id].active && !with[id].active;
+    const bool is_demoted = is.wants_primary && is.promoted && without[id].promoted && !with[id].promoted;
+    if (!is.wanted || (!stops && !is_demoted)) continue;
+    findings.push_back(
+        {.grade = Finding::Grade::kWrong,
+         .area = "resource",
+         .text = printable(fmt::format("{} may {} after this change: it must wait for a fencing, and device "
+                                       "{} has failed. To test the device, run: crm fencing check",
+                                       id, stops ? "stay stopped" : "have no primary", *devices.begin())),
+         .kind = stops ? Finding::Kind::kNotRunning : Finding::Kind::kNoPrimary,
+         .object = id});
+  }
+  return findings;
 }
 
 }  // namespace
@@ -187,9 +216,9 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
   if (std::ranges::none_of(first.plan.decisions, takes_down) && std::ranges::none_of(present, lacks_primary))
     return {};
   const pengine::ServiceReview review = pengine::review_services(settled(after, now, votes), now);
-  if (review.outages.empty()) return {};
+  Findings findings = doubtful_outages(before, after, present, first.plan.fence, now, votes);
+  if (review.outages.empty()) return findings;
   ServiceStates without = states_of(pengine::cluster_status(settled(before, now, votes), now));
-  Findings findings;
   for (pengine::Outage outage : review.outages) {
     const ServiceState &is = present[outage.id], &was = without[outage.id];
     const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
@@ -197,10 +226,14 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
     const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
     if (!is.wanted || outage.state == pengine::Outage::State::kIgnored || (!loses && !asks)) continue;
     outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
-    findings.push_back(outage_finding(
+    Finding certain = outage_finding(
         outage, review.reasons,
         outage.of_primary ? "will have no primary after this change" : "will be stopped by this change",
-        findings.size() < kMostDetailedOutages));
+        findings.size() < kMostDetailedOutages);
+    std::erase_if(findings, [&](const Finding& doubtful) {
+      return doubtful.object == certain.object && doubtful.kind == certain.kind;
+    });
+    findings.push_back(std::move(certain));
   }
   return findings;
 }

@@ -89,6 +89,19 @@ TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
               HasSubstr("assumes that node3 can be fenced, although device f3 has failed"));
 }
 
+TEST_F(TrueAnswers, AMoveWarnsWhileAFencingNeedsAFailedDevice) {
+  fence_by("primitive other Dummy\nlocation first other 100: node1",
+           {{"f3", "start", "node1", 0, 1}, {"f3", "start", "node2", 0, 1}, {"f3", "start", "node3", 0, 1}});
+  EXPECT_THAT(crm("resource move other node2\nresource clear other"), Not(HasSubstr("may stay stopped")));
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  cluster_.info.nodes[2].member = false;
+  EXPECT_THAT(crm("whatif --all-single"), HasSubstr("assumed: device f3 works"));
+  EXPECT_THAT(crm("resource stop other\nresource start other"), Not(HasSubstr("may stay stopped")));
+  for (const char* commands : {"resource move other node2\nresource clear other", "node standby node1"})
+    EXPECT_THAT(crm(commands), AllOf(HasSubstr("WARNING: other may stay stopped"),
+                                     HasSubstr("device f3 has failed"), Not(HasSubstr("app may"))));
+}
+
 TEST_F(TrueAnswers, AnUnfencingIsCalledThatAndItsFailureIsNamed) {
   crm("configure\nproperty stonith-enabled=true\nprimitive scsi stonith:x meta provides=unfencing\n"
       "primitive pool Dummy\ncommit force\n");

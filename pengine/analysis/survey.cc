@@ -101,6 +101,7 @@ class Surveyor {
 
   Survey go() {
     settle(base_, now_, options_.votes);
+    result_.assumptions.merge(base_.assumptions);
     base_ = base_.copy();
     waiting_ = waiting_databases(base_.document, now_, options_.votes);
     for (const Service& s : services_of(base_.document, now_)) {

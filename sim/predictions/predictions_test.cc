@@ -188,6 +188,13 @@ class Experiment {
     }
   }
 
+  std::set<std::string> warned_of(const cib::Document& before, const cib::Document& after) {
+    std::set<std::string> ids;
+    for (const cli::Finding& finding : cli::side_effect_findings(before, after, world_.wall(), votes()))
+      if (finding.kind == cli::Finding::Kind::kNotRunning) ids.insert(finding.object);
+    return ids;
+  }
+
   void try_preview() {
     cib::Document copy = live().clone();
     const auto session = cli::memory_session(copy, {}, "crm");
@@ -199,7 +206,9 @@ class Experiment {
     std::set<std::string> announced, remaining = running();
     // Where the preview says that it counts on a failed device, the prediction without it must hold.
     cib::Document before = change.base.clone(), after = change.mine.clone();
-    if (!crm::fencing_doubts(after, crm::forecast(before, after, world_.wall()), world_.wall()).empty()) {
+    const bool is_doubtful =
+        !crm::fencing_doubts(after, crm::forecast(before, after, world_.wall()), world_.wall()).empty();
+    if (is_doubtful) {
       stop_failed_devices(before);
       stop_failed_devices(after);
     }
@@ -207,9 +216,8 @@ class Experiment {
       if (const std::string id = step.decision.resource.substr(0, step.decision.resource.find(':'));
           !step.decision.blocked && std::ranges::count(drawn_.services, id) > 0)
         announced.insert(id);
-    std::set<std::string> warned, stopped;
-    for (const cli::Finding& finding : cli::side_effect_findings(before, after, world_.wall(), votes()))
-      if (finding.kind == cli::Finding::Kind::kNotRunning) warned.insert(finding.object);
+    const std::set<std::string> warned = warned_of(before, after), told = warned_of(change.base, change.mine);
+    std::set<std::string> stopped, untold;
 
     submit(crm::next_version_patch(change.base, change.mine));
     rest();
@@ -218,6 +226,9 @@ class Experiment {
       stopped.erase(stop->resources[0] == "dbs" ? "db" : stop->resources[0]);
     compare("what is started, stopped or moved", announced, touched_);
     compare("what stops as a side effect", warned, stopped);
+    std::ranges::set_difference(stopped, told, std::inserter(untold, untold.end()));
+    compare("what stops without a warning to the user", {}, untold);
+    if (is_doubtful && !stopped.empty()) ++tally_["preview: a side effect while a device has failed"];
     ++tally_[warned.empty() ? "preview: no side effect" : "preview: a side effect"];
   }
 

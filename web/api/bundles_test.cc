@@ -206,6 +206,19 @@ TEST_F(Bundles, AGuestIsFencedOnlyByADeviceThatCanDoIt) {
   EXPECT_EQ(node("box-1")["has_device"], true);
 }
 
+TEST_F(Bundles, OnlyAnOrderedFencingOfAGuestCountsOnItsFailedDevice) {
+  add_machine();
+  crm("configure\nprimitive pdu stonith:fence_x params pcmk_host_list=guest\n"
+      "property stonith-enabled=true\ncommit force\n");
+  settle({{"pdu", "start", "node1", 0, 1}, {"pdu", "start", "node2", 0, 1}, {"pdu", "start", "node3", 0, 1}});
+  EXPECT_THAT(preview({{"action", "fence"}, {"node", "guest"}})["assumptions"].dump(),
+              HasSubstr("guest can be fenced, although device pdu has failed"));
+  ASSERT_TRUE(pengine::inject_op(cluster_.document,
+                                 {"vm", "monitor", node("guest").value("host", ""), 10'000, 1}, {}));
+  EXPECT_THAT(crm("configure\nprimitive more Dummy\ncommit --dry-run\n"),
+              AllOf(HasSubstr("Fence (reboot) guest"), Not(HasSubstr("although device"))));
+}
+
 TEST_F(Bundles, HealthNeverAdvisesToConfirmAGuestOrAConnectedNode) {
   configure(
       "primitive far ocf:pacemaker:remote\nnode far:remote\nprimitive pdu stonith:fence_x\n"
