@@ -218,7 +218,9 @@ std::vector<Comparison> compare(const Trial& trial, const Prediction& prediction
         row.outage += Milliseconds(std::max<std::int64_t>(0, outage.begin_ms() - struck_ms));
     }
     // A clone recovers on no particular node. An outage also ends so when its service is stopped on purpose.
-    row.is_down |= row.was_down && row.node.empty() && resource->state() != ipc::Availability::UP;
+    row.is_down |=
+        row.was_down && row.node.empty() &&
+        (resource->state() == ipc::Availability::PLANNED || resource->state() == ipc::Availability::DELETED);
     row.disagreement = disagreement_of(row, killed, prediction.certain_places);
     if (row.was_down || forecast.interrupted) rows.push_back(std::move(row));
   }

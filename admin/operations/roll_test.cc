@@ -150,8 +150,12 @@ TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {
   EXPECT_THAT(judged(true, 0, ""), HasSubstr("not come back"));
   EXPECT_THAT(judged(false, 2000, "n1"), HasSubstr("no outage was predicted"));
   EXPECT_EQ(judged(false, 2000, "n2", true), "");
-  state = ipc::Availability::DELETED;
-  EXPECT_THAT(judged(true, 2000, ""), HasSubstr("not come back"));
+  state = ipc::Availability::UNKNOWN;  // While the fenced node joins again.
+  EXPECT_EQ(judged(true, 2000, ""), "");
+  for (const auto gone : {ipc::Availability::PLANNED, ipc::Availability::DELETED}) {
+    state = gone;
+    EXPECT_THAT(judged(true, 2000, ""), HasSubstr("not come back"));
+  }
 }
 
 TEST(Drill, AKillWithoutAnOutageOnRecordIsNotAsPredicted) {
