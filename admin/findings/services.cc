@@ -151,7 +151,7 @@ cib::Document settled(const cib::Document& document, LocalTime now, const pengin
   return std::move(situation.document);
 }
 
-// The outages that the change brings about if the failed devices that these fencings need do not work.
+// The outages that the change brings about only if the failed devices that these fencings need do not work.
 Findings doubtful_outages(const cib::Document& before, const cib::Document& after,
                           const ServiceStates& present, const std::vector<std::string>& to_fence,
                           LocalTime now, const pengine::Votes& votes) {
@@ -160,13 +160,17 @@ Findings doubtful_outages(const cib::Document& before, const cib::Document& afte
     for (const pengine::DeviceFailure& doubt : pengine::FencingPaths(after, now).doubts(node))
       devices.insert(doubt.device);
   if (devices.empty()) return {};
-  ServiceStates with = states_of(pengine::cluster_status(settled(after, now, votes, devices), now));
-  ServiceStates without = states_of(pengine::cluster_status(settled(before, now, votes, devices), now));
+  const auto outcome = [&](const cib::Document& document, const std::set<std::string>& failed) {
+    return states_of(pengine::cluster_status(settled(document, now, votes, failed), now));
+  };
+  ServiceStates hoped = outcome(after, {}), feared = outcome(after, devices),
+                unchanged = outcome(before, devices);
   Findings findings;
   for (const auto& [id, is] : present) {
-    const bool stops = is.active && without[id].active && !with[id].active;
-    const bool is_demoted = is.wants_primary && is.promoted && without[id].promoted && !with[id].promoted;
-    if (!is.wanted || (!stops && !is_demoted)) continue;
+    const bool stops = is.active && unchanged[id].active && hoped[id].active && !feared[id].active;
+    const bool is_demoted =
+        is.promoted && unchanged[id].promoted && hoped[id].promoted && !feared[id].promoted;
+    if (!stops && !is_demoted) continue;
     findings.push_back(
         {.grade = Finding::Grade::kWrong,
          .area = "resource",
@@ -226,14 +230,10 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
     const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
     if (!is.wanted || outage.state == pengine::Outage::State::kIgnored || (!loses && !asks)) continue;
     outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
-    Finding certain = outage_finding(
+    findings.push_back(outage_finding(
         outage, review.reasons,
         outage.of_primary ? "will have no primary after this change" : "will be stopped by this change",
-        findings.size() < kMostDetailedOutages);
-    std::erase_if(findings, [&](const Finding& doubtful) {
-      return doubtful.object == certain.object && doubtful.kind == certain.kind;
-    });
-    findings.push_back(std::move(certain));
+        findings.size() < kMostDetailedOutages));
   }
   return findings;
 }

@@ -83,7 +83,8 @@ TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
   pengine::inject_node(cluster_.document, "node3", false, false);
   cluster_.info.nodes[2].member = false;
   EXPECT_THAT(crm("explain app"), HasSubstr("device f3 has failed on node1, node2 (start"));
-  EXPECT_THAT(crm("whatif device f3 fails"), AllOf(HasSubstr("node3: UNCLEAN"), HasSubstr("not survive")))
+  EXPECT_THAT(crm("whatif device f3 fails"), AllOf(HasSubstr("node3: UNCLEAN"), HasSubstr("not survive"),
+                                                   HasSubstr("is where it would run")))
       << "its fencing is pending";
   EXPECT_THAT(crm("configure\nprimitive more Dummy\ncommit --dry-run\n"),
               HasSubstr("assumes that node3 can be fenced, although device f3 has failed"));
@@ -97,6 +98,8 @@ TEST_F(TrueAnswers, AMoveWarnsWhileAFencingNeedsAFailedDevice) {
   cluster_.info.nodes[2].member = false;
   EXPECT_THAT(crm("whatif --all-single"), HasSubstr("assumed: device f3 works"));
   EXPECT_THAT(crm("resource stop other\nresource start other"), Not(HasSubstr("may stay stopped")));
+  EXPECT_THAT(crm("configure property stop-all-resources=true\nconfigure property stop-all-resources=false"),
+              Not(HasSubstr("may stay stopped")));
   for (const char* commands : {"resource move other node2\nresource clear other", "node standby node1"})
     EXPECT_THAT(crm(commands), AllOf(HasSubstr("WARNING: other may stay stopped"),
                                      HasSubstr("device f3 has failed"), Not(HasSubstr("app may"))));

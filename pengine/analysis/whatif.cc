@@ -395,6 +395,8 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   std::vector<Service> before = services_of(s.document, now);
   if (!s.failed_devices.empty() && !s.unfenced.empty()) {
     // What that fencing would have recovered is lost through the device, and must not pass as untouched.
+    out.assumptions.push_back(
+        "for a service that waits for a fencing, \"before\" is where it would run after it");
     Situation hoped{document.clone()};
     settle_with_vrrp(hoped, now, votes, Delays::kGoOn);
     for (Service& recovered : services_of(hoped.document, now))

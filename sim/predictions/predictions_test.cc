@@ -256,6 +256,9 @@ TEST(Predictions, AgreeWithWhatHappens) {
   for (const char* kind : {"what-if: a service is lost", "what-if: all survive", "preview: no side effect",
                            "preview: a side effect"})
     EXPECT_GT(tally[kind], 0) << kind;
+  if (seed_count(1, 0, 0) == 1) {  // Few seeds have this case.
+    EXPECT_GT(tally["preview: a side effect while a device has failed"], 0);
+  }
   EXPECT_LT(tally["what-if: differs where it had said so"] * 10, tally["what-if: all survive"]);
 }
 
