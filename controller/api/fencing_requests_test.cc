@@ -314,6 +314,40 @@ TEST_F(FencingRequestsTest, ATargetJudgesItsTestIfNoThirdMemberCan) {
   EXPECT_EQ(miswired("n3"), (Names{"n1", "n3"}));
 }
 
+TEST_F(FencingRequestsTest, ATargetJudgesItsTestIfItGetsTheOrderOnlyWhileTheViewEnds) {
+  cluster->fence_lies = true;
+  for (const char* name : {"n2", "n4", "n5"}) cluster->node(name).shutdown();
+  cluster->run_for(Seconds(10));
+  cluster->delay_safe_messages("n1");
+  begin_slow_test("n3");
+  cluster->crash("n1");
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(miswired("n3"), (Names{"n1", "n3"}));
+}
+
+TEST_F(FencingRequestsTest, WitnessesJudgeATestIfTheyGetTheOrderOnlyWhileTheViewEnds) {
+  cluster->fence_lies = true;
+  cluster->delay_safe_messages("n1");
+  begin_slow_test("n3");
+  cluster->crash("n1");
+  cluster->run_for(Seconds(60));
+  EXPECT_EQ(miswired("n2"), (Names{"n1", "n3"}));
+  EXPECT_EQ(std::ranges::count(cluster->fenced, "n1"), 0);
+}
+
+TEST_F(FencingRequestsTest, ALossThatHoldsUpTheOrderIsNoMiswiring) {
+  cluster->delay_safe_messages("n2");
+  ipc::FenceRequest test = of_kind(ipc::FenceRequest::FENCE, "n4");
+  test.set_test(true);
+  send("n1", test);
+  cluster->run_for(Seconds(1));
+  ASSERT_THAT(cluster->fenced, IsEmpty());
+  cluster->crash("n2");
+  cluster->run_for(Seconds(60));
+  EXPECT_THAT(cluster->fenced, testing::UnorderedElementsAre("n2", "n4"));
+  for (const char* on : {"n1", "n3"}) EXPECT_THAT(miswired(on), IsEmpty()) << on;
+}
+
 TEST_F(FencingRequestsTest, ALossBeforeADeviceHasTheOrderIsNoMiswiring) {
   ipc::FenceRequest delayed = of_kind(ipc::FenceRequest::FENCE, "n4");
   delayed.set_test(true);

@@ -128,7 +128,10 @@ void Service::State::observe() {
     return self && self->wiring.on_outcome(outcome);
   });
   node.on_fence_order([weak](const stonith::Request& request) {
-    if (const auto self = weak.lock(); self && self->node.config().provider != membership::Provider::kRing)
+    const auto self = weak.lock();
+    if (!self) return;
+    self->wiring.on_order(request.target);
+    if (self->node.config().provider != membership::Provider::kRing)
       self->down_hosts.on_ordered({self->target_id(request), request.life.incarnation});
   });
   node.on_believed_fencing([weak](const stonith::Outcome& outcome) {

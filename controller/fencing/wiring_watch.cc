@@ -152,17 +152,39 @@ void WiringWatch::await_own_end(const stonith::Outcome& outcome) {
   });
 }
 
-// The fencer forgets its orders with the view.
+// If an order cuts a node's power before the token has gone round, the others get it after the view's end.
+void WiringWatch::on_order(const std::string& target) {
+  const auto found = watches_.find(target);
+  if (found == watches_.end()) return;
+  if (Order& order = found->second.order; !order.is_late.has_value()) order.is_late = view_has_ended_;
+  if (view_has_ended_) note_orders();
+}
+
 void WiringWatch::on_view_end() {
+  view_has_ended_ = true;
+  note_orders();
+}
+
+// The fencer forgets its orders with the view.
+void WiringWatch::note_orders() {
   if (watches_.empty()) return;
   for (const stonith::OpenRequest& open : node_.fencer().open_requests()) {
     const auto found = watches_.find(open.request.target);
-    if (found != watches_.end() && !open.executor.empty() && open.wait == stonith::Wait::kNone)
-      found->second.ordered = true;
+    if (found == watches_.end() || open.executor.empty() || open.wait != stonith::Wait::kNone) continue;
+    const auto* executor = node_.config().find(open.executor);
+    found->second.order.executor = executor != nullptr ? executor->id : NodeId{};
   }
 }
 
+// An executor that is still a member got a late order as late as this node did, and so after the loss.
+bool WiringWatch::may_have_acted(const Order& order, const std::vector<NodeLife>& members_before) const {
+  if (!order.executor) return false;
+  const auto life = std::ranges::find(members_before, *order.executor, &NodeLife::node);
+  return !order.is_late.value_or(false) || life == members_before.end() || !is_member(*life);
+}
+
 void WiringWatch::on_view() {
+  view_has_ended_ = false;
   std::vector<std::string> over;
   for (auto& [target, watch] : watches_)
     if (judge_view(target, watch)) over.push_back(target);
@@ -170,6 +192,7 @@ void WiringWatch::on_view() {
 }
 
 void WiringWatch::note_losses(const std::string& target, Watch& watch) {
+  watch.ordered |= may_have_acted(std::exchange(watch.order, {}), watch.members);
   for (const NodeLife& life : watch.members) {
     const auto* configured = node_.config().find(life.node);
     if (life == watch.life || is_member(life) || configured == nullptr) continue;

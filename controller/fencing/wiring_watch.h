@@ -36,11 +36,18 @@ class WiringWatch {
 
   // True: the outcome is held back. It goes to Node::believe_fencing() later, as a failure if it was false.
   bool on_outcome(const stonith::Outcome& outcome);
+  void on_order(const std::string& target);
   void on_view_end();
   void on_view();
   void on_message(NodeId sender, Shared kind, ByteView body);
 
  private:
+  // What one view shows of the order to fence a member.
+  struct Order {
+    std::optional<bool> is_late{};     // It was delivered only while the view ended.
+    std::optional<NodeId> executor{};  // Set if it was open, and not waiting, at the view's end.
+  };
+
   // The fencing of one member, until it has left or the ring would have noticed.
   struct Watch {
     std::string action, origin;
@@ -58,10 +65,13 @@ class WiringWatch {
     std::vector<Done> waiting{};  // For the verdict on a held success.
     std::set<std::string> others_lost{};
     Timers::Id end = 0;
+    Order order{};
   };
 
   bool is_member(const NodeLife& life) const;
   bool left_cleanly(const NodeLife& life) const;
+  void note_orders();
+  bool may_have_acted(const Order& order, const std::vector<NodeLife>& members_before) const;
   void note_losses(const std::string& target, Watch& watch);
   void release(Watch& watch, const stonith::Outcome& verdict);
   void await_own_end(const stonith::Outcome& outcome);
@@ -78,6 +88,7 @@ class WiringWatch {
   HistoryKeeper& history_;
   std::map<std::string, Watch> watches_;  // By target.
   Timers::Id reserve_ = 0;                // Runs from the news that this node's power is off.
+  bool view_has_ended_ = false;
   Lifetime alive_;
 };
 

@@ -29,6 +29,7 @@ class TestCluster::Member : public membership::Membership {
   NodeLife self_;
   Handler handler_;
   membership::View view_;
+  std::vector<std::pair<NodeId, Bytes>> delayed_;  // With their senders.
 };
 
 class TestCluster::Ring {
@@ -56,19 +57,27 @@ class TestCluster::Ring {
     for (Member* m : everybody())
       if (m->view_ == view) m->handler_.quorum(quorum_of(votes, nodes_ + 1, threshold));
   }
-  void send(const Member& from, Bytes bytes) {
-    loop_.after(std::chrono::microseconds(100), [this, sender = from.self_, bytes = std::move(bytes)] {
-      // In the view it was sent in or, when that has ended, in the sender's present one.
-      const auto source = members_.find(sender.node);
-      if (source == members_.end() || source->second->self_ != sender) return;
-      const RingId in = source->second->view_.id;
-      // Who leaves on hearing it does not keep the others from hearing it.
-      std::vector<Member*> hearers = everybody();
-      std::erase_if(hearers, [&](const Member* m) { return m->view_.id != in; });
-      for (Member* m : hearers) {
-        if (alive(m)) m->handler_.message(sender.node, bytes);
-      }
-    });
+  void delay_safe_messages(NodeId except) { only_prompt_ = except; }
+  void send(const Member& from, Bytes bytes, membership::Delivery delivery) {
+    loop_.after(
+        std::chrono::microseconds(100), [this, delivery, sender = from.self_, bytes = std::move(bytes)] {
+          // In the view it was sent in or, when that has ended, in the sender's present one.
+          const auto source = members_.find(sender.node);
+          if (source == members_.end() || source->second->self_ != sender) return;
+          const RingId in = source->second->view_.id;
+          // Who leaves on hearing it does not keep the others from hearing it.
+          std::vector<Member*> hearers = everybody();
+          std::erase_if(hearers, [&](const Member* m) { return m->view_.id != in; });
+          for (Member* m : hearers) {
+            if (!alive(m)) continue;
+            const bool is_late =
+                only_prompt_ && delivery == membership::Delivery::kSafe && m->self_.node != only_prompt_;
+            if (is_late || !m->delayed_.empty())
+              m->delayed_.emplace_back(sender.node, bytes);
+            else
+              m->handler_.message(sender.node, bytes);
+          }
+        });
   }
 
  private:
@@ -96,6 +105,7 @@ class TestCluster::Ring {
   }
   // New views for the parts whose members changed.
   void form() {
+    only_prompt_.reset();
     std::map<std::size_t, std::vector<Member*>> groups;
     for (const auto& [id, m] : members_) groups[part_of(id)].push_back(m);
     for (const auto& [part, group] : groups) {
@@ -118,6 +128,8 @@ class TestCluster::Ring {
           if (!alive(m) || m->view_ != view) continue;
           if (m->handler_.transitional && !surviving.at(m).members.empty())
             m->handler_.transitional(surviving.at(m));
+          for (const auto& [sender, bytes] : std::exchange(m->delayed_, {}))
+            m->handler_.message(sender, bytes);
           m->handler_.view(view, quorum);
         }
       });
@@ -129,6 +141,7 @@ class TestCluster::Ring {
   std::map<NodeId, Member*> members_;
   std::vector<std::set<NodeId>> parts_;
   std::uint64_t sequence_ = 0;
+  std::optional<NodeId> only_prompt_;
 };
 
 TestCluster::Member::~Member() { ring_.remove(*this); }
@@ -136,8 +149,8 @@ void TestCluster::Member::start(Handler handler) {
   handler_ = std::move(handler);
   ring_.add(*this);
 }
-Result<void> TestCluster::Member::multicast(Bytes message, membership::Delivery) {
-  ring_.send(*this, std::move(message));
+Result<void> TestCluster::Member::multicast(Bytes message, membership::Delivery delivery) {
+  ring_.send(*this, std::move(message), delivery);
   return {};
 }
 void TestCluster::Member::leave() { ring_.remove(*this); }
@@ -593,6 +606,10 @@ void TestCluster::crash(const std::string& name) {
   h.promoted.clear();
   h.files.files.clear();
   crash_daemon(name);
+}
+
+void TestCluster::delay_safe_messages(const std::string& except) {
+  ring_->delay_safe_messages(hosts_.at(except)->id);
 }
 
 void TestCluster::partition(const std::vector<std::vector<std::string>>& parts) {

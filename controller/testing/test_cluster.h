@@ -64,6 +64,8 @@ class TestCluster {
   void crash(const std::string& name);         // The machine: services gone, no goodbye.
   void crash_daemon(const std::string& name);  // Services go on.
   void partition(const std::vector<std::vector<std::string>>& parts);  // Views of exactly these.
+  // Until the next view only this node gets safe messages. The others get them while their view ends.
+  void delay_safe_messages(const std::string& except);
   void give_vote(const std::string& to, bool given);  // A quorum device's, to the part of this node.
   void clock_is_wrong(const std::string& node, Duration by);
   void run_for(Duration span) { loop.run_for(span); }
