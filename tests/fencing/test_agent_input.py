@@ -37,7 +37,8 @@ def outcomes(fencer, cases):
 def compare(case, theirs, ours):
     expected = agent_calls.summary(case, theirs)
     for difference in case.differs:
-        expect(difference.pacemaker in expected, f"Pacemaker has no '{difference.pacemaker}' in: {expected}")
+        expect(difference.pacemaker in expected or (not difference.always and difference.systole in expected),
+               f"Pacemaker has no '{difference.pacemaker}' in: {expected}")
         expected = expected.replace(difference.pacemaker, difference.systole, 1)
     found = agent_calls.summary(case, ours)
     expect(found == expected, f"expected: {expected}\n     found:    {found}")
