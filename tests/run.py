@@ -107,7 +107,7 @@ class Plan:
     def sources(self, parts: list[str]) -> None:
         for name, command in (("layout", [sys.executable, "tests/layout.py"]), ("fmt", ["./dev", "fmt", "--check"])):
             if name in parts:
-                self.add(name, [Job(name, command)])
+                self.add(name, [Job(name, command)], background=name == "fmt")
         if "layout" in parts:
             self.add("links", [Job("links", [sys.executable, "tests/tools/doc_links.py"])])
 

@@ -112,4 +112,5 @@ def main(names: list[str]) -> int:
 
 
 if __name__ == "__main__":
+    os.environ.setdefault("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864")  # As for ./dev's compilers.
     sys.exit(main(sys.argv[1:]))
