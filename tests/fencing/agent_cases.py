@@ -23,7 +23,6 @@ class Difference:
     title: str  # As in the table of docs/reference/fencer.md, which gives the reason.
     pacemaker: str
     systole: str
-    always: bool = True  # False: in some runs Pacemaker happens to make the very calls that Systole must make.
 
 
 @dataclass
@@ -172,9 +171,6 @@ TIMES = [
 A, B, C = device("a"), device("b"), device("c")
 BROKEN = device("a", fail="reboot:9", pcmk_reboot_retries=0)
 TOPOLOGIES = [
-    Case("two devices by priority", [A, device("b", meta={"priority": "5"})],
-         differs=[Difference("Several devices without a topology", "reboot(nodename=n3 port=n3) | b: monitor()",
-                             "| b: monitor() reboot(nodename=n3 port=n3)", always=False)]),
     Case("a level by name", [A, B], levels=[level(1, "b")]),
     Case("a level by pattern", [A, B], levels=[level(1, "b", BY_PATTERN)]),
     Case("a level by attribute", [device(name, pcmk_host_list="n1") for name in "ab"], "-U n1", [level(1, "b", BY_ATTRIBUTE)]),

@@ -11,21 +11,22 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 
 from harness import Failed, expect, main  # noqa: E402
 import agent_calls  # noqa: E402
-from agent_cases import CASES  # noqa: E402
+from agent_cases import CASES, Case, device  # noqa: E402
 
 REFERENCE = pathlib.Path(__file__).parents[2] / "docs/reference"
 LABS = 2  # For each fencer. They mostly wait.
+CHOICE = "Several devices without a topology"  # The difference that choice() tests.
 
 
 def coverage(suite):
     with suite.step("each pcmk_ parameter of the manual is in a case"):
         documented = set(re.findall(r"^\| `(pcmk_\w+)`", (REFERENCE / "options.md").read_text(), re.M))
-        missing = documented - {name for case in CASES for device in case.devices for name in device.parameters}
+        missing = documented - {name for case in CASES for each in case.devices for name in each.parameters}
         expect(documented and not missing, f"no case has {missing}")
     with suite.step("the manual lists the deliberate differences, and no others"):
         section = (REFERENCE / "fencer.md").read_text().partition("### Differences from Pacemaker")[2].partition("\n#")[0]
         documented = set(re.findall(r"^\| ([A-Z][^|]*) \|", section, re.M))
-        tested = {difference.title for case in CASES for difference in case.differs}
+        tested = {difference.title for case in CASES for difference in case.differs} | {CHOICE}
         expect(documented == tested, f"only one of them has {documented ^ tested}")
 
 
@@ -37,8 +38,7 @@ def outcomes(fencer, cases):
 def compare(case, theirs, ours):
     expected = agent_calls.summary(case, theirs)
     for difference in case.differs:
-        expect(difference.pacemaker in expected or (not difference.always and difference.systole in expected),
-               f"Pacemaker has no '{difference.pacemaker}' in: {expected}")
+        expect(difference.pacemaker in expected, f"Pacemaker has no '{difference.pacemaker}' in: {expected}")
         expected = expected.replace(difference.pacemaker, difference.systole, 1)
     found = agent_calls.summary(case, ours)
     expect(found == expected, f"expected: {expected}\n     found:    {found}")
@@ -47,6 +47,18 @@ def compare(case, theirs, ours):
         agent_calls.expect_environment(outcome)
         waited = outcome.calls[-1].time - outcome.asked
         expect(not case.waits or waited >= least, f"{name} waited only {waited:.2f} s")
+
+
+def choice(suite):
+    """Pacemaker's choice changes from run to run, so Systole's is compared with the manual."""
+    used, unused = "monitor() reboot(nodename=n3 port=n3)", "monitor()"
+    cases = [Case("by priority", [device("a"), device("b", meta={"priority": "5"})]), Case("by name", [device("b"), device("a")])]
+    wanted = [f"a: {unused} | b: {used}", f"a: {used} | b: {unused}"]
+    for case, calls, outcome in zip(cases, wanted, outcomes(agent_calls.systole, cases), strict=True):
+        with suite.step(f"{CHOICE}: {case.title}"):
+            found = agent_calls.summary(case, outcome)
+            expect(found == f"{calls} => started, fenced", found)
+            agent_calls.expect_environment(outcome)
 
 
 def comparison(suite):
@@ -61,4 +73,4 @@ def comparison(suite):
 
 
 if __name__ == "__main__":
-    main("agent-input", coverage, comparison)
+    main("agent-input", coverage, choice, comparison)
