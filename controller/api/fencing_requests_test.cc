@@ -348,6 +348,24 @@ TEST_F(FencingRequestsTest, ALossThatHoldsUpTheOrderIsNoMiswiring) {
   for (const char* on : {"n1", "n3"}) EXPECT_THAT(miswired(on), IsEmpty()) << on;
 }
 
+TEST_F(FencingRequestsTest, AnOrderThatOneLossHeldUpIsBlamedForTheNext) {
+  cluster->fence_lies = true;
+  cluster->fencing_takes = Seconds(5);
+  ipc::FenceRequest test = of_kind(ipc::FenceRequest::FENCE, "n4");
+  test.set_test(true);
+  send("n1", test);
+  // The order reaches the device as n2 leaves. It cuts n5, whose loss holds up the repeated order in turn.
+  for (const char* lost : {"n2", "n5"}) {
+    cluster->delay_safe_messages(lost);
+    cluster->run_for(Seconds(1));
+    cluster->crash(lost);
+  }
+  ASSERT_THAT(cluster->fenced, ElementsAre("n4"));
+  cluster->run_for(Seconds(60));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n4", "n2"));
+  for (const char* on : {"n1", "n3"}) EXPECT_EQ(miswired(on), (Names{"n4", "n5"})) << on;
+}
+
 TEST_F(FencingRequestsTest, ALossBeforeADeviceHasTheOrderIsNoMiswiring) {
   ipc::FenceRequest delayed = of_kind(ipc::FenceRequest::FENCE, "n4");
   delayed.set_test(true);

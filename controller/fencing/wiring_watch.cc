@@ -192,13 +192,16 @@ void WiringWatch::on_view() {
 }
 
 void WiringWatch::note_losses(const std::string& target, Watch& watch) {
-  watch.ordered |= may_have_acted(std::exchange(watch.order, {}), watch.members);
+  const Order order = std::exchange(watch.order, {});
+  watch.ordered |= may_have_acted(order, watch.members);
   for (const NodeLife& life : watch.members) {
     const auto* configured = node_.config().find(life.node);
     if (life == watch.life || is_member(life) || configured == nullptr) continue;
     if (watch.tester == life.node) end_soon(target, watch);  // No outcome may come.
     if (watch.ordered && !left_cleanly(life)) watch.others_lost.insert(configured->name);
   }
+  // An order that came too late to cause these losses is carried out all the same, and may cause the next.
+  watch.ordered |= order.executor.has_value();
   std::erase_if(watch.members, [this](const NodeLife& life) { return !is_member(life); });
 }
 
