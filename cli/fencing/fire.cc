@@ -8,6 +8,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "base/shell_quoted.h"
+#include "base/text.h"
 #include "cli/tool/output.h"
 
 namespace systole::cli {
@@ -28,14 +29,11 @@ Result<std::vector<std::string>> await_loss(Session& session, const ClusterInfo&
 }  // namespace
 
 bool only_fabric(const ipc::FenceCheck::Target& target, const std::string& used) {
-  for (const ipc::FenceCheck::Level& level : target.levels()) {
-    const auto& devices = level.devices();
-    if (std::ranges::all_of(devices, [&](const auto& device) {
-          return device.fabric() && used.find(device.id()) != std::string::npos;
-        }))
-      return true;
-  }
-  return false;
+  std::vector<std::string> others = split(used, ",");
+  for (const ipc::FenceCheck::Level& level : target.levels())
+    for (const ipc::FenceCheck::Device& device : level.devices())
+      if (device.fabric()) std::erase(others, device.id());
+  return !used.empty() && others.empty();
 }
 
 std::vector<std::string> lost_members(const ClusterInfo& before, const ClusterInfo& after) {
