@@ -120,6 +120,8 @@ def rpm(suite):
         listed = system.run("rpm -qlp build/packages/systole-remote-[0-9]*.rpm; rm build/packages/systole-remote-*.rpm")
         expect("/usr/sbin/systole-remote" in listed and "systoled" not in listed, listed)
     with suite.step("the packages install, make their users, and run from libexec"):
+        # With this file the root passes for Red Hat's. SUSE's PAM file would include common-auth, as Debian's does.
+        system.run("touch /etc/pam.d/password-auth; rm -f /etc/pam.d/systole-web")
         system.run(f"""{INSTALL} systemd; rpm --install --force-debian --replacepkgs --nodeps build/packages/*.$(uname -m).rpm
             id hacluster systole-qnetd; test -d /var/lib/systole; zgrep -c . /usr/share/man/man8/crm_mon.8*
             crm ra info ocf:systole:IPaddr2 | grep cidr_netmask

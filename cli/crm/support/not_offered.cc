@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/directories.h"
+
 namespace systole::crm {
 namespace {
 
@@ -22,7 +24,7 @@ constexpr std::string_view kInsteadOfSessions =
 
 constexpr NotOffered kNotOffered[] = {
     {"", "sbd",
-     "for a watchdog alone, name it in /etc/default/systole and run `crm configure property "
+     "for a watchdog alone, name it in " SYSTOLE_ENVIRONMENT_FILE " and run `crm configure property "
      "stonith-watchdog-timeout=TIME`; for a shared disk, use the program `sbd` and a primitive of the type "
      "stonith:fence_sbd"},
     {"", "script", "write the objects into a file, and read it with `crm configure load update FILE`"},
