@@ -105,6 +105,16 @@ TEST_F(TrueAnswers, AMoveWarnsWhileAFencingNeedsAFailedDevice) {
                                      HasSubstr("device f3 has failed"), Not(HasSubstr("app may"))));
 }
 
+TEST_F(TrueAnswers, AMoveOfAPrimaryWarnsWhileAFencingNeedsAFailedDevice) {
+  fence_by(
+      "primitive db Stateful\nclone dbs db meta promotable=true\n"
+      "location first dbs role=Promoted 100: node1\nlocation second dbs role=Promoted 50: node2",
+      {{"f3", "start", "node1", 0, 1}, {"f3", "start", "node2", 0, 1}, {"f3", "start", "node3", 0, 1}});
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  cluster_.info.nodes[2].member = false;
+  EXPECT_THAT(crm("node standby node1"), HasSubstr("may have no primary after this change"));
+}
+
 TEST_F(TrueAnswers, AnUnfencingIsCalledThatAndItsFailureIsNamed) {
   crm("configure\nproperty stonith-enabled=true\nprimitive scsi stonith:x meta provides=unfencing\n"
       "primitive pool Dummy\ncommit force\n");

@@ -269,8 +269,7 @@ crm::Notes Trial::consequences(const cib::Document& last) const {
   for (const cli::Finding& down :
        cli::side_effect_findings(sight_.whole(), last, now, cli::votes_of(sight_.info())))
     if (!sight_.hides(down.object))
-      warn(down,
-           sight_.is_revealing(down.text) ? down.object + " will be down after this change" : down.text);
+      warn(down, sight_.is_revealing(down.text) ? down.object + " may be down after this change" : down.text);
   return notes;
 }
 
