@@ -1,5 +1,6 @@
 #include "membership/corosync/corosync_access.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <thread>
 
@@ -8,7 +9,8 @@
 namespace systole::membership {
 namespace {
 
-constexpr int kAttempts = 40;
+constexpr Seconds kUsualStart{2};
+constexpr Seconds kSlowStart{30};
 constexpr auto kPause = std::chrono::milliseconds(50);
 
 Result<void> write_file(Files& files, const std::string& conf, unsigned uid) {
@@ -28,17 +30,35 @@ bool tell_running(unsigned uid) {
   return set;
 }
 
+bool tell_within(Duration time, unsigned uid) {
+  for (Duration waited{}; waited < time; waited += kPause) {
+    if (tell_running(uid)) return true;
+    std::this_thread::sleep_for(kPause);
+  }
+  return false;
+}
+
+bool corosync_has_process(Files& files) {
+  const auto names = files.list("/proc");
+  return names && std::ranges::any_of(*names, [&](const std::string& name) {
+           const auto program = files.read(fmt::format("/proc/{}/comm", name));
+           return program && as_text(*program) == "corosync\n";
+         });
+}
+
 }  // namespace
 
 Result<void> admit_to_corosync(Files& files, const std::string& conf, unsigned uid) {
   if (auto loaded = load_corosync_libraries(); !loaded) return loaded;
-  // The file first: a Corosync that has read its folder before answers soon.
+  // The file comes first. A Corosync that starts after that reads it, and an earlier one must be told.
   auto written = write_file(files, conf, uid);
-  for (int attempt = 0; attempt < kAttempts; ++attempt) {
-    if (attempt > 0) std::this_thread::sleep_for(kPause);
-    if (tell_running(uid)) return written;
-  }
-  if (!written) return written;
+  if (tell_within(kUsualStart, uid)) return written;
+  const bool is_starting = corosync_has_process(files);
+  if ((is_starting && tell_within(kSlowStart - kUsualStart, uid)) || !written) return written;
+  if (is_starting)
+    return fail(Errc::kUnavailable,
+                "Corosync has not answered within {} s; if it refuses user {} later, restart systoled",
+                kSlowStart.count(), uid);
   return fail(Errc::kUnavailable,
               "Corosync is not running on this host yet; it will admit user {} when it starts", uid);
 }

@@ -14,6 +14,7 @@ import test_incidents
 import test_reconfigured
 import test_two_nodes
 from harness import FENCING, Cluster, expect, main, rewrite, wait_for
+from lab.client import COROSYNC
 from test_ring_changes import reload
 
 os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
@@ -250,6 +251,20 @@ def corosync_has_another_file(suite):
             expect(not Cluster(lab).view("n1").quorate, "it has quorum")
 
 
+def corosync_starts_slowly(suite):
+    """It reads its key after uidgid.d. The key is a FIFO, which the shell can open only once Corosync has got that far."""
+    with suite.laboratory(1, start=False, options={"totem.crypto_cipher": "aes256", "totem.crypto_hash": "sha256"}) as lab:
+        with suite.step("a Corosync that is slow to start admits a daemon that starts for the first time"):
+            lab.exec("n1", "sh", "-ec", f"""cd /etc/corosync; mkfifo /run/key
+                sed '/^totem/a keyfile: /run/key' corosync.conf >slow.conf
+                setsid --fork {' '.join(COROSYNC)} -c $PWD/slow.conf >/var/log/corosync.log 2>&1
+                exec 3>/run/key
+                setsid --fork systoled >/var/log/systole.log 2>&1 3>&-
+                until [ -e uidgid.d/systole ]; do sleep 0.1; done
+                sleep 4; cat authkey >&3""", check=True)
+            Cluster(lab).wait_online("n1")
+
+
 def corosync_is_asked_to_end(suite):
     with suite.laboratory(2, two_node=True, token=1000) as lab:
         cluster = Cluster(lab)
@@ -296,6 +311,6 @@ if __name__ == "__main__":
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
              nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs,
-             corosync_hangs, corosync_has_another_file, corosync_is_asked_to_end, libraries)
+             corosync_hangs, corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
     else:
         main("over-corosync", absent)
