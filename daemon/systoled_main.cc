@@ -461,7 +461,7 @@ Result<void> drop_privileges(Files& files, const Paths& paths, const Setup& setu
   const Capabilities kept = raise_limits(setup.config);
   if constexpr (features::kCorosync.built) {
     if (setup.config.provider == membership::Provider::kCorosync && identity.uid != 0) {
-      if (auto admitted = membership::admit_to_corosync(files, paths.conf, identity.uid); !admitted)
+      if (auto admitted = membership::admit_to_corosync(files, paths.conf, identity.uid, log); !admitted)
         log.warning("{}", admitted.error().message);
     }
   }

@@ -13,13 +13,14 @@ constexpr Seconds kUsualStart{2};
 constexpr Seconds kSlowStart{30};
 constexpr auto kPause = std::chrono::milliseconds(50);
 
-Result<void> write_file(Files& files, const std::string& conf, unsigned uid) {
+// Whether the file had to be written.
+Result<bool> write_file(Files& files, const std::string& conf, unsigned uid) {
   const std::string folder = std::filesystem::path(conf).parent_path() / "uidgid.d";
   const std::string text =
       fmt::format("# Written by systoled: lets its user use Corosync.\nuidgid {{\n  uid: {}\n}}\n", uid);
-  if (const auto there = files.read(folder + "/systole"); there && as_text(*there) == text) return {};
-  if (auto made = files.make_directory(folder, 0755); !made) return made;
-  return files.write_atomic(folder + "/systole", as_bytes(text), 0644);
+  if (const auto there = files.read(folder + "/systole"); there && as_text(*there) == text) return false;
+  if (auto made = files.make_directory(folder, 0755); !made) return fail(made.error());
+  return files.write_atomic(folder + "/systole", as_bytes(text), 0644).map([] { return true; });
 }
 
 bool tell_running(unsigned uid) {
@@ -46,21 +47,29 @@ bool corosync_has_process(Files& files) {
          });
 }
 
+// A Corosync that is starting may have looked for a new file too early. One that starts later will read it.
+Result<void> tell(Files& files, unsigned uid, bool file_is_new, const Logger& log) {
+  for (Seconds waited{}; waited < kSlowStart; waited += kUsualStart) {
+    if (waited == kUsualStart)
+      log.notice("Waiting up to {} s for Corosync to finish starting", kSlowStart.count());
+    if (tell_within(kUsualStart, uid)) return {};
+    if (!file_is_new || !corosync_has_process(files))
+      return fail(Errc::kUnavailable,
+                  "Corosync is not running on this host yet; it will admit user {} when it starts", uid);
+  }
+  return fail(Errc::kUnavailable,
+              "Corosync has not answered within {} s; if it refuses user {} later, restart systoled",
+              kSlowStart.count(), uid);
+}
+
 }  // namespace
 
-Result<void> admit_to_corosync(Files& files, const std::string& conf, unsigned uid) {
+Result<void> admit_to_corosync(Files& files, const std::string& conf, unsigned uid, const Logger& log) {
   if (auto loaded = load_corosync_libraries(); !loaded) return loaded;
-  // The file comes first. A Corosync that starts after that reads it, and an earlier one must be told.
-  auto written = write_file(files, conf, uid);
-  if (tell_within(kUsualStart, uid)) return written;
-  const bool is_starting = corosync_has_process(files);
-  if ((is_starting && tell_within(kSlowStart - kUsualStart, uid)) || !written) return written;
-  if (is_starting)
-    return fail(Errc::kUnavailable,
-                "Corosync has not answered within {} s; if it refuses user {} later, restart systoled",
-                kSlowStart.count(), uid);
-  return fail(Errc::kUnavailable,
-              "Corosync is not running on this host yet; it will admit user {} when it starts", uid);
+  const auto written = write_file(files, conf, uid);
+  auto told = tell(files, uid, written.value_or(true), log);
+  if (!written) return fail(written.error());
+  return told;
 }
 
 }  // namespace systole::membership

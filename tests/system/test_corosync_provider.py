@@ -253,15 +253,18 @@ def corosync_has_another_file(suite):
 
 def corosync_starts_slowly(suite):
     """It reads its key after uidgid.d. The key is a FIFO, which the shell can open only once Corosync has got that far."""
-    with suite.laboratory(1, start=False, options={"totem.crypto_cipher": "aes256", "totem.crypto_hash": "sha256"}) as lab:
-        with suite.step("a Corosync that is slow to start admits a daemon that starts for the first time"):
+    sentence = "a Corosync that is slow to start admits a daemon that starts for the first time"
+    if os.geteuid() != 0:
+        return suite.skip(sentence, "without root, the daemon keeps its user and needs no admission")
+    with suite.laboratory(1, start=False) as lab:
+        with suite.step(sentence):
             lab.exec("n1", "sh", "-ec", f"""cd /etc/corosync; mkfifo /run/key
                 sed '/^totem/a keyfile: /run/key' corosync.conf >slow.conf
                 setsid --fork {' '.join(COROSYNC)} -c $PWD/slow.conf >/var/log/corosync.log 2>&1
                 exec 3>/run/key
                 setsid --fork systoled >/var/log/systole.log 2>&1 3>&-
-                until [ -e uidgid.d/systole ]; do sleep 0.1; done
-                sleep 4; cat authkey >&3""", check=True)
+                until grep -q 'for Corosync' /var/log/systole.log; do sleep 0.1; done
+                sleep 3; cat authkey >&3""", check=True)
             Cluster(lab).wait_online("n1")
 
 
