@@ -18,8 +18,8 @@ def bundle(suite):
         cluster = site.cluster
 
         def inside(host, replica, command):
-            return lab.exec(host, "podman", "exec", f"box-podman-{replica[-1]}", "sh", "-c",
-                            f"PATH=/opt/systole-bundle/bin:$PATH; {command}")
+            return lab.exec(host, "env", "PODMAN_IGNORE_CGROUPSV1_WARNING=1", "podman", "exec", f"box-podman-{replica[-1]}",
+                            "sh", "-c", f"PATH=/opt/systole-bundle/bin:$PATH; {command}")
 
         with suite.step("its replicas run on a member and on a remote node, and one is promoted"):
             site.start_remote("r1")
