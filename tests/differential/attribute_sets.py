@@ -123,6 +123,8 @@ def actions(program, cib):
 
 def differences(cib, ours, reference):
     """What differs with the import, and whether anything would have differed without it."""
+    if reference.version.startswith("Pacemaker 3."):  # The import tells the release by the feature set that its DC writes.
+        cib.set("crm_feature_set", "3.20.0")
     expected, rested = actions(reference, cib), reference.simulate(cib, "--simulate")
     found = [f"at the first start: {each}" for each in actions(ours, imported(cib)) ^ expected]
     found += [f"at rest: {each}" for each in actions(ours, imported(rested)) ^ actions(reference, rested)]
