@@ -343,6 +343,8 @@ def outdated_file(suite):
             cluster.wait_running("web", "n3")
         with suite.step("every member's health check names n1, and gives no advice on votes"):
             for node in lab.names:
+                # The versions are announced just after the view, and a daemon reuses the ring's status for 100 ms.
+                wait_for(lambda n=node: "older corosync.conf" in health(n), 2, f"{node} to report an older file")
                 text = health(node)
                 expect("WRONG  nodes    n1 (1) runs with an older corosync.conf" in text, text)
                 expect("quorumtool" not in text and "two_node" not in text, text)
