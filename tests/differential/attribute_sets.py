@@ -2,7 +2,7 @@
 """Draws CIBs whose attribute sets contradict each other, and checks that the import keeps the values of Debian's Pacemaker.
 
 For each seed, both programs must start the same resources with the same parameters and timeouts, and the cluster that Pacemaker has
-brought to rest must rest under Systole.
+brought to rest must rest under Systole. The references of which the import warns are deleted as it advises, for Systole only.
 """
 import argparse
 import copy
@@ -10,6 +10,7 @@ import itertools
 import os
 import pathlib
 import random
+import re
 import subprocess
 import sys
 import tempfile
@@ -98,20 +99,35 @@ class Drawing:
         return primitive
 
 
-def imported(cib):
-    """The CIB with the configuration that `crm import pacemaker` makes of it, outside maintenance mode."""
+def run_import(cib):
+    """The CIB with the configuration that `crm import pacemaker` makes of it, outside maintenance mode, and what crm printed."""
     with tempfile.TemporaryDirectory(prefix="systole-sets-") as directory:
         source, target = pathlib.Path(directory, "pacemaker.xml"), pathlib.Path(directory, "systole.xml")
         source.write_text(text_of(cib))
         target.write_text(EMPTY)
+        printed = ""
         for command in (["import", "pacemaker", source], ["configure", "property", "maintenance-mode=false"]):
             done = subprocess.run([f"{binaries()}/crm", "-F", *command], env={**os.environ, "CIB_file": str(target)},
                                   capture_output=True, text=True, check=False)
+            printed += done.stdout + done.stderr
             if done.returncode:
-                raise RuntimeError(done.stdout + done.stderr)
+                raise RuntimeError(printed)
         result = copy.deepcopy(cib)
         result[0] = ET.parse(target).find("configuration")
+        return result, printed
+
+
+def imported(cib):
+    """The result for a user who follows the import's advice. A missing or a false warning then leads to other values."""
+    result, printed = run_import(cib)
+    ignored = re.findall(r"ignores the reference to (\w+) in (\w+)", printed)
+    if not ignored:
         return result
+    advised = copy.deepcopy(cib)
+    for target, owner in ignored:
+        parent = advised.find(f"configuration//*[@id='{owner}']")
+        parent.remove(parent.find(f"*[@id-ref='{target}']"))
+    return run_import(advised)[0]
 
 
 def actions(program, cib):

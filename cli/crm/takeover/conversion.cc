@@ -5,6 +5,7 @@
 
 #include "admin/edit/agent_state.h"
 #include "admin/findings/config/configuration.h"
+#include "admin/language/xml.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
 #include "admin/session/node_list.h"
@@ -17,6 +18,7 @@
 #include "cib/fencing/watchdog_timeout.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
+#include "cli/crm/takeover/ignored_references.h"
 #include "cli/crm/takeover/set_scores.h"
 #include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
@@ -105,6 +107,13 @@ void expect_watchdogs(const cib::Document& document) {
 
 }  // namespace
 
+// Pacemaker 3.0 has feature set 3.20.
+bool is_of_pacemaker_3(const cib::Document& document) {
+  const std::string_view features = attr(document.root(), "crm_feature_set");
+  return features.starts_with("3.") &&
+         cib::parse_int(features.substr(2, features.find('.', 2) - 2)).value_or(0) >= 20;
+}
+
 Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
                            const std::vector<cli::ClusterInfo::Node>& members) {
   for (const char* section : {"crm_config", "nodes", "resources", "constraints"})
@@ -115,6 +124,7 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     pacemaker = std::move(newer->document);
     conversion.warnings = std::move(newer->notes);
   }
+  warn_of_ignored_references(pacemaker, conversion);
   keep_ranking_of_sets(pacemaker, conversion);
   const cib::Document& document = conversion.document;
   document.root().remove_child("configuration");

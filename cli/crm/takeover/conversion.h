@@ -27,4 +27,6 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
 // What the scheduler would do without maintenance mode, one line each, apart from starting fencing devices.
 std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now);
 
+bool is_of_pacemaker_3(const cib::Document& document);
+
 }  // namespace systole::crm::takeover

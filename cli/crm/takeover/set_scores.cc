@@ -13,13 +13,6 @@ namespace {
 
 using cib::rules::id_of_set;
 
-// Pacemaker 3.0 has feature set 3.20.
-bool is_of_pacemaker_3(const cib::Document& document) {
-  const std::string_view features = attr(document.root(), "crm_feature_set");
-  return features.starts_with("3.") &&
-         cib::parse_int(features.substr(2, features.find('.', 2) - 2)).value_or(0) >= 20;
-}
-
 class Scores {
  public:
   explicit Scores(const cib::Document& document) : document_(document) {}

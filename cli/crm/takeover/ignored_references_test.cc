@@ -1,0 +1,62 @@
+#include "cli/crm/takeover/ignored_references.h"
+
+#include <gmock/gmock.h>
+
+namespace systole::crm::takeover {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// The expected results are those of Pacemaker 3.0.0's crm_simulate.
+constexpr const char* kShared =
+    R"(<instance_attributes id="s"><rule id="r"/><nvpair id="p" name="a" value="1"/></instance_attributes>)";
+constexpr const char* kReference = R"(<instance_attributes id-ref="s"/>)";
+
+std::string element(const char* tag, const char* id, const std::string& content, const char* more = "") {
+  return fmt::format(R"(<{0} id="{1}" {3}>{2}</{0}>)", tag, id, content, more);
+}
+std::string owner() { return element("primitive", "a", kShared); }
+std::string user(const std::string& content = kReference) { return element("primitive", "b", content); }
+std::string user_with_template() { return element("primitive", "b", kReference, R"(template="t")"); }
+std::string cloned(const std::string& content) { return element("clone", "c", content); }
+
+std::vector<std::string> warnings(const std::string& resources, const char* features = "3.20.0") {
+  cib::Document pacemaker = cib::Document::empty();
+  pacemaker.root().attribute("crm_feature_set") = features;
+  EXPECT_TRUE(pacemaker.section("resources").append_buffer(resources.data(), resources.size()));
+  const auto conversion = convert(std::move(pacemaker), cib::Document::empty(), {});
+  return conversion ? conversion->warnings : std::vector{conversion.error().message};
+}
+
+TEST(IgnoredReferences, AReferenceOutOfACloneABundleOrATemplateIsAWarning) {
+  const std::string empty_template = element("template", "t", "");
+  for (const std::string& resources :
+       {owner() + cloned(user()), owner() + element("bundle", "u", user()), cloned(kShared + user()),
+        owner() + element("template", "b", kReference), owner() + empty_template + user_with_template(),
+        empty_template + cloned(element("group", "g", owner() + user_with_template()))}) {
+    EXPECT_THAT(warnings(resources), ElementsAre(HasSubstr("ignores the reference to s in b."))) << resources;
+    EXPECT_THAT(warnings(resources, "3.16.2"), IsEmpty()) << resources;
+  }
+}
+
+TEST(IgnoredReferences, SharedPairsAndRulesAreWarningsToo) {
+  const auto with = [](const char* part) {
+    return warnings(owner() + cloned(user(element("instance_attributes", "own", part))));
+  };
+  EXPECT_THAT(with(R"(<nvpair id-ref="p"/>)"), ElementsAre(HasSubstr("the reference to p in own.")));
+  EXPECT_THAT(with(R"(<rule id-ref="r"/>)"), ElementsAre(HasSubstr("own, because it refers to the rule r.")));
+}
+
+TEST(IgnoredReferences, AReferenceThatPacemakerFollowsIsNoWarning) {
+  for (const std::string& resources :
+       {owner() + user(), cloned(owner()) + user(), owner() + cloned(kReference + user("")),
+        cloned(element("group", "g", owner() + user())),
+        element("template", "t", kShared) + user_with_template(),
+        element("primitive", "a", R"(<operations id="o"/>)") + cloned(user(R"(<operations id-ref="o"/>)"))})
+    EXPECT_THAT(warnings(resources), IsEmpty()) << resources;
+}
+
+}  // namespace
+}  // namespace systole::crm::takeover
