@@ -35,12 +35,14 @@ void warn_of_ignored_references(const cib::Document& pacemaker, Conversion& conv
     if (!scope || !target || is_inside(target, scope) || is_inside(target, references.template_of(scope)))
       return;
     const std::string_view owner = attr(reference.parent(), "id"), id = attr(target, "id");
+    // Without its rule, a set would always apply.
+    const bool whole_set = name_of(reference) == "rule";
     conversion.warnings.push_back(fmt::format(
-        "Pacemaker 3.0.0 ignores {}. Systole uses it, so {} can get other values. If they are not wanted, "
-        "delete it from Pacemaker's CIB before the import",
-        name_of(reference) == "rule" ? fmt::format("{}, because it refers to the rule {}", owner, id)
-                                     : fmt::format("the reference to {} in {}", id, owner),
-        attr(scope, "id")));
+        "Pacemaker 3.0.0 ignores {0}. Systole uses that {1}, so resources can get other values. If they are "
+        "not wanted, delete that {1} before you end maintenance mode",
+        whole_set ? fmt::format("the set {}, because it refers to the rule {}", owner, id)
+                  : fmt::format("the reference to {} in {}", id, owner),
+        whole_set ? "set" : "reference"));
   });
 }
 

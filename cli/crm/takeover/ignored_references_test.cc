@@ -46,7 +46,9 @@ TEST(IgnoredReferences, SharedPairsAndRulesAreWarningsToo) {
     return warnings(owner() + cloned(user(element("instance_attributes", "own", part))));
   };
   EXPECT_THAT(with(R"(<nvpair id-ref="p"/>)"), ElementsAre(HasSubstr("the reference to p in own.")));
-  EXPECT_THAT(with(R"(<rule id-ref="r"/>)"), ElementsAre(HasSubstr("own, because it refers to the rule r.")));
+  EXPECT_THAT(
+      with(R"(<rule id-ref="r"/>)"),
+      ElementsAre(testing::ContainsRegex("the set own, because it refers to the rule r.*delete that set")));
 }
 
 TEST(IgnoredReferences, AReferenceThatPacemakerFollowsIsNoWarning) {
