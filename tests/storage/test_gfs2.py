@@ -53,7 +53,9 @@ def lock_holder_is_lost(suite):
             lab.shell("n1", "systole crm resource param bmc-n3 set password secret")
             until(lab, "n1", "test -e /run/written", "the write on n1")
             time.sleep(10)  # A second request would come after 5 s.
-            expect(switched_off(lab) == ["n3"], f"fenced: {lab.power_requests()}")
+            # A slow BMC gets the command of one fencing more than once, so the fencings are counted in the log.
+            fencings = lab.output("n1", "journalctl -q -u systole | grep 'fencing of .* succeeded'").splitlines()
+            expect(set(switched_off(lab)) == {"n3"} and len(fencings) == 1, f"fenced: {lab.power_requests()}; {fencings}")
             expect((text := lab.output("n2", f"xargs <{FILE}")) == "n1 n2 n3 last after", text)
             lab.shell("n2", "systole crm cluster health | grep '^ok  *dlm'")
         with suite.step("fsck.gfs2 finds nothing wrong"):
