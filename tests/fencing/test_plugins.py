@@ -219,6 +219,9 @@ def session_slots(suite):
                                 ("shell_timeout=0.2", "reading the power state")):
             call("ipmi", bmc.port, f"action=off {options}", FAILED, remedy)
             wait_for(lambda: not bmc.sessions, 20, f"{options}: the slots freed")
+    for message, step in (("status", "reading the power state"), ("control", "switching off")):
+        with suite.step(f"a timeout in {step} names its parameter"), ScriptedBmc(slow={message: 5}, overlapping=True) as bmc:
+            call("ipmi", bmc.port, "action=off shell_timeout=1", FAILED, step, "raise shell_timeout")
     for version, first in (("lanplus=1", "open_session"), ("lanplus=0", "challenge")):
         with suite.step(f"{version}: a BMC without a free slot is named, and asked again"), ScriptedBmc(slots=0) as bmc:
             call("ipmi", bmc.port, f"action=status {version} login_timeout=1", FAILED, "no free session", "other programs")
@@ -278,6 +281,8 @@ def pdu(suite):
                     (V3, 2, lambda a: [flipped(a[-1], -1)])):
                 with Relay(device.port, after(passed, change)) as relay:
                     call("pdu", relay.port, f"action=status plug=1 shell_timeout=1 {options}", FAILED, "reading outlet 1")
+        with suite.step("a timeout names its parameter"), Relay(device.port, after(1, lambda a: [])) as relay:
+            call("pdu", relay.port, "action=status plug=1 shell_timeout=1", FAILED, "reading outlet 1", "shell_timeout")
         with suite.step("a lost answer is asked for again"), Relay(device.port, lambda a: [] if len(a) == 2 else a[-1:]) as relay:
             call("pdu", relay.port, "action=status plug=1", ON)
 

@@ -97,7 +97,9 @@ class Bmc : public PowerDevice {
 
   Result<std::vector<Feed>> read() override {
     const auto status = session_.call({kChassis, kGetChassisStatus, {}}, 3, limit_);
-    if (!status) return failed_step("reading the power state", status.error(), "the BMC and its network");
+    if (!status)
+      return failed_step("reading the power state", status.error(),
+                         remedy(status.error(), "the BMC and its network"));
     const bool on = ((*status)[0] & 1U) != 0;
     trace_.note(on ? "The chassis is on" : "The chassis is off");
     return std::vector<Feed>{{"the chassis", on}};
@@ -110,11 +112,16 @@ class Bmc : public PowerDevice {
   Result<void> pause(Duration time) override { return termination_.pause(time); }
 
  private:
+  static std::string_view remedy(const Error& cause, std::string_view otherwise) {
+    return cause.code == Errc::kTimeout ? "the BMC and its network, or raise shell_timeout" : otherwise;
+  }
+
   Result<void> control(std::uint8_t operation, std::string_view step) {
     trace_.note(fmt::format("Chassis control: {}", step));
     const auto done = session_.call({kChassis, kChassisControl, {operation}, true}, 0, limit_);
     if (!done)
-      return failed_step(step, done.error(), "the BMC, and that privlvl is operator or administrator");
+      return failed_step(step, done.error(),
+                         remedy(done.error(), "the BMC, and that privlvl is operator or administrator"));
     return {};
   }
 

@@ -151,10 +151,12 @@ class Outlets : public PowerDevice {
                             ? "username, the passwords, snmp_auth_prot and snmp_priv_prot"
                             : "community";
     const bool silent = cause.code == Errc::kTimeout || cause.code == Errc::kUnavailable;
-    return fail(cause.code, "{}: {}. Check {}", step, cause.message,
-                silent                        ? fmt::format("ip, ipport, snmp_version, {}", login)
-                : cause.code == Errc::kDenied ? std::string(login)
-                                              : std::string(remedy));
+    return fail(
+        cause.code, "{}: {}. Check {}{}", step, cause.message,
+        silent                        ? fmt::format("ip, ipport, snmp_version, {}", login)
+        : cause.code == Errc::kDenied ? std::string(login)
+                                      : std::string(remedy),
+        cause.code == Errc::kTimeout ? ". If the PDU is slow, raise login_timeout and shell_timeout" : "");
   }
 
   Result<bool> is_on(Number outlet, long value) const {
