@@ -55,7 +55,7 @@ Result<void> tell(Files& files, unsigned uid, bool file_is_new, const Logger& lo
     if (tell_within(kUsualStart, uid)) return {};
     if (!file_is_new || !corosync_has_process(files))
       return fail(Errc::kUnavailable,
-                  "Corosync is not running on this host yet; it will admit user {} when it starts", uid);
+                  "Corosync does not answer yet; if it refuses user {} once it runs, restart systoled", uid);
   }
   return fail(Errc::kUnavailable,
               "Corosync has not answered within {} s; if it refuses user {} later, restart systoled",
