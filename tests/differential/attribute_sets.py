@@ -2,7 +2,7 @@
 """Draws CIBs whose attribute sets contradict each other, and checks that the import keeps the values of Debian's Pacemaker.
 
 For each seed, both programs must start the same resources with the same parameters and timeouts, and the cluster that Pacemaker has
-brought to rest must rest under Systole. The references of which the import warns are deleted as it advises, for Systole only.
+brought to rest must rest under Systole. The references that the import refuses are deleted as it advises, for Systole only.
 """
 import argparse
 import copy
@@ -118,7 +118,7 @@ def run_import(cib):
 
 
 def imported(cib):
-    """The result for a user who follows the import's advice. A missing or a false warning then leads to other values."""
+    """The result for a user who follows the import's advice. A missing or a false refusal then leads to other values."""
     result, printed = run_import(cib)
     ignored = re.findall(r"ignores the reference to (\w+) in (\w+)", printed)
     if not ignored:

@@ -124,7 +124,7 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     pacemaker = std::move(newer->document);
     conversion.warnings = std::move(newer->notes);
   }
-  warn_of_ignored_references(pacemaker, conversion);
+  refuse_ignored_references(pacemaker, conversion);
   keep_ranking_of_sets(pacemaker, conversion);
   const cib::Document& document = conversion.document;
   document.root().remove_child("configuration");

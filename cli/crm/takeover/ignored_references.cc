@@ -6,7 +6,7 @@
 namespace systole::crm::takeover {
 namespace {
 
-// The resource outside which Pacemaker 3.0.0 does not find the target. Null if it finds any target.
+// The resource outside which Pacemaker does not find the target. Null if it finds any target.
 pugi::xml_node scope_of(pugi::xml_node reference) {
   for (pugi::xml_node each = reference; each; each = each.parent()) {
     const std::string_view tag = name_of(each), parent = name_of(each.parent());
@@ -18,31 +18,22 @@ pugi::xml_node scope_of(pugi::xml_node reference) {
   return {};
 }
 
-bool is_inside(pugi::xml_node element, pugi::xml_node ancestor) {
-  for (; element; element = element.parent())
-    if (element == ancestor) return true;
-  return false;
-}
-
 }  // namespace
 
-void warn_of_ignored_references(const cib::Document& pacemaker, Conversion& conversion) {
-  if (!is_of_pacemaker_3(pacemaker)) return;
+void refuse_ignored_references(const cib::Document& pacemaker, Conversion& conversion) {
+  const bool is_3 = is_of_pacemaker_3(pacemaker);
   cib::References references;
   walk(pacemaker.section("resources"), [&](pugi::xml_node reference) {
     if (!reference.attribute("id-ref") || name_of(reference) == "operations") return;
+    if (!is_3 && name_of(reference) != "rule") return;
     const pugi::xml_node scope = scope_of(reference), target = references.resolve(reference);
-    if (!scope || !target || is_inside(target, scope) || is_inside(target, references.template_of(scope)))
-      return;
     const std::string_view owner = attr(reference.parent(), "id"), id = attr(target, "id");
-    // Without its rule, a set would always apply.
-    const bool whole_set = name_of(reference) == "rule";
-    conversion.warnings.push_back(fmt::format(
-        "Pacemaker 3.0.0 ignores {0}. Systole uses that {1}, so resources can get other values. If they are "
-        "not wanted, delete that {1} before you end maintenance mode",
-        whole_set ? fmt::format("the set {}, because it refers to the rule {}", owner, id)
-                  : fmt::format("the reference to {} in {}", id, owner),
-        whole_set ? "set" : "reference"));
+    if (!scope || !target || has_id(scope, id) || has_id(references.template_of(scope), id)) return;
+    conversion.errors.push_back(fmt::format(
+        "Pacemaker {} ignores the reference to {} in {}. Systole would follow it, so a probe could miss a "
+        "running service, which would then start twice. Replace it by the values that are in effect, as "
+        "\"Ignored references\" in the migration guide describes",
+        is_3 ? "3.0.0" : "2.1.5", id, owner));
   });
 }
 

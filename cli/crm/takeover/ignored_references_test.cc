@@ -9,10 +9,14 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-// The expected results are those of Pacemaker 3.0.0's crm_simulate.
+// The expected results are those of crm_simulate in Pacemaker 2.1.5 and 3.0.0.
 constexpr const char* kShared =
     R"(<instance_attributes id="s"><rule id="r"/><nvpair id="p" name="a" value="1"/></instance_attributes>)";
 constexpr const char* kReference = R"(<instance_attributes id-ref="s"/>)";
+// The import refuses a running bundle for another reason.
+constexpr const char* kStopped =
+    R"(<podman image="i"/>)"
+    R"(<meta_attributes id="m"><nvpair id="m1" name="target-role" value="Stopped"/></meta_attributes>)";
 
 std::string element(const char* tag, const char* id, const std::string& content, const char* more = "") {
   return fmt::format(R"(<{0} id="{1}" {3}>{2}</{0}>)", tag, id, content, more);
@@ -22,42 +26,44 @@ std::string user(const std::string& content = kReference) { return element("prim
 std::string user_with_template() { return element("primitive", "b", kReference, R"(template="t")"); }
 std::string cloned(const std::string& content) { return element("clone", "c", content); }
 
-std::vector<std::string> warnings(const std::string& resources, const char* features = "3.20.0") {
+std::vector<std::string> errors(const std::string& resources, const char* features = "3.20.0") {
   cib::Document pacemaker = cib::Document::empty();
   pacemaker.root().attribute("crm_feature_set") = features;
   EXPECT_TRUE(pacemaker.section("resources").append_buffer(resources.data(), resources.size()));
   const auto conversion = convert(std::move(pacemaker), cib::Document::empty(), {});
-  return conversion ? conversion->warnings : std::vector{conversion.error().message};
+  return conversion ? conversion->errors : std::vector{conversion.error().message};
 }
 
-TEST(IgnoredReferences, AReferenceOutOfACloneABundleOrATemplateIsAWarning) {
+TEST(IgnoredReferences, AReferenceOutOfACloneABundleOrATemplateIsAnError) {
   const std::string empty_template = element("template", "t", "");
   for (const std::string& resources :
-       {owner() + cloned(user()), owner() + element("bundle", "u", user()), cloned(kShared + user()),
-        owner() + element("template", "b", kReference), owner() + empty_template + user_with_template(),
+       {owner() + cloned(user()), owner() + element("bundle", "u", kStopped + user()),
+        cloned(kShared + user()), owner() + element("template", "b", kReference),
+        owner() + empty_template + user_with_template(),
         empty_template + cloned(element("group", "g", owner() + user_with_template()))}) {
-    EXPECT_THAT(warnings(resources), ElementsAre(HasSubstr("ignores the reference to s in b."))) << resources;
-    EXPECT_THAT(warnings(resources, "3.16.2"), IsEmpty()) << resources;
+    EXPECT_THAT(errors(resources), ElementsAre(HasSubstr("ignores the reference to s in b."))) << resources;
+    EXPECT_THAT(errors(resources, "3.16.2"), IsEmpty()) << resources;
   }
 }
 
-TEST(IgnoredReferences, SharedPairsAndRulesAreWarningsToo) {
+TEST(IgnoredReferences, SharedPairsAndRulesAreErrorsToo) {
   const auto with = [](const char* part) {
-    return warnings(owner() + cloned(user(element("instance_attributes", "own", part))));
+    return owner() + cloned(user(element("instance_attributes", "own", part)));
   };
-  EXPECT_THAT(with(R"(<nvpair id-ref="p"/>)"), ElementsAre(HasSubstr("the reference to p in own.")));
-  EXPECT_THAT(
-      with(R"(<rule id-ref="r"/>)"),
-      ElementsAre(testing::ContainsRegex("the set own, because it refers to the rule r.*delete that set")));
+  const std::string pair = with(R"(<nvpair id-ref="p"/>)"), rule = with(R"(<rule id-ref="r"/>)");
+  EXPECT_THAT(errors(pair), ElementsAre(HasSubstr("3.0.0 ignores the reference to p in own.")));
+  EXPECT_THAT(errors(rule), ElementsAre(HasSubstr("3.0.0 ignores the reference to r in own.")));
+  EXPECT_THAT(errors(pair, "3.16.2"), IsEmpty());
+  EXPECT_THAT(errors(rule, "3.16.2"), ElementsAre(HasSubstr("2.1.5 ignores the reference to r in own.")));
 }
 
-TEST(IgnoredReferences, AReferenceThatPacemakerFollowsIsNoWarning) {
+TEST(IgnoredReferences, AReferenceThatPacemakerFollowsIsNoError) {
   for (const std::string& resources :
        {owner() + user(), cloned(owner()) + user(), owner() + cloned(kReference + user("")),
         cloned(element("group", "g", owner() + user())),
         element("template", "t", kShared) + user_with_template(),
         element("primitive", "a", R"(<operations id="o"/>)") + cloned(user(R"(<operations id-ref="o"/>)"))})
-    EXPECT_THAT(warnings(resources), IsEmpty()) << resources;
+    EXPECT_THAT(errors(resources), IsEmpty()) << resources;
 }
 
 }  // namespace
