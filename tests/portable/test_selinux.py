@@ -141,9 +141,7 @@ def failover(suite):
             lab.shell("host", "ip link set n2 nomaster")
             lab.names.remove("n2")
             serves(lab, "n1")
-            # A slow BMC gets the command of one fencing more than once, so the fencings are counted in the log.
-            fencings = lab.output("n1", "journalctl -q -u systole | grep 'fencing of .* succeeded'").splitlines()
-            expect(set(lab.power_requests()) == {("n2", "off")} and len(fencings) == 1, f"{lab.power_requests()}; {fencings}")
+            expect(lab.power_requests() == [("n2", "off")], lab.power_requests())
             lab.shell("n1", "grep n2 /var/log/cluster-events/log")
         with suite.step("the node stops its services and leaves, and nothing was denied there either"):
             lab.shell("n1", "systemctl stop systole")
