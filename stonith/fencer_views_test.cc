@@ -457,6 +457,20 @@ TEST(Fencer, WhatAMinorityTriedInVainCountsFromItsEnd) {
   EXPECT_EQ(c.plant.calls, (Calls{"n1 pdu off n2", "n1 pdu off n3"}));
 }
 
+TEST(Fencer, ATimeoutOfYearsDoesNotPreventTheFencing) {
+  for (const Seconds timeout : {Seconds(1'000'000), Seconds(9'999'999), Seconds(INT32_MAX)}) {
+    TestCluster c(3, device("pdu", {}));
+    c.view({1, 2});
+    auto r = c.request("n3");
+    r.timeout = timeout;
+    c.fence(1, r);
+    c.time.run(Seconds(5));
+    EXPECT_EQ(c.plant.calls, Calls{"n1 pdu off n3"}) << timeout.count();
+    ASSERT_EQ(c.answers.size(), 1U) << timeout.count();
+    EXPECT_TRUE(c.answers.back().succeeded) << timeout.count();
+  }
+}
+
 TEST(Fencer, AHostThatStoodStillLeavesTheShotToAnother) {
   TestCluster c(3, device("pdu", {{"pcmk_delay_base", "2s"}}));
   c.view({1, 2});

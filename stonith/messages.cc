@@ -35,7 +35,8 @@ void put(Writer& w, const Request& request) {
   put(w, request.target);
   put(w, request.life);
   put(w, request.action);
-  w.i64(request.timeout.count()).i64(request.delay.count());
+  for (const Milliseconds time : {request.timeout, request.delay})
+    w.i64(std::min(time.count(), kMostMilliseconds));
   put(w, request.origin);
 }
 Request request(Reader& r) {
