@@ -177,8 +177,7 @@ std::string add_spare_ban(const std::string& resource, const std::string& node, 
 Result<Lifetime> parse_lifetime(std::string_view text) {
   constexpr std::int64_t kLongestSeconds = 200LL * 365 * 24 * 3600;  // Its end has to be a WallTime.
   auto lifetime = cib::rules::read_duration(text);
-  if (const auto length = cib::parse_duration(text);
-      !lifetime && length && *length <= Seconds(kLongestSeconds))
+  if (const auto length = cib::parse_duration(text); !lifetime && length)
     lifetime = Lifetime{{"seconds", std::to_string(std::chrono::duration_cast<Seconds>(*length).count())}};
   const std::int64_t seconds = lifetime ? cib::rules::add_duration({}, *lifetime) : 0;
   if (seconds < 1 || seconds > kLongestSeconds)

@@ -24,6 +24,12 @@ struct ScannedDuration {
     ms = std::clamp(sum, -kLongestMs, kLongestMs);
     regular = regular && count >= 0 && count <= most && ms == sum;
   }
+
+  // Timers count nanoseconds in 64 bits, so a wait of 293 years would wrap around and end at once.
+  Milliseconds for_timers() const {
+    constexpr Milliseconds kLongestWait = Seconds(INT32_MAX);  // 68 years
+    return std::clamp(Milliseconds(ms), -kLongestWait, kLongestWait);
+  }
 };
 
 std::string_view without_blanks(std::string_view text) {
@@ -134,13 +140,13 @@ std::optional<bool> parse_boolean(std::string_view text) {
 std::optional<Milliseconds> parse_duration(std::string_view text, Milliseconds bare_unit) {
   const auto duration = scan_duration(text, bare_unit);
   if (!duration || !duration->regular) return std::nullopt;
-  return Milliseconds(duration->ms);
+  return duration->for_timers();
 }
 
 std::optional<Milliseconds> parse_stored_duration(std::string_view text) {
   const auto duration = scan_duration(text, Seconds(1));
   if (!duration) return std::nullopt;
-  return Milliseconds(duration->ms);
+  return duration->for_timers();
 }
 
 std::optional<std::int64_t> parse_int(std::string_view text) {

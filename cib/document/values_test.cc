@@ -43,7 +43,7 @@ TEST(Values, DurationsAreReadInEverySpelling) {
                                                         {"PT5min", 300'000},
                                                         {"PT100ms", 100},
                                                         {"PT30 s", 30'000},
-                                                        {"1000000000000h", 3'600'000'000'000'000'000}};
+                                                        {"P68Y", 2'144'448'000'000}};
   for (const auto& [text, ms] : cases) {
     EXPECT_EQ(parse_duration(text), Milliseconds(ms)) << text;
     EXPECT_EQ(parse_stored_duration(text), Milliseconds(ms)) << text;
@@ -53,6 +53,15 @@ TEST(Values, DurationsAreReadInEverySpelling) {
     EXPECT_FALSE(parse_duration(text)) << text;
     EXPECT_FALSE(parse_stored_duration(text)) << text;
   }
+}
+
+// Administrators write such values to mean "never".
+TEST(Values, ADurationOfCenturiesStaysLongInATimer) {
+  for (const char* text : {"9999999999", "999999d", "P999Y", "1000000000000h"}) {
+    EXPECT_EQ(Duration(parse_duration(text).value()), Seconds(INT32_MAX)) << text;
+    EXPECT_EQ(Duration(parse_stored_duration(text).value()), Seconds(INT32_MAX)) << text;
+  }
+  EXPECT_EQ(parse_stored_duration("-9999999999"), Seconds(-INT32_MAX));
 }
 
 TEST(Values, OnlyABareNumberCountsTheGivenUnit) {
@@ -65,7 +74,7 @@ TEST(Values, OnlyTheSchedulerReadsIrregularDurations) {
       {"-5", -5000},
       {"PT", 0},
       {"99999999999999999999", std::int64_t{INT32_MAX} * 1000},
-      {"P999999999999Y999999999999Y", 4'000'000'000'000'000'000}};
+      {"P999999999999Y999999999999Y", std::int64_t{INT32_MAX} * 1000}};
   for (const auto& [text, ms] : cases) {
     EXPECT_FALSE(parse_duration(text)) << text;
     EXPECT_EQ(parse_stored_duration(text), Milliseconds(ms)) << text;
