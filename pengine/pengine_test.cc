@@ -98,6 +98,20 @@ TEST(Rules, MonthsAreThoseOfTheDatesZone) {
   }
 }
 
+// Counted in 64 bits of nanoseconds, the year 2600 would wrap around to 2015.
+TEST(Rules, ADateCenturiesAheadHoldsAndAsksForNoEarlyRecheck) {
+  for (const std::string end : {"2261-12-31", "2600-01-01", "4060-01-01", "9999-12-31"}) {
+    pugi::xml_document rule;
+    const std::string xml =
+        R"(<rule id="r"><date_expression id="d" operation="lt" end=")" + end + R"("/></rule>)";
+    ASSERT_TRUE(rule.load_string(xml.c_str()));
+    std::optional<WallTime> next;
+    EXPECT_TRUE(engine::evaluate(engine::parse_rule(rule.first_child()), {.next_change = &next})) << end;
+    EXPECT_EQ(next, end == "2261-12-31" ? std::optional(WallTime(Seconds(9'214'560'000))) : std::nullopt)
+        << end;
+  }
+}
+
 TEST(Schedule, FreshResourceIsProbedEverywhereAndStartedOnce) {
   const Plan plan = plan_of(cib(nv("stonith-enabled", "false"), dummy("a"), "", online("1") + online("2")));
   EXPECT_TRUE(has_action(plan, "a_monitor_0", "n1"));

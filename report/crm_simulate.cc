@@ -1,6 +1,7 @@
 #include "report/crm_simulate.h"
 
 #include "base/text.h"
+#include "base/unix_time.h"
 #include "cib/document/values.h"
 #include "report/explain_text.h"
 #include "report/simulation_lines.h"
@@ -251,7 +252,7 @@ std::optional<WallTime> execution_date(const cib::Document& document) {
   const std::string_view text = document.root().attribute("execution-date").value();
   const auto seconds = number_from<std::int64_t>(text);
   if (!seconds) return std::nullopt;
-  return WallTime(Seconds(*seconds));
+  return from_epoch_seconds(*seconds);
 }
 
 LocalTime simulated_moment(const cib::Document& document, const SimulationRequest& request) {

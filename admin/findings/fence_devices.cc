@@ -6,6 +6,7 @@
 
 #include "base/shell_quoted.h"
 #include "base/text.h"
+#include "base/unix_time.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -70,7 +71,7 @@ Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::
         Finding::Kind::kDeviceFailed,
         id,
         {{Fix::Kind::kEdit, id}, {Fix::Kind::kCleanup, id}}});
-    if (last.time > 0) finding.since = WallTime(Seconds(last.time));
+    if (last.time > 0) finding.since = from_epoch_seconds(last.time);
   }
   return findings;
 }

@@ -6,6 +6,7 @@
 
 #include "admin/findings/failed_resources.h"
 #include "base/shell_quoted.h"
+#include "base/unix_time.h"
 #include "pengine/analysis/explain.h"
 #include "report/explain_text.h"
 #include "report/format/output.h"
@@ -201,7 +202,7 @@ Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& re
                   .fixes = std::move(words.fixes),
                   .cause = printable(words.shared.empty() ? words.cause : words.shared),
                   .group = outage.group};
-  if (outage.since > 0) finding.since = WallTime(Seconds(outage.since));
+  if (outage.since > 0) finding.since = from_epoch_seconds(outage.since);
   return finding;
 }
 

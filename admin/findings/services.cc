@@ -5,6 +5,7 @@
 #include "admin/findings/outage_words.h"
 #include "admin/findings/replication.h"
 #include "base/shell_quoted.h"
+#include "base/unix_time.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/service_review.h"
 #include "pengine/analysis/survey.h"
@@ -47,7 +48,7 @@ ServiceStates states_of(const pengine::ClusterStatus& status) {
 }
 
 std::optional<WallTime> moment_of(std::int64_t unix_seconds) {
-  return unix_seconds > 0 ? std::optional(WallTime(Seconds(unix_seconds))) : std::nullopt;
+  return unix_seconds > 0 ? from_epoch_seconds(unix_seconds) : std::nullopt;
 }
 
 std::vector<pengine::FencingRecord> fencing_records(const std::vector<FenceEvent>& events) {

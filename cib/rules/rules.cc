@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "base/unix_time.h"
 #include "cib/document.h"
 #include "cib/document/values.h"
 #include "cib/rules/calendar.h"
@@ -130,8 +131,8 @@ bool attribute_holds(const Rule& r, const RuleInput& in) {
 
 void note_change(const RuleInput& in, std::int64_t when) {
   if (!in.next_change) return;
-  const WallTime t{Seconds(when)};
-  if (t > in.now && (!*in.next_change || t < **in.next_change)) *in.next_change = t;
+  const auto t = from_epoch_seconds(when);
+  if (t && *t > in.now && (!*in.next_change || *t < **in.next_change)) *in.next_change = t;
 }
 
 bool date_holds(const Rule& r, const RuleInput& in) {

@@ -183,6 +183,13 @@ TEST(Compatibility, RulesAreJudgedByTheirDates) {
               code)
         << rule;
   EXPECT_EQ(bench.run({"crm_rule", "-c", "-r", "over", "-d", "2000-06-01"}).code, 111);
+  EXPECT_EQ(bench.run({"crm_rule", "-c", "-r", "over", "-d", "1678-01-01"}).code, 111);
+  EXPECT_EQ(bench.run({"crm_rule", "-c", "-r", "over", "-d", "2261-12-31"}).code, 110);
+  for (const char* date : {"1677-12-31", "2262-01-01", "9999-12-31"}) {
+    const auto refused = bench.run({"crm_rule", "-c", "-r", "over", "-d", date});
+    EXPECT_NE(refused.code, 0) << date;
+    EXPECT_NE(refused.err.find("outside the years 1678 to 2261"), std::string::npos) << refused.err;
+  }
 }
 
 TEST(Compatibility, EachClusterPropertyIsDescribedByOneDaemon) {

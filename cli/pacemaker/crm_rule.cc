@@ -1,6 +1,7 @@
 // crm_rule: whether a rule's date expression is in effect. pcs asks it which constraints have expired.
 #include "admin/language/input_text.h"
 #include "admin/session/document_session.h"
+#include "base/unix_time.h"
 #include "cib/rules/rules.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -59,9 +60,12 @@ RuleVerdict judge_rule(const cib::Document& document, const std::string& id, Wal
 Result<WallTime> rule_date(const Context& context, const Parsed& parsed) {
   if (!parsed.has("date")) return context.now();
   const auto seconds = cib::rules::parse_date(parsed.value("date"), local_time(context.now()).utc_offset);
-  if (seconds) return WallTime(Seconds(*seconds));
-  return fail(Errc::kInvalidArgument, "--date: \"{}\" is not a date; use for example 2030-01-31",
-              parsed.value("date"));
+  if (!seconds)
+    return fail(Errc::kInvalidArgument, "--date: \"{}\" is not a date; use for example 2030-01-31",
+                parsed.value("date"));
+  if (const auto moment = from_epoch_seconds(*seconds)) return *moment;
+  return fail(Errc::kInvalidArgument, "--date: \"{}\" is outside the years {} to {}", parsed.value("date"),
+              kFirstWallYear, kLastWallYear);
 }
 
 }  // namespace

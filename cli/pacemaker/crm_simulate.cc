@@ -9,6 +9,7 @@
 #include "admin/session/host.h"
 #include "admin/session/node_names.h"
 #include "base/os/heap.h"
+#include "base/unix_time.h"
 #include "cib/document/saved.h"
 #include "cib/rules/rules.h"
 #include "cli/tool/options.h"
@@ -74,11 +75,10 @@ Manual crm_simulate_manual() {
 }
 
 // A year has four digits; more are seconds since 1970.
-std::optional<WallTime> moment_of(const std::string& text, WallTime now) {
+std::optional<std::int64_t> epoch_seconds_of(const std::string& text, WallTime now) {
   const bool digits = text.find_first_not_of("0123456789") == std::string::npos;
-  if (digits && text.size() > 4 && text.size() < 15) return WallTime(Seconds(std::stoll(text)));
-  const auto seconds = cib::rules::parse_date(text, local_time(now).utc_offset);
-  return seconds ? std::optional(WallTime(Seconds(*seconds))) : std::nullopt;
+  if (digits && text.size() > 4 && text.size() < 15) return std::stoll(text);
+  return cib::rules::parse_date(text, local_time(now).utc_offset);
 }
 
 // Of a status, nothing but what crm_simulate does not show unless it is asked to.
@@ -112,10 +112,14 @@ Result<report::SimulationRequest> request_of(const Context& context, const Parse
   request.clock = context.now();
   request.zone = local_time;
   if (parsed.has("set-datetime")) {
-    request.now = moment_of(parsed.value("set-datetime"), context.now());
-    if (!request.now)
+    const auto seconds = epoch_seconds_of(parsed.value("set-datetime"), context.now());
+    if (!seconds)
       return fail(Errc::kInvalidArgument, "--set-datetime={}: not a valid date and time (ISO 8601)",
                   parsed.value("set-datetime"));
+    request.now = from_epoch_seconds(*seconds);
+    if (!request.now)
+      return fail(Errc::kInvalidArgument, "--set-datetime={}: outside the years {} to {}",
+                  parsed.value("set-datetime"), kFirstWallYear, kLastWallYear);
   }
   request.run = parsed.has("run");
   request.execute = parsed.has("simulate") || parsed.has("in-place");

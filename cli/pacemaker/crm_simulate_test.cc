@@ -94,6 +94,15 @@ TEST_F(CrmSimulate, DecidesOnlyWhenAsked) {
             fmt::format("{}\nPerforming Requested Modifications:\n  * Bringing node n2 online\n", kStatus));
 }
 
+TEST_F(CrmSimulate, RefusesATimeThatItCannotRepresent) {
+  EXPECT_NE(run({"-LR", "-t", "2261-12-31"}).out.find("cluster time: 2261-12-31"), std::string::npos);
+  for (const char* time : {"0001-01-01", "9999-12-31", "1700000000000"}) {
+    const Outcome refused = run({"-LR", "-t", time});
+    EXPECT_NE(refused.code, 0) << time;
+    EXPECT_NE(refused.err.find("outside the years 1678 to 2261"), std::string::npos) << refused.err;
+  }
+}
+
 TEST_F(CrmSimulate, VerifiesAPlan) {
   const Outcome verified = run({"-L", "--verify"});
   EXPECT_EQ(verified.code, 0);

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/unix_time.h"
 #include "cib/document/values.h"
 #include "pengine/observed/changes.h"
 
@@ -126,8 +127,8 @@ void mark_unclean(NodeState& node, FenceCause cause, std::string reason) {
 }
 
 void recheck_at(const Configuration& config, std::int64_t time, std::optional<WallTime>& recheck_by) {
-  const WallTime when{Seconds(std::min(time, std::int64_t{1} << 33))};
-  if (when > config.now && (!recheck_by || when < *recheck_by)) recheck_by = when;
+  const auto when = from_epoch_seconds(time);
+  if (when && *when > config.now && (!recheck_by || *when < *recheck_by)) recheck_by = when;
 }
 
 NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node xml,
