@@ -176,12 +176,14 @@ std::string add_spare_ban(const std::string& resource, const std::string& node, 
 
 Result<Lifetime> parse_lifetime(std::string_view text) {
   constexpr std::int64_t kLongestSeconds = 200LL * 365 * 24 * 3600;  // Its end has to be a WallTime.
+  constexpr std::chrono::days kDay{1};
   auto lifetime = cib::rules::read_duration(text);
   if (const auto length = cib::parse_duration(text); !lifetime && length)
-    lifetime = Lifetime{{"seconds", std::to_string(std::chrono::duration_cast<Seconds>(*length).count())}};
+    lifetime = Lifetime{{"days", std::to_string(*length / kDay)},
+                        {"seconds", std::to_string(*length % kDay / Seconds(1))}};
   const std::int64_t seconds = lifetime ? cib::rules::add_duration({}, *lifetime) : 0;
   if (seconds < 1 || seconds > kLongestSeconds)
-    return fail(Errc::kParse, "'{}' is no lifetime (PT1H30M, P1D, 30min)", text);
+    return fail(Errc::kParse, "'{}' is no lifetime (PT1H30M, P1D, 30min; at most 199 years)", text);
   return *lifetime;
 }
 

@@ -444,6 +444,9 @@ TEST_F(ShellTest, Lifetimes) {
   EXPECT_EQ(seconds("P1D"), 86400);
   EXPECT_EQ(seconds("P1M"), 31 * 86400);
   EXPECT_EQ(seconds("30min"), 1800);
+  EXPECT_EQ(seconds("25h"), 90'000);
+  EXPECT_EQ(seconds("20000d"), 1'728'000'000);
+  EXPECT_EQ(seconds("999999d"), INT32_MAX);
   EXPECT_EQ(seconds("P1H"), 3600) << "crm_resource has always taken it";
   for (const char* bad : {"", "P", "PT", "P1", "PT1X", "1", "x", "PT-1H", "P99999999999D", "P999999999Y"})
     EXPECT_FALSE(seconds(bad).has_value() && seconds(bad) != 1) << bad;
