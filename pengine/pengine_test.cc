@@ -112,6 +112,22 @@ TEST(Rules, ADateCenturiesAheadHoldsAndAsksForNoEarlyRecheck) {
   }
 }
 
+TEST(Schedule, AMonitorWithAVeryLongIntervalIsStartedOnce) {
+  for (const std::string interval : {"49d", "50d", "9999999999"}) {
+    const std::string resource = R"(<primitive id="a" class="ocf" provider="pacemaker" type="Dummy">)"
+                                 R"(<operations><op id="m" name="monitor" interval=")" +
+                                 interval + R"("/></operations></primitive>)";
+    const std::string document = cib(nv("stonith-enabled", "false"), resource, "", online("1", started("a")));
+    report::SimulationRequest request;
+    request.run = request.execute = true;
+    const auto first = report::run_simulation(*cib::Document::parse(document), request);
+    ASSERT_TRUE(first);
+    EXPECT_TRUE(has_action(first->made.plan,
+                           interval == "49d" ? "a_monitor_4233600000" : "a_monitor_4294967295", "n1"));
+    EXPECT_TRUE(plan_of(first->after().serialize()).graph.actions.empty()) << interval;
+  }
+}
+
 TEST(Schedule, FreshResourceIsProbedEverywhereAndStartedOnce) {
   const Plan plan = plan_of(cib(nv("stonith-enabled", "false"), dummy("a"), "", online("1") + online("2")));
   EXPECT_TRUE(has_action(plan, "a_monitor_0", "n1"));
