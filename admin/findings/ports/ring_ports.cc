@@ -38,6 +38,8 @@ const Link& same_link(const ClusterInfo& info, const Link& link) {
 bool was_heard(const ClusterInfo& before, const ClusterInfo& after, const Link& link) {
   const Link &then = same_link(before, link), &now = same_link(after, link);
   if (now.rx_data.packets + now.rx_link.packets > then.rx_data.packets + then.rx_link.packets) return true;
+  // The counters can be of a new ring a moment before the members and the sequence are.
+  if (value_or(after.counters, "views", 0) != value_or(before.counters, "views", 0)) return false;
   return std::ranges::count(after.links, link.peer, &Link::peer) == 1 && is_member(after, link) &&
          after.ring_state == "OPERATIONAL" && after.ring_sequence == before.ring_sequence &&
          value_or(after.counters, "tokens", 0) >= value_or(before.counters, "tokens", 0) + 2;

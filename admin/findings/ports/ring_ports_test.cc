@@ -71,6 +71,14 @@ TEST_F(RingPortsTest, ATokenThatMayHaveGoneAnotherWayProvesNothing) {
   EXPECT_EQ(said({kNone, kNone}, rotate), "");
 }
 
+TEST_F(RingPortsTest, ATokenOfANewRingProvesNothingWhileTheOldMembersAreStillListed) {
+  const auto rotate_in_new_ring = [](ClusterInfo& later) {
+    rotate(later);
+    later.counters["views"] = 1;
+  };
+  EXPECT_EQ(said({kNone, kNone}, rotate_in_new_ring), "");
+}
+
 TEST_F(RingPortsTest, ALossyLinkAndAnAbsentNodeAreNotJudged) {
   info.links[0].loss = 0.2;
   EXPECT_EQ(said({kNone, kNone}, hear), "");
