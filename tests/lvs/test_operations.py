@@ -14,6 +14,8 @@ sys.path.insert(0, str(ROOT / "tests" / "system"))
 from harness import expect, main  # noqa: E402
 
 CLIENTS = [f"10.77.0.{number}" for number in range(50, 62)]
+# These have no connections from before persistence. IPVS sends a reused source port to the server of its old entry.
+NEW_CLIENTS = [f"10.77.0.{number}" for number in range(62, 66)]
 SERVERS = {"dr": {"real1": "10.77.0.21", "real2": "10.77.0.22"}, "nat": {"nat1": "10.77.2.31", "nat2": "10.77.2.32"}}
 GATEWAY = "10.77.2.100"
 FILE = """checkinterval=1\nchecktimeout=20\nvirtual={vip}:443\n\treal=10.77.0.21:443 gate {weight}\n\treal=10.77.0.22:443 gate 1
@@ -24,7 +26,7 @@ class Cluster(DirectorPair):
     def __init__(self, lab):
         super().__init__(lab)
         self.client = lab.namespace("client", 50, 0)
-        self.client.shell("\n".join(f"ip addr add {address}/24 dev eth0" for address in CLIENTS[1:]))
+        self.client.shell("\n".join(f"ip addr add {address}/24 dev eth0" for address in CLIENTS[1:] + NEW_CLIENTS))
 
     def refusal(self, node, command):
         said = self.crm(node, f"{command} 2>&1 || echo refused")
@@ -171,13 +173,13 @@ def persistent_clients(suite, lab):
     active, standby = pair.active_and_standby()
 
     def servers_of_clients():
-        return [name for source in CLIENTS[:4] for name in pair.client.ask(2, source=source)]
+        return [name for source in NEW_CLIENTS for name in pair.client.ask(2, source=source)]
     with suite.step("a drained server keeps its persistent clients, and the standby shows them and their connections"):
         pair.change(persistence="1h", scheduler="rr")
         eventually(active.weights, dict.fromkeys(addresses.values(), 1))
         pinned = servers_of_clients()
         equal(sorted(pinned), ["real1", "real1", "real2", "real2"])
-        connection, drained = pair.client.connect(source=CLIENTS[0]), addresses[pinned[0]]
+        connection, drained = pair.client.connect(source=NEW_CLIENTS[0]), addresses[pinned[0]]
         connection.say()
         said = pair.refusal(standby, f"lvs drain --wait --timeout=5 {drained}")
         expect("it has 1 connection and 2 persistent clients" in said, said)
@@ -190,7 +192,7 @@ def persistent_clients(suite, lab):
         eventually(lambda: knows_connection(standby), False)  # One whose end it missed would count until tcp_timeout.
         pair.cut_power(active)
         eventually(lambda: pair.holders(standby), [standby.name])
-        equal([name for source in reversed(CLIENTS[:4]) for name in pair.client.ask(2, source=source)], pinned[::-1])
+        equal([name for source in reversed(NEW_CLIENTS) for name in pair.client.ask(2, source=source)], pinned[::-1])
     with suite.step("with --now they go elsewhere, and the server is idle"):
         pair.crm(standby, f"lvs drain --now --wait {drained}")
         equal(set(servers_of_clients()), set(addresses) - {pinned[0]})
