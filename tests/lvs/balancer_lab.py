@@ -2,6 +2,7 @@
 import concurrent.futures
 import contextlib
 import ctypes
+import itertools
 import os
 import pathlib
 import re
@@ -28,6 +29,9 @@ AGENTS = BUILD / "resource.d" / "systole"
 VIP, VIP6 = "10.77.0.100", "fd77::100"
 LOG = "/run/lvs.log"
 PATIENCE = 240  # Seconds. Guests are slow, and slower on a busy machine.
+# For connections that are counted. IPVS does not schedule one whose source port it has seen in the last two minutes,
+# so these ports are taken in turn, and lie below those that the kernel gives to other connections.
+UNUSED_PORTS = itertools.cycle(range(12000, 32768))
 CLONE_NEWNET = 0x40000000
 Finished = subprocess.CompletedProcess[str]
 
@@ -115,7 +119,7 @@ class Namespace(Node):
         return Connection(address, port, self.make_socket, source, timeout)
 
     def ask(self, count: int, address: str = VIP, port: int = 80, source: str = "", timeout: float = TIMEOUT) -> dict[str, int]:
-        return spread(count, lambda: self.connect(address, port, source, timeout))
+        return spread(count, lambda: Connection(address, port, self.make_socket, source, timeout, next(UNUSED_PORTS)))
 
 
 class BalancerLab:

@@ -87,11 +87,11 @@ Answer = collections.namedtuple("Answer", "server peer text")
 
 class Connection:
     def __init__(self, address: str, port: int = 80, make_socket: SocketMaker = socket.socket, source: str = "",
-                 timeout: float = TIMEOUT) -> None:
+                 timeout: float = TIMEOUT, source_port: int = 0) -> None:
         kind = socket.SOCK_DGRAM if port == UDP_PORT else socket.SOCK_STREAM
         self.socket = make_socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
         self.socket.settimeout(timeout)
-        self.socket.bind((source, 0))
+        self.socket.bind((source, source_port))
         self.socket.connect((address, port))
         self.lines = self.socket.makefile("r")
 
