@@ -34,8 +34,11 @@ namespace {
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
   ::umask(0077);
+  // A stop finds a server by its name and directory, so it has both before it leaves the agent's process
+  // group.
+  if (server) ::prctl(PR_SET_NAME, "postgres");
   if (::setresgid(owner.gid, owner.gid, owner.gid) == 0 &&
-      ::setresuid(owner.uid, owner.uid, owner.uid) == 0 && ::chdir("/") == 0 &&
+      ::setresuid(owner.uid, owner.uid, owner.uid) == 0 && ::chdir(call.directory.c_str()) == 0 &&
       (server ? ::setsid() > 0 : ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0))
     ::execve(words.front().c_str(), pointers_to(words).data(), pointers_to(environment).data());
   fmt::print(stderr, "cannot run {}: {}\n", words.front(), std::strerror(errno));

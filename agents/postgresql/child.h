@@ -22,6 +22,7 @@ class Child {
     std::vector<std::string> words;  // The first is a whole path.
     // With a log, it is a server: it writes there, has a session of its own and outlives the agent.
     Path log = {};
+    Path directory = "/";
   };
   static Result<std::unique_ptr<Child>> start(const Owner& owner, const Call& call);
   Child(pid_t pid, Fd channel) : pid_(pid), channel_(std::move(channel)) {}

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <csignal>
 #include <fstream>
 #include <sstream>
@@ -24,15 +25,29 @@ bool belongs_to(const Layout& layout, pid_t pid) {
   return name == "postgres\n" || name == "postmaster\n";
 }
 
+std::vector<std::string> command_of(pid_t pid, std::string_view separators) {
+  return split(read_text(fmt::format("/proc/{}/cmdline", pid)).value_or(""), separators);
+}
+
+// A server that starts can leave its directory for a moment. One in a container may have the same command.
+bool was_started_for(const Layout& layout, pid_t pid) {
+  const AsRoot root;
+  const Path process = fmt::format("/proc/{}", pid);
+  struct stat status{};
+  if (::stat(process.c_str(), &status) != 0 || status.st_uid != layout.owner.uid) return false;
+  const auto server = layout.server(), command = command_of(pid, {"\0", 1});
+  std::error_code error;
+  return std::ranges::mismatch(server, command).in1 == server.end() &&
+         equivalent(process / "root" / layout.data.relative_path(), layout.data, error);
+}
+
 std::vector<pid_t> processes_of(const Layout& layout) {
   std::vector<pid_t> found;
   for (const std::string& name : names_in("/proc"))
-    if (const auto pid = number_from<pid_t>(name); pid && belongs_to(layout, *pid)) found.push_back(*pid);
+    if (const auto pid = number_from<pid_t>(name);
+        pid && (belongs_to(layout, *pid) || was_started_for(layout, *pid)))
+      found.push_back(*pid);
   return found;
-}
-
-std::vector<std::string> command_of(pid_t pid, std::string_view separators) {
-  return split(read_text(fmt::format("/proc/{}/cmdline", pid)).value_or(""), separators);
 }
 
 bool ends_within(const Layout& layout, pid_t pid, Duration time) {
@@ -76,7 +91,7 @@ Result<void> start_postmaster(const Layout& layout, const std::vector<std::strin
   if (!is_there("/run/postgresql")) make_socket_directory(layout);
   std::vector<std::string> words = layout.server();
   words.insert(words.end(), options.begin(), options.end());
-  const auto child = Child::start(layout.owner, {words, layout.log});
+  const auto child = Child::start(layout.owner, {words, layout.log, layout.data});
   if (!child) return fail(child.error());
   while (!(*child)->exit_code()) {
     if (const auto found = find_postmaster(layout); found && (found->listening || clock_now() > deadline))

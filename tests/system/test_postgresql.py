@@ -37,6 +37,17 @@ def failover_and_return(suite: Suite) -> None:
                 rows = {node: clients.rows(node) or set() for node in site.nodes}
                 return judge.missing_rows(clients.writes, rows) + judge.two_writers(clients.writes)
             wait_for(lambda: not violations(), PATIENCE, "all rows on both nodes", 0.1, lambda: str(violations()))
+        with suite.step("a stop ends a server that has been started, but is still reading its configuration"):
+            def servers() -> dict[int, list[str]]:
+                return {pid: words for pid, words in site.processes("n2").items()
+                        if words[0].endswith("/postgres") and "-C" not in words}
+            primary, command = min(servers().items())
+            config = next(word for word in command if word.startswith("config_file=")).partition("=")[2]
+            site.lab.exec("n2", "sh", "-ec", f"mkfifo {config}.slow; echo \"include '{config}.slow'\" >>{config}", check=True)
+            site.cluster.crm("n1", "resource", "demote", "db-clone")
+            wait_for(lambda: servers().keys() - {primary} and primary not in servers(), PATIENCE, "the start as a replica")
+            site.cluster.crm("n1", "-w", "resource", "stop", "db-clone")
+            expect(not servers(), f"after the stop: {servers()}")
 
 
 if __name__ == "__main__":
