@@ -36,6 +36,7 @@ bool was_started_for(const Layout& layout, pid_t pid) {
   struct stat status{};
   if (::stat(process.c_str(), &status) != 0 || status.st_uid != layout.owner.uid) return false;
   const auto server = layout.server(), command = command_of(pid, {"\0", 1});
+  if (std::ranges::count(command, "-C") > 0) return false;  // That only prints a setting.
   std::error_code error;
   return std::ranges::mismatch(server, command).in1 == server.end() &&
          equivalent(process / "root" / layout.data.relative_path(), layout.data, error);
