@@ -112,6 +112,13 @@ TEST(Rules, ADateCenturiesAheadHoldsAndAsksForNoEarlyRecheck) {
   }
 }
 
+TEST(Rules, AVeryLongIntervalHasTheLimitOfTheOperationThatItNames) {
+  pugi::xml_document rule;
+  ASSERT_TRUE(
+      rule.load_string(R"(<rule id="r"><op_expression id="e" name="monitor" interval="50d"/></rule>)"));
+  EXPECT_EQ(engine::parse_rule(rule.first_child()).children.at(0).op_interval_ms, UINT32_MAX);
+}
+
 TEST(Schedule, AMonitorWithAVeryLongIntervalIsStartedOnce) {
   for (const std::string interval : {"49d", "50d", "9999999999"}) {
     const std::string resource = R"(<primitive id="a" class="ocf" provider="pacemaker" type="Dummy">)"

@@ -226,7 +226,8 @@ Rule read_rule(xml_node rule, RuleParse& parse, int depth) {
       e.kind = Rule::Kind::kOperation;
       e.op_name = text_of(child, "name");
       const char* interval = child.attribute("interval").value();
-      if (*interval) e.op_interval_ms = parse_interval_ms(interval, -1);
+      // The operation's own interval has the same limit.
+      if (*interval) e.op_interval_ms = std::min<std::int64_t>(parse_interval_ms(interval, -1), UINT32_MAX);
     } else {
       continue;
     }
