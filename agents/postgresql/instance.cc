@@ -1,8 +1,8 @@
 #include "agents/postgresql/instance.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #include <csignal>
 #include <cstring>
@@ -128,7 +128,7 @@ Result<void> Instance::set_wal_end(const std::optional<WalEnd>& end) {
 // Such a lock is not inherited, and names its holder. The holder must not open the file again.
 std::optional<pid_t> Instance::keeper() const {
   const AsRoot root;
-  const Fd file(::open((directory_ / "keeper").c_str(), O_RDWR | O_CLOEXEC));
+  const Fd file(::open((directory_ / "keeper").c_str(), O_RDONLY | O_CLOEXEC));
   struct flock lock = whole_file();
   if (!file.open() || ::fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK || lock.l_pid <= 1)
     return std::nullopt;
@@ -156,6 +156,10 @@ Result<void> Instance::become_keeper() {
   if (!lock_.open() || ::fcntl(lock_.get(), F_SETLK, &lock) != 0)
     return fail(Errc::kExists, "{} has a keeper already", resource_);
   show_progress();
+  // Only the action reads this pipe. If it has been killed, a stop may have looked for the lock too early,
+  // and SIGPIPE or the error ends the keeper.
+  if (::write(STDOUT_FILENO, "\n", 1) != 1) return fail(Errc::kIo, "the action of {} has ended", resource_);
+  ::dup2(STDERR_FILENO, STDOUT_FILENO);
   return {};
 }
 
@@ -164,19 +168,22 @@ Result<void> Instance::start_keeper() {
   std::error_code error;
   std::string program = std::filesystem::read_symlink("/proc/self/exe", error), action = "keep";
   const std::array<char*, 3> words = {program.data(), action.data(), nullptr};
-  const pid_t pid = ::fork();
+  std::array<int, 2> ends = {-1, -1};
+  const pid_t pid = ::pipe2(ends.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
+  const Fd from_keeper(ends[0]);
+  Fd to_action(ends[1]);
   if (pid < 0) return fail(Errc::kIo, "cannot start the keeper: {}", std::strerror(errno));
   if (pid == 0) {
     const int nothing = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-    for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
+    ::dup2(to_action.get(), STDOUT_FILENO);
+    for (const int standard : {STDIN_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
     if (::setsid() > 0 && ::chdir("/") == 0 && ::setegid(::getgid()) == 0)
       ::execv(program.c_str(), words.data());
     ::_exit(127);
   }
-  const Time deadline = clock_now() + kKeeperLimit;
-  while (!has_keeper() && ::waitpid(pid, nullptr, WNOHANG) == 0 && clock_now() < deadline)
-    pause_for(Milliseconds(2));
-  if (has_keeper()) return {};
+  to_action.reset();
+  pollfd answer{.fd = from_keeper.get(), .events = POLLIN, .revents = 0};
+  if (::poll(&answer, 1, static_cast<int>(to_ms(kKeeperLimit))) == 1 && has_keeper()) return {};
   ::kill(pid, SIGKILL);
   return fail(Errc::kIo, "the agent's keeper does not start");
 }

@@ -53,7 +53,7 @@ class Instance {
   bool has_stuck_keeper() const;
   Result<void> start_keeper();
   Result<void> end_keeper();  // With the tools that it runs.
-  // In the keeper. The first fails if there is another.
+  // In the keeper. The first fails if there is another, or if the action that started it has ended.
   Result<void> become_keeper();
   void show_progress() const;
 

@@ -97,6 +97,7 @@ Result<void> detach_from_caller(int kept) {
 }
 
 int start_in_background(const Instance& instance, Loaded loaded) {
+  const pid_t starter = getpid();
   std::array<int, 2> ends{};
   const pid_t child = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? fork() : -1;
   if (child < 0)
@@ -111,7 +112,7 @@ int start_in_background(const Instance& instance, Loaded loaded) {
     send_all(caller.get(), encode_outcome(fail(detached.error())));
     std::_Exit(1);
   }
-  const auto outcome = run_director(instance, std::move(loaded), [&] {
+  const auto outcome = run_director(instance, std::move(loaded), starter, [&] {
     send_all(caller.get(), encode_outcome(std::string()));
     caller.reset();
   });
@@ -128,7 +129,7 @@ int start_director(const Instance& instance) {
   auto loaded = instance.load();
   if (!loaded) return report_error(instance, loaded.error());
   if (instance.debug || (loaded->config.supervised && !instance.is_resource)) {
-    const auto outcome = run_director(instance, std::move(*loaded), [] {});
+    const auto outcome = run_director(instance, std::move(*loaded), std::nullopt, [] {});
     return outcome ? 0 : report_error(instance, outcome.error());
   }
   print_warnings(loaded->warnings);

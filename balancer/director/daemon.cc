@@ -356,9 +356,13 @@ class Daemon {
 
 }  // namespace
 
-Result<void> run_director(Instance instance, Loaded loaded, const std::function<void()>& on_ready) {
+Result<void> run_director(Instance instance, Loaded loaded, std::optional<pid_t> starter,
+                          const std::function<void()>& on_ready) {
   const auto lock = instance.lock_pid_file();
   if (!lock) return fail(lock.error());
+  // A stop may have come before the lock, and found no director. The files stay: they may be a successor's.
+  if (starter && getppid() != *starter)
+    return fail(Errc::kIo, "the start of {} was interrupted", instance.name);
   auto daemon = std::make_unique<Daemon>(instance);
   Result<void> outcome = daemon->start(std::move(loaded));
   const bool started = outcome.has_value();

@@ -14,7 +14,9 @@ inline constexpr std::string_view kPingRequest = "ping";
 inline constexpr std::string_view kReloadRequest = "reload";
 
 // Runs until SIGTERM, SIGINT or SIGQUIT. Calls `on_ready` once the table is written.
-Result<void> run_director(Instance instance, Loaded loaded, const std::function<void()>& on_ready);
+// `starter` is the parent that waits for that. The director does not begin if that parent has ended.
+Result<void> run_director(Instance instance, Loaded loaded, std::optional<pid_t> starter,
+                          const std::function<void()>& on_ready);
 
 // Removes what a director that died has left in the kernel.
 Result<void> clean_up_after(const Instance& instance);

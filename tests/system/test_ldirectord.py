@@ -4,6 +4,8 @@ import http.server
 import json
 import os
 import pathlib
+import select
+import signal
 import socket
 import subprocess
 import tempfile
@@ -11,6 +13,7 @@ import threading
 
 from harness import binaries, expect, main
 from lab.cluster_view import wait_for
+from lab.leases import writers_held
 
 CONFIGURATION = """logfile="{directory}/log"
 checkinterval=1
@@ -89,6 +92,19 @@ def dry_run(suite):
             ldirectord(3, "status")
             log = pathlib.Path(directory, "log").read_text()
             expect(log.count(" is down: ") == 1 and "Stopped" in log, log)
+        with suite.step("if a start is killed before its director has the lock, the director does not outlive a stop"):
+            with writers_held(f"{directory}/ldirectord.web.cf.pid") as is_waiting:
+                with subprocess.Popen([f"{binaries()}/ldirectord", file, "--dry-run", "start"],
+                                      env=os.environ | {"SYSTOLE_LVS_DIR": directory}) as start:
+                    wait_for(is_waiting, 60, "the director at its pid file")
+                    director = os.pidfd_open(int(subprocess.check_output(["pgrep", "-P", str(start.pid)])))
+                    start.kill()
+                ldirectord(0, "stop")
+            ended = select.select([director], [], [], 30)[0]
+            if not ended:
+                signal.pidfd_send_signal(director, signal.SIGKILL)
+            expect(ended, "the director runs on")
+            ldirectord(3, "status")
 
 
 if __name__ == "__main__":

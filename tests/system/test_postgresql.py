@@ -2,10 +2,13 @@
 """PostgreSQL on two nodes, with only the address configured: the first copy, a failover, and the return of the old primary."""
 import contextlib
 import os
+import pathlib
 
 from harness import Suite, expect, main, wait_for
+from lab.leases import writers_held
 from postgresql import judge
 from postgresql.clients import Clients
+from postgresql.faults import is_keeper
 from postgresql.site import PATIENCE, Site
 
 
@@ -20,6 +23,9 @@ def failover_and_return(suite: Suite) -> None:
             count = len(clients.writes)
             wait_for(lambda: any(write.node == node and write.through_address for write in clients.writes[count:]), PATIENCE,
                      f"a write to {node} through the address", last=site.state)
+
+        def keepers() -> dict[int, list[str]]:
+            return {pid: words for pid, words in site.processes("n1").items() if is_keeper(words)}
 
         with suite.step("the node with the database is promoted, and the empty one gets its copy"):
             site.configure()
@@ -37,6 +43,9 @@ def failover_and_return(suite: Suite) -> None:
                 rows = {node: clients.rows(node) or set() for node in site.nodes}
                 return judge.missing_rows(clients.writes, rows) + judge.two_writers(clients.writes)
             wait_for(lambda: not violations(), PATIENCE, "all rows on both nodes", 0.1, lambda: str(violations()))
+            root = f"/proc/{site.lab.pid('n1')}/root"
+            keeper, (agent, _) = min(keepers().items())
+            environment = pathlib.Path(f"{root}/proc/{keeper}/environ").read_text().rstrip("\0").split("\0")
         with suite.step("a stop ends a server that has been started, but is still reading its configuration"):
             def servers() -> dict[int, list[str]]:
                 return {pid: words for pid, words in site.processes("n2").items()
@@ -48,6 +57,15 @@ def failover_and_return(suite: Suite) -> None:
             wait_for(lambda: servers().keys() - {primary} and primary not in servers(), PATIENCE, "the start as a replica")
             site.cluster.crm("n1", "-w", "resource", "stop", "db-clone")
             expect(not servers(), f"after the stop: {servers()}")
+        with suite.step("if an action is killed before a stop could find its keeper, the keeper ends by itself"):
+            with writers_held(f"{root}/run/resource-agents/PostgreSQL-db/keeper") as is_waiting:
+                action = site.lab.spawn("n1", "env", *environment, agent, "start")
+                wait_for(lambda: is_waiting() or action.poll() is not None, PATIENCE, "the keeper at its lock")
+                expect(action.poll() is None, f"the start exited with {action.returncode}")
+                site.lab.end_of(action)
+                wait_for(lambda: [agent, "start"] not in site.processes("n1").values(), PATIENCE, "the action's end")
+                expect(keepers(), "the keeper was killed with its action")
+            wait_for(lambda: not keepers(), PATIENCE, "the keeper's end")
 
 
 if __name__ == "__main__":
