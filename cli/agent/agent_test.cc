@@ -78,6 +78,19 @@ TEST_F(AgentTool, ANewAgentPassesAndIsLeftStopped) {
   EXPECT_FALSE(file_exists(directory_ + "/shop-agent-test.pid"));
 }
 
+TEST_F(AgentTool, AStartThatIsKilledBeforeItWritesThePidRunsNoProgram) {
+  edit("echo \"$! ", "kill -s KILL $$; echo \"$! ");
+  // cat ends with the last process that has inherited descriptor 4.
+  const auto end =
+      run_isolated({"/bin/sh", "-c", "{ \"$0\" start 4>&1; echo $?; } | cat", path_},
+                   {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESKEY_program=/bin/touch",
+                    "OCF_RESKEY_arguments=" + directory_ + "/ran"},
+                   "", Seconds(60));
+  ASSERT_TRUE(end);
+  EXPECT_EQ(end->output, "137\n");
+  EXPECT_FALSE(file_exists(directory_ + "/ran"));
+}
+
 TEST_F(AgentTool, NewOverwritesNothingAndRefusesOddNames) {
   EXPECT_THAT(bench_.run({"systole-agent", "new", path_}).err, HasSubstr("already exists"));
   EXPECT_EQ(bench_.run({"systole-agent", "new", directory_ + "/a$(b)"}).code, 64);

@@ -97,6 +97,17 @@ monitor() {
   return $OCF_SUCCESS
 }
 
+# The program begins only when a stop can find it, because the start may be killed before it has written the PID.
+run_when_recorded() {
+  read -r self _ </proc/self/stat
+  until read -r pid _ <"$pidfile" && [ "$pid" = "$self" ]; do
+    kill -0 $$ || exit
+    sleep 0.01
+  done
+  # shellcheck disable=SC2086
+  exec setsid "$program" $arguments
+}
+
 # Returns only when the service is ready. The cluster ends it when the operation's timeout has passed.
 start() {
   validate
@@ -104,9 +115,8 @@ start() {
     { mkdir -p "$(dirname "$pidfile")" && true >"$pidfile"; } || fail $OCF_ERR_GENERIC "cannot write $pidfile"
 @P    rm -f "$pidfile.promoted"
     set -f
-    # shellcheck disable=SC2086
-    setsid "$program" $arguments 3>&- </dev/null >/dev/null 2>&1 &
-    echo "$! $(start_time $!)" >"$pidfile"
+    run_when_recorded 3>&- </dev/null >/dev/null 2>&1 &
+    echo "$! $(start_time $!)" >"$pidfile" || fail $OCF_ERR_GENERIC "cannot write $pidfile"
   fi
   while sleep 0.2 && is_running; do
     is_healthy || continue
