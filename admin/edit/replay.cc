@@ -22,7 +22,7 @@ DigestParameters as_map(const cib::rules::AttributeMap& parameters) {
 void add_operation_parameters(pugi::xml_node primitive, pugi::xml_node entry, DigestParameters& parameters) {
   for (const pugi::xml_node op : primitive.child("operations").children("op")) {
     if (attr(op, "name") != attr(entry, "operation") ||
-        cib::parse_interval_ms(attr(op, "interval")) != entry.attribute("interval").as_llong())
+        cib::parse_operation_interval_ms(attr(op, "interval")) != entry.attribute("interval").as_llong())
       continue;
     for (const pugi::xml_node pair : op.child("instance_attributes").children("nvpair"))
       parameters[std::string(attr(pair, "name"))] = attr(pair, "value");

@@ -174,4 +174,8 @@ std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback) {
   return parse_stored_duration(text).value_or(Milliseconds(fallback)).count();
 }
 
+std::int64_t parse_operation_interval_ms(std::string_view text, std::int64_t fallback) {
+  return std::min<std::int64_t>(parse_interval_ms(text, fallback), UINT32_MAX);
+}
+
 }  // namespace systole::cib

@@ -27,5 +27,7 @@ int parse_score(std::string_view text, int fallback = 0);
 // The number that the text begins with; out of range is the nearest one that fits.
 std::optional<std::int64_t> parse_int(std::string_view text);
 std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback = 0);
+// The history holds an operation's interval in 32 bits, so a longer one counts as 49.7 days.
+std::int64_t parse_operation_interval_ms(std::string_view text, std::int64_t fallback = 0);
 
 }  // namespace systole::cib

@@ -226,8 +226,7 @@ Rule read_rule(xml_node rule, RuleParse& parse, int depth) {
       e.kind = Rule::Kind::kOperation;
       e.op_name = text_of(child, "name");
       const char* interval = child.attribute("interval").value();
-      // The operation's own interval has the same limit.
-      if (*interval) e.op_interval_ms = std::min<std::int64_t>(parse_interval_ms(interval, -1), UINT32_MAX);
+      if (*interval) e.op_interval_ms = parse_operation_interval_ms(interval, -1);
     } else {
       continue;
     }

@@ -188,7 +188,7 @@ Result<std::string> ticket_event(Scene& scene, const std::string& text, const Wo
 
 }  // namespace
 
-std::int64_t interval_ms(std::string_view text) { return engine::parse_interval_ms(text); }
+std::int64_t interval_ms(std::string_view text) { return cib::parse_operation_interval_ms(text); }
 
 std::string event_help() {
   return "  NODE dies | leaves | returns | standby | online | maintenance\n"

@@ -19,9 +19,8 @@ Operation read_operation(Reading& reading, pugi::xml_node xml) {
   }
   op.name = op.attributes.get("name");
   op.task = task_from(op.name);
-  // The history holds an interval in 32 bits, and a longer one would never match its own record.
-  op.interval =
-      Milliseconds(std::clamp<std::int64_t>(parse_interval_ms(op.attributes.get("interval")), 0, UINT32_MAX));
+  op.interval = Milliseconds(
+      std::max<std::int64_t>(0, cib::parse_operation_interval_ms(op.attributes.get("interval"))));
   AttributeMap meta;
   if (xml.first_child()) {
     op.meta = reading.sets(xml, "meta_attributes");
