@@ -67,6 +67,17 @@ class AgentTool : public ::testing::Test {
         .value();
   }
 
+  // Starts a program that creates the file "ran", and returns the start's exit status as a line.
+  std::string start_touch() {
+    // cat ends with the last process that has inherited descriptor 4.
+    return run_isolated({"/bin/sh", "-c", "{ \"$0\" start 4>&1; echo $?; } 2>/dev/null | cat", path_},
+                        {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESKEY_program=/bin/touch",
+                         "OCF_RESKEY_arguments=" + directory_ + "/ran"},
+                        "", Seconds(60))
+        .value()
+        .output;
+  }
+
   Bench bench_{"<cib/>"};
   std::string directory_, path_, script_;
 };
@@ -80,15 +91,21 @@ TEST_F(AgentTool, ANewAgentPassesAndIsLeftStopped) {
 
 TEST_F(AgentTool, AStartThatIsKilledBeforeItWritesThePidRunsNoProgram) {
   edit("echo \"$! ", "kill -s KILL $$; echo \"$! ");
-  // cat ends with the last process that has inherited descriptor 4.
-  const auto end =
-      run_isolated({"/bin/sh", "-c", "{ \"$0\" start 4>&1; echo $?; } | cat", path_},
-                   {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESKEY_program=/bin/touch",
-                    "OCF_RESKEY_arguments=" + directory_ + "/ran"},
-                   "", Seconds(60));
-  ASSERT_TRUE(end);
-  EXPECT_EQ(end->output, "137\n");
+  EXPECT_EQ(start_touch(), "137\n");
   EXPECT_FALSE(file_exists(directory_ + "/ran"));
+}
+
+TEST_F(AgentTool, AStartThatCannotWriteThePidRunsNoProgram) {
+  edit("$!)\" >\"$pidfile\"", "$!)\" >/dev/full");
+  EXPECT_EQ(start_touch(), "1\n");
+  EXPECT_FALSE(file_exists(directory_ + "/ran"));
+}
+
+TEST_F(AgentTool, TheProgramRunsAlthoughItsProcessStallsUntilTheStartHasEnded) {
+  edit("echo \"$! ", "until [ -e \"$HA_RSCTMP/stalled\" ]; do sleep 0.01; done; echo \"$! ");
+  edit("kill -0 $$", "{ touch \"$HA_RSCTMP/stalled\"; while kill -0 $$; do sleep 0.01; done; false; }");
+  EXPECT_EQ(start_touch(), "0\n");
+  EXPECT_TRUE(file_exists(directory_ + "/ran"));
 }
 
 TEST_F(AgentTool, NewOverwritesNothingAndRefusesOddNames) {

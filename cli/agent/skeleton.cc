@@ -100,10 +100,9 @@ monitor() {
 # The program begins only when a stop can find it, because the start may be killed before it has written the PID.
 run_when_recorded() {
   read -r self _ </proc/self/stat
-  until read -r pid _ <"$pidfile" && [ "$pid" = "$self" ]; do
-    kill -0 $$ || exit
-    sleep 0.01
-  done
+  while [ ! -s "$pidfile" ] && kill -0 $$; do sleep 0.01; done
+  read -r pid _ <"$pidfile" || exit
+  [ "$pid" = "$self" ] || exit
   # shellcheck disable=SC2086
   exec setsid "$program" $arguments
 }
