@@ -269,7 +269,11 @@ def corosync_starts_slowly(suite):
 
 
 def corosync_is_asked_to_end(suite):
-    with suite.laboratory(2, two_node=True, token=1000) as lab:
+    with suite.laboratory(2, two_node=True, token=1000, start=False) as lab:
+        lab.start("n1")
+        # The lab would end a Corosync that it has started as soon as the daemon ends.
+        lab.exec("n2", "sh", "-ec", f"""setsid --fork {' '.join(COROSYNC)} >/var/log/corosync.log 2>&1
+            setsid --fork systoled >/var/log/systole.log 2>&1""", check=True)
         cluster = Cluster(lab)
         cluster.wait_online(*lab.names)
 
@@ -289,6 +293,8 @@ def corosync_is_asked_to_end(suite):
             cluster.crm("n2", "cluster", "stop")
             expect(not is_refused("n2"), "it was refused")
             wait_for_its_end("n2")
+            log = lab.exec("n2", "cat", "/var/log/corosync.log").stdout
+            expect("shut down by sysadmin" in log, log[-1000:])
         with suite.step("with --force, as in its systemd unit, it ends under a running daemon"):
             expect(not is_refused("n1", "--force"), "it was refused")
             wait_for_its_end("n1")
