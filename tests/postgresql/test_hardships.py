@@ -78,10 +78,13 @@ def settings(suite):
             primary = pair.wait_whole()
             expect(not any(map(pair.kept, site.nodes)), pair.state())
         with suite.step("weakened settings are put back"):
-            pair.sql(primary, "alter system reset all", "alter system set synchronous_commit = off", "select pg_reload_conf()")
             in_files = ("select count(*) from pg_file_settings where applied and (name = 'max_slot_wal_keep_size' "
                         "or (name, setting) = ('synchronous_commit', 'on'))")
             in_force = "select current_setting('synchronous_commit'), current_setting('max_slot_wal_keep_size') <> '-1'"
+            pair.sql(primary, "alter system reset all", "select pg_reload_conf()")
+            # The agent would overwrite a change that is made while it writes the file.
+            pair.wait(lambda: site.query(primary, in_files) == [["1"]], "the agent's own settings")
+            pair.sql(primary, "alter system set synchronous_commit = off", "select pg_reload_conf()")
             pair.wait(lambda: site.query(primary, in_files) == [["2"]] and site.query(primary, in_force) == [["on", "t"]],
                       "the settings")
             pair.wait_whole(primary)
