@@ -293,8 +293,8 @@ def corosync_is_asked_to_end(suite):
             cluster.crm("n2", "cluster", "stop")
             expect(not is_refused("n2"), "it was refused")
             wait_for_its_end("n2")
-            log = lab.exec("n2", "cat", "/var/log/corosync.log").stdout
-            expect("shut down by sysadmin" in log, log[-1000:])
+            wait_for(lambda: "shut down by sysadmin" in lab.exec("n2", "cat", "/var/log/corosync.log").stdout, 10,
+                     "the request in Corosync's log")
         with suite.step("with --force, as in its systemd unit, it ends under a running daemon"):
             expect(not is_refused("n1", "--force"), "it was refused")
             wait_for_its_end("n1")
