@@ -106,6 +106,14 @@ def alerts(suite: Suite) -> None:
           f"{down}; {begin}; {end}; 30 n3 alerted begin b blocked db; 100 n3 alerted end b blocked db")
     check(suite, "the end comes while the service is down", wrong,
           f"{down}; {begin}; 51 n3 alerted end a not-running db; 60 n1 serving db")
+    cut_off = f"{down}; 20 n1 alerted begin a not-running db; 30 n1 struck isolation; 60 n1 mended isolation"
+    told = f"{cut_off}; 51 n1 alerted end a not-running db"
+    check(suite, "an isolated node of two announces the end while it runs the service", None, f"{told}; 35 n1 serving db",
+          shape="two")
+    check(suite, "it does not run it yet", wrong, f"{told}; 55 n1 serving db", shape="two")
+    check(suite, "it is one of three", wrong, f"{told}; 35 n1 serving db")
+    check(suite, "the other node announces it", wrong, f"{cut_off}; 35 n1 serving db; 51 n2 alerted end a not-running db",
+          shape="two")
     check(suite, "an alert names a service that runs", wrong, f"{well}; 40 n3 alerted begin a not-running db; {end}")
     check(suite, "the loss of one link is no cause for that", wrong,
           f"{well}; 35 n1 struck link-cut; 40 n3 alerted begin a not-running db; {end}")

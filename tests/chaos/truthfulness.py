@@ -209,6 +209,16 @@ def unalerted_outages(shape: Shape, records: list[Record]) -> Lies:
                 break
 
 
+def served_by_sender(shape: Shape, records: list[Record], alert: Record, service: str) -> bool:
+    """With two_node, an isolated node keeps its quorum and its services. It cannot know that no client reaches them."""
+    truth = Truth(shape.nodes)
+    for record in records:
+        if record.time <= alert.time:
+            truth.apply(record)
+    truth.isolations[alert.node] = 0
+    return shape.two_node and service not in truth.unserved()
+
+
 def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
     """Of the alerts that name a service: each needs a cause, lasts as long as the outage, and is the only one."""
     downs = outages(shape, records)
@@ -222,7 +232,8 @@ def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
         # The address can run while the database, and so the group, is down.
         if incident.subject != ADDRESS and any(
                 each.begin < min(begin, end - ANNOUNCING) and end < each.end and each.withheld < each.begin for each in own):
-            yield end, f"the end of {incident} was announced while the service was down"
+            if not served_by_sender(shape, records, incident.alerts["end"][0], incident.subject):
+                yield end, f"the end of {incident} was announced while the service was down"
         # Each of two nodes that have lost each other has quorum, and speaks for the cluster.
         for other in told[:number] if not shape.two_node else []:
             if other.subject == incident.subject and other.first("end") > begin:
