@@ -64,7 +64,11 @@ Result<Situation> Keeper::gather() {
   view_ = std::move(*view);
   const auto life = instance_.life(view_.incarnation);
   if (!life) return fail(life.error());
-  const bool runs = find_postmaster(layout_).has_value();
+  const auto postmaster = find_postmaster(layout_);
+  const bool runs = postmaster.has_value();
+  // A person who has started this server may have replaced its directory since the last round.
+  if (runs && std::exchange(seen_server_, postmaster->pid) != postmaster->pid && !memory_.has_run)
+    inspected_ = false;
   // While a server runs, its directory stays what it is.
   if (!inspected_ || !runs || (data_.facts.unfinished && has_answered_)) {
     if (const auto finished = finish_exchange(layout_); !finished) {

@@ -60,6 +60,7 @@ class Keeper {
   std::optional<std::uint64_t> replay_began_;         // Where a promotion found the replay.
   bool starts_ = true, was_at_end_ = false;
   bool has_started_ = false, limits_unchecked_ = false;
+  pid_t seen_server_ = 0;
   bool inspected_ = false, has_answered_ = false, promote_sent_ = false;
   unsigned failed_repairs_ = 0;
   Time published_at_{}, tested_at_{}, hurry_until_{};

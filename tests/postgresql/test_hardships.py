@@ -136,7 +136,11 @@ def restored_backups(suite):
             pair.shell("n2", take)
             pair.wait_whole("n1")
             pair.shell("n1", f"{CTL} stop")
-            pair.shell("n2", f"{CTL} stop; {put_back}; {CTL} start")
+            # The keeper sees the directory half removed, and looks again only when the server runs.
+            pair.shell("n2", f"{CTL} stop; rm {data}/global/pg_control")
+            pair.wait_report("n2", "obstacle", "other-database")
+            [keeper] = [pid for pid, argv in site.processes("n2").items() if is_keeper(argv)]
+            pair.shell("n2", f"kill -STOP {keeper}; {put_back}; {CTL} start; kill -CONT {keeper}")
             maintenance(pair, "off")
             pair.wait_whole("n1")
         with suite.step("a primary with a restored backup takes no writes"):
