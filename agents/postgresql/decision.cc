@@ -29,6 +29,14 @@ bool is_long_silent(const Situation& at, const Memory& memory) {
   return memory.silent_since && at.now - *memory.silent_since >= kLongSilence;
 }
 
+// A person has stopped this replica and may replace its data, or has done so between two rounds.
+bool may_have_other_data(const Standing& standing, const Memory& memory) {
+  const ServerFacts& server = standing.at.server;
+  if (server.phase == ServerFacts::Phase::kDown) return standing.at.cluster.left_alone;
+  return server.phase == ServerFacts::Phase::kReplica && server.replayed_all &&
+         server.position.lsn < standing.replayed_before(memory);
+}
+
 }  // namespace
 
 Standing::Standing(const Situation& situation) : at(situation), record(newest_record(situation)) {
@@ -51,6 +59,10 @@ bool Standing::is_holder() const { return record && record->holders.contains(at.
 
 bool Standing::is_in_sync() const {
   return record && is_holder() && record->holders.at(at.cluster.self) == at.life;
+}
+
+std::uint64_t Standing::replayed_before(const Memory& memory) const {
+  return record && is_same_term(*record, memory.streamed_under) ? memory.replayed : 0;
 }
 
 bool Standing::has_ended(const std::string& node, Life life) const {
@@ -92,8 +104,6 @@ bool keep_running(const Standing& standing, const Memory& memory, Decision& deci
       report.state = at.cluster.left_alone || memory.has_run ? State::kStopped : State::kRecovering;
       if (!at.cluster.left_alone)
         decision.step = memory.has_run ? Decision::Step::kFail : Decision::Step::kStart;
-      else if (standing.is_in_sync())
-        decision.step = Decision::Step::kNewLife;  // A person may put other data there now.
       return false;
     case ServerFacts::Phase::kStarting:
       report.state = State::kRecovering;
@@ -126,7 +136,8 @@ void offer_takeover(const Standing& standing, const Memory& memory, Decision& de
   const bool soon =
       decision.report.state == State::kRecovering &&
       (at.data.clean || (memory.report.promotable && at.server.phase == ServerFacts::Phase::kSilent));
-  const bool complete = !at.server.replayed_all || at.server.position.lsn >= standing.record->floor;
+  const bool complete = at.server.position.lsn >= standing.replayed_before(memory) &&
+                        (!at.server.replayed_all || at.server.position.lsn >= standing.record->floor);
   if (runs ? complete : soon) decision.score = Decision::kInSync;
 }
 
@@ -154,6 +165,9 @@ Decision decide(const Situation& situation, Memory& memory) {
     follow(standing, memory, decision);
   else
     elect(standing, memory, decision);
+
+  if (!situation.promoted && standing.is_in_sync() && may_have_other_data(standing, memory))
+    decision.step = Decision::Step::kNewLife;
 
   if (is_long_silent(situation, memory)) {
     report.obstacle = Obstacle::kNoAnswer;

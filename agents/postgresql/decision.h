@@ -90,7 +90,8 @@ struct ServerFacts {
   std::optional<Awaited> proven;  // It is in force, and a whole checkpoint has run since.
 };
 
-// What the keeper has seen and tried. A new keeper begins without it, which costs only time.
+// What the keeper has seen and tried. A new keeper begins without it. That costs time, and it may not
+// recognise a backup that a person has restored.
 struct Memory {
   struct Watch {
     std::uint64_t flushed = 0;
@@ -104,6 +105,8 @@ struct Memory {
   std::map<std::string, Join> joins;
   Report report;     // The last one.
   Position reached;  // By this primary.
+  Record streamed_under;       // The record under which this replica has last streamed.
+  std::uint64_t replayed = 0;  // The most that it has replayed while it streamed in that record's term.
   std::optional<Time> silent_since;
   std::optional<Time> yields_since;  // To a newer holder, while there is no primary.
   std::optional<Time> stuck_since;   // A replica has neither streamed nor replayed anything since.

@@ -318,6 +318,55 @@ TEST_F(Deciding, AReplicaThatAPersonStopsIsNoLongerInSync) {
   at_.cluster.left_alone = true;
   at_.server = {};
   EXPECT_EQ(after().step, Step::kNewLife);
+  at_.data = {.kind = DataFacts::Kind::kOtherFiles};  // Its directory is half removed already.
+  EXPECT_EQ(after().step, Step::kNewLife);
+  peer().state = State::kStopped;
+  EXPECT_EQ(after().step, Step::kNewLife);
+}
+
+TEST_F(Deciding, AReplicaWhoseWalHasGoneBackIsNotPromotedUntilItHasCaughtUp) {
+  at_.server.streams_timeline = 3;
+  EXPECT_EQ(after().score, Decision::kInSync);
+  --at_.server.position.lsn;
+  EXPECT_EQ(after().score, Decision::kNever);
+  peer().state = State::kStopped;
+  EXPECT_EQ(after().report.obstacle, Obstacle::kStale);
+  EXPECT_EQ(after().step, Step::kNewLife);
+  restart();
+  EXPECT_EQ(after().report.obstacle, Obstacle::kStale);
+  ++at_.server.position.lsn;
+  EXPECT_EQ(after().score, Decision::kRestarted);
+}
+
+TEST_F(Deciding, AReplicaThatReplaysItsWalAgainStaysInSync) {
+  at_.server.streams_timeline = 3;
+  after();
+  lose_peer(true);
+  const ServerFacts before = std::exchange(at_.server, {.phase = Phase::kReplica, .position = {0, 850}});
+  const Decision replays = after();
+  EXPECT_EQ(replays.step, Step::kNone);
+  EXPECT_EQ(replays.report.state, State::kRecovering);
+  at_.server = before;
+  EXPECT_EQ(after().score, Decision::kInSync);
+}
+
+TEST_F(Deciding, AChosenHolderBeginsAnEraUnlessItIsInSync) {
+  peer().state = State::kStopped;
+  at_.cluster.chosen = true;
+  EXPECT_EQ(after().promotion.value_or(Record{}).version.era, record_.version.era);
+  restart();
+  EXPECT_GT(after().promotion.value_or(Record{}).version.era, record_.version.era);
+}
+
+TEST_F(Deciding, WhatAReplicaHasReplayedInAnEarlierTermDoesNotCountAgainstIt) {
+  at_.server.streams_timeline = 3;
+  after();
+  ++record_.version.term;
+  record(record_);
+  --at_.server.position.lsn;
+  EXPECT_EQ(after().score, Decision::kInSync);
+  lose_peer(true);
+  EXPECT_EQ(after().score, Decision::kInSync);
 }
 
 TEST_F(Deciding, APrimaryThatWasStartedAtBootTakesNoWritesAfterAnotherWasPromoted) {

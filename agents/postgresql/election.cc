@@ -85,7 +85,8 @@ bool contains_all_copies(const Standing& standing, Report& report) {
 // Any holder would lose nothing that was acknowledged, but the newest spares the others a rewind.
 int score_after_restart(const Standing& standing, const Record& record, Memory& memory, Report& report) {
   const Situation& at = standing.at;
-  if (!standing.is_holder() || at.data.disowned || at.server.position.lsn < record.floor) {
+  if (!standing.is_holder() || at.data.disowned ||
+      at.server.position.lsn < std::max(record.floor, standing.replayed_before(memory))) {
     report.obstacle = Obstacle::kStale;
     for (const auto& [node, life] : record.holders)
       if (node != at.cluster.self) report.nodes.insert(node);
@@ -141,7 +142,9 @@ void elect(const Standing& standing, Memory& memory, Decision& decision) {
       std::max(at.server.newest_timeline, standing.record ? standing.record->timeline : 0) + 1;
   if (standing.record && standing.has_the_database() && decision.score != Decision::kInSync)
     decision.score = score_after_restart(standing, *standing.record, memory, report);
-  if (standing.record && decision.score != Decision::kNever) {
+  // A chosen holder that is not in sync may be a restored backup, so the others must keep their data.
+  if (standing.record && decision.score != Decision::kNever &&
+      (standing.is_in_sync() || !at.cluster.chosen)) {
     if (has_rival(standing, *standing.record)) return;
     Record& next = decision.promotion.emplace(*standing.record);
     next.version = {next.version.era, next.version.term + 1, 0};

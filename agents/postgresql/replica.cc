@@ -1,4 +1,6 @@
 // Another node is the primary: how does this one come to stream from it?
+#include <algorithm>
+
 #include "agents/postgresql/standing.h"
 
 namespace systole::agents::postgresql {
@@ -93,6 +95,8 @@ class Follower {
 
   void stream() {
     report_.state = State::kStreaming;
+    memory_.replayed = std::max(standing_.replayed_before(memory_), at_.server.position.lsn);
+    memory_.streamed_under = record_;
     decision_.store = record_;
     decision_.follow = true;
     decision_.test_queries = memory_.query_error != "";

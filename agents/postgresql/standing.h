@@ -24,6 +24,8 @@ struct Standing {
   bool has_the_database() const;
   bool is_holder() const;
   bool is_in_sync() const;  // The record names its present life, so no later one can lack it.
+  // The most that this replica has replayed in the record's term. A copy with less may be a restored backup.
+  std::uint64_t replayed_before(const Memory& memory) const;
   bool has_ended(const std::string& node, Life life) const;
   // The holders that could have a later record. Empty: the record is the last that was written.
   std::set<std::string> unheard() const;

@@ -170,6 +170,45 @@ def restored_backups(suite):
             pair.wait_whole("n1")
 
 
+def recent_backups(suite):
+    """The record has not changed since these backups, so it cannot show that they lack commits."""
+    with Pair.up(DEBIAN) as pair:
+        site, data = pair.site, pair.data
+        site.configure()
+        pair.wait_whole("n1")
+        pair.shell("n2", f"echo local replication postgres peer >>{CONF_D}/../pg_hba.conf; {CTL} reload")
+
+        def restore_replica(sees_stop):
+            """The primary is left stopped, and the replica lacks the last row."""
+            pair.as_owner("n2", f"pg_basebackup -c fast -D {data}.backup")
+            pair.wait_whole("n1")
+            maintenance(pair, "on")
+            pair.shell("n1", f"sleep 2; {CTL} stop")
+            [keeper] = [pid for pid, argv in site.processes("n2").items() if is_keeper(argv)]
+            if sees_stop:
+                pair.shell("n2", f"{CTL} stop")
+                pair.wait(lambda: "n2: stopped" in pair.shell("n2", "crm_mon -1"), "the report of the stop")
+            else:
+                pair.shell("n2", f"kill -STOP {keeper}; {CTL} stop")
+            pair.shell("n2", f"rm -r {data}; mv {data}.backup {data}; {CTL} start; kill -CONT {keeper}")
+            pair.wait_report("n2", "obstacle", "stale")
+
+        for sees_stop in (True, False):
+            with suite.step(f"a restored replica is not promoted if its keeper has {'seen' if sees_stop else 'missed'} the stop"):
+                restore_replica(sees_stop)
+                maintenance(pair, "off")
+                pair.wait_whole("n1")
+        with suite.step("if it is chosen, the former primary's rows are kept aside"):
+            restore_replica(False)
+            on_primary, pair.acknowledged = pair.acknowledged, pair.acknowledged[:-1]
+            pair.shell("n2", "crm node status-attr n2 set db-chosen true; crm node standby n1")
+            maintenance(pair, "off")
+            pair.wait(site.primaries, "the promotion")
+            pair.shell("n2", "crm node online n1")
+            pair.wait_whole("n2")
+            expect(rows_in(pair, "n1", pair.kept("n1")[-1]) == on_primary, "the kept copy has other rows")
+
+
 def archive(suite):
     commands = ("archive_mode = on\narchive_command = 'test ! -f /run/lab/archive/%f && cp %p /run/lab/archive/%f'\n"
                 "restore_command = 'cp /run/lab/archive/%f %p'\n")
@@ -396,6 +435,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (settings, slow_node, restored_backups, archive, running_servers, asynchronous, directories, interrupted_exchange,
-                 full_disks)
+    SCENARIOS = (settings, slow_node, restored_backups, recent_backups, archive, running_servers, asynchronous, directories,
+                 interrupted_exchange, full_disks)
     main("postgresql-hardships", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))
