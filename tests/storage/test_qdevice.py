@@ -71,7 +71,7 @@ def own_ring(suite):
         with suite.step("health and the log name corosync-qnetd as the cause of the missing vote"):
             start_with_arbitrator(lab)
             wait_for_health(lab, "corosync-qnetd")
-            expect("corosync-qnetd" in lab.log("n2"), lab.log("n2")[-2000:])
+            wait_for(lambda: "corosync-qnetd" in lab.log("n2"), 20, "the cause in the log of n2")
 
 
 if __name__ == "__main__":
