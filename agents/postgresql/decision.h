@@ -103,8 +103,8 @@ struct Memory {
   };
   std::map<std::string, Watch> watches;
   std::map<std::string, Join> joins;
-  Report report;     // The last one.
-  Position reached;  // By this primary.
+  Report report;               // The last one.
+  Position reached;            // By this primary.
   Record streamed_under;       // The record under which this replica has last streamed.
   std::uint64_t replayed = 0;  // The most that it has replayed while it streamed in that record's term.
   std::optional<Time> silent_since;

@@ -350,6 +350,20 @@ TEST_F(Deciding, AReplicaThatReplaysItsWalAgainStaysInSync) {
   EXPECT_EQ(after().score, Decision::kInSync);
 }
 
+TEST_F(Deciding, ANewCopyIsNotComparedWithTheOneThatItReplaces) {
+  at_.server.streams_timeline = 3;
+  after();
+  Situation copied = at_;
+  --copied.server.position.lsn;
+  leave_record();
+  at_.data = {};
+  at_.server = {};
+  EXPECT_EQ(after().step, Step::kCopy);
+  at_ = copied;
+  EXPECT_EQ(after().step, Step::kNone);
+  EXPECT_EQ(after().score, Decision::kInSync);
+}
+
 TEST_F(Deciding, AChosenHolderBeginsAnEraUnlessItIsInSync) {
   peer().state = State::kStopped;
   at_.cluster.chosen = true;

@@ -145,6 +145,7 @@ class Follower {
         !standing_.is_holder() && primary_.record && !primary_.record->holders.contains(at_.cluster.self);
     if (released && primary_is_ready && !at_.cluster.left_alone && at_.now >= memory_.repair_after) {
       decision_.step = step;
+      memory_.replayed = 0;  // It is no holder, and the primary admits it only when it has caught up.
       report_.state = step == Decision::Step::kRewind ? State::kRewinding : State::kCopying;
     }
   }
