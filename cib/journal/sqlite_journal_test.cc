@@ -62,7 +62,10 @@ class SqliteJournalTest : public ::testing::Test {
     path_ = directory_ / "journal.sqlite";
     document_.track_digest();
   }
-  void TearDown() override { fs::remove_all(directory_); }
+  void TearDown() override {
+    close();  // Its thread may still be writing into the directory.
+    fs::remove_all(directory_);
+  }
 
   void open() { journal_ = std::make_unique<SqliteJournal>(path_, loop_, Logger()); }
   void close() { journal_.reset(); }
