@@ -198,6 +198,19 @@ def recent_backups(suite):
                 restore_replica(sees_stop)
                 maintenance(pair, "off")
                 pair.wait_whole("n1")
+        with suite.step("if it is restored in the guide's order, a new keeper does not promote it either"):
+            pair.as_owner("n2", f"pg_basebackup -c fast -D {data}.backup")
+            pair.wait_whole("n1")
+            maintenance(pair, "on")
+            pair.shell("n2", f"{CTL} stop")
+            pair.wait(lambda: "n2: stopped, not in sync" in pair.shell("n2", "crm status"), "its removal from the record")
+            pair.shell("n1", f"{CTL} stop; crm node standby n1")
+            [keeper] = [pid for pid, argv in site.processes("n2").items() if is_keeper(argv)]
+            pair.shell("n2", f"kill -KILL {keeper}; rm -r {data}; mv {data}.backup {data}; {CTL} start")
+            maintenance(pair, "off")
+            pair.wait_report("n2", "obstacle", "stale")
+            pair.shell("n2", "crm node online n1")
+            pair.wait_whole("n1")
         with suite.step("if it is chosen, the former primary's rows are kept aside"):
             restore_replica(False)
             on_primary, pair.acknowledged = pair.acknowledged, pair.acknowledged[:-1]
