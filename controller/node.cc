@@ -335,7 +335,7 @@ void Node::State::believe(const stonith::Outcome& outcome) {
 bool Node::State::has_dc() const {
   // Until the DC has noticed a quick restart, the state and its wish to stop are the previous daemon's.
   const pugi::xml_node state = node_state(replica.document(), parts.self.node);
-  return replica.synced() && !dc_name().empty() &&
+  return !ring_stalled && replica.synced() && !dc_name().empty() &&
          state.attribute("incarnation").as_ullong() == raw(parts.self.incarnation) &&
          std::string_view(state.attribute("join").value()) == "member";
 }
@@ -385,6 +385,10 @@ Result<void> Node::start() {
     s.silent_members = silence.members.size();
     for (const auto& observer : s.silence_observers) observer(silence);
     s.early_query.on_silence(silence);
+  };
+  handler.stalled = [&s](bool stalled) {
+    s.ring_stalled = stalled;
+    s.fencer.on_stalled(stalled);
   };
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {

@@ -97,6 +97,7 @@ struct Node::State {
 
   membership::View view;
   membership::Quorum quorum;
+  bool ring_stalled = false;                                    // See Membership::Handler::stalled.
   std::uint64_t delays = 0;                                     // RingStatus::delays at the last view.
   std::uint64_t next_id = 1;                                    // Of what this node asks the others.
   std::map<std::uint64_t, std::function<void()>> waiting_idle;  // Ours.

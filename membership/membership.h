@@ -125,6 +125,8 @@ struct RingStatus {
   NodeId longest_silence_of{};
   // Who is silent for longer is out of the others' view by then, even if they are slow to agree on that.
   Duration patience{};
+  // Corosync answers no call while it waits for a quorum device's vote, for at most this long.
+  Duration vote_wait{};
   Levels levels = kLevels;  // In which this node can be in a ring.
   struct Peer {             // Every other configured node.
     NodeLife life;
@@ -226,6 +228,9 @@ class Membership {
     // Called at the start, and when a member falls silent or is heard again. A ring that cannot tell
     // (Corosync's) never calls it.
     std::function<void(const Silence& silence)> silent;
+    // The ring has not answered for longer than its patience, so the view may be outdated although quorum is
+    // kept for `vote_wait`. That ends before the next view, or when the ring has answered for as long.
+    std::function<void(bool stalled)> stalled;
   };
 
   static constexpr std::size_t kMaxMessage = 1 << 20;  // Bytes.

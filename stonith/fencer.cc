@@ -61,6 +61,11 @@ void Fencer::on_quorum(bool quorate, bool sole) {
   if (lost) state_->executions.on_quorum_lost();
 }
 
+void Fencer::on_stalled(bool stalled) {
+  state_->roster.set_stalled(stalled);
+  if (stalled) state_->executions.on_quorum_lost();
+}
+
 void Fencer::name_member(const NodeLife& member, const std::string& name) {
   state_->roster.name_member(member, name);
 }

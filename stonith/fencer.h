@@ -165,6 +165,9 @@ class Fencer {
   // Before on_view(), and when it changes in a view. What was asked for with quorum is not begun without it.
   // `sole`: no other partition can have quorum meanwhile, unlike with two_node.
   void on_quorum(bool quorate, bool sole = false);
+  // While the membership does not answer, nothing is cut on the strength of its last quorum: the target may
+  // be in the partition that has quorum by now.
+  void on_stalled(bool stalled);
   // What to turn to when no device has fenced a node; null: nothing. It must outlive its use.
   void set_fallback(Fallback* fallback);
   // Every message of the fencer's channel, this node's own too, in the total order.

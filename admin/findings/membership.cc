@@ -101,8 +101,10 @@ class MembershipChecks : Checklist {
 void MembershipChecks::check_ring() {
   begin("ring");
   if (info_.engine && info_.engine->settings.empty())
-    wrong({kNoMembership}, "Corosync, the membership provider, is not running on this host",
-          "start it (systemctl start corosync), and check its log if it exits");
+    wrong({kNoMembership},
+          "Corosync, the membership provider, is not running on this host or does not answer",
+          "start it (systemctl start corosync), and check its log if it exits; if it is running, it may be "
+          "forming a membership");
   else if (info_.ring_state != "OPERATIONAL")
     wrong({kNoMembership}, fmt::format("it is in the state {}: a view is being formed", info_.ring_state),
           "if this lasts, look at the links and at the log");

@@ -35,13 +35,15 @@ void LoopWatch::look() {
   }
   silent_ += kEvery;
   if (silent_ == kWarnAfter) {
-    log_.warning(
-        "{} has not responded for {} s: {}. If it does not respond within {} s more, this node leaves the "
-        "cluster",
-        words_.name, silent_.count(), words_.meanwhile, (kGiveUpAfter - kWarnAfter).count());
+    const std::string outlook =
+        give_up_ ? fmt::format(". If it does not respond within {} s more, this node leaves the cluster",
+                               (kGiveUpAfter - kWarnAfter).count())
+                 : "";
+    log_.warning("{} has not responded for {} s: {}{}", words_.name, silent_.count(), words_.meanwhile,
+                 outlook);
   }
   if (heard_) heard_(silent_);
-  if (silent_ == kGiveUpAfter)
+  if (give_up_ && silent_ == kGiveUpAfter)
     give_up_(fmt::format("{} has not responded for {} s", words_.name, silent_.count()));
 }
 

@@ -28,6 +28,7 @@ class LoopWatch {
   static constexpr Seconds kGiveUpAfter{15};
 
   // `own` runs the watch, and calls `give_up` with the reason, once for each time that `watched` hangs.
+  // If `give_up` is empty, the watch only reports.
   // `heard`, if given, is told every second for how long nothing was heard; zero: it has answered.
   LoopWatch(Timers& own, Timers& watched, Logger log, std::function<void(const std::string& why)> give_up,
             WatchedLoop words = {}, std::function<void(Seconds silent)> heard = {});

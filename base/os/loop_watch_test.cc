@@ -67,6 +67,18 @@ TEST_F(LoopWatchTest, ALoopThatHangsIsToldOfAndThenGivenUpOnce) {
   EXPECT_EQ(given_up_, std::vector<std::string>{"the main loop has not responded for 15 s"});
 }
 
+TEST_F(LoopWatchTest, AWatchThatOnlyReportsAnnouncesNoEnd) {
+  std::vector<std::string> lines;
+  Seconds silence{0};
+  const Logger log([&](Level, std::string_view, std::string_view line) { lines.emplace_back(line); },
+                   "watch");
+  LoopWatch watch(own_, watched_, log, nullptr, {"the loop", "it waits"}, [&](Seconds s) { silence = s; });
+  watch.start();
+  run(Seconds(100), false);
+  EXPECT_EQ(silence, Seconds(100));
+  EXPECT_EQ(lines, std::vector<std::string>{"the loop has not responded for 3 s: it waits"});
+}
+
 TEST_F(LoopWatchTest, ALoopThatGoesOnInTimeBeginsAnew) {
   watch_.start();
   for (int i = 0; i < 5; ++i) {

@@ -76,6 +76,10 @@ std::optional<Cmap> read_map(Context& context, Session& session, bool stats) {
   Cmap map;
   const auto info = ring_info(context, session);
   if (!info) return std::nullopt;
+  if (info->engine && info->engine->settings.empty()) {
+    corosync_error(context, "Corosync is not running on this host or does not answer");
+    return std::nullopt;
+  }
   if (info->engine) return stats ? info->engine->statistics : info->engine->settings;
   if (stats) return statistics(*info);
   const auto conf = read_file(context.paths.conf);

@@ -52,6 +52,8 @@ Result<void> Secrets::check_transport() {
   const auto info = session_.info(true);
   if (!info) return fail(info.error());
   if (!info->engine) return {};
+  if (info->engine->settings.empty())
+    return fail(Errc::kUnavailable, "Corosync is not running on this host or does not answer");
   const auto cipher = info->engine->settings.find("totem.crypto_cipher");
   if (cipher != info->engine->settings.end() && cipher->second.value != "none") return {};
   return fail(Errc::kDenied,

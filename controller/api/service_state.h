@@ -126,6 +126,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   // The answer to a successful change; `configuration`: it was one of the configuration.
   Response accepted(bool configuration, const std::string& author) const;
   void status(const ipc::StatusRequest& body, const Reply& reply);
+  void answer_with_engine(const Response& response, const Reply& reply);
   bool is_from_fence_agent(const ipc::AttributeRequest& body, const std::string& agent) const;
   void attribute(const ipc::AttributeRequest& body, const Reply& reply, bool outlasts_fencing = false);
   // `own_delay`: the request's delay is that of this value, and not of the attribute.
@@ -202,6 +203,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   std::vector<Reply> stopping;
   std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.
   membership::View last_view;
+  bool engine_is_silent = false;  // Corosync has left a read of its maps unanswered.
   bool over = false;
 };
 

@@ -7,6 +7,11 @@
 #include "controller/records/properties.h"
 
 namespace systole::controller {
+namespace {
+
+constexpr Seconds kEnginePatience{5};
+
+}  // namespace
 
 void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) {
   Response response;
@@ -75,11 +80,27 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
     add_settings(out, node.config());
     return reply(std::move(response));
   }
-  reply.arm();
-  node.membership().read_engine([reply, response](const std::shared_ptr<const membership::EngineKeys>& keys) {
+  answer_with_engine(response, reply);
+}
+
+// A silent Corosync is reported by empty maps. It is not asked again until it has answered, so that requests
+// do not pile up.
+void Service::State::answer_with_engine(const Response& response, const Reply& reply) {
+  const auto answer = [reply, response](const membership::EngineKeys& keys) {
     Response with = response;
-    add_engine(*with.mutable_status(), keys ? *keys : membership::EngineKeys());
+    add_engine(*with.mutable_status(), keys);
     reply(std::move(with));
+  };
+  if (engine_is_silent) return answer({});
+  reply.arm();
+  const Timers::Id timer = ports.timers->after(kEnginePatience, [self = shared_from_this(), answer] {
+    self->engine_is_silent = true;
+    answer({});
+  });
+  node.membership().read_engine([self = shared_from_this(), answer, timer](const auto& keys) {
+    self->ports.timers->cancel(timer);
+    self->engine_is_silent = false;
+    answer(keys ? *keys : membership::EngineKeys());
   });
 }
 

@@ -500,6 +500,7 @@ RingStatus CorosyncNode::status() const {
     status.said_goodbye.push_back({node, incarnation});
   status.silence_limit = state_->map.patience();
   status.patience = std::max(status.silence_limit, state_->group.silent_until_excluded());
+  if (status.quorum.device_votes > 0) status.vote_wait = state_->parts.config.quorum.device.sync_timeout;
   return status;
 }
 

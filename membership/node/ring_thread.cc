@@ -141,6 +141,7 @@ struct RingThread::State : std::enable_shared_from_this<RingThread::State> {
   std::optional<Quorum> last_quorum;  // As the ring told it.
   bool doubted = false;               // That does not count: the ring's thread was silent for too long.
   Seconds answers{0};                 // How long it has answered since.
+  bool stalled = false;               // As Handler::stalled was told last.
 
   // Both.
   std::mutex mutex;
@@ -171,6 +172,7 @@ struct RingThread::State : std::enable_shared_from_this<RingThread::State> {
   void publish_status();
   void watch_ring();
   void heard_ring(Seconds silent);
+  void set_stalled(bool now);
   Quorum counted(const Quorum& told);
 };
 
@@ -242,9 +244,12 @@ void RingThread::start(Handler handler) {
   if (state_->parts.give_up) state_->watch_ring();
 }
 
+// A healthy Corosync leaves calls unanswered until it has synchronised a new membership, which has no time
+// limit. That happens on all members at once, so giving up would end all of their daemons.
 void RingThread::State::watch_ring() {
+  const bool over_corosync = parts.config.provider == Provider::kCorosync;
   ring_watch = std::make_unique<LoopWatch>(
-      *parts.main, runtime.timers(), parts.log, parts.give_up,
+      *parts.main, runtime.timers(), parts.log, over_corosync ? nullptr : parts.give_up,
       WatchedLoop{"the ring's thread",
                   "it is waiting for Corosync or for processor time, and quorum is uncertain"},
       [this](Seconds silent) { heard_ring(silent); });
@@ -254,17 +259,22 @@ void RingThread::State::watch_ring() {
 // By then the others have gone on without this node. What it tells once it goes on may be of before: it is
 // believed again when it has answered for as long.
 void RingThread::State::heard_ring(Seconds silent) {
-  const Duration patience = [this] {
+  const auto [patience, vote_wait] = [this] {
     const std::lock_guard lock(mutex);
-    return status.patience;
+    return std::pair(status.patience, status.vote_wait);
   }();
   answers = silent > Seconds(0) ? Seconds(0) : answers + LoopWatch::kEvery;
-  const bool doubts = silent > patience || (doubted && answers <= patience);
+  set_stalled(silent > patience || (stalled && answers <= patience));
+  const bool doubts = silent > patience + vote_wait || (doubted && answers <= patience);
   if (std::exchange(doubted, doubts) == doubts || !last_quorum || !last_quorum->quorate) return;
   if (doubts)
     parts.log.critical("The membership thread has not responded for {} s; this node gives up quorum",
                        silent.count());
   if (running && handler.quorum) handler.quorum(counted(*last_quorum));
+}
+
+void RingThread::State::set_stalled(bool now) {
+  if (std::exchange(stalled, now) != now && running && handler.stalled) handler.stalled(now);
 }
 
 Quorum RingThread::State::counted(const Quorum& told) {
@@ -359,6 +369,7 @@ void RingThread::State::drain_inbox() {
         if (handler.transitional) handler.transitional(event.change->view);
         break;
       case Event::Kind::kView:
+        set_stalled(false);
         if (handler.view) handler.view(event.change->view, counted(event.change->quorum));
         break;
       case Event::Kind::kQuorum:

@@ -27,7 +27,7 @@ class RingThread : public Membership {
     Bytes next_key;         // As RingNode's.
     // One of the loops hangs, or the main loop does not take its messages: must make this node lose its place
     // in the ring. Called on the thread that goes on. Empty: nobody watches; who does not take its messages
-    // leaves.
+    // leaves. Over Corosync, it is called for the ring's thread only if that does not exit.
     std::function<void(const std::string& why)> give_up;
     Duration patience = LoopWatch::kGiveUpAfter;  // With a thread that shall end: then `give_up`.
   };

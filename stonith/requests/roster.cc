@@ -84,6 +84,8 @@ std::string Roster::objection(const Request& request, const Grounds& had) const 
     return fmt::format("{} has lost the majority since it was asked to fence {}", name, request.target);
   if (had.quorate && !quorate_)
     return fmt::format("{} has lost quorum since it was asked to fence {}", name, request.target);
+  if (had.quorate && stalled_)
+    return fmt::format("{} cannot confirm its quorum, because its membership has stalled", name);
   // As under no-quorum-policy=suicide. If there is another reason to fence the member, the DC asks again.
   if (!had.quorate && quorate_ && !had.absent && !absent)
     return fmt::format("{} has regained quorum since it was asked to fence {}", name, request.target);
@@ -113,7 +115,7 @@ std::string Roster::rejoined(const Request& request, const Grounds& had) const {
 
 // Then the others decide about the target, and may be at it.
 bool Roster::outvoted(const Request& request, const Grounds& had) const {
-  return !quorate_ || lost_majority(request, had);
+  return !quorate_ || stalled_ || lost_majority(request, had);
 }
 
 bool Roster::left_alone(const Request& request, const Grounds& had) const {

@@ -23,6 +23,7 @@ class Roster {
 
   void set_nodes(std::size_t configured) { configured_ = configured; }
   void set_quorum(bool quorate, bool sole);
+  void set_stalled(bool stalled) { stalled_ = stalled; }
   void set_view(const membership::View& view, const std::vector<std::string>& names, bool slept);
   void name_member(const NodeLife& member, const std::string& name);
 
@@ -56,7 +57,7 @@ class Roster {
   const Registry& registry_;
   std::size_t configured_ = 0;
   membership::View view_;
-  bool quorate_ = true, sole_quorum_ = false, slept_ = false;
+  bool quorate_ = true, sole_quorum_ = false, slept_ = false, stalled_ = false;
   std::map<NodeId, std::string> names_;
   std::map<std::string, NodeLife> last_lives_;
 };

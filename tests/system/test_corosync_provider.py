@@ -227,11 +227,26 @@ def corosync_hangs(suite):
             lab.exec("n1", "kill", "-CONT", engine, check=True)
             wait_for(lambda: "Quorate:          Yes" in lab.exec("n1", "corosync-quorumtool", "-s").stdout, 40, "quorum again")
             cluster.wait_online(*lab.names)
-        with suite.step("it hangs for good: the daemon ends itself, and says why"):
+        with suite.step("it is silent for 20 s, as in a long synchronisation: the daemon stays, fails health, and rejoins"):
+            daemon = lab.ask("daemon", node="n1")["daemon"]
             lab.exec("n1", "kill", "-STOP", engine, check=True)
-            wait_for(lambda: lab.ask("daemon", node="n1")["daemon"] is None, 25, "the daemon's end")
-            expect("the ring's thread has not responded for 15 s" in lab.log("n1"), lab.log("n1")[-1000:])
+            time.sleep(20)
+            health = lab.exec("n1", "crm", "cluster", "health")
+            expect(health.returncode != 0 and re.search(r"^WRONG +ring.*Corosync", health.stdout, re.M), health)
+            keys = lab.exec("n1", "corosync-cmapctl")
+            expect(keys.returncode != 0 and "does not answer" in keys.stderr, keys)
             lab.exec("n1", "kill", "-CONT", engine, check=True)
+            wait_for(lambda: "Quorate:          Yes" in lab.exec("n1", "corosync-quorumtool", "-s").stdout, 40, "quorum again")
+            cluster.wait_online(*lab.names)
+            expect(lab.ask("daemon", node="n1")["daemon"] == daemon, lab.log("n1")[-1000:])
+            lab.exec("n1", "corosync-cmapctl", "-g", "totem.cluster_name", check=True)
+        with suite.step("it hangs for good: the others fence n1, and take its resource over"):
+            cluster.load("n2", FENCING.format(nodes=" ".join(lab.names)), "primitive app ocf:pacemaker:Dummy",
+                         "location there app 100: n1", "location next app 50: n2", "property stonith-action=off")
+            cluster.wait_running("app", "n1", asking="n2")
+            lab.exec("n1", "kill", "-STOP", engine, check=True)
+            cluster.wait_running("app", "n2", asking="n2", seconds=60)
+            expect([event["node"] for event in lab.events() if event["what"] == "off"] == ["n1"], lab.events())
 
 
 def corosync_has_another_file(suite):
