@@ -186,6 +186,27 @@ TEST(Fencer, WhoHasLostQuorumSinceItWasAskedStops) {
   EXPECT_NE(c.answers[1].reason.find("lost quorum"), std::string::npos) << c.answers[1].reason;
 }
 
+TEST(Fencer, NobodyIsFencedWhileTheMembershipIsStalled) {
+  for (const bool asked_before : {true, false}) {
+    SCOPED_TRACE(asked_before);
+    TestCluster c(3, device("pdu", {{"pcmk_delay_base", "10s"}}));
+    c.view({1});
+    if (asked_before) c.fence(1, c.request("n2"));
+    c.time.run(Seconds(2));
+    c.nodes[1]->fencer->on_stalled(true);
+    if (!asked_before) c.fence(1, c.request("n2"));
+    c.time.run(Seconds(30));
+    EXPECT_TRUE(c.plant.calls.empty());
+    ASSERT_EQ(c.answers.size(), 1U);
+    EXPECT_NE(c.answers[0].reason.find("has stalled"), std::string::npos) << c.answers[0].reason;
+
+    c.nodes[1]->fencer->on_stalled(false);
+    c.fence(1, c.request("n2"));
+    c.time.run(Seconds(30));
+    EXPECT_TRUE(c.answers.at(1).succeeded);
+  }
+}
+
 TEST(Fencer, QuorumLostWhileTheOrderIsOnItsWayCountsToo) {
   TestCluster c(3, device("pdu", {}));
   c.view({1});

@@ -92,15 +92,13 @@ def slow_vote(suite):
             split(lab, cluster)
             silence = wait_for(lambda: re.search(r"responding again after (\d+) s", lab.log("n1")), 10, "the end of the wait")
             expect(int(silence[1]) >= 15 and "lost quorum" not in lab.log("n1"), lab.log("n1"))
-        with suite.step("if Corosync hangs, health fails, fencing is cancelled and refused, and quorum is given up later"):
+        with suite.step("if Corosync hangs, health fails, a delayed fencing is cancelled, and quorum is given up later"):
             lab.exec("n1", "sh", "-c", "setsid stonith_admin --fence n2 --delay 25 >/dev/null 2>&1 &", check=True)
             wait_for(lambda: "delay of 25000 ms" in lab.log("n1"), 20, "the start of the delay")
             lab.exec("n1", "sh", "-c", "kill -STOP $(pidof corosync)", check=True)
             health = lab.exec("n1", "crm", "cluster", "health")
             expect(health.returncode != 0 and re.search(r"^WRONG +ring.*Corosync", health.stdout, re.M), health)
             wait_for(lambda: "Cancelled fencing of n2" in lab.log("n1"), 20, "the cancellation")
-            again = lab.exec("n1", "stonith_admin", "--fence", "n2", "--delay", "-1")
-            expect(again.returncode != 0 and "cannot confirm its quorum" in again.stdout + again.stderr, again)
             wait_for(lambda: "partition has lost quorum" in lab.log("n1"), 60, "the loss of quorum")
             log = lab.log("n1").partition("delay of 25000 ms")[2]
             expect("sending off" not in log, log)
