@@ -14,7 +14,8 @@ from lab.packages import downloaded  # noqa: E402
 NODES = ["n1", "n2"]
 DEVICE = "device {\n model: net\n votes: 1\n net {\n host: 10.77.0.3\n tls: off\n algorithm: ffsplit\n }\n }\n"
 SLOW_VOTE = 18  # Seconds. That is longer than a hanging loop is tolerated, and shorter than the device's sync_timeout.
-SLOW_DEVICE = DEVICE.replace(" net {", " heuristics {\n mode: sync\n sync_timeout: 28000\n exec_slow: /bin/sh /run/lab/slow\n }\n net {")
+HEURISTICS = " heuristics {\n mode: sync\n sync_timeout: 28000\n exec_slow: /bin/sh /run/lab/slow\n }\n"
+SLOW_DEVICE = DEVICE.replace(" net {", HEURISTICS + " net {")
 
 
 def start_with_arbitrator(lab, device=DEVICE):
