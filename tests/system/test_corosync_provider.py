@@ -249,6 +249,37 @@ def corosync_hangs(suite):
             expect([event["node"] for event in lab.events() if event["what"] == "off"] == ["n1"], lab.events())
 
 
+def every_corosync_is_silent(suite):
+    """A long synchronisation makes Corosync silent on all members at once."""
+    with suite.laboratory(3, token=3000) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online(*lab.names)
+        cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)), "primitive app ocf:pacemaker:Dummy op monitor interval=2s",
+                     "location there app 100: n2")
+        cluster.wait_running("app", "n2")
+        engines = {node: lab.exec(node, "pidof", "corosync", check=True).stdout.strip() for node in lab.names}
+
+        def holders():
+            return [n for n in lab.names if lab.exec(n, "test", "-e", "/run/resource-agents/Dummy-app.state").returncode == 0]
+
+        with suite.step("every Corosync is silent for 20 s: all nodes give up quorum, and the resource keeps running"):
+            for node, engine in engines.items():
+                lab.exec(node, "kill", "-STOP", engine, check=True)
+            time.sleep(20)
+            for node in lab.names:
+                expect("this node gives up quorum" in lab.log(node), lab.log(node)[-1000:])
+            expect(holders() == ["n2"], holders())
+        with suite.step("they answer again: the resource is restarted once, and no node is fenced"):
+            for node, engine in engines.items():
+                lab.exec(node, "kill", "-CONT", engine, check=True)
+            wait_for(lambda: lab.log("n2").count("start of app on n2: rc 0") == 2, 40, "a restart",
+                     last=lambda: lab.log("n2")[-1000:])
+            cluster.wait_online(*lab.names)
+            cluster.idle("n1")
+            expect(holders() == ["n2"] and lab.log("n2").count("stop of app on n2") == 1, lab.log("n2")[-1000:])
+            expect(not lab.events(), lab.events())
+
+
 def corosync_has_another_file(suite):
     """As after Debian has started it with its sample file."""
     with suite.laboratory(3, start=False) as lab:
@@ -335,6 +366,7 @@ if __name__ == "__main__":
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
              nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs,
-             corosync_hangs, corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
+             corosync_hangs, every_corosync_is_silent, corosync_has_another_file, corosync_starts_slowly,
+             corosync_is_asked_to_end, libraries)
     else:
         main("over-corosync", absent)
