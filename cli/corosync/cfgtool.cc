@@ -179,6 +179,8 @@ int run_cfgtool(Context& context) {
   if (!info) return 1;
   if (command == "reopen-logs") return 0;  // The daemon runs, and sees to it.
   if (command == "address") return print_addresses(context, *info, parsed.value("address"));
+  if (const auto current = check_ring_is_current(*info); !current)
+    return corosync_error(context, current.error().message);
   if (command == "nodes") {
     print_peers(context, *info);
     return 0;

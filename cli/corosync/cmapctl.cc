@@ -72,11 +72,13 @@ std::optional<int> refuse(Context& context, const Parsed& parsed) {
   return corosync_error(context, fmt::format("keys are read-only, {} is not changed: {}", key, remedy(key)));
 }
 
-std::optional<Cmap> read_map(Context& context, Session& session, bool stats) {
+// `last`, if given, stands in while Corosync does not answer.
+std::optional<Cmap> read_map(Context& context, Session& session, bool stats, const Cmap* last = nullptr) {
   Cmap map;
   const auto info = ring_info(context, session);
   if (!info) return std::nullopt;
   if (info->engine && info->engine->settings.empty()) {
+    if (last != nullptr) return *last;
     corosync_error(context, "Corosync is not running on this host or does not answer");
     return std::nullopt;
   }
@@ -130,7 +132,7 @@ int track(Context& context, Session& session, const Parsed& parsed, bool stats) 
   while (before) {
     const auto changed = session.wait_change(Seconds(1));
     if (!changed) return corosync_error(context, changed.error().message);
-    auto now = read_map(context, session, stats);
+    auto now = read_map(context, session, stats, &*before);
     if (!now) break;
     for (const auto& [key, value] : *now) {
       const auto old = before->find(key);

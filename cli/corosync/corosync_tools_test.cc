@@ -318,6 +318,19 @@ TEST_F(CorosyncTools, CorosyncsKeysArePrintedAsItHasThem) {
          {{"corosync-cmapctl", "-m", "stats"}, 0, "stats.srp.mcast_tx (u64) = 41\n", nullptr}});
 }
 
+TEST_F(CorosyncTools, StatusFromBeforeCorosyncFellSilentIsNotShown) {
+  info.engine.emplace();
+  for (const bool quorate : {true, false}) {
+    info.quorate = quorate;
+    check({{{"corosync-quorumtool", "-s"}, 1, nullptr, "does not answer"},
+           {{"corosync-quorumtool", "-l"}, 1, nullptr, "does not answer"},
+           {{"corosync-cfgtool", "-s"}, 1, nullptr, "does not answer"},
+           {{"corosync-cfgtool", "-n"}, 1, nullptr, "does not answer"}});
+  }
+  info.links.clear();  // As before Corosync has started.
+  check({{{"corosync-quorumtool", "-s"}, 2, "Quorate:          No", nullptr}});
+}
+
 TEST(Cmap, CorosyncConfBecomesTypedKeys) {
   Cmap map;
   ASSERT_TRUE(add_settings(

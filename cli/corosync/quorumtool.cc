@@ -2,6 +2,7 @@
 #include "cli/corosync/corosync_tools.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
+#include "report/status/ring_view.h"
 
 namespace systole::cli {
 namespace {
@@ -135,7 +136,10 @@ int monitor(Context& context, Session& session, const Parsed& parsed) {
   for (;;) {
     const auto info = ring_info(context, session);
     if (!info) return 1;
-    if (std::string now = status_text(*info, parsed, 0); now != shown) {
+    if (const auto current = check_ring_is_current(*info); !current) {
+      if (const std::string& why = current.error().message; std::exchange(shown, why) != why)
+        corosync_error(context, why);
+    } else if (std::string now = status_text(*info, parsed, 0); now != shown) {
       context.console->out(status_text(*info, parsed, epoch_seconds(context.now())) + "\n");
       context.console->flush();
       shown = std::move(now);
@@ -171,6 +175,8 @@ int run_quorumtool(Context& context) {
   if (parsed.has("monitor")) return monitor(context, **session, parsed);
   const auto info = ring_info(context, **session);
   if (!info) return 1;
+  if (const auto current = check_ring_is_current(*info); !current)
+    return corosync_error(context, current.error().message);
   const bool list = parsed.last_of({"list", "status"}) == "list";
   context.console->out(list ? members_text(*info, parsed)
                             : status_text(*info, parsed, epoch_seconds(context.now())));

@@ -48,6 +48,8 @@ int run_live_ring(Context& context, Session& session, Duration interval) {
         return {};
       },
       [&](int columns) {
+        if (const auto current = check_ring_is_current(last->info); !current)
+          return current.error().message + "\n";
         return ring_text(*last, before ? &*before : nullptr, static_cast<std::size_t>(columns));
       },
       [](int) {}, line_paint, "\n  q  leave    arrows, Page Up, Page Down, Home: scroll    ?  these keys\n"};
@@ -70,6 +72,8 @@ int run_ring(Context& context) {
     return run_live_ring(context, **session, *interval);
   auto info = (*session)->info(true);
   if (!info) return report(context, info.error(), as == "xml");
+  if (const auto current = check_ring_is_current(*info); !current)
+    return report(context, current.error(), as == "xml");
   if (as == "text") {
     context.console->out(ring_text({std::move(*info), context.now()}));
     return 0;

@@ -229,17 +229,28 @@ def corosync_hangs(suite):
             cluster.wait_online(*lab.names)
         with suite.step("it is silent for 20 s, as in a long synchronisation: the daemon stays, fails health, and rejoins"):
             daemon = lab.ask("daemon", node="n1")["daemon"]
+            lab.exec("n1", "sh", "-c", """setsid corosync-quorumtool -m >/run/quorum 2>&1 &
+                setsid corosync-cmapctl -m stats -t stats.srp.orf_token_rx >/run/keys 2>&1 &
+                until test -s /run/quorum -a -s /run/keys; do sleep 0.1; done""", check=True)
             lab.exec("n1", "kill", "-STOP", engine, check=True)
             time.sleep(20)
             health = lab.exec("n1", "crm", "cluster", "health")
             expect(health.returncode != 0 and re.search(r"^WRONG +ring.*Corosync", health.stdout, re.M), health)
-            keys = lab.exec("n1", "corosync-cmapctl")
-            expect(keys.returncode != 0 and "does not answer" in keys.stderr, keys)
+            for command in ("corosync-cmapctl", "corosync-cfgtool -s", "corosync-quorumtool", "systole ring -1",
+                            "crm cluster status"):
+                done = lab.exec("n1", *command.split())
+                expect(done.returncode != 0 and "does not answer" in done.stderr, done)
             lab.exec("n1", "kill", "-CONT", engine, check=True)
             wait_for(lambda: "Quorate:          Yes" in lab.exec("n1", "corosync-quorumtool", "-s").stdout, 40, "quorum again")
             cluster.wait_online(*lab.names)
             expect(lab.ask("daemon", node="n1")["daemon"] == daemon, lab.log("n1")[-1000:])
             lab.exec("n1", "corosync-cmapctl", "-g", "totem.cluster_name", check=True)
+        with suite.step("the tools that watch have outlasted the silence"):
+            wait_for(lambda: "Quorate:          Yes" in lab.exec("n1", "cat", "/run/quorum").stdout.partition("does not answer")[2],
+                     10, "quorum after the silence")
+            keys = lab.exec("n1", "cat", "/run/keys").stdout
+            expect("delete>" not in keys, keys)
+            wait_for(lambda: lab.exec("n1", "cat", "/run/keys").stdout != keys, 10, "a further change of the key")
         with suite.step("it hangs for good: the others fence n1, and take its resource over"):
             cluster.load("n2", FENCING.format(nodes=" ".join(lab.names)), "primitive app ocf:pacemaker:Dummy",
                          "location there app 100: n1", "location next app 50: n2", "property stonith-action=off")

@@ -114,5 +114,21 @@ def metrics(suite):
             expect(set(scrape.values("ha_cluster_scrape_success")) == {0}, scrape.text)
 
 
+def silent_corosync(suite):
+    with console_lab(suite, 3, fencing=False, provider="corosync", token=1000) as console:
+        with suite.step("the links of a silent Corosync are left out, and health and quorum fail"):
+            scrape_when(console, lambda s: set(s.values("systole_link_up")) == {1}, "all links up")
+            console.lab.exec("n1", "sh", "-c", "kill -STOP $(pidof corosync)", check=True)
+            scrape = scrape_when(console, lambda s: s.values("ha_cluster_corosync_quorate") == [0], "the loss of quorum")
+            scrape.check()
+            scrape.has("ha_cluster_scrape_success", 0, collector="corosync")
+            scrape.has("systole_healthy", 0)
+            scrape.has("systole_info", 1)
+            expect(not scrape.values("systole_link_up") + scrape.values("ha_cluster_corosync_rings"), scrape.text)
+        with suite.step("they return when it answers"):
+            console.lab.exec("n1", "sh", "-c", "kill -CONT $(pidof corosync)", check=True)
+            scrape_when(console, lambda s: set(s.values("systole_link_up")) == {1}, "all links up")
+
+
 if __name__ == "__main__":
-    main("metrics", metrics)
+    main("metrics", metrics, silent_corosync)

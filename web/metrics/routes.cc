@@ -2,6 +2,7 @@
 
 #include "admin/findings/health.h"
 #include "admin/state/figures.h"
+#include "report/status/ring_view.h"
 #include "web/api/overview.h"
 #include "web/metrics/collectors.h"
 #include "web/metrics/replication_metrics.h"
@@ -39,9 +40,9 @@ Response get_metrics(const cli::Context& context, const Connect& connect, const 
   scrape.run("corosync", [&](Exposition& out) {
     info = cluster.info(true);
     out.gauge("systole_up", "1 if this node's daemon answers.").add_flag({}, info.has_value());
-    return info.map([&out](const cli::ClusterInfo& read) {
-      collect_quorum(out, read);
-      collect_ring(out, read);
+    return info.and_then([&out](const cli::ClusterInfo& read) {
+      collect_quorum(out, read);  // The daemon gives quorum up by itself, and the alerts need to see that.
+      return cli::check_ring_is_current(read).map([&] { collect_ring(out, read); });
     });
   });
   if (!info && info.error().code == Errc::kDenied) return error_response(info.error());

@@ -93,6 +93,7 @@ bool run_status(Shell& shell, const Invocation& call) {
     if (!releases.outdated_daemon.empty())
       shell.out(fmt::format("  Note:      {}\n", releases.outdated_text()));
   }
+  if (const auto current = cli::check_ring_is_current(*info); !current) return shell.error(current.error());
   shell.out("\n" + cli::ring_text({std::move(*info), shell.context().now()}));
   return true;
 }
