@@ -328,6 +328,7 @@ void MembershipChecks::check_networks() {
 }
 
 void MembershipChecks::check_links() {
+  if (!check_ring_is_current(info_)) return;  // The check of the ring reports that.
   begin("links");
   check_loopback();
   std::size_t looked_at = 0;

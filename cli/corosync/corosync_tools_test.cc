@@ -327,7 +327,10 @@ TEST_F(CorosyncTools, StatusFromBeforeCorosyncFellSilentIsNotShown) {
            {{"corosync-cfgtool", "-s"}, 1, nullptr, "does not answer"},
            {{"corosync-cfgtool", "-n"}, 1, nullptr, "does not answer"}});
   }
-  info.links.clear();  // As before Corosync has started.
+  info.links.clear();  // As in a cluster of one node.
+  info.ring_state = "OPERATIONAL";
+  check({{{"corosync-cfgtool", "-s"}, 1, nullptr, "does not answer"}});
+  info.ring_state = "GATHER";  // As before Corosync has started.
   check({{{"corosync-quorumtool", "-s"}, 2, "Quorate:          No", nullptr}});
 }
 

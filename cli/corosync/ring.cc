@@ -45,6 +45,7 @@ int run_live_ring(Context& context, Session& session, Duration interval) {
         if (!info) return fail(info.error());
         // A daemon that started anew counts from zero.
         before = std::exchange(last, RingSample{std::move(*info), context.now()});
+        if (before && !check_ring_is_current(before->info)) before.reset();  // It has no counters.
         return {};
       },
       [&](int columns) {

@@ -404,7 +404,8 @@ void add_ring_tree(pugi::xml_node parent, const ClusterInfo& info) {
 }
 
 Result<void> check_ring_is_current(const ClusterInfo& info) {
-  if (!info.engine || !info.engine->settings.empty() || (!info.quorate && info.links.empty())) return {};
+  if (!info.engine || !info.engine->settings.empty()) return {};
+  if (info.ring_state != "OPERATIONAL" && !info.quorate && info.links.empty()) return {};
   return fail(Errc::kUnavailable, "Corosync does not answer: it hangs, or it is forming a membership");
 }
 

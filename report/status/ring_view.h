@@ -20,8 +20,8 @@ std::string ring_text(const RingSample& now, const RingSample* before = nullptr,
 // <ring> below `parent`; times in microseconds (*_us) or milliseconds (*_ms), loss in percent.
 void add_ring_tree(pugi::xml_node parent, const ClusterInfo& info);
 
-// Fails if `info` shows quorum or links from before Corosync fell silent. A daemon that waits for Corosync to
-// start shows neither.
+// Fails if `info` shows a ring, quorum or links from before Corosync fell silent. A daemon that waits for
+// Corosync to start shows none of them.
 Result<void> check_ring_is_current(const ClusterInfo& info);
 
 // Why frames are refused, for a person: what is so, and what to do about it.

@@ -236,6 +236,7 @@ def corosync_hangs(suite):
             time.sleep(20)
             health = lab.exec("n1", "crm", "cluster", "health")
             expect(health.returncode != 0 and re.search(r"^WRONG +ring.*Corosync", health.stdout, re.M), health)
+            expect("to members are up" not in health.stdout, health)
             for command in ("corosync-cmapctl", "corosync-cfgtool -s", "corosync-quorumtool", "systole ring -1",
                             "crm cluster status"):
                 done = lab.exec("n1", *command.split())

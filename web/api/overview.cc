@@ -18,6 +18,7 @@
 #include "report/status/cluster_view_parts.h"
 #include "report/status/fencing_words.h"
 #include "report/status/replication_words.h"
+#include "report/status/ring_view.h"
 #include "web/api/findings.h"
 #include "web/api/mask.h"
 #include "web/api/resource_rows.h"
@@ -321,7 +322,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
   json["replication"] = replication_json(visible_databases(sight, local_time(now)), mask);
   json["failures"] = failures_json(sight.readable(), status, mask);
   json["fencing"] = fencing_json(input.fencing, mask);
-  json["links"] = links_json(sight.info());
+  json["links"] = cli::check_ring_is_current(sight.info()) ? links_json(sight.info()) : Json::array();
   json["lvs"] = directors_json(
       crm::survey_directors(context, cluster, all_directors(sight.readable()), status, kDirectorTimeout),
       mask);
