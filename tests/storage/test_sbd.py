@@ -22,7 +22,9 @@ def pacemaker_with_sbd(suite, count, prepare, settings, configuration):
         with suite.step("Pacemaker runs a service, with sbd"):
             lab.shell("n1", prepare)
             lab.on_each(lab.names, f"{PREPARE}dpkg -i /root/*.deb >/dev/null; echo '{settings}' >>/etc/default/sbd\n"
-                                   "systemctl stop corosync; systemctl enable sbd; systemctl start pacemaker")
+                                   "systemctl stop corosync; systemctl enable sbd")
+            # Without a disk, sbd resets a node that loses quorum. So it starts only when every Corosync has stopped.
+            lab.on_each(lab.names, "systemctl start pacemaker")
             configure_pacemaker(lab, f"op_defaults timeout=200s\n{SERVICE}{configuration}")
             until(lab, "n2", "test -e /run/app", "the service on n2")
         yield lab
