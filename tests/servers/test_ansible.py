@@ -116,6 +116,13 @@ def daemons(lab):
     return [lab.unit(name, "systole", "MainPID") for name in lab.names]
 
 
+def last_logged(lab, name, text):
+    """When the unit's journal last had `text`. The guests follow this machine's clock."""
+    lines = [line for line in lab.output(name, "journalctl -q -u systole -o short-unix").splitlines() if text in line]
+    expect(lines, f"{name} has not logged: {text}")
+    return float(lines[-1].split()[0])
+
+
 def set_up(suite, lab, control):
     for release in BOTH:
         with suite.step(f"check mode on bare servers reports changes, and makes none ({release})"):
@@ -172,6 +179,15 @@ def upgrade(suite, lab, control):
         _, said = control.play(OLDEST, fails=True, systole_wait_seconds=10)
         expect("address would stop" in said and "nginx would stop" in said and daemons(lab) == before, said)
         lab.shell("n1", f"crm node online n2; crm node online n3; crm_resource --wait -T {PATIENCE}s")
+    # The standby has brought the devices to n1. They would move with the service, unlike in the comparison, and their agents
+    # would take the processors that the guests share. With them on n3, the service moves alone between n1 and n2.
+    with suite.step("the fence devices are moved to the node that is restarted last"):
+        devices = [f"fence-{name}" for name in lab.names]
+        for device in devices:
+            lab.shell("n1", f"crm_resource -r {device} --move -N n3 -Q; crm_resource --wait -T {PATIENCE}s;"
+                            f" crm_resource -r {device} --clear -Q")
+        lab.wait("n1", lambda v: v.running_on("nginx") == ["n1"] and all(v.running_on(device) == ["n3"] for device in devices),
+                 "the service is alone on n1")
     with suite.step("a run with newer packages restarts each node, and a client waits only while the service moves"):
         gaps, other = gaps_during(lab, lambda: control.play(CURRENT))
         print(f"     pauses of the upgrade: {' '.join(f'{gap:.1f}' for gap in gaps)} s; longest other pause {other:.1f} s",
@@ -179,6 +195,9 @@ def upgrade(suite, lab, control):
         expect(all(lab.output(name, "dpkg-query -W systole").endswith("+1") for name in lab.names), "a node has the old package")
         expect(all(old != new for old, new in zip(before, daemons(lab))), "a daemon was not restarted")
         expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
+        for left, took in (("n1", "n2"), ("n2", "n1")):
+            expect(last_logged(lab, left, "Shutdown requested") < last_logged(lab, took, f"start of nginx on {took}: rc 0") <
+                   last_logged(lab, left, "Starting systole.service"), f"nginx did not start on {took} while {left} was stopped")
         # Two moves differ on a shared machine, by up to a half.
         expect(1 <= len(gaps) <= len(lab.names) and max(*gaps, other) <= 1.5 * max(moves), "a pause was longer than a move")
 
