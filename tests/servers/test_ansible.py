@@ -179,23 +179,27 @@ def upgrade(suite, lab, control):
         _, said = control.play(OLDEST, fails=True, systole_wait_seconds=10)
         expect("address would stop" in said and "nginx would stop" in said and daemons(lab) == before, said)
         lab.shell("n1", f"crm node online n2; crm node online n3; crm_resource --wait -T {PATIENCE}s")
-    # The standby has brought the devices to n1. They would move with the service, unlike in the comparison, and their agents
-    # would take the processors that the guests share. With them on n3, the service moves alone between n1 and n2.
-    with suite.step("the fence devices are moved to the node that is restarted last"):
+    # A guest has one processor, so other work on it prolongs a move. The standby has brought the fence devices to n1, from where
+    # they would move with the service. With them on n2, the service moves alone to n3 and then to n2, while the role logs in to
+    # n2 and then to n1 to wait for it.
+    with suite.step("the fence devices are moved away from the service"):
+        lab.on_each(lab.names, "loginctl enable-linger root")  # Otherwise each of these logins starts a systemd of its own.
         devices = [f"fence-{name}" for name in lab.names]
         for device in devices:
-            lab.shell("n1", f"crm_resource -r {device} --move -N n3 -Q; crm_resource --wait -T {PATIENCE}s;"
+            lab.shell("n1", f"crm_resource -r {device} --move -N n2 -Q; crm_resource --wait -T {PATIENCE}s;"
                             f" crm_resource -r {device} --clear -Q")
-        lab.wait("n1", lambda v: v.running_on("nginx") == ["n1"] and all(v.running_on(device) == ["n3"] for device in devices),
+        lab.wait("n1", lambda v: v.running_on("nginx") == ["n1"] and all(v.running_on(device) == ["n2"] for device in devices),
                  "the service is alone on n1")
     with suite.step("a run with newer packages restarts each node, and a client waits only while the service moves"):
         gaps, other = gaps_during(lab, lambda: control.play(CURRENT))
         print(f"     pauses of the upgrade: {' '.join(f'{gap:.1f}' for gap in gaps)} s; longest other pause {other:.1f} s",
               flush=True)
+        for name in lab.names:  # The agents' times tell a slow machine from a cluster that waits.
+            print(lab.output(name, "journalctl -q -u systole -o short-precise | sed -En '/(start|stop) of (address|nginx) on/p'"))
         expect(all(lab.output(name, "dpkg-query -W systole").endswith("+1") for name in lab.names), "a node has the old package")
         expect(all(old != new for old, new in zip(before, daemons(lab))), "a daemon was not restarted")
         expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
-        for left, took in (("n1", "n2"), ("n2", "n1")):
+        for left, took in (("n1", "n3"), ("n3", "n2")):
             expect(last_logged(lab, left, "Shutdown requested") < last_logged(lab, took, f"start of nginx on {took}: rc 0") <
                    last_logged(lab, left, "Starting systole.service"), f"nginx did not start on {took} while {left} was stopped")
         # Two moves differ on a shared machine, by up to a half.
