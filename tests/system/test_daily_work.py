@@ -3,11 +3,16 @@
 
 A lab has neither systemd, apt nor ssh. So the lab starts and reboots the nodes, and nothing is installed.
 """
+import contextlib
+import os
 import pathlib
 import re
 import shutil
+import time
 
 from harness import FENCING, Cluster, expect, main, wait_for
+from postgresql import judge, site as postgresql
+from postgresql.clients import Clients
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs" / "guide"
@@ -49,7 +54,9 @@ class Site(Cluster):
             for node in nodes:
                 if command == "reboot":
                     self.lab.kill(node)
-                if command in ("reboot", "crm cluster start"):
+                if command == "crm cluster restart":
+                    self.stop_cluster(node)
+                if command in ("reboot", "crm cluster start", "crm cluster restart"):
                     self.lab.start(node)
                 elif command == "crm cluster stop":
                     self.stop_cluster(node)
@@ -249,6 +256,40 @@ def waiting_for_all(suite):
             expect(not site.is_on("n2") and not site.is_on("n3"), "a missing node was switched on")
 
 
+def restart_under_a_database(suite):
+    if os.geteuid() != 0:
+        suite.skip("PostgreSQL", "it runs as a user of its own: run as root")
+        return
+    with postgresql.Site.up(f"daily-work-{os.getpid()}", 2, token=3000) as database, \
+            contextlib.closing(Clients(database)) as clients:
+        suite.lab = database.lab
+        site = Site(database.lab)
+
+        def servers():
+            return [database.query(node, "select pg_postmaster_start_time(), pg_is_in_recovery()") for node in database.nodes]
+
+        with suite.step("a restart outside maintenance moves the primary"):
+            database.configure()
+            expect(database.wait_ready() == "n1", "n2 is the primary")
+            site.follow([(["n1"], "crm cluster restart")])
+            expect(database.wait_ready() == "n2", "n1 is still the primary")
+        with suite.step("a restart as the page describes it leaves both servers running in their roles"):
+            before = servers()
+            (*restart, ([asking], look)), end = blocks_under("Restarting the daemon")
+            site.follow(restart)
+            wait_for(lambda: re.search(r"Node: n2\b.*\n(    .*\n)*?    \* master-db\s+: \d", site.shell(asking, look)),
+                     postgresql.PATIENCE, "n2's promotion score", last=lambda: site.shell(asking, look))
+            site.follow(end)
+            ended = time.monotonic()
+            expect(database.wait_ready() == "n2" and all(before) and servers() == before, f"{before} became {servers()}")
+            site.expect_no_fencing()
+        with suite.step("writes go on, and both nodes have every acknowledged row"):
+            wait_for(lambda: any(write.through_address for write in clients.since(ended)), postgresql.PATIENCE, "a write")
+            clients.close()
+            wait_for(lambda: not judge.missing_rows(clients.writes, {node: clients.rows(node) or set() for node in database.nodes}),
+                     postgresql.PATIENCE, "all rows on both nodes", 0.1)
+
+
 def product_texts():
     """The text of each source file that is shipped, with adjacent string literals joined."""
     paths = [path for top in SOURCES for path in (ROOT / top).rglob("*") if path.suffix in (".cc", ".h")]
@@ -269,4 +310,4 @@ def messages(suite):
 
 
 if __name__ == "__main__":
-    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all)
+    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, restart_under_a_database)
