@@ -268,23 +268,31 @@ def restart_under_a_database(suite):
         def servers():
             return [database.query(node, "select pg_postmaster_start_time(), pg_is_in_recovery()") for node in database.nodes]
 
+        def await_write():
+            now = time.monotonic()
+            wait_for(lambda: any(write.through_address for write in clients.since(now)), postgresql.PATIENCE, "a write")
+
         with suite.step("a restart outside maintenance moves the primary"):
             database.configure()
             expect(database.wait_ready() == "n1", "n2 is the primary")
             site.follow([(["n1"], "crm cluster restart")])
             expect(database.wait_ready() == "n2", "n1 is still the primary")
-        with suite.step("a restart as the page describes it leaves both servers running in their roles"):
+            expect("stop of db-address" in database.lab.log("n1"), "the log does not show the address's stop")
+        with suite.step("during a restart as the page describes it, the database takes writes"):
             before = servers()
             (*restart, ([asking], look)), end = blocks_under("Restarting the daemon")
             site.follow(restart)
+            await_write()
+        with suite.step("once the score is back, the end of the maintenance leaves both servers and the address alone"):
             wait_for(lambda: re.search(r"Node: n2\b.*\n(    .*\n)*?    \* master-db\s+: \d", site.shell(asking, look)),
                      postgresql.PATIENCE, "n2's promotion score", last=lambda: site.shell(asking, look))
             site.follow(end)
-            ended = time.monotonic()
             expect(database.wait_ready() == "n2" and all(before) and servers() == before, f"{before} became {servers()}")
+            expect("stop of db-address" not in database.lab.log("n2"), "the address was stopped")
             site.expect_no_fencing()
         with suite.step("writes go on, and both nodes have every acknowledged row"):
-            wait_for(lambda: any(write.through_address for write in clients.since(ended)), postgresql.PATIENCE, "a write")
+            await_write()
+            expect(not clients.ended_early(), f"clients have crashed: {clients.ended_early()}")
             clients.close()
             wait_for(lambda: not judge.missing_rows(clients.writes, {node: clients.rows(node) or set() for node in database.nodes}),
                      postgresql.PATIENCE, "all rows on both nodes", 0.1)
