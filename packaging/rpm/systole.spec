@@ -19,7 +19,7 @@
 %global restore_environment [ ! -e %{old_environment}.systole ] || mv %{old_environment}.systole %{old_environment}
 
 Name:           systole
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?dist}
 Summary:        High-availability cluster manager
 License:        Apache-2.0
