@@ -1,58 +1,69 @@
 #!/usr/bin/env python3
 """Runs the default parts and every part with real programs, and records the commit on which each job has passed.
 
-A job is due until it has passed, and again when a commit touches it. The run can be interrupted at any moment.
+A job is due until it has passed. After a fix, the default parts are due again, and those that tests/tools/touched.py names
+for the changed module. The run can be interrupted at any moment.
 The exit status is 0 only if all jobs that were asked for have passed. docs/design/testing.md has the rules.
 """
 import argparse
 import dataclasses
+import fnmatch
 import sys
 from typing import Iterator
 
 import run
 from tools import history, results
-from tools.jobs import CORES, ROOT, Job, exit_on_signals
-from tools.release_record import Check, Record, call_of
+from tools.jobs import ROOT, Job, exit_on_signals
+from tools.release_record import Check, Lane, Record, call_of
 from tools.release_report import Report
-from tools.release_run import run_due
+from tools.release_run import PLACES_PER_CORE, run_due
 from tools.touched import RUNNER, Scripts
 
-OUTSIDE = ["asan", "mutants", "fuzz", *run.BUILDS]
-WITHIN = {"unit-long": "unit", "differential-few": "differential", "browser": "web", "readme": "servers"}
-PARTS = [part for part in run.DEFAULT + run.NAMED if part not in [*OUTSIDE, *WITHIN]]
+OUTSIDE = ["asan", "fuzz", *run.BUILDS]
+# The deadlines are judged in the jobs of the other parts.
+PARTS = [part for part in run.DEFAULT + run.NAMED if part not in [*OUTSIDE, "deadlines"]]
 # Each of these is one job. Only a build knows the suites, and the comparison with Pacemaker judges what the simulator has saved.
-UNDIVIDED = {"unit": ["unit"], "asan-core": ["asan-core"], "tsan": ["tsan"], "sim": ["sim", "differential-few"]}
-# All of their scenarios test Systole's own ring, so they can never pass.
-ALWAYS_SKIPPED = ("corosync-test_early_query", "corosync-test_quorum_devices")
+UNDIVIDED = {"unit": Lane.ALONE, "asan-core": Lane.ALONE, "tsan": Lane.ALONE, "unit-long": Lane.BACKGROUND, "sim": Lane.BACKGROUND}
 READ_ALL = ("layout", "fmt", "lint")
 READ_SUITE = ("conformance", "unit", "asan-core", "tsan")
 DRAW_SEEDS = ("chaos", "postgresql")
 # Guests see this machine's root, which another job's apt would change under them. They also share build/packages and a kernel.
 HAS_GUESTS = r"(^|/)(vmlab|debian-root)$|qemu-system"
 # These parts and jobs share packages, measure times, or run several labs themselves.
-ALONE_PARTS = ("portable", "deadlines", "chaos")
-ALONE_JOBS = ("postgresql", "postgresql-stale-unrecorded", "postgresql-old-record-trusted", "fencing-test_patience",
-              "fencing-test_two_node_bench", "clients-test_remote_load")
+ALONE = ("portable-*", "chaos", "postgresql", "postgresql-stale-unrecorded", "postgresql-old-record-trusted",
+         "fencing-test_patience", "fencing-test_two_node_bench", "clients-test_remote_load")
+# These jobs compute more than they wait, so each takes a whole core of the shared lane.
+COMPUTING = ("conformance-*", "browser-*", "web-*", "chaos-few", "clients-test_command_lines", "clients-test_crm*",
+             "clients-test_pcs", "replicas-*")
+
+
+def is_among(name: str, patterns: tuple[str, ...]) -> bool:
+    return any(fnmatch.fnmatch(name, pattern) for pattern in patterns)
 
 
 def checks_of(part: str, scripts: Scripts) -> Iterator[Check]:
+    default = part in run.DEFAULT
     if part in UNDIVIDED:
-        yield Check(part, Job(part, [sys.executable, RUNNER, *UNDIVIDED[part]], results.of_script, 6 * 3600),
-                    reads_suite=part in READ_SUITE)
+        build = Job(f"build-{part}", [sys.executable, RUNNER, "--build-only", part], results.of_build, 6 * 3600)
+        yield Check(part, Job(part, [sys.executable, RUNNER, part], results.of_script, 6 * 3600), (build,), UNDIVIDED[part],
+                    default, reads_suite=part in READ_SUITE)
         return
     planned = [(stage, job) for stage in run.plan_parts([part]).stages for job in stage.jobs()]
     builds = [job for _, job in planned if job.count is results.of_build]
     for stage, job in planned:
-        name = job.name if job.name.startswith(part) else f"{part}-{job.name}"
-        if job in builds or name in ALWAYS_SKIPPED:
+        if job in builds:
             continue
+        name = job.name if job.name.startswith(part) else f"{part}-{job.name}"
         used = scripts.used_by(job.command)
-        alone = part in ALONE_PARTS or name in ALONE_JOBS or scripts.mention(HAS_GUESTS, used)
+        lane = (Lane.BACKGROUND if stage.background else Lane.GUESTS if scripts.mention(HAS_GUESTS, used) else
+                Lane.ALONE if is_among(name, ALONE) else Lane.SHARED)
         needed = tuple(build for build in builds if build.name != "build-previous" or "tests/lab/previous_release.py" in used)
         # A job takes longer beside others, or if it is the first to install its packages.
-        yield Check(part, dataclasses.replace(job, name=name, timeout=2 * job.timeout), needed,
-                    1 if alone else max(stage.at_once, CORES), reads_all=part in READ_ALL, reads_suite=part in READ_SUITE,
-                    draws_seeds=name in DRAW_SEEDS)
+        job = dataclasses.replace(job, name=name, timeout=(6 if lane is Lane.BACKGROUND else 2) * job.timeout,
+                                  places=PLACES_PER_CORE if is_among(name, COMPUTING) else 1)
+        # The limits of the deadlines are those of Systole's own ring.
+        yield Check(part, job, needed, lane, default, has_deadlines=part != "corosync" and run.has_deadlines(job.command[1]),
+                    reads_all=part in READ_ALL, reads_suite=part in READ_SUITE, draws_seeds=name in DRAW_SEEDS)
 
 
 def all_checks(scripts: Scripts) -> list[Check]:
@@ -67,15 +78,15 @@ def all_checks(scripts: Scripts) -> list[Check]:
 def main(scripts: Scripts, checks: list[Check]) -> int:
     parts = list(dict.fromkeys(check.part for check in checks))
     parser = argparse.ArgumentParser("./dev test release", description=__doc__, epilog=f"Outside it are: {' '.join(OUTSIDE)}.")
-    parser.add_argument("parts", nargs="*", metavar="PART", help=f"only these parts, in this order: {' '.join(parts)}")
+    parser.add_argument("parts", nargs="*", metavar="PART", help=f"only these parts: {' '.join(parts)}")
     parser.add_argument("--status", action="store_true", help="show each part with its commit, and run nothing")
     parser.add_argument("--json", action="store_true", help="as --status, but in JSON and with each job")
     parser.add_argument("--exact", action="store_true", help="count only passes on HEAD")
     options = parser.parse_intermixed_args()
     asked = list(dict.fromkeys(options.parts or parts))
     for part in asked:
-        if part in WITHIN:
-            parser.error(f"{part} runs within the part {WITHIN[part]}")
+        if part == "deadlines":
+            parser.error("the deadlines are judged in the jobs of the other parts")
         if part not in parts:
             parser.error(f"{part} is not a part of the release test; there are: {' '.join(parts)}")
     chosen = [check for part in asked for check in checks if check.part == part]
@@ -84,7 +95,7 @@ def main(scripts: Scripts, checks: list[Check]) -> int:
         record = Record(scripts)
         if not (options.status or options.json):
             run_due(record, chosen, options.exact)
-        report = Report(record, chosen, options.exact, [part for part in parts if part not in asked], [*OUTSIDE, *ALWAYS_SKIPPED])
+        report = Report(record, chosen, options.exact, [part for part in parts if part not in asked], OUTSIDE)
     except history.GitError as error:
         sys.exit(f"./dev test release: {error}")
     print(report.as_json() if options.json else "\n".join(report.lines()))

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
-Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit-long conformance differential-few system remote browser readme asan-core
-                  chaos-few
-  further parts   unit servers fencing lvs clients migration storage corosync web replicas differential asan tsan deadlines
-                  mutants fuzz tutorials roll upgrade portable
+Without a name it runs the default parts, which compile the code once. docs/design/testing.md describes each part.
+  default parts   layout models sim unit conformance differential-few system remote browser readme chaos-few
+  CI adds         fmt lint
+  further parts   unit-long servers fencing lvs clients migration storage corosync web replicas differential asan-core asan
+                  tsan deadlines mutants fuzz tutorials roll upgrade portable
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
@@ -14,7 +14,7 @@ Without a name it runs the default parts, as CI does. docs/design/testing.md des
   release         every part with real programs, with a record of what has passed: ./dev test release --help
   built NAME      the unit suites that are built in build/NAME, as by a cross build
 
-The output of each job is kept in build/test-logs/.
+With --build-only before them, the parts are built and not run. The output of each job is kept in build/test-logs/.
 """
 import os
 import shutil
@@ -24,13 +24,16 @@ from typing import Callable, Iterable, Optional
 
 from tools import history, results, suites
 from tools.jobs import CORES, ROOT, Job, Runner, Stage, exit_on_signals
+from tools.scenarios import job_of, jobs_of, scenarios_of
 from tools.touched import SUBJECTS, Scripts
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "remote",
-           "browser", "readme", "asan-core", "chaos-few"]
+DEFAULT = ["layout", "models", "sim", "unit", "conformance", "differential-few", "system", "remote", "browser", "readme",
+           "chaos-few"]
+LINT = ["fmt", "lint"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
-NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "replicas", "differential",
-         "tutorials", "roll", "chaos", "postgresql", "upgrade", "portable", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
+NAMED = [*LINT, "asan-core", "unit-long", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web",
+         "replicas", "differential", "tutorials", "roll", "chaos", "postgresql", "upgrade", "portable", "asan", "tsan",
+         "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -39,9 +42,13 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Suites that spend their time in simulations. They begin first, in halves, so that both cores have work to the end.
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "sim_health_test", "qdevice_test", "pengine_test"]
-# They have no namespaces for a Corosync, or choose their own software. tests/storage has the watchdog and sbd over Corosync.
+SEEDED = ["sim_ring_test", "sim_predictions_test"]  # They play fewer seeds in "unit" than in "unit-long".
+# These scripts have no namespaces for a Corosync, choose their own software, or test only Systole's own ring.
+# tests/storage has the watchdog and sbd over Corosync.
 WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py",
-                    "test_release.py")
+                    "test_release.py", "test_corosync_provider.py", "test_dlm_stonith.py", "test_installation.py",
+                    "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py")
+OVER_COROSYNC = "tests/system/test_corosync_provider.py"  # It also runs some scenarios of other scripts over Corosync.
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 REMOTE_SEEDS = ["664100122", "664100169"]  # Of the profile "remote": a notification while a connection is restarted.
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
@@ -49,19 +56,18 @@ LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929",
                 "123181217"]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
-FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
+FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
 
 Filter = Callable[[str], bool]
 
 
-def script(path: str, prefix: str = "", **environment: str) -> Job:
-    limit = 3600 if path.startswith(("tests/replicas/", "tests/portable/")) else 1800  # They wait for Pacemaker or for apt.
-    return Job(prefix + os.path.basename(path).removesuffix(".py"), [sys.executable, path], results.of_script, limit, environment)
-
-
 def scripts_in(directory: str) -> list[str]:
     return sorted(os.path.relpath(path, ROOT) for path in (ROOT / "tests" / directory).glob("test_*.py"))
+
+
+def has_deadlines(path: str) -> bool:
+    return os.path.basename(path).startswith("test_") and "deadline(" in (ROOT / path).read_text()
 
 
 def suite_jobs(preset: str, wanted: Filter, **environment: str) -> Iterable[Job]:
@@ -124,7 +130,18 @@ class Plan:
     def real(self, name: str, paths: list[str], prefix: str = "", at_once: int = 1, **environment: str) -> None:
         """Tests with real daemons."""
         if paths:
-            self.add(name, [script(path, prefix, **environment) for path in paths], self.programs(), at_once=at_once)
+            jobs = [job for path in paths for job in jobs_of(path, prefix, (), **environment)]
+            self.add(name, jobs, self.programs(), at_once=at_once)
+
+    def corosync(self, with_system: bool) -> None:
+        """Each scenario runs once over Corosync. The part "system" has those of OVER_COROSYNC."""
+        jobs = [] if with_system else jobs_of(OVER_COROSYNC)
+        borrowed = [name.split(".") for name in scenarios_of(OVER_COROSYNC) if "." in name]
+        for path in scripts_in("system") + scripts_in("fencing"):
+            if os.path.basename(path) not in WITHOUT_PROVIDER:
+                without = [name for script, name in borrowed if path.endswith(f"/{script}.py")]
+                jobs += jobs_of(path, "corosync-", without, SYSTOLE_LAB_PROVIDER="corosync")
+        self.add("corosync", jobs, self.programs(), at_once=CORES + 1)
 
     def sim(self) -> None:
         program, seeds = "build/release/bin/systole-sim", int(os.environ.get("SYSTOLE_SIM_SEEDS", "120"))
@@ -138,20 +155,21 @@ class Plan:
                 Job("sim-large", [program, "--seed", LARGE_SEED]),
                 *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS),
                 *(Job(f"sim-{seed}", [program, "--profile", "remote", "--seed", seed]) for seed in REMOTE_SEEDS)]
-        self.add("sim", jobs, self.programs(), background=True)
+        played = self.add("sim", jobs, self.programs(), background=True)
+        inputs = ["tests/inputs/restless", str(RESTLESS)]
+        judge = Job("restless", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
+        self.add(judge.name, [judge], played, background=True)
 
-    def differential(self, seeds: str) -> None:
-        job = Job("differential", [sys.executable, "tests/differential/main.py", seeds], results.of_script, 2 * 3600)
-        sets = Job("attribute-sets", [sys.executable, "tests/differential/attribute_sets.py", seeds], results.of_script, 3600)
-        inputs = ["tests/inputs/restless", *(str(RESTLESS) for stage in self.stages if stage.name == "sim")]
-        restless = Job("restless", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
-        self.add(job.name, [job, sets, restless], self.programs(), background=True)
+    def differential(self, name: str, seeds: str) -> None:
+        jobs = [Job(name, [sys.executable, "tests/differential/main.py", seeds], results.of_script, 2 * 3600),
+                Job(f"{name}-sets", [sys.executable, "tests/differential/attribute_sets.py", seeds], results.of_script, 3600)]
+        self.add(name, jobs, self.programs(), background=True)
 
     def chaos(self, parts: list[str]) -> None:
         campaign = [sys.executable, "tests/chaos/main.py"]
         if "chaos-few" in parts:
             rounds = Job("chaos-few", [*campaign, "--seed", *FEW_ROUNDS], results.of_script)
-            self.add(rounds.name, [rounds, script("tests/chaos/test_judge.py", "chaos-")], self.programs())
+            self.add(rounds.name, [rounds, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs())
         if "chaos" in parts:
             self.add("chaos", [Job("chaos", campaign, results.of_script)], self.programs())
 
@@ -159,7 +177,7 @@ class Plan:
         campaign = [sys.executable, "tests/postgresql/main.py"]
         self.programs()
         mutant = self.build("postgresql-mutant", "release", ["postgresql-mutant"], background=False)
-        jobs = [*(script(path, "postgresql-") for path in scripts_in("postgresql")),
+        jobs = [*(job for path in scripts_in("postgresql") for job in jobs_of(path, "postgresql-")),
                 *(Job(f"postgresql-{name}", [*campaign, "--mutant", name, "--first", "1"], results.of_script)
                   for name in ("stale-unrecorded", "old-record-trusted")),
                 Job("postgresql", campaign, results.of_script, 2 * 3600)]
@@ -168,10 +186,13 @@ class Plan:
     def portable(self) -> None:
         package = Job("build-portable", ["./dev", "package", "--portable"], results.of_build, 2 * 3600)
         packages = self.add(package.name, [package], self.programs())
-        self.add("portable", [script(path, "portable-") for path in scripts_in("portable")], packages, at_once=1)
+        self.add("portable", [job_of(path, "portable-") for path in scripts_in("portable")], packages, at_once=1)
 
     def models(self) -> None:
-        self.add("models", [script("tests/models.py")], background=True)
+        self.add("models", [job_of("tests/models.py")], background=True)
+
+    def mutants(self) -> None:
+        self.add("mutants", [Job("mutants", ["./dev", "sim", "--mutate"], timeout=2 * 3600)], background=True)
 
     def suites(self, name: str, preset: str, build: Stage, wanted: Filter, background: bool = False, **environment: str) -> None:
         self.stages.append(Stage(name, lambda: suite_jobs(preset, wanted, **environment), (build,), background=background))
@@ -196,8 +217,7 @@ def plan_parts(parts: list[str]) -> Plan:
         ordinary = [] if "system" in parts else ["tests/system/test_bundles.py", "tests/system/test_remote_nodes.py"]
         plan.real("remote", scripts_in("remote") + ordinary, at_once=CORES)
     if "corosync" in parts:
-        paths = [path for path in scripts_in("system") + scripts_in("fencing") if not path.endswith(WITHOUT_PROVIDER)]
-        plan.real("corosync", paths, "corosync-", CORES + 1, SYSTOLE_LAB_PROVIDER="corosync")
+        plan.corosync("system" in parts)
     plan.chaos(parts)
     if "postgresql" in parts:
         plan.postgresql()
@@ -206,30 +226,32 @@ def plan_parts(parts: list[str]) -> Plan:
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
     if "browser" in parts and "web" not in parts:
-        command = [sys.executable, "tests/web/test_previews.py", "--only", "members"]
-        plan.add("previews", [Job("previews", command, results.of_script)], plan.programs())
-    for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),
-                                        ("readme", "servers", "tests/servers/test_real_servers.py", "readme")):
-        if part in parts and whole not in parts:  # One scenario of that part.
-            plan.add(part, [Job(part, [sys.executable, path, "--only", scenario], results.of_script)], plan.programs())
+        jobs = [job_of("tests/web/test_previews.py", "", "members"), job_of("tests/web/test_browser.py", "", "failover")]
+        plan.add("browser", jobs, plan.programs(), at_once=1)
+    if "readme" in parts and "servers" not in parts:
+        plan.add("readme", [job_of("tests/servers/test_real_servers.py", "", "readme_web_server")], plan.programs())
     if {"sim", "differential", "differential-few"} & set(parts):
         plan.programs()
-    if unit := next((part for part in ("unit", "unit-long") if part in parts), None):
-        chosen = [suite for suite in targets_of("release") if unit == "unit" or suite in LONG]
-        release = plan.build(unit, "release", ["all"] if unit == "unit" else LONG)
-        plan.suites(unit, "release", release, lambda suite: suite in chosen and not is_simulated(suite))
+    if "unit" in parts:
+        release = plan.build("unit", "release", ["suites"])
+        plan.suites("unit", "release", release, lambda suite: not is_simulated(suite))
     if "asan" in parts:
         plan.suites("asan", "asan", plan.build("asan", "asan", ["suites"]), lambda suite: True)
     elif "asan-core" in parts:
         core = [suite for suite in targets_of("asan") if suite not in LONG]
         plan.suites("asan-core", "asan", plan.build("asan-core", "asan", core), core.__contains__)
-    if unit:
-        plan.suites(f"{unit}, simulated", "release", release, lambda suite: suite in chosen and is_simulated(suite), True,
-                    **({} if unit == "unit" else FEW_SEEDS))
+    if "unit" in parts:
+        longer = SEEDED if "unit-long" in parts else []
+        plan.suites("unit, simulated", "release", release, lambda suite: is_simulated(suite) and suite not in longer, True,
+                    **FEW_SEEDS)
+    if "unit-long" in parts:
+        plan.suites("unit-long", "release", plan.build("unit-long", "release", ["all"]), SEEDED.__contains__, True)
     if "sim" in parts:
         plan.sim()
     if "differential" in parts or "differential-few" in parts:
-        plan.differential(ALL_CLUSTERS if "differential" in parts else FEW_CLUSTERS)
+        plan.differential("differential-few", FEW_CLUSTERS)
+    if "differential" in parts:
+        plan.differential("differential", MORE_CLUSTERS)
     if "lint" in parts:
         plan.lint()
     if "models" in parts:
@@ -240,7 +262,7 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.add("tsan-races", [Job("tsan-races", ["setarch", "-R", sys.executable, "tests/system/races.py"], results.of_script,
                                     environment={"SYSTOLE_BIN": f"{ROOT}/build/tsan/bin"})], tsan)
     if "mutants" in parts:
-        plan.add("mutants", [Job("mutants", ["./dev", "sim", "--mutate"], timeout=2 * 3600)], background=True)
+        plan.mutants()
     if "fuzz" in parts:
         plan.add("fuzz", [Job("fuzz", ["./dev", "fuzz", "--seconds", "120", "--jobs", str(CORES)], results.of_script)],
                  plan.build("fuzz", "fuzz", ["fuzzers"]))
@@ -249,7 +271,7 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.add(part, [Job(part, command, results.of_script, 3 * 3600)])
     if "deadlines" in parts:  # Last, when the background lane has nothing left to do.
         for part in sorted({path.parent.name for path in ROOT.glob("tests/*/test_*.py")}):
-            timed = [path for path in scripts_in(part) if "deadline(" in (ROOT / path).read_text()]
+            timed = [path for path in scripts_in(part) if has_deadlines(path)]
             plan.real(f"deadlines, {part}", timed, f"deadlines-{part}-", SYSTOLE_DEADLINES="1")
     return plan
 
@@ -282,11 +304,13 @@ def plan_changed(files: set[str]) -> Plan:
     if touched("systole-sim", sources):
         plan.sim()
     if any(file.startswith(("pengine/", "tests/differential/")) for file in sources):
-        plan.differential(FEW_CLUSTERS)
+        plan.differential("differential-few", FEW_CLUSTERS)
     if long := [suite for suite in chosen if suite in LONG]:
         plan.suites("unit", "release", plan.build("unit", "release", long), long.__contains__)
     if any(file.startswith(("docs/models/", "tests/models.py")) for file in files):
         plan.models()
+    if any(file.startswith("sim/checks/") for file in sources):
+        plan.mutants()
     return plan
 
 
@@ -301,6 +325,10 @@ def plan_for(arguments: list[str]) -> Optional[Plan]:
             sys.exit(f"./dev test changed: cannot compare with {revision}: {error}")
         print(f"{len(files)} changed since {revision}" if files else f"Nothing differs from {revision}.", flush=True)
         return plan_changed(files) if files else None
+    if arguments[:1] == ["--build-only"]:
+        if plan := plan_for(arguments[1:]):
+            plan.stages = [stage for stage in plan.stages if stage.name.startswith("build-")]
+        return plan
     if arguments[:1] == ["built"]:
         if len(arguments) != 2 or not (ROOT / "build" / arguments[1]).is_dir():
             sys.exit("./dev test built takes the name of a directory in build/")
@@ -321,7 +349,7 @@ def main() -> int:
     if plan is None:
         return 0
     total = Runner(ROOT / "build" / "test-logs").run(plan.stages)
-    return 1 if total.failed or not (total.passed or total.skipped) else 0
+    return 1 if total.failed or not (total.passed or total.skipped or "--build-only" in sys.argv) else 0
 
 
 if __name__ == "__main__":

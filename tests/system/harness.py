@@ -1,6 +1,6 @@
 """What the system tests share: steps that are counted, a lab of their own, and what is shown when a step fails.
 
-Each test_*.py is a program: test_x.py [--repeat N]. It ends with "N passed, N failed, N skipped".
+Each test_*.py is a program: test_x.py [--repeat N] [--only TEXT]. It ends with "N passed, N failed, N skipped".
 """
 import argparse
 import contextlib
@@ -16,7 +16,7 @@ from lab import accounts, files, web  # noqa: E402, F401  pylint: disable=unused
 from lab.client import Lab, LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
 from lab.cluster_view import FENCING, Cluster, WaitError, wait_for  # noqa: E402, F401  pylint: disable=wrong-import-position
 from lab.watch import Watch  # noqa: E402, F401  pylint: disable=wrong-import-position
-from tools.results import BY_DESIGN  # noqa: E402
+from tools.results import BY_DESIGN, MISSED  # noqa: E402
 
 LOG_LINES = 25
 
@@ -31,8 +31,8 @@ def expect(condition, what):
 
 
 def deadline(seconds, limit, what):
-    """A time that depends on the machine's speed. It is printed; only ./dev test deadlines holds it to `limit`."""
-    print(f"     {what} {seconds:.3f} s (deadline: {limit} s)", flush=True)
+    """A time that depends on the machine's speed. A miss fails only in ./dev test deadlines, and when a release repeats it."""
+    print(f"     {what} {seconds:.3f} s (deadline: {limit} s){'' if seconds < limit else MISSED}", flush=True)
     if os.environ.get("SYSTOLE_DEADLINES"):
         expect(seconds < limit, f"{what} {seconds:.3f} s, which is not below {limit} s")
 
@@ -118,10 +118,17 @@ def main(title, *scenarios, needs_programs=True):
     arguments = argparse.ArgumentParser(description=title)
     arguments.add_argument("--repeat", type=int, default=1, metavar="N", help="run all of it N times")
     arguments.add_argument("--only", metavar="TEXT", help="only scenarios with TEXT in their name")
+    arguments.add_argument("--scenario", metavar="NAME", help="only this scenario")
+    arguments.add_argument("--except", dest="without", nargs="+", default=[], metavar="NAME", help="all but these scenarios")
     options = arguments.parse_args()
     end_orderly()
     suite = Suite(title)
-    chosen = [s for s in scenarios if not options.only or options.only in s.__name__]
+    chosen = [s for s in scenarios if (options.only or "") in s.__name__ and options.scenario in (None, s.__name__)
+              and s.__name__ not in options.without]
+    if not chosen and os.geteuid() != 0:  # A script that needs root offers none of its scenarios to another user.
+        suite.skip(title, "no such scenario runs without root")
+    elif not chosen:
+        arguments.error(f"no scenario is chosen; there are: {' '.join(s.__name__ for s in scenarios)}")
     if needs_programs and not os.access(f"{binaries()}/systoled", os.X_OK):
         suite.skip(title, f"there is no systoled in {binaries()}: ./dev build")
         chosen = []

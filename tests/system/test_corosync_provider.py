@@ -373,12 +373,9 @@ def absent(suite):
 
 
 if __name__ == "__main__":
-    if shutil.which("corosync", path="/usr/sbin:/usr/bin"):
-        main("over-corosync", test_two_nodes.session, test_failover.deaths, test_failover.daemon_killed,
-             test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
-             test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
-             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs,
-             corosync_hangs, every_corosync_is_silent, corosync_has_another_file, corosync_starts_slowly,
-             corosync_is_asked_to_end, libraries)
-    else:
-        main("over-corosync", absent)
+    SCENARIOS = (test_two_nodes.session, test_failover.deaths, test_failover.daemon_killed, test_failover.device_fails,
+                 test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away, test_bad_input.people,
+                 test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match, nodes_come_and_go, figures,
+                 waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs, corosync_hangs,
+                 every_corosync_is_silent, corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
+    main("over-corosync", *(SCENARIOS if shutil.which("corosync", path="/usr/sbin:/usr/bin") else (absent,)))

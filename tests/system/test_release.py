@@ -1,20 +1,25 @@
 #!/usr/bin/env python3
 """./dev test release and ./dev fmt --check, with small jobs and sources in repositories of their own."""
 import contextlib
+import fnmatch
 import io
 import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 from unittest import mock
 
-from harness import Suite, expect, main, own_ring, wait_for
+from harness import Suite, deadline, expect, main, own_ring, wait_for
 import release
+import run
+from tools import history, scenarios, touched
 from tools.jobs import ROOT
+from tools.release_record import Lane
 from tools.touched import Scripts
 
 # The command itself, with the jobs a and b in the part "first", and the campaign c and its build in the part "second".
@@ -24,8 +29,9 @@ from release import *
 os.geteuid = lambda: int(os.environ.get("user", "0"))
 def job(name, count=results.of_script):
     return Job(name, [sys.executable, f"tests/fake/{name}.py"], count)
-sys.exit(main(Scripts(ROOT), [Check("first", job("a"), at_once=2), Check("first", job("b"), at_once=2, reads_suite=True),
-                              Check("second", job("c"), (job("make", results.of_build),), draws_seeds=True)]))
+sys.exit(main(Scripts(ROOT), [Check("first", job("a"), default=True, has_deadlines=True),
+                              Check("first", job("b"), reads_suite=True),
+                              Check("second", job("c"), (job("make", results.of_build),), Lane.ALONE, draws_seeds=True)]))
 """
 # A job notes its name, and runs the shell command in the variable of that name.
 JOB = """import os, sys
@@ -101,15 +107,24 @@ def sittings(suite):
             repo.gives(0, [], says=f"The release test has passed for {repo.first}")
         with suite.step("a commit reruns what it touches, and the end names the other commit"):
             head = repo.commit({"tests/fake/a.py": "\n"})
-            repo.gives(0, ["a"], says=f"{repo.first}, and not touched since: b second\nThe release test has passed for {head}")
+            repo.gives(0, ["a"], says=f"{repo.first}, and still valid: b second\nThe release test has passed for {head}")
             repo.gives(1, [], "--json", "--exact")
             expect([job["state"] for job in json.loads(repo.said)["parts"]["first"]["jobs"]] == ["passed", "due"], repo.said)
         with suite.step("--exact reruns the others, and a failure then cancels the earlier pass"):
             repo.gives(1, ["b", "c", "make"], "--exact", b="exit 1")
             repo.gives(1, [], "--status", says=f"failed: b on {head}")
+        with suite.step("after a fix in a module, the default jobs are due, and a page concerns none that does not read it"):
+            repo.gives(0, ["b"])
+            repo.commit({"stonith/shot.cc": "", "docs/guide/fencing.md": ""})
+            repo.gives(0, ["a"])
+            repo.commit({"docs/guide/fencing.md": "\n"})
+            repo.gives(0, [])
         with suite.step("an unknown file touches everything, and a mended failure is no flake"):
             repo.commit({"unknown": ""})
-            repo.gives(0, ALL, says="Flakes: 0.")
+            repo.gives(1, ALL, a="exit 1")
+            repo.commit({"unknown": "\n"})
+            repo.gives(0, ALL, says="Flakes: 1.")
+            expect("flake: a" not in repo.said, repo.said)
         with suite.step("a damaged record is an error"):
             repo.shell("echo {} >>../main/.git/release-tests/record.jsonl")
             repo.gives(1, [], says="is damaged")
@@ -163,6 +178,30 @@ def false_passes(suite):
             repo.gives(1, [], "--status", says="uncommitted")
 
 
+def said_of_a_time(seconds):
+    with mock.patch.dict(os.environ, SYSTOLE_DEADLINES=""), contextlib.redirect_stdout(io.StringIO()) as said:
+        deadline(seconds, 2, "it took")
+    return f"echo '{said.getvalue()}'"
+
+
+def deadlines(suite):
+    met, missed = said_of_a_time(1), said_of_a_time(3)
+    with repository() as repo:
+        def gives(status, jobs, alone, says=""):
+            repo.commit({"source": "\n"})
+            repo.gives(status, jobs, "first", says=says, a=f'if [ "$SYSTOLE_DEADLINES" ]; then {alone}; else {missed}; fi')
+
+        with suite.step("a job that meets its deadlines runs once"):
+            repo.gives(0, ["a", "b"], "first", a=met)
+        with suite.step("after a miss it is repeated with its deadlines enforced, and that run decides"):
+            gives(0, ["a", "a", "b"], met, "will be repeated alone")
+            gives(1, ["a", "a", "b"], "exit 1", "failed: a")
+        with suite.step("a miss is no pass, and after an interruption only the repetition is left"):
+            gives(143, ["a", "a", "b"], "kill $PPID; exec sleep 600")
+            repo.gives(1, [], "first", "--status", says="late: a missed a deadline")
+            repo.gives(0, ["a"], "first", a='[ "$SYSTOLE_DEADLINES" ]')
+
+
 def campaigns(suite):
     with repository() as repo:
         def seed_of(status, ending=""):
@@ -188,27 +227,62 @@ def real_jobs(suite):
     with suite.step("every test script is a job, and each job has a log of its own"):
         missing = {path for path in scripts.paths if "/test_" in path} - {word for check in listed for word in check.job.command}
         expect(not missing and len(checks) == len(listed), f"{missing}; {len(checks)} names for {len(listed)} jobs")
-    with suite.step("jobs with guests run alone, and the previous release is built only for those that use it"):
-        for name in ("lvs-test_failover", "storage-test_gfs2", "roll-test_servers", *release.ALONE_JOBS):
-            expect(checks[name].at_once == 1, name)
+    with suite.step("the jobs of a divided script run each of its scenarios once"):
+        for path in {check.job.command[1] for check in listed if "--scenario" in check.job.command}:
+            refusal = subprocess.run([sys.executable, path, "--scenario", "?"], cwd=ROOT, capture_output=True, text=True).stderr
+            offered = refusal.partition("there are:")[2].split()
+            ran = []
+            for choice in (job.command[2:] for job in scenarios.jobs_of(path)):
+                ran += choice[1:] if choice[0] == "--scenario" else [name for name in offered if name not in choice]
+            expect(os.geteuid() != 0 or sorted(ran) == sorted(offered), f"{path} has {offered}, and its jobs run {ran}")
+    with suite.step("the default parts are within the release test, and no scenario runs twice over one provider"):
+        whole = {(check.job.command[1], *check.job.environment) for check in listed if len(check.job.command) == 2}
+        expect(not [check for check in listed if "--scenario" in check.job.command
+                    and (check.job.command[1], *check.job.environment) in whole], "a scenario runs beside its whole script")
+        expect({check.part for check in listed if check.default} == set(run.DEFAULT), "a default part has no job")
+        expect(checks["corosync-test_failover"].job.command[2:] == ["--except", "deaths", "daemon_killed", "device_fails"] and
+               not [name for name in checks if name.startswith("corosync-test_corosync_provider")], "over Corosync")
+    with suite.step("jobs with guests share the machine with no lab, and the previous release is built only for its users"):
+        for name, lane in (("lvs-test_failover", Lane.GUESTS), ("storage-test_gfs2", Lane.GUESTS),
+                           ("roll-test_servers", Lane.GUESTS), ("postgresql", Lane.ALONE), ("fencing-test_patience", Lane.ALONE),
+                           ("differential", Lane.BACKGROUND), ("system-test_corosync_provider.figures", Lane.SHARED)):
+            expect(checks[name].lane is lane, name)
+        for pattern in (*release.ALONE, *release.COMPUTING):
+            expect(fnmatch.filter(checks, pattern), f"no job is called {pattern}")
         expect([len(checks[name].builds) for name in ("fmt", "web-test_access", "web-test_availability")] == [0, 1, 2], "builds")
     with suite.step("the jobs that draw seeds or read the scheduler cases are marked"):
         for name, check in checks.items():
             text = "".join((ROOT / word).read_text() for word in check.job.command if word in scripts.paths - {OWN_PATH})
             expect(check.draws_seeds == ("SystemRandom" in text and not {"--first", "--seed"} & {*check.job.command}), name)
             expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
-    with suite.step("every script with a deadline has a job that enforces it"):
+    with suite.step("every script with a deadline has a job that judges it"):
         timed = {path for path in scripts.paths if re.search(r"(?<!def )(?<![\w\"])deadline\(", (ROOT / path).read_text())}
-        enforced = {check.job.command[1] for check in listed if "SYSTOLE_DEADLINES" in check.job.environment}
-        expect(timed == enforced and "tests/migration/test_pgsql.py" in timed, timed ^ enforced)
-    with suite.step("a file touches the jobs that import or may read it"):
-        names = failover, guides, roll, unit = "system-test_failover", "system-test_guides", "roll-test_servers", "unit"
-        for file, wanted in (("cib/document.cc", names), ("tests/lab/power.sh", names), ("tests/unknown/data", names),
-                             ("tests/web/removed.py", names), ("cib/document_test.cc", (unit,)),
-                             ("docs/guide/install.md", (guides, roll, unit)), ("tests/tutorials/pages.py", (roll,)),
-                             ("tests/roll/systemctl", (roll, unit)), ("tests/web/test_access.py", ())):
-            touched = tuple(name for name in names if scripts.possibly_touched(checks[name].job.command, {file}))
-            expect(touched == wanted, f"{file} touches {touched}")
+        judged = {check.job.command[1] for check in listed if check.has_deadlines}
+        expect(timed == judged and "tests/system/test_failover.py" in timed, timed ^ judged)
+    with suite.step("the table of modules has a row for every file of the product, and names only what exists"):
+        files = history.git("ls-files")
+        product = [file for file in files if not file.startswith(("tests/", "docs/")) and not file.endswith(".md")]
+        expect(not (missing := [file for file in product if not release.is_among(file, touched.PARTS_OF)]), missing)
+        for pattern, parts in touched.PARTS_OF.items():
+            expect(fnmatch.filter(files, pattern) and set(parts.split()) <= set(release.PARTS) - set(run.DEFAULT), pattern)
+        for command in touched.CHECK_PACKAGED_PAGES + sum(touched.READERS.values(), []):
+            expect(any(shlex.join(check.job.command[1:]).startswith(command) for check in listed), command)
+    with suite.step("a file makes the jobs due that the tables name, or that import or read it"):
+        names = failover, guides, roll, unit, asan, packages, gfs2 = (
+            "system-test_failover", "system-test_guides", "roll-test_servers", "unit", "asan-core",
+            "servers-test_real_servers.packages", "storage-test_gfs2")
+        for file, wanted in (("cib/document.cc", (failover, guides, unit, asan)), ("web/ui/style.css", (failover, guides, unit)),
+                             ("agents/postgresql/decision.h", (failover, guides, roll, unit, asan)),
+                             ("debian/control", (failover, guides, unit, packages)),
+                             ("tests/lab/power.sh", (failover, guides, unit)),
+                             ("tests/unknown/data", names), ("tests/web/removed.py", names), ("cib/document_test.cc", (unit, asan)),
+                             ("docs/guide/install.md", (guides, packages)), ("docs/design/testing.md", (packages,)),
+                             ("docs/guide/shared-storage.md", (guides, packages, gfs2)),
+                             ("docs/tutorials/nfs.md", (roll, packages)),
+                             ("docs/reference/options.md", (unit, packages)), ("tests/tutorials/pages.py", (roll,)),
+                             ("tests/roll/systemctl", (roll, unit, asan)), ("tests/web/test_access.py", ())):
+            due = tuple(name for name in names if scripts.made_due(checks[name].subject, {file}))
+            expect(due == wanted, f"{file} makes {due} due")
     with suite.step("./dev test changed takes a script for its subject and for the helpers in its folder"):
         for file, wanted in (("web/assets.h", True), ("tests/web/console_lab.py", True), ("tests/lab/client.py", False)):
             expect(scripts.likely_touched("tests/web/test_browser.py", {file}) == wanted, file)
@@ -229,4 +303,4 @@ def formatting(suite):
 
 
 if __name__ == "__main__":
-    main("release", sittings, false_passes, campaigns, real_jobs, formatting, needs_programs=False)
+    main("release", sittings, false_passes, deadlines, campaigns, real_jobs, formatting, needs_programs=False)

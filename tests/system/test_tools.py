@@ -45,6 +45,16 @@ def counting(suite):
         build = Stage("build", lambda: [python("build", "exit(1)", results.of_build)], background=True)
         total, _ = run(build, Stage("unit", lambda: [python("unit", "")], (build,)))
         expect(total == results.Counts(0, 1, ["unit: build failed"]), str(total))
+    with suite.step("jobs run side by side as far as their places allow"):
+        with tempfile.TemporaryDirectory() as directory:
+            def noting(name, until="true", places=1):
+                notes = f"cd {directory}; echo +{name} >>notes; until {until}; do sleep 0.05; done; echo -{name} >>notes"
+                return Job(name, ["sh", "-c", notes], timeout=60, places=places)
+
+            run(Stage("all", lambda: [noting("a", "grep -q +b notes"), noting("b", "grep -qe -a notes"), noting("c", places=9),
+                                      noting("d")], at_once=3))
+            notes = pathlib.Path(directory, "notes").read_text().split()
+            expect(notes[2:] == ["-a", "-b", "+c", "-c", "+d", "-d"], notes)
     with suite.step("a compiler's warning fails a build"):
         warns = python("build", "print('a.cc:1:2: warning: unused [-Wunused]')", results.of_build)
         expect(run(Stage("build", lambda: [warns]))[0].failed == 1, "it passed")

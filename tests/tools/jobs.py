@@ -34,16 +34,18 @@ class Job:
     count: Callable[[bool, pathlib.Path], results.Counts] = results.of_command
     timeout: int = 3600  # Seconds. It ends a job that hangs, and is no limit on speed.
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
+    places: int = 1  # How many of its stage's `at_once` it takes.
 
 
 @dataclasses.dataclass(eq=False)
 class Stage:
-    """Jobs that may run in any order. `jobs` is called once the stages in `needs` have succeeded."""
+    """Jobs that may run in any order. `jobs` is called once `needs` have succeeded and `after` have ended."""
     name: str
     jobs: Callable[[], Iterable[Job]]
     needs: tuple["Stage", ...] = ()
     at_once: int = CORES
     background: bool = False
+    after: tuple["Stage", ...] = ()
     ended: threading.Event = dataclasses.field(default_factory=threading.Event)
     succeeded: bool = False
     seconds: float = 0.0
@@ -86,14 +88,29 @@ class Runner:
                 stage.ended.set()
 
     def run_stage(self, stage: Stage) -> None:
+        for earlier in stage.after:
+            earlier.ended.wait()
         for needed in stage.needs:
             needed.ended.wait()
             if not needed.succeeded:
                 self.total.skipped.append(f"{stage.name}: {needed.name} failed")
                 return
         began = time.monotonic()
+        free, futures = threading.Semaphore(stage.at_once), []
+
+        def run_and_free(job: Job, places: int) -> bool:
+            try:
+                return self.run_job(job, stage.background)
+            finally:
+                free.release(places)
+
         with concurrent.futures.ThreadPoolExecutor(stage.at_once) as pool:
-            stage.succeeded = all(list(pool.map(lambda job: self.run_job(job, stage.background), stage.jobs())))
+            for job in stage.jobs():
+                places = min(job.places, stage.at_once)
+                for _ in range(places):
+                    free.acquire()
+                futures.append(pool.submit(run_and_free, job, places))
+        stage.succeeded = all([future.result() for future in futures])
         stage.seconds = time.monotonic() - began
 
     def run_job(self, job: Job, background: bool) -> bool:
@@ -127,7 +144,7 @@ class Runner:
         self.total.failed += counts.failed
         self.total.skipped += [f"{job.name}: {case}" for case in counts.skipped]
         cases = "" if job.count is results.of_build else str(counts)
-        print(f"{'FAIL' if counts.failed else 'ok  '} {job.name:<34} {cases:<34} {seconds:6.1f} s", flush=True)
+        print(f"{'FAIL' if counts.failed else 'ok  '} {job.name:<50} {cases:<34} {seconds:6.1f} s", flush=True)
         if counts.failed and not self.interrupted:
             log = self.log_of(job.name)
             print(f"---- {job.name}: {ending}; from {os.path.relpath(log, ROOT)}")

@@ -15,15 +15,24 @@ from typing import Iterator, Optional
 from . import history
 from .jobs import Job
 from .results import Counts, of_build
-from .touched import Scripts
+from .touched import Scripts, Subject
 
 
 class State(str, enum.Enum):
     """The worst comes first."""
     FAILED = "failed"
     INCOMPLETE = "incomplete"  # No case ran, or one was skipped other than by design.
+    LATE = "late"  # It has passed beside other jobs but missed a deadline, and is to be repeated alone.
     DUE = "due"
     PASSED = "passed"
+
+
+class Lane(enum.Enum):
+    """What may run beside a job."""
+    BACKGROUND = enum.auto()  # It has no real clock, and takes the processor time that the others leave.
+    SHARED = enum.auto()  # It runs beside other shared jobs.
+    GUESTS = enum.auto()  # Only the background runs beside it.
+    ALONE = enum.auto()
 
 
 @dataclasses.dataclass
@@ -32,10 +41,16 @@ class Check:
     part: str
     job: Job
     builds: tuple[Job, ...] = ()  # Each needs those before it.
-    at_once: int = 1  # How many jobs of its part may run together.
+    lane: Lane = Lane.SHARED
+    default: bool = False  # Every change of the product touches it.
+    has_deadlines: bool = False
     reads_all: bool = False  # Every file touches it.
     reads_suite: bool = False  # It needs SYSTOLE_SUITE.
     draws_seeds: bool = False  # It plays new seeds, unless --first names one.
+
+    @property
+    def subject(self) -> Subject:
+        return Subject(self.part, self.default, self.job.command)
 
 
 @dataclasses.dataclass
@@ -128,7 +143,7 @@ class Record:
             except history.GitError:  # A commit no longer exists.
                 self.differences[old, new] = None
         files = self.differences[old, new]
-        return files is not None and not (files if check.reads_all else self.scripts.possibly_touched(check.job.command, files))
+        return files is not None and not (files if check.reads_all else self.scripts.made_due(check.subject, files))
 
     def flakes(self, check: Check, runs: list[Entry]) -> Iterator[Flake]:
         for number, run in enumerate(runs):

@@ -29,6 +29,8 @@ def remarks_on(job: Standing) -> Iterator[str]:
     if job.state is State.INCOMPLETE:
         missing = [case for case in job.entries[-1].skipped if not case.endswith(BY_DESIGN)]
         yield f"incomplete: {name} skipped {'; '.join(missing)}" if missing else f"incomplete: {name} ran no case"
+    if job.state is State.LATE:
+        yield f"late: {name} missed a deadline, and has not yet been repeated alone"
     for flake in job.flakes:
         yield f"flake: {name} failed on {flake.failed.commit[:8]} and then passed on {flake.passed.commit[:8]}: {flake.failed.log}"
 
@@ -59,10 +61,10 @@ class Report:
         everything = self.builds + self.jobs
         skipped = [f"skipped: {job.check.job.name}: {case}" for job in self.jobs if job.entries for case in job.entries[-1].skipped]
         yield from skipped
-        yield f"{'part':<14}{'state':<11}{'jobs':>7}  passed on"
+        yield f"{'part':<18}{'state':<11}{'jobs':>7}  passed on"
         for part, jobs in self.parts.items():
             share = f"{sum(job.state is State.PASSED for job in jobs)}/{len(jobs)}"
-            yield f"{part:<14}{state_of(jobs).value:<11}{share:>7}  {' '.join(commit[:8] for commit in passes_of(jobs))}".rstrip()
+            yield f"{part:<18}{state_of(jobs).value:<11}{share:>7}  {' '.join(commit[:8] for commit in passes_of(jobs))}".rstrip()
         for job in everything:
             yield from remarks_on(job)
         yield f"Outside the release test: {' '.join(self.outside)}"
@@ -71,7 +73,7 @@ class Report:
         passes = passes_of(self.jobs)
         here = len(passes.pop(self.head, []))
         for commit in passes:
-            yield f"Passed on {commit[:8]}, and not touched since: {' '.join(self.passed_on(commit))}"
+            yield f"Passed on {commit[:8]}, and still valid: {' '.join(self.passed_on(commit))}"
         subject = f"The selection ({' '.join(self.parts)})" if self.unasked else "The release test"
         yield (f"{subject} has {'passed' if self.passed else 'NOT passed'} for {self.head[:8]}: of {len(self.jobs)} jobs, "
                f"{here} passed on this commit and {sum(map(len, passes.values()))} on another. "

@@ -1,19 +1,20 @@
 """Runs the jobs that are due for a release, and records each result that is known to belong to HEAD."""
-import collections
 import dataclasses
 import fcntl
 import os
 import pathlib
 import re
 import sys
+from typing import Callable
 
 from . import history, results
-from .jobs import Job, Runner, Stage
-from .release_record import Check, Record, State
+from .jobs import CORES, Job, Runner, Stage
+from .release_record import Check, Lane, Record, State
 
 # Variables that substitute programs, build them differently, or choose among the cases.
 SUBSTITUTING = re.compile(r"(SYSTOLE|LVS|GTEST)_.*|LD_(PRELOAD|LIBRARY_PATH)|(CPP|CXX|LD)FLAGS|\w+SAN_OPTIONS|PYTHONOPTIMIZE")
 HARMLESS = ("SYSTOLE_SUITE", "SYSTOLE_LAB_DIR", "SYSTOLE_TEST_LOG")
+PLACES_PER_CORE = 3  # A test with real daemons mostly waits, and takes one place.
 
 
 def uncommitted(root: pathlib.Path) -> list[str]:
@@ -30,10 +31,11 @@ class RecordingRunner(Runner):
         super().__init__(record.root / "build" / "test-logs" / "release")
         self.kept, self.times = record, write_times(record.root)
         self.changed: list[str] = []
-        self.campaigns = {check.job.name: check.job for check in checks if check.draws_seeds}
+        self.checks = {check.job.name: check for check in checks}
+        self.late: list[Check] = []
 
     def run_job(self, job: Job, background: bool) -> bool:
-        if job.name in self.campaigns and not self.interrupted:
+        if job.name in self.checks and self.checks[job.name].draws_seeds and not self.interrupted:
             job = dataclasses.replace(job, command=[*job.command, "--first", self.kept.first_seed(job)])
         return super().run_job(job, background)
 
@@ -53,29 +55,50 @@ class RecordingRunner(Runner):
         ran = counts.passed or job.count is results.of_build
         complete = ran and all(case.endswith(results.BY_DESIGN) for case in counts.skipped)
         state = State.FAILED if counts.failed else State.PASSED if complete else State.INCOMPLETE
-        self.kept.add(self.campaigns.get(job.name, job), state, counts, seconds, self.log_of(job.name))
+        check = self.checks.get(job.name)  # A build has none.
+        if check and check.has_deadlines and state is State.PASSED and results.missed_a_deadline(self.log_of(job.name)):
+            state = State.LATE
+            self.late.append(check)
+            print(f"     {job.name} missed a deadline, and will be repeated alone", flush=True)
+        self.kept.add(check.job if check else job, state, counts, seconds, self.log_of(job.name))
         super().record(job, counts, ending, seconds)
 
     def show_summary(self, stages: list[Stage]) -> None:
         print()  # The report of all sittings follows instead.
 
 
-def stages_of(checks: list[Check]) -> list[Stage]:
-    """One part after the other, each preceded by the builds that it is the first to need."""
-    groups = collections.defaultdict(list)
-    for check in checks:
-        groups[check.part, check.at_once].append(check)
-    stages: list[Stage] = []
-    builds: dict[str, Stage] = {}
-    for (part, at_once), group in groups.items():
-        needs: list[Stage] = []
-        for name, build in {build.name: build for check in group for build in check.builds}.items():
-            if name not in builds:
-                builds[name] = Stage(name, [build].copy, tuple(needs))
-                stages.append(builds[name])
-            needs.append(builds[name])
-        stages.append(Stage(part, [check.job for check in group if check.job not in check.builds].copy, tuple(needs), at_once))
+def build_stages(checks: list[Check]) -> dict[str, Stage]:
+    """The builds that shared jobs need come first. The others follow in the background, one at a time."""
+    stages: dict[str, Stage] = {}
+    for check in sorted(checks, key=lambda check: check.lane is not Lane.SHARED):
+        for number, build in enumerate(check.builds):
+            if build.name not in stages:
+                needs = tuple(stages[earlier.name] for earlier in check.builds[:number])
+                stages[build.name] = Stage(build.name, [build].copy, needs, background=check.lane is not Lane.SHARED,
+                                           after=tuple(stages.values()))
     return stages
+
+
+def stages_of(checks: list[Check], late: list[Check]) -> list[Stage]:
+    """The jobs of all parts, lane by lane. `late` grows while they run, and its jobs are repeated last."""
+    builds = build_stages(checks)
+
+    def built(among: list[Check]) -> list[Job]:
+        return [check.job for check in among if all(builds[build.name].succeeded for build in check.builds)]
+
+    def jobs_in(lane: Lane) -> Callable[[], list[Job]]:
+        chosen = [check for check in checks if check.lane is lane and check not in late and check.job not in check.builds]
+        return lambda: built(chosen)
+
+    def repetitions() -> list[Job]:
+        return [dataclasses.replace(job, environment=job.environment | {"SYSTOLE_DEADLINES": "1"}) for job in built(late)]
+
+    background = Stage("background", jobs_in(Lane.BACKGROUND), background=True, after=tuple(builds.values()))
+    return [*builds.values(), background,
+            Stage("shared", jobs_in(Lane.SHARED), at_once=PLACES_PER_CORE * CORES),
+            Stage("guests", jobs_in(Lane.GUESTS), at_once=1, after=tuple(builds.values())),  # A build may install packages.
+            Stage("alone", jobs_in(Lane.ALONE), at_once=1, after=(background,)),
+            Stage("late", repetitions, at_once=1)]
 
 
 def run_due(record: Record, checks: list[Check], exact: bool) -> None:
@@ -92,13 +115,15 @@ def run_due(record: Record, checks: list[Check], exact: bool) -> None:
         except BlockingIOError:
             sys.exit("./dev test release: it is already running in a worktree of this repository. --status shows how far it is")
         runner = RecordingRunner(record, checks)
-        due = [standing.check for standing in record.standings(checks, exact) if standing.state is not State.PASSED]
+        standings = record.standings(checks, exact)
+        due = [standing.check for standing in standings if standing.state is not State.PASSED]
+        runner.late = [standing.check for standing in standings if standing.state is State.LATE]
         readers = [check.job.name for check in due if check.reads_suite]
         if readers and not os.path.isdir(os.environ.get("SYSTOLE_SUITE", "")):
             sys.exit(f"./dev test release: SYSTOLE_SUITE must name the directory of the scheduler cases for {', '.join(readers)}")
         failed_builds = [build.check for build in record.builds(checks) if build.state is State.FAILED]
         print(f"{len(due)} of {len(checks)} jobs are due on {record.head[:8]}.", flush=True)
-        runner.run(stages_of(due + failed_builds))
+        runner.run(stages_of(due + failed_builds, runner.late))
     if runner.changed:
         sys.exit("\n".join(["./dev test release: stopped, with the earlier results kept, because this changed during a job:",
                             *runner.changed]))

@@ -6,6 +6,7 @@ from xml.etree import ElementTree
 
 WARNING = re.compile(r": warning: .*\[-W")  # Of a compiler.
 BY_DESIGN = " (by design)"  # It ends the reason for skipping a case that does not apply. A release allows no other skip.
+MISSED = " (missed)"  # It ends the line of a measured time that is over its deadline.
 
 
 @dataclasses.dataclass
@@ -47,6 +48,10 @@ def of_script(succeeded: bool, log: pathlib.Path) -> Counts:
     passed, failed, skipped = (int(number or 0) for number in closing[-1])
     named = re.findall(r"^skipped: (.*)", output, re.M)
     return Counts(passed, failed or int(not succeeded), (named + ["a case that gave no name"] * skipped)[:skipped])
+
+
+def missed_a_deadline(log: pathlib.Path) -> bool:
+    return any(line.endswith(MISSED) for line in log.read_text(errors="replace").splitlines())
 
 
 def gtest_report(log: pathlib.Path) -> pathlib.Path:

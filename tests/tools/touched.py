@@ -1,8 +1,10 @@
 """Which test scripts a changed file touches.
 
-./dev test changed runs those that are likely to notice a change. ./dev test release runs all that could.
+./dev test changed runs those that are likely to notice a change at once. ./dev test release repeats the default parts, and
+those that PARTS_OF names.
 """
 import ast
+import dataclasses
 import fnmatch
 import pathlib
 import re
@@ -16,10 +18,82 @@ SUBJECTS = {"system": ["tests/lab/*"],
             "fencing": ["agents/fence/*"],
             "lvs": ["agents/lvs/*", "balancer/ipvs/*"],
             "web": ["web/*"]}
-# Any job may depend on these without naming them.
-COMMON = ("tests/lab/", "tests/testbeds/", "tests/fixtures/", "tests/inputs/", "tests/tools/jobs.py", "tests/tools/results.py")
-READS_PAGES = r"\.md$|(^|/)docs(/\S*)?$|share/(doc|man)|^package$|build/packages"  # Packages contain the manual.
-RUNNER = "tests/run.py"  # As a job it runs unit suites, which read pages and the data of other tests.
+# The parts of the release test that a changed file makes due again, besides the default parts. Every matching row counts.
+# A file that is in no row, and is neither a page nor a test, makes everything due.
+PARTS_OF = {
+    "admin/*": "clients web",
+    "admin/operations/*": "roll",
+    "agents/*": "",
+    "agents/alerts/*": "clients",
+    "agents/fence/*": "fencing",
+    "agents/ipaddr/*": "migration",
+    "agents/lvs/*": "lvs",
+    "agents/postgresql/*": "postgresql roll tutorials",
+    "agents/scripts/*": "migration storage",
+    "agents/shared_address/*": "lvs migration",
+    "agents/shims/*": "servers",
+    "agents/vrrp/*": "migration",
+    "balancer/*": "lvs",
+    "base/*": "tsan portable",
+    "cib/*": "chaos clients tsan upgrade",
+    "cli/*": "clients",
+    "cli/crm/bootstrap/*": "servers",
+    "cli/crm/import/*": "migration",
+    "cli/crm/lvs/*": "lvs",
+    "cli/crm/planned/*": "roll",
+    "cli/crm/takeover/*": "migration storage",
+    "cli/*fencing/*": "fencing",
+    "controller/*": "chaos corosync upgrade",
+    "controller/alerts/*": "clients",
+    "controller/availability/*": "web",
+    "controller/fencing/*": "fencing",
+    "controller/remote/*": "replicas",
+    "daemon/*": "chaos tsan upgrade",
+    "daemon/remote/*": "clients replicas",
+    "daemon/watchdog/*": "fencing",
+    "importers/*": "migration",
+    "ipc/*": "clients tsan upgrade",
+    "lrmd/*": "chaos upgrade",
+    "membership/*": "chaos tsan unit-long upgrade",
+    "membership/corosync/*": "corosync storage",
+    "pengine/*": "chaos differential",
+    "qdevice/*": "tsan upgrade",
+    "report/*": "clients web",
+    "sim/*": "unit-long",
+    "sim/checks/*": "mutants",
+    "stonith/*": "chaos fencing upgrade",
+    "web/*": "web",
+    "CMake*": "portable",
+    "cmake/*": "portable servers",
+    "debian/*": "portable servers",
+    "packaging/*": "portable servers",
+    "packaging/examples/*": "tutorials",
+    "packaging/prometheus/*": "web",
+    "tests/CMakeLists.txt": "",
+    "tests/fixtures/*": "upgrade",
+    "tests/inputs/*": "clients lvs migration",
+    "tests/lab/*": "",
+    "tests/testbeds/*": "fencing lvs servers",
+    **dict.fromkeys(("dev", ".*", "LICENSE", "NOTICE"), ""),
+}
+SANITIZED = "asan-core"  # This part is due after a change of any C++ file.
+# A script that reads a page names it in a string. These commands read pages without naming them.
+READERS = {"docs/guide/*": ["tests/system/test_guides.py"],
+           "docs/reference/*": ["tests/system/test_reference_pages.py"],
+           "docs/reference/options.md": ["tests/run.py unit"],
+           "docs/reference/corosync-conf.md": ["tests/run.py unit"],
+           "docs/tutorials/*": ["tests/tutorials/test_tutorials.py", "tests/roll/test_servers.py"],
+           "docs/models/*": ["tests/models.py"]}
+CHECK_PACKAGED_PAGES = ["tests/system/test_installation.py", "tests/servers/test_real_servers.py --scenario packages"]
+RUNNER = "tests/run.py"  # As a job it runs unit suites, which read the data of other tests.
+
+
+@dataclasses.dataclass
+class Subject:
+    """A job of the release test, as far as it decides what touches the job."""
+    part: str
+    default: bool
+    command: list[str]
 
 
 def strings_of(nodes: list[ast.AST]) -> str:
@@ -45,7 +119,10 @@ def imports_of(nodes: list[ast.AST], script: str) -> Iterator[str]:
 
 
 class Scripts:
-    """The Python files below tests/, and what they import and name. A name that several files have means all of them."""
+    """The Python files below tests/, and what they import and name.
+
+    A name that several files have means all of them, unless it is imported and one of them is beside the importer.
+    """
 
     def __init__(self, root: pathlib.Path) -> None:
         self.root = root
@@ -60,9 +137,11 @@ class Scripts:
             nodes = []
         self.strings[script] = strings_of(nodes)
         names = re.findall(r"\b\w+\.py\b", self.strings[script])
-        if script == RUNNER:  # The test scripts that it names are jobs of their own.
+        if script.startswith((RUNNER, "tests/tools/")):  # The test scripts that these name are jobs of their own.
             names = [name for name in names if not name.startswith("test_")]
-        endings = (*imports_of(nodes, script), *(f"/{name}" for name in names))
+        folder, others = script.rpartition("/")[0], self.paths - {script}
+        imported = [f"/{folder}{ending}" if folder + ending in others else ending for ending in imports_of(nodes, script)]
+        endings = (*imported, *(f"/{name}" for name in names))
         self.named[script] = {path for path in self.paths if f"/{path}".endswith(endings)}
 
     def used_by(self, command: list[str]) -> set[str]:
@@ -84,23 +163,29 @@ class Scripts:
         return (any(fnmatch.filter(files, pattern) for pattern in SUBJECTS[folder]) or
                 any(file.startswith(f"tests/{folder}/") for file in files & self.used_by([script])))
 
-    def possibly_touched(self, command: list[str], files: set[str]) -> bool:
-        used = self.used_by(command)
-        return any(not used or self.touches(file, used) for file in files)
+    def made_due(self, job: Subject, files: set[str]) -> bool:
+        used = self.used_by(job.command)
+        return any(self.touches(file, job, used) for file in files)
 
-    def touches(self, file: str, used: set[str]) -> bool:
-        if file.startswith(COMMON) and not file.endswith(".md"):
-            return True
-        if file.endswith(".py"):
-            return file in used or file not in self.paths  # Who imported a removed file is no longer known.
-        if RUNNER in used:
-            return True
+    def touches(self, file: str, job: Subject, used: set[str]) -> bool:
         if file.endswith(".md") or file.startswith("docs/"):
-            return self.mention(READS_PAGES, used)
-        if file.endswith(TEST_SOURCES) or file.startswith("tests/corpus/"):
-            return self.mention(r"^\*?\.cc$|\bcorpus\b", used)
+            return self.reads(file, job, used)
+        if file.startswith("tests/") and file.endswith(".py"):
+            return file in used or file not in self.paths  # Who imported a removed file is no longer known.
+        if file.endswith((*TEST_SOURCES, "fuzz_smoke.cc")) or file.startswith("tests/corpus/"):
+            return RUNNER in used or self.mention(r"^\*?\.cc$|\bcorpus\b", used)
+        if rows := [parts for pattern, parts in PARTS_OF.items() if fnmatch.fnmatch(file, pattern)]:
+            return job.default or job.part in " ".join(rows).split() or (job.part == SANITIZED and file.endswith((".cc", ".h")))
         folder = re.match(r"tests(/\w+/)", file)
         if folder and any(path.startswith(folder[0]) for path in self.paths):  # The data of that folder's scripts.
-            return (any(path.startswith(folder[0]) for path in used) or
+            return (RUNNER in used or any(path.startswith(folder[0]) for path in used) or
                     self.mention(rf"{folder[1]}|(^|/){re.escape(file.split('/')[2])}$", used))
         return True
+
+    def reads(self, page: str, job: Subject, used: set[str]) -> bool:
+        commands = [command for pattern, listed in READERS.items() if fnmatch.fnmatch(page, pattern) for command in listed]
+        if any(job.command[1:][:len(words)] == words for words in map(str.split, commands + CHECK_PACKAGED_PAGES)):
+            return True
+        # Only the project's README is typed. The others have its name, but are not what a script means by it.
+        name = page if page.endswith("/README.md") else page.rpartition("/")[2]
+        return self.mention(rf"(^|/){re.escape(name)}$", {script for script in used if not script.startswith("tests/tools/")})
