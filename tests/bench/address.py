@@ -41,7 +41,7 @@ sys.path[1:1] = [f"{TESTS}/lvs", TESTS]
 
 from address_directors import CONNECTIONS, running_directors  # noqa: E402
 from address_pair import FAULTS, Pair, running_pair  # noqa: E402
-from address_products import INTERVALS, PRODUCTS, Product  # noqa: E402
+from address_products import INTERVALS, PRODUCTS, AddressKeeper  # noqa: E402
 from address_table import Results  # noqa: E402
 from lab import kernel, packages  # noqa: E402
 from lab.client import Lab, LabError, binaries, end_orderly  # noqa: E402
@@ -98,7 +98,7 @@ class Benchmark:
             self.say(f"{what}: FAILED: {error}")
             self.results.failed.append(what)
 
-    def logs(self, part: str, timers: str, product: Product) -> str | None:
+    def logs(self, part: str, timers: str, product: AddressKeeper) -> str | None:
         return f"{self.options.logs}/{part}-{timers}-{product.name}" if self.options.logs else None
 
     @contextlib.contextmanager

@@ -7,7 +7,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from address_products import (ADDRESS, BACKUP, BROKEN, CHECK, CHECK_TEXT, FILE, HOLDER, LOAD, NODES, SYSTOLE, Product,
+from address_products import (ADDRESS, BACKUP, BROKEN, CHECK, CHECK_TEXT, FILE, HOLDER, LOAD, NODES, SYSTOLE, AddressKeeper,
                               import_command, keepalived_conf)
 from balancer_lab import BUILD, BalancerLab, Node, balancer_lab, eventually, run
 from lab import packages
@@ -33,7 +33,7 @@ def _lasts(connection: Connection, over: threading.Event) -> bool:
 
 
 class Directors:
-    def __init__(self, lab: BalancerLab, product: Product) -> None:
+    def __init__(self, lab: BalancerLab, product: AddressKeeper) -> None:
         self.lab, self.product = lab, product
         self.holder, self.backup = lab.guests[HOLDER], lab.guests[BACKUP]
         self.client = lab.namespace("client", 50, 0)
@@ -113,7 +113,7 @@ class Directors:
 
 
 @contextlib.contextmanager
-def running_directors(product: Product, timers: str, logs: str | None = None) -> Iterator[Directors]:
+def running_directors(product: AddressKeeper, timers: str, logs: str | None = None) -> Iterator[Directors]:
     """`logs` is how the path begins under which the backup's log is kept."""
     with balancer_lab(*NODES) as lab:
         directors = Directors(lab, product)

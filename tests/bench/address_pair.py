@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 
 from address_client import Client, punctual, seconds_while
 from address_products import (ADDRESS, BACKUP, BROKEN, CHECK, CHECK_TEXT, CHECKED, FILE, HOLDER, INTERVALS, KEEPALIVED, LOAD,
-                              NODES, SCRIPT_INTERVAL, SYSTOLE, Product, import_command, keepalived_conf)
+                              NODES, SCRIPT_INTERVAL, SYSTOLE, AddressKeeper, import_command, keepalived_conf)
 from lab import kernel, packages, process
 from lab.client import Lab
 from lab.cluster_view import Cluster, wait_for
@@ -32,7 +32,7 @@ class Run:
 
 
 class Pair:
-    def __init__(self, lab: Lab, product: Product, timers: str) -> None:
+    def __init__(self, lab: Lab, product: AddressKeeper, timers: str) -> None:
         self.lab, self.product, self.timers, self.interval = lab, product, timers, INTERVALS[timers]
         self.cluster = Cluster(lab)
         self.reachable = {node: lab.pid(node) for node in NODES}
@@ -167,10 +167,10 @@ class Pair:
 
 
 @contextlib.contextmanager
-def running_pair(product: Product, timers: str, logs: str | None = None) -> Iterator[Pair]:
+def running_pair(product: AddressKeeper, timers: str, logs: str | None = None) -> Iterator[Pair]:
     """`logs` is how the paths begin under which the nodes' logs are kept."""
-    with Lab.up(2, name=f"address-{os.getpid()}-{product.name}-{timers}", mode="root", provider="ring", start=False,
-                daemon=list(product.command), layers=[packages.unpacked("keepalived")]) as lab:
+    with product.up(2, f"address-{os.getpid()}-{product.name}-{timers}", mode="root", provider="ring", start=False,
+                    daemon=list(product.command)) as lab:
         try:
             pair = Pair(lab, product, timers)
             pair.start()

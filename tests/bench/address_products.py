@@ -2,6 +2,8 @@
 import dataclasses
 import shlex
 
+from lab.products import Product
+
 NODES = HOLDER, BACKUP = "n1", "n2"
 PRIORITIES = {HOLDER: 150, BACKUP: 100}
 ADDRESS = "10.77.0.100"
@@ -50,15 +52,16 @@ LOAD = "crm configure load update /srv/imported"
 
 
 @dataclasses.dataclass(frozen=True)
-class Product:
+class AddressKeeper(Product):
     name: str
     command: tuple[str, ...]
     # RestartSec of its systemd unit. Debian's unit for keepalived has no restart, and sends SIGTERM to what is left.
     restart_after: float | None
     takeover: str  # Matches the backup's log once each time that it gives the holder up or takes the address.
+    package_sets = ("keepalived",)
 
 
-SYSTOLE = Product("Systole", ("systoled",), 1.0, r"(?s)left the membership.*?(?:: n1 n2 \(|\Z)|start of ip-")
-KEEPALIVED = Product("keepalived", ("keepalived", "--dont-fork", "--log-console", "--no-syslog", "-f", FILE), None,
-                     "Entering MASTER STATE")
+SYSTOLE = AddressKeeper("Systole", ("systoled",), 1.0, r"(?s)left the membership.*?(?:: n1 n2 \(|\Z)|start of ip-")
+KEEPALIVED = AddressKeeper("keepalived", ("keepalived", "--dont-fork", "--log-console", "--no-syslog", "-f", FILE), None,
+                           "Entering MASTER STATE")
 PRODUCTS = SYSTOLE, KEEPALIVED

@@ -23,7 +23,7 @@ import measures  # noqa: E402  pylint: disable=wrong-import-position
 import ring  # noqa: E402  pylint: disable=wrong-import-position
 import targets  # noqa: E402  pylint: disable=wrong-import-position
 from lab.client import LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
-from products import PEER, SYSTOLE  # noqa: E402  pylint: disable=wrong-import-position
+from lab.products import PEER, SYSTOLE  # noqa: E402  pylint: disable=wrong-import-position
 
 TimesPeer = collections.namedtuple("TimesPeer", "factor")  # A target: a multiple of the peer's figure in the same run.
 AS_PEER = TimesPeer(1)

@@ -9,7 +9,7 @@ import time
 
 import probes
 from lab.cluster_view import wait_for
-from products import PATIENCE, SYSTOLE
+from lab.products import PATIENCE, SYSTOLE
 
 CHANGES = 1000  # In a round. Each causes a transition.
 REST = 7  # Seconds after a round, in which the daemons return freed memory. The peak size covers the time before.

@@ -26,14 +26,14 @@ from collections.abc import Callable
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
 
-from database_products import OURS, PACKAGE, PAF, PATRONI, PRODUCTS, Product  # noqa: E402
+from database_products import OURS, PACKAGE, PAF, PATRONI, PRODUCTS, Database  # noqa: E402
 from database_runs import FAULTS, Run, Trial, run_together  # noqa: E402
 from lab import packages  # noqa: E402
 from lab.client import LabError, binaries, end_orderly  # noqa: E402
 from pair import NODES  # noqa: E402
 from power_lab import install_devices  # noqa: E402
 
-Results = dict[tuple[str, Product], list[Run]]  # By the fault and the product.
+Results = dict[tuple[str, Database], list[Run]]  # By the fault and the product.
 
 
 def parse() -> argparse.Namespace:

@@ -4,12 +4,10 @@ import contextlib
 import json
 import subprocess
 
-import products
 from database_client import connect
-from lab import packages
+from lab import packages, products
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View, wait_for
-from lab.pacemaker import THROTTLED, UNTHROTTLED, Pacemaker
 from pair import ADDRESS, LAB, NODES, PATIENCE, SERVICE_NET, Fencing, other
 from postgresql.connection import Rows
 from two_node_runs import HEAD_START
@@ -40,15 +38,13 @@ def as_postgres(lab: Lab, node: str, script: str) -> None:
     lab.exec(node, "runuser", "-u", "postgres", "--", "sh", "-ec", script, check=True, timeout=PATIENCE)
 
 
-class Product(abc.ABC):
-    name: str
+class Database(products.Product, abc.ABC):
     period: int  # Seconds between two of its checks of the primary.
     replication = "sync"  # The replica's sync_state.
-    log = "systole"  # The lab's name for the output of a node's daemon.
 
-    @abc.abstractmethod
-    def lab(self, name: str) -> Lab:
+    def new_lab(self, name: str) -> Lab:
         """A lab in which nothing runs yet."""
+        return self.up(2, name, provider="ring", **LAB)
 
     def set_up(self, lab: Lab, primary: str) -> None:
         """Returns when the other node could take over."""
@@ -72,11 +68,8 @@ class Product(abc.ABC):
     def switch_over(self, lab: Lab, primary: str) -> None:
         """With the product's fastest command."""
 
-    def check(self, lab: Lab) -> None:
-        """Raises LabError if the run that has just ended was unfair to the product."""
 
-
-class _ClusterManager(Product):
+class _ClusterManager(Database):
     """Both have the same fencing devices, delay, address and constraints."""
 
     def _configure(self, lab: Lab, *database: str) -> None:
@@ -98,28 +91,20 @@ class _ClusterManager(Product):
         lab.exec(primary, "crm_resource", "--move", "--resource", "db-clone", "--promoted", "--node", other(primary), check=True)
 
 
-class Systole(_ClusterManager):
-    name, period = "Systole", 10
-
-    def lab(self, name: str) -> Lab:
-        return Lab.up(2, name=name, provider="ring", **LAB)
+class Systole(_ClusterManager, products.Systole):
+    period = 10
 
     def _start(self, lab: Lab, primary: str) -> None:
-        for node in NODES:
-            lab.start(node)
-        Cluster(lab, every=0.5).wait_online(*NODES, seconds=PATIENCE)
+        self.start(lab)
         self._configure(lab, f"primitive db ocf:systole:PostgreSQL params data_directory={DATA} bin_directory={PROGRAMS} "
                         f"op monitor interval={self.period}s role=Promoted op monitor interval={self.period + 1}s",
                         "clone db-clone db meta promotable=true")
 
 
-class Paf(_ClusterManager):
+class Paf(_ClusterManager, products.Peer):
     """The operations are those of the example in ocf_heartbeat_pgsqlms(7). PAF leaves PostgreSQL's configuration alone, so with
     synchronous replication the last of two nodes would never acknowledge a write."""
-    name, period, replication, log = "PAF", 15, "async", "pacemaker/pacemaker"
-
-    def lab(self, name: str) -> Lab:
-        return Lab.up(2, name=name, provider="ring", software="pacemaker", layers=[packages.unpacked("paf")], **LAB)
+    name, period, replication, package_sets = "PAF", 15, "async", ("paf",)
 
     def _start(self, lab: Lab, primary: str) -> None:
         replica = other(primary)
@@ -133,26 +118,21 @@ class Paf(_ClusterManager):
                 for own in {ADDRESS} {addresses(lab)[node]}; do
                   sed -i "1i host replication all $own/32 reject" pg_hba.conf
                 done""")
-        Pacemaker(lab, UNTHROTTLED).start()
+        self.start(lab)
         self._configure(lab, f"primitive db ocf:heartbeat:pgsqlms params pgdata={DATA} bindir={PROGRAMS} "
                         "op start timeout=60s op stop timeout=60s op promote timeout=30s op demote timeout=120s "
                         f"op monitor interval={self.period}s timeout=10s role=Promoted "
                         f"op monitor interval={self.period + 1}s timeout=10s role=Unpromoted op notify timeout=60s",
                         "clone db-clone db meta promotable=true notify=true")
-        products.PEER.warm_up(lab)
-
-    def check(self, lab: Lab) -> None:
-        if any(THROTTLED in lab.log(node, self.log) for node in NODES):
-            raise LabError("Pacemaker held its actions back because of this machine's load; run it on an idle machine")
+        self.warm_up(lab)
 
 
-class Patroni(Product):
+class Patroni(Database):
     """etcd runs on n3."""
-    name, period = "Patroni", 10
+    name, period, package_sets = "Patroni", 10, ("patroni",)
 
-    def lab(self, name: str) -> Lab:
-        return Lab.up(3, name=name, provider="ring", nets=LAB["nets"], start=False, layers=[packages.unpacked("patroni")],
-                      daemon=["sh", "/srv/start"])
+    def new_lab(self, name: str) -> Lab:
+        return self.up(3, name, provider="ring", nets=LAB["nets"], start=False, daemon=["sh", "/srv/start"])
 
     def _start(self, lab: Lab, primary: str) -> None:
         etcd = f"{lab.address('n3', SERVICE_NET)}:2379"

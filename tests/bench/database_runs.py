@@ -10,14 +10,14 @@ import time
 from collections.abc import Callable
 
 from database_client import Client, Write
-from database_products import DATA, Product, addresses, query
+from database_products import DATA, Database, addresses, query
 from lab.client import Lab, LabError
 from lab.cluster_view import wait_for
 from pair import NODES, PATIENCE
 
 REST = 6  # Seconds between the end of the setup and the earliest fault, in which the checks that follow a change come to an end.
 AFTERMATH = 3  # Seconds for which writes must go on succeeding before a recovery counts.
-FAULTS: dict[str, Callable[[Product, Lab, str], object]] = {
+FAULTS: dict[str, Callable[[Database, Lab, str], object]] = {
     "power": lambda _, lab, node: lab.kill(node),
     "hang": lambda _, lab, node: lab.freeze(node),
     "postmaster": lambda _, lab, node: lab.exec(node, "sh", "-c", f"read -r pid <{DATA}/postmaster.pid && kill -KILL $pid",
@@ -28,7 +28,7 @@ FAULTS: dict[str, Callable[[Product, Lab, str], object]] = {
 
 @dataclasses.dataclass(frozen=True)
 class Trial:
-    product: Product
+    product: Database
     fault: str
     node: str  # The primary, which has the fault.
     number: int
@@ -94,7 +94,7 @@ def run_together(trials: list[Trial], logs: str | None) -> dict[Trial, Run | str
             outcomes[trial] = str(error)
 
     def create(trial: Trial) -> None:
-        labs[trial] = stack.enter_context(trial.product.lab(f"bench-pg-{os.getpid()}-{len(labs)}"))
+        labs[trial] = stack.enter_context(trial.product.new_lab(f"bench-pg-{os.getpid()}-{len(labs)}"))
         if logs:
             stack.callback(_keep_logs, labs[trial], f"{logs}/{str(trial).replace(' ', '_')}")
 

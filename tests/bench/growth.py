@@ -3,7 +3,7 @@ import statistics
 
 import dummies
 import probes
-from products import SYSTOLE
+from lab.products import SYSTOLE
 
 FEW, SOME, MANY = 20, 200, 2000
 FAILURES = 7

@@ -10,7 +10,7 @@ import probes
 import remote
 from lab.cluster_view import Cluster, wait_for
 from lab.watch import Watch
-from products import PATIENCE, SYSTOLE
+from lab.products import PATIENCE, SYSTOLE
 
 VIP = "10.77.0.100"
 DUMMIES = 200

@@ -1,15 +1,15 @@
 """The longest pause of a node that costs it neither its power nor its place in the membership."""
 import contextlib
 import time
-from typing import Any
 
 from lab.client import LabError
+from lab.products import Manager
 
 STEP = 0.25
 AFTERMATH = 4  # Seconds beyond the limit in which a fencing would have begun.
 
 
-def longest_survived(product: Any, token: int | None, count: int, limit: float) -> float:
+def longest_survived(product: Manager, token: int | None, count: int, limit: float) -> float:
     """Pauses the last node for longer and longer, from half of `limit`, which is `token` plus `consensus` in seconds."""
     with product.cluster(f"pause-{type(product).__name__.lower()}-{count}", token, count=count) as cluster:
         lab, victim = cluster.lab, cluster.lab.names[-1]

@@ -7,7 +7,7 @@ from typing import Any
 import probes
 from lab.client import LabError
 from lab.cluster_view import Cluster, wait_for
-from products import PATIENCE, SYSTOLE
+from lab.products import PATIENCE, SYSTOLE, Manager
 
 MANY, FEW, EACH = 200, 6, 5  # Remote nodes of the two parts, and resources on each.
 STATES = "/run/resource-agents"
@@ -54,7 +54,7 @@ def _all_at_home(cluster: Cluster) -> None:
     cluster.idle("n1", seconds=PATIENCE)
 
 
-def _bring_back(cluster: Cluster, product: Any, node: str) -> None:
+def _bring_back(cluster: Cluster, product: Manager, node: str) -> None:
     lab = cluster.lab
     cluster.idle("n1", seconds=PATIENCE)
     wait_for(lambda: lab.status()["machines"][node]["on"], PATIENCE, f"the fencing switching {node} on again")
@@ -65,7 +65,7 @@ def _bring_back(cluster: Cluster, product: Any, node: str) -> None:
     _all_at_home(cluster)
 
 
-def _recovery(report: Any, product: Any) -> None:
+def _recovery(report: Any, product: Manager) -> None:
     with product.cluster("remote", None, remotes=FEW) as cluster:
         lab = cluster.lab
         lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(lab.names + lab.remotes)}"',
@@ -96,7 +96,7 @@ def _recovery(report: Any, product: Any) -> None:
             _bring_back(cluster, product, node)
 
 
-def _reading(report: Any, product: Any, runs: int) -> None:
+def _reading(report: Any, product: Manager, runs: int) -> None:
     """The resources are stopped and not probed, so the CIB has no history of them."""
     with product.cluster("reading", None, remotes=1, count=2) as cluster:
         lab = cluster.lab
@@ -122,7 +122,7 @@ def _reading(report: Any, product: Any, runs: int) -> None:
                 report.add(f"remote.{tool}.{count}", 1000 * (float(ended) - float(began)) / CALLS)
 
 
-def measure(report: Any, options: argparse.Namespace, product: Any) -> None:
+def measure(report: Any, options: argparse.Namespace, product: Manager) -> None:
     for _ in range((options.runs or 1) if product is SYSTOLE else 0):
         _many(report)
     _recovery(report, product)

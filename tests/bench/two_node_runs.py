@@ -5,9 +5,9 @@ import re
 import threading
 import time
 
-from lab.client import Lab, LabError
+from lab.client import LabError
 from lab.cluster_view import wait_for
-from lab.pacemaker import THROTTLED
+from lab.products import PEER, SYSTOLE
 from pair import LAB, NODES, Fencing, Pair
 
 RANDOM_LIMIT = 15
@@ -32,23 +32,10 @@ FAULTS = {"hang": Pair.hang, "cable": Pair.lose_cable, "power": Pair.lose_power,
 REST = 6  # Seconds between the end of the setup and the fault, in which the checks that follow a change come to an end.
 AFTERMATH = 6  # Seconds after the outcome in which a late order may still switch the survivor off.
 DRAWS = 5  # The most runs of a race that a random delay decides.
-
-
-@dataclasses.dataclass(frozen=True)
-class Product:
-    name: str
-    software: str | None
-    log: str
-    delay: str  # Matches the log's line about a device's delay; the groups are its number and unit.
-    unlogged: tuple  # What it drew if its log names no delay.
-
-    def drawn(self, log):
-        return tuple(int(number) / (1000 if unit == "ms" else 1) for number, unit in re.findall(self.delay, log)) or self.unlogged
-
-
-# In a race of two nodes Systole draws nothing. Pacemaker draws whole seconds, and does not log a draw of 0.
-SYSTOLE = Product("Systole", None, "systole", r"configured delay of (\d+) (ms)", ())
-PACEMAKER = Product("Pacemaker", "pacemaker", "pacemaker/pacemaker", r"Delaying '\w+' action targeting .*? for (\d+)(s)", (0,))
+# Matches the log's line about a device's delay; the groups are its number and unit.
+DELAYS = {SYSTOLE: r"configured delay of (\d+) (ms)", PEER: r"Delaying '\w+' action targeting .*? for (\d+)(s)"}
+# What a product drew if its log names no delay. In a race of two nodes Systole draws nothing. Pacemaker does not log a draw of 0.
+UNLOGGED = {SYSTOLE: (), PEER: (0,)}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -111,7 +98,7 @@ class Runner:
     def _run(self, row, product, number):
         self._pause(0)
         name = f"bench-two-{os.getpid()}-{threading.get_native_id()}"
-        with Lab.up(2, name=name, software=product.software, token=TOKEN, **LAB) as lab:
+        with product.up(2, name, token=TOKEN, **LAB) as lab:
             try:
                 with self.setups:
                     self._pause(0)
@@ -131,11 +118,11 @@ class Runner:
             self._pause(0.2)
         self._pause(AFTERMATH)
         orders = pair.power.orders(pair.began)
-        if THROTTLED in pair.lab.log(pair.peer, product.log):
-            raise LabError(f"{product.name} held its actions back because of this machine's load; use fewer --jobs")
+        product.check(pair.lab, [pair.peer])
         run = Run(_served(pair), pair.survivors(), pair.active_twice(), orders[0].time - pair.began if orders else None, dc=dc)
         if row.random and len(run.survivors) == 1:
-            run.drawn = product.drawn(pair.lab.log(run.survivors[0], product.log))
+            logged = re.findall(DELAYS[product], pair.lab.log(run.survivors[0], product.log))
+            run.drawn = tuple(int(number) / (1000 if unit == "ms" else 1) for number, unit in logged) or UNLOGGED[product]
         return run
 
     def _keep_logs(self, lab, product, title):

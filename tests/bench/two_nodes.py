@@ -32,13 +32,13 @@ import time
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
 
-import products  # noqa: E402
 from lab import packages  # noqa: E402
 from lab.client import LabError, binaries, end_orderly  # noqa: E402
+from lab.products import PEER, SYSTOLE  # noqa: E402
 from pair import NODES  # noqa: E402
 from pauses import longest_survived  # noqa: E402
 from power_lab import install_devices  # noqa: E402
-from two_node_runs import FAULTS, LEFT_OUT, PACEMAKER, SETTINGS, SYSTOLE, TOKEN, Row, Runner  # noqa: E402
+from two_node_runs import FAULTS, LEFT_OUT, SETTINGS, TOKEN, Row, Runner  # noqa: E402
 from two_node_table import HEAD, Comparison, summary, targets  # noqa: E402
 
 
@@ -73,8 +73,8 @@ def rows_of(options):
 def longest_pauses():
     """By the product's name."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        found = {name: pool.submit(longest_survived, product, TOKEN, len(NODES), 2.2 * TOKEN / 1000)
-                 for name, product in ((SYSTOLE.name, products.SYSTOLE), (PACEMAKER.name, products.PEER))}
+        found = {product.name: pool.submit(longest_survived, product, TOKEN, len(NODES), 2.2 * TOKEN / 1000)
+                 for product in (SYSTOLE, PEER)}
     return {name: future.result() for name, future in found.items()}
 
 
@@ -84,7 +84,7 @@ def measure(rows, options):
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         try:
             # The two runs of a row are neighbours, so that they meet the same load.
-            jobs = {pool.submit(runner.runs, *job): job for job in itertools.product(rows, (PACEMAKER, SYSTOLE))}
+            jobs = {pool.submit(runner.runs, *job): job for job in itertools.product(rows, (PEER, SYSTOLE))}
             for done, future in enumerate(concurrent.futures.as_completed(jobs), 1):
                 row, product = jobs[future]
                 try:
@@ -116,15 +116,15 @@ def main():
         pauses = longest_pauses()
     print(f"Running {len(rows)} rows on both products, in up to {options.jobs} labs at once. The load is {load:.1f}.", flush=True)
     results = measure(rows, options)
-    failed = [row for row in rows if (row, SYSTOLE) not in results or (row, PACEMAKER) not in results]
-    table = [Comparison(row, results[row, SYSTOLE], results[row, PACEMAKER]) for row in rows if row not in failed]
+    failed = [row for row in rows if (row, SYSTOLE) not in results or (row, PEER) not in results]
+    table = [Comparison(row, results[row, SYSTOLE], results[row, PEER]) for row in rows if row not in failed]
     print("\nSeconds from the fault until the client is served again. Pairs are Systole's and Pacemaker's.\n")
     print(HEAD, *(each.line() for each in table), "", *(summary(table) if table else ()), sep="\n")
     for name, seconds in pauses.items():
         print(f"The longest pause that {name} survived: {seconds:.2f} s")
     met = targets(table)
     if pauses:
-        met["Systole survives as long a pause"] = patient = pauses[SYSTOLE.name] >= pauses[PACEMAKER.name]
+        met["Systole survives as long a pause"] = patient = pauses[SYSTOLE.name] >= pauses[PEER.name]
         print(f"Systole survives as long a pause: {'met' if patient else 'MISSED'}")
     if options.json:
         json.dump({"processors": os.cpu_count(), "load_before": load, "jobs": options.jobs, "targets": met,

@@ -1,29 +1,24 @@
-"""Runs rounds side by side, and reports each as it ends."""
-import concurrent.futures
+"""Plays and judges the rounds of a campaign, and plays a void one again."""
 import contextlib
 import dataclasses
 import os
 import pathlib
-import shutil
-import subprocess
-import threading
 import time
-from collections.abc import Callable
 
 from judge import Outcome, Verdict, judge
-from lab.client import LabError, labs_directory
+from lab.campaigns import BREAKDOWNS, Driver
+from lab.client import labs_directory
+from lab.products import Manager
 from plan import TOKEN, Plan
-from products import Product
+from products import lab_for
 from rounds import Round
 from stalls import StallWatch
-
-PROGRESS_SECONDS = 30
 
 
 @dataclasses.dataclass(frozen=True)
 class Result:
     plan: Plan
-    product: Product
+    product: Manager
     verdict: Verdict | None  # None if the round broke off without a proven violation.
     outcome: Outcome
     problem: str = ""
@@ -41,18 +36,17 @@ class Result:
                 "outcome": self.outcome.name.lower(), "problem": self.problem, "logs": self.logs and str(self.logs), **figures}
 
 
-class Campaign:
+class Campaign(Driver):
     def __init__(self, logs: pathlib.Path, keep_all: bool) -> None:
-        self.logs, self.keep_all = logs, keep_all
+        super().__init__(logs, keep_all)
         os.makedirs(labs_directory(), exist_ok=True)
-        self.stalls, self.interrupted = StallWatch(labs_directory()), threading.Event()
+        self.stalls = StallWatch(labs_directory())
 
-    def _play(self, plan: Plan, product: Product) -> Result:
+    def _play(self, plan: Plan, product: Manager) -> Result:
         name, began = f"{plan.seed}-{product.name.lower()}", time.time()
-        folder = self.logs / f"{name}-{time.strftime('%Y%m%d-%H%M%S')}"
         verdict, problem, kept, spotless = None, "", None, False
         try:
-            with (product.lab(f"chaos-{os.getpid()}-{name}", plan.shape) as lab,
+            with (lab_for(product, f"chaos-{os.getpid()}-{name}", plan.shape) as lab,
                   contextlib.closing(Round(lab, plan, product, self.interrupted)) as game):
                 try:
                     game.set_up()
@@ -67,11 +61,10 @@ class Campaign:
                     spotless = not verdict.violations
                 finally:
                     verdict = verdict or judge(game.evidence_so_far(self.stalls, began), finished=False)
-                    if (self.keep_all or not spotless) and not self.interrupted.is_set():
-                        shutil.rmtree(folder, ignore_errors=True)
-                        game.keep_logs(kept := folder)
-                        game.keep_state(folder)
-        except (LabError, OSError, subprocess.SubprocessError) as error:
+                    if kept := self.folder_for(name, failed=not spotless):
+                        game.keep_logs(kept)
+                        game.keep_state(kept)
+        except BREAKDOWNS as error:
             problem = f"the round could not be played: {error}"
         if problem and not (verdict and verdict.outcome is Outcome.FAILED):
             stalled = self.stalls.longest(began) > TOKEN
@@ -79,7 +72,7 @@ class Campaign:
         assert verdict
         return Result(plan, product, verdict, verdict.outcome, problem, kept)
 
-    def _play_or_replay(self, plan: Plan, product: Product) -> Result:
+    def play(self, plan: Plan, product: Manager) -> Result:
         """A void round gets one replay. That passes if it has no violation, so that a busy machine alone fails no run."""
         result = self._play(plan, product)
         if result.outcome is not Outcome.VOID or self.interrupted.is_set():
@@ -89,22 +82,3 @@ class Campaign:
         if result.verdict and not result.verdict.violations:
             return dataclasses.replace(result, outcome=Outcome.PASSED)
         return result
-
-    def run(self, rounds: list[tuple[Plan, Product]], jobs: int, report: Callable[[Result], None]) -> list[Result]:
-        results, began = [], time.monotonic()
-        pool = concurrent.futures.ThreadPoolExecutor(jobs)
-        try:
-            waiting = {pool.submit(self._play_or_replay, *each) for each in rounds}
-            while waiting:
-                done, waiting = concurrent.futures.wait(waiting, PROGRESS_SECONDS, concurrent.futures.FIRST_COMPLETED)
-                for future in done:
-                    results.append(future.result())
-                    print(f"[{len(results)}/{len(rounds)}, {time.monotonic() - began:.0f} s]", end=" ")
-                    report(results[-1])
-                if not done:
-                    print(f"[{len(results)}/{len(rounds)}, {time.monotonic() - began:.0f} s] "
-                          f"{min(jobs, len(waiting))} rounds are running", flush=True)
-        finally:
-            self.interrupted.set()
-            pool.shutdown(cancel_futures=True)
-        return sorted(results, key=lambda result: result.plan.seed)

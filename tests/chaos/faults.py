@@ -8,9 +8,10 @@ from collections.abc import Callable
 
 from judge import awaited
 from lab import files, process
+from lab.products import Manager
 from machines import Machines
 from plan import FAILOVER, TOKEN, Fault, Plan, Step
-from products import Product
+from products import victims
 from records import DB, What
 
 Mend = Callable[[], object]
@@ -21,7 +22,7 @@ NAME_LENGTH = 15  # Of a process, as the kernel keeps it.
 class Faults:
     """Each method that inflicts a fault returns what ends it, or None if the fault is over at once or found nothing to hit."""
 
-    def __init__(self, machines: Machines, plan: Plan, product: Product) -> None:
+    def __init__(self, machines: Machines, plan: Plan, product: Manager) -> None:
         self.machines, self.lab, self.truth, self.plan, self.product = machines, machines.lab, machines.truth, plan, product
         self.open: list[Mend] = []
         self.held: list[Mend] = []
@@ -33,7 +34,7 @@ class Faults:
         inflict = {Fault.POWER: self._cut_power, Fault.HANG: self._freeze, Fault.CRASH_LOOP: self._crash_loop,
                    Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_service,
                    **dict.fromkeys((Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.LINK), self._cut),
-                   **dict.fromkeys(self.product.processes, lambda step, node: self._kill(step.act, node)),
+                   **dict.fromkeys(victims(self.product), lambda step, node: self._kill(step.act, node)),
                    **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
                    **dict.fromkeys((Fault.SLOW_DEVICE, Fault.FAILING_DEVICE), self._break_device)}[step.act]
         # In a whole cluster without other faults, the remaining nodes have quorum and a working device.
@@ -100,7 +101,7 @@ class Faults:
 
     def _kill(self, fault: Fault, node: str) -> None:
         """A process that one of them has forked, and that still has its name, is spared."""
-        wanted = {name[:NAME_LENGTH] for name in self.product.processes[fault]}
+        wanted = {name[:NAME_LENGTH] for name in victims(self.product)[fault]}
         names = {pid: name for pid in self.machines.processes(node) if (name := process.name(pid)) in wanted}
         victims = [pid for pid, name in names.items() if (stat := process.stat_fields(pid)) and names.get(int(stat[1])) != name]
         if victims and self.truth.awake(node):

@@ -11,10 +11,11 @@ from faults import Faults
 from judge import Evidence, barred, unmanaged
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View
+from lab.products import Manager
 from machines import Machines
 from monitoring import Monitoring
 from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
-from products import HERE, Product
+from products import HERE, device
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
 
@@ -24,7 +25,7 @@ QUIET = 3  # Seconds without an action after which a cluster seems to have done 
 
 
 class Round:
-    def __init__(self, lab: Lab, plan: Plan, product: Product, interrupted: threading.Event) -> None:
+    def __init__(self, lab: Lab, plan: Plan, product: Manager, interrupted: threading.Event) -> None:
         self.lab, self.plan, self.product = lab, plan, product
         self.machines = Machines(lab, plan.shape, interrupted)
         self.truth, self.journal = self.machines.truth, self.machines.journal
@@ -57,7 +58,7 @@ class Round:
                 break
             if time.time() > end:
                 raise LabError("the cluster did not form")
-        xml = configuration(self.plan, self.product.properties, self.product.device(shape),
+        xml = configuration(self.plan, self.product.properties, device(self.product, shape),
                             health_alert(f"{HERE}/alert") if self.product.has_health else "")
         self.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe", input=xml,
                       check=True)

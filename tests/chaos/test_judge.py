@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """The chaos test's judge, plans and table, on made-up records. Each verdict must fire, and must spare its innocent neighbour."""
 import argparse
-import contextlib
 import os
 import pathlib
 import sys
@@ -20,10 +19,10 @@ from harness import Suite, expect, main  # noqa: E402
 from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
 from lab import process  # noqa: E402
 from lab.client import LabError  # noqa: E402
+from lab.products import PEER, SYSTOLE  # noqa: E402
 from machines import Machines  # noqa: E402
 from main import confirmations, failures  # noqa: E402
 from plan import FAILOVER, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
-from products import Peer, Systole  # noqa: E402
 from records import Record, What  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 from stalls import StallWatch  # noqa: E402
@@ -176,7 +175,7 @@ def failovers(suite: Suite) -> None:
         machines.after = lambda delay, action: agenda.append((clock[0] + delay, action))
         machines.lab.freeze = machines.truth.frozen.add
         with mock.patch("faults.files"), mock.patch("faults.time", time=lambda: clock[0]):
-            Faults(machines, draw(7, SHAPES["three"], kind), Systole()).strike(Step(0, Fault.HANG, seconds=seconds), "n1")
+            Faults(machines, draw(7, SHAPES["three"], kind), SYSTOLE).strike(Step(0, Fault.HANG, seconds=seconds), "n1")
             while not machines.lab.thaw.called:
                 clock[0], action = agenda.pop()
                 action()
@@ -282,18 +281,18 @@ def runs(suite: Suite) -> None:
             for story, wanted in (([], Outcome.VOID), (["1 n2 serving db"], Outcome.FAILED)):
                 evidence = Evidence(plan.shape, [*map(Record.parse, whole(plan.shape.nodes, -5) + story)], {}, None, stall)
                 game = mock.Mock(play=mock.Mock(side_effect=LabError("gone")), evidence_so_far=mock.Mock(return_value=evidence))
-                with mock.patch("campaign.Round", return_value=game):
-                    result = campaign._play(plan, mock.Mock(lab=lambda *_: contextlib.nullcontext()))
+                with mock.patch("campaign.Round", return_value=game), mock.patch("campaign.lab_for"):
+                    result = campaign._play(plan, SYSTOLE)
                 expect(result.outcome is wanted, result)
         with suite.step("a void round is played once more, and a run in which no round passes fails"):
-            spoilt, clean = (Result(plan, Systole(), verdict(story, stall=stall), Outcome.VOID) for story in ("1 n2 fenced n1", ""))
+            spoilt, clean = (Result(plan, SYSTOLE, verdict(story, stall=stall), Outcome.VOID) for story in ("1 n2 fenced n1", ""))
             for replay, wanted in ((clean, Outcome.PASSED), (spoilt, Outcome.VOID)):
                 with mock.patch.object(campaign, "_play", side_effect=[spoilt, replay]):
-                    result = campaign._play_or_replay(plan, Systole())
+                    result = campaign.play(plan, SYSTOLE)
                 expect(result.outcome is wanted and bool(failures([result])) == (wanted is Outcome.VOID), result)
     with suite.step("a kind that ends worse gets more rounds and fails the run, unless that is a listed price"):
         results = [Result(plan, product, Verdict([], 0, 10, count), Outcome.PASSED)
-                   for product, count in ((Systole(), 2), (Peer.__new__(Peer), 1))]
+                   for product, count in ((SYSTOLE, 2), (PEER, 1))]
         options = argparse.Namespace(shape=None)
         expect(failures(results) == ["hang: worse than under Pacemaker in fencings"], failures(results))
         expect([each.kind for each in confirmations(results, options)] == ["hang"] * (table.ENOUGH - 1), "other rounds")

@@ -12,7 +12,7 @@ import time
 
 from lab import web
 from lab.cluster_view import Cluster, wait_for
-from lab.pacemaker import Pacemaker
+from lab.products import PEER, SYSTOLE
 from lab.watch import Watch
 from observer import RESOURCE, Observer
 from power_lab import PDUS, PowerLab, bmc_address
@@ -22,8 +22,6 @@ NODES = ("n1", "n2")
 SERVICE_NET, ADDRESS = 1, "10.77.1.100"
 LAB = {"nets": 2, "links": [SERVICE_NET], "two_node": True, "start": False}
 PATIENCE = 120
-# Pacemaker runs one action at a time when the load is high, and here the load is that of all labs. Systole never throttles.
-UNTHROTTLED = {"load-threshold": "10000%"}
 
 
 def other(node):
@@ -71,12 +69,7 @@ class Pair:
         self.lab, self.holder, self.peer = lab, holder, other(holder)
         self.cluster, self.power, self.observer = Cluster(lab, every=0.5), fencing.devices(lab), Observer(lab)
         web.install(lab)
-        if lab.lab["software"] == "pacemaker":
-            Pacemaker(lab, UNTHROTTLED).start()
-        else:
-            for node in NODES:
-                lab.start(node)
-            self.cluster.wait_online(*NODES, seconds=PATIENCE)
+        (PEER if lab.lab["software"] == PEER.software else SYSTOLE).start(lab)
         self.cluster.load("n1", *fencing.lines(), *service(holder))
         self.cluster.wait_running("server", holder, asking="n1", seconds=PATIENCE)
         self.cluster.idle("n1", PATIENCE)

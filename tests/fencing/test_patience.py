@@ -7,10 +7,10 @@ import sys
 import time
 
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [TESTS, f"{TESTS}/system", f"{TESTS}/bench"]
+sys.path[1:1] = [TESTS, f"{TESTS}/system"]
 
-import products  # noqa: E402
 from harness import Cluster, expect, main, wait_for  # noqa: E402
+from lab import products  # noqa: E402
 from lab.client import LabError  # noqa: E402
 
 TOKEN = 3000  # With the default `consensus`, the limit is 6.6 s.

@@ -3,6 +3,7 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import itertools
+import os
 import pathlib
 import sys
 import tempfile
@@ -14,12 +15,19 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from harness import Cluster, Lab, LabError, Suite, WaitError, accounts, expect, wait_for  # noqa: E402
 from image import write_image  # noqa: E402
-from products import Peer, Product, Systole  # noqa: E402
+from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
 from remote_site import PODMAN_SETTINGS  # noqa: E402
 from services import Service  # noqa: E402
 
 PATIENCE = 300
 ROWS = 10  # So many rows must be acknowledged after each loss.
+TOKEN = 10000  # Milliseconds, as OpenStack sets it.
+# The lab keeps only a few folders through a loss of power, so each boot sets up the others before it runs its arguments.
+BOOT = ["sh", "-ec", """until [ -e /run/lab/ready ]; do sleep 0.1; done
+. /run/lab/prepare
+install -D -m 640 -g haclient "$PCMK_authkey_location" /etc/pacemaker/authkey
+exec "$@"
+""", "boot"]
 # All hosts read one copy of the image, and each keeps its containers on its own disk.
 STORAGE = """cat >/etc/containers/storage.conf <<END
 [storage]
@@ -89,7 +97,7 @@ class Client(threading.Thread):
 
 
 class Trial:
-    def __init__(self, product: Product, lab: Lab, service: Service, layout: Layout, layers: Sequence[str]) -> None:
+    def __init__(self, product: Manager, lab: Lab, service: Service, layout: Layout, layers: Sequence[str]) -> None:
         self.product, self.lab, self.service, self.layout, self.layers = product, lab, service, layout, layers
         self.cluster = Cluster(lab, every=1)
         self.client = Client(lambda host, number: service.write(lab, host, number), layout.hosts)
@@ -114,10 +122,13 @@ class Trial:
             write_image(lab.shared("image.tar"), service.files, self.layers, accounts_with(service.user))
             lab.exec("n1", "sh", "-ec", f"{PODMAN_SETTINGS}\n{IMPORT} /run/lab/image.tar localhost/{service.name}", check=True,
                      timeout=PATIENCE)
-            self.product.boot(lab, f"{PODMAN_SETTINGS}\n{STORAGE}\n")
+            script = f"{PODMAN_SETTINGS}\n{STORAGE}\n"
         else:
-            self.product.boot(lab, "".join(f"mkdir -p /srv/{name} {path}; mount --bind /srv/{name} {path}\n"
-                                           for name, path in service.folders.items()))
+            script = "".join(f"mkdir -p /srv/{name} {path}; mount --bind /srv/{name} {path}\n"
+                             for name, path in service.folders.items())
+        pathlib.Path(lab.shared("prepare")).write_text(script)
+        self.product.prepare(lab)
+        pathlib.Path(lab.shared("ready")).touch()
 
     def configuration(self) -> list[str]:
         service, hosts, parent = self.service, self.layout.hosts, self.parent
@@ -263,12 +274,14 @@ HOLDER = Loss("the connection's holder", Trial.lose_holder)
 
 
 @contextlib.contextmanager
-def trial_of(product: Product, service: Service, layout: Layout) -> Iterator[Trial]:
+def trial_of(product: Manager, service: Service, layout: Layout) -> Iterator[Trial]:
     with tempfile.TemporaryDirectory() as adapted:
-        if isinstance(product, Peer):
+        if product is PEER:
             service.adapt_to_pacemaker(adapted)
         layers = [adapted, *service.layers]
-        with product.lab(service.name, layout.members, layout.remotes, layers) as lab:
+        with product.up(layout.members, f"{service.name}-{product.name.lower()}-{os.getpid()}", layers, mode="root",
+                        provider="ring", token=TOKEN, two_node=layout.members == 2, remotes=layout.remotes, boot_delay=5000,
+                        daemon=[*BOOT, *product.daemon()], remote_daemon=[*BOOT, product.remote_daemon]) as lab:
             trial = Trial(product, lab, service, layout, layers)
             try:
                 yield trial
@@ -278,7 +291,7 @@ def trial_of(product: Product, service: Service, layout: Layout) -> Iterator[Tri
                     trial.client.join()
 
 
-def play(product: Product, service: Service, layout: Layout, losses: Sequence[Loss]) -> list[Outcome]:
+def play(product: Manager, service: Service, layout: Layout, losses: Sequence[Loss]) -> list[Outcome]:
     """Ends at the first loss from which the service does not recover."""
     with trial_of(product, service, layout) as trial:
         outcomes = []
@@ -306,7 +319,8 @@ def print_table(title: str, losses: Sequence[Loss], results: dict[str, list[Outc
 
 def compare(suite: Suite, title: str, service: Service, layout: Layout, *losses: Loss) -> None:
     """Systole may fail only where Pacemaker fails in the same way. Where Pacemaker did not get so far, it may not fail."""
-    losses, products = (START, *losses), (Systole(), Peer())
+    losses, products = (START, *losses), (SYSTOLE, PEER)
+    PEER.fetch()
     with concurrent.futures.ThreadPoolExecutor() as pool:
         ours, theirs = pool.map(lambda product: play(product, service, layout, losses), products)
     print_table(title, losses, {"Systole": ours, "Pacemaker": theirs})
