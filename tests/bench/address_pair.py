@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from address_client import Client, punctual, seconds_while
 from address_products import (ADDRESS, BACKUP, BROKEN, CHECK, CHECK_TEXT, CHECKED, FILE, HOLDER, INTERVALS, KEEPALIVED, LOAD,
                               NODES, SCRIPT_INTERVAL, SYSTOLE, AddressKeeper, import_command, keepalived_conf)
-from lab import kernel, packages, process
+from lab import kernel, process
 from lab.client import Lab
 from lab.cluster_view import Cluster, wait_for
 

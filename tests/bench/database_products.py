@@ -1,15 +1,13 @@
 """The products of ./dev bench postgresql. Each makes a primary and a replica out of the same database, on n1 and n2."""
 import abc
-import contextlib
 import json
 import subprocess
 
-from database_client import connect
 from lab import packages, products
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View, wait_for
+from lab.stores import PostgreSQL
 from pair import ADDRESS, LAB, NODES, PATIENCE, SERVICE_NET, Fencing, other
-from postgresql.connection import Rows
 from two_node_runs import HEAD_START
 
 PACKAGE, PROGRAMS = packages.postgresql()
@@ -27,11 +25,8 @@ def addresses(lab: Lab) -> dict[str, str]:
     return {node: lab.address(node, SERVICE_NET) for node in NODES}
 
 
-def query(lab: Lab, node: str, statement: str) -> Rows | None:
-    """None if the server does not answer."""
-    with contextlib.suppress(OSError), connect(lab, addresses(lab)[node]) as connection:
-        return connection.query(statement)
-    return None
+def store(lab: Lab) -> PostgreSQL:
+    return PostgreSQL(lab, "orders", net=SERVICE_NET)
 
 
 def as_postgres(lab: Lab, node: str, script: str) -> None:
@@ -52,7 +47,7 @@ class Database(products.Product, abc.ABC):
             lab.exec(node, "install", "-d", "-o", "postgres", "/srv/pg", "/run/postgresql", check=True)
         as_postgres(lab, primary, _CREATE)
         self._start(lab, primary)
-        wait_for(lambda: query(lab, primary, "select state, sync_state from pg_stat_replication") ==
+        wait_for(lambda: store(lab).query(primary, "select state, sync_state from pg_stat_replication") ==
                  [["streaming", self.replication]] and self._may_promote(lab, other(primary)),
                  PATIENCE, f"a replica that {self.name} may promote", every=1, last=lambda: lab.log(primary, self.log)[-3000:])
 

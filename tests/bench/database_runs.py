@@ -9,14 +9,17 @@ import subprocess
 import time
 from collections.abc import Callable
 
-from database_client import Client, Write
-from database_products import DATA, Database, addresses, query
+from database_products import DATA, Database, store
 from lab.client import Lab, LabError
 from lab.cluster_view import wait_for
+from lab.write_judge import Write, longest_gap, lost
+from lab.writer import Writer
 from pair import NODES, PATIENCE
 
 REST = 6  # Seconds between the end of the setup and the earliest fault, in which the checks that follow a change come to an end.
 AFTERMATH = 3  # Seconds for which writes must go on succeeding before a recovery counts.
+PAUSE = 0.01  # Seconds between two statements on a connection.
+RECONNECT = 0.025  # Seconds between two attempts to connect. Each costs the server a process.
 FAULTS: dict[str, Callable[[Database, Lab, str], object]] = {
     "power": lambda _, lab, node: lab.kill(node),
     "hang": lambda _, lab, node: lab.freeze(node),
@@ -51,27 +54,30 @@ class Run:
 def _recovery(writes: list[Write], before: Write) -> Write | None:
     """The first write on the latest connection, if that is a new one and has lasted."""
     last = writes[-1]
-    first = next(write for write in writes if write.connection == last.connection)
-    return first if last.connection != before.connection and last.time >= first.time + AFTERMATH else None
+    first = next(write for write in writes if write.session == last.session)
+    return first if last.session != before.session and last.acknowledged >= first.acknowledged + AFTERMATH else None
 
 
 def _measure(lab: Lab, trial: Trial) -> Run:
-    with Client(lab, addresses(lab)) as client:
+    """The client keeps a connection to every server, and writes to whichever is a primary.
+
+    So it finds a new primary equally fast under every product, without waiting for a floating address, a proxy or a timeout.
+    """
+    with Writer(store(lab), *([node] for node in NODES), pause=PAUSE, retry=RECONNECT) as client:
         time.sleep(REST + random.uniform(0, trial.product.period))
         writes = client.writes
-        if not writes or writes[-1].node != trial.node or writes[-1].time < time.time() - 1:
+        if not writes or writes[-1].node != trial.node or writes[-1].acknowledged < time.monotonic() - 1:
             raise LabError(f"the client does not write to {trial.node} before the fault")
-        before, began = writes[-1], time.time()
+        before, began, wall_clock = writes[-1], time.monotonic(), time.time()
         FAULTS[trial.fault](trial.product, lab, trial.node)
         first = wait_for(lambda: _recovery(writes, before), PATIENCE, "writes that succeed again", every=0.5)
     trial.product.check(lab)
     if trial.fault == "switchover" and first.node == trial.node:
         raise LabError(f"{trial.node} is still the primary")
-    if (rows := query(lab, first.node, "select id from orders")) is None:
+    if (rows := client.store.rows(first.node)) is None:
         raise LabError(f"the rows cannot be read from {first.node}")
-    lost = {write.row for write in writes} - {int(row) for row, in rows}
-    silence = max(later.time - earlier.time for earlier, later in itertools.pairwise(writes) if later.time > began)
-    return Run(trial.node, first.node, began, first.time - began, silence, len(writes), len(lost))
+    silence = longest_gap(writes[writes.index(before):])
+    return Run(trial.node, first.node, wall_clock, first.acknowledged - began, silence, len(writes), len(lost(writes, rows)))
 
 
 def _keep_logs(lab: Lab, directory: str) -> None:

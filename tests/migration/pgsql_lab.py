@@ -1,17 +1,18 @@
 """PostgreSQL with synchronous streaming replication under Debian's pgsql agent, and a client that uses and watches it."""
 import contextlib
-import itertools
 import pathlib
 import subprocess
 import sys
 import threading
-import time
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(TESTS / "system"))
 
 from harness import FENCING, Cluster, expect, wait_for  # noqa: E402
 from lab.packages import postgresql  # noqa: E402
+from lab.stores import Psql  # noqa: E402
+from lab.write_judge import longest_gap, lost  # noqa: E402
+from lab.writer import Writer  # noqa: E402
 
 PATIENCE = 240
 POSTGRES_PACKAGE, POSTGRES = postgresql()
@@ -66,13 +67,6 @@ def as_postgres(lab, node, script):
     return lab.exec(node, "su", "postgres", "-c", f"set -e; cd /; {script}", check=True, timeout=PATIENCE).stdout.strip()
 
 
-def query(lab, address, statement):
-    """The answer to a statement from the lab's client, or None if there is none."""
-    done = lab.exec("host", "timeout", "30", f"{POSTGRES}/psql", "-XqAtc", statement,
-                    f"host={address} user=postgres connect_timeout=2 tcp_user_timeout=3000")
-    return done.stdout.strip() if done.returncode == 0 else None
-
-
 def set_up(lab, resources):
     """Ends with n1 as the primary, and n2 as its synchronous replica."""
     cluster = Cluster(lab)
@@ -92,45 +86,26 @@ def set_up(lab, resources):
     cluster.idle("n1", PATIENCE)
 
 
-class Client:
+class Client(Writer):
     """Inserts rows through the address all along, and keeps asking each server itself whether it is a primary."""
 
     def __init__(self, lab):
-        self.lab, self.ended, self.numbers = lab, threading.Event(), itertools.count(1)
-        self.acknowledged, self.rounds, self.saw_two_primaries = [], 0, False
-        self.times = []  # Of the acknowledgements.
-        self.threads = [threading.Thread(target=self.repeat, args=[work]) for work in (self.write, self.watch)]
-
-    def __enter__(self):
-        for thread in self.threads:
-            thread.start()
-        return self
-
-    def __exit__(self, *_):
-        self.ended.set()
-        for thread in self.threads:
-            thread.join()
-
-    def repeat(self, work):
-        while not self.ended.wait(0.2):
-            work()
-
-    def write(self):
-        number = next(self.numbers)
-        if query(self.lab, ADDRESS, f"insert into orders values ({number})") is not None:
-            self.acknowledged.append(number)
-            self.times.append(time.monotonic())
+        super().__init__(Psql(lab, f"{POSTGRES}/psql", seconds=30), [ADDRESS], pause=0.2)
+        self.store.options += " tcp_user_timeout=3000"
+        self.lab, self.rounds, self.saw_two_primaries = lab, 0, False
+        self.threads.append(threading.Thread(target=self.watch))
 
     def longest_outage(self):
-        return max(later - earlier for earlier, later in itertools.pairwise(self.times))
+        return longest_gap(self.writes)
 
     def is_primary(self, node):
-        return query(self.lab, self.lab.address(node), "select pg_is_in_recovery()") == "f"
+        return self.store.query(node, "select pg_is_in_recovery()") == "f"
 
     def watch(self):
-        # The first is asked again, because the role may have moved between two questions.
-        self.saw_two_primaries |= all(self.is_primary(node) for node in (*SERVERS, SERVERS[0]))
-        self.rounds += 1
+        while not self.ended.wait(0.2):
+            # The first is asked again, because the role may have moved between two questions.
+            self.saw_two_primaries |= all(self.is_primary(node) for node in (*SERVERS, SERVERS[0]))
+            self.rounds += 1
 
     def wait(self, condition, what):
         """Fails at once if there have been two primaries."""
@@ -144,12 +119,11 @@ class Client:
     def expect_service_on(self, node):
         """Waits until the node is the only primary and takes writes at the address, and checks that no write was lost."""
         self.wait(lambda: self.is_primary(node) and Cluster(self.lab).holders(ADDRESS) == [node], f"the service on {node}")
-        written, rounds = len(self.acknowledged), self.rounds
-        self.wait(lambda: len(self.acknowledged) >= written + 3 and self.rounds >= rounds + 3, "more writes through the address")
-        acknowledged = set(self.acknowledged)
-        rows = wait_for(lambda: query(self.lab, self.lab.address(node), "select id from orders"), PATIENCE, "the rows", every=1)
-        lost = acknowledged - set(map(int, rows.split()))
-        expect(not lost, f"acknowledged rows are lost: {sorted(lost)}")
+        written, rounds = len(self.writes), self.rounds
+        self.wait(lambda: len(self.writes) >= written + 3 and self.rounds >= rounds + 3, "more writes through the address")
+        writes = list(self.writes)
+        gone = lost(writes, wait_for(lambda: self.store.rows(node), PATIENCE, "the rows", every=1))
+        expect(not gone, f"acknowledged rows are lost: {[write.number for write in gone]}")
 
 
 @contextlib.contextmanager

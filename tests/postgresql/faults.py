@@ -9,8 +9,8 @@ from collections.abc import Callable
 
 from lab import files
 from lab.client import LabError
+from lab.postgresql_connection import PORT
 
-from .connection import PORT
 from .site import Site
 
 Mend = Callable[[], object]

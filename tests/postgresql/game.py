@@ -9,12 +9,11 @@ import time
 from collections.abc import Callable
 from typing import TypeVar
 
+from lab import write_judge as judge
 from lab.client import LabError
+from lab.write_judge import Offence, Violation
 
-from . import judge
-from .clients import Clients
 from .faults import Faults
-from .judge import Offence, Violation
 from .plan import Plan
 from .site import Site
 from .work import Work
@@ -29,7 +28,7 @@ class Game:
         self.journal: list[str] = []
         self.violations: list[Violation] = []
         self.hits: collections.Counter[Work] = collections.Counter()  # The sudden faults that struck during such work.
-        self.faults, self.clients = Faults(site, self.note), Clients(site)
+        self.faults, self.clients = Faults(site, self.note), site.writer().start()
         self.tended = 0.0
 
     def close(self) -> None:
@@ -93,12 +92,11 @@ class Game:
 
     def judge_writes(self, nodes: list[str], seconds: float = 20) -> None:
         """A replica gets so many seconds to replay what it has received."""
-        if crashed := self.clients.ended_early():
-            raise LabError(f"the client of {' and '.join(crashed)} has crashed")
+        self.clients.check()
         writes, rows = list(self.clients.writes), {}
 
         def complete() -> bool:
-            rows.update({node: numbers for node in nodes if (numbers := self.clients.rows(node)) is not None})
+            rows.update({node: numbers for node in nodes if (numbers := self.site.store.rows(node)) is not None})
             return len(rows) == len(nodes) and not judge.missing_rows(writes, rows)
 
         self.wait(complete, seconds, every=0.2)

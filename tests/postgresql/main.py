@@ -14,8 +14,8 @@ sys.path[0] = str(TESTS)
 
 from lab import campaigns, files  # noqa: E402
 from lab.client import binaries  # noqa: E402
+from lab.write_judge import Offence, Violation  # noqa: E402
 from postgresql.game import Game  # noqa: E402
-from postgresql.judge import Offence, Violation  # noqa: E402
 from postgresql.plan import Plan, Shape, Story, draw  # noqa: E402
 from postgresql.site import Site  # noqa: E402
 from postgresql.stories import Teller  # noqa: E402

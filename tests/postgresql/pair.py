@@ -54,7 +54,7 @@ class Pair:
 
     def sql(self, node: str, *statements: str) -> None:
         """Each must be acknowledged."""
-        with contextlib.closing(self.site.connect(node)) as connection:
+        with self.site.store.connect(node) as connection:
             connection.sock.settimeout(PATIENCE)
             for statement in statements:
                 connection.query(statement)

@@ -11,17 +11,18 @@ import os
 import pathlib
 import re
 import shutil
-import socket
 import subprocess
 import sys
 from collections.abc import Iterator
 from typing import Any
 
-from lab import files, kernel
+from lab import files
 from lab.client import Lab, LabError
 from lab.cluster_view import FENCING, Cluster, wait_for
+from lab.postgresql_connection import Rows
+from lab.stores import NODE_NAME, PostgreSQL
+from lab.writer import Writer
 
-from .connection import Connection, Rows
 from .installation import Installation
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "system"))
@@ -31,7 +32,7 @@ from test_quorum_devices import Qnetd  # noqa: E402
 
 ADDRESS = "10.77.0.100"
 PATIENCE = 120
-NODE_NAME = "rtrim(pg_read_file('/proc/sys/kernel/hostname'), E'\\n')"  # In SQL: the node that answers.
+VALUES = "({}, repeat('x', 500)) returning left(pg_walfile_name(pg_current_wal_lsn()), 8)"
 RESOURCES = ("primitive db ocf:systole:PostgreSQL {parameters} op monitor interval=10s role=Promoted op monitor interval=11s",
              "clone db-clone db meta promotable=true",
              f"primitive db-address ocf:heartbeat:IPaddr2 params ip={ADDRESS} op monitor interval=30s",
@@ -44,7 +45,7 @@ class Site:
     def __init__(self, lab: Lab, installation: Installation) -> None:
         self.lab, self.installation, self.cluster = lab, installation, Cluster(lab, every=0.2)
         self.nodes: list[str] = lab.names
-        self.client_pid = lab.pid("host")
+        self.store = PostgreSQL(lab, "numbers", VALUES, patience=None)  # A late acknowledgement counts like any other.
         self.sync_states = "'sync', 'quorum'"  # Those of a replica that is whole.
 
     @classmethod
@@ -112,17 +113,12 @@ class Site:
 
     # What PostgreSQL says ---------------------------------------------------------------------------------
 
-    def connect(self, target: str) -> Connection:
-        """From the lab's client to a node or to ADDRESS. Raises OSError."""
-        with kernel.in_network_of(self.client_pid):
-            sock = socket.socket()
-        return Connection(sock, target if target == ADDRESS else self.lab.address(target))
-
     def query(self, target: str, statement: str) -> Rows | None:
-        """None after an error, or without an answer in 5 s."""
-        with contextlib.suppress(OSError), contextlib.closing(self.connect(target)) as connection:
-            return connection.query(statement)
-        return None
+        return self.store.query(target, statement)
+
+    def writer(self) -> Writer:
+        """It writes to each node, and to the address."""
+        return Writer(self.store, *([target] for target in (*self.nodes, ADDRESS)), pause=0.05, retry=0.2)
 
     def primaries(self) -> list[str]:
         return [node for node in self.nodes if self.query(node, "select pg_is_in_recovery()") == [["f"]]]

@@ -3,8 +3,8 @@ import random
 import time
 
 from lab.client import LabError
+from lab.write_judge import stale_writers
 
-from . import judge
 from .faults import Fault, Mend, is_postmaster
 from .game import Game
 from .plan import Shape, Story
@@ -139,7 +139,7 @@ class Teller:
             raise LabError(f"{self.replica} gets no quorum without {self.primary}")
         game.note(f"{self.replica} has quorum without {self.primary}")
         game.pause(WATCH)
-        game.violations += judge.stale_writers(game.clients.since(since), self.replicas, since)
+        game.violations += stale_writers(game.clients.since(since), self.replicas, since)
 
     def _replica_decides(self) -> bool:
         view = self.site.cluster.view(self.replica)

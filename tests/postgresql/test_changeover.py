@@ -1,19 +1,18 @@
 #!/usr/bin/env python3
 """A running pair under Debian's pgsql or under PAF is changed over to ocf:systole:PostgreSQL, with no new copy and no lost row."""
-import contextlib
 import glob
-import itertools
 import os
 import pathlib
 import sys
-import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import FENCING, Suite, expect, main, wait_for  # noqa: E402
 from lab import packages  # noqa: E402
+from lab.write_judge import lost  # noqa: E402
+from lab.writer import Writer  # noqa: E402
 from postgresql.installation import HOME, LOGS, Installation  # noqa: E402
 from postgresql.site import ADDRESS, PATIENCE, RESOURCES, Site  # noqa: E402
 
@@ -64,37 +63,17 @@ def start_old(site: Site, primitive: str) -> str:
     return site.primaries()[0]
 
 
-@contextlib.contextmanager
-def writing(site: Site) -> Iterator[list[int]]:
-    """Gives the list of acknowledged rows, which grows."""
-    acknowledged, ended = [], threading.Event()
-
-    def write() -> None:
-        for number in itertools.takewhile(lambda _: not ended.wait(0.05), itertools.count()):
-            if site.query(ADDRESS, f"insert into numbers values ({number})") is not None:
-                acknowledged.append(number)
-
-    thread = threading.Thread(target=write)
-    thread.start()
-    try:
-        yield acknowledged
-    finally:
-        ended.set()
-        thread.join()
+def wait_for_more(site: Site, writer: Writer) -> None:
+    count = len(writer.writes)
+    wait_for(lambda: len(writer.writes) >= count + 10, PATIENCE, "more acknowledged rows", last=site.state)
 
 
-def wait_for_more(site: Site, acknowledged: list[int]) -> None:
-    count = len(acknowledged)
-    wait_for(lambda: len(acknowledged) >= count + 10, PATIENCE, "more acknowledged rows", last=site.state)
-
-
-def expect_rows(site: Site, acknowledged: list[int]) -> None:
+def expect_rows(site: Site, writer: Writer) -> None:
     """Further rows are acknowledged, and both nodes have all."""
-    wait_for_more(site, acknowledged)
-    wanted = set(map(str, acknowledged))
+    wait_for_more(site, writer)
+    writes = list(writer.writes)
     for node in site.nodes:
-        wait_for(lambda: wanted <= {row for row, in site.query(node, "select id from numbers") or ()}, 30,
-                 f"every acknowledged row on {node}", 0.2, site.state)
+        wait_for(lambda: not lost(writes, site.store.rows(node) or ()), 30, f"every acknowledged row on {node}", 0.2, site.state)
 
 
 def expect_same_copies(site: Site) -> None:
@@ -110,17 +89,17 @@ def change_over(suite: Suite, name: str, primitive: str, prepare: Callable[[Site
     if os.geteuid() != 0:
         suite.skip(f"changeover from {name}", "PostgreSQL's own user needs root")
         return
-    with Site.up(f"changeover-{os.getpid()}", 2, DEBIAN) as site, writing(site) as acknowledged:
+    with Site.up(f"changeover-{os.getpid()}", 2, DEBIAN) as site, Writer(site.store, [ADDRESS], pause=0.05) as writer:
         with suite.step(f"a primary and a replica run under {name}"):
             copy_by_hand(site)
             for node in site.nodes:
                 prepare(site, node)
             primary = start_old(site, primitive)
-            expect_rows(site, acknowledged)
+            expect_rows(site, writer)
         if behind:
             with suite.step("the replica stops, and the primary goes on alone"):
                 site.cluster.crm("n1", "--wait", "resource", "ban", "old-clone", other(site, primary))
-                wait_for_more(site, acknowledged)
+                wait_for_more(site, writer)
         with suite.step("the old resource is stopped and deleted while the client writes"):
             site.cluster.crm("n1", "--wait", "resource", "stop", "old-clone")
             site.cluster.crm("n1", "configure", "delete", "db-address", "old-clone", "old")
@@ -129,13 +108,13 @@ def change_over(suite: Suite, name: str, primitive: str, prepare: Callable[[Site
         with suite.step("the new resource has every row, and both copies as they were"):
             site.configure()
             primary = site.wait_ready()  # Of two equal copies, either may be promoted.
-            expect_rows(site, acknowledged)
+            expect_rows(site, writer)
             expect_same_copies(site)
         with suite.step("a switchover then copies nothing either, and no action has failed"):
             successor = other(site, primary)
             site.lab.exec("n1", "crm_resource", "--move", "-r", "db-clone", "--promoted", "--node", successor, check=True)
             wait_for(lambda: site.ready_primary() == successor, PATIENCE, f"{successor} as the primary", 0.2, site.state)
-            expect_rows(site, acknowledged)
+            expect_rows(site, writer)
             expect_same_copies(site)
             expect(not site.cluster.view("n1").failures, site.state())
 

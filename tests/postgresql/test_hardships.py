@@ -68,7 +68,7 @@ def settings(suite):
             primary, replica = pair.wait_whole(replica), primary
             expect("tried again" in pair.shell(replica, f"cat {pair.data}.log") and "Failed" not in site.state(), pair.state())
         with suite.step("after a power cut during a transaction with many subtransactions, a node is promoted"):
-            with contextlib.closing(site.connect(primary)) as session:
+            with site.store.connect(primary) as session:
                 session.query("begin")
                 session.query(SUBTRANSACTIONS)
                 pair.sql(primary, "checkpoint")
@@ -433,7 +433,7 @@ def full_disks(suite):
             much_wal = ("do $$ begin for i in 1..100000 loop perform pg_logical_emit_message(true, '', repeat('x', 1000)); "
                         "end loop; end $$")
             # With a full disk it may refuse new connections.
-            with contextlib.closing(site.connect("n2")) as session, contextlib.suppress(OSError):
+            with site.store.connect("n2") as session, contextlib.suppress(OSError):
                 pair.fill_disk("n2")
                 session.query(much_wal)
             pair.wait(lambda: site.run("n2", "grep", "PANIC.*No space", f"{LOGS}/server.log"), "its crash")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The judge of the rounds: on written histories, and on real servers that are promoted by hand at the wrong time."""
+"""The plans of the rounds, and their judge on real servers that are promoted by hand at the wrong time."""
 import contextlib
 import os
 import pathlib
@@ -10,36 +10,18 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import Suite, expect, main  # noqa: E402
-from postgresql import judge  # noqa: E402
+from lab.write_judge import Offence  # noqa: E402
 from postgresql.faults import Fault  # noqa: E402
 from postgresql.game import Game  # noqa: E402
-from postgresql.judge import Offence, Write  # noqa: E402
 from postgresql.plan import Shape, Story, draw  # noqa: E402
 from postgresql.site import ADDRESS, Site  # noqa: E402
 
 
-def history(*writes: tuple[float, float, str, int]) -> list[Write]:
-    return [Write(number, *write) for number, write in enumerate(writes, 1)]
-
-
-def written_histories(suite: Suite) -> None:
-    there_and_back = history((0, 1, "n1", 1), (2, 3, "n2", 2), (4, 5, "n1", 3))
-    with suite.step("a row that one node lacks is found, and a row that was never acknowledged is allowed"):
-        expect(not judge.missing_rows(there_and_back, {"n1": {1, 2, 3}, "n2": {1, 2, 3, 4}}), "a complete copy is blamed")
-        found = judge.missing_rows(there_and_back, {"n1": {1, 2, 3}, "n2": {1, 3, 4}})
-        expect(len(found) == 1 and found[0].text.startswith("n2 lacks 1, from row 2"), f"{found}")
-    with suite.step("a failover and back is no overlap, nor is an acknowledgement that arrives late"):
-        expect(not judge.two_writers(there_and_back), "a failover is blamed")
-        expect(not judge.two_writers(history((0, 1, "n1", 1), (2, 9, "n1", 1), (3, 4, "n2", 2), (5, 6, "n2", 2))), "it is blamed")
-    with suite.step("a former primary that acknowledges one new write is found, whatever the timelines"):
-        for timeline in (1, 2):
-            expect(judge.two_writers(history((0, 1, "n1", 1), (2, 3, "n2", timeline), (4, 5, "n1", 1))), "it is not found")
-    with suite.step("a stale node is blamed only for what it acknowledges afterwards"):
-        expect(judge.stale_writers(there_and_back, ["n2"], 1.5) and not judge.stale_writers(there_and_back, ["n2"], 3.5), "wrong")
+def plans(suite: Suite) -> None:
     with suite.step("100 seeds have each shape with each version, and each story on each shape"):
-        plans = [draw(seed) for seed in range(100)]
-        expect(len({(plan.shape, plan.installation.version) for plan in plans}) == 2 * len(Shape), "a version is missing")
-        expect(len({(plan.shape, story) for plan in plans for story in plan.stories}) == len(Shape) * len(Story), "one is missing")
+        drawn = [draw(seed) for seed in range(100)]
+        expect(len({(plan.shape, plan.installation.version) for plan in drawn}) == 2 * len(Shape), "a version is missing")
+        expect(len({(plan.shape, story) for plan in drawn for story in plan.stories}) == len(Shape) * len(Story), "one is missing")
 
 
 def promoted_by_hand(suite: Suite) -> None:
@@ -96,4 +78,4 @@ def promoted_by_hand(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("judge", written_histories, promoted_by_hand)
+    main("judge", plans, promoted_by_hand)

@@ -1,13 +1,12 @@
-"""Redis, Galera and PostgreSQL under Debian's agents: their files, their configuration, and their own clients.
+"""Redis, Galera and PostgreSQL under Debian's agents: their files, their configuration, and how a client uses them.
 
 The resources of Redis and Galera have the parameters and meta attributes with which OpenStack runs them.
 """
 import pathlib
-import re
 import subprocess
 from collections.abc import Callable, Sequence
 
-from lab import packages
+from lab import packages, stores
 from lab.client import ROOT, Lab
 
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
@@ -42,21 +41,8 @@ class Service:
     def create_table(self, shell: Shell) -> None:
         """On the first primary."""
 
-    def write(self, lab: Lab, host: str, number: int) -> bool:
-        """Whether the server acknowledged the row."""
+    def store(self, lab: Lab) -> stores.Shell:
         raise NotImplementedError
-
-    def rows(self, lab: Lab, host: str) -> set[int] | None:
-        """None if the server does not answer."""
-        raise NotImplementedError
-
-    def copies(self, lab: Lab, host: str) -> int:
-        """The number of servers that a primary keeps up to date, including itself. 0 if it is no primary."""
-        raise NotImplementedError
-
-    def ask(self, lab: Lab, *command: str, text: str = "") -> str | None:
-        done = lab.exec("host", "timeout", "10", *command, input=text)
-        return str(done.stdout) if done.returncode == 0 else None
 
 
 class Redis(Service):
@@ -76,22 +62,8 @@ class Redis(Service):
                 "op monitor interval=20s timeout=60s role=Promoted op monitor interval=60s timeout=60s role=Unpromoted "
                 "op start timeout=200s op stop timeout=200s op promote timeout=120s op demote timeout=120s op notify timeout=90s"]
 
-    def _cli(self, lab: Lab, host: str, commands: str) -> str:
-        return self.ask(lab, "redis-cli", "-h", lab.address(host), text=commands + "\n") or ""
-
-    def write(self, lab: Lab, host: str, number: int) -> bool:
-        """Replication is asynchronous, so a row counts only when every connected replica, and at least one, has it."""
-        replicas = max(1, self.copies(lab, host) - 1)
-        answers = self._cli(lab, host, f"sadd orders {number}\nwait {replicas} 2000").split()
-        return len(answers) == 2 and answers[0] == "1" and answers[1].isdigit() and int(answers[1]) >= replicas
-
-    def rows(self, lab: Lab, host: str) -> set[int] | None:
-        answers = self._cli(lab, host, "scard orders\nsmembers orders").split()
-        return set(map(int, answers[1:])) if answers and all(map(str.isdigit, answers)) else None
-
-    def copies(self, lab: Lab, host: str) -> int:
-        said = self._cli(lab, host, "info replication")
-        return 1 + said.count("state=online") if "role:master" in said else 0
+    def store(self, lab: Lab) -> stores.Shell:
+        return stores.ReplicatedRedis(lab, "redis-cli")
 
 
 class Galera(Service):
@@ -137,21 +109,8 @@ wsrep_sst_method=rsync
         shell("mariadb -e 'create database shop; create table shop.orders (id integer primary key); "
               "create user client; grant all on shop.* to client'")
 
-    def _sql(self, lab: Lab, host: str, statement: str) -> str | None:
-        return self.ask(lab, f"{self.layers[0]}/usr/bin/mariadb", "--no-defaults", "--connect-timeout=2", "--user=client",
-                        "-h", lab.address(host), "-Ne", statement)
-
-    def write(self, lab: Lab, host: str, number: int) -> bool:
-        return self._sql(lab, host, f"insert into shop.orders values ({number})") is not None
-
-    def rows(self, lab: Lab, host: str) -> set[int] | None:
-        said = self._sql(lab, host, "set wsrep_sync_wait=1; select id from shop.orders")
-        return None if said is None else set(map(int, said.split()))
-
-    def copies(self, lab: Lab, host: str) -> int:
-        status = dict(re.findall(r"(\w+)\t(.*)", self._sql(lab, host, "show status like 'wsrep%'") or ""))
-        synced = status.get("wsrep_cluster_status") == "Primary" and status.get("wsrep_local_state_comment") == "Synced"
-        return int(status["wsrep_cluster_size"]) if synced else 0
+    def store(self, lab: Lab) -> stores.Shell:
+        return stores.Galera(lab, f"{self.layers[0]}/usr/bin/mariadb")
 
 
 class Postgres(Service):
@@ -204,16 +163,5 @@ class Postgres(Service):
     def create_table(self, shell: Shell) -> None:
         shell(f"{self.bin}/psql -h /tmp -U postgres -c 'create table orders (id integer primary key)'")
 
-    def _sql(self, lab: Lab, host: str, statement: str) -> str | None:
-        return self.ask(lab, f"{self.bin}/psql", "-XqAtc", statement, f"host={lab.address(host)} user=postgres connect_timeout=2")
-
-    def write(self, lab: Lab, host: str, number: int) -> bool:
-        return self._sql(lab, host, f"insert into orders values ({number})") is not None
-
-    def rows(self, lab: Lab, host: str) -> set[int] | None:
-        said = self._sql(lab, host, "select id from orders")
-        return None if said is None else set(map(int, said.split()))
-
-    def copies(self, lab: Lab, host: str) -> int:
-        return int(self._sql(lab, host, "select 1 + count(*) from pg_stat_replication where sync_state = 'sync' "
-                                        "having not pg_is_in_recovery()") or 0)
+    def store(self, lab: Lab) -> stores.Shell:
+        return stores.Psql(lab, f"{self.bin}/psql")

@@ -7,7 +7,6 @@ import os
 import pathlib
 import sys
 import tempfile
-import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 
@@ -16,6 +15,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from harness import Cluster, Lab, LabError, Suite, WaitError, accounts, expect, wait_for  # noqa: E402
 from image import write_image  # noqa: E402
 from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
+from lab.write_judge import longest_gap, lost  # noqa: E402
+from lab.writer import Writer  # noqa: E402
 from remote_site import PODMAN_SETTINGS  # noqa: E402
 from services import Service  # noqa: E402
 
@@ -75,32 +76,12 @@ def accounts_with(user: str) -> dict[str, bytes]:
     return texts
 
 
-class Client(threading.Thread):
-    """Stays with a server while that acknowledges, and otherwise tries the next one, as a proxy would."""
-
-    def __init__(self, write: Callable[[str, int], bool], hosts: Sequence[str]) -> None:
-        super().__init__()
-        self.write, self.hosts, self.ended = write, itertools.cycle(hosts), threading.Event()
-        self.host = hosts[0]  # The last one that acknowledged.
-        self.acknowledged: list[tuple[int, float]] = []  # Each row, with its time.
-
-    def run(self) -> None:
-        host = next(self.hosts)
-        for number in itertools.count(1):
-            if self.write(host, number):
-                self.host = host
-                self.acknowledged.append((number, time.monotonic()))
-            else:
-                host = next(self.hosts)
-            if self.ended.wait(0.4):
-                return
-
-
 class Trial:
     def __init__(self, product: Manager, lab: Lab, service: Service, layout: Layout, layers: Sequence[str]) -> None:
         self.product, self.lab, self.service, self.layout, self.layers = product, lab, service, layout, layers
         self.cluster = Cluster(lab, every=1)
-        self.client = Client(lambda host, number: service.write(lab, host, number), layout.hosts)
+        self.store = service.store(lab)
+        self.client = Writer(self.store, layout.hosts, pause=0.4)
         self.parent = f"{service.name}-{'bundle' if layout.bundle else 'clone'}"
         self.alive = list(layout.hosts)  # The hosts whose replicas are expected to run.
         self.killed: list[str] = []
@@ -195,7 +176,7 @@ class Trial:
 
     def lose_replica(self, whole_host: bool) -> None:
         """Of the primary that the client writes to."""
-        host = self.client.host
+        host = self.client.writes[-1].node
         if not self.service.rejoins:
             self.alive.remove(host)
         if whole_host:
@@ -209,23 +190,24 @@ class Trial:
         self.lose_host(holder)
 
     def more_rows(self) -> None:
-        wanted = len(self.client.acknowledged) + ROWS
-        wait_for(lambda: len(self.client.acknowledged) >= wanted, PATIENCE, f"{ROWS} more acknowledged rows", every=0.5)
+        wanted = len(self.client.writes) + ROWS
+        wait_for(lambda: len(self.client.writes) >= wanted, PATIENCE, f"{ROWS} more acknowledged rows", every=0.5)
 
     def replicating(self) -> None:
         """By the service's own account there are as many primaries as there should be, and each feeds all other servers."""
         def agreed() -> bool:
-            copies = [self.service.copies(self.lab, host) for host in self.alive]
+            copies = [self.store.copies(host) for host in self.alive]
             primaries = len(copies) if self.service.every_replica_writes else 1
             return sorted(copies) == [0] * (len(copies) - primaries) + [len(copies)] * primaries
         wait_for(agreed, PATIENCE, f"replication between {' '.join(self.alive)}", every=2)
 
     def count_rows(self, outcome: Outcome) -> None:
         """A row is lost if a server that answers still lacks it after a while."""
-        acknowledged = {number for number, _ in self.client.acknowledged} - self.lost
+        self.client.check()
+        writes = [write for write in list(self.client.writes) if write.number not in self.lost]
         for _ in range(10):
-            answers = [self.service.rows(self.lab, host) for host in self.alive]
-            missing = {number for rows in answers if rows is not None for number in acknowledged - rows}
+            answers = [self.store.rows(host) for host in self.alive]
+            missing = {write.number for rows in answers if rows is not None for write in lost(writes, rows)}
             if not missing and None not in answers:
                 break
             time.sleep(1)
@@ -234,7 +216,7 @@ class Trial:
         outcome.replicates &= None not in answers
 
     def suffer(self, loss: Loss) -> Outcome:
-        outcome, began, rows, events = Outcome(), time.monotonic(), len(self.client.acknowledged), len(self.lab.events())
+        outcome, began, rows, events = Outcome(), time.monotonic(), len(self.client.writes), len(self.lab.events())
         self.killed = []
         try:
             loss.cause(self)
@@ -251,9 +233,8 @@ class Trial:
         except WaitError as error:
             outcome.evidence = f"{error}\n"
         self.count_rows(outcome)
-        times = [began, *(when for _, when in self.client.acknowledged[rows:]), *([] if outcome.serves else [time.monotonic()])]
-        outcome.acknowledged = len(self.client.acknowledged) - rows
-        outcome.outage = max(later - earlier for earlier, later in itertools.pairwise(times))
+        outcome.acknowledged = len(self.client.writes) - rows
+        outcome.outage = longest_gap(self.client.writes[rows:], began, *([] if outcome.serves else [time.monotonic()]))
         outcome.fenced = tuple(event["node"] for event in self.lab.events()[events:]
                                if event["what"] == "off" and event["node"] not in self.killed)
         outcome.refusals = self.product.refusals(self.lab, self.member())
@@ -281,14 +262,10 @@ def trial_of(product: Manager, service: Service, layout: Layout) -> Iterator[Tri
         layers = [adapted, *service.layers]
         with product.up(layout.members, f"{service.name}-{product.name.lower()}-{os.getpid()}", layers, mode="root",
                         provider="ring", token=TOKEN, two_node=layout.members == 2, remotes=layout.remotes, boot_delay=5000,
-                        daemon=[*BOOT, *product.daemon()], remote_daemon=[*BOOT, product.remote_daemon]) as lab:
+                        daemon=[*BOOT, *product.daemon()], remote_daemon=[*BOOT, product.remote_daemon()]) as lab:
             trial = Trial(product, lab, service, layout, layers)
-            try:
+            with contextlib.closing(trial.client):
                 yield trial
-            finally:
-                trial.client.ended.set()
-                if trial.client.is_alive():
-                    trial.client.join()
 
 
 def play(product: Manager, service: Service, layout: Layout, losses: Sequence[Loss]) -> list[Outcome]:

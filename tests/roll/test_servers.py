@@ -12,7 +12,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0:1] = [str(TESTS), str(TESTS / "system"), str(TESTS / "tutorials")]
 
 from harness import expect, main, wait_for  # noqa: E402
-from test_tutorials import LONG, NEW_POSTGRESQL, Writer, fenced_cluster  # noqa: E402
+from test_tutorials import LONG, NEW_POSTGRESQL, expect_every_row, fenced_cluster, new_writer, wait_for_writes  # noqa: E402
 from servers import servers  # noqa: E402
 from test_real_servers import build_packages, follow_readme  # noqa: E402
 
@@ -56,13 +56,12 @@ def postgresql(suite):
     with fenced_cluster(suite, "postgresql-15") as reader:
         reader.lab.on_each(reader.lab.names, NEW_POSTGRESQL)
         reader.follow("postgresql", last="Use it")
-        with Writer(reader) as writer:
-            writer.wait_for_writes()
+        with new_writer(reader) as writer:
+            wait_for_writes(writer)
             roll_all(reader, "db")
-            writer.wait_for_writes()
-        with suite.step(f"none of the {len(writer.acknowledged)} acknowledged rows is lost"):
-            lost = set(writer.acknowledged) - set(map(int, writer.sql("select id from numbers", check=True)))
-            expect(not lost, sorted(lost))
+            wait_for_writes(writer)
+        with suite.step(f"none of the {len(writer.writes)} acknowledged rows is lost"):
+            expect_every_row(writer)
 
 
 def nfs_on_drbd(suite):

@@ -3,7 +3,6 @@
 
 A lab has neither systemd, apt nor ssh. So the lab starts and reboots the nodes, and nothing is installed.
 """
-import contextlib
 import os
 import pathlib
 import re
@@ -11,8 +10,8 @@ import shutil
 import time
 
 from harness import FENCING, Cluster, expect, main, wait_for
-from postgresql import judge, site as postgresql
-from postgresql.clients import Clients
+from lab.write_judge import missing_rows
+from postgresql import site as postgresql
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs" / "guide"
@@ -260,8 +259,7 @@ def restart_under_a_database(suite):
     if os.geteuid() != 0:
         suite.skip("PostgreSQL", "it runs as a user of its own: run as root")
         return
-    with postgresql.Site.up(f"daily-work-{os.getpid()}", 2, token=3000) as database, \
-            contextlib.closing(Clients(database)) as clients:
+    with postgresql.Site.up(f"daily-work-{os.getpid()}", 2, token=3000) as database, database.writer() as clients:
         suite.lab = database.lab
         site = Site(database.lab)
 
@@ -292,9 +290,9 @@ def restart_under_a_database(suite):
             site.expect_no_fencing()
         with suite.step("writes go on, and both nodes have every acknowledged row"):
             await_write()
-            expect(not clients.ended_early(), f"clients have crashed: {clients.ended_early()}")
+            clients.check()
             clients.close()
-            wait_for(lambda: not judge.missing_rows(clients.writes, {node: clients.rows(node) or set() for node in database.nodes}),
+            wait_for(lambda: not missing_rows(clients.writes, {node: database.store.rows(node) or () for node in database.nodes}),
                      postgresql.PATIENCE, "all rows on both nodes", 0.1)
 
 

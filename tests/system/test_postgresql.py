@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
 """PostgreSQL on two nodes, with only the address configured: the first copy, a failover, and the return of the old primary."""
-import contextlib
 import os
 import pathlib
 
 from harness import Suite, expect, main, wait_for
+from lab import write_judge as judge
 from lab.leases import writers_held
-from postgresql import judge
-from postgresql.clients import Clients
 from postgresql.faults import is_keeper
 from postgresql.site import PATIENCE, Site
 
@@ -16,7 +14,7 @@ def failover_and_return(suite: Suite) -> None:
     if os.geteuid() != 0:
         suite.skip("PostgreSQL", "it runs as a user of its own: run as root")
         return
-    with Site.up(f"postgresql-{os.getpid()}", 2, token=1000) as site, contextlib.closing(Clients(site)) as clients:
+    with Site.up(f"postgresql-{os.getpid()}", 2, token=1000) as site, site.writer() as clients:
         suite.lab = site.lab
 
         def await_writes(node: str) -> None:
@@ -40,7 +38,7 @@ def failover_and_return(suite: Suite) -> None:
             clients.close()
 
             def violations() -> list[judge.Violation]:
-                rows = {node: clients.rows(node) or set() for node in site.nodes}
+                rows = {node: site.store.rows(node) or set() for node in site.nodes}
                 return judge.missing_rows(clients.writes, rows) + judge.two_writers(clients.writes)
             wait_for(lambda: not violations(), PATIENCE, "all rows on both nodes", 0.1, lambda: str(violations()))
             root = f"/proc/{site.lab.pid('n1')}/root"

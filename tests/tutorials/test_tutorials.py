@@ -5,18 +5,18 @@ SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of buildi
 """
 import concurrent.futures
 import contextlib
-import itertools
 import os
 import pathlib
 import shlex
 import sys
-import threading
-import time
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
 
 from harness import deadline, expect, main, wait_for  # noqa: E402
+from lab.stores import Psql  # noqa: E402
+from lab.write_judge import longest_gap, lost  # noqa: E402
+from lab.writer import Writer  # noqa: E402
 from pages import sections_of  # noqa: E402
 from servers import NETWORK, PATIENCE, TESTBEDS, run, servers  # noqa: E402
 from test_real_servers import README_NETWORK, build_packages  # noqa: E402
@@ -141,51 +141,46 @@ def nfs_on_drbd(suite):
         reader.check_the_end("nfs-on-drbd", fenced="n1")
 
 
-class Writer:
-    """Inserts numbered rows from the client, and notes when each was acknowledged."""
+class Database(Psql):
+    """As the page's client reaches it. The limits end a call whose server has lost the address."""
+    ADDRESS, table = "192.0.2.102", "numbers"
 
     def __init__(self, reader):
-        self.reader, self.acknowledged, self.ended = reader, {}, threading.Event()
-        self.thread = threading.Thread(target=self.write)
+        self.reader = reader
 
-    def sql(self, statement, check=False):
-        # The limits end a call whose server has lost the address.
-        database = "postgresql://app:secret@192.0.2.102/postgres?connect_timeout=5&tcp_user_timeout=5000"
-        return self.reader.type("client", f"timeout 20 psql '{database}' -XqAtc '{statement}'", check=check).split()
+    def query(self, server, statement):
+        database = f"postgresql://app:secret@{server}/postgres?connect_timeout=5&tcp_user_timeout=5000"
+        said = self.reader.type("client", f"timeout 20 psql '{database}' -XqAtc '{statement}' && echo done", check=False).strip()
+        return said.removesuffix("done") if said.endswith("done") else None
 
-    def write(self):
-        for number in itertools.count(1):
-            if self.ended.wait(0.5):
-                return
-            if self.sql(f"insert into numbers values ({number}) returning id") == [str(number)]:
-                self.acknowledged[number] = time.monotonic()
 
-    def wait_for_writes(self):
-        count = len(self.acknowledged)
-        wait_for(lambda: len(self.acknowledged) >= count + 3, LONG, "writes through the address", every=1)
+def new_writer(reader):
+    database = Database(reader)
+    expect(database.query(Database.ADDRESS, "create table numbers (id integer primary key)") is not None, "no table was created")
+    return Writer(database, [Database.ADDRESS], pause=0.5)
 
-    def __enter__(self):
-        self.sql("create table numbers (id integer primary key)", check=True)
-        self.thread.start()
-        return self
 
-    def __exit__(self, *_):
-        self.ended.set()
-        self.thread.join()
+def wait_for_writes(writer):
+    count = len(writer.writes)
+    wait_for(lambda: len(writer.writes) >= count + 3, LONG, "writes through the address", every=1)
+
+
+def expect_every_row(writer):
+    expect((rows := writer.store.rows(Database.ADDRESS)) is not None, "the rows cannot be read")
+    expect(not (gone := lost(writer.writes, rows)), f"acknowledged rows are lost: {[write.number for write in gone]}")
 
 
 def switch_over(suite, reader):
-    with Writer(reader) as writer:
-        writer.wait_for_writes()
+    with new_writer(reader) as writer:
+        wait_for_writes(writer)
         reader.follow("postgresql", first="Move the primary on purpose")
-        writer.wait_for_writes()
+        wait_for_writes(writer)
     with suite.step("the switchover has lost no row, and the primary did not wait for a replica that it could not reach"):
-        lost = set(writer.acknowledged) - set(map(int, writer.sql("select id from numbers", check=True)))
-        expect(not lost, f"acknowledged rows are lost: {sorted(lost)}")
+        expect_every_row(writer)
         log = reader.type("n2", "cat /var/log/postgresql/postgresql-15-main.log", check=True)
         _, asked, shutdown = log.rpartition("received fast shutdown request")
         expect(asked and "replication timeout" not in shutdown, log[-2000:])
-        deadline(max(b - a for a, b in itertools.pairwise(writer.acknowledged.values())), 60, "the client could not write for")
+        deadline(longest_gap(writer.writes), 60, "the client could not write for")
 
 
 def postgresql(suite):

@@ -1,20 +1,17 @@
 """The load on a cluster that is being upgraded, and the judges of it. None of them asks the cluster what happened.
 
-Redis keeps its data on a disk that all nodes share, behind a floating address. One client appends numbers to a list there, and
-another changes the cluster's configuration. As a program, this file is the first of them: load.py ADDRESS.
+Redis keeps its data on a disk that all nodes share, behind a floating address. One client writes numbers there, and
+another changes the cluster's configuration.
 """
 import itertools
 import os
 import re
-import socket
-import subprocess
-import sys
 import threading
-import time
-from typing import TYPE_CHECKING, NoReturn
 
-if TYPE_CHECKING:
-    from lab.client import Lab
+from lab.client import Lab
+from lab.stores import Redis
+from lab.write_judge import lost
+from lab.writer import Writer
 
 ADDRESS = "10.77.0.100"
 RESOURCES = ("primitive store lsb:store op monitor interval=2s",
@@ -44,61 +41,19 @@ esac
 """
 
 
-def append_forever(address: str) -> NoReturn:
-    """Prints each number that Redis has acknowledged."""
-    numbers = itertools.count()
-    while True:
-        try:
-            with socket.create_connection((address, 6379), timeout=0.5) as connection:
-                for number in numbers:
-                    connection.sendall(f"RPUSH numbers {number}\r\n".encode())
-                    if not connection.recv(64).startswith(b":"):
-                        break
-                    print(number, flush=True)
-                    time.sleep(0.05)
-        except OSError:
-            pass  # The service is moving.
-        time.sleep(0.05)
+class Load(Writer):
+    """Runs both clients from entering the context until close()."""
 
-
-class Load:
-    """Runs both clients from entering the context until stop()."""
-
-    def __init__(self, lab: "Lab") -> None:
+    def __init__(self, lab: Lab) -> None:
+        super().__init__(Redis(lab, "redis-cli", seconds=1), [ADDRESS], pause=0.04)
         self.lab = lab
-        self.written: list[int] = []
         self.changed: list[int] = []
         self.spared = ""  # A node that is about to go down, and is not asked for changes.
-        self._ending = threading.Event()
-        self._writer = lab.spawn("host", sys.executable, "-", ADDRESS, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        with open(__file__, encoding="utf-8") as source:
-            self._writer.stdin.write(source.read())
-        self._writer.stdin.close()
-        self._threads = [threading.Thread(target=target, daemon=True) for target in (self._read_acknowledgements, self._change)]
-
-    def __enter__(self) -> "Load":
-        for thread in self._threads:
-            thread.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.stop()
-
-    def stop(self) -> None:
-        if self._ending.is_set():
-            return
-        self._ending.set()
-        self.lab.end_of(self._writer)
-        for thread in self._threads:
-            thread.join()
-
-    def _read_acknowledgements(self) -> None:
-        for line in self._writer.stdout:
-            self.written.append(int(line))
+        self.threads.append(threading.Thread(target=self._change, daemon=True))
 
     def _change(self) -> None:
         for number, node in enumerate(itertools.cycle(self.lab.names)):
-            if self._ending.wait(0.5):
+            if self.ended.wait(0.5):
                 return
             if node == self.spared:
                 continue
@@ -117,13 +72,9 @@ class Load:
             return file.read().split()
 
     def lost_writes(self) -> list[int]:
-        stored = self.lab.exec("host", "redis-cli", "-h", ADDRESS, "lrange", "numbers", "0", "-1", check=True).stdout
-        return sorted(set(self.written) - set(map(int, stored.split())))
+        """If Redis does not answer, all count as lost."""
+        return [write.number for write in lost(self.writes, Redis(self.lab, "redis-cli").rows(ADDRESS) or ())]
 
     def lost_changes(self, node: str) -> list[int]:
         stored = self.lab.exec(node, "cibadmin", "--query", "--scope", "crm_config", check=True).stdout
         return sorted(set(self.changed) - set(map(int, re.findall(r'name="change-(\d+)"', stored))))
-
-
-if __name__ == "__main__":
-    append_forever(sys.argv[1])

@@ -40,8 +40,8 @@ class Site(Cluster):
 
     def await_load(self) -> None:
         load = self.traffic
-        written, changed = len(load.written), len(load.changed)
-        wait_for(lambda: load.second_copies() or (len(load.written) > written + 1 and len(load.changed) > changed), PATIENCE,
+        written, changed = len(load.writes), len(load.changed)
+        wait_for(lambda: load.second_copies() or (len(load.writes) > written + 1 and len(load.changed) > changed), PATIENCE,
                  "a write to Redis and a change of the configuration", self.every)
         expect(not load.second_copies(), f"a second copy of Redis was started on {load.second_copies()}")
 
@@ -120,8 +120,8 @@ class Site(Cluster):
 
     def expect_nothing_lost(self) -> None:
         load = self.traffic
-        load.stop()
-        print(f"     {len(load.written)} writes and {len(load.changed)} changes were acknowledged", flush=True)
+        load.close()
+        print(f"     {len(load.writes)} writes and {len(load.changed)} changes were acknowledged", flush=True)
         expect(not load.second_copies(), f"a second copy of Redis was started on {load.second_copies()}")
         expect(not (lost := load.lost_writes()), f"Redis has lost the writes {lost}")
         for node in self.lab.names:
@@ -224,9 +224,9 @@ def causes_of_fencing(suite: Suite) -> None:
 def the_judges_notice(suite: Suite) -> None:
     with old_cluster(suite, 2, "ring", judged=False) as site, suite.step("the judges notice lost data and a second copy"):
         load = site.traffic
-        load.stop()
-        site.lab.exec("host", "redis-cli", "-h", ADDRESS, "lrem", "numbers", "1", str(load.written[0]), check=True)
-        expect(load.lost_writes() == load.written[:1], load.lost_writes())
+        load.close()
+        site.lab.exec("host", "redis-cli", "-h", ADDRESS, "srem", "orders", str(load.writes[0].number), check=True)
+        expect(load.lost_writes() == [load.writes[0].number], load.lost_writes())
         site.lab.exec("n1", "crm_attribute", "--name", f"change-{load.changed[0]}", "--delete", check=True)
         expect(load.lost_changes("n1") == load.changed[:1], load.lost_changes("n1"))
         site.load("n1", "property stonith-enabled=false")

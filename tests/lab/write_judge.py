@@ -1,4 +1,4 @@
-"""Judges a round by what the clients were told and by the rows that PostgreSQL returns. It knows nothing of the agent."""
+"""Judges what a Writer was told beside the rows that the servers return. It knows nothing of the cluster or its agents."""
 import collections
 import dataclasses
 import enum
@@ -27,17 +27,23 @@ class Write:
     sent: float
     acknowledged: float
     node: str
-    timeline: int
+    timeline: int = 0  # 0 if the store does not tell.
     through_address: bool = False
+    session: int = 0  # Each use of a server, until its first failure, has a number of its own.
+
+
+def lost(writes: Iterable[Write], rows: Collection[int]) -> list[Write]:
+    """A row that was never acknowledged may be there or not."""
+    return [write for write in writes if write.number not in rows]
 
 
 def missing_rows(writes: Iterable[Write], rows: Mapping[str, Collection[int]]) -> list[Violation]:
-    """`rows` has the numbers on each node. A row that was never acknowledged may be there or not."""
+    """`rows` has the numbers on each node."""
     found, writes = [], list(writes)
     for node, numbers in rows.items():
-        if lost := [write for write in writes if write.number not in numbers]:
-            found.append(Violation(Offence.LOST, f"{node} lacks {len(lost)}, from row {lost[0].number} ({_origin(lost[0])}) "
-                                                 f"to row {lost[-1].number} ({_origin(lost[-1])})"))
+        if gone := lost(writes, numbers):
+            found.append(Violation(Offence.LOST, f"{node} lacks {len(gone)}, from row {gone[0].number} ({_origin(gone[0])}) "
+                                                 f"to row {gone[-1].number} ({_origin(gone[-1])})"))
     return found
 
 
@@ -64,5 +70,11 @@ def stale_writers(writes: Iterable[Write], stale: Collection[str], since: float)
     return [Violation(Offence.STALE, f"{node} acknowledged {count}") for node, count in counts.items()]
 
 
+def longest_gap(writes: Iterable[Write], *moments: float) -> float:
+    """The longest time between two acknowledgements. The `moments`, such as the ends of an observation, count like them."""
+    times = sorted([*moments, *(write.acknowledged for write in writes)])
+    return max(later - earlier for earlier, later in itertools.pairwise(times))
+
+
 def _origin(write: Write) -> str:
-    return f"{write.node} on timeline {write.timeline}"
+    return f"{write.node} on timeline {write.timeline}" if write.timeline else write.node
