@@ -2,13 +2,12 @@
 import contextlib
 from collections.abc import Iterator
 
-from harness import rewrite
 from lab.client import Lab
 from lab.files import LAB_BIN
 from lab.products import PEER, Manager
 from plan import TOKEN, Fault
 from shapes import Shape
-from test_quorum_devices import Qnetd
+from test_quorum_devices import with_arbitrator
 
 HERE = "/run/lab/chaos"  # Where the nodes see the files of node/.
 
@@ -42,13 +41,6 @@ def lab_for(product: Manager, name: str, shape: Shape) -> Iterator[Lab]:
     with (product.up(shape.size, name, mode="root", nets=shape.links, token=TOKEN * 1000, two_node=shape.two_node,
                      options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), state_size="80m", start=False,
                      boot_delay=0, provider=shape.provider, daemon=daemon, remote_daemon=[*unit, product.remote_daemon()]) as lab,
-          contextlib.ExitStack() as stack):
+          with_arbitrator(lab) if shape.arbitrator else contextlib.nullcontext()):
         product.prepare(lab)
-        if shape.arbitrator:
-            arbitrator = Qnetd(lab)
-            arbitrator.certify()
-            arbitrator.start()
-            stack.callback(arbitrator.kill)
-            section = f"  device {{\n model: net\n votes: 1\n net {{\n host: {lab.address('host')}\n }}\n }}\n"
-            rewrite(lab, lambda text: text.replace("quorum {\n", "quorum {\n" + section))
         yield lab

@@ -27,8 +27,7 @@ from .installation import Installation
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from harness import rewrite  # noqa: E402
-from test_quorum_devices import Qnetd  # noqa: E402
+from test_quorum_devices import with_arbitrator  # noqa: E402
 
 ADDRESS = "10.77.0.100"
 PATIENCE = 120
@@ -65,12 +64,7 @@ class Site:
                 mounts += f"mount --bind /run/lab/agent {files.LAB_AGENTS}/systole/PostgreSQL\n"
             files.write(lab.shared("mounts"), mounts)
             if arbitrator:
-                qnetd = Qnetd(lab)
-                qnetd.certify()
-                qnetd.start()
-                stack.callback(qnetd.kill)
-                device = f"  device {{\n model: net\n votes: 1\n net {{\n host: {lab.address('host')}\n }}\n }}\n"
-                rewrite(lab, lambda text: text.replace("quorum {\n", "quorum {\n" + device))
+                stack.enter_context(with_arbitrator(lab))
             site = cls(lab, installation)
             for node in site.nodes:
                 site.power_on(node)

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Two nodes and something outside that votes: a real systole-qnetd over TLS on a host of its own, and a quorum disk. The
 network between the nodes is cut, a node loses power, the device goes away: the service runs on exactly one side."""
+import contextlib
 import os
 import re
 import subprocess
 import time
 
-from harness import Cluster, Watch, binaries, expect, main, own_ring, wait_for
+from harness import Cluster, Watch, binaries, expect, main, own_ring, rewrite, wait_for
 
 SERVICE = "10.77.0.100"
 TLS = "/etc/corosync/qdevice/net/tls"
@@ -70,6 +71,20 @@ class Qnetd:
     def log(self):
         with open(f"{self.folder}/log", encoding="utf-8", errors="replace") as file:
             return "".join(file.readlines()[-25:])
+
+
+@contextlib.contextmanager
+def with_arbitrator(lab):
+    """For a lab whose daemons have not started. The arbitrator runs on its client's host."""
+    qnetd = Qnetd(lab)
+    qnetd.certify()
+    qnetd.start()
+    try:
+        device = f"  device {{\n model: net\n votes: 1\n net {{\n host: {lab.address('host')}\n }}\n }}\n"
+        rewrite(lab, lambda text: text.replace("quorum {\n", "quorum {\n" + device))
+        yield
+    finally:
+        qnetd.kill()
 
 
 def views(lab):
