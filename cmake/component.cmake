@@ -87,7 +87,9 @@ endfunction()
 # Several sources are compiled as one: their headers and templates are most of a clean build. So names in anonymous
 # namespaces differ within a folder. Off in the presets for editing (dev) and for tools that look at single files.
 # A batch never spans directories, so that adding a source leaves the other directories' batches in the compiler cache.
+# With ACROSS_DIRECTORIES it does. That is for tests, of which a directory has too few to pay for GoogleTest's templates.
 function(compile_together target)
+  cmake_parse_arguments(PARSE_ARGV 1 arg ACROSS_DIRECTORIES "" "")
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY} UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${target} SOURCES)
   foreach(source ${sources})
@@ -97,6 +99,9 @@ function(compile_together target)
       cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
       cmake_path(GET path PARENT_PATH directory)
       string(MAKE_C_IDENTIFIER ${directory} directory)
+      if(arg_ACROSS_DIRECTORIES)
+        set(directory ${target})
+      endif()
       math(EXPR batch "(0${count_${directory}}) / 24")
       math(EXPR count_${directory} "0${count_${directory}} + 1")
       set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${directory}_${batch})
@@ -140,7 +145,7 @@ function(component name)
     add_executable(${name}_test ${arg_TESTS})
     target_link_libraries(${name}_test PRIVATE ${name} options failing_witness GTest::gmock GTest::gtest_main)
     target_precompile_headers(${name}_test REUSE_FROM pch_test)
-    compile_together(${name}_test)
+    compile_together(${name}_test ACROSS_DIRECTORIES)
     # Assertions expand __FILE__; without the checkout's path the compiler cache serves all checkouts.
     target_compile_options(${name}_test PRIVATE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
     optimise_less(${name}_test)

@@ -4,7 +4,7 @@ subdirectories(config observed verify placement lifecycle dependencies graph rep
 
 # The pipeline of the stages, and the analyses that run it.
 compile_apart(analysis/explain_test.cc analysis/root_cause_test.cc migration_test.cc bad_input_test.cc options_test.cc
-              incidents_test.cc colocation_loops_test.cc)
+              incidents_test.cc colocation_loops_test.cc rights/write_rights_test.cc)
 component(pengine
   SOURCES schedule.cc
   TESTS bad_input_test.cc colocation_loops_test.cc incidents_test.cc migration_test.cc options_test.cc pengine_test.cc properties_test.cc

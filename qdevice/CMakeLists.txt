@@ -1,7 +1,7 @@
 # Quorum devices: the arbitrator (systole-qnetd) and its client, the quorum disk.
 protocol(qdevice_messages FILE qdevice.proto)
 set_source_files_properties(asio_ssl_impl.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-compile_apart(disk/disk_election_test.cc qnetd/server_test.cc)
+compile_apart(disk/disk_election_test.cc net/net_device_test.cc qnetd/server_test.cc)
 compile_apart(channel.cc)  # So that systole-remote links it without the quorum devices.
 component(qdevice
   DIRECTORIES . votes qnetd net disk
