@@ -103,10 +103,10 @@ class Faults:
         """A process that one of them has forked, and that still has its name, is spared."""
         wanted = {name[:NAME_LENGTH] for name in victims(self.product)[fault]}
         names = {pid: name for pid in self.machines.processes(node) if (name := process.name(pid)) in wanted}
-        victims = [pid for pid, name in names.items() if (stat := process.stat_fields(pid)) and names.get(int(stat[1])) != name]
-        if victims and self.truth.awake(node):
+        found = [pid for pid, name in names.items() if (stat := process.stat_fields(pid)) and names.get(int(stat[1])) != name]
+        if found and self.truth.awake(node):
             self.machines.journal.note(node, What.STRUCK, fault.value)
-            process.send(victims, signal.SIGKILL)
+            process.send(found, signal.SIGKILL)
 
     def _crash_loop(self, step: Step, node: str) -> Mend:
         """As the only kind of fault it also kills the node's database each time, so that the group must move."""
