@@ -25,29 +25,33 @@ class Answer:
     output: str
 
 
-def standby(node: str, value: str) -> list[str]:
-    return ["crm_attribute", "--node", node, "--lifetime", "forever", "--name", "standby", "--update", value]
+@dataclasses.dataclass(frozen=True)
+class Setting:
+    """A standby, a ban or a stop. It keeps a service down on purpose until it is undone."""
+    command: Command
+    node: str = "-"
+    resource: str = ""
+
+    def argv(self, wanted: bool) -> list[str]:
+        """The command that makes it, or that undoes it."""
+        if self.command is Command.STANDBY:
+            return ["crm_attribute", "--node", self.node, "--lifetime", "forever", "--name", "standby", "--update",
+                    "on" if wanted else "off"]
+        if self.command is Command.BAN:
+            words = ["--ban", *["--promoted"] * (self.resource == STORE)] if wanted else ["--clear"]
+            return ["crm_resource", "--resource", TOPS[self.resource], *words, "--node", self.node]
+        return ["crm_resource", "--resource", TOPS[self.resource], "--meta", "--set-parameter" if wanted else "--delete-parameter",
+                "target-role", *["--parameter-value", "Stopped"] * wanted]
 
 
-def meta(top: str, *change: str) -> list[str]:
-    return ["crm_resource", "--resource", top, "--meta", *change]
-
-
-def start(top: str) -> list[str]:
-    return meta(top, "--delete-parameter", "target-role")
-
-
-def clear(top: str, node: str) -> list[str]:
-    return ["crm_resource", "--resource", top, "--clear", "--node", node]
-
-
-def leftovers(configuration: str) -> list[list[str]]:
-    """The commands that undo what still keeps a service down on purpose. A merge can bring such a setting back."""
-    root = ET.fromstring(configuration)
-    return ([standby(node.attrib["uname"], "off") for node in root.iterfind("nodes/node")
+def leftovers(configuration: str) -> list[Setting]:
+    """What still keeps a service down on purpose. A merge can bring such a setting back."""
+    root, services = ET.fromstring(configuration), {top: service for service, top in TOPS.items()}
+    return ([Setting(Command.STANDBY, node.attrib["uname"]) for node in root.iterfind("nodes/node")
              if node.find(".//nvpair[@name='standby'][@value='on']") is not None]
-            + [clear(ban.attrib["rsc"], ban.attrib["node"]) for ban in root.iterfind(".//rsc_location[@score='-INFINITY']")]
-            + [start(top.attrib["id"]) for top in root.iterfind("resources/*")
+            + [Setting(Command.BAN, ban.attrib["node"], services[ban.attrib["rsc"]])
+               for ban in root.iterfind(".//rsc_location[@score='-INFINITY']")]
+            + [Setting(Command.STOP, "-", services[top.attrib["id"]]) for top in root.iterfind("resources/*")
                if top.find(".//nvpair[@name='target-role']") is not None])
 
 
@@ -59,29 +63,33 @@ class Administrator:
         self.children: list[subprocess.Popen[bytes]] = []
 
     def obey(self, step: Step, node: str) -> None:
-        top, undo = TOPS.get(step.resource, ""), None
         if step.act is Command.CHANGE:
-            return self._change(step.number)
-        if step.act is Command.RECONFIGURE:
-            return self.reconfigure(step.resource, step.number)
-        if step.act is Command.STANDBY:
-            argv, undo = standby(node, "on"), standby(node, "off")
-        elif step.act is Command.BAN:
-            argv = ["crm_resource", "--resource", top, "--ban", "--node", node, *["--promoted"] * (step.resource == STORE)]
-            undo = clear(top, node)
-        elif step.act is Command.STOP:
-            argv, undo = meta(top, "--set-parameter", "target-role", "--parameter-value", "Stopped"), start(top)
+            self._change(step.number)
+        elif step.act is Command.RECONFIGURE:
+            self.reconfigure(step.resource, step.number)
+        elif step.act in (Command.STANDBY, Command.BAN, Command.STOP):
+            setting = Setting(step.act, "-" if step.act is Command.STOP else node,
+                              "" if step.act is Command.STANDBY else step.resource)
+            self._note(What.ASKED, setting)
+            self.run(setting.argv(True), step.number)
+            self.machines.after(step.seconds, lambda: self._insist(setting, step.number))
         else:
-            argv = ["crm_resource", "--resource", top, f"--{step.act.value}"]
-        self.run(argv, step.number)
-        if undo:
-            self.machines.after(step.seconds, lambda: self._insist(undo, step.number))
-        return None
+            self.run(["crm_resource", "--resource", TOPS[step.resource], f"--{step.act.value}"], step.number)
 
-    def reconfigure(self, resource: str, via: int, then: Callable[[Answer], object] = lambda _: None) -> None:
+    def _note(self, what: What, setting: Setting) -> None:
+        self.machines.journal.note(setting.node, what, setting.command.value, setting.resource)
+
+    def reconfigure(self, resource: str, via: int) -> None:
         """A new parameter restarts the resource."""
+        note = self.machines.journal.note
+        note("-", What.ASKED, Command.RECONFIGURE.value, resource)
         self.run(["crm_resource", "--resource", resource, "--set-parameter", "generation", "--parameter-value",
-                  str(next(self.numbers))], via, then)
+                  str(next(self.numbers))], via, lambda _: note("-", What.SETTLED, Command.RECONFIGURE.value, resource))
+
+    def undo(self, setting: Setting, node: str) -> None:
+        """Waits for the answer."""
+        self.ask(setting.argv(False), node)
+        self._note(What.SETTLED, setting)
 
     def _change(self, via: int) -> None:
         name = f"change-{next(self.numbers)}"
@@ -89,9 +97,13 @@ class Administrator:
                   f'<rsc_location id="{name}" rsc="{TOPS[CACHE]}" node="n1" score="0"/>'], via,
                  lambda answer: answer.succeeded and self.machines.journal.note(answer.node, What.ACKNOWLEDGED, name))
 
-    def _insist(self, argv: list[str], via: int, tries: int = 5) -> None:
-        self.run(argv, via, lambda answer: answer.succeeded or tries == 1
-                 or self.machines.after(1, lambda: self._insist(argv, via + 1, tries - 1)))
+    def _insist(self, setting: Setting, via: int, tries: int = 5) -> None:
+        def then(answer: Answer) -> None:
+            if answer.succeeded or tries == 1:
+                self._note(What.SETTLED, setting)
+            else:
+                self.machines.after(1, lambda: self._insist(setting, via + 1, tries - 1))
+        self.run(setting.argv(False), via, then)
 
     def run(self, argv: Sequence[str], via: int = 0, then: Callable[[Answer], object] = lambda _: None) -> None:
         """On one of the members that seem to be up, which `via` chooses. It may be one without quorum."""

@@ -1,37 +1,81 @@
-"""Which members may have been without a majority, as far as the faults tell. In doubt a member counts as cut off."""
-import collections
+"""When members may have been out of the cluster, and when it may have had no quorum, as far as the faults tell.
+
+In doubt a member counts as absent. Every absence ends a fixed time after a start of the daemon or the end of a fault.
+"""
 import math
 
-from plan import Fault
+from patience import IN_FLIGHT, losses
+from plan import BOOT, KILLS, SILENCE_LIMIT, SILENCES, Fault
 from records import Record, What
 from shapes import Shape
+from spans import POWERLESS, Span, blows, first
 
-SEPARATING = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
-REJOINING = 15  # Seconds from the end of a fault, or from the start of a daemon, until the node is surely a member again.
-STAYING_OUT = 40  # The same for a daemon that has crashed. It may wait to be fenced: docs/reference/fencer.md.
+JOINING = SILENCE_LIMIT + 1  # Seconds that a new membership may take.
+DOUBT = 5  # Further seconds over Corosync, in which its links come up and a node trusts its quorum again.
+STAYING_OUT = 40  # Seconds for which a crashed daemon may wait to be fenced: docs/reference/fencer.md.
+LEAVING = 60  # Seconds in which a daemon must stop its services and end, unless something is in its way.
 
 
 class Contact:
-    def __init__(self, shape: Shape) -> None:
-        self.members = shape.members
-        self.separations: collections.Counter[str] = collections.Counter()
-        self.down: dict[str, float] = {}  # The nodes without a daemon, each with the seconds that its next one needs to join.
-        self.back = dict.fromkeys(shape.nodes, -math.inf)
+    def __init__(self, shape: Shape, records: list[Record]) -> None:
+        self.shape, self.records = shape, records
+        self.joining = JOINING + DOUBT * (shape.provider == "corosync")
+        self.blows, self.losses = blows(records), losses(shape, records)
+        # From a power loss, or from the end of a daemon that was told to stop, until the node is a member again.
+        self.down = [Span(each.time, self._joined(each.node, self._booted(each)), (each.node,))
+                     for each in records if each.what in POWERLESS]
+        self.away = [Span(blow.end, self._joined(blow.node, first(records, blow.node, (What.LAUNCHED, *POWERLESS), blow.end)),
+                          (blow.node,))
+                     for blow in self.blows if blow.fault is Fault.RESTART and blow.end < math.inf]
+        # A span with two nodes is a cut, which leaves one of them out.
+        every = [*self.down, *self.away, *self._crashed(), *self._separated()]
+        self.absences = [span for span in every if set(span.nodes) <= set(shape.members)]
 
-    def apply(self, record: Record) -> None:
-        node, what = record.node, record.what
-        if what in (What.STRUCK, What.MENDED) and Fault(record.subject) in SEPARATING:
-            ends = {node, record.detail or node}
-            for end in ends if ends <= set(self.members) else ():
-                self.separations[end] += 1 if what is What.STRUCK else -1
-                self.back[end] = max(self.back[end], record.time + REJOINING)
-        elif what in (What.OFF, What.FENCED) or (what is What.STRUCK and record.subject == Fault.RESTART.value):
-            self.down[node] = REJOINING
-        elif what is What.EXITED:
-            self.down[node] = REJOINING if record.subject == "0" else STAYING_OUT
-        elif what is What.LAUNCHED and node in self.down:
-            self.back[node] = record.time + self.down.pop(node)
+    def _booted(self, off: Record) -> float:
+        on = first(self.records, off.node, (What.ON,), off.time)
+        launched = first(self.records, off.node, (What.LAUNCHED,), on)
+        return launched if launched < math.inf else on + BOOT
+
+    def _joined(self, node: str, launched: float) -> float:
+        """A node that starts a service has joined, even if its time for that is not over."""
+        started = next((each.time for each in self.records
+                        if each.time > launched and (each.node, each.what, each.detail) == (node, What.BEGAN, "start")), math.inf)
+        return min(launched + self.joining, started + IN_FLIGHT)
+
+    def _crashed(self) -> list[Span]:
+        serious = [loss.blow for loss in self.losses]
+        return [Span(blow.begin, min(blow.begin + self.joining + STAYING_OUT * (blow in serious),
+                                     first(self.records, blow.node, POWERLESS, blow.begin)), (blow.node,))
+                for blow in self.blows if blow.fault in KILLS]
+
+    def _separated(self) -> list[Span]:
+        return [Span(blow.begin, min(blow.end + self.joining, loss.decided), tuple(filter(None, (blow.node, blow.detail))))
+                for loss in self.losses if (blow := loss.blow).fault in SILENCES]
+
+    def _absent(self, now: float) -> set[str]:
+        return {node for span in self.absences if span.holds(now) for node in span.nodes}
 
     def has_majority(self, node: str, now: float) -> bool:
-        together = [each for each in self.members if not self.separations[each] and each not in self.down and now > self.back[each]]
-        return node in together and 2 * len(together) > len(self.members)
+        """Of two members, each needs the other for that."""
+        absent = self._absent(now)
+        return node not in absent and 2 * len(absent) < self.shape.size
+
+    def _lacks_quorum(self, now: float) -> bool:
+        """One of two members has quorum alone, or with the arbitrator. A cut can keep Corosync from forming any membership."""
+        spans = [set(span.nodes) for span in self.absences if span.holds(now)]
+        if self.shape.size == 2:
+            return len(self._absent(now)) == 2
+        if self.shape.provider == "corosync" and any(len(nodes) == 2 for nodes in spans):
+            return True
+        gone = {node for nodes in spans if len(nodes) == 1 for node in nodes}
+        cuts = {frozenset(nodes) for nodes in spans if not nodes & gone}
+        return 2 * (len(gone) + len(cuts)) >= self.shape.size
+
+    def without_quorum(self) -> list[Span]:
+        """When even the members that no fault has touched may have had none."""
+        edges = sorted({edge for span in self.absences for edge in (span.begin, span.end)})
+        found: list[Span] = []
+        for begin, end in zip(edges, edges[1:]):
+            if self._lacks_quorum(min((begin + end) / 2, begin + 1)):
+                found.append(Span(found.pop().begin if found and found[-1].end == begin else begin, end))
+        return found

@@ -1,8 +1,9 @@
 """Draws a plan from a seed. An episode is one fault with the steps that give it an effect."""
+import dataclasses
 import random
 from collections.abc import Callable
 
-from plan import BOOT, HALF_TIME, MIXED, SECONDS, Anchor, Command, Fault, Plan, Step, Target, Trigger
+from plan import BOOT, BRIEF, HALF_TIME, MIXED, SECONDS, SILENCES, Anchor, Command, Fault, Plan, Step, Target, Trigger, tolerated
 from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
@@ -125,8 +126,22 @@ def mixed_steps(dice: Dice) -> list[Step]:
     return steps
 
 
+def brief_steps(dice: Dice) -> list[Step]:
+    """Three faults that must cost nothing, far enough apart to be lone, each with a change. Two crashes are no crash loop yet."""
+    longest = tolerated(dice.shape) - 0.4  # The test needs a moment to end a fault.
+    faults = dice.random.sample([*SILENCES, Fault.HANG, Fault.CRASH, Fault.EXECUTOR], 3)
+    steps = []
+    for at, fault in zip((3, 17, 31), faults):
+        # Most last longer than the token, where only the wait for `consensus` saves the node.
+        seconds = dice.seconds(0.5 if dice.random.random() < 0.25 else 0.7 * longest, longest) if fault in SILENCES else 0
+        steps += [dataclasses.replace(dice.step(at, fault, dice.target()), seconds=seconds), dice.step(at + 0.5, Command.CHANGE)]
+    return steps
+
+
 def kind_of(seed: int) -> str:
     """Every third seed has faults of one kind, so that the kind can be blamed for what follows. The kinds take turns."""
+    if seed % 6 == 5:
+        return BRIEF
     return MIXED if seed % 3 else list(KINDS)[seed // 3 % len(KINDS)]
 
 
@@ -140,5 +155,6 @@ def draw(seed: int, shape: Shape | None = None, kind: str | None = None) -> Plan
     choose = dice.random.choice
     settings = (choose(shape.nodes), choose(shape.nodes), choose([2, 3, 5]), choose([2, 4, 6]), choose([1, 2, 4]),
                 choose([0.1, 1, 3]), choose(range(shape.links)))
-    steps = mixed_steps(dice) if kind == MIXED else KINDS[kind](dice, 1) + KINDS[kind](dice, 1 + HALF_TIME)
+    several = {MIXED: mixed_steps, BRIEF: brief_steps}
+    steps = several[kind](dice) if kind in several else KINDS[kind](dice, 1) + KINDS[kind](dice, 1 + HALF_TIME)
     return Plan(seed, shape, kind, *settings, tuple(sorted(steps, key=lambda step: step.at)))

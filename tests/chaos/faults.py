@@ -10,7 +10,7 @@ from judge import awaited
 from lab import files, process
 from lab.products import Manager
 from machines import Machines
-from plan import FAILOVER, TOKEN, Fault, Plan, Step
+from plan import FAILOVER, TOKEN, Fault, Plan, Step, tolerated
 from products import victims
 from records import DB, What
 
@@ -38,7 +38,8 @@ class Faults:
                    **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
                    **dict.fromkeys((Fault.SLOW_DEVICE, Fault.FAILING_DEVICE), self._break_device)}[step.act]
         # In a whole cluster without other faults, the remaining nodes have quorum and a working device.
-        hold = step.act in HELD and self.plan.kind == step.act.value and step.seconds > TOKEN and not self.truth.lacking()
+        long = step.seconds > (tolerated(self.plan.shape) if step.act is Fault.HANG else TOKEN)
+        hold = step.act in HELD and self.plan.kind == step.act.value and long and not self.truth.lacking()
         if not (mend := inflict(step, node)):
             return
         self.open.append(mend)

@@ -1,84 +1,67 @@
 """Which nodes a cluster had no reason to fence.
 
-One fault pays for one fencing: a node is healthy unless something has harmed it since it last booted. A full disk, a lost
-link of two, a killed service and an agent that fails in anything but a stop do no such harm. A fencing can have to wait for
-quorum or for a device, so harm expires only when the whole cluster has been calm for a while.
+One fault pays for one fencing, and only for a bounded time. A fault that the cluster must sit out, a full disk, a lost link of two,
+a killed service and an agent that fails in anything but a stop pay for none.
 """
-import collections
-import math
+from contact import Contact
+from patience import RESTART_WAIT
+from plan import ACTION_TIMEOUT, SILENCE_LIMIT, Fault
+from records import What
+from spans import POWERLESS, Span, deadline, first
 
-from plan import BOOT, Fault
-from records import Record, What
-from shapes import Shape
-
-HARMFUL = (Fault.POWER, Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.CRASH, Fault.CONTROLLER, Fault.EXECUTOR)
-JOINING = 10  # Seconds from the start of a node's daemons in which the others may not know of it yet.
-EXPIRY = 60  # Seconds of calm after which no earlier harm is a reason to fence.
-OBSTACLES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.SLOW_DEVICE, Fault.FAILING_DEVICE)
-DISTURBANCES = (What.STRUCK, What.MENDED, What.SABOTAGED, What.ON, What.LAUNCHED, What.EXITED)
+HEAD_START = 8  # The longest: 1 s more than the slowest device of a round needs.
+NOTICE = SILENCE_LIMIT + RESTART_WAIT  # Seconds from the end of a fault until a fencing for it must have been ordered.
+LONGEST_PAUSE = 60  # Between two attempts to fence. The pauses double, so none is longer than the device has failed.
+PROVOCATIONS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.OFF, What.REPAIRED)
 
 
 class Health:
-    def __init__(self, shape: Shape) -> None:
-        self.shape = shape
-        self.harmed: set[str] = set()
-        self.lasting: collections.Counter[str] = collections.Counter()  # Harmful faults that have not been mended yet.
-        self.obstacles = 0  # Those that have not been mended yet.
-        self.disturbed = -math.inf
-        self.off: set[str] = set()
-        self.booting: set[str] = set()
-        self.booted = dict.fromkeys(shape.nodes, -math.inf)
-        # Until when a node is away because of an orderly restart.
-        self.away = dict.fromkeys(shape.nodes, -math.inf)
+    def __init__(self, contact: Contact) -> None:
+        self.contact, self.records = contact, contact.records
+        self.obstacles = self._obstacles()
+        self.seconds = NOTICE + 2 * HEAD_START * (contact.shape.size == 2)  # The first of two nodes may let the second go ahead.
+        self.harms = self._harms()
 
-    def _victims(self, record: Record) -> list[str]:
-        fault = Fault(record.subject)
-        if fault is Fault.ISOLATION and self.shape.two_node:
-            return self.shape.members  # Neither can tell which of them is cut off.
-        if fault in (Fault.CUT, Fault.ONE_WAY):
-            ends = [record.node, record.detail]
-            return [node for node in ends if node not in self.shape.members] or ends  # No member is fenced for a remote node.
-        return [record.node] if fault in HARMFUL else []
+    def _obstacles(self) -> list[Span]:
+        """What a fencing may have to wait for: quorum, a new membership, and a device."""
+        found = self.contact.without_quorum()
+        for blow in self.contact.blows:
+            if blow.fault is Fault.FAILING_DEVICE:
+                found.append(Span(blow.begin, blow.end + min(blow.end - blow.begin, LONGEST_PAUSE)))
+            elif blow.fault is Fault.SLOW_DEVICE:
+                found.append(Span(blow.begin, blow.end))
+            elif blow.fault is Fault.POWER:
+                found.append(Span(blow.begin, blow.begin + SILENCE_LIMIT))
+        return found + [Span(loss.blow.begin, min(loss.blow.end, loss.blow.begin + SILENCE_LIMIT)) for loss in self.contact.losses]
 
-    def _calm(self, now: float) -> bool:
-        return not self.obstacles and not self.off and math.inf not in self.away.values() and now > self.disturbed + EXPIRY
+    def _until(self, end: float) -> float:
+        return deadline(end, self.seconds, self.obstacles)
 
-    def apply(self, record: Record) -> None:
-        node, what = record.node, record.what
-        if self._calm(record.time):
-            self.harmed.clear()
-        if what in DISTURBANCES:
-            self.disturbed = record.time
-        if what is What.LAUNCHED and node in self.booting:  # The boot may have been slow.
-            self.booting.remove(node)
-            self.booted[node] = record.time - BOOT
-        if what is What.EXITED and record.subject == "0":
-            self.away[node] = math.inf
-        elif what is What.LAUNCHED and self.away[node] == math.inf:
-            self.away[node] = record.time + JOINING
-        elif what in (What.STRUCK, What.MENDED):
-            if Fault(record.subject) in OBSTACLES:
-                self.obstacles += 1 if what is What.STRUCK else -1
-            for victim in self._victims(record):
-                self.harmed.update([victim] if what is What.STRUCK else [])
-                if Fault(record.subject) in (Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY):  # Only these outlast a boot.
-                    self.lasting[victim] += 1 if what is What.STRUCK else -1
-        elif what is What.SABOTAGED and record.detail == "stop":
-            self.harmed.add(node)
-        elif what in (What.OFF, What.FENCED):
-            self.off.add(node)
-        elif what is What.ON and node in self.off:
-            self.off.remove(node)
-            self.booting.add(node)
-            self.booted[node] = record.time
-            if not self.lasting[node]:
-                self.harmed.discard(node)
+    def _harms(self) -> list[Span]:
+        """A loss of power makes a node healthy again, unless the fault outlasts it."""
+        def off(node: str, after: float) -> float:
+            return first(self.records, node, POWERLESS, after)
 
-    def _unwell(self, node: str, now: float) -> bool:
-        return (node in self.harmed and not self._calm(now)) or node in self.off or now < self.booted[node] + BOOT + JOINING
+        stops = [Span(each.time, min(self._until(each.time + ACTION_TIMEOUT), off(each.node, each.time)), (each.node,))
+                 for each in self.records if each.what is What.SABOTAGED and each.detail == "stop"]
+        return stops + [Span(loss.since, min(self._until(loss.blow.end), off(node, loss.blow.end), loss.decided), (node,))
+                        for loss in self.contact.losses for node in loss.victims]
+
+    def _booting(self, node: str, now: float) -> bool:
+        """That is a reason only for a while after the test's last fault, or each fencing would excuse the next."""
+        return any(each.what in PROVOCATIONS and each.time <= now <= each.time + LONGEST_PAUSE for each in self.records) and any(
+            node in span.nodes and span.begin < now <= span.end for span in self.contact.down)
+
+    def _forgotten(self, node: str, now: float) -> bool:
+        """A node that has left in order is healthy while all others are there to remember that.
+
+        A remote node that is still leaving is fenced too if the member that holds its connection fails.
+        """
+        spans = self.contact.away + [Span(blow.begin, blow.end, (blow.node,)) for blow in self.contact.blows
+                                     if blow.fault is Fault.RESTART and blow.node not in self.contact.shape.members]
+        return any(node in away.nodes and away.holds(now) and other.nodes != (node,) and other.meets(away.begin, now)
+                   and now <= self._until(other.end) for away in spans for other in self.contact.absences)
 
     def healthy(self, node: str, now: float) -> bool:
-        """A node that has left in order is healthy while all others are there to remember that."""
-        forgotten = now < self.away[node] and any(self._unwell(other, now) or now < self.away[other]
-                                                  for other in self.shape.members if other != node)
-        return not self._unwell(node, now) and not forgotten
+        return not (any(node in span.nodes and span.holds(now) for span in self.harms)
+                    or self._booting(node, now) or self._forgotten(node, now))

@@ -36,6 +36,11 @@ class Journal:
     def note(self, node: str, what: What, subject: str = "", detail: str = "") -> None:
         self.own.append(Record(time.time(), node, what, subject, detail))
 
+    def note_stalls(self, stalls: list[tuple[float, float]]) -> None:
+        """Each is noted once, however often it is given."""
+        noted = {record.time for record in self.records + self.own if record.what is What.STALLED}
+        self.own += [Record(begin, "-", What.STALLED, f"{end - begin:.2f}") for begin, end in stalls if begin not in noted]
+
     def news(self) -> list[Record]:
         new = [*map(Record.parse, self.nodes.lines()), *(each for line in self.warden.lines() for each in _of_warden(line))]
         new, self.own = sorted(new + self.own, key=lambda record: record.time), []

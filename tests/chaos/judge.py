@@ -5,14 +5,14 @@ import re
 from collections.abc import Iterator
 
 import truthfulness
-from contact import Contact
+from causes import Causes, interruptions
+from contact import LEAVING, Contact
 from health import Health
-from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, TOKEN, Fault
+from plan import ACTION_TIMEOUT, KILLS, MONITOR_INTERVAL, TOKEN, Fault
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from shapes import Shape
+from spans import deadline
 from truth import Truth
-
-KILLS = (Fault.CRASH.value, Fault.CONTROLLER.value, Fault.EXECUTOR.value)
 
 
 class Offence(enum.Enum):
@@ -22,6 +22,7 @@ class Offence(enum.Enum):
     LEFT_DOWN = "left down"
     UNMANAGED = "unmanaged"
     HEALTHY_FENCED = "healthy node fenced"
+    NEEDLESS_STOP = "needless stop"
     CRASHED = "daemon ended"
     FALSE_VERDICT = "false verdict"
     WRONG_ALERT = "wrong alert"
@@ -107,7 +108,7 @@ def barred(nodes: list[str], records: list[Record], now: float) -> set[str]:
         elif what in (What.OFF, What.FENCED):
             running = {key: began for key, began in running.items() if began.node != node}
             failed = {each for each in failed if each[0] != node}
-        elif what is What.STRUCK and record.subject in KILLS:
+        elif what is What.STRUCK and Fault(record.subject) in KILLS:
             running = {key: began for key, began in running.items() if began.node != node or record.time - began.time >= limit}
         elif what is What.BEGAN:
             if place in running:
@@ -155,7 +156,7 @@ def left_down(evidence: Evidence) -> Iterator[Violation]:
 
 def wrong_fencings(evidence: Evidence) -> Iterator[Violation]:
     """A device does not take an order back, so what counts is the node's health at the time of the order."""
-    health = Health(evidence.shape)
+    health = Health(Contact(evidence.shape, evidence.records))
     was_healthy: dict[tuple[str, str], bool] = {}
     for record in evidence.records:
         if record.what is What.ORDERED:
@@ -163,7 +164,20 @@ def wrong_fencings(evidence: Evidence) -> Iterator[Violation]:
         elif record.what is What.FENCED:
             if was_healthy.pop((record.subject, record.node), health.healthy(record.node, record.time)):
                 yield Violation(Offence.HEALTHY_FENCED, record.time, f"{record.node} was fenced by {record.subject}")
-        health.apply(record)
+
+
+def needless_stops(evidence: Evidence) -> Iterator[Violation]:
+    causes = Causes(Health(Contact(evidence.shape, evidence.records)))
+    for each in causes.needless(list(interruptions(evidence.shape.nodes, evidence.records))):
+        yield Violation(Offence.NEEDLESS_STOP, each.time, f"{each} without a cause")
+
+
+def stuck_daemons(evidence: Evidence) -> Iterator[Violation]:
+    """A daemon that is leaving may stop its services, so it must not be leaving for ever."""
+    health = Health(Contact(evidence.shape, evidence.records))
+    for blow in (each for each in health.contact.blows if each.fault is Fault.RESTART):
+        if (limit := deadline(blow.begin, LEAVING, health.obstacles)) < min(blow.end, evidence.records[-1].time):
+            yield Violation(Offence.UNMANAGED, limit, f"the daemon of {blow.node} did not end when it was told to")
 
 
 def crashes(evidence: Evidence) -> Iterator[Violation]:
@@ -191,7 +205,7 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
             after_crash.discard(node)
         elif record.what in (What.OFF, What.FENCED):
             booted.add(node)
-        elif record.what is What.STRUCK and record.subject in KILLS:
+        elif record.what is What.STRUCK and Fault(record.subject) in KILLS:
             killed.add(node)
         elif record.what is What.STRUCK and record.subject == Fault.RESTART.value:
             stopped.add(node)
@@ -213,11 +227,10 @@ def lost_changes(evidence: Evidence) -> Iterator[Violation]:
     for node, configuration in evidence.configurations.items():
         if not configuration:
             yield Violation(Offence.UNMANAGED, evidence.records[-1].time, f"{node} does not show its configuration")
-    contact = Contact(evidence.shape)
+    contact = Contact(evidence.shape, evidence.records)
     for record in evidence.records:
-        contact.apply(record)
         if record.what is What.ACKNOWLEDGED:
-            at_risk = evidence.shape.size == 2 or not contact.has_majority(record.node, record.time)
+            at_risk = not contact.has_majority(record.node, record.time)
             if at_risk and (evidence.reported is None or has(evidence.reported, record.subject)):
                 continue
             if without := [node for node, text in evidence.configurations.items() if text and not has(text, record.subject)]:
@@ -254,7 +267,7 @@ def fencings(evidence: Evidence) -> int:
     return count
 
 
-CHECKS = (doubles, left_down, wrong_fencings, crashes, lost_changes, lies)
+CHECKS = (doubles, left_down, wrong_fencings, needless_stops, stuck_daemons, crashes, lost_changes, lies)
 UNFINISHED_CHECKS = (doubles, crashes)  # What a round that has broken off can still prove.
 
 

@@ -19,7 +19,7 @@ from draw import KINDS, draw, fits  # noqa: E402
 from judge import Outcome  # noqa: E402
 from lab import campaigns  # noqa: E402
 from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
-from plan import MIXED, Plan  # noqa: E402
+from plan import BRIEF, MIXED, Plan  # noqa: E402
 from products import lacks  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 
@@ -30,7 +30,8 @@ def parse() -> argparse.Namespace:
     arguments = campaigns.parser("chaos", __doc__, ROUNDS, jobs_per_core=6)
     add = arguments.add_argument
     add("--shape", choices=SHAPES, metavar="X", help=f"this cluster in every round: {', '.join(SHAPES)}")
-    add("--kind", choices=[*KINDS, MIXED], metavar="K", help=f"these faults in every round: {', '.join([*KINDS, MIXED])}")
+    kinds = [*KINDS, BRIEF, MIXED]
+    add("--kind", choices=kinds, metavar="K", help=f"these faults in every round: {', '.join(kinds)}")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)

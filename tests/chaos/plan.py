@@ -8,13 +8,25 @@ from shapes import Shape
 SECONDS = 40  # From the beginning of a round to its repair.
 HALF_TIME = SECONDS / 2
 MIXED = "mixed"  # The kind of a round whose faults are of several kinds.
-TOKEN = 4
+BRIEF = "brief"  # The kind of a round that has only lone faults within the patience.
+TOKEN = 4  # Every round's corosync.conf is written from it.
 SILENCE_LIMIT = 2.2 * TOKEN  # With the default `consensus`.
 MONITOR_INTERVAL = 3
 MONITOR_TIMEOUT = 8
 ACTION_TIMEOUT = 12
 FAILOVER = 90  # Seconds in which the services must return while a fault is held.
 BOOT = 5  # From "power on" to the start of the daemons. Corosync must not be back sooner: docs/guide/providers.md.
+WELL_WITHIN = 0.75  # Of a limit. The rest is left for the token's rotation and for a busy machine.
+
+
+def tolerated(shape: Shape) -> float:
+    """The seconds of a pause or a cut that are well within the patience, and so must cost nothing.
+
+    Corosync gives a node up well before `token` plus `consensus`. A remote node is lost when its connection's monitor times out.
+    """
+    if shape.provider == "corosync":
+        return TOKEN
+    return WELL_WITHIN * (min(SILENCE_LIMIT, MONITOR_TIMEOUT) if shape.remote else SILENCE_LIMIT)
 
 
 class Fault(enum.Enum):
@@ -35,6 +47,10 @@ class Fault(enum.Enum):
     HANGING_AGENT = "hanging-agent"
     SLOW_DEVICE = "slow-device"
     FAILING_DEVICE = "failing-device"
+
+
+SILENCES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
+KILLS = (Fault.CRASH, Fault.CONTROLLER, Fault.EXECUTOR)
 
 
 class Command(enum.Enum):
@@ -100,7 +116,7 @@ class Step:
 class Plan:
     seed: int
     shape: Shape
-    kind: str  # Of all its faults, or MIXED.
+    kind: str  # Of all its faults, or MIXED or BRIEF.
     group_home: str
     primary_home: str
     # Seconds that the services and the fence device need.

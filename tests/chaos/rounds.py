@@ -112,14 +112,15 @@ class Round:
 
     def _undo_settings(self) -> None:
         answer = self.administrator.ask(QUERY, via=next(self.turns))
-        for argv in leftovers(answer.output) if answer.succeeded else []:
-            self.administrator.ask(argv, answer.node)
+        for setting in leftovers(answer.output) if answer.succeeded else []:
+            self.administrator.undo(setting, answer.node)
 
     def _served(self) -> bool:
         return set(self.truth.unserved()) <= barred(self.plan.shape.members, self.journal.records, time.time())
 
     def _all_up(self) -> bool:
-        return self.machines.running == set(self.plan.shape.nodes)
+        """A daemon that has been told to stop is waited for, so that the judge sees whether it ever does."""
+        return self.machines.running == set(self.plan.shape.nodes) and not self.machines.downtime
 
     def _at_rest(self) -> bool:
         """A device may take longer than QUIET to act on an order, which then ends the services of a node."""
@@ -176,6 +177,8 @@ class Round:
         members, ask = self.plan.shape.members, self.administrator.ask
         answers = [ask(QUERY, node) for node in members]
         reported = "".join(ask(self.product.dropped, node).output for node in members) if self.product.dropped else None
+        self.journal.note_stalls(stalls.since(began))
+        self.machines.read()
         return Evidence(self.plan.shape, self.journal.so_far(), {each.node: each.output * each.succeeded for each in answers},
                         reported, stalls.longest(began))
 
@@ -196,7 +199,7 @@ class Round:
         clock = time.strftime("%H:%M:%S", time.localtime(origin)) + f"{origin % 1:.3f}"[1:]
         records = [record for record in self.journal.so_far() if record.what is not What.MONITORED]
         (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
-        (folder / "plan").write_text("".join(f"{step}\n" for step in self.plan.steps))
+        (folder / "plan").write_text("".join(f"{line}\n" for line in (self.plan.shape.name, *self.plan.steps)))
         for node in self.plan.shape.nodes:
             for program in {"systole", "corosync", self.product.log}:
                 if text := self.lab.log(node, program):

@@ -23,6 +23,9 @@ class StallWatch:
                 self.stalls.append((min(self.last, now), max(self.last, now)))
             self.last = now
 
+    def since(self, moment: float) -> list[tuple[float, float]]:
+        return [(begin, end) for begin, end in self.stalls if end >= moment]
+
     def longest(self, since: float) -> float:
         """Also one that the thread has not yet woken from."""
         return max(end - begin for begin, end in [(self.last, time.time()), *self.stalls] if end >= since)

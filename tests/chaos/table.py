@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from draw import KINDS
 from judge import Offence, Verdict
-from plan import MIXED, MONITOR_INTERVAL, SILENCE_LIMIT, TOKEN, Fault, Plan
+from plan import BRIEF, MIXED, MONITOR_INTERVAL, SILENCE_LIMIT, TOKEN, Fault, Plan
 
 # A round has two faults, and where each falls between two monitors is luck. So much more outage for each round is not worse.
 TOLERANCE = MONITOR_INTERVAL
@@ -73,7 +73,7 @@ class Row:
 
 def rows(pairs: list[Pair]) -> list[Row]:
     valid = [pair for pair in pairs if max(pair.ours.stall, pair.peer.stall) <= TOKEN]
-    every = [Row(kind, [pair for pair in valid if pair.row() == kind]) for kind in [*KINDS, *PRICES, UNEQUAL, MIXED]]
+    every = [Row(kind, [pair for pair in valid if pair.row() == kind]) for kind in [*KINDS, BRIEF, *PRICES, UNEQUAL, MIXED]]
     return [row for row in every if row.pairs]
 
 

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """The chaos test's judge, plans and table, on made-up records. Each verdict must fire, and must spare its innocent neighbour."""
 import argparse
+import dataclasses
+import math
 import os
 import pathlib
 import sys
@@ -16,13 +18,15 @@ from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw  # noqa: E402
 from faults import Faults  # noqa: E402
 from harness import Suite, expect, main  # noqa: E402
+from journal import Journal  # noqa: E402
 from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
 from lab import process  # noqa: E402
 from lab.client import LabError  # noqa: E402
 from lab.products import PEER, SYSTOLE  # noqa: E402
 from machines import Machines  # noqa: E402
 from main import confirmations, failures  # noqa: E402
-from plan import FAILOVER, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
+from patience import losses  # noqa: E402
+from plan import BRIEF, FAILOVER, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
 from records import Record, What  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 from stalls import StallWatch  # noqa: E402
@@ -40,7 +44,8 @@ def verdict(story: str, shape: str = "three", without: str = "?", has: dict[str,
             stall: float = 0, end: int = 90) -> Verdict:
     """Of a round in which the records of `story` happen. At `end` all starts anew, except for the lines that contain `without`."""
     nodes = SHAPES[shape].nodes
-    ending = [*(f"{end} {node} ended {name}" for node in nodes for name in ("address", "db", "store", "cache")),
+    ending = [*(f"{end} {node} asked standby" for node in nodes), *(f"{end} {node} settled standby" for node in nodes),
+              *(f"{end} {node} ended {name}" for node in nodes for name in ("address", "db", "store", "cache")),
               *(f"{end} {node} on" for node in nodes), f"{end} - challenged", *whole(nodes, end), f"{end + 5} - closed"]
     lines = [*whole(nodes, -5), "0 - opened", *filter(None, story.split("; ")), *(line for line in ending if without not in line)]
     records = sorted(map(Record.parse, lines), key=lambda record: record.time)
@@ -48,8 +53,11 @@ def verdict(story: str, shape: str = "three", without: str = "?", has: dict[str,
 
 
 def check(suite: Suite, sentence: str, wanted: Offence | None, story: str, **more: object) -> None:
+    """These stories end a service without saying why, so needless stops are left to those of `stops`."""
     with suite.step(f"{wanted.value if wanted else 'no violation'}: {sentence}"):
         found = verdict(story, **more)
+        others = [each for each in found.violations if each.offence is not Offence.NEEDLESS_STOP]
+        found = dataclasses.replace(found, violations=others)
         expect([each.offence for each in found.violations] == [wanted] * bool(wanted), found)
         expect(found.outcome is (Outcome.FAILED if wanted else Outcome.PASSED), found)
 
@@ -125,8 +133,8 @@ def doubles(suite: Suite) -> None:
     check(suite, "a start beside a copy that drains", copies, "1 n1 ended address; 1 n1 draining db; 2 n2 recovering db")
     check(suite, "a start beside a copy that recovers", copies, f"{left}; 2 n2 recovering db; 3 n3 recovering db")
     check(suite, "an address on two nodes for a moment", copies, "1 n1 ended db; 2 n2 serving address; 2.01 n1 ended address")
-    check(suite, "a start before a hung node is fenced", copies, "1 n1 struck hang; 1 n1 frozen; 5 n2 recovering db; 6 n1 fenced")
-    check(suite, "a start after it is fenced", None, "1 n1 struck hang; 1 n1 frozen; 5 n1 fenced n2; 6 n2 recovering db")
+    check(suite, "a start before a hung node is fenced", copies, "1 n1 struck hang; 1 n1 frozen; 8 n2 recovering db; 9 n1 fenced")
+    check(suite, "a start after it is fenced", None, "1 n1 struck hang; 1 n1 frozen; 8 n1 fenced n2; 9 n2 recovering db")
     check(suite, "a record from the instant of a power loss", None, "1 n1 off; 1.001 n1 serving db; 6 n2 recovering db")
     check(suite, "a promotion during a demotion", primaries, "1 n1 demoting store; 2 n2 promoting store")
     check(suite, "a promotion while the primary drains", primaries, "1 n1 draining store; 2 n2 promoting store")
@@ -180,40 +188,173 @@ def failovers(suite: Suite) -> None:
                 clock[0], action = agenda.pop()
                 action()
         return clock[0], mock.call("n1", What.DUE, "hang") in machines.journal.note.mock_calls
-    with suite.step("a fault is held only if it is alone, outlasts the token, and meets a whole cluster"):
-        found = [hang("hang", 10), hang(MIXED, 10), hang("hang", 2), hang("hang", 10, "0 n2 off")]
-        expect(found == [(FAILOVER, True), (10, False), (2, False), (10, False)], found)
+    with suite.step("a fault is held only if it is alone, is not well within the patience, and meets a whole cluster"):
+        found = [hang("hang", 10), hang(MIXED, 10), hang("hang", 6), hang("hang", 10, "0 n2 off")]
+        expect(found == [(FAILOVER, True), (10, False), (6, False), (10, False)], found)
+
+
+def shot(at: float, node: str = "n2") -> str:
+    return f"{at} n1 ordered {node}; {at + 1} {node} fenced n1"
+
+
+def lasting(fault: str, begin: float, end: float, node: str = "n2") -> str:
+    return f"{begin} {node} struck {fault}; {end} {node} mended {fault}"
 
 
 def fencings(suite: Suite) -> None:
-    wrong, shot = Offence.HEALTHY_FENCED, "30 n1 ordered n2; 31 n2 fenced n1"
-    isolated = f"1 n1 struck isolation; {shot}; 40 n1 mended isolation"
-    for harmless in ("full-disk", "link-cut", "service-crash", "restart", "failing-agent"):
-        check(suite, f"a fencing after {harmless}", wrong, f"1 n2 struck {harmless}; {shot}")
-    for harmful in ("hang", "isolation", "crash", "executor-crash", "cut n3"):
-        check(suite, f"a fencing after {harmful}", None, f"1 n2 struck {harmful}; {shot}; 40 n2 mended {harmful}")
-    check(suite, "a full disk while another node restarts", wrong, f"1 n2 struck full-disk; 25 n3 struck restart; {shot}")
+    wrong, isolated = Offence.HEALTHY_FENCED, f"{lasting('isolation', 1, 40, 'n1')}; {shot(30)}"
+    for harmless in ("full-disk", "link-cut", "service-crash db", "restart", "failing-agent"):
+        check(suite, f"a fencing after {harmless}", wrong, f"1 n2 struck {harmless}; {shot(10)}", end=50)
+    for harmful in ("hang", "isolation", "cut n3", "one-way-cut n3"):
+        check(suite, f"a fencing during a long {harmful}", None, f"{lasting(harmful, 1, 40)}; {shot(30)}")
+    check(suite, "a full disk while another node restarts", wrong,
+          f"1 n2 struck full-disk; 25 n3 struck restart; 26 n3 exited 0; {shot(30)}")
     check(suite, "another node is isolated", wrong, isolated)
     check(suite, "the other of two is isolated", None, isolated, shape="two")
-    check(suite, "the same with an arbitrator", wrong, isolated, shape="two-arbitrator")
-    check(suite, "a member is cut from a remote node", wrong, f"1 n2 struck cut r1; {shot}", shape="three-remote")
-    check(suite, "a failed stop", None, f"1 n2 sabotaged store stop; {shot}")
-    check(suite, "a failed monitor", wrong, f"1 n2 sabotaged store monitor; {shot}")
-    check(suite, "a second fencing for one crash", wrong, f"1 n2 struck crash; 2 n2 fenced n1; 3 n2 on; {shot}")
-    check(suite, "a second fencing during one cut", None, f"1 n2 struck cut n1; 2 n2 fenced n1; 3 n2 on; {shot}")
-    cut, late = "1 n2 struck cut n1; 3 n2 mended cut n1", "150 n1 ordered n2; 151 n2 fenced n1"
-    check(suite, "a fencing minutes after a short cut", wrong, f"{cut}; {late}", end=200)
-    check(suite, "another node's fault renews no old harm", wrong, f"{cut}; 140 n3 struck crash; {late}", end=200)
-    for sentence, more in (("a device", "2 - struck failing-device; 120 - mended failing-device"),
-                           ("quorum", "2 n3 off; 120 n3 on"), ("the end of a hang", "2 n3 struck hang; 120 n3 mended hang")):
-        check(suite, f"a fencing that has waited for {sentence}", None, f"{cut}; {more}; {late}", end=200)
+    split = f"{lasting('cut n1', 1, 20)}; {shot(10)}; 12 n2 on; 25 n2 ordered n1; 26 n1 fenced n2"
+    check(suite, "the winner of two is fenced after the cut", wrong, f"{split}; 21 n2 launched", shape="two")
+    check(suite, "the loser was back during the cut", None, f"{split}; 17 n2 launched", shape="two")
+    check(suite, "the other of two with an arbitrator is isolated", wrong, isolated, shape="two-arbitrator")
+    check(suite, "a member is cut from a remote node", wrong, f"1 n2 struck cut r1; {shot(30)}", shape="three-remote")
+    check(suite, "a failed stop", None, f"1 n2 sabotaged store stop; {shot(14)}")
+    check(suite, "a failed monitor", wrong, f"1 n2 sabotaged store monitor; {shot(14)}")
+    check(suite, "a second fencing for one hang", wrong, f"{lasting('hang', 1, 35)}; {shot(10)}; 12 n2 on; {shot(30)}")
+    check(suite, "a second fencing during one cut", None, f"1 n2 struck cut n1; {shot(10)}; 12 n2 on; {shot(30)}")
     check(suite, "a node resets itself for no reason", wrong, "30 n2 fenced n2; 30.1 n2 off")
-    check(suite, "a node that still boots", None, f"1 n2 off; 25 n2 on; {shot}")
-    check(suite, "a node that joins after a slow boot", None, f"1 n2 off; 2 n2 on; 28 n2 launched; {shot}")
+    check(suite, "a node that still boots", None, f"1 n2 off; 25 n2 on; {shot(30)}")
+    check(suite, "a node that joins after a slow boot", None, f"1 n2 off; 2 n2 on; 28 n2 launched; {shot(30)}")
+    check(suite, "it has already started a service", wrong,
+          f"1 n2 off; 2 n2 on; 25 n2 launched; 26 n2 began cache start; {shot(30)}")
     check(suite, "a slow device", None, "1 n2 off; 5 n1 ordered n2; 6 n2 on; 31 n2 fenced n1")
-    check(suite, "a fault that comes after the order", wrong, f"30.5 n2 struck crash; {shot}")
-    check(suite, "a node that has left in order", wrong, f"1 n2 struck restart; 2 n2 exited 0; {shot}")
-    check(suite, "the same after another forgot that", None, f"1 n2 struck restart; 2 n2 exited 0; 3 n1 struck crash; {shot}")
+    check(suite, "a fault that comes after the order", wrong, f"30.5 n2 struck hang; {shot(30)}")
+    left = "1 n2 struck restart; 2 n2 exited 0"
+    check(suite, "a node that has left in order", wrong, f"{left}; {shot(15)}")
+    check(suite, "the same after another forgot that", None, f"{left}; 3 n1 struck crash; {shot(15)}")
+    leaving = f"1 r1 struck restart; {shot(15, 'r1')}"
+    check(suite, "a remote node that is leaving", wrong, leaving, shape="three-remote")
+    check(suite, "a member fails meanwhile", None, f"{leaving}; 2 n2 off", shape="three-remote")
+
+
+def patience(suite: Suite) -> None:
+    wrong = Offence.HEALTHY_FENCED
+    for fault in ("hang", "isolation", "cut n1", "one-way-cut n1"):
+        check(suite, f"a fencing for a {fault} well within the patience", wrong, f"{lasting(fault, 1, 7.5)}; {shot(8)}")
+        check(suite, f"one for a {fault} near its end", None, f"{lasting(fault, 1, 8.5)}; {shot(10)}")
+    pause = f"{lasting('hang', 10, 15)}; {shot(16)}"
+    check(suite, "a pause that outlasts the token, over Corosync", None, pause, shape="three-corosync")
+    check(suite, "a shorter one", wrong, f"{lasting('hang', 10, 13)}; {shot(16)}", shape="three-corosync")
+    check(suite, "a node is given up early in a long cut", wrong, f"{lasting('isolation', 1, 40)}; {shot(5)}")
+    check(suite, "a short pause follows another node's", None, f"{lasting('hang', 4, 9, 'n3')}; {pause}")
+    check(suite, "that one was long before", wrong, f"{lasting('hang', 1, 3, 'n3')}; {pause}")
+    check(suite, "a short pause while another node joins", None, f"1 n3 off; 6 n3 on; 11 n3 launched; {pause}")
+    check(suite, "a full disk does not make a pause worse", wrong, f"9 n2 struck full-disk; {pause}")
+    check(suite, "a measured stall has made it longer", None, f"8 - stalled 2; {pause}")
+    check(suite, "that stall was too short", wrong, f"9 - stalled 1; {pause}")
+    check(suite, "that stall was at another time", wrong, f"40 - stalled 3; {pause}")
+
+    def crash(at: float, kind: str = "crash", node: str = "n2") -> str:
+        return f"{at} {node} struck {kind}; {at} {node} exited 137; {at + 1} {node} launched"
+    fenced = f"{crash(30)}; {shot(31)}"
+    for kind in ("crash", "controller-crash", "executor-crash"):
+        check(suite, f"a fencing for the {kind} of an idle daemon", wrong, f"{crash(30, kind)}; {shot(31)}")
+    check(suite, "a crash during an action", None, f"25 n2 began cache stop; {fenced}")
+    check(suite, "that action had ended", wrong, f"25 n2 began cache stop; 26 n2 succeeded cache stop; {fenced}")
+    check(suite, "that action ran elsewhere", wrong, f"25 n3 began cache stop; {fenced}")
+    check(suite, "it ran elsewhere, with notifications", None, f"25 n3 began store stop; {fenced}")
+    check(suite, "a crash just after a command", None, f"29.9 n2 asked standby; {fenced}")
+    check(suite, "a crash just after a service's failure", None, f"28 n2 struck service-crash cache; {fenced}")
+    check(suite, "a second crash", wrong, f"{crash(1)}; {fenced}")
+    check(suite, "a third crash", None, f"{crash(1)}; {crash(10)}; {fenced}")
+    check(suite, "a crash whose restart a measured stall has delayed", None, f"30.2 - stalled 3; {fenced}")
+    check(suite, "the crash of a remote node's daemon", None, f"{crash(30, node='r1')}; {shot(31, 'r1')}", shape="three-remote")
+
+
+def expiry(suite: Suite) -> None:
+    wrong, cut = Offence.HEALTHY_FENCED, lasting("isolation", 1, 11)
+    check(suite, "a fencing soon after a long cut", None, f"{cut}; {shot(24)}")
+    check(suite, "a later one", wrong, f"{cut}; {shot(26)}")
+    check(suite, "it has waited for the head start of two nodes", None, f"{cut}; {shot(36)}", shape="two-arbitrator")
+    check(suite, "another node's fault renews no old harm", wrong, f"{cut}; {lasting('hang', 50, 70, 'n3')}; {shot(60)}")
+    for sentence, more in (("a device", lasting("failing-device", 2, 35, "-")),
+                           ("quorum", "2 n3 off; 2 n1 off; 50 n1 on; 50 n3 on")):
+        check(suite, f"a fencing that has waited for {sentence}", None, f"{cut}; {more}; {shot(70)}")
+        check(suite, f"one long after there was {sentence}", wrong, f"{cut}; {more}; {shot(100)}", end=120)
+    check(suite, "a fencing long after a failed stop", wrong, f"1 n2 sabotaged store stop; {shot(30)}")
+    loop = [f"{shot(at)}; {at + 2} n2 on; {at + 7} n2 launched" for at in range(10, 80, 10)]
+    check(suite, "a node is fenced again while it boots", None, "; ".join([cut, *loop[:2]]))
+    check(suite, "that goes on for more than a minute", wrong, "; ".join([lasting("isolation", 1, 9), *loop]))
+    check(suite, "a daemon takes its time to stop", None, "1 n2 struck restart; 50 n2 exited 0")
+    check(suite, "it never ends", Offence.UNMANAGED, "1 n2 struck restart")
+    circle = "; ".join(f"{at} n1 began db start; {at + 1} n1 succeeded db start" for at in range(2, 88, 3))
+    check(suite, "health passes while a start is repeated", None, f"1 n1 ended db; {circle}; 60 n2 passed 0.1")
+    check(suite, "it still passes after more than a minute of that", Offence.FALSE_VERDICT,
+          f"1 n1 ended db; {circle}; 80 n2 passed 0.1")
+
+
+def stops(suite: Suite) -> None:
+    def judged(sentence: str, needless: int, story: str, shape: str = "three") -> None:
+        with suite.step(f"{'needless stop' if needless else 'no violation'}: {sentence}"):
+            found = verdict(story, shape)
+            expect([each.offence for each in found.violations] == [Offence.NEEDLESS_STOP] * needless, found)
+
+    def restart(at: float, resource: str = "db", node: str = "n1") -> str:
+        return f"{at} {node} draining {resource}; {at + 1} {node} ended {resource}; {at + 2} {node} serving {resource}"
+
+    def demotion(at: float) -> str:
+        return f"{at} n1 demoting store; {at + 1} n1 serving store"
+
+    def asked(command: str, node: str, end: float = 15) -> str:
+        return f"5 {node} asked {command}; {end} {node} settled {command}"
+    judged("nothing happens", 0, "")
+    judged("a restart without any fault", 1, restart(10))
+    judged("a demotion without any fault", 1, demotion(10))
+    judged("a start is broken off", 1, f"{asked('stop db', '-', 6)}; 5 n1 ended db; 10 n1 recovering db; {restart(11)}")
+    judged("a copy ends with its node's power", 0, "10 n1 off; 10.001 n1 ended db")
+    for harmless in ("hang", "isolation", "cut n2", "link-cut", "full-disk"):
+        judged(f"a restart after a short {harmless}", 1, f"{lasting(harmless, 5, 9, 'n1')}; {restart(10)}")
+    judged("a restart after the crash of an idle daemon", 1, f"5 n1 struck crash; 6 n1 launched; {restart(10)}")
+    judged("one after a crash during an action", 0, f"4 n1 began cache stop; 5 n1 struck crash; 6 n1 launched; {restart(10)}")
+
+    isolated = lasting("isolation", 1, 20, "n1")
+    judged("an isolated node stops its services", 0, f"{isolated}; {demotion(10)}; {restart(10)}")
+    judged("it does so long after its return", 1, f"{isolated}; {restart(50)}")
+    judged("another node does so meanwhile", 1, f"{isolated}; {restart(10, 'cache', 'n2')}")
+    judged("a cut between two others costs the third nothing", 1, f"{lasting('cut n3', 1, 20)}; {restart(10)}")
+    judged("over Corosync it may", 0, f"{lasting('cut n3', 1, 20)}; {restart(10)}", "three-corosync")
+    both = "1 n2 off; 2 n3 off; 20 n2 on"
+    judged("the last node has lost quorum", 0, f"{both}; {restart(10)}")
+    judged("three of five have not", 1, f"{both}; {restart(10)}", "five")
+    judged("quorum has long been back", 1, f"{both}; {restart(60)}")
+    judged("one of two has quorum alone", 1, f"1 n2 off; {restart(10)}", "two")
+    leaving = "5 n1 struck restart; 12 n1 exited 0"
+    judged("a node leaves", 0, f"{leaving}; {restart(6)}")
+    judged("another node restarts a service meanwhile", 1, f"{leaving}; {restart(6, 'cache', 'n2')}")
+
+    judged("a service is killed", 0, "5 n1 struck service-crash db; 5 n1 ended db")
+    judged("its successor is restarted", 1, f"5 n1 struck service-crash db; 5 n1 ended db; 7 n1 serving db; {restart(10)}")
+    judged("a monitor fails", 0, f"5 n1 sabotaged store monitor; {demotion(6)}; {restart(8, 'store')}")
+    judged("that of another instance", 1, f"5 n2 sabotaged store monitor; {demotion(6)}")
+    judged("that of another resource", 1, f"5 n1 sabotaged store monitor; {restart(6)}")
+    judged("a notification fails", 1, f"5 n1 sabotaged store notify; {demotion(6)}")
+    killed = "1 n1 struck service-crash db; 1 n1 ended db; 3 n1 began db start"
+    judged("the address follows a database that cannot start", 0, f"{killed}; 3 n1 sabotaged db start; 5 n1 ended address")
+    judged("it leaves one that can", 1, f"{killed}; 4 n1 succeeded db start; 5 n1 ended address")
+
+    judged("a standby", 0, f"{asked('standby', 'n1')}; {demotion(6)}; {restart(6)}; {restart(6, 'cache')}")
+    judged("that of another node", 1, f"{asked('standby', 'n2')}; {restart(6)}")
+    judged("a stop before the command", 1, f"{asked('standby', 'n1')}; {restart(4)}")
+    judged("one long after it was undone", 1, f"{asked('standby', 'n1')}; {restart(40)}")
+    judged("a merge has brought it back", 0, f"{asked('standby', 'n1')}; {restart(40)}; 45 n1 settled standby")
+    judged("a ban of the group", 0, f"{asked('ban db', 'n1')}; 6 n1 ended db; 7 n1 ended address")
+    judged("it costs a demotion too", 1, f"{asked('ban db', 'n1')}; {demotion(6)}")
+    judged("a ban of the primary", 0, f"{asked('ban store', 'n1')}; {demotion(6)}")
+    judged("it costs a stop too", 1, f"{asked('ban store', 'n1')}; {demotion(6)}; {restart(8, 'store')}")
+    judged("a cleanup", 1, f"5 n1 commanded crm_resource --resource group --cleanup; {restart(6)}")
+    changed = f"{asked('reconfigure cache', '-', 5.1)}; 5.2 n1 ended cache; 5.3 n1 serving cache; {restart(6, 'cache', 'n2')}"
+    judged("a new parameter restarts each instance", 0, changed)
+    judged("it restarts one of them twice", 1, f"{changed}; {restart(6, 'cache')}")
+    judged("a merge may have taken it back", 0, f"{lasting('isolation', 1, 15, 'n3')}; {changed}; {restart(16, 'cache')}")
+    judged("it restarts another resource", 1, f"{changed}; {restart(6)}")
 
 
 def daemons(suite: Suite) -> None:
@@ -242,14 +383,19 @@ def changes(suite: Suite) -> None:
     listed, apart = {"reported": "added location change-1"}, f"0.5 n1 struck isolation; {story}; 9 n1 mended isolation"
     check(suite, "a change of the majority is reported as dropped", lost, story, **listed)
     check(suite, "the same by a product without a list", lost, story, reported=None)
-    check(suite, "the same with two members", None, story, shape="two", **listed)
+    for shape in ("two", "two-arbitrator"):
+        check(suite, f"the same in {shape}", lost, story, shape=shape, **listed)
+        check(suite, "the other of the two is isolated", None, f"{lasting('isolation', 0.5, 12)}; {story}", shape=shape, **listed)
+    check(suite, "the other of two is off", None, f"0.5 n2 off; {story}", shape="two", **listed)
+    check(suite, "it has only paused", lost, f"{lasting('hang', 0.5, 3)}; {story}", shape="two", **listed)
+    check(suite, "it is lost only later", lost, f"{story}; {lasting('isolation', 5, 20)}", shape="two", **listed)
     check(suite, "a change of an isolated node is reported as dropped", None, apart, **listed)
     check(suite, "the same by a product without a list", None, apart, reported=None)
     check(suite, "another is reported as dropped", lost, apart, reported="added location change-12")
     check(suite, "another node is isolated", lost, f"0.5 n2 struck isolation; {story}; 9 n2 mended isolation", **listed)
-    check(suite, "both others are away", None, f"0.5 n2 off; 0.5 n3 struck restart; {story}", **listed)
-    healed = "1 n1 struck cut n2; 5 n1 mended cut n2"
-    check(suite, "a cut has just ended", None, f"{healed}; 7 n2 acknowledged change-1", **listed)
+    check(suite, "both others are away", None, f"0.5 n2 off; 0.5 n3 struck restart; 0.7 n3 exited 0; {story}", **listed)
+    healed = "1 n1 struck cut n2; 11 n1 mended cut n2"
+    check(suite, "a cut has just ended", None, f"{healed}; 13 n2 acknowledged change-1", **listed)
     check(suite, "a cut has ended long ago", lost, f"{healed}; 35 n2 acknowledged change-1", **listed)
 
 
@@ -270,6 +416,11 @@ def stalls(suite: Suite) -> None:
         while not any(end - begin >= 1 for begin, end in watch.stalls) and time.time() < began + 60:
             time.sleep(0.1)
         expect(watch.longest(began) >= 1, watch.stalls)
+    with suite.step("a measured stall is in the records once"):
+        journal = mock.Mock(records=[], own=[])
+        for _ in range(2):
+            Journal.note_stalls(journal, [(10, 12.5)])
+        expect(journal.own == [Record.parse("10 - stalled 2.50")] and watch.since(began) and not watch.since(math.inf), journal.own)
 
 
 def runs(suite: Suite) -> None:
@@ -335,10 +486,17 @@ def plans(suite: Suite) -> None:
     with suite.step("a seed always gives the same plan, and any 100 seeds in a row have every kind of fault"):
         drawn = [draw(seed) for seed in range(1000, 1100)]
         expect(drawn == [draw(seed) for seed in range(1000, 1100)], "the plans differ")
-        expect({plan.kind for plan in drawn} == {*KINDS, MIXED}, "a kind is missing")
+        expect({plan.kind for plan in drawn} == {*KINDS, BRIEF, MIXED}, "a kind is missing")
         expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
         expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command}, "a fault or a command is missing")
         expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
+    with suite.step("every sixth plan has only faults that excuse nothing, and many of them outlast the token"):
+        brief = [plan for plan in drawn if plan.kind == BRIEF]
+        for plan in brief:
+            story = "; ".join(lasting(step.act.value, step.at, step.at + step.seconds) for step in plan.steps
+                              if isinstance(step.act, Fault))
+            expect(not losses(plan.shape, [*map(Record.parse, story.split("; "))]), plan)
+        expect(len(brief) == 17 and sum(step.seconds > TOKEN for plan in brief for step in plan.steps) >= len(brief), brief)
     with suite.step("a cluster with one link loses no link, which would count as harmless"):
         drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
         expect(all(plan.shape.links > 1 for plan in drawn for step in plan.steps if step.act is Fault.LINK), "it does")
@@ -350,5 +508,5 @@ def plans(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("chaos-judge", doubles, services, failovers, fencings, daemons, changes, verdicts, alerts, stalls, runs, nodes, figures,
-         plans, needs_programs=False)
+    main("chaos-judge", doubles, services, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts, alerts,
+         stalls, runs, nodes, figures, plans, needs_programs=False)

@@ -19,6 +19,7 @@ NOTICING = MONITOR_INTERVAL + MONITOR_TIMEOUT + SLACK  # Also longer than a sile
 RECOVERY = 60  # Seconds after which health must pass again, and then again for the last alerts.
 ANNOUNCING = 30  # Seconds in which another node must have taken over from one that was lost before it could send an alert.
 ALERTING = 15  # Seconds from when health must fail until the alert must have been sent.
+LONG_OUTAGE = NOTICING + 2 * ACTION_TIMEOUT + ANNOUNCING  # Seconds after which nothing that the cluster does excuses its silence.
 UPSETS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.OFF, What.FENCED, What.LAUNCHED, What.EXITED, What.THAWED)
 # No node loses sight of a service by these.
 HARMLESS = tuple(each.value for each in (Fault.LINK, Fault.FULL_DISK, Fault.SLOW_DEVICE, Fault.FAILING_DEVICE))
@@ -58,10 +59,15 @@ def is_withheld(outage: Outage, record: Record) -> bool:
 
 
 def excused_until(outage: Outage, records: list[Record]) -> float:
-    """The cluster may not know of the outage yet, or an action that may be part of its recovery has not used up its time."""
-    until = outage.begin + NOTICING
+    """The cluster may not know of the outage yet, or an action that may be part of its recovery has not used up its time.
+
+    The cluster's own actions count only for a while after the test's last fault or command, because it may go round in a circle.
+    """
+    until, provoked = outage.begin + NOTICING, outage.begin
     running: dict[tuple[str, str], float] = {}
     for record in records:
+        if record.what in (What.STRUCK, What.MENDED, What.COMMANDED) or is_withheld(outage, record):
+            provoked = max(provoked, record.time)
         if record.what is What.BEGAN:
             running[record.node, record.subject] = record.time
         elif record.what in (What.SUCCEEDED, What.COMMANDED) or is_withheld(outage, record):
@@ -69,7 +75,7 @@ def excused_until(outage: Outage, records: list[Record]) -> float:
             until = max(until, record.time + SLACK)
         elif record.what in UPSETS and record.what is not What.SABOTAGED:
             until = max(until, record.time + NOTICING)
-    return max([until, *(began + ACTION_TIMEOUT + SLACK for began in running.values())])
+    return min(provoked + LONG_OUTAGE, max([until, *(began + ACTION_TIMEOUT + SLACK for began in running.values())]))
 
 
 def failed_attempt(outage: Outage, records: list[Record]) -> Record | None:
@@ -97,7 +103,7 @@ def unexcused(outage: Outage, records: list[Record], begin: float, end: float) -
     if (failed := failed_attempt(outage, before)) and failed is failed_attempt(
             outage, [each for each in before if each.time < begin - 1]):
         return f"its {failed.detail} had failed on {failed.node}"
-    return "no action was under way" if begin > excused_until(outage, before) else ""
+    return "no action was under way that could still excuse it" if begin > excused_until(outage, before) else ""
 
 
 def answers(records: list[Record]) -> list[Record]:
@@ -201,7 +207,7 @@ def unalerted_outages(shape: Shape, records: list[Record]) -> Lies:
     told = incidents(records)
     for outage in outages(shape, records):
         own = [each for each in told if each.kind in BLIND_KINDS or tells_of(outage, each.kind, each.subject)]
-        latest = max(outage.begin, outage.withheld, 0) + NOTICING + 2 * ACTION_TIMEOUT + ANNOUNCING
+        latest = max(outage.begin, outage.withheld, 0) + LONG_OUTAGE
         due = [each.time for each in answers(records) if unexcused(outage, records, each.time - ALERTING, each.time)]
         for time in due + [latest] * (latest < min(outage.end, records[-1].time)):
             if not any(each.first("begin") <= time < each.first("end") for each in own):

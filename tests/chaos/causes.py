@@ -1,0 +1,144 @@
+"""Why a cluster may stop or demote a healthy copy. A cause names the nodes and the resources that it concerns, and it expires."""
+import dataclasses
+import math
+from collections.abc import Iterator
+
+from contact import LEAVING, STAYING_OUT
+from health import Health
+from patience import IN_FLIGHT, broken
+from plan import ACTION_TIMEOUT, KILLS, Command, Fault
+from records import ADDRESS, DB, RESOURCES, STORE, Record, What
+from spans import deadline
+from truth import Truth
+
+# Seconds after the end of a cause in which its stop may still come.
+ORDERED = ACTION_TIMEOUT  # The cause is gone, but an action that it has ordered waits for another one.
+OWED = 5 * ACTION_TIMEOUT  # The stop is still due, after a monitor, a demotion and their notifications, which all may time out.
+GROUP = (ADDRESS, DB)
+
+
+@dataclasses.dataclass(frozen=True)
+class Interruption:
+    time: float
+    node: str
+    resource: str
+    demotion: bool
+    since: float  # When the copy was started, or for a demotion when it was promoted.
+
+    def __str__(self) -> str:
+        return f"{self.resource} on {self.node} was {'demoted' if self.demotion else 'stopped'}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Cause:
+    begin: float
+    end: float  # It does not concern a copy that is started or promoted later.
+    expiry: float
+    nodes: tuple[str, ...]  # All, if it is empty.
+    resources: tuple[str, ...] = RESOURCES
+    only_demotion: bool = False
+    once: bool = False  # It pays for one stop and one demotion of each resource on each node.
+
+    def covers(self, each: Interruption) -> bool:
+        return (self.begin <= each.time <= self.expiry and each.since <= self.end and each.node in (self.nodes or (each.node,))
+                and each.resource in self.resources and (each.demotion or not self.only_demotion))
+
+
+def interruptions(nodes: list[str], records: list[Record]) -> Iterator[Interruption]:
+    """By the services' own records. A copy that ends with its node's power is not among them."""
+    truth, promoted = Truth(nodes), dict.fromkeys(nodes, -math.inf)
+    for record in records:
+        node, what = record.node, record.what
+        copy = truth.copies[record.subject].get(node) if record.subject in RESOURCES else None
+        if copy and copy.state is not What.DRAINING:
+            leading = copy.state in (What.PROMOTING, What.PRIMARY)
+            if what in (What.DRAINING, What.ENDED):
+                yield Interruption(record.time, node, record.subject, False, copy.since)
+            elif leading and what in (What.DEMOTING, What.SERVING):
+                yield Interruption(record.time, node, record.subject, True, promoted[node])
+            elif not leading and what in (What.PROMOTING, What.PRIMARY):
+                promoted[node] = record.time
+        truth.apply(record)
+
+
+class Causes:
+    def __init__(self, health: Health) -> None:
+        self.health, self.contact, self.records = health, health.contact, health.records
+        self.every = [*self._of_nodes(), *self._of_quorum(), *self._of_failures(), *self._of_commands()]
+
+    def _expiry(self, end: float, seconds: float) -> float:
+        return deadline(end, seconds, self.health.obstacles)
+
+    def _of_nodes(self) -> Iterator[Cause]:
+        """A node that may be fenced may as well stop its services, and one that is told to leave must."""
+        remotes = tuple(node for node in self.contact.shape.nodes if node not in self.contact.shape.members)
+        yield from (Cause(harm.begin, harm.end, harm.end, harm.nodes) for harm in self.health.harms)
+        for loss in self.contact.losses:
+            if loss.blow.fault in KILLS:  # An interrupted action is followed by a stop when the daemon has joined again.
+                yield Cause(loss.since, loss.since + IN_FLIGHT, self._expiry(loss.since + STAYING_OUT, ORDERED), loss.victims)
+            if remotes and len(loss.victims) == 2:  # The member that is left out stops what it reaches through its connections.
+                end = loss.blow.end + self.contact.joining
+                yield Cause(loss.since, end, end + ORDERED, remotes)
+        for blow in self.contact.blows:
+            if blow.fault is Fault.RESTART:
+                end = min(blow.end, self._expiry(blow.begin, LEAVING))
+                yield Cause(blow.begin, end, end, (blow.node,))
+
+    def _of_quorum(self) -> Iterator[Cause]:
+        return (Cause(span.begin, span.end, span.end + ORDERED, ()) for span in self.contact.without_quorum())
+
+    def _of_failures(self) -> Iterator[Cause]:
+        """A failed copy is stopped, and a failed start of the database also takes its address off that node."""
+        starting: set[str] = set()
+        for record in self.records:
+            node, time = record.node, record.time
+            if record.what in (What.BEGAN, What.SUCCEEDED) and record.subject == DB:
+                (starting.add if (record.what, record.detail) == (What.BEGAN, "start") else starting.discard)(node)
+            if not (resource := broken(record)) or record.detail == "notify":
+                continue
+            yield Cause(time, time, self._expiry(time, OWED), (node,), GROUP if resource == ADDRESS else (resource,))
+            if resource == DB and node in starting:
+                cured = next((each.time for each in self.records if each.time > time and
+                              (each.node, each.what, each.subject) == (node, What.SERVING, DB)), math.inf)
+                end = min(cured, self._expiry(time, OWED))
+                yield Cause(time, end, end, (node,), (ADDRESS,))
+
+    def _of_commands(self) -> Iterator[Cause]:
+        for asked in (each for each in self.records if each.what is What.ASKED):
+            command, nodes = Command(asked.subject), () if asked.node == "-" else (asked.node,)
+            same = [each for each in self.records if each.time >= asked.time and each is not asked
+                    and (each.node, each.subject, each.detail) == (asked.node, asked.subject, asked.detail)]
+            if command is Command.RECONFIGURE:
+                yield self._of_parameter(asked, next((each.time for each in same if each.what is What.SETTLED), math.inf))
+                continue
+            end = _undone(same)
+            resources = RESOURCES if command is Command.STANDBY else GROUP if asked.detail == DB else (asked.detail,)
+            only_demotion = command is Command.BAN and asked.detail == STORE
+            yield Cause(asked.time, end, self._expiry(end, ORDERED), nodes, resources, only_demotion)
+
+    def _of_parameter(self, asked: Record, ended: float) -> Cause:
+        """If a member may have missed it, a merge can bring the parameter late, or take it back."""
+        apart = [span.end for span in self.contact.absences if span.meets(asked.time, ended)]
+        end = max([ended + IN_FLIGHT, *apart])
+        return Cause(asked.time, end, self._expiry(end, OWED), (), (asked.detail,), once=not apart)
+
+    def needless(self, found: list[Interruption]) -> Iterator[Interruption]:
+        spent: set[tuple[int, str, str, bool]] = set()
+        for each in found:
+            place = (each.node, each.resource, each.demotion)
+            fitting = [cause for cause in self.every if cause.covers(each) and (id(cause), *place) not in spent]
+            if not fitting:
+                yield each
+            elif all(cause.once for cause in fitting):
+                spent.add((id(min(fitting, key=lambda cause: cause.end)), *place))
+
+
+def _undone(later: list[Record]) -> float:
+    """When a setting was undone for the last time before it was asked for anew. A merge may have brought it back in between."""
+    time = math.inf
+    for record in later:
+        if record.what is What.SETTLED:
+            time = record.time
+        elif record.what is What.ASKED and time < math.inf:
+            break
+    return time
