@@ -151,11 +151,12 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("seeds", nargs="?", type=seed_list, default="1-600", help="a list such as 7,20-30 (default: 1-600)")
     seeds, failed, needed = parser.parse_args().seeds, 0, 0
-    ours, reference = Ours(binaries()), Reference(unpacked("pacemaker"))
+    ours, reference = Ours(binaries()), Reference(unpacked("pacemaker"), reuse=True)
     for seed in seeds:
         found, differs_without = differences(Drawing(seed).cib, ours, reference)
         print("".join(f"seed {seed}: {line}\n" for line in sorted(found)), end="", flush=True)
         failed, needed = failed + bool(found), needed + differs_without
+    reference.kept.report()
     print(f"Without the import, {needed} of {len(seeds)} CIBs would get other values.")
     print(f"{len(seeds) - failed} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0

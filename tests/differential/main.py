@@ -55,17 +55,21 @@ class Report:
     compared: list[str] = dataclasses.field(default_factory=list)  # Names of situations.
     agreed: list[str] = dataclasses.field(default_factory=list)
     failed: bool = False
+    asked: int = 0  # Answers of the reference.
+    reused: int = 0
 
 
 class Comparison:
     def __init__(self, options):
         self.options, self.accepted = options, read_accepted()
-        self.ours, self.reference = Ours(options.programs), Reference(unpacked("pacemaker"), options.cache)
+        self.ours, self.reference = Ours(options.programs), Reference(unpacked("pacemaker"), reuse=True)
 
     def find(self, cib, kind):
         return next((found for found in judge(cib, self.ours, self.reference).differences if found.kind == kind), None)
 
     def of_seed(self, seed):
+        kept = self.reference.kept
+        asked, reused = len(kept.asked), len(kept.reused)
         report, situations = Report(seed), Situations(seed, self.reference)
         unused = {entry for entry in self.accepted if entry[0] == seed and self.is_wanted(entry[1])}
         for situation in (situation for situation in situations if self.is_wanted(situation.name)):
@@ -77,6 +81,7 @@ class Comparison:
                 self.describe(report, situation, difference)
         report.lines += [f"seed {seed}: left out: {reason}" for reason in situations.left_out]
         report.lines += [f"seed {seed} {name}: accepted.txt lists {kind}, which did not occur" for _, name, kind in sorted(unused)]
+        report.asked, report.reused = len(kept.asked) - asked, len(kept.reused) - reused
         return report
 
     def is_wanted(self, name):
@@ -118,7 +123,6 @@ def parse_options():
     parser.add_argument("seeds", nargs="?", type=seed_list, default="1-600", help="a list such as 7,20-30 (default: 1-600)")
     parser.add_argument("--programs", metavar="DIR", default=binaries(), help="where our crm_simulate is (default: %(default)s)")
     parser.add_argument("--only", metavar="NAMES", help="judge only these situations, such as event,migration")
-    parser.add_argument("--cache", metavar="DIR", help="keep the reference's answers there, and use them again")
     parser.add_argument("--keep", metavar="DIR", help="write the CIB of each difference there")
     parser.add_argument("--shrink", action="store_true", help="first make the CIBs of harmful differences small")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)), metavar="N", help="seeds at a time")
@@ -131,8 +135,8 @@ def parse_options():
 def main():
     options = parse_options()
     try:
-        for directory in filter(None, (options.cache, options.keep)):
-            os.makedirs(directory, exist_ok=True)
+        if options.keep:
+            os.makedirs(options.keep, exist_ok=True)
         comparison = Comparison(options)
     except (OSError, PackageError, subprocess.CalledProcessError) as error:
         sys.exit(f"The comparison cannot begin: {error}")
@@ -146,6 +150,7 @@ def main():
                 print(f"[{len(reports)} of {len(options.seeds)} seeds]", flush=True)
                 shown = time.monotonic()
     summarize(reports)
+    comparison.reference.kept.report(sum(report.reused for report in reports), sum(report.asked for report in reports))
     if not any(report.compared for report in reports):
         sys.exit("No plan was compared.")
     if not comparison.ours.verifies:

@@ -1,8 +1,5 @@
 """Runs the two crm_simulate programs: Systole's, and Debian's build of Pacemaker's, which is the reference."""
 import functools
-import gzip
-import hashlib
-import json
 import os
 import pathlib
 import re
@@ -13,6 +10,7 @@ import xml.etree.ElementTree as ET
 from documents import text_of
 from history import BEGINNING
 from lab.packages import pacemaker_environment
+from lab.peer_results import PeerResults
 from plans import Plan
 
 NOW = "2026-03-04 12:00:00Z"
@@ -83,23 +81,15 @@ class Ours(Program):
 
 
 class Reference(Program):
-    def __init__(self, root, cache=None):
-        """`root` holds the unpacked packages. Answers are kept in the directory `cache`."""
+    def __init__(self, root, reuse=False):
+        """`root` holds the unpacked packages. With `reuse`, an answer from an earlier run saves running the program."""
         super().__init__(f"{root}/usr/sbin/crm_simulate", pacemaker_environment(root))
-        self.version, self.cache = self.says("--version").splitlines()[0], cache
+        self.version = self.says("--version").splitlines()[0]
+        self.kept = PeerResults("crm_simulate", [root, __file__]) if reuse else None
 
     def run(self, text, output, *options, now=NOW):
-        if not self.cache:
-            return super().run(text, output, *options, now=now)
-        kept = pathlib.Path(self.cache, hashlib.sha256(repr((self.version, text, output, options, now)).encode()).hexdigest())
-        if kept.exists():
-            return json.loads(gzip.decompress(kept.read_bytes()))
-        result, complaint = super().run(text, output, *options, now=now)
-        if not complaint:
-            unfinished = kept.with_suffix(f".{os.getpid()}")
-            unfinished.write_bytes(gzip.compress(json.dumps([result, None]).encode(), 3))
-            unfinished.rename(kept)
-        return result, complaint
+        run = functools.partial(super().run, text, output, *options, now=now)
+        return self.kept.get((text, output, options, now), run, lambda answer: not answer[1]) if self.kept else run()
 
     def graph(self, text):
         # Loading the schema would take two thirds of the time. simulate() validates each cluster.
