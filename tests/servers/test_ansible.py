@@ -5,11 +5,11 @@ SYSTOLE_ANSIBLE=PROGRAM runs that ansible-playbook in place of Debian 13's.
 """
 import contextlib
 import functools
+import itertools
 import json
 import os
 import pathlib
 import re
-import time
 
 from servers import NETWORK, PATIENCE, ROOT, TESTBEDS, run, servers
 from test_real_servers import build_packages, expect, main, page, scratch_directory, wait_for
@@ -18,17 +18,19 @@ from lab import packages, releases  # servers has made it importable.
 
 OLDEST, CURRENT = BOTH = releases.BOOKWORM, releases.TRIXIE
 CONFIGURATION = (ROOT / "packaging/ansible/cluster.crm").read_text()
-# Prints the time of each answer, and the node that gave it.
+NOBODY = "-"
+# Prints the node that answers each request. The timeout only ends a hang.
 CLIENT = f"""
 import time, urllib.request
 opener = urllib.request.build_opener(urllib.request.ProxyHandler({{}}))
 for _ in range(30000):
     try:
-        print(time.monotonic(), opener.open("http://{NETWORK}100/", timeout=0.5).read().decode().strip(), flush=True)
+        print(opener.open("http://{NETWORK}100/", timeout=20).read().decode().strip(), flush=True)
     except OSError:
-        pass
+        print("{NOBODY}", flush=True)
     time.sleep(0.05)
 """
+STARTS, STOPS = ["start of address", "start of nginx"], ["stop of nginx", "stop of address"]
 
 
 @functools.cache
@@ -96,20 +98,29 @@ class Control:
         return {host: int(count) for host, count in re.findall(r"^(n\d) +: ok=\d+ +changed=(\d+)", done.stdout, re.M)}, done.stdout
 
 
-def gaps_during(lab, work):
-    """Runs `work` beside a client. Returns the pauses between answers in seconds: at each move, and the longest other one."""
+def servers_during(lab, work):
+    """Runs `work` beside a client. Returns the nodes that answered in turn. A node appears again after each failed request."""
     answers = scratch_directory() / "answers"
     client = lab.output("host", f"python3 -c '{CLIENT}' >{answers} 2>&1 </dev/null & echo $!")
+
+    def wait_for_an_answer(what):
+        seen = len(answers.read_text().split())
+        wait_for(lambda: set(answers.read_text().split()[seen:]) & set(lab.names), PATIENCE, what)
+
     try:
-        wait_for(answers.read_text, PATIENCE, "the client's first answer")
+        wait_for(answers.exists, PATIENCE, "the client")
+        wait_for_an_answer("an answer before the work")
         work()
-        seen = len(answers.read_text())
-        wait_for(lambda: len(answers.read_text()) > seen, PATIENCE, "an answer after the work")
+        wait_for_an_answer("an answer after the work")
     finally:
         lab.shell("host", f"kill {int(client)}")
-    rows = [line.split() for line in answers.read_text().splitlines()]
-    pauses = [(float(b[0]) - float(a[0]), a[1] != b[1]) for a, b in zip(rows, rows[1:])]
-    return [pause for pause, moved in pauses if moved], max(pause for pause, moved in pauses if not moved)
+    return [name for name, _ in itertools.groupby(answers.read_text().split()) if name != NOBODY]
+
+
+def actions(lab, name):
+    """The starts and stops of the service's resources on a node, also those that failed."""
+    journal = lab.output(name, "journalctl -q -u systole -o cat")
+    return re.findall(rf"\b((?:start|stop) of (?:address|nginx)) on {name}(?:: rc| failed: rc)", journal)
 
 
 def daemons(lab):
@@ -164,14 +175,6 @@ def run_again(suite, lab, control, release):
 
 
 def upgrade(suite, lab, control):
-    with suite.step("for comparison, the service is moved by hand, once around"):
-        def move_around():
-            for _ in lab.names:
-                lab.shell("n1", f"crm_resource -r web --move -Q; crm_resource --wait -T {PATIENCE}s;"
-                                " crm_resource -r web --clear -Q")
-                time.sleep(1)  # So that the client sees each node.
-        moves, _ = gaps_during(lab, move_around)
-        print(f"     pauses of the moves: {' '.join(f'{gap:.1f}' for gap in moves)} s", flush=True)
     with suite.step("a node is not restarted if no other can take its service"):
         control.provide("+1")
         before = daemons(lab)
@@ -179,9 +182,7 @@ def upgrade(suite, lab, control):
         _, said = control.play(OLDEST, fails=True, systole_wait_seconds=10)
         expect("address would stop" in said and "nginx would stop" in said and daemons(lab) == before, said)
         lab.shell("n1", f"crm node online n2; crm node online n3; crm_resource --wait -T {PATIENCE}s")
-    # A guest has one processor, so other work on it prolongs a move. The standby has brought the fence devices to n1, from where
-    # they would move with the service. With them on n2, the service moves alone to n3 and then to n2, while the role logs in to
-    # n2 and then to n1 to wait for it.
+    # The standby has brought the fence devices to n1. With them on n2, the service's way is known: to n3, and then to n2.
     with suite.step("the fence devices are moved away from the service"):
         lab.on_each(lab.names, "loginctl enable-linger root")  # Otherwise each of these logins starts a systemd of its own.
         devices = [f"fence-{name}" for name in lab.names]
@@ -191,19 +192,17 @@ def upgrade(suite, lab, control):
         lab.wait("n1", lambda v: v.running_on("nginx") == ["n1"] and all(v.running_on(device) == ["n2"] for device in devices),
                  "the service is alone on n1")
     with suite.step("a run with newer packages restarts each node, and a client waits only while the service moves"):
-        gaps, other = gaps_during(lab, lambda: control.play(CURRENT))
-        print(f"     pauses of the upgrade: {' '.join(f'{gap:.1f}' for gap in gaps)} s; longest other pause {other:.1f} s",
-              flush=True)
-        for name in lab.names:  # The agents' times tell a slow machine from a cluster that waits.
-            print(lab.output(name, "journalctl -q -u systole -o short-precise | sed -En '/(start|stop) of (address|nginx) on/p'"))
+        earlier = {name: len(actions(lab, name)) for name in lab.names}
+        answered = servers_during(lab, lambda: control.play(CURRENT))
         expect(all(lab.output(name, "dpkg-query -W systole").endswith("+1") for name in lab.names), "a node has the old package")
         expect(all(old != new for old, new in zip(before, daemons(lab))), "a daemon was not restarted")
         expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
         for left, took in (("n1", "n3"), ("n3", "n2")):
             expect(last_logged(lab, left, "Shutdown requested") < last_logged(lab, took, f"start of nginx on {took}: rc 0") <
                    last_logged(lab, left, "Starting systole.service"), f"nginx did not start on {took} while {left} was stopped")
-        # Two moves differ on a shared machine, by up to a half.
-        expect(1 <= len(gaps) <= len(lab.names) and max(*gaps, other) <= 1.5 * max(moves), "a pause was longer than a move")
+        done = {name: actions(lab, name)[earlier[name]:] for name in lab.names}
+        expect(done == {"n1": STOPS, "n3": STARTS + STOPS, "n2": STARTS}, f"the service did more than move twice: {done}")
+        expect(answered == ["n1", "n3", "n2"], f"a request failed outside a move, or the service went another way: {answered}")
 
 
 def under_systemd(suite, lab):
