@@ -9,9 +9,9 @@ from collections.abc import Callable
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:1] = [str(TESTS), str(TESTS / "system")]
 
-from harness import FENCING, Suite, expect, main, wait_for  # noqa: E402
+from harness import FENCING, Suite, deadline, expect, main, wait_for  # noqa: E402
 from lab import packages  # noqa: E402
-from lab.write_judge import lost  # noqa: E402
+from lab.write_judge import longest_gap, lost  # noqa: E402
 from lab.writer import Writer  # noqa: E402
 from postgresql.installation import HOME, LOGS, Installation  # noqa: E402
 from postgresql.site import ADDRESS, PATIENCE, RESOURCES, Site  # noqa: E402
@@ -111,10 +111,11 @@ def change_over(suite: Suite, name: str, primitive: str, prepare: Callable[[Site
             expect_rows(site, writer)
             expect_same_copies(site)
         with suite.step("a switchover then copies nothing either, and no action has failed"):
-            successor = other(site, primary)
+            successor, earlier = other(site, primary), len(writer.writes)
             site.lab.exec("n1", "crm_resource", "--move", "-r", "db-clone", "--promoted", "--node", successor, check=True)
             wait_for(lambda: site.ready_primary() == successor, PATIENCE, f"{successor} as the primary", 0.2, site.state)
             expect_rows(site, writer)
+            deadline(longest_gap(writer.writes[earlier - 1:]), 60, "the client could not write for")
             expect_same_copies(site)
             expect(not site.cluster.view("n1").failures, site.state())
 

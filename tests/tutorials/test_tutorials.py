@@ -13,9 +13,9 @@ import sys
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
 
-from harness import deadline, expect, main, wait_for  # noqa: E402
+from harness import expect, main, wait_for  # noqa: E402
 from lab.stores import Psql  # noqa: E402
-from lab.write_judge import longest_gap, lost  # noqa: E402
+from lab.write_judge import lost  # noqa: E402
 from lab.writer import Writer  # noqa: E402
 from pages import sections_of  # noqa: E402
 from servers import NETWORK, PATIENCE, TESTBEDS, run, servers  # noqa: E402
@@ -180,7 +180,6 @@ def switch_over(suite, reader):
         log = reader.type("n2", "cat /var/log/postgresql/postgresql-15-main.log", check=True)
         _, asked, shutdown = log.rpartition("received fast shutdown request")
         expect(asked and "replication timeout" not in shutdown, log[-2000:])
-        deadline(longest_gap(writer.writes), 60, "the client could not write for")
 
 
 def postgresql(suite):
