@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Systole as an administrator gets it: packages built from a clone, installed on virtual servers with systemd.
 
-SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of building them.
+The packages of a commit are built once, and stay in build/commit-packages for the other scripts that install them.
+SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead.
 """
 import atexit
+import fcntl
 import functools
 import json
 import os
@@ -43,18 +45,31 @@ def scratch_directory():
     return pathlib.Path(directory)
 
 
+def packages_of_the_commit():
+    """Runs the README's commands for the build machine in a fresh clone, once for each commit. Returns the packages' directory."""
+    kept = ROOT / "build" / "commit-packages"
+    kept.mkdir(parents=True, exist_ok=True)
+    with open(f"{kept}.lock", "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # Another script may be building them.
+        directory = kept / run("git", "rev-parse", "HEAD", cwd=ROOT).stdout.strip()
+        if directory.exists():
+            print(f"     the packages in {directory} are reused", flush=True)
+        else:
+            clone = scratch_directory() / "systole"
+            run("git", "clone", "--quiet", ROOT.as_uri(), clone)
+            for hosts, command in readme_commands():
+                if hosts == ["build"]:
+                    run("bash", "-ec", command, cwd=clone, timeout=None)
+            shutil.rmtree(kept)
+            shutil.copytree(clone / "build" / "packages", kept / "new").rename(directory)
+        return shutil.copytree(directory, scratch_directory() / "packages")  # A build of a later commit deletes the original.
+
+
 @functools.cache
 def build_packages():
-    """Runs the README's commands for the build machine in a fresh clone. Returns the packages by name."""
+    """Returns the packages by name."""
     run(TESTBEDS / "install-packages", *HOST_PACKAGES, timeout=None)
-    directory = os.environ.get("SYSTOLE_PACKAGES")
-    if not directory:
-        clone = scratch_directory() / "systole"
-        run("git", "clone", "--quiet", ROOT.as_uri(), clone)
-        for hosts, command in readme_commands():
-            if hosts == ["build"]:
-                run("bash", "-ec", command, cwd=clone, timeout=None)
-        directory = clone / "build" / "packages"
+    directory = os.environ.get("SYSTOLE_PACKAGES") or packages_of_the_commit()
     packages = {path.name.split("_")[0]: path for path in pathlib.Path(directory).resolve().glob("*.deb")}
     expect(sorted(packages) == ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd", "systole-remote"],
            f"{directory} has {sorted(packages)}")
