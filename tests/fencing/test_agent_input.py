@@ -12,6 +12,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness import Failed, expect, main  # noqa: E402
 import agent_calls  # noqa: E402
 from agent_cases import CASES, Case, device  # noqa: E402
+from lab import packages  # noqa: E402
+from lab.peer_results import LAB, PeerResults  # noqa: E402
 
 REFERENCE = pathlib.Path(__file__).parents[2] / "docs/reference"
 LABS = 2  # For each fencer. They mostly wait.
@@ -63,13 +65,21 @@ def choice(suite):
 
 def comparison(suite):
     shares = [CASES[i::LABS] for i in range(LABS)]
+    code = [pathlib.Path(__file__).with_name(name) for name in ("agent_calls.py", "agent_cases.py", "fence_record")]
+    kept, failed = PeerResults("agent-input", [packages.unpacked("pacemaker"), LAB, __file__, *code]), suite.failed
+
+    def of_pacemaker(cases):
+        return kept.get([case.title for case in cases], lambda: outcomes(agent_calls.pacemaker, cases))
+
     with concurrent.futures.ThreadPoolExecutor(2 * LABS) as pool:
-        runs = [[pool.submit(outcomes, fencer, cases) for fencer in (agent_calls.pacemaker, agent_calls.systole)]
-                for cases in shares]
+        runs = [(pool.submit(of_pacemaker, cases), pool.submit(outcomes, agent_calls.systole, cases)) for cases in shares]
+    kept.report()
     for cases, (theirs, ours) in zip(shares, runs):
         for case, *both in zip(cases, theirs.result(), ours.result(), strict=True):
             with contextlib.suppress(Failed), suite.step(case.title):
                 compare(case, *both)
+    if suite.failed > failed:
+        kept.forget()
 
 
 if __name__ == "__main__":
