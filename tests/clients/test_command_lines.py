@@ -14,6 +14,9 @@ from drop_in import PATIENCE, expect, main
 from harness import Cluster, Failed, Lab
 from lab import packages, releases
 from lab.pacemaker import UNTHROTTLED, Pacemaker
+from lab.peer_results import LAB, PeerResults
+
+TIMED_OUT = 124  # The exit code of `timeout`.
 
 
 def outcomes(lines, live, release):
@@ -65,8 +68,17 @@ def compare(suite, name, live):
     if not lines:
         suite.skip(name, "no line matches SYSTOLE_LINES")
         return
+    roots = [packages.unpacked(each, release) for release in releases.ALL for each in ("pacemaker", "crmsh")]
+    kept = PeerResults("command-lines", [*roots, LAB, __file__, command_lines.__file__, command_lines.LINES / "cluster.xml"])
+
+    def of_pacemaker(release):
+        return kept.get(([line.command for line in lines], live, release), lambda: outcomes(lines, live, release),
+                        lambda found: all(each.code != TIMED_OUT for line, each in zip(lines, found) if line.own_code is None))
+
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        ours, *theirs = pool.map(lambda release: outcomes(lines, live, release), (None, *releases.ALL))
+        peers = pool.map(of_pacemaker, releases.ALL)
+        ours, theirs, failed = outcomes(lines, live, None), list(peers), suite.failed
+    kept.report()
     invalid = schema_problems({number: outcome.output for number, outcome in enumerate(ours)
                                if lines[number].mark == "x" or outcome.output.lstrip().startswith("<pacemaker-result")})
     for number, line in enumerate(lines):
@@ -74,6 +86,8 @@ def compare(suite, name, live):
             found = differences(line, ours[number], {release: each[number] for release, each in zip(releases.ALL, theirs)})
             expect(not found, found)
             expect(number not in invalid, f"the XML is not valid: {invalid.get(number)}\n{ours[number].output[:600]}")
+    if suite.failed > failed:
+        kept.forget()
 
 
 def on_files(suite):
