@@ -5,15 +5,19 @@ import dataclasses
 import itertools
 import os
 import pathlib
+import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
+from xml.etree import ElementTree
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from harness import Cluster, Lab, LabError, Suite, WaitError, accounts, expect, wait_for  # noqa: E402
+from harness import Cluster, Lab, LabError, Suite, WaitError, accounts, binaries, expect, wait_for  # noqa: E402
 from image import write_image  # noqa: E402
+from lab import packages  # noqa: E402
+from lab.peer_results import LAB, PeerResults  # noqa: E402
 from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
 from lab.write_judge import longest_gap, lost  # noqa: E402
 from lab.writer import Writer  # noqa: E402
@@ -76,13 +80,37 @@ def accounts_with(user: str) -> dict[str, bytes]:
     return texts
 
 
+def configuration(service: Service, layout: Layout) -> list[str]:
+    members, remotes = [f"n{i + 1}" for i in range(layout.members)], [f"r{i + 1}" for i in range(layout.remotes)]
+    lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(members + remotes)}"',
+             "op_defaults timeout=120s", "rsc_defaults resource-stickiness=100"]
+    for node, holder in zip(remotes, itertools.cycle(reversed(members))):
+        lines += [f"primitive {node} ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s timeout=20s",
+                  f"location {node}-holder {node} 10: {holder}"]
+    hosts, parent = layout.hosts, f"{service.name}-{'bundle' if layout.bundle else 'clone'}"
+    primaries = len(hosts) if service.every_replica_writes else 1
+    nodes = [f"{parent}-{number}" for number in range(len(hosts))] if layout.bundle else hosts
+    primitive, *others = service.resources(hosts, nodes, parent)
+    if layout.bundle:
+        if service.uses_host_attributes:
+            primitive = primitive.replace(" meta ", " meta container-attribute-target=host ")
+        mappings = " ".join(f"storage-mapping id={parent}-{name} source-dir=/srv/{name} target-dir={path} options=rw"
+                            for name, path in service.folders.items())
+        wrapper = (f"bundle {parent} podman image=localhost/{service.name} replicas={len(hosts)} promoted-max={primaries} "
+                   f"network=host network control-port=3123 storage {mappings} primitive {service.name}")
+    else:
+        meta = primitive.split(" meta ")[1].split(" op ")[0]
+        wrapper = f"clone {parent} {service.name} meta promotable=true clone-max={len(hosts)} {meta}"
+    return [*lines, primitive, wrapper, *others,
+            f"location {parent}-hosts {parent} resource-discovery=exclusive rule 0: {service.name}-role eq true"]
+
+
 class Trial:
     def __init__(self, product: Manager, lab: Lab, service: Service, layout: Layout, layers: Sequence[str]) -> None:
         self.product, self.lab, self.service, self.layout, self.layers = product, lab, service, layout, layers
         self.cluster = Cluster(lab, every=1)
         self.store = service.store(lab)
         self.client = Writer(self.store, layout.hosts, pause=0.4)
-        self.parent = f"{service.name}-{'bundle' if layout.bundle else 'clone'}"
         self.alive = list(layout.hosts)  # The hosts whose replicas are expected to run.
         self.killed: list[str] = []
         self.lost: set[int] = set()
@@ -111,34 +139,11 @@ class Trial:
         self.product.prepare(lab)
         pathlib.Path(lab.shared("ready")).touch()
 
-    def configuration(self) -> list[str]:
-        service, hosts, parent = self.service, self.layout.hosts, self.parent
-        primaries = len(hosts) if service.every_replica_writes else 1
-        nodes = [f"{parent}-{number}" for number in range(len(hosts))] if self.layout.bundle else hosts
-        primitive, *others = service.resources(hosts, nodes, parent)
-        if self.layout.bundle:
-            if service.uses_host_attributes:
-                primitive = primitive.replace(" meta ", " meta container-attribute-target=host ")
-            mappings = " ".join(f"storage-mapping id={parent}-{name} source-dir=/srv/{name} target-dir={path} options=rw"
-                                for name, path in service.folders.items())
-            wrapper = (f"bundle {parent} podman image=localhost/{service.name} replicas={len(hosts)} promoted-max={primaries} "
-                       f"network=host network control-port=3123 storage {mappings} primitive {service.name}")
-        else:
-            meta = primitive.split(" meta ")[1].split(" op ")[0]
-            wrapper = f"clone {parent} {service.name} meta promotable=true clone-max={len(hosts)} {meta}"
-        return [primitive, wrapper, *others,
-                f"location {parent}-hosts {parent} resource-discovery=exclusive rule 0: {service.name}-role eq true"]
-
     def set_up(self) -> None:
         lab, service, (first, *others) = self.lab, self.service, self.layout.hosts
         self.prepare_hosts()
         self.cluster.wait_online(*lab.names, seconds=PATIENCE)
-        lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(lab.names + lab.remotes)}"',
-                 "op_defaults timeout=120s", "rsc_defaults resource-stickiness=100"]
-        for node, holder in zip(lab.remotes, itertools.cycle(reversed(lab.names))):
-            lines += [f"primitive {node} ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s timeout=20s",
-                      f"location {node}-holder {node} 10: {holder}"]
-        self.product.load(lab, lines + self.configuration())
+        self.product.load(lab, configuration(service, self.layout))
         self.cluster.wait("n1", lambda view: set(lab.remotes) <= set(view.online), PATIENCE, "the remote nodes")
         for batch in ([first], others) if service.starts_alone else (self.layout.hosts,):
             for host in batch:
@@ -283,6 +288,36 @@ def play(product: Manager, service: Service, layout: Layout, losses: Sequence[Lo
         return outcomes
 
 
+def as_xml(lines: Sequence[str]) -> bytes:
+    """What our shell makes of the lines. Pacemaker gets its configuration in this way, so it is one of its inputs."""
+    with tempfile.NamedTemporaryFile() as cib:
+        subprocess.run([f"{binaries()}/cibadmin", "--empty"], stdout=cib, check=True)
+        done = subprocess.run([f"{binaries()}/crm", "-F", "configure", "load", "update", "-"], input="\n".join(lines) + "\n",
+                              env={**os.environ, "CIB_file": cib.name}, text=True, capture_output=True, check=False)
+        expect(done.returncode == 0, done.stderr)
+        return ElementTree.tostring(ElementTree.parse(cib.name).find("configuration"))
+
+
+def play_both(service: Service, layout: Layout, losses: Sequence[Loss]) -> tuple[list[Outcome], list[Outcome], bool]:
+    """Our outcomes, Pacemaker's, and whether those are from an earlier run.
+
+    A flaw of Pacemaker's excuses one of ours, and may be chance. So only outcomes without any flaw are kept.
+    """
+    def is_flawless(outcomes: list[Outcome]) -> bool:
+        return len(outcomes) == len(losses) and all(each.replicates and not each.lost and not each.fenced for each in outcomes)
+
+    roots = [*map(packages.unpacked, ("pacemaker", "pacemaker-remote")), *service.layers]
+    kept = PeerResults("replicas", [*roots, LAB, pathlib.Path(__file__).parent, LAB.with_name("system") / "remote_site.py"])
+    question = layout, [loss.what for loss in losses], as_xml(configuration(service, layout))
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        ours = pool.submit(play, SYSTOLE, service, layout, losses)
+        theirs = pool.submit(kept.get, question, lambda: play(PEER, service, layout, losses), is_flawless)
+    kept.report()
+    if not is_flawless(ours.result()):
+        kept.forget()
+    return ours.result(), theirs.result(), bool(kept.reused)
+
+
 def print_table(title: str, losses: Sequence[Loss], results: dict[str, list[Outcome]]) -> None:
     row = "{:24} {:10} {:>12} {:>5} {:>9}  {}".format
     print(f"{title}\n" + row("loss of", "product", "acknowledged", "lost", "outage, s", "afterwards"))
@@ -296,11 +331,10 @@ def print_table(title: str, losses: Sequence[Loss], results: dict[str, list[Outc
 
 def compare(suite: Suite, title: str, service: Service, layout: Layout, *losses: Loss) -> None:
     """Systole may fail only where Pacemaker fails in the same way. Where Pacemaker did not get so far, it may not fail."""
-    losses, products = (START, *losses), (SYSTOLE, PEER)
+    losses = (START, *losses)
     PEER.fetch()
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        ours, theirs = pool.map(lambda product: play(product, service, layout, losses), products)
-    print_table(title, losses, {"Systole": ours, "Pacemaker": theirs})
+    ours, theirs, reused = play_both(service, layout, losses)
+    print_table(title, losses, {"Systole": ours, "Pacemaker": [] if reused else theirs})  # Outages are compared in one run.
     with suite.step(f"{title}: it replicates under Pacemaker, so the configuration is sound"):
         expect(theirs[0].replicates and theirs[-1].played, theirs[-1].evidence)
     flawless = itertools.repeat(Outcome(serves=True, replicates=True))
