@@ -47,7 +47,7 @@ SEEDED = ["sim_ring_test", "sim_predictions_test"]  # They play fewer seeds in "
 # tests/storage has the watchdog and sbd over Corosync.
 WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py",
                     "test_release.py", "test_corosync_provider.py", "test_dlm_stonith.py", "test_installation.py",
-                    "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py")
+                    "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py", "test_peer_results.py")
 OVER_COROSYNC = "tests/system/test_corosync_provider.py"  # It also runs some scenarios of other scripts over Corosync.
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 REMOTE_SEEDS = ["664100122", "664100169"]  # Of the profile "remote": a notification while a connection is restarted.
