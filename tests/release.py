@@ -59,7 +59,7 @@ def checks_of(part: str, scripts: Scripts) -> Iterator[Check]:
                 Lane.ALONE if is_among(name, ALONE) else Lane.SHARED)
         needed = tuple(build for build in builds if build.name != "build-previous" or "tests/lab/previous_release.py" in used)
         # A job takes longer beside others, or if it is the first to install its packages.
-        job = dataclasses.replace(job, name=name, timeout=(6 if lane is Lane.BACKGROUND else 2) * job.timeout,
+        job = dataclasses.replace(job, name=name, timeout=2 * job.timeout,
                                   places=PLACES_PER_CORE if is_among(name, COMPUTING) else 1)
         # The limits of the deadlines are those of Systole's own ring.
         yield Check(part, job, needed, lane, default, has_deadlines=part != "corosync" and run.has_deadlines(job.command[1]),

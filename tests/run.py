@@ -47,7 +47,8 @@ SEEDED = ["sim_ring_test", "sim_predictions_test"]  # They play fewer seeds in "
 # tests/storage has the watchdog and sbd over Corosync.
 WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py",
                     "test_release.py", "test_corosync_provider.py", "test_dlm_stonith.py", "test_installation.py",
-                    "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py", "test_peer_results.py")
+                    "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py", "test_peer_results.py",
+                    "test_lab_writer.py", "test_direct_routing.py")
 OVER_COROSYNC = "tests/system/test_corosync_provider.py"  # It also runs some scenarios of other scripts over Corosync.
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 REMOTE_SEEDS = ["664100122", "664100169"]  # Of the profile "remote": a notification while a connection is restarted.
@@ -301,7 +302,7 @@ def plan_changed(files: set[str]) -> Plan:
     for part, paths in likely.items():
         plan.real(part, paths, f"{part}-")
     plan.lint(sorted(files))
-    if touched("systole-sim", sources):
+    if touched("systole-sim", sources) or "tests/differential/restless.py" in files:
         plan.sim()
     if any(file.startswith(("pengine/", "tests/differential/")) for file in sources):
         plan.differential("differential-few", FEW_CLUSTERS)

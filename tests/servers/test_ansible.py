@@ -202,7 +202,9 @@ def upgrade(suite, lab, control):
                    last_logged(lab, left, "Starting systole.service"), f"nginx did not start on {took} while {left} was stopped")
         done = {name: actions(lab, name)[earlier[name]:] for name in lab.names}
         expect(done == {"n1": STOPS, "n3": STARTS + STOPS, "n2": STARTS}, f"the service did more than move twice: {done}")
-        expect(answered == ["n1", "n3", "n2"], f"a request failed outside a move, or the service went another way: {answered}")
+        # A request that waits for the first move can outlast n3's turn.
+        expect(answered in (["n1", "n3", "n2"], ["n1", "n2"]),
+               f"a request failed outside a move, or the service went another way: {answered}")
 
 
 def under_systemd(suite, lab):

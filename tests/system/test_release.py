@@ -50,7 +50,7 @@ class Repository:
         shutil.copytree(ROOT / "tests/tools", self.root / "tests/tools")
         self.shell("git init")
         copies = {name: (ROOT / name).read_text() for name in ("tests/run.py", "tests/release.py", ".gitignore")}
-        self.first = self.commit({"source": "", **copies, **{f"tests/fake/{name}.py": JOB for name in ALL}})
+        self.first = self.commit({"source": "", "CMakeLists.txt": "project(a VERSION 1)\n", **copies, **{f"tests/fake/{name}.py": JOB for name in ALL}})
 
     def shell(self, command, check=True):
         return subprocess.run(command, shell=True, cwd=self.root, env=self.environment, check=check, capture_output=True, text=True)
@@ -119,6 +119,12 @@ def sittings(suite):
             repo.gives(0, ["a"])
             repo.commit({"docs/guide/fencing.md": "\n"})
             repo.gives(0, [])
+        with suite.step("a new version makes everything due, unlike another change of its file"):
+            repo.commit({"CMakeLists.txt": "# A comment.\n"})
+            repo.gives(0, ["a"])
+            repo.shell("sed -i 's/VERSION 1/VERSION 2/' CMakeLists.txt")
+            repo.commit({})
+            repo.gives(0, ALL)
         with suite.step("an unknown file touches everything, and a mended failure is no flake"):
             repo.commit({"unknown": ""})
             repo.gives(1, ALL, a="exit 1")
@@ -253,10 +259,10 @@ def real_jobs(suite):
     with suite.step("the jobs that draw seeds or read the scheduler cases are marked"):
         for name, check in checks.items():
             text = "".join((ROOT / word).read_text() for word in check.job.command if word in scripts.paths - {OWN_PATH})
-            expect(check.draws_seeds == ("SystemRandom" in text and not {"--first", "--seed"} & {*check.job.command}), name)
+            expect(check.draws_seeds == ("campaigns.seeds(" in text and not {"--first", "--seed"} & {*check.job.command}), name)
             expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
     with suite.step("every script with a deadline has a job that judges it"):
-        timed = {path for path in scripts.paths if re.search(r"(?<!def )(?<![\w\"])deadline\(", (ROOT / path).read_text())}
+        timed = {path for path in scripts.paths if re.search(r"(?<!def )(?<![\w\".])deadline\(", (ROOT / path).read_text())}
         judged = {check.job.command[1] for check in listed if check.has_deadlines}
         expect(timed == judged and "tests/system/test_failover.py" in timed, timed ^ judged)
     with suite.step("the table of modules has a row for every file of the product, and names only what exists"):

@@ -125,10 +125,11 @@ class Runner:
             process = self.running[job.name] = subprocess.Popen(
                 (IDLE if background else []) + job.command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=out,
                 stderr=subprocess.STDOUT, start_new_session=True)
+        timeout = job.timeout * (3 if background else 1)  # In the background it gets only the time that the others leave.
         try:
-            ending = f"exit status {process.wait(job.timeout)}"
+            ending = f"exit status {process.wait(timeout)}"
         except subprocess.TimeoutExpired:
-            ending = f"did not end within {job.timeout} s"
+            ending = f"did not end within {timeout} s"
             end(process)
         counts = job.count(process.returncode == 0, log)
         with self.lock:

@@ -133,15 +133,24 @@ class Record:
                 sys.exit(f"./dev test release: line {number} of {self.file} is damaged ({error}). Mend it, or remove the file")
         return entries
 
+    def version(self, commit: str) -> list[str]:
+        """The line of CMakeLists.txt that has the project's version."""
+        return [line for line in history.git("show", f"{commit}:CMakeLists.txt", root=self.root) if line.startswith("project(")]
+
+    def difference(self, old: str, new: str) -> Optional[set[str]]:
+        """The files that differ. None means that no pass carries over: the commits are of two releases, or one is gone."""
+        try:
+            files = set(history.git("diff", "--name-only", "--no-renames", old, new, "--", root=self.root))
+            return None if "CMakeLists.txt" in files and self.version(old) != self.version(new) else files
+        except history.GitError:
+            return None
+
     def untouched(self, check: Check, old: str, new: str) -> bool:
         """Whether nothing that differs between these commits touches the job."""
         if old == new:
             return True
         if (old, new) not in self.differences:
-            try:
-                self.differences[old, new] = set(history.git("diff", "--name-only", "--no-renames", old, new, "--", root=self.root))
-            except history.GitError:  # A commit no longer exists.
-                self.differences[old, new] = None
+            self.differences[old, new] = self.difference(old, new)
         files = self.differences[old, new]
         return files is not None and not (files if check.reads_all else self.scripts.made_due(check.subject, files))
 

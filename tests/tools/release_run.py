@@ -4,6 +4,7 @@ import fcntl
 import os
 import pathlib
 import re
+import shutil
 import sys
 from typing import Callable
 
@@ -114,6 +115,7 @@ def run_due(record: Record, checks: list[Check], exact: bool) -> None:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit("./dev test release: it is already running in a worktree of this repository. --status shows how far it is")
+        shutil.rmtree(record.root / "build" / "commit-packages", ignore_errors=True)  # They may have been built with other flags.
         runner = RecordingRunner(record, checks)
         standings = record.standings(checks, exact)
         due = [standing.check for standing in standings if standing.state is not State.PASSED]
