@@ -50,7 +50,8 @@ class Repository:
         shutil.copytree(ROOT / "tests/tools", self.root / "tests/tools")
         self.shell("git init")
         copies = {name: (ROOT / name).read_text() for name in ("tests/run.py", "tests/release.py", ".gitignore")}
-        self.first = self.commit({"source": "", "CMakeLists.txt": "project(a VERSION 1)\n", **copies, **{f"tests/fake/{name}.py": JOB for name in ALL}})
+        self.first = self.commit({"source": "", "CMakeLists.txt": "project(a VERSION 1)\n", **copies,
+                                  **{f"tests/fake/{name}.py": JOB for name in ALL}})
 
     def shell(self, command, check=True):
         return subprocess.run(command, shell=True, cwd=self.root, env=self.environment, check=check, capture_output=True, text=True)
@@ -262,7 +263,8 @@ def real_jobs(suite):
             expect(check.draws_seeds == ("campaigns.seeds(" in text and not {"--first", "--seed"} & {*check.job.command}), name)
             expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
     with suite.step("every script with a deadline has a job that judges it"):
-        timed = {path for path in scripts.paths if re.search(r"(?<!def )(?<![\w\".])deadline\(", (ROOT / path).read_text())}
+        imported = r"^from harness import (.*|\([^)]*)\bdeadline\b|harness\.deadline\("
+        timed = {path for path in scripts.paths - {OWN_PATH} if re.search(imported, (ROOT / path).read_text(), re.M)}
         judged = {check.job.command[1] for check in listed if check.has_deadlines}
         expect(timed == judged and "tests/system/test_failover.py" in timed, timed ^ judged)
     with suite.step("the table of modules has a row for every file of the product, and names only what exists"):
