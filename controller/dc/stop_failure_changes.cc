@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/mutation.h"
 #include "cib/document/path.h"
 #include "controller/records/attributes.h"
 #include "controller/records/configured.h"
@@ -26,6 +27,10 @@ pugi::xml_node history_on(pugi::xml_node state, const std::string& resource) {
 
 pugi::xml_node node_entry(const cib::Document& document, const std::string& name) {
   return document.section("nodes").find_child_by_attribute("node", "uname", name.c_str());
+}
+
+bool is_guest(const cib::Document& document, const std::string& name) {
+  return *node_state(document, name).attribute("container").value() != '\0';
 }
 
 enum class LastSuccess { kNone, kStop, kStart };
@@ -56,11 +61,16 @@ LastSuccess last_success(pugi::xml_node history) {
   return started ? LastSuccess::kStart : LastSuccess::kNone;
 }
 
-bool runs_on_a_member(const cib::Document& document, const std::string& resource) {
+// A member, or a remote or guest node that is connected.
+bool is_present(pugi::xml_node state) {
+  return std::string_view(state.attribute("join").value()) == "member" ||
+         state.attribute("connection").as_ullong() != 0;
+}
+
+bool runs_on_a_present_node(const cib::Document& document, const std::string& resource) {
   return !document.section("status")
               .find_child([&](pugi::xml_node state) {
-                return std::string_view(state.attribute("join").value()) == "member" &&
-                       last_success(history_on(state, resource)) == LastSuccess::kStart;
+                return is_present(state) && last_success(history_on(state, resource)) == LastSuccess::kStart;
               })
               .empty();
 }
@@ -76,7 +86,7 @@ bool fails_to_stop_elsewhere(const cib::Document& document, const FailedStop& fa
 
 // What a failed stop shows about its cause. `earlier` is the node's record of the resource, or null.
 Stage stage_of(const cib::Document& document, const FailedStop& failure, const StopFailureRecord* earlier) {
-  const bool runs = runs_on_a_member(document, failure.resource);
+  const bool runs = runs_on_a_present_node(document, failure.resource);
   if (earlier == nullptr) return runs ? Stage::kRecovered : Stage::kFenced;
   return runs || !fails_to_stop_elsewhere(document, failure) ? Stage::kExcluded : Stage::kFenced;
 }
@@ -156,9 +166,13 @@ std::optional<cib::Op> record_failed_stops(const cib::Document& document,
       const StopFailureRecord* earlier = pengine::own_record(all, failure.node, failure.resource);
       if ((earlier != nullptr && earlier->failure == failure) || pengine::forbidding_record(all, failure))
         continue;
-      const Stage stage = stage_of(document, failure, earlier);
-      // That an exclusion is older than the failure is what has the node switched off.
-      if (earlier != nullptr && earlier->stage == Stage::kExcluded && stage == Stage::kExcluded) continue;
+      Stage stage = stage_of(document, failure, earlier);
+      // That an exclusion is older than the failure is what has the node switched off. A guest is switched
+      // on by the cluster itself, so only a record keeps it off.
+      if (earlier != nullptr && earlier->stage >= Stage::kExcluded && stage == Stage::kExcluded) {
+        if (!is_guest(document, target) || mutation("guest-never-left-off")) continue;
+        stage = Stage::kOff;
+      }
       added.push_back({failure, stage});
       all.push_back(added.back());
     }
@@ -178,7 +192,7 @@ std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document
         !pengine::guards_a_companion(document, now, record))
       obsolete.push_back(record);
     else if (between_transitions && record.stage == Stage::kFenced &&
-             runs_on_a_member(document, record.failure.resource))
+             runs_on_a_present_node(document, record.failure.resource))
       recovered.push_back({record.failure, Stage::kRecovered});
   }
   if (!obsolete.empty()) return delete_records(document, obsolete);

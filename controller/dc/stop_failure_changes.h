@@ -16,8 +16,8 @@ inline constexpr const char* kStopFailureClient = "crmd-stop-failure";  // cib::
 
 // Records the failed stops on `targets`, the nodes that a transition graph would fence. Where one resource
 // failed on several of them and runs nowhere, only the first gets a record, which then protects the others.
-// A node that fails again after the resource has recovered elsewhere is excluded. Nothing if there is nothing
-// new to record.
+// A node that fails again after the resource has recovered elsewhere is excluded, and a guest that fails
+// once more is left off. Nothing if there is nothing new to record.
 std::optional<cib::Op> record_failed_stops(const cib::Document& document,
                                            const std::vector<std::string>& targets);
 

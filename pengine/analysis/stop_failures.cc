@@ -57,7 +57,7 @@ std::vector<std::string> failed_probes(const cib::Document& document, LocalTime 
 BlockedStop explain_ban(const StopFailureRecord& record, const std::string& resource) {
   const auto& [node, unstopped, incarnation] = record.failure;
   const bool own = resource == unstopped,
-             excluded = own && record.stage == StopFailureRecord::Stage::kExcluded;
+             excluded = own && record.stage >= StopFailureRecord::Stage::kExcluded;
   const std::string probe =
       own ? "its probe failed there" : fmt::format("the probe of {} failed there", resource);
   BlockedStop ban{
@@ -68,6 +68,8 @@ BlockedStop explain_ban(const StopFailureRecord& record, const std::string& reso
       fmt::format("Repair {}, then run: crm resource cleanup {}", node,
                   shell_quoted(engine::without_instance(resource))),
       excluded ? BlockedStop::Kind::kExcluded : BlockedStop::Kind::kProbeFails};
+  if (own && record.stage == StopFailureRecord::Stage::kOff)
+    ban.cause += fmt::format(". Restarts have not helped, so the guest {} is left off", node);
   if (excluded)
     ban.remedy += fmt::format("; crm node attribute {} delete {}", shell_quoted(node),
                               shell_quoted(record.attribute_name()));
@@ -114,7 +116,7 @@ std::vector<BlockedStop> blocked_stops(const cib::Document& document, LocalTime 
       blocked.push_back(explain_ban(record, resource));
   };
   for (const StopFailureRecord& record : records)
-    if (record.stage == StopFailureRecord::Stage::kExcluded) add_ban(record, record.failure.resource);
+    if (record.stage >= StopFailureRecord::Stage::kExcluded) add_ban(record, record.failure.resource);
   for (const StopFailureRecord& record : records)
     for (const std::string& resource : failed_probes(document, now, record)) add_ban(record, resource);
   return blocked;

@@ -390,7 +390,7 @@ void Recorder::enter_exclusions() {
     ResourceId owner = configured_owner(config_, record.failure.resource);
     if (!node || !owner || config_[owner].removed) continue;
     if (config_.anonymous(owner)) owner = config_.find_resource(config_.definition(owner).id);
-    const bool excluded = record.stage == StopFailureRecord::Stage::kExcluded;
+    const bool excluded = record.stage >= StopFailureRecord::Stage::kExcluded;
     std::vector<ResourceId> banned = held_for_probes(config_, observed_, record);
     if (excluded && std::ranges::count(banned, owner) == 0) banned.push_back(owner);
     if (banned.empty()) continue;
@@ -404,6 +404,9 @@ void Recorder::enter_exclusions() {
          .policy = OnFail::kFence,
          .history_id = record.failure.resource});
     for (const ResourceId id : banned) observed_.resources[id].bans.push_back({node, failure});
+    if (const ResourceId container = config_[node].container;
+        container && record.stage == StopFailureRecord::Stage::kOff)
+      observed_.resources[container].bans.push_back({NodeId(), failure});
   }
 }
 

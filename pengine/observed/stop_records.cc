@@ -11,7 +11,7 @@ namespace systole::pengine {
 namespace {
 
 constexpr std::string_view kRecordPrefix = "stop-failure-";
-constexpr std::array<std::string_view, 3> kStageNames{"fenced", "recovered", "excluded"};
+constexpr std::array<std::string_view, 4> kStageNames{"fenced", "recovered", "excluded", "off"};
 using Stage = StopFailureRecord::Stage;
 
 std::optional<StopFailureRecord> parse_record(pugi::xml_node node, pugi::xml_node pair) {

@@ -30,12 +30,13 @@ struct StopFailureRecord {
     kFenced,     // Nothing: it may be in the agent or the configuration.
     kRecovered,  // The resource has run on another node since, so the fault is this node's.
     kExcluded,   // The fault is this node's and has outlasted a reboot. The resource is kept off the node.
+    kOff,        // It has failed there even so, and the node is a guest. Its container is kept stopped.
   };
   FailedStop failure;
   Stage stage = Stage::kFenced;
 
   std::string attribute_name() const;   // "stop-failure-web"
-  std::string attribute_value() const;  // "fenced:INCARNATION", "recovered:…" or "excluded:…"
+  std::string attribute_value() const;  // "fenced:INCARNATION", "recovered:…", "excluded:…" or "off:…"
 };
 
 // The records in the nodes section. An attribute whose value has none of these forms is not a record.

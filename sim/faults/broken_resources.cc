@@ -77,7 +77,7 @@ void Injector::readmit(Cluster::Machine& dc) {
   const ClusterWorld& real = cluster_.real();
   for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(dc.node->cib().document())) {
     const pengine::FailedStop& failed = record.failure;
-    if (record.stage != pengine::StopFailureRecord::Stage::kExcluded ||
+    if (record.stage < pengine::StopFailureRecord::Stage::kExcluded ||
         real.broken_agents.contains(failed.resource) ||
         real.local_faults.contains({failed.node, failed.resource}))
       continue;
