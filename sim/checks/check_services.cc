@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "controller/records/properties.h"
+#include "pengine/observed/stop_records.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -35,6 +36,7 @@ class Services : public Checker {
     if (event.kind == Kind::kHostLost || event.kind == Kind::kPowerOff)
       std::erase_if(believed_, [&](const auto& place) { return place.first == event.node; });
     const bool found_down = ends && event.action == "monitor" && event.code == 7;
+    note_deaths(event, found_down);
     if ((ends_well && stops) || found_down) believed_.erase({event.node, event.resource});
     if (ends_well && stops) note_down({event.resource}, event.node);
     if (ends_well && (stops || event.action == "demote")) note_down({event.resource, true}, event.node);
@@ -74,10 +76,23 @@ class Services : public Checker {
   std::vector<std::string> where(const Up& up) const {
     return up.promoted ? bench_.real().where_promoted(up.service) : bench_.real().where(up.service);
   }
+  void note_deaths(const Event& event, bool found_down) {
+    const std::pair place{event.node, event.resource};
+    if (event.kind == Kind::kDied) dead_[place] = Time::max();
+    if (event.kind == Kind::kStopped || event.kind == Kind::kStarted) dead_.erase(place);
+    if (event.kind == Kind::kHostLost || event.kind == Kind::kPowerOff)
+      std::erase_if(dead_, [&](const auto& each) { return each.first.first == event.node; });
+    if (const auto dead = dead_.find(place); found_down && dead != dead_.end())
+      dead->second = std::min(dead->second, bench_.world().now());
+  }
   void note_down(const Up& up, const std::string& node) {
-    if (where(up).empty() && !is_believed(up.service))
-      down_[up] = {bench_.world().now(),
-                   began_[{node, up.service}] <= bench_.cluster.taken_over(node) ? RingId{} : view_of(node)};
+    if (!where(up).empty() || is_believed(up.service)) return;
+    Time death_found = Time::min();
+    for (const auto& [place, found] : dead_)
+      if (place.second == up.service && found != Time::max()) death_found = std::max(death_found, found);
+    down_[up] = {bench_.world().now(),
+                 began_[{node, up.service}] <= bench_.cluster.taken_over(node) ? RingId{} : view_of(node),
+                 death_found};
   }
   // An order's other end: what comes first is stopped last. Whoever stops it knows of those in its view. (A
   // migration takes nothing away: migrate_to hands over what runs.) A node that stops all by itself goes on
@@ -96,6 +111,8 @@ class Services : public Checker {
         if (view_of(node) != view_of(event.node) || is_held(then, event.node)) continue;
         const Machine& there = bench_.cluster.through(node);
         if (refused_.contains({node, then}) && (!there.alive() || there.node->status().dc.empty())) continue;
+        // What is blocked holds the copy on its own node and no other, also when that copy has died.
+        if (refused_.contains({node, then}) && !up.promoted && dead_.contains({node, up.service})) continue;
         bench_.violated("S10 order", fmt::format("{} is {} on {} while {} {} on {}", up.service,
                                                  up.promoted ? "demoted" : "stopped", event.node, then,
                                                  order.then.promoted ? "is promoted" : "runs", node));
@@ -124,7 +141,7 @@ class Services : public Checker {
   // cluster, which cannot tell the others, stopped it.
   bool is_down(const Up& up, const std::string& node, Time began, bool waits) {
     const auto down = down_.find(up);
-    if (down == down_.end()) return false;
+    if (down == down_.end() || began < down->second.death_found) return false;
     const bool asked_after = began >= down->second.since;
     return view_of(node) == down->second.view ? waits || asked_after : asked_after && began > viewed(node);
   }
@@ -180,7 +197,18 @@ class Services : public Checker {
   bool is_out_of_reach(const std::string& resource, const std::string& by) const {
     const auto known = known_.find(resource);
     return known != known_.end() && !bench_.quorate(bench_.cluster.through(by)) &&
-           std::ranges::any_of(known->second, [&](const auto& node) { return view_of(node) != view_of(by); });
+           std::ranges::any_of(known->second, [&](const auto& node) {
+             return view_of(node) != view_of(by) || is_lost_remote(node);
+           });
+  }
+  // Its connection has ended, and not because the cluster stopped it in good order.
+  bool is_lost_remote(const std::string& node) const {
+    const RemoteHosts::Remote* remote = bench_.cluster.remotes().find(node);
+    const Machine& holder = bench_.cluster.through(node);
+    if (remote == nullptr || remote->has_open_stream() || !holder.alive()) return false;
+    return !controller::node_state(holder.node->cib().document(), std::string_view(node))
+                .attribute("left")
+                .as_bool();
   }
   RingId view_of(const std::string& node) const { return bench_.cluster.through(node).view.id; }
   Time viewed(const std::string& node) { return viewed_[bench_.cluster.through(node).name]; }
@@ -202,6 +230,8 @@ class Services : public Checker {
   struct WentDown {
     Time since;
     RingId view;  // Of the node that stopped it, then.
+    // When a monitor found another instance dead. Until then it was taken to be up, so nobody waited.
+    Time death_found = Time::min();
   };
   std::map<std::string, std::set<std::string>> known_;     // Where each service was started and not stopped.
   std::map<std::string, Time> viewed_;                     // When each node came to its view.
@@ -209,6 +239,8 @@ class Services : public Checker {
   std::set<std::pair<std::string, std::string>> refused_;  // By node and resource: its last stop failed.
   // Taken to be up and is not: it died by itself or was never started, and has not been stopped there since.
   std::set<std::pair<std::string, std::string>> believed_;
+  // By node and resource: it has died, and not been stopped there since. When a monitor found that, if ever.
+  std::map<std::pair<std::string, std::string>, Time> dead_;
   std::map<std::pair<std::string, std::string>, Time> began_;  // By node and resource: its last change.
 };
 
@@ -394,15 +426,36 @@ class Agents : public Checker {
         // What a lost ticket has frozen stays.
         if (bench_.workload.ticket_freezes() && std::ranges::count(bench_.workload.ticketed, service.id) > 0)
           continue;
-        if (demotes && service.promoted > 0 ? bench_.real().promoted(m->name, service.id)
-                                            : bench_.real().active(m->name, service.id)) {
-          bench_.violated(
-              "N no-quorum-policy",
-              fmt::format("{} has been without quorum for two minutes and runs {}", m->name, service.id));
-        }
+        const Up up{service.id, demotes && service.promoted > 0};
+        if (!(up.promoted ? bench_.real().promoted(m->name, up.service)
+                          : bench_.real().active(m->name, up.service)))
+          continue;
+        Time& held = held_.try_emplace({m->name, up.service}, Time(-kRelease)).first->second;
+        if (is_held(up, *m)) held = world.now();
+        if (world.now() - held < kRelease) continue;
+        bench_.violated(
+            "N no-quorum-policy",
+            fmt::format("{} has been without quorum for two minutes and runs {}", m->name, service.id));
       }
     }
   }
+  // A stop that has failed on the node blocks it, or something that has to stop before it goes down.
+  bool is_held(const Up& up, const Machine& m, int depth = 8) const {
+    if (failed_to_stop_.contains({m.name, up.service}) &&
+        (bench_.workload.service(up.service)->blocks ||
+         pengine::stop_failure_blocks(m.node->cib().document(), m.name, up.service)))
+      return true;
+    const auto is_its = [&](const Up& first) {
+      return first.service == up.service &&
+             (first.promoted ? bench_.real().promoted(m.name, up.service) : !up.promoted);
+    };
+    return depth > 0 && std::ranges::any_of(bench_.workload.rules.orders, [&](const auto& order) {
+             return order.down == Down::kBefore && std::ranges::any_of(order.first, is_its) &&
+                    is_held(order.then, m, depth - 1);
+           });
+  }
+  static constexpr Seconds kRelease{30};                      // For the stops that a block has held up.
+  std::map<std::pair<std::string, std::string>, Time> held_;  // By node and resource: when it last was.
   std::set<std::pair<std::string, std::string>> running_;  // (node, resource)
   std::map<std::string, std::set<std::string>>
       active_;                                   // By node: begun there, and not stopped by its agent.
