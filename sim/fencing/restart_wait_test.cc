@@ -156,6 +156,13 @@ TEST_F(RestartWait, IsNotGrantedWhereNoProbeWouldFindWhatStillRuns) {
   EXPECT_LT(time_until_fenced(), Seconds(1));
 }
 
+// It would miss its turn.
+TEST_F(RestartWait, WithTurnsTheFirstOfTwoNodesGrantsNone) {
+  run({.nodes = 2, .home = "n2", .properties = {{"stonith-head-start", "turns"}}});
+  crash_and_restart("n2");
+  EXPECT_LT(time_until_fenced(), Milliseconds(500));
+}
+
 TEST_F(RestartWait, IsNotGrantedWithoutStartupProbes) {
   run({.properties = {{"enable-startup-probes", "false"}}});
   crash("n3");
