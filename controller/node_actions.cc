@@ -1,10 +1,12 @@
 // The wiring of what performs actions: the runner on this node, and the connections to remote nodes.
+#include "base/mutation.h"
 #include "controller/actions.h"
 #include "controller/node_state.h"
 #include "controller/records/cleanup.h"
 #include "controller/records/history_changes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "controller/records/remote_states.h"
 #include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
@@ -100,6 +102,11 @@ Connection::Parts Node::State::connection_parts() {
     if (remote_requests) remote_requests(from, request, std::move(answer));
   };
   made.lost = [this](const std::string& node, const std::string& why) {
+    if (mutation("lost-remote-taken-for-down")) {
+      const auto token = node_state(replica.document(), std::string_view(node)).attribute("incarnation");
+      if (auto op = remote_fenced(replica.document(), node, token.as_ullong(), 1))
+        replica.submit(std::move(*op), [](const auto&) {});
+    }
     // It cannot be declared failed during its stop or its migration, and then that is no loss.
     if (!runner.monitor_now(node)) (void)runner.declare_failed(node, why);
   };

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/mutation.h"
+#include "sim/health/check_health.h"
 
 namespace systole {
 namespace {
@@ -98,6 +99,22 @@ constexpr Mutation kMutations[] = {
     {"key-not-stored", "a node says that it is ready for a new key before its disk has it", Arena::kCluster,
      "new-keys"},
     {"secret-logged", "parameters are logged", Arena::kCluster, ""},
+    {"consensus-not-awaited", "a silent node is given up at the token's timeout", Arena::kCluster,
+     "brief-faults"},
+    {"restart-not-awaited", "a node is fenced as soon as its daemon has crashed", Arena::kCluster,
+     "brief-faults"},
+    {"turn-never-comes", "the survivor of two nodes waits an hour for its turn to fence", Arena::kCluster,
+     "lost-peer"},
+    {"remote-silence-unnoticed", "a remote node counts as connected however long it is silent",
+     Arena::kCluster, "lost-remote"},
+    {"lost-remote-taken-for-down", "a remote node whose connection is lost counts as fenced", Arena::kCluster,
+     "lost-remote"},
+    {"guest-never-left-off", "a guest in which a stop keeps failing is restarted without end",
+     Arena::kCluster, "broken-remote"},
+    {"outage-unreported", "health passes while a service that has not failed can run nowhere",
+     Arena::kCluster, "", true},
+    {"old-failure-is-outage", "health fails for a service that has recovered", Arena::kCluster, "", true},
+    {"incident-never-ends", "no alert tells that an incident has ended", Arena::kCluster, "", true},
 };
 
 // Whether it was caught.
@@ -106,6 +123,7 @@ bool try_mutation(const Mutation& mutation, unsigned jobs) {
   CampaignOptions options;
   options.arena = mutation.arena;
   options.seed.scenario = mutation.scenario;
+  if (mutation.health) judge_health(options.seed);
   options.count = kMostSeeds;
   options.jobs = jobs;
   options.enough = kEnough;

@@ -14,6 +14,7 @@ struct Mutation {
   const char* says;
   Arena arena;           // Where it is looked for.
   const char* scenario;  // And in which stories; empty: random ones.
+  bool health = false;   // They run with --health.
 };
 std::span<const Mutation> mutations();
 bool mutations_built();                      // Whether this program can make them.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -135,6 +136,7 @@ struct Workload {
   Shape shape = Shape::kNone;                 // As drawn.
   std::map<std::string, AgentHabits> habits;  // By service.
   bool only_migrates = false;                 // Nothing happens for which a virtual machine has to be booted.
+  std::optional<Duration> harmless_from;      // From then on nothing happens that is worth an interruption.
   Seconds recheck{60};                        // cluster-recheck-interval
   std::string no_quorum_policy = "stop";
   bool takes_turns = false;          // stonith-head-start=turns

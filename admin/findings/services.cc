@@ -4,6 +4,7 @@
 
 #include "admin/findings/outage_words.h"
 #include "admin/findings/replication.h"
+#include "base/mutation.h"
 #include "base/shell_quoted.h"
 #include "base/unix_time.h"
 #include "cib/reading/resources.h"
@@ -188,7 +189,7 @@ Findings doubtful_outages(const cib::Document& before, const cib::Document& afte
 
 Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
                           const std::vector<FenceEvent>& fencing) {
-  if (!pengine::needs_review(status)) return {};
+  if (!pengine::needs_review(status) || mutation("outage-unreported")) return {};
   const pengine::ServiceReview review = pengine::review_services(document, now, fencing_records(fencing));
   Findings findings;
   for (const pengine::Outage& outage : review.outages)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/mutation.h"
 #include "controller/records/configured.h"
 
 namespace systole::controller {
@@ -67,7 +68,7 @@ stonith::Grace Graces::to_boot(Duration deadtime, Time now) const {
 
 stonith::Grace Graces::to_restart(NodeId node, pugi::xml_node state, Time now) const {
   const Crash* crash = fresh_crash(node, state, now);
-  if (crash == nullptr) return {};
+  if (crash == nullptr || mutation("restart-not-awaited")) return {};
   return until(stonith::Grace::Kind::kRestart, crash->when + kRestart, now);
 }
 

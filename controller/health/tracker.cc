@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutation.h"
+
 namespace systole::controller::health {
 namespace {
 
@@ -47,6 +49,7 @@ Tracker::Decision Tracker::judge(const Evaluation& evaluation, const std::vector
   for (const Incident* incident : open) {
     const auto found = present.find(*known.insert(incident->finding.subject()).first);
     const bool gone = found == present.end();
+    if (mutation("incident-never-ends")) continue;
     if (evaluation.partial || !covers(evaluation, incident->finding) || (!gone && found->second->wrong))
       continue;
     const auto before = vanished_before.find(incident->id);

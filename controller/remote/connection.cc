@@ -1,5 +1,6 @@
 #include "controller/remote/connection.h"
 
+#include "base/mutation.h"
 #include "base/ocf.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
@@ -73,6 +74,7 @@ void Connection::tick() {
   // Nor is a time in which it was cut off. That counts twice, because TCP may wait as long again to resend.
   if (silent_ticks_ > 0 && parts_.cut_off && parts_.cut_off())
     extra_patience_ = std::min<Duration>(extra_patience_ + 2 * kTick, kMostExtraPatience);
+  if (up() && mutation("remote-silence-unnoticed")) silent_ticks_ = 0;
   if (kTick * silent_ticks_++ >=
       (greeting ? kTick * kAttemptTicks : std::max<Duration>(patience_, 2 * kTick) + extra_patience_))
     return broke(fmt::format("it has not answered for {} s", silent_ticks_ - 1));

@@ -31,7 +31,7 @@ RingParameters ring_parameters(const ClusterConfig& config) {
   p.hold = std::min<Duration>(t.hold, pace / 4);
   p.join = t.join;
   p.consensus = t.consensus ? Duration(*t.consensus) : p.token * 6 / 5;
-  p.grace = config.wait_for_consensus ? p.consensus : Duration{};
+  p.grace = config.wait_for_consensus && !mutation("consensus-not-awaited") ? p.consensus : Duration{};
   p.heartbeat = std::min<Duration>(t.merge, pace / 4);
   p.fail_recv_const = t.fail_recv_const;
   p.seqno_unchanged_const = t.seqno_unchanged_const;

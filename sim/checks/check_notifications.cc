@@ -149,7 +149,7 @@ class Notifications : public Liveness {
     forget_lost_remotes();
     if (!is_well_for(kBound)) return;
     const Time now = bench_.world().now();
-    if (bench_.await_fencing.contains(dc.id) || !are_remotes_well(dc)) fencing_ = now;
+    if (bench_.await_fencing.contains(dc.id) || awaits_remote()) fencing_ = now;
     for (const Debt& debt : debts_) {
       const bool due = debt.ended && now - std::max(*debt.ended, fencing_) > kBound;
       if (due && bench_.cluster.through(debt.to).view == dc.view) violated(debt);

@@ -37,13 +37,16 @@ class Requests : public Checker {
   }
   void happened(const ClusterWorld::Event& event) override {
     if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
-    // A device takes one action at a time, so a node's other requests may wait for its order too. Which
-    // devices they share is not looked at.
+    // A device takes one action at a time, so a node's other requests may wait for its order too, if they
+    // need that device. A BMC serves one node, and the second switch comes after another device.
     const Machine* ordering = event.action == "off" ? &bench_.cluster.machine(event.by) : nullptr;
     for (auto& [asker, requests] : open_) {
-      for (auto& [target, open] : requests)
-        if (target == event.node || (ordering != nullptr && ordering->id == asker))
+      for (auto& [target, open] : requests) {
+        open.begun |= target == event.node;
+        const bool shares = event.device == kFirstSwitch || (event.device == kSecondSwitch && open.begun);
+        if (target == event.node || (shares && ordering != nullptr && ordering->id == asker))
           open.due = std::max(open.due, bench_.world().now() + open.step);
+      }
     }
   }
   void on_change(Machine& m, const cib::Change& change) override {
@@ -95,6 +98,7 @@ class Requests : public Checker {
     Duration step;  // The longest between two signs of progress: an order, or an agent that is run.
     Time due;       // Of the next one, or the outcome.
     Time latest;    // Of the outcome.
+    bool begun = false;  // A device has been run for it.
   };
   std::map<NodeId, std::map<std::string, Open>> open_;  // By who asked, and target.
   std::map<NodeId, Time> maintained_;                   // Since when, as the node knows it.

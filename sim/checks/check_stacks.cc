@@ -68,18 +68,12 @@ class Stacks : public Liveness {
     for (std::size_t i = 0; i < missing_.size(); ++i) {
       const Workload::Stack& stack = bench_.workload.rules.stacks[i];
       const Machine* free = missed_holder(stack, dc);
-      if (free == nullptr || awaits_fencing(dc) || !are_remotes_well(dc)) {
+      if (free == nullptr || bench_.await_fencing.contains(dc.id) || awaits_turn() || awaits_remote()) {
         missing_[i] = now;
       } else if (is_well_for(kBound) && now - missing_[i] > kBound) {
         violated(stack, *free, fmt::format("for {} s", kBound.count()));
       }
     }
-  }
-  // A lone node sends no message while it waits for its turn.
-  bool awaits_fencing(const Machine& dc) const {
-    return bench_.await_fencing.contains(dc.id) ||
-           std::ranges::count(dc.node->fencer().open_requests(), stonith::Wait::kTurn,
-                              &stonith::OpenRequest::wait) > 0;
   }
   void violated(const Workload::Stack& stack, const Machine& free, const std::string& when) {
     bench_.violated("L14 stack runs",

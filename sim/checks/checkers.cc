@@ -61,6 +61,8 @@ constexpr CheckerName kNames[] = {
     {"S21 verified plans", "the verifier finds no harm in any plan, with orders and colocations too"},
     {"S22 live migration", "a virtual machine that is only ever moved is booted once"},
     {"S23 invariants", "after every event, the state of each node passes its own check_invariants()"},
+    {"S24 needless harm",
+     "a lone fault well within the patience has nothing fenced, stopped or demoted (brief-faults)"},
     {"N no-quorum-policy", "nothing starts without quorum, and what runs stops where the policy says so"},
     {"S15 fencing storm",
      "a minority shoots no more nodes in 10 s than it has members, a majority none of its members but where "
@@ -177,6 +179,7 @@ Checkers::Checkers(Cluster& cluster, const Workload& workload) : bench_{cluster,
   checkers_.push_back(check_places(bench_));
   checkers_.push_back(check_plans(bench_));
   checkers_.push_back(check_keys(bench_));
+  checkers_.push_back(check_harm(bench_));
   checkers_.push_back(check_stacks(bench_));
   checkers_.push_back(check_notifications(bench_));
   checkers_.push_back(std::move(promises));

@@ -122,6 +122,7 @@ std::unique_ptr<Checker> check_orders(Bench&);
 std::unique_ptr<Checker> check_places(Bench&);
 std::unique_ptr<Checker> check_plans(Bench&);
 std::unique_ptr<Checker> check_keys(Bench&);
+std::unique_ptr<Checker> check_harm(Bench&);           // check_harm.cc: S24.
 std::unique_ptr<Checker> check_stacks(Bench&);         // check_stacks.cc: L14, S22.
 std::unique_ptr<Checker> check_notifications(Bench&);  // check_notifications.cc: L15.
 

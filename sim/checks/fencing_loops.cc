@@ -18,7 +18,8 @@ class FencingLoops : public Checker {
     if (event.kind == Kind::kRemoteStarts) begin_life(event.node);
     if (event.kind == Kind::kAgentEnds) agent_ended(event);
     if (event.kind == Kind::kAgentRuns && event.action == "stop") container_stops(event);
-    if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") fenced(event);
+    if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") ordered(event);
+    if (event.kind == Kind::kPowerOff) fenced(event.node);
   }
 
  private:
@@ -29,21 +30,25 @@ class FencingLoops : public Checker {
 
   struct NodeHistory {
     std::set<std::string> failed;              // Resources that failed to stop in this incarnation.
-    bool counted = false;                      // This incarnation's fencing.
+    // Those of them for which its fencing has been ordered. That counts once it has cut the power.
+    std::optional<std::set<std::string>> causes;
     std::map<std::string, unsigned> fencings;  // By resource, since its last successful action here.
     std::set<std::string> ran_elsewhere;       // Of those.
   };
 
   void begin_life(const std::string& node) {
     nodes_[node].failed.clear();
-    nodes_[node].counted = false;
+    nodes_[node].causes.reset();
   }
 
   // That is how a guest or a bundle's replica is fenced.
   void container_stops(const ClusterWorld::Event& stop) {
-    for (const auto& [name, guest] : bench_.cluster.remotes().all())
-      if (guest.container == stop.resource && guest.carrier != nullptr && guest.carrier->name() == stop.node)
-        fenced({.kind = stop.kind, .node = name, .by = bench_.cluster.through(name).name});
+    for (const auto& [name, guest] : bench_.cluster.remotes().all()) {
+      if (guest.container != stop.resource || guest.carrier == nullptr || guest.carrier->name() != stop.node)
+        continue;
+      ordered({.kind = stop.kind, .node = name, .by = bench_.cluster.through(name).name});
+      fenced(name);
+    }
   }
 
   void agent_ended(const ClusterWorld::Event& event) {
@@ -89,21 +94,27 @@ class FencingLoops : public Checker {
     return unblocked.empty() && is_by_device(event) ? failed : unblocked;
   }
 
-  void fenced(const ClusterWorld::Event& event) {
+  void ordered(const ClusterWorld::Event& event) {
     NodeHistory& node = nodes_[event.node];
-    if (node.failed.empty() || node.counted || !is_for_failed_stop(event)) return;
-    node.counted = true;
-    const std::set<std::string> resources = causes(event, node.failed);
+    if (!node.failed.empty() && !node.causes && is_for_failed_stop(event))
+      node.causes = causes(event, node.failed);
+  }
+
+  void fenced(const std::string& name) {
+    NodeHistory& node = nodes_[name];
+    if (!node.causes) return;
+    const std::set<std::string> resources = std::exchange(*node.causes, {});
     bool loop = !resources.empty();
     for (const std::string& resource : resources) {
+      // Another instance of a clone may run on, and not be monitored between two fencings.
+      if (std::ranges::any_of(bench_.real().where(resource), [&](const auto& on) { return on != name; }))
+        node.ran_elsewhere.insert(resource);
       const bool broken = node.ran_elsewhere.contains(resource);
       loop = ++node.fencings[resource] > (broken ? kMostOfBrokenNode : kMostFencings) && loop;
-      // A guest is never left off.
-      if (broken && !is_by_device(event)) loop = false;
     }
     if (!loop) return;
     bench_.violated("L13 no fencing loop",
-                    fmt::format("{} is fenced {} times in a row because {} fails to stop", event.node,
+                    fmt::format("{} is fenced {} times in a row because {} fails to stop", name,
                                 node.fencings[*resources.begin()], fmt::join(resources, " and ")));
   }
 

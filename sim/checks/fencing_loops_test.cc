@@ -88,20 +88,93 @@ TEST_F(TwoNodesOneResource, TheCheckerReportsTheThirdFencingInARow) {
   const Workload workload;
   Bench bench{cluster_, workload, {}, {}};
   const std::unique_ptr<Checker> checker = check_fencing_loops(bench);
-  const auto stop_fails_and_node_is_fenced = [&] {
+  const auto stop_fails_and_fencing_is_tried = [&] {
     checker->on_boot(cluster_.machine("n2"));
     checker->happened(
         {.kind = Event::Kind::kAgentEnds, .node = "n2", .resource = "web", .action = "stop", .code = 1});
     for (int attempt = 0; attempt < 3; ++attempt)
       checker->happened({.kind = Event::Kind::kFenceRuns, .node = "n2", .action = "off", .by = "n1"});
   };
+  const auto stop_fails_and_node_is_fenced = [&] {
+    stop_fails_and_fencing_is_tried();
+    checker->happened({.kind = Event::Kind::kPowerOff, .node = "n2", .by = "n1"});
+  };
   stop_fails_and_node_is_fenced();
   checker->happened({.kind = Event::Kind::kAgentEnds, .node = "n2", .resource = "web", .action = "start"});
   stop_fails_and_node_is_fenced();
   stop_fails_and_node_is_fenced();
+  // The device fails, and the daemon restarts by itself.
+  for (int life = 0; life < 5; ++life) stop_fails_and_fencing_is_tried();
   EXPECT_EQ(bench.violation, "");
   stop_fails_and_node_is_fenced();
   EXPECT_EQ(bench.violation, "L13 no fencing loop: n2 is fenced 3 times in a row because web fails to stop");
+}
+
+// `web` and `mail` prefer the guest, and then the agent of `web` fails all that it is asked there.
+TEST(ABrokenGuest, IsLeftOffUntilItsRecordIsDeleted) {
+  std::string cib = kOneResource;
+  cib.insert(cib.find("</resources>"),
+             R"(<primitive id="mail" class="ocf" provider="pacemaker" type="Dummy"/>)"
+             R"(<primitive id="vm" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m">)"
+             R"(<nvpair id="g" name="remote-node" value="guest"/></meta_attributes></primitive>)");
+  const std::string_view none = "<constraints/>";
+  cib.replace(
+      cib.find(none), none.size(),
+      R"(<constraints><rsc_location id="l" rsc-pattern="web|mail" node="guest" score="100"/></constraints>)");
+  World world(1);
+  Cluster cluster(world, {.nodes = 2, .cib = cib, .remotes = {{"guest", "vm"}}});
+  ClusterWorld& real = cluster.real();
+  world.run_for(Seconds(30));
+  ASSERT_TRUE(real.active("guest", "web"));
+  unsigned stops = 0;
+  real.listen([&stops](const ClusterWorld::Event& event) {
+    if (event.kind == ClusterWorld::Event::Kind::kStopped && event.resource == "vm") ++stops;
+  });
+
+  real.local_faults[{"guest", "web"}] = LocalFault::kBroken;
+  world.run_for(Seconds(120));
+  for (const auto& m : cluster.machines()) {
+    cluster.crash_host(*m);
+    cluster.boot_after(*m, Seconds(2));
+  }
+  world.run_for(Seconds(120));
+  EXPECT_EQ(stops, 3U);
+  EXPECT_TRUE(real.where("vm").empty());
+  EXPECT_EQ(real.where("web").size(), 1U);
+  EXPECT_EQ(real.where("mail").size(), 1U);
+  controller::Node& node = *cluster.machine("n1").node;
+  const auto told = pengine::blocked_stops(node.cib().document(), world.wall());
+  ASSERT_EQ(told.size(), 1U);
+  EXPECT_TRUE(told[0].cause.ends_with("so the guest guest is left off")) << told[0].cause;
+  EXPECT_TRUE(told[0].remedy.ends_with("crm node attribute guest delete stop-failure-web")) << told[0].remedy;
+
+  real.local_faults.clear();
+  node.set_attribute("guest", "stop-failure-web", "", true,
+                     [](const Result<void>& set) { EXPECT_TRUE(set); });
+  world.run_for(Seconds(60));
+  EXPECT_TRUE(real.active("guest", "web"));
+  cluster.end();
+}
+
+// `web` prefers two remote nodes, and then its agent fails all that it is asked on the first.
+TEST(ABrokenRemoteNode, DoesNotBlockWhatHasRunOnAnotherOne) {
+  std::string cib = kOneResource;
+  cib.insert(cib.find("</resources>"),
+             R"(<primitive id="far1" class="ocf" provider="pacemaker" type="remote"/>)"
+             R"(<primitive id="far2" class="ocf" provider="pacemaker" type="remote"/>)");
+  const std::string_view none = "<constraints/>";
+  cib.replace(cib.find(none), none.size(),
+              R"(<constraints><rsc_location id="l1" rsc="web" node="far1" score="100"/>)"
+              R"(<rsc_location id="l2" rsc="web" node="far2" score="50"/></constraints>)");
+  World world(1);
+  Cluster cluster(world, {.nodes = 2, .cib = cib, .remotes = {{"far1", ""}, {"far2", ""}}});
+  world.run_for(Seconds(30));
+  ASSERT_TRUE(cluster.real().active("far1", "web"));
+  cluster.real().local_faults[{"far1", "web"}] = LocalFault::kBroken;
+  world.run_for(Seconds(120));
+  EXPECT_EQ(cluster.real().where("web"), std::vector<std::string>{"far2"});
+  EXPECT_FALSE(cluster.real().powered("far1"));
+  cluster.end();
 }
 
 }  // namespace

@@ -26,7 +26,9 @@ void Liveness::watch() {
         return device.second.works() && device.second.lingers == Duration{};
       }))
     unfenced_ = now;
-  if (dc != nullptr) look(*dc);
+  if (dc == nullptr) return;
+  note_waits(*dc);
+  look(*dc);
 }
 
 bool Liveness::is_well_for(Duration time) const {
@@ -34,17 +36,50 @@ bool Liveness::is_well_for(Duration time) const {
   return now - troubled_ > time && now - unfenced_ > kFencing;
 }
 
-bool Liveness::are_remotes_well(const Cluster::Machine& dc) const {
-  return std::ranges::all_of(bench_.cluster.remotes().all(), [&](const auto& entry) {
-    const auto& [name, remote] = entry;
-    const bool in_touch = remote.node && !remote.host->paused() && remote.has_open_stream() &&
-                          bench_.cluster.through(name).view == dc.view;
-    const bool used = std::ranges::any_of(bench_.workload.services, [&, &node = name](const auto& service) {
-      return bench_.real().active(node, service.id);
-    });
-    return is_connected(dc.node->cib().document(), name) ? in_touch : !used;
+void Liveness::note_waits(const Cluster::Machine& dc) {
+  const Time now = bench_.world().now();
+  if (bench_.await_fencing.contains(dc.id)) fencing_ = now;
+  for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
+    if (is_out_of_touch(name, dc))
+      out_of_touch_.try_emplace(name, now);
+    else
+      out_of_touch_.erase(name);
+  }
+  // A lone node sends no message while it waits for its turn. After a daemon's crash, the fencer names the
+  // whole wait after the restart that it hopes for.
+  const bool takes_turns = bench_.workload.takes_turns && bench_.workload.nodes == 2;
+  const bool says_so = std::ranges::any_of(dc.node->fencer().open_requests(), [&](const auto& request) {
+    return request.wait == stonith::Wait::kTurn || (takes_turns && request.wait == stonith::Wait::kRestart);
+  });
+  without_turn_ = says_so ? std::optional(without_turn_.value_or(now)) : std::nullopt;
+}
+
+bool Liveness::is_out_of_touch(const std::string& name, const Cluster::Machine& dc) const {
+  const RemoteHosts::Remote& remote = *bench_.cluster.remotes().find(name);
+  if (is_connected(dc.node->cib().document(), name))
+    return !remote.node || remote.host->paused() || !remote.has_open_stream() ||
+           bench_.cluster.through(name).view != dc.view;
+  return std::ranges::any_of(bench_.workload.services,
+                             [&](const auto& service) { return bench_.real().active(name, service.id); });
+}
+
+const LongestWaits& Liveness::waits() {
+  if (!waits_) waits_ = longest_waits(bench_.workload);
+  return *waits_;
+}
+
+bool Liveness::is_within(Time since, Duration longest) const {
+  return bench_.world().now() - std::max({since, troubled_, fencing_}) <= longest;
+}
+
+bool Liveness::awaits_remote() {
+  return std::ranges::any_of(out_of_touch_, [this](const auto& each) {
+    const auto longest = waits().remote.find(each.first);
+    return longest != waits().remote.end() && is_within(each.second, longest->second);
   });
 }
+
+bool Liveness::awaits_turn() { return without_turn_ && is_within(*without_turn_, waits().turn); }
 
 bool Liveness::in_maintenance(const Cluster::Machine& dc) {
   return controller::property_is(dc.node->cib().document(), "maintenance-mode", false);
@@ -97,6 +132,12 @@ bool Liveness::may_run_on(const std::string& service, const Cluster::Machine& m,
            other->top == bench_.workload.service(service)->top;
   };
   if (std::ranges::any_of(pengine::blocked_stops(document, bench_.world().wall()), keeps_off)) return false;
+  const auto is_left_off = [&](const pengine::StopFailureRecord& record) {
+    const RemoteHosts::Remote* guest = bench_.cluster.remotes().find(record.failure.node);
+    return record.stage == pengine::StopFailureRecord::Stage::kOff && guest != nullptr &&
+           guest->container == service;
+  };
+  if (std::ranges::any_of(pengine::stop_failure_records(document), is_left_off)) return false;
   return !banned && is_off("standby", true) && is_off("shutdown", false);
 }
 

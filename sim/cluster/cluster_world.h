@@ -87,6 +87,7 @@ class ClusterWorld {
     int code = 0;             // kAgentEnds, kFenceEnds: exit code, -1: killed.
     bool ran = false;         // kStopped: until now.
     std::string notice{};     // Of the action notify: "post-promote".
+    std::string device{};     // kFenceRuns, kFenceEnds: kFirstSwitch, kSecondSwitch or kBmc.
   };
   using Listener = std::function<void(const Event&)>;
 

@@ -277,7 +277,7 @@ std::string SimProcesses::node_on(const std::string& device, const std::string& 
 void SimProcesses::run_fence(Id id, const std::string& program, std::map<std::string, std::string> options) {
   const std::string action = options.contains("action") ? options["action"] : "reboot";
   // A BMC acts on its own host, whichever node the fencer has in mind.
-  const bool bmc = program == "fence_sim_bmc";
+  const bool bmc = program == kBmc;
   const std::string device = bmc ? "fence_sim" : program;
   const std::string target = bmc ? node_of_bmc(options["ip"])
                                  : node_on(device, options[options.contains("port") ? "port" : "nodename"]);
@@ -287,7 +287,7 @@ void SimProcesses::run_fence(Id id, const std::string& program, std::map<std::st
     return exit_after(id, time, kOk, std::string(bmc ? kBmcMetadata : kFenceMetadata));
   if (action == "monitor" || action == "list") return exit_after(id, time, kOk);
   if (target.empty()) return exit_after(id, time, kFailed);
-  began(id, {Kind::kFenceRuns, target, {}, action, node_});
+  began(id, {.kind = Kind::kFenceRuns, .node = target, .action = action, .by = node_, .device = program});
   if (chance(faults.hangs)) return;
   if (action == "status") {
     if (chance(faults.fails)) return exit_after(id, time, kFailed);

@@ -18,6 +18,21 @@ std::uint64_t datagrams_taken(const Machine& m) {
   return taken;
 }
 
+void keep_awake(World& world, Time until) {
+  world.wake();
+  if (world.now() < until) world.after(Milliseconds(5), [&world, until] { keep_awake(world, until); });
+}
+
+// Up to 70 % of the silence for which the members are configured to wait. The ring's time goes on for a while
+// afterwards: if it stopped before the token has gone round, the next silence would add to this one.
+Duration brief_silence(Cluster& cluster, SeededRandom& random) {
+  const membership::RingParameters ring = membership::ring_parameters(cluster.config());
+  const Duration patience = ring.token + (cluster.config().wait_for_consensus ? ring.consensus : Duration{});
+  const Duration silence = random.between(Milliseconds(10), patience * 7 / 10);
+  keep_awake(cluster.world(), cluster.world().now() + silence + 2 * ring.token);
+  return silence;
+}
+
 }  // namespace
 
 Injector::Injector(Cluster& cluster, const Workload& workload, Administration administration)
@@ -223,6 +238,18 @@ void Injector::back_before_told(Machine& m, SeededRandom& random) {
 
 void Injector::pause(Machine& m, SeededRandom& random) {
   if (m.alive()) m.host->pause(random.between(Milliseconds(10), Milliseconds(900)));
+}
+
+void Injector::pause_briefly(Machine& m, SeededRandom& random) {
+  if (m.alive()) m.host->pause(brief_silence(cluster_, random));
+}
+
+void Injector::cut_briefly(Machine& m, SeededRandom& random) {
+  isolate(m, random);
+  world_.after(brief_silence(cluster_, random), [this] {
+    world_.heal();
+    cluster_.disturb();
+  });
 }
 
 void Injector::pause_long(Machine& m, SeededRandom& random) {

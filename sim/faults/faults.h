@@ -56,6 +56,8 @@ class Injector : public Cluster::Observer {
   void shooter_sleeps(Cluster::Machine&, SeededRandom&);
   void back_before_told(Cluster::Machine&, SeededRandom&);
   void pause(Cluster::Machine&, SeededRandom&);
+  void pause_briefly(Cluster::Machine&, SeededRandom&);
+  void cut_briefly(Cluster::Machine&, SeededRandom&);
   void pause_long(Cluster::Machine&, SeededRandom&);
   void main_loop_hangs(Cluster::Machine&, SeededRandom&);
   void partition(Cluster::Machine&, SeededRandom&);
@@ -85,12 +87,15 @@ class Injector : public Cluster::Observer {
   void broken_stop(Cluster::Machine&, SeededRandom&);
   void member_fails(Cluster::Machine&, SeededRandom&);  // These seven: stack_faults.cc.
   void member_sticks(Cluster::Machine&, SeededRandom&);
+  void stack_node_vanishes(Cluster::Machine&, SeededRandom&);
   void node_breaks(Cluster::Machine&, SeededRandom&);
   void retire_broken(Cluster::Machine&, SeededRandom&);
   void switchover(Cluster::Machine&, SeededRandom&);
   void churn_in_switchover(Cluster::Machine&, SeededRandom&);
   void migrate(Cluster::Machine&, SeededRandom&);
-  void remote_dies(Cluster::Machine&, SeededRandom&);  // These eight: remote_faults.cc.
+  void remote_dies(Cluster::Machine&, SeededRandom&);  // These ten: remote_faults.cc.
+  void remote_vanishes(Cluster::Machine&, SeededRandom&);
+  void remote_breaks(Cluster::Machine&, SeededRandom&);
   void remote_crashes(Cluster::Machine&, SeededRandom&);
   void remote_sleeps(Cluster::Machine&, SeededRandom&);
   void remote_leaves(Cluster::Machine&, SeededRandom&);

@@ -19,6 +19,20 @@ void Injector::remote_dies(Cluster::Machine&, SeededRandom& random) {
   cluster_.remotes().boot_after(remote, random.between(Seconds(2), Seconds(40)));
 }
 
+void Injector::remote_vanishes(Cluster::Machine&, SeededRandom& random) {
+  if (RemoteHosts::Remote& remote = some_remote(random); remote.container.empty())
+    cluster_.remotes().crash_host(remote);
+}
+
+void Injector::remote_breaks(Cluster::Machine&, SeededRandom& random) {
+  std::vector<std::pair<std::string, std::string>> places;
+  for (const auto& [place, activity] : cluster_.real().activities())
+    if (cluster_.remotes().find(place.first) != nullptr) places.push_back(place);
+  if (places.empty()) return;
+  const auto& [node, service] = places[random.below(places.size())];
+  spoil(node, service, LocalFault::kBroken, random.between(Seconds(120), Seconds(150)));
+}
+
 void Injector::remote_crashes(Cluster::Machine&, SeededRandom& random) {
   RemoteHosts::Remote& remote = some_remote(random);
   cluster_.remotes().crash_daemon(remote);

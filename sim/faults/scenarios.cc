@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/draft.h"
+
 namespace systole::sim {
 namespace {
 
@@ -10,6 +12,7 @@ struct Scenario {
   unsigned least, most;  // Nodes.
   void (*faults)(SeededRandom&, Workload&);
   Shape shape = Shape::kNone;  // Instead of random resources.
+  bool remote = false;         // With remote nodes, a guest or a bundle.
 };
 
 void add(Workload& w, SeededRandom& random, const char* kind, Duration when) {
@@ -61,6 +64,23 @@ void swap_for_ever(SeededRandom&, Workload& w) {
       R"(<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints>)"
       R"(<rsc_location id="l1" rsc="workers" node="n1" score="300"/><rsc_location id="l2" rsc="web" node="n3" score="300"/>)"
       R"(<rsc_colocation id="c" rsc="web" with-rsc="workers" score="100"/></constraints></configuration><status/></cib>)";
+}
+
+// Each comes alone. A third crash of a daemon within ten minutes would be a crash loop. The first of two
+// nodes that take turns waits for no restart (RestartWait.WithTurnsTheFirstOfTwoNodesGrantsNone).
+void add_brief_faults(SeededRandom& random, Workload& w) {
+  w.harmless_from = 2 * kUp;
+  const bool may_crash = w.nodes > 2 || !w.takes_turns;
+  for (int i = 0; i < 8; ++i) {
+    const char* silence = random.chance(0.5) ? "pause-briefly" : "cut-briefly";
+    add(w, random, may_crash && i % 4 == 3 ? "crash-restart" : silence,
+        *w.harmless_from + Seconds(30 * i) + random.between({}, Seconds(5)));
+  }
+}
+
+void take_turns(Workload& w) {
+  if (std::exchange(w.takes_turns, true)) return;
+  w.cib.insert(w.cib.find("</cluster_property_set>"), nvpair("turns", "stonith-head-start", "turns"));
 }
 
 constexpr Scenario kScenarios[] = {
@@ -343,6 +363,38 @@ constexpr Scenario kScenarios[] = {
        add_judged(w, random, "crash-loop");
      },
      Shape::kPostgres},
+    {{"brief-faults",
+      "short pauses and cuts, and daemons that systemd restarts: nothing is fenced, stopped or demoted"},
+     2,
+     5,
+     add_brief_faults,
+     Shape::kPostgres},
+    {{"lost-peer",
+      "one of two nodes that take turns to fence dies with the file server: the other takes it over"},
+     2,
+     2,
+     [](SeededRandom& random, Workload& w) {
+       take_turns(w);
+       add(w, random, "stack-node-vanishes", 2 * kUp);
+       w.faults_end += Seconds(720);
+     },
+     Shape::kNfs},
+    {{"lost-remote", "a remote node dies or is cut off, and stays so: it is fenced, and a member serves"},
+     2,
+     3,
+     [](SeededRandom& random, Workload& w) {
+       add(w, random, random.chance(0.5) ? "remote-vanishes" : "remote-cut", 2 * kUp);
+       w.faults_end += 2 * kJudged;
+     },
+     Shape::kPostgres,
+     true},
+    {{"broken-remote",
+      "the fault of a remote node or a guest outlasts its restarts: it is left off in the end"},
+     2,
+     3,
+     [](SeededRandom& random, Workload& w) { add_judged(w, random, "remote-breaks"); },
+     Shape::kNone,
+     true},
     {{"cold-start", "all hosts lose power at once, several times, some while they still start"},
      2,
      8,
@@ -372,7 +424,7 @@ Workload draw_scenario(const std::string& name, std::uint64_t seed, const Drop& 
   if (found == std::end(kScenarios)) return {};
   SeededRandom random(seed ^ 0x7363656e6172696fULL);
   const auto nodes = static_cast<unsigned>(found->least + random.below(found->most - found->least + 1));
-  Workload w = draw_cluster(seed, nodes, drop, {found->shape, true});
+  Workload w = draw_cluster(seed, nodes, drop, {found->shape, true, found->remote});
   w.scenario = name;
   found->faults(random, w);
   std::stable_sort(w.faults.begin(), w.faults.end(),

@@ -65,6 +65,11 @@ void Injector::member_sticks(Cluster::Machine& m, SeededRandom& random) {
   if (moved) move_away(*stack, node, lasts + Seconds(15));
 }
 
+void Injector::stack_node_vanishes(Cluster::Machine& m, SeededRandom& random) {
+  const auto [stack, node] = some_stack(m, random);
+  if (stack != nullptr) cluster_.crash_host(cluster_.machine(node));
+}
+
 void Injector::node_breaks(Cluster::Machine& m, SeededRandom& random) {
   const auto [stack, node] = some_stack(m, random);
   if (stack == nullptr) return;

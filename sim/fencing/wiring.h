@@ -3,10 +3,15 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "sim/world/world.h"
 
 namespace systole::sim {
+
+// The programs of the devices. Each BMC serves one node, and each switch all of them.
+inline constexpr std::string_view kFirstSwitch = "fence_sim", kSecondSwitch = "fence_sim2",
+                                  kBmc = "fence_sim_bmc";
 
 // By switch (fence_sim, fence_sim2), the node on each outlet. A switch that is not listed takes node names.
 using Outlets = std::map<std::string, std::map<std::string, std::string>>;

@@ -133,6 +133,7 @@ Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
   if (!missed) earliest = std::max<Duration>(earliest, context_.now() - origin + request.delay);
   // After a pause the other node's schedule is ahead of this one's.
   if (roster_.slept()) earliest = std::max<Duration>(earliest, turns.end_of_others_first());
+  if (mutation("turn-never-comes")) earliest += std::chrono::hours(1);
   began_ = origin;
   return {origin + next_turn(turns, earliest), Wait::kTurn, true};
 }
