@@ -51,11 +51,11 @@ WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py
                     "test_lab_writer.py", "test_direct_routing.py")
 OVER_COROSYNC = "tests/system/test_corosync_provider.py"  # It also runs some scenarios of other scripts over Corosync.
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
-REMOTE_SEEDS = ["664100122", "664100169"]  # Of the profile "remote": a notification while a connection is restarted.
+REMOTE_SEEDS = ["664100122", "664100169", "664100654"]  # Seeds of the profile "remote" that once failed.
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 # Seeds that once failed. What a seed draws changes with the simulator, so each of these faults has a test of its own too.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929",
-                "123181217"]
+                "123181217", "123181157", "798961255", "798962237", "798962431", "798962656"]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
