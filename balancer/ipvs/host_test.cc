@@ -11,6 +11,7 @@
 #include "balancer/ipvs/fake_table.h"
 #include "balancer/ipvs/ledger.h"
 #include "balancer/ipvs/machine.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::balancer {
 namespace {
@@ -148,6 +149,30 @@ TEST_F(HostTest, RepairAndReloadTouchOnlyWhatDiffers) {
   EXPECT_EQ(machine_.sysctls[kForward], "1");
   ASSERT_TRUE(web.apply(config));
   EXPECT_EQ(table_.changes, changes);
+}
+
+TEST_F(HostTest, TheLedgerOfRelease030OpensWholeAndItsSettingsAreRestored) {
+  struct Written : Settings {
+    Result<std::string> read(const std::string& key) override { return values[key]; }
+    Result<void> write(const Setting& setting) override {
+      values[setting.key] = setting.value;
+      return {};
+    }
+    std::map<std::string, std::string> values;
+  } settings;
+  fixtures::write_file(directory_ + "/ledger", fixtures::of_release_030("lvs-ledger"));
+  auto ledger = Ledger::open(directory_);
+  ASSERT_TRUE(ledger) << ledger.error().message;
+  const std::string arp_ignore = "sysctl net/ipv4/conf/all/arp_ignore";
+  const std::vector<std::string> owners{"LVSRealServer 10.77.0.100", "LVSRealServer 10.77.0.101"};
+  EXPECT_EQ(ledger->owners_of(arp_ignore), owners);
+  for (const std::string& owner : owners) {
+    EXPECT_EQ(ledger->in_force(owner).size(), 6U);
+    ASSERT_TRUE(ledger->claim(owner, {}, settings, Logger()));
+  }
+  EXPECT_EQ(settings.values.size(), 7U);
+  EXPECT_EQ(settings.values[arp_ignore], "0");
+  EXPECT_EQ(settings.values["address 10.77.0.100 on lo"], "no");
 }
 
 TEST_F(HostTest, ALedgerOfAnotherVersionIsRefusedAndKept) {

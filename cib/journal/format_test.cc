@@ -7,6 +7,8 @@
 #include "base/os/asio_runtime.h"
 #include "cib/journal/inspection.h"
 #include "cib/journal/sqlite_journal.h"
+#include "cib/replica/ancestry.h"
+#include "cib/replica/dropped_list.h"
 #include "tests/fixtures/fixtures.h"
 
 namespace systole::cib {
@@ -83,6 +85,37 @@ TEST_F(JournalFormat, AnUnnumberedJournalOpensWholeAndGetsVersion1) {
 TEST_F(JournalFormat, AnUnnumberedJournalOfAKilledDaemonOpensWhole) {
   install("killed");
   expect_whole("killed", 8);
+}
+
+TEST_F(JournalFormat, ThatOfRelease030OpensWhole) {
+  install("../7153e374/stopped");
+  expect_whole("../7153e374/stopped", 6);
+}
+
+TEST_F(JournalFormat, ThatOfAKilledDaemonOfRelease030OpensWhole) {
+  install("../7153e374/killed");
+  expect_whole("../7153e374/killed", 7);
+}
+
+TEST_F(JournalFormat, TheAncestryTheDroppedChangeAndTheMajorityOfRelease030OpenWhole) {
+  install("../7153e374/stopped");
+  fixtures::write_file(directory_ / "majority", fixtures::of_release_030("majority"));
+  const auto loaded = load();
+  ASSERT_TRUE(loaded && loaded->document);
+  EXPECT_EQ(loaded->unsaved_majority, (RingId{65, NodeId{1}}));
+
+  const std::string stored = loaded->records.at("ancestry");
+  pugi::xml_document xml;
+  ASSERT_TRUE(xml.load_string(stored.c_str()));
+  const auto ancestry = Ancestry::from_xml(xml.document_element());
+  ASSERT_TRUE(ancestry);
+  EXPECT_EQ(ancestry->to_xml(), stored);
+  EXPECT_TRUE(ancestry->passes_through(*loaded->document));
+
+  DroppedList dropped(runtime_.timers(), Logger(), *journal_, [](const std::string&) {});
+  dropped.start(loaded->records, journal_->history(100).value());
+  ASSERT_EQ(dropped.changes().size(), 1U);
+  EXPECT_EQ(dropped.changes()[0].summary, "added nvpair cib-bootstrap-options-minor");
 }
 
 TEST_F(JournalFormat, EveryEntryOfAnUnnumberedJournalCanBeShown) {

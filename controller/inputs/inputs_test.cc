@@ -111,8 +111,12 @@ TEST_F(SavedInputs, TheTotalSizeIsBoundedButTheNewestStays) {
   EXPECT_THAT(inputs(), ElementsAre("pe-input-20.bz2"));
 }
 
-TEST_F(SavedInputs, ThoseOfRelease020AreFoundAndOpenWhole) {
-  const std::filesystem::path stored = fixtures::path("../893dac9d/pengine");
+// The parameter is the release's directory of fixtures.
+class SavedInputsOf : public SavedInputs, public testing::WithParamInterface<std::string> {};
+INSTANTIATE_TEST_SUITE_P(EarlierReleases, SavedInputsOf, testing::Values("../893dac9d", "../7153e374"));
+
+TEST_P(SavedInputsOf, AreFoundAndOpenWhole) {
+  const std::filesystem::path stored = fixtures::path(GetParam() + "/pengine");
   for (const auto& entry : std::filesystem::recursive_directory_iterator(stored))
     if (entry.is_regular_file())
       files.files["/pe/" + entry.path().lexically_relative(stored).string()] = {
@@ -167,18 +171,21 @@ TEST(CibExportTest, PacemakersFileStaysUntilThereIsAResourceAndIsThenKept) {
                    .first_child());
 }
 
-TEST(CibExportTest, ThatOfRelease020OpensWholeAndIsTakenForOurOwn) {
-  const std::string stored = fixtures::content("../893dac9d/cib.xml");
-  const auto document = cib::Document::parse(stored);
-  ASSERT_TRUE(document);
-  EXPECT_TRUE(document->section("resources").find_child_by_attribute("id", "web"));
-  membership::MemoryFiles files;
-  files.files["/c/cib.xml"] = {to_bytes(stored)};
-  CibExport exported(files, Logger(), "/c");
-  exported.start(document->version());
-  ASSERT_TRUE(exported.write(configuration_xml(*document), true));
-  EXPECT_THAT(*files.list("/c"), ElementsAre("cib.xml"));
-  EXPECT_EQ(as_text(files.files["/c/cib.xml"].content), stored);
+TEST(CibExportTest, ThatOfAnEarlierReleaseOpensWholeAndIsTakenForOurOwn) {
+  for (const std::string release : {"../893dac9d", "../7153e374"}) {
+    SCOPED_TRACE(release);
+    const std::string stored = fixtures::content(release + "/cib.xml");
+    const auto document = cib::Document::parse(stored);
+    ASSERT_TRUE(document);
+    EXPECT_TRUE(document->section("resources").find_child_by_attribute("id", "web"));
+    membership::MemoryFiles files;
+    files.files["/c/cib.xml"] = {to_bytes(stored)};
+    CibExport exported(files, Logger(), "/c");
+    exported.start(document->version());
+    ASSERT_TRUE(exported.write(configuration_xml(*document), true));
+    EXPECT_THAT(*files.list("/c"), ElementsAre("cib.xml"));
+    EXPECT_EQ(as_text(files.files["/c/cib.xml"].content), stored);
+  }
 }
 
 TEST(CibExportTest, AnExportThatIsNewerThanTheJournalIsKept) {

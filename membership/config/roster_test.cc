@@ -116,6 +116,14 @@ TEST(Roster, TurningTwoNodeOffIsAWarning) {
   }
 }
 
+TEST(StoredRoster, ThatOfRelease030OpensWhole) {
+  const std::string stored = fixtures::of_release_030("nodes");
+  const auto roster = parse_roster(stored, "nodes");
+  ASSERT_TRUE(roster);
+  EXPECT_EQ(roster->nodes.size(), 2U);
+  EXPECT_EQ(to_text(*roster), stored);
+}
+
 TEST(StoredRoster, ThatOfRelease020OpensWhole) {
   const std::string stored = fixtures::content("../893dac9d/nodes");
   const auto roster = parse_roster(stored, "nodes");

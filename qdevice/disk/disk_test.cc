@@ -241,18 +241,21 @@ TEST_F(DiskFile, ADiskThatFailsSaysSo) {
   EXPECT_NE((*disk)->problem(), "");
 }
 
-TEST_F(DiskFile, OfTheLastReleaseOpensWhole) {
-  std::string image = fixtures::content("quorum-disk");
-  image.resize(Disk::kArea);
-  fixtures::write_file(path_, image);
-  const auto disk = Disk::open(path_, "fixture");
-  ASSERT_TRUE(disk) << disk.error().message;
-  const auto slots = round(**disk, std::nullopt);
-  ASSERT_TRUE(slots);
-  ASSERT_EQ(slots->size(), 2U);
-  for (const auto& [node, read] : *slots) {
-    EXPECT_EQ(read.state, SlotRead::State::kUsable);
-    EXPECT_TRUE(as_text(encode(read.slot, "fixture")) == image.substr(raw(node) * kSlotSize, kSlotSize));
+TEST_F(DiskFile, OfEarlierReleasesOpensWhole) {
+  for (const std::string release : {"../8d8b9e7", "../7153e374"}) {
+    SCOPED_TRACE(release);
+    std::string image = fixtures::content(release + "/quorum-disk");
+    image.resize(Disk::kArea);
+    fixtures::write_file(path_, image);
+    const auto disk = Disk::open(path_, "fixture");
+    ASSERT_TRUE(disk) << disk.error().message;
+    const auto slots = round(**disk, std::nullopt);
+    ASSERT_TRUE(slots);
+    ASSERT_EQ(slots->size(), 2U);
+    for (const auto& [node, read] : *slots) {
+      EXPECT_EQ(read.state, SlotRead::State::kUsable);
+      EXPECT_TRUE(as_text(encode(read.slot, "fixture")) == image.substr(raw(node) * kSlotSize, kSlotSize));
+    }
   }
 }
 

@@ -72,6 +72,17 @@ TEST(LastVotes, AnUnnumberedFileOpensWholeAndVersion1OnlyAppendsToIt) {
   EXPECT_EQ(as_text(files.files["/votes"].content), old + "\nsystole-votes 1\n");
 }
 
+TEST(LastVotes, ThoseOfRelease030OpenWhole) {
+  membership::MemoryFiles files;
+  const std::string stored = fixtures::of_release_030("votes");
+  ASSERT_TRUE(files.write_atomic("/votes", as_bytes(stored), 0644));
+  EXPECT_TRUE(check_last_votes_format(files, "/votes"));
+  const LastVotes votes = take_last_votes(files, "/votes");
+  EXPECT_EQ(votes, (LastVotes{{"fixture", {{2, NodeId{1}}, 0, {NodeId{1}, NodeId{2}}}}}));
+  ASSERT_TRUE(keep_last_votes(files, "/votes", votes));
+  EXPECT_EQ(as_text(files.files["/votes"].content), stored);
+}
+
 TEST(LastVotes, ANewerFormatIsRefusedAndUnchanged) {
   for (const std::string text : {"systole-votes 2\nanything", "7 2 0 1, a\nwhole\nsystole-votes 2\n"}) {
     membership::MemoryFiles files;

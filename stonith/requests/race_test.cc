@@ -498,14 +498,17 @@ TEST(Fencing, ThatCostsTheQuorumIsASuccessOnlyIfTheTargetReadsAsOff) {
   }
 }
 
-TEST(DeviceTimes, ThoseOfRelease020OpenWhole) {
-  const std::string stored = fixtures::content("../893dac9d/fencing-times");
-  DeviceTimes times;
-  ASSERT_TRUE(times.load(stored));
-  ASSERT_EQ(times.entries().size(), 2U);
-  EXPECT_EQ(times.entries()[0].target, "n2");
-  EXPECT_EQ(times.longest("n3", {{1, {{.device = "pdu"}}}}), times.entries()[1].took);
-  EXPECT_EQ(times.text(), stored);
+TEST(DeviceTimes, ThoseOfEarlierReleasesOpenWhole) {
+  for (const std::string release : {"../893dac9d", "../7153e374"}) {
+    SCOPED_TRACE(release);
+    const std::string stored = fixtures::content(release + "/fencing-times");
+    DeviceTimes times;
+    ASSERT_TRUE(times.load(stored));
+    ASSERT_EQ(times.entries().size(), 2U);
+    EXPECT_EQ(times.entries()[0].target, "n2");
+    EXPECT_EQ(times.longest("n3", {{1, {{.device = "pdu"}}}}), times.entries()[1].took);
+    EXPECT_EQ(times.text(), stored);
+  }
 }
 
 TEST(DeviceTimes, KeepTheLastThreeOfEachNodeThroughTheirText) {
