@@ -88,11 +88,6 @@ bool is_connection(const wire::Action& action) {
   return action.type() == "remote" && action.provider() == "pacemaker" && action.agent_class() == "ocf";
 }
 
-bool is_misrouted(const wire::Action& action) {
-  const auto meant = action.meta().find("CRM_meta_on_node");
-  return meant != action.meta().end() && meant->second != action.node_name();
-}
-
 wire::ActionResult not_connected(const std::string& transition_key) {
   wire::ActionResult result;
   result.set_transition_key(transition_key);

@@ -47,9 +47,6 @@ bool starts_late(const pengine::Action& action);
 // Whether it is of an ocf:pacemaker:remote resource, which the daemon implements itself.
 bool is_connection(const wire::Action& action);
 
-// Whether a DC of release 0.1.0, before it is shut down, has addressed an action for a remote node to the
-// member of its connection.
-bool is_misrouted(const wire::Action& action);
 wire::ActionResult not_connected(const std::string& transition_key);
 
 // Whether it calls an agent with a notification of this type, "pre" or "post".

@@ -49,7 +49,7 @@ Result<void> Bus::multicast(Channel channel, Bytes message, membership::Delivery
     return fail(Errc::kUnavailable, "{} bytes are already queued for the ring", waiting_bytes_);
   }
   message.insert(message.begin(), static_cast<std::uint8_t>(channel));
-  if (message.size() > kLong && compresses_) message = compress(std::move(message));
+  if (message.size() > kLong) message = compress(std::move(message));
   waiting_bytes_ += message.size();
   waiting_.push_back({std::move(message), delivery});
   on_space();

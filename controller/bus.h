@@ -24,9 +24,7 @@ class Bus {
   static constexpr std::size_t kWaiting = std::size_t{64} << 20;  // Bytes.
   static constexpr std::size_t kLong = 4096;                      // Bytes: compressed from here on.
 
-  // `compresses` must be false over Corosync, where release 0.2.0 would drop a compressed message.
-  Bus(membership::Membership& membership, Logger log, bool compresses = true)
-      : membership_(membership), log_(std::move(log)), compresses_(compresses) {}
+  Bus(membership::Membership& membership, Logger log) : membership_(membership), log_(std::move(log)) {}
 
   void receive(Channel channel, Receiver receiver) { receivers_[channel] = std::move(receiver); }
   void receive_told(Channel channel, Receiver receiver) { told_[channel] = std::move(receiver); }
@@ -53,7 +51,6 @@ class Bus {
 
   membership::Membership& membership_;
   Logger log_;
-  bool compresses_;
   std::map<Channel, Receiver> receivers_, told_;
   std::deque<Outgoing> waiting_;
   std::size_t waiting_bytes_ = 0;

@@ -55,7 +55,7 @@ Node::State::State(Parts p)
     : parts(std::move(p)),
       name(own_name(parts)),
       log(parts.log.named("controller")),
-      bus(*parts.membership, log, parts.config.provider == membership::Provider::kRing),
+      bus(*parts.membership, log),
       replica(parts.ports, parts.log.named("cib"), parts.self, name, *parts.journal,
               {[this](Bytes m) { return bus.multicast(Channel::kCib, std::move(m)); },
                [this](const cib::Change& c) { on_change(c); },
@@ -184,6 +184,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   clocks.on_view(names);
   end_view_of_connections();
   for (const auto& observer : view_observers) observer(view);
+  releases.on_view(release_situation());
 }
 
 // A pause that the ring has outlived has nothing to do with the next view, and must not cost one of two nodes
@@ -220,6 +221,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   replica.on_quorum(majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
   start_state.look();
+  releases.on_view(release_situation());
 }
 
 // On a later turn: what is submitted from within would be sent twice.
@@ -233,7 +235,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
     if (!watch || shutdown.left() || at != view || !replica.synced()) return;
     configure_parts();
     engine.on_synced(view, joined);
-    look_at_releases();
+    releases.log_releases(replica.document(), view);
     joining.report_if_asked();
     start_state.look();
     if (!joined.empty()) connections.report_again();
@@ -241,11 +243,10 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
   });
 }
 
-// On a later turn, because it may submit a change or leave the ring.
-void Node::State::look_at_releases() {
+// On a later turn, because it may leave the ring.
+void Node::State::leave_for_older_daemon() {
   parts.ports.timers->post([this, watch = alive.watch()] {
-    if (watch && !shutdown.left() && replica.synced())
-      releases.look(replica.document(), view, quorum.quorate);
+    if (watch && !shutdown.left()) shutdown.go_unasked("another node's release is too old");
   });
 }
 
@@ -274,7 +275,8 @@ void Node::State::on_change(const cib::Change& change) {
       parts.config.find(change.op->origin) != nullptr)
     clocks.heard(change.op->origin, change.op->when);
   if (change.op != nullptr && change.op->client == clients::kFencing) connections.on_fencing();
-  if (change.op != nullptr && change.op->client == clients::kJoin) look_at_releases();
+  if (change.op != nullptr && change.op->client == clients::kJoin)
+    releases.log_releases(replica.document(), view);
   if (change.configuration) configure_parts();
   dampener.on_cib_change();
   if (engine.acting() && change.op != nullptr && change.op->client == clients::kResult)
@@ -389,6 +391,9 @@ Result<void> Node::start() {
   handler.stalled = [&s](bool stalled) {
     s.ring_stalled = stalled;
     s.fencer.on_stalled(stalled);
+  };
+  handler.too_old = [&s](NodeId node, bool gave_way) {
+    if (!s.shutdown.left()) s.releases.on_too_old(s.release_situation(), node, gave_way);
   };
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {

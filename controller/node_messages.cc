@@ -70,11 +70,11 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
       case wire::Action::CANCEL:
         beginning.erases(id, action.resource(),
                          operation_key(action.resource(), action.task(), action.interval_ms()));
-        if (mine && !is_misrouted(action)) runner.cancel(action);
+        if (mine) runner.cancel(action);
         break;
       case wire::Action::DELETE:
         beginning.erases(id, action.resource());
-        if (mine && !is_misrouted(action)) runner.erase(action.resource());
+        if (mine) runner.erase(action.resource());
         break;
       case wire::Action::SHUTDOWN:
         if (const auto applied = replica.apply_local(leaving(action.node_name(), NodeId{action.node()}));
@@ -85,8 +85,7 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
         break;
       default:
         beginning.begins(id, pending(action, key, batch.now_ms() / 1000));
-        if (mine && !is_misrouted(action)) runner.perform(action, key, batch.now_ms() / 1000);
-        if (mine && is_misrouted(action)) refuse_misrouted(action, key);
+        if (mine) runner.perform(action, key, batch.now_ms() / 1000);
     }
   }
   for (const cib::Op& op : beginning.ops())
@@ -95,11 +94,6 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
   connections.perform(batch, parts.self.node);
   engine.on_delivered(batch);
   if (told_to_go) shutdown.leave();
-}
-
-void Node::State::refuse_misrouted(const wire::Action& action, const std::string& key) {
-  log.error("Refusing {}, which is meant for a remote node: the DC runs an earlier release", action.key());
-  runner_effects().unrecorded(not_connected(key));
 }
 
 void Node::State::on_cleanup(NodeId sender, const wire::Cleanup& what) {

@@ -47,7 +47,6 @@ struct Node::State {
   // From other controllers, and from this one: the same on every member.
   void on_message(NodeId sender, ByteView bytes);
   void on_actions(NodeId sender, const wire::ActionBatch& batch);
-  void refuse_misrouted(const wire::Action& action, const std::string& key);
   void on_cleanup(NodeId sender, const wire::Cleanup& what);
   void on_idle_query(NodeId sender, const wire::IdleQuery& query);
   void on_idle_reply(const wire::IdleReply& reply);
@@ -57,7 +56,10 @@ struct Node::State {
   void configure(const membership::ClusterConfig& config);
   void configure_parts();  // From the CIB.
   void tell_nodelist();
-  void look_at_releases();
+  void leave_for_older_daemon();
+  ReleaseWatch::Situation release_situation() const {
+    return {replica.document(), view, quorum, parts.ports.clock->now(), parts.local_now()};
+  }
   stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
   Runner::Effects runner_effects();                    // node_actions.cc
   Connection::Parts connection_parts();                // node_actions.cc
@@ -91,8 +93,7 @@ struct Node::State {
   Joining joining;
   Shutdown shutdown;
   Majority majority;
-  ReleaseWatch releases{
-      log, {[this] { shutdown.request(); }, [this](const std::string& node) { shutdown.ask_for(node); }}};
+  ReleaseWatch releases{log, parts.ports.clock->now(), [this] { leave_for_older_daemon(); }};
   stonith::EarlyQuery early_query{parts.ports, parts.log.named("stonith"), name, early_query_effects()};
 
   membership::View view;

@@ -1,15 +1,17 @@
-// ReleaseWatch: logs the release of each member, and parts this daemon from those that are too old for it.
+// ReleaseWatch: logs the release of each member, and shuts this daemon down where it cannot safely go on
+// beside one that is too old to be a member.
 //
-// The ring cannot tell release 0.1.0 from 0.2.0, so such a daemon is recognised only once it has joined. One
-// of the two sides then shuts down in order: dropping a member from the ring would get it fenced.
+// The membership keeps such a daemon out, so each side takes the other for absent. If the old side runs the
+// services, this daemon would fence it, or start them a second time.
 #pragma once
 
 #include <functional>
 #include <map>
-#include <string>
-#include <vector>
+#include <optional>
 
+#include "base/local_time.h"
 #include "base/log.h"
+#include "base/time.h"
 #include "cib/document.h"
 #include "membership/membership.h"
 
@@ -17,21 +19,40 @@ namespace systole::controller {
 
 class ReleaseWatch {
  public:
-  struct Effects {
-    std::function<void()> leave;                           // Shuts this daemon down.
-    std::function<void(const std::string& node)> dismiss;  // Asks another member to shut down.
+  // A daemon that was running before this one is heard within this time from the start.
+  static constexpr Seconds kArrival{10};
+
+  // What this daemon knows at one moment. Before the first view, `view` has no members.
+  struct Situation {
+    const cib::Document& document;
+    const membership::View& view;
+    const membership::Quorum& quorum;
+    Time now;
+    LocalTime local_now;
   };
-  ReleaseWatch(Logger log, Effects effects) : log_(std::move(log)), effects_(std::move(effects)) {}
+
+  // `leave` stops this node's resources and ends the daemon. It is called at most once.
+  ReleaseWatch(Logger log, Time started, std::function<void()> leave)
+      : log_(std::move(log)), started_(started), leave_(std::move(leave)) {}
 
   // Call when the CIB is synchronised in a view, and when a member has joined.
-  void look(const cib::Document& document, const membership::View& view, bool quorate);
+  void log_releases(const cib::Document& document, const membership::View& view);
+  // Call with each view, and when its quorum changes.
+  void on_view(const Situation& situation);
+  // See Membership::Handler::too_old.
+  void on_too_old(const Situation& situation, NodeId node, bool gave_way);
 
  private:
+  void leave(NodeId node);
+
   Logger log_;
-  Effects effects_;
-  std::map<NodeId, Incarnation> logged_, dismissed_;
-  bool established_ = false;  // This daemon has had quorum together with supported releases only.
-  bool leaving_ = false;
+  Time started_;
+  std::function<void()> leave_;
+  std::map<NodeId, Incarnation> logged_;
+  std::optional<NodeId> undecided_;  // A too old daemon that was heard before the first view.
+  bool had_quorum_ = false;
+  bool had_company_ = false;  // It has had quorum together with another member.
+  bool left_ = false;
 };
 
 }  // namespace systole::controller

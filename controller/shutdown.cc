@@ -33,7 +33,7 @@ void Shutdown::request() {
   if (requested_) return;
   parts_.log.notice("Shutdown requested: the DC will move this node's resources");
   note_request();
-  ask_for(parts_.name);
+  record_request();
   // Nothing ever ran here, and nobody is there to ask: nothing to wait for.
   if (!parts_.has_dc() && parts_.runner.ran_nothing()) return leave();
   watch();
@@ -50,9 +50,9 @@ bool Shutdown::is_asked_in_cib() const {
   return attribute_value(parts_.replica.document(), parts_.name, "shutdown", false).value_or("0") != "0";
 }
 
-void Shutdown::ask_for(const std::string& node) {
+void Shutdown::record_request() {
   const WallTime now = parts_.ports.clock->wall();
-  auto op = attribute_op(parts_.replica.document(), parts_.config, node, "shutdown",
+  auto op = attribute_op(parts_.replica.document(), parts_.config, parts_.name, "shutdown",
                          std::to_string(epoch_seconds(now)), false);
   if (!op) return;
   op->when = now;
@@ -75,7 +75,7 @@ void Shutdown::watch() {
   if (most > Milliseconds::zero() && now - requested_at_ > most && !parts_.runner.stopping())
     return go_unasked("the DC did not confirm the shutdown in time");
   // The document that had the request may have given way to another one.
-  if (parts_.replica.synced() && !is_asked_in_cib()) ask_for(parts_.name);
+  if (parts_.replica.synced() && !is_asked_in_cib()) record_request();
   watch_timer_ = parts_.ports.timers->after(kShutdownLook, [this, alive = alive_.watch()] {
     if (alive) watch();
   });

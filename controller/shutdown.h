@@ -41,7 +41,6 @@ class Shutdown {
   Shutdown& operator=(const Shutdown&) = delete;
 
   void request();           // Asks the DC to stop everything here.
-  void ask_for(const std::string& node);  // Records in the CIB that this member is to shut down.
   void on_status_change();  // It may have been requested from another node.
   // Without the DC. What is not managed keeps running. `at_once`: the stops have no order.
   void go_unasked(const char* why, bool at_once = false);
@@ -55,6 +54,7 @@ class Shutdown {
  private:
   enum class Phase : std::uint8_t { kRunning, kWaitingForDc, kStoppingHere, kHurrying, kLeft };
   void note_request();
+  void record_request();  // In the CIB.
   bool is_asked_in_cib() const;
   void watch();
   std::set<std::string> unmanaged() const;

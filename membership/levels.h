@@ -21,18 +21,11 @@ struct Levels {
   bool operator==(const Levels&) const = default;
 };
 
-// What this program speaks: level 3 is that of release 0.2.0, and level 4 that of 0.3.0.
-inline constexpr Levels kLevels{3, 4};
+// What this program speaks: level 4 is that of release 0.3.0, and level 5 that of 0.4.0.
+inline constexpr Levels kLevels{4, 5};
 
-// What members do only if all of them can. The value is the level that introduced it.
-enum class Feature : std::uint8_t {
-  kMissedMajority = 4,    // A member tells of a view with a majority that its full disk has lost.
-  kContinuedCibWins = 4,  // In a merge, a CIB that continues another one is preferred to it.
-  kBackedMarks = 4,       // A CIB tells whether a minority of the daemons has had the quorum for it.
-  kNodelists = 4,         // Nodes whose corosync.conf seems to differ send each other their nodelists.
-  // A silent member is kept for `token` plus `consensus`. Two nodes must notice their loss at the same time,
-  // or the head start in their fencing race would be lost.
-  kWaitForConsensus = 4,
-};
+// What members do only if all of them can. The value is the level that introduced it. A feature is removed
+// from here when kLevels.oldest has it. So far level 5 only lets the next release tell 0.4.0 from 0.3.0.
+enum class Feature : std::uint8_t {};
 
 }  // namespace systole::membership

@@ -231,6 +231,9 @@ class Membership {
     // The ring has not answered for longer than its patience, so the view may be outdated although quorum is
     // kept for `vote_wait`. That ends before the next view, or when the ring has answered for as long.
     std::function<void(bool stalled)> stalled;
+    // The daemon on `node` is too old to share a level with this one, so the two are never in one view.
+    // `gave_way`: this node has left for good, because over Corosync both would have had the same quorum.
+    std::function<void(NodeId node, bool gave_way)> too_old;
   };
 
   static constexpr std::size_t kMaxMessage = 1 << 20;  // Bytes.

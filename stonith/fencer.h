@@ -55,7 +55,7 @@ struct Request {
   // A person asks: only configured delays apply, and a waiting request for the same node stops waiting. Never
   // set for a program that may run on both sides of a split, such as an agent or DRBD's handler.
   bool by_administrator = false;
-  // Every member learns these, unless the member that was asked runs release 0.2.0. They decide nothing.
+  // Every member learns these. They decide nothing.
   FenceCause cause{};
   FenceRequester requester{};
   bool operator==(const Request&) const = default;

@@ -26,7 +26,6 @@ struct Fencer::State {
   void on(NodeId sender, const HistoryPage& page);
   void on(NodeId, const Details& details) { history.note(details); }
   void on(NodeId, const Background& background) { history.note(background); }
-  void on(NodeId, const TakesTurns&) {}
   void on(NodeId sender, const Waiting& waiting);
   void on(NodeId sender, const Timings& timings);
   void on(NodeId, const Unknown&) {}

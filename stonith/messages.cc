@@ -90,7 +90,8 @@ Ended ended(Reader& r) {
 
 // Extension: a message that every version reads without complaint, so that it needs no protocol level. It has
 // the form of an Order for no view, with its kind as the attempt and its bytes as the earlier failures.
-enum Extension : std::uint32_t { kNoExtension, kDetails, kTakesTurns, kWaiting, kTimings, kBackground };
+// Release 0.3.0 still sends the kind 2, which nobody reads.
+enum Extension : std::uint32_t { kNoExtension, kDetails, kWaiting = 3, kTimings, kBackground };
 constexpr std::size_t kMostExtension = 60 * kMostText;
 
 Order extension(Extension kind, const Bytes& payload) {
@@ -126,11 +127,6 @@ Details details(Reader& r) {
       entry.attempts.push_back({static_cast<int>(r.u32()), text(r), text(r), text(r), text(r)});
   }
   return out;
-}
-
-TakesTurns takes_turns(Reader& r) {
-  const Incarnation incarnation{r.u64()};
-  return {incarnation, r.ok() && !r.done() && r.u8() != 0};
 }
 
 Message waiting(Reader& r) {
@@ -170,7 +166,6 @@ Message order_or_extension(Reader& outer) {
   Reader r(as_bytes(payload));
   Message message = Unknown{};
   if (read.attempt == kDetails) message = details(r);
-  if (read.attempt == kTakesTurns) message = takes_turns(r);
   if (read.attempt == kWaiting) message = waiting(r);
   if (read.attempt == kTimings) message = timings(r);
   if (read.attempt == kBackground) message = background(r);
@@ -188,9 +183,6 @@ struct Encoder {
       payload.insert(payload.end(), bytes.begin(), bytes.end());
     }
     (*this)(extension(kDetails, payload));
-  }
-  void operator()(const TakesTurns& m) const {
-    (*this)(extension(kTakesTurns, Writer().u64(raw(m.incarnation)).u8(m.knows_head_start ? 1 : 0).take()));
   }
   void operator()(const Waiting& m) const {
     Writer payload;

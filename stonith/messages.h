@@ -59,11 +59,6 @@ struct Details {
   };
   std::vector<Entry> entries;  // Those that do not fit into 60 KiB are left out.
 };
-// Only release 0.2.0 reads it, and without it takes turns with the sender instead of using the head start.
-struct TakesTurns {
-  Incarnation incarnation{};
-  bool knows_head_start = false;  // It keeps to requests/head_start.h if the other node does.
-};
 // A request waits, for at most `time` from now. It is only shown, and older versions ignore it.
 // Wait::kNone: it is withdrawn.
 struct Waiting {
@@ -85,12 +80,10 @@ struct Timing {
 struct Timings {
   std::vector<Timing> entries;
 };
-// What Order, Waiting, Ended and Confirmed have no room for; it is sent before each. Release 0.2.0 ignores
-// it.
+// What Order, Waiting, Ended and Confirmed have no room for; it is sent before each.
 struct Background {
   RequestId id;
-  // Request::origin. An executor of release 0.2.0 may end one request under the id of a second for the same.
-  std::string origin;
+  std::string origin;  // Request::origin
   FenceCause cause;
   FenceRequester requester;
   bool withdrawn = false;
@@ -98,8 +91,8 @@ struct Background {
 };
 // An extension of a newer version.
 struct Unknown {};
-using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, TakesTurns, Waiting,
-                             Timings, Background, Unknown>;
+using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, Waiting, Timings,
+                             Background, Unknown>;
 
 constexpr std::size_t kMostAttempts = 32;  // Of one outcome.
 

@@ -11,6 +11,7 @@
 #include "admin/findings/silence.h"
 #include "admin/state/votes.h"
 #include "base/address_text.h"
+#include "base/previous_release.h"
 #include "cib/reading/nodes.h"
 #include "report/format/output.h"
 #include "report/status/ring_view.h"
@@ -169,7 +170,7 @@ void MembershipChecks::check_nodes() {
             fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
                         levels_text(seen->levels), levels_text(info_.levels)),
             seen->levels.newest < info_.levels.newest
-                ? "install on it the version of Systole that this node has"
+                ? fmt::format("stop its daemon and upgrade it. If it still runs services, {}", kHowToUpgrade)
                 : "install on this node the version of Systole that it has");
     } else if (const auto* refused = refused_frames(info_, node)) {
       const RefusalWords words = refusal_words(refused->reason);

@@ -1,6 +1,8 @@
 #include "admin/findings/releases.h"
 
-#include "cib/document/member_release.h"
+#include <cstring>
+
+#include "base/previous_release.h"
 
 namespace systole::cli {
 
@@ -13,10 +15,10 @@ Findings release_findings(const Releases& releases) {
   if (releases.mixed())
     add(Finding::Grade::kNote, "the members run different releases: " + releases.members_text(),
         "finish the upgrade or the downgrade, one node after the other");
-  if (releases.outdated_daemon == cib::kFirstRelease) {
+  if (!releases.outdated_daemon.empty() &&
+      strverscmp(releases.outdated_daemon.c_str(), kPreviousRelease) < 0) {
     add(Finding::Grade::kWrong, releases.outdated_text() + ", and the two cannot be in one cluster",
-        fmt::format("install {} on all nodes first, or stop the whole cluster for the upgrade",
-                    cib::kPreviousRelease));
+        kHowToUpgrade);
     findings.back().kind = Finding::Kind::kOutdatedDaemon;
   } else if (!releases.outdated_daemon.empty()) {
     add(Finding::Grade::kNote, releases.outdated_text(),

@@ -2,7 +2,6 @@
 
 #include <map>
 
-#include "cib/document/member_release.h"
 #include "ipc/fence_cause.h"
 #include "ipc/systole.pb.h"
 
@@ -102,7 +101,8 @@ ClusterInfo plain_info(const ipc::Status& s) {
   info.ring_state = s.ring_state();
   info.synced = s.synced();
   info.release = s.release();
-  if (info.release.empty()) info.release = s.takes_groups() ? cib::kPreviousRelease : cib::kFirstRelease;
+  // The tools may have been installed beside a daemon of a release that does not name itself.
+  if (info.release.empty()) info.release = s.takes_groups() ? "0.2.0" : "0.1.0";
   info.read_only = s.read_only();
   info.partial_view = s.partial_view();
   info.warnings = {s.warnings().begin(), s.warnings().end()};

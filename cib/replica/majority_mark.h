@@ -31,8 +31,7 @@ struct MajorityMark {
 
   Place backed() const { return daemons == Daemons::kFew ? backing : Place{view, epoch}; }
 
-  // "sequence.representative.epoch", followed by ".enough" or by the same numbers of `backing`. Release 0.2.0
-  // reads only the first three.
+  // "sequence.representative.epoch", followed by ".enough" or by the same numbers of `backing`.
   std::string text() const;
   std::string backing_text() const;  // What follows the epoch.
   static std::optional<MajorityMark> parse(std::string_view text);

@@ -86,14 +86,6 @@ TEST_F(ContinuedCib, LosesOnceTheOtherSideHasChangedAnythingEvenIfThatWasUndone)
   EXPECT_EQ(dropped(), 3U);
 }
 
-TEST_F(ContinuedCib, LosesInAViewWithAMemberOfThePreviousRelease) {
-  bus_.level = 3;
-  meet({1, 2});
-  EXPECT_EQ(bus_.resources(1), "early ");
-  EXPECT_EQ(bus_.digest(1), bus_.digest(2));
-  EXPECT_EQ(dropped(), 1U);
-}
-
 TEST_F(ContinuedCib, AChangeThatNoMajorityHasSeenDoesNotCome) {
   meet({3}, false);
   change(3, make_primitive("without-quorum"));
@@ -205,15 +197,6 @@ TEST_F(FewDaemons, AHigherAdminEpochStillWins) {
   EXPECT_EQ(dropped(), 1U);
 }
 
-TEST_F(FewDaemons, WithAMemberOfThePreviousReleaseTheLaterQuorumWins) {
-  change_alone();
-  bus_.level = 3;
-  meet({1, 2});
-  EXPECT_EQ(bus_.resources(1), "early a b c ");
-  EXPECT_EQ(bus_.digest(1), bus_.digest(2));
-  EXPECT_EQ(dropped(), 1U);
-}
-
 TEST_F(FewDaemons, WhatAnAgentHasWrittenThereStaysEvenAfterARestart) {
   change(2, by_agent(make_primitive("by-agent")));
   restart(2);
@@ -271,11 +254,12 @@ TEST(FewOfFiveDaemons, WhatAnAgentHasWrittenStaysWhenItsCibContinuesAnotherMinor
   EXPECT_EQ(bus.resources(3), "early by-agent ");
 }
 
-TEST_F(FewDaemons, AMarkOfThePreviousReleaseOverrulesNothing) {
-  bus_.level = 3;
+// Release 0.2.0 has stored such marks.
+TEST_F(FewDaemons, AMarkWithoutACountOfDaemonsOverrulesNothing) {
+  bus_.over_corosync = false;
   meet({2});
   change_alone();
-  bus_.level = membership::kLevels.newest;
+  bus_.over_corosync = true;
   meet({2});
   meet({1});
   change(1, make_primitive("later"));

@@ -56,7 +56,6 @@ MajorityMark Replica::State::known_mark() const {
 // daemons are no longer counted from its first change until they are enough again.
 MajorityMark Replica::State::mark_here(bool by_agent) const {
   MajorityMark here{view.id, document->version().epoch};
-  if (!view.speaks(membership::Feature::kBackedMarks)) return here;
   if (daemons == Daemons::kFew && (by_agent || mark.daemons == Daemons::kUncounted)) return here;
   here.daemons = daemons;
   if (daemons == Daemons::kFew) here.backing = mark.backed();
@@ -129,13 +128,10 @@ void Replica::State::begin_round(std::uint32_t next) {
   message.stamp = stamp();
   message.lineage = lineage;
   message.majority = known_mark();
-  if (!view.speaks(membership::Feature::kBackedMarks))
-    message.majority = {message.majority.view, message.majority.epoch};
   message.durable = keeper.journaled().has_value();
   message.journaled = keeper.journaled().value_or(Version{});
   message.applied = applied;
-  if (view.speaks(membership::Feature::kMissedMajority) && missed_majority > message.majority.view)
-    message.missed_majority = missed_majority;
+  if (missed_majority > message.majority.view) message.missed_majority = missed_majority;
   channel.send(encode(message));
 }
 
@@ -196,8 +192,7 @@ void Replica::State::on_document(NodeId sender, const DocumentMessage& message) 
 // alike.
 bool Replica::State::may_continue(const StateMessage& state) const {
   const Version &chosen_version = states.at(source).stamp.version, &version = state.stamp.version;
-  return round == 0 && view.speaks(membership::Feature::kContinuedCibWins) &&
-         version.admin_epoch == chosen_version.admin_epoch &&
+  return round == 0 && version.admin_epoch == chosen_version.admin_epoch &&
          std::min(version.epoch, state.majority.epoch) > chosen_version.epoch;
 }
 

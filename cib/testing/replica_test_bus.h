@@ -295,12 +295,11 @@ class TestBus {
   void view(const std::vector<unsigned>& members, bool majority = false) {
     membership::View v;
     v.id = {++ring_, NodeId{members.front()}};
-    v.level = level;
     for (const unsigned id : members) v.members.push_back(node(id).life);
     for (const unsigned id : members) {
       node(id).view = v;
-      if (over_corosync)
-        node(id).replica->set_daemons(2 * members.size() < nodes_.size() ? Daemons::kFew : Daemons::kEnough);
+      const Daemons counted = 2 * members.size() < nodes_.size() ? Daemons::kFew : Daemons::kEnough;
+      node(id).replica->set_daemons(over_corosync ? counted : Daemons::kUncounted);
       node(id).replica->on_view(v, majority);
     }
   }
@@ -376,7 +375,6 @@ class TestBus {
   bool hold_disks = false, refuse_sending = false;
   bool over_corosync = false;  // A minority of the nodes has its majority by nodes without a daemon.
   bool shares = false;  // Nodes that start from now on have Effects::share.
-  std::uint8_t level = membership::kLevels.newest;  // Of the views from now on.
   std::size_t longest_frame = 0;
   Duration hears_later{};  // Each member, than the one before.
 

@@ -79,8 +79,6 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     ports.timers->post([respond, outcome] { respond(outcome); });
     return;
   }
-  if (body.kind() == ipc::FenceRequest::FENCE && body.test())
-    return respond({});  // Release 0.2.0 asks whether this daemon watches tests.
   if (body.kind() == ipc::FenceRequest::CHECK) return read_devices(node, *ports.clock, body, respond);
   if (body.kind() == ipc::FenceRequest::CLEAN_HISTORY)
     return fence_history.clean(body.target(),

@@ -29,9 +29,7 @@ void Service::State::remote_keys(const ipc::ControlRequest& body, const Reply& r
     if (!answers) return reply(fail(answers.error()));
     Response response;
     for (const MemberPoll::Answer& answer : *answers) {
-      ipc::NodeAnswer& summary = *response.add_answers() = answer.summary;
-      if (answer.response.error() == static_cast<int>(Errc::kUnsupported) + 1)
-        summary.set_state(ipc::NodeAnswer::OLD_DAEMON);
+      *response.add_answers() = answer.summary;
       response.mutable_remote_keys()->MergeFrom(answer.response.remote_keys());
     }
     number_keys(*response.mutable_remote_keys());

@@ -45,7 +45,7 @@ std::optional<cib::Op> property_update(const cib::Document& document, const memb
                                        bool have_watchdog) {
   pugi::xml_document change;
   pugi::xml_node root = change.append_child("cib");
-  // A DC of release 0.2.0 writes the same, so a change of the DC does not change the configuration.
+  // A DC of release 0.3.0 writes the same, so a change of the DC does not change the configuration.
   const std::string features = config.provider == membership::Provider::kRing ? kNodeFeatureSet : "3.16.1";
   if (features != document.root().attribute("crm_feature_set").value())
     root.append_attribute("crm_feature_set") = features.c_str();

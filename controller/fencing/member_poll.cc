@@ -63,14 +63,12 @@ void MemberPoll::on_message(NodeId sender, Shared kind, ByteView body) {
 }
 
 void MemberPoll::on_question(NodeId, const ipc::Request& request) {
-  const auto reply = [this, alive = alive_.watch(), id = request.id()](Shared kind, ipc::Response response) {
+  handler_(request, [this, alive = alive_.watch(), id = request.id()](ipc::Response response) {
     if (!alive) return;
     response.set_id(id);
-    if (const auto sent = share(node_, kind, response.SerializeAsString()); !sent)
+    if (const auto sent = share(node_, Shared::kAnswer, response.SerializeAsString()); !sent)
       log_.warning("The answer to another node's request was not sent: {}", sent.error().message);
-  };
-  reply(Shared::kReceipt, {});
-  handler_(request, [reply](const ipc::Response& response) { reply(Shared::kAnswer, response); });
+  });
 }
 
 void MemberPoll::on_answer(NodeId sender, const ipc::Response& response) {

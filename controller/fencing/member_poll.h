@@ -13,8 +13,7 @@ namespace systole::controller {
 // The first byte of what Node::share() carries. Unknown kinds are ignored.
 enum class Shared : std::uint8_t {
   kQuestion = 1,
-  kReceipt,  // Only release 0.2.0 reads it, and without it gives up on the member after 5 s.
-  kAnswer,
+  kAnswer = 3,  // Release 0.3.0 still sends the kind 2, which nobody reads.
   kHistoryDigest,
   kHistoryPage,
   kAvailability,

@@ -32,7 +32,7 @@ class HealthAlerts {
  public:
   static constexpr Seconds kClusterPeriod{5},
       kHostPeriod{30};                                   // The cluster is also checked after each change.
-  static constexpr Seconds kGreetingWait{3};             // For members of a release without health alerts.
+  static constexpr Seconds kGreetingWait{3};             // For members whose greeting does not come.
   static constexpr std::chrono::hours kGiveUpAfter{24};  // From the end of an incident.
 
   // Uses the clock, the timers and the random numbers of `ports`. Must outlive the node's last event.

@@ -318,7 +318,7 @@ TEST_F(HealthAlertsTest, ANewRecipientLearnsWhatIsOpenButNotWhatIsOver) {
   EXPECT_THAT(news("/bin/other"), ElementsAre("begin not-running db"));
 }
 
-TEST_F(HealthAlertsTest, MembersOfAnEarlierReleaseAreLeftOut) {
+TEST_F(HealthAlertsTest, MembersThatDoNotGreetAreLeftOut) {
   begin({"n2"});
   down = {"db"};
   pass(20);

@@ -1,4 +1,4 @@
-// Roll: in each view every member that knows health alerts greets the others. From the greetings, which all
+// Roll: in each view every member greets the others. From the greetings, which all
 // get in one order, follow who announces incidents and whose ledgers must be exchanged. Pure.
 #pragma once
 

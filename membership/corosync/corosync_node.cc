@@ -58,6 +58,9 @@ struct CorosyncNode::State : GroupOutput {
   bool send(ByteView frame) override;
   bool store_sequence(std::uint64_t sequence) override;
   void rejoin() override;
+  void gave_way(NodeId node) override {
+    if (running && handler.too_old) handler.too_old(node, true);
+  }
   void transitional(const View& surviving) override;
   void view(const View& view, const Quorum& quorum) override;
   void quorum(const Quorum& quorum) override;
@@ -489,6 +492,7 @@ RingStatus CorosyncNode::status() const {
   status.view = state_->group.view();
   status.quorum = state_->group.quorum();
   status.counters = state_->group.counters();
+  for (const auto& [node, peer] : state_->group.too_old()) status.peers.push_back(peer);
   status.links = state_->read_links();
   status.device = state_->read_device();
   if (state_->connected && state_->parts.config.quorum.device_votes && status.quorum.expected_votes > 0 &&

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/codec.h"
+#include "base/previous_release.h"
 
 namespace systole::membership {
 namespace {
@@ -49,13 +50,16 @@ void CpgGroup::members(Time now, GroupMember own, std::vector<GroupMember> membe
   std::erase_if(excluded_, [&](const GroupMember& m) { return !is_member(m); });
   std::erase_if(heard_, [&](const auto& entry) { return !is_member(entry.first); });
   for (const GroupMember& m : members_) heard_[m] = now;
-  if (!is_member(own) || excluded_.contains(own)) return be_alone();
+  if (!is_member(own) || excluded_.contains(own) || gave_way_) return be_alone();
   hellos_.clear();
   levels_.clear();
+  low_hellos_.clear();
   begin_sync();
 }
 
 void CpgGroup::begin_sync() {
+  if (phase_ != Phase::kSyncing) had_quorum_ = phase_ == Phase::kInstalled && told_.quorate;
+  obstacle_.reset();  // It says again that it is ready if it is still there.
   phase_ = Phase::kSyncing;
   ready_.clear();
   said_ready_.clear();
@@ -113,7 +117,7 @@ bool CpgGroup::store(std::uint64_t sequence) {
   return true;
 }
 
-bool CpgGroup::may_join() { return refused_sequence_ == 0 || store(refused_sequence_); }
+bool CpgGroup::may_join() { return !gave_way_ && (refused_sequence_ == 0 || store(refused_sequence_)); }
 
 void CpgGroup::leave_for_disk() {
   log_.critical("Could not store the sequence of the new view; this node leaves the group until it can");
@@ -123,7 +127,8 @@ void CpgGroup::leave_for_disk() {
 }
 
 void CpgGroup::message(Time now, GroupMember from, ByteView frame) {
-  if (!std::binary_search(members_.begin(), members_.end(), from) || excluded_.contains(from)) return;
+  if (!std::binary_search(members_.begin(), members_.end(), from) || excluded_.contains(from) || gave_way_)
+    return;
   if (awaits_quorum()) tell_quorum(true);
   // Nothing of anybody was ordered for a while (the engine formed a new ring): that was nobody's silence.
   if (from == own_ && now - heard_[from] > kPaused)
@@ -166,13 +171,46 @@ void CpgGroup::on_hello(GroupMember from, ByteView body) {
   }
   if (phase_ != Phase::kSyncing) return;
   if (const auto announced = levels_.find(from); announced != levels_.end()) hello.level = announced->second;
+  // The members may have changed between a level and its hello, and then the sender says both again. So such
+  // a hello counts against it only if it goes on to say that it is ready.
+  if (hello.level < kLevels.oldest) {
+    low_hellos_.insert_or_assign(from, hello);
+    return;
+  }
+  low_hellos_.erase(from);
+  too_old_.erase(from.node);
   hellos_.insert_or_assign(from, hello);
   try_install();
+}
+
+// Its hello is not taken, so this process never says that it is ready, and no member installs a view with it.
+// An excluded process joins again every half second, and is excluded again.
+void CpgGroup::keep_out(GroupMember from, const Hello& hello) {
+  RingStatus::Peer& known = too_old_[from.node];
+  known.levels = {hello.level, hello.level};
+  if (std::exchange(known.life, hello.life) != hello.life)
+    log_.error(
+        "Node {} supports protocol levels up to {}, but this node needs at least {}, so it is kept out. Stop "
+        "its "
+        "daemon and upgrade it. If it still runs services, {}",
+        raw(from.node), hello.level, kLevels.oldest, kHowToUpgrade);
+  if (had_quorum_) return exclude({from});
+  if (!obstacle_) obstacle_ = {from.node, heard_[from]};
+}
+
+// Excluding the old process from here would take the quorum from a cluster that runs the services.
+void CpgGroup::give_way_if_due(Time now) {
+  if (phase_ != Phase::kSyncing || !obstacle_ || now - obstacle_->since < kGiveWay) return;
+  gave_way_ = true;
+  be_alone();
+  output_.gave_way(obstacle_->node);
+  output_.rejoin();
 }
 
 // Who says ready has its own last hello before it: so none that is older than a view can name a later one.
 void CpgGroup::on_ready(GroupMember from, ByteView body) {
   if (phase_ != Phase::kSyncing) return;
+  if (const auto low = low_hellos_.find(from); low != low_hellos_.end()) return keep_out(from, low->second);
   ready_[from] = Bytes(body.begin(), body.end());
   try_install();
 }
@@ -348,7 +386,7 @@ void CpgGroup::on_exclude(ByteView body) {
   for (const GroupMember& m : named) {
     if (!std::binary_search(members_.begin(), members_.end(), m) || !excluded_.insert(m).second) continue;
     changed = true;
-    if (m != own_)
+    if (m != own_ && !too_old_.contains(m.node))
       log_.warning("Node {} has been silent for {} s although its Corosync is running; continuing without it",
                    raw(m.node), std::chrono::duration_cast<Seconds>(silent_).count());
   }
@@ -438,6 +476,7 @@ bool CpgGroup::send_next_chunk() {
 void CpgGroup::advance(Time now) {
   const bool paused = now - advanced_at_ > kPaused;
   advanced_at_ = now;
+  give_way_if_due(now);
   if (phase_ == Phase::kAlone) return;
   // A quorum device may take long to vote. Until then this partition must not go on fencing those who left.
   const bool in_doubt = phase_ == Phase::kSyncing && awaits_quorum();

@@ -10,8 +10,10 @@
 // not know is which life of systoled a member is, and whether that life still breathes. So:
 //  - After each change every member says hello with its life; the view is installed where the last hello
 //  stands.
-//  - A sign of life before each hello has the sender's protocol level. Release 0.2.0 sends none and ignores
-//  it.
+//  - A sign of life before each hello has the sender's protocol level. Releases before 0.3.0 send none.
+//  - No view is installed with a process whose level is too old. Corosync gives it the same quorum as this
+//    one, so only one of the two may stay: a member of a view with quorum excludes it, and any other member
+//    gives way, which means that it leaves the group for good.
 //  - A message carries the view that it was sent in. What is ordered after that view has ended is dropped by
 //  all, and
 //    sent again by its sender in the next view: delivered once, in order, and never to those who do not share
@@ -55,6 +57,8 @@ class GroupOutput {
   virtual bool store_sequence(std::uint64_t ring_sequence) = 0;
   // Leaves the group and joins it again.
   virtual void rejoin() = 0;
+  // This process gives way to the too old one on `node`. rejoin() follows, and may_join() stays false.
+  virtual void gave_way(NodeId node) = 0;
   virtual void transitional(const View& surviving) = 0;
   virtual void view(const View& view, const Quorum& quorum) = 0;
   virtual void quorum(const Quorum& quorum) = 0;
@@ -67,6 +71,8 @@ class CpgGroup {
   static constexpr std::size_t kQueueBytes = 8 << 20;  // Accepted and not yet ordered.
   static constexpr Duration kAlive = Seconds(1);       // At the latest after this a member says something.
   static constexpr Duration kSilent = Seconds(5);      // Nobody is excluded for a shorter silence.
+  // How long a member that cannot exclude a too old process waits for another one to do so.
+  static constexpr Duration kGiveWay = Seconds(1);
 
   // `ring_sequence`: no view of an earlier life of this node had a greater one.
   CpgGroup(NodeLife self, std::uint64_t ring_sequence, GroupOutput& output, Logger log);
@@ -98,13 +104,15 @@ class CpgGroup {
   const Quorum& quorum() const { return told_; }
   RingStatus::State state() const;
   const RingStatus::Counters& counters() const { return counters_; }
+  // The nodes whose last hello came from a daemon that is too old.
+  const std::map<NodeId, RingStatus::Peer>& too_old() const { return too_old_; }
 
  private:
   enum class Phase { kAlone, kSyncing, kInstalled };
   struct Hello {
     NodeLife life;
     std::uint64_t sequence = 0;
-    std::uint8_t level = kLevels.oldest;
+    std::uint8_t level = 3;  // That of a process that announces none.
   };
   struct Pending {
     Bytes message;
@@ -132,6 +140,8 @@ class CpgGroup {
   void leave_for_disk();
   bool store(std::uint64_t sequence);  // And goes on from it.
   void on_hello(GroupMember from, ByteView body);
+  void keep_out(GroupMember from, const Hello& hello);
+  void give_way_if_due(Time now);
   void on_ready(GroupMember from, ByteView body);
   void on_chunk(GroupMember from, ByteView body);
   void on_ack(GroupMember from, ByteView body);
@@ -163,6 +173,17 @@ class CpgGroup {
   Bytes said_ready_;
   std::map<GroupMember, NodeLife> lives_;  // Of the installed view.
   View view_;
+
+  std::map<GroupMember, Hello> low_hellos_;  // With too old a level, since the members last changed.
+  // A too old process that is ready. No view is installed until it is excluded or has left.
+  struct Obstacle {
+    NodeId node;
+    Time since;
+  };
+  std::optional<Obstacle> obstacle_;
+  std::map<NodeId, RingStatus::Peer> too_old_;
+  bool had_quorum_ = false;  // In the last installed view, when the members began to change.
+  bool gave_way_ = false;
 
   RingId totem_ring_, quorum_ring_;
   bool was_in_doubt_ = false;  // At the last advance().

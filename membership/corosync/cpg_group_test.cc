@@ -11,6 +11,8 @@
 namespace systole::membership {
 namespace {
 
+constexpr std::uint8_t kAliveFrame = 5;
+
 struct Seen {
   RingId view;
   std::vector<NodeLife> members;
@@ -44,6 +46,7 @@ struct Process : GroupOutput {
     return true;
   }
   void rejoin() override { wants_rejoin = true; }
+  void gave_way(NodeId node) override { gave_way_to = node; }
   void transitional(const View&) override {}
   void view(const View& v, const Quorum& q) override {
     seen.push_back({v.id, v.members, {}, v.level});
@@ -65,7 +68,9 @@ struct Process : GroupOutput {
   std::deque<Bytes> in_flight;  // Sent, not ordered yet.
   std::vector<Seen> seen;
   bool frozen = false, dead = false, full = false, wants_rejoin = false, quorate = false;
-  bool announces_level = true;  // False: it sends what release 0.2.0 sends.
+  // The level that the others see it announce. None: it sends what release 0.2.0 sends.
+  std::optional<std::uint8_t> level = kLevels.newest;
+  std::optional<NodeId> gave_way_to;
   int partition = 0;
   std::optional<int> left_from;  // To join again there.
   std::uint64_t accepted = 0;
@@ -104,11 +109,15 @@ class Bus {
     for (const auto& p : processes)
       if (!p->dead && p->partition == partition) p->inbox.push_back({members, {}, {}, {ring, NodeId{1}}});
   }
+  // A process that stands for an old release runs today's code, and must find no fault with any level.
+  static Bytes as_read_by(const Process& reader, const Bytes& frame) {
+    return !reader.level && frame[1] == kAliveFrame ? Bytes{frame[0], kAliveFrame, kLevels.oldest} : frame;
+  }
   void order_one(Process& p) {
     if (p.in_flight.empty()) return;
     for (const auto& other : processes)
       if (!other->dead && other->partition == p.partition)
-        other->inbox.push_back({{}, p.me, p.in_flight.front(), {}});
+        other->inbox.push_back({{}, p.me, as_read_by(*other, p.in_flight.front()), {}});
     p.in_flight.pop_front();
   }
   void take_one(Process& p) {
@@ -168,9 +177,11 @@ class Bus {
 
 bool Process::send(ByteView frame) {
   if (bus.random() % 100 < bus.refuse_percent) return false;
-  constexpr std::uint8_t kAliveFrame = 5;
-  if (!announces_level && frame[1] == kAliveFrame) frame = frame.first(2);
-  in_flight.emplace_back(frame.begin(), frame.end());
+  Bytes& sent = in_flight.emplace_back(frame.begin(), frame.end());
+  if (sent[1] == kAliveFrame && sent.size() > 2) {
+    sent.resize(2);
+    if (level) sent.push_back(*level);
+  }
   return true;
 }
 
@@ -245,7 +256,7 @@ TEST(CpgGroup, TheLevelFallsWhileAMemberOfThePreviousReleaseIsThere) {
   bus.settle();
   EXPECT_EQ(a.seen.back().level, kLevels.newest);
   Process& previous = bus.start(3);
-  previous.announces_level = false;
+  previous.level = kLevels.oldest;
   bus.settle();
   EXPECT_EQ(a.seen.back().members.size(), 3U);
   EXPECT_EQ(a.seen.back().level, kLevels.oldest);
@@ -254,6 +265,70 @@ TEST(CpgGroup, TheLevelFallsWhileAMemberOfThePreviousReleaseIsThere) {
   EXPECT_EQ(a.seen.back().level, kLevels.newest);
   EXPECT_EQ(a.group.counters().frames_refused_malformed, 0U);
   judge(bus);
+}
+
+void pass_seconds(Bus& bus, int seconds) {
+  for (int tick = 0; tick < 2 * seconds; ++tick) {
+    bus.settle();
+    bus.pass_time(Milliseconds(500));
+  }
+  bus.settle();
+}
+
+TEST(CpgGroup, AClusterWithQuorumKeepsATooOldProcessOutAndStillTakesOthersIn) {
+  Bus bus(1);
+  Process& a = bus.start(1);
+  bus.start(2);
+  bus.start(3);
+  bus.settle();
+  Process& old = bus.start(5);
+  old.level.reset();
+  pass_seconds(bus, 5);
+  Process& newcomer = bus.start(4);
+  pass_seconds(bus, 5);
+  EXPECT_TRUE(old.seen.empty());
+  EXPECT_EQ(a.group.too_old().at(NodeId{5}).life, old.life);
+  for (const Process* p : {&a, &newcomer}) {
+    EXPECT_FALSE(p->gave_way_to);
+    EXPECT_TRUE(p->quorate);
+    EXPECT_EQ(p->seen.back().members.size(), 4U);
+  }
+  bus.kill(old);
+  bus.start(5);
+  bus.settle();
+  EXPECT_EQ(a.seen.back().members.size(), 5U);
+  EXPECT_TRUE(a.group.too_old().empty());
+}
+
+TEST(CpgGroup, AHelloThatAChangeOfMembersHasPartedFromItsLevelIsNotTooOld) {
+  Bus bus(1);
+  Process& a = bus.start(1);
+  bus.take_one(a);
+  bus.order_one(a);  // Its level, but not its hello.
+  Process& b = bus.start(2);
+  bus.settle();
+  for (const Process* p : {&a, &b}) {
+    EXPECT_TRUE(p->group.too_old().empty());
+    EXPECT_EQ(p->seen.back().members.size(), 2U);
+    EXPECT_EQ(p->seen.back().level, kLevels.newest);
+  }
+}
+
+TEST(CpgGroup, AProcessThatComesToTooOldOnesGivesWayAndTakesNoQuorumFromThem) {
+  Bus bus(1);
+  for (const std::uint32_t node : {2U, 3U, 4U}) bus.start(node).level.reset();
+  bus.settle();
+  const Process& old = *bus.processes[0];
+  Process& newcomer = bus.start(1);
+  for (int second = 0; second < 5; ++second) {
+    pass_seconds(bus, 1);
+    EXPECT_TRUE(old.quorate);
+  }
+  EXPECT_TRUE(newcomer.gave_way_to);
+  EXPECT_TRUE(newcomer.seen.empty());
+  EXPECT_FALSE(newcomer.group.may_join());
+  EXPECT_EQ(old.group.state(), RingStatus::State::kOperational);
+  for (const Seen& seen : old.seen) EXPECT_EQ(seen.members.size(), 3U);
 }
 
 TEST(CpgGroup, AMessageOrderedAfterItsViewIsSentAgainInTheNext) {

@@ -225,7 +225,7 @@ TEST(RingStateTest, EveryLifeIsGreaterAndNoRingSequenceComesAgain) {
   EXPECT_GT(third.ring_sequence(), second.ring_sequence());
 }
 
-TEST(RingStateTest, ThePreviousReleaseCanStartAfterThisOneAndAnOlderProgramCannot) {
+TEST(RingStateTest, ThePreviousReleaseKeepsItsLevelsAfterThisOneAndAProgramBelowThemCannotStart) {
   MemoryFiles files;
   FixedClock clock;
   const auto begin = [&](Levels levels) {
@@ -236,13 +236,13 @@ TEST(RingStateTest, ThePreviousReleaseCanStartAfterThisOneAndAnOlderProgramCanno
   auto first = begin(kLevels).value();
   EXPECT_EQ(first.levels(), kLevels);
   ASSERT_TRUE(first.keep(7));
-  EXPECT_EQ(begin({1, 3})->levels(), (Levels{3, 3}));
+  EXPECT_EQ(begin({3, 4})->levels(), (Levels{3, 4})) << "it can still join members of the release before it";
   const auto older = begin({1, 2});
   ASSERT_FALSE(older);
   EXPECT_EQ(older.error().code, Errc::kUnsupported);
   EXPECT_NE(older.error().message.find("level 3"), std::string::npos) << older.error().message;
-  files.files["/state/ring-1"].content = to_bytes("systole-ring 1 5 6 4 of a later version\n");
-  EXPECT_EQ(begin(kLevels)->levels(), (Levels{4, 4}));
+  files.files["/state/ring-1"].content = to_bytes("systole-ring 1 5 6 5 of a later version\n");
+  EXPECT_EQ(begin(kLevels)->levels(), (Levels{5, 5}));
 }
 
 TEST(RingStateTest, ADamagedFileIsKeptAsideAndAFullDiskIsAnError) {
@@ -273,9 +273,23 @@ TEST(RingStateTest, StateOfTheLastReleaseOpensWhole) {
   ASSERT_TRUE(state) << state.error().message;
   EXPECT_GT(raw(state->self().incarnation), 1798231613386U);
   EXPECT_EQ(state->ring_sequence(), 66U);
-  EXPECT_EQ(state->levels().oldest, 3);
+  EXPECT_EQ(state->levels(), kLevels);
   EXPECT_EQ(state->quorum().electorates.seated.electors, (std::vector{kOne, kTwo}));
   EXPECT_EQ(to_text(state->quorum()), fixtures::content("quorum-1"));
+  EXPECT_EQ(files.files.size(), 2U);
+}
+
+TEST(RingStateTest, StateOfRelease030OpensWhole) {
+  FixedClock clock;
+  MemoryFiles files;
+  for (const std::string name : {"ring-1", "quorum-1"})
+    files.files["/state/" + name] = {to_bytes(fixtures::of_release_030(name)), 0640};
+  const auto state = RingState::begin_life(files, clock, "/state", kOne, Logger());
+  ASSERT_TRUE(state) << state.error().message;
+  EXPECT_GT(raw(state->self().incarnation), 1798965604846U);
+  EXPECT_EQ(state->ring_sequence(), 64U);
+  EXPECT_EQ(state->levels(), kLevels);
+  EXPECT_EQ(to_text(state->quorum()), fixtures::of_release_030("quorum-1"));
   EXPECT_EQ(files.files.size(), 2U);
 }
 

@@ -65,7 +65,7 @@ std::map<NodeId, RingStatus::OtherConf> ConfWatch::others() const {
 bool ConfWatch::should_tell(NodeId peer) {
   const Peer* known = context_.ring.peers().find(peer);
   if (known == nullptr || context_.config.discovery) return false;
-  if (known->levels.newest < static_cast<std::uint8_t>(Feature::kNodelists)) return false;
+  if (!known->levels.shared_with(context_.ring.levels())) return false;
   const bool other_votes = context_.judge.listed_votes() != context_.judge.own_votes();
   if (!known->apart_since && !other_votes && !others().contains(peer)) return false;
   const Time now = context_.ports.clock->now();

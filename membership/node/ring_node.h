@@ -94,6 +94,9 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   bool line_stands(NodeId peer) const override;
   Duration round_trip(NodeId peer) const override { return links_->round_trip(peer); }
   void deliver(Delivered delivered) override { events_.push_back(std::move(delivered)); }
+  void too_old(NodeId peer) override {
+    if (handler_.too_old) handler_.too_old(peer, false);
+  }
 
   struct News {
     Delivered event;

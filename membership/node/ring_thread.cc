@@ -66,7 +66,9 @@ struct Event {
     kTold,
     kPrepare,
     kChanged,
-    kSilent
+    kSilent,
+    kTooOld,  // About `sender`.
+    kGaveWay  // Likewise.
   } kind = Kind::kMessage;
   NodeId sender{};
   Bytes message;
@@ -320,6 +322,9 @@ void RingThread::State::run() {
       to_main(std::move(event));
     };
   }
+  h.too_old = [this](NodeId peer, bool gave_way) {
+    to_main({gave_way ? Event::Kind::kGaveWay : Event::Kind::kTooOld, peer, {}, nullptr});
+  };
   h.space = [this] { send_waiting(); };
   if (parts.give_up) {
     watch = std::make_unique<LoopWatch>(runtime.timers(), *parts.main, parts.log, parts.give_up);
@@ -386,6 +391,10 @@ void RingThread::State::drain_inbox() {
         break;
       case Event::Kind::kSilent:
         handler.silent(event.change->silence);
+        break;
+      case Event::Kind::kTooOld:
+      case Event::Kind::kGaveWay:
+        if (handler.too_old) handler.too_old(event.sender, event.kind == Event::Kind::kGaveWay);
         break;
       case Event::Kind::kMessage:
         if (handler.message) handler.message(event.sender, event.message);

@@ -57,6 +57,7 @@ class Engine {
     }
     bool store_sequence(std::uint64_t) override { return true; }
     void rejoin() override { engine.changed_ = true; }
+    void gave_way(NodeId) override {}
     void transitional(const View&) override {}
     void view(const View&, const Quorum&) override {}
     void quorum(const Quorum&) override {}

@@ -77,6 +77,9 @@ Result<RingState> RingState::begin_life(Files& files, const Clock& clock, const 
                 "most {}: install the version that the other nodes have",
                 stored.level, levels.newest);
   }
+  // The previous release must still speak its own oldest level here. After an upgrade that has skipped it, it
+  // is installed on this node to join the older members.
+  const unsigned needed = std::max(stored.level, levels.oldest - 1U);
   levels.oldest = std::max(levels.oldest, static_cast<std::uint8_t>(stored.level));
   const auto wall = std::chrono::duration_cast<Milliseconds>(clock.wall().time_since_epoch()).count();
   const std::uint64_t now = wall > 0 ? static_cast<std::uint64_t>(wall) : 1;
@@ -84,6 +87,7 @@ Result<RingState> RingState::begin_life(Files& files, const Clock& clock, const 
                       Incarnation{mutation("life-reused") ? now : std::max(stored.incarnation + 1, now)}};
   RingState state(files, path, fmt::format("{}/quorum-{}", directory, raw(self)), life,
                   mutation("ring-sequence-not-stored") ? 0 : stored.sequence, levels);
+  state.needed_level_ = needed;
   if (auto recalled = state.recall(log); !recalled) return fail(recalled.error());
   if (auto kept = state.store(stored.sequence + kReserve); !kept) return fail(kept.error());
   return state;
@@ -126,7 +130,7 @@ Result<void> RingState::keep(std::uint64_t sequence) {
 
 Result<void> RingState::store(std::uint64_t sequence) {
   const std::string text =
-      fmt::format("systole-ring 1 {} {} {}\n", raw(self_.incarnation), sequence, levels_.oldest);
+      fmt::format("systole-ring 1 {} {} {}\n", raw(self_.incarnation), sequence, needed_level_);
   auto written = files_->write_atomic(path_, as_bytes(text), 0640);
   if (!written) {
     return fail(written.error().code,

@@ -34,8 +34,7 @@ class RingState {
   Result<void> use(std::uint64_t sequence);
   // The same, and that some more are reserved.
   Result<void> keep(std::uint64_t sequence);
-  // In which this node can be in a ring: `oldest` is stored, so that a program that speaks less does not
-  // start.
+  // In which this node can be in a ring.
   Levels levels() const { return levels_; }
   const QuorumMemory& quorum() const { return quorum_; }
   // Durable before it returns; no write when it is known already.
@@ -61,6 +60,7 @@ class RingState {
   NodeLife self_;
   std::uint64_t first_, reserved_;
   Levels levels_;
+  unsigned needed_level_ = 0;  // It is stored, so that a program that speaks less does not start.
   QuorumMemory quorum_;
 };
 

@@ -1,6 +1,7 @@
 // TotemRing in GATHER and COMMIT: from disagreement to one list of members with one ring id.
 #include <algorithm>
 
+#include "base/previous_release.h"
 #include "membership/totem/totem_ring.h"
 
 namespace systole::membership {
@@ -219,6 +220,14 @@ void TotemRing::check_consensus() {
   if (state_ != State::kGather || commit_retry_ || !gather_.agreed()) return;
   const std::vector<NodeLife> active = gather_.active();
   if (now_ < gather_until_ && active.size() < parameters_.nodes.size()) return;
+  // A daemon that is too old answers on the link at once, but says its levels only with its next heartbeat. A
+  // first view of this node alone may have quorum, and must not start services before that.
+  const auto answers_without_levels = [this](const auto& peer) {
+    return peer.second.said.newest == 0 && output_.round_trip(peer.first) > Duration{};
+  };
+  if (!installed_any_ && active.size() == 1 && now_ < gather_until_ + 3 * parameters_.heartbeat &&
+      std::ranges::any_of(peers_.all(), answers_without_levels))
+    return;
   if (active.front() == self_) begin_commit(active);
 }
 
@@ -378,14 +387,15 @@ CommitMember TotemRing::own_commit_member() const {
 
 void TotemRing::note_levels(Peer& peer, Levels levels) {
   if (levels.oldest < peer.levels.oldest) return;  // Of a frame that was overtaken.
+  if (levels.newest < levels_.oldest && levels != peer.levels) output_.too_old(peer.life.node);
   peer.levels = peer.said = levels;
   if (levels.shared_with(levels_) || levels == peer.refused_levels) return;
   peer.refused_levels = levels;
   if (levels.newest < levels_.oldest) {
     log_.error(
-        "Node {} supports protocol levels up to {}, but this node needs at least {}; upgrade Systole "
-        "on that node to let it join",
-        raw(peer.life.node), levels.newest, levels_.oldest);
+        "Node {} supports protocol levels up to {}, but this node needs at least {}, so it is kept out. "
+        "Stop its daemon and upgrade it. If it still runs services, {}",
+        raw(peer.life.node), levels.newest, levels_.oldest, kHowToUpgrade);
   } else {
     log_.error(
         "Node {} needs protocol level {}, but this node supports at most {}; upgrade this node to the "

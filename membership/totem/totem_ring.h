@@ -107,6 +107,8 @@ class RingOutput {
   // Only a sequence that is stored may be used. It does not wait: TotemRing::stored() follows kSoon.
   virtual Stored store_sequence(std::uint64_t ring_sequence) = 0;
   virtual void deliver(Delivered delivered) = 0;
+  // A daemon is heard whose newest level is below this node's oldest. Called once for each of its lives.
+  virtual void too_old(NodeId) {}
 };
 
 class TotemRing {
@@ -312,9 +314,7 @@ class TotemRing {
   void call_token(bool again);
   void advance_token();
   FlowControl::Limits flow_limits() const { return {parameters_.window_size, parameters_.max_messages}; }
-  bool has_grace() const {
-    return parameters_.grace > Duration{} && view_.speaks(Feature::kWaitForConsensus);
-  }
+  bool has_grace() const { return parameters_.grace > Duration{}; }
   TokenWatch::Limits token_limits() const {
     return {has_grace() ? parameters_.longest_wait() : parameters_.token, parameters_.token_retransmit};
   }

@@ -35,26 +35,27 @@ class ReleasesTest : public testing::Test {
 };
 
 TEST_F(ReleasesTest, StatusNamesThemWhileTheyDiffer) {
-  const cib::Document mixed = cluster(R"(incarnation="5" connects="true")");
+  const cib::Document mixed = cluster(R"(incarnation="5" release="0.3.0")");
   EXPECT_THAT(status(mixed, StatusFormat::kText), HasSubstr("Current DC: MIXED-VERSION n1"));
-  EXPECT_THAT(status(mixed, StatusFormat::kText), HasSubstr("  * Releases: 0.2.0 on n2; 9.1.0 on n1\n"));
+  EXPECT_THAT(status(mixed, StatusFormat::kText), HasSubstr("  * Releases: 0.3.0 on n2; 9.1.0 on n1\n"));
   EXPECT_THAT(status(mixed, StatusFormat::kXml), HasSubstr(R"(mixed_version="true")"));
   EXPECT_THAT(status(mixed, StatusFormat::kXml), Not(HasSubstr("release")));
-  EXPECT_THAT(status(mixed, StatusFormat::kJson), HasSubstr(R"("0.2.0")"));
+  EXPECT_THAT(status(mixed, StatusFormat::kJson), HasSubstr(R"("0.3.0")"));
   const cib::Document alike = cluster(R"(incarnation="5" release="9.1.0")");
   EXPECT_THAT(status(alike, StatusFormat::kText), Not(testing::ContainsRegex("MIXED|Releases")));
 }
 
-TEST_F(ReleasesTest, OnlyMembersThatRunSystoleHaveOne) {
-  EXPECT_EQ(releases_of(cluster(R"(incarnation="5")"), nullptr).of("n2"), "0.1.0");
-  EXPECT_EQ(releases_of(cluster(""), nullptr).of("n2"), "");
-  EXPECT_EQ(releases_of(cluster(R"(incarnation="5" remote_node="true")"), nullptr).of("n2"), "");
+TEST_F(ReleasesTest, OnlyMembersThatNameTheirReleaseHaveOne) {
+  EXPECT_EQ(releases_of(cluster(R"(incarnation="5")"), nullptr).of("n2"), "");
+  EXPECT_EQ(releases_of(cluster(R"(release="0.3.0")"), nullptr).of("n2"), "");
+  EXPECT_EQ(releases_of(cluster(R"(incarnation="5" release="0.3.0" remote_node="true")"), nullptr).of("n2"),
+            "");
   ClusterInfo info;
   info.nodes.resize(2);
   info.nodes[0].name = "n1";
   info.nodes[0].member = true;
   info.nodes[1].name = "n2";
-  EXPECT_EQ(releases_of(cluster(R"(incarnation="5")"), &info).members_text(), "9.1.0 on n1");
+  EXPECT_EQ(releases_of(cluster(R"(incarnation="5" release="0.3.0")"), &info).members_text(), "9.1.0 on n1");
 }
 
 TEST_F(ReleasesTest, OnlyADaemonThatIsOlderThanTheToolsIsOutdated) {

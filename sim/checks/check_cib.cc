@@ -80,7 +80,7 @@ class Documents : public Checker {
     } else {
       const auto again =
           std::ranges::find_if(past, [&](const Step& s) { return s.is(change.after, digest); });
-      if (again != past.end() && m.view.speaks(membership::Feature::kContinuedCibWins) &&
+      if (again != past.end() &&
           std::any_of(again + 1, past.end(), [](const Step& s) { return s.with_quorum; }))
         bench_.violated("S8 continued CIB",
                         fmt::format("{} went back from {} to {}", m.name, cib::to_string(change.before),

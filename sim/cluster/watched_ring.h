@@ -76,6 +76,11 @@ class WatchedRing : public membership::Membership {
     if (handler_.silent) {
       watched.silent = [this](const membership::Silence& s) { to_main([this, s] { handler_.silent(s); }); };
     }
+    if (handler_.too_old) {
+      watched.too_old = [this](NodeId node, bool gave_way) {
+        to_main([this, node, gave_way] { handler_.too_old(node, gave_way); });
+      };
+    }
     if (handler_.space) {
       watched.space = [this] { to_main([this] { handler_.space(); }); };
     }

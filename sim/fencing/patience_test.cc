@@ -133,15 +133,6 @@ TEST_F(Patience, TheSettingKeepsTheWaitAtTheToken) {
   EXPECT_LT(time_until_fenced(), Seconds(4));
 }
 
-// The older node notices the loss after `token`. If it is the second, its wait must not end just as the first
-// one gives its order.
-TEST_F(Patience, BesideThePreviousReleaseBothNodesNoticeALossAtTheToken) {
-  run({.nodes = 2, .home = "n2", .older = 0b10});
-  EXPECT_EQ(machine("n1").ring->status().silence_limit, membership::TotemOptions::kDefaultToken);
-  isolate("n2");
-  EXPECT_LT(time_until_fenced(), Seconds(4));
-}
-
 TEST_F(Patience, ANodeThatReadsAsOffGetsNone) {
   run({});
   real().cut_power("n3", "fence_sim", "somebody");

@@ -9,7 +9,7 @@ namespace {
 
 using membership::Levels;
 
-constexpr Levels kTooOld{1, 2}, kOld{1, 3}, kNew = membership::kLevels, kNewest{5, 5};
+constexpr Levels kTooOld{3, 3}, kOld{3, 4}, kNew = membership::kLevels, kNewest{6, 6};
 
 class RingLevels : public ::testing::Test {
  protected:
@@ -49,19 +49,18 @@ class RingLevels : public ::testing::Test {
 
 TEST_F(RingLevels, FollowTheMembersThroughAnUpgradeAndADowngrade) {
   build({kOld, kOld, kOld});
-  expect_level(3);
+  expect_level(4);
   for (std::size_t i = 0; i < 3; ++i) {
     install(i, kNew);
-    expect_level(i == 2 ? 4 : 3);
+    expect_level(i == 2 ? 5 : 4);
     ASSERT_TRUE(cluster->start(i));
-    expect_level(i == 2 ? 4 : 3);
-    EXPECT_EQ(cluster->view(i)->speaks(membership::Feature::kContinuedCibWins), i == 2);
+    expect_level(i == 2 ? 5 : 4);
   }
   for (std::size_t i = 0; i < 3; ++i) {
     install(i, kOld);
-    expect_level(i == 0 ? 4 : 3);
+    expect_level(i == 0 ? 5 : 4);
     ASSERT_TRUE(cluster->start(i));
-    expect_level(3);
+    expect_level(4);
   }
   EXPECT_TRUE(errors.empty()) << errors[0];
 }
@@ -69,7 +68,7 @@ TEST_F(RingLevels, FollowTheMembersThroughAnUpgradeAndADowngrade) {
 // A new host, or one whose disk was replaced, does not know what level its peers have.
 TEST_F(RingLevels, WhoSharesNoneIsKeptOutDisturbsNobodyAndIsToldOfOnce) {
   build({kNew, kNew, kNew, kNew});
-  expect_level(4);
+  expect_level(5);
   for (const Levels levels : {kTooOld, kNewest}) {
     install(3, levels);
     ASSERT_TRUE(cluster->run_until([&] { return cluster->view(0)->members.size() == 3; }, Seconds(3)));
@@ -86,18 +85,18 @@ TEST_F(RingLevels, WhoSharesNoneIsKeptOutDisturbsNobodyAndIsToldOfOnce) {
     for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(*cluster->view(i), view);
     EXPECT_EQ(cluster->ring(0).status().peers[2].levels, levels);
     const bool old = levels == kTooOld;
-    EXPECT_EQ(said(old ? "Node 4 supports protocol levels up to 2, but this node needs at least 3"
-                       : "Node 4 needs protocol level 5, but this node supports at most 4"),
+    EXPECT_EQ(said(old ? "Node 4 supports protocol levels up to 3, but this node needs at least 4"
+                       : "Node 4 needs protocol level 6, but this node supports at most 5"),
               3U);
-    EXPECT_EQ(said(old ? "Node 1 needs protocol level 3, but this node supports at most 2"
-                       : "Node 1 supports protocol levels up to 4, but this node needs at least 5"),
+    EXPECT_EQ(said(old ? "Node 1 needs protocol level 4, but this node supports at most 3"
+                       : "Node 1 supports protocol levels up to 5, but this node needs at least 6"),
               3U);  // Once in each of its lives.
   }
 }
 
 // Somebody has left out a version: one node can talk to all others, which cannot all talk to each other.
 TEST_F(RingLevels, NodesOfThreeVersionsSettleAndTheMostGoOn) {
-  build({{4, 5}, kNew, kNewest, kNew, kNew});
+  build({{5, 6}, kNew, kNewest, kNew, kNew});
   world.run_for(Seconds(5));
   std::vector<membership::View> views;
   for (std::size_t i = 0; i < 5; ++i) views.push_back(*cluster->view(i));

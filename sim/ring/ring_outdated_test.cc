@@ -133,22 +133,6 @@ TEST_F(OutdatedConf, ALongerListIsTakenOnlyOnceAbsentNodesCannotHaveQuorum) {
   EXPECT_EQ(cluster_.quorum(0).votes, 7U);
 }
 
-TEST_F(OutdatedConf, AMemberOfThePreviousReleaseIsNamedAndStaysAMember) {
-  cluster_.disk(0).levels = {3, 3};
-  start(0, 1, {1, 2});
-  start(1, 1, {1, 2});
-  ASSERT_TRUE(agree());
-  cluster_.leave(1);
-  start(1, 2, {1, 2, 3});
-  ASSERT_TRUE(agree());
-  start(2, 2, {1, 2, 3});
-  world_.run_for(Seconds(10));
-  EXPECT_EQ(others(1), "n1=1 ");
-  EXPECT_EQ(cluster_.quorum_losses(0), 0U);
-  EXPECT_TRUE(cluster_.quorum(0).quorate);
-  EXPECT_FALSE(cluster_.quorum(2).quorate);
-}
-
 TEST_F(OutdatedConf, WithEqualVersionsTheDifferenceIsReportedAndNothingIsTaken) {
   start(0, 0, {1, 2});
   start(1, 0, {1, 2, 3});

@@ -24,6 +24,7 @@ class ServiceCluster : public testing::Test {
     membership::QuorumOptions quorum{};
     bool wait_for_consensus = true;
     std::uint64_t older = 0;  // ClusterShape::older
+    membership::Levels before{membership::kLevels.oldest, membership::kLevels.oldest};
   };
 
   // All daemons have been started, and no time has passed.
@@ -38,7 +39,7 @@ class ServiceCluster : public testing::Test {
     shape.default_token = true;
     shape.wait_for_consensus = setup.wait_for_consensus;
     shape.older = setup.older;
-    shape.before = {membership::kLevels.oldest, membership::kLevels.oldest};
+    shape.before = setup.before;
     shape.newcomer = setup.newcomer;
     shape.quorum = setup.quorum;
     shape.cib = fmt::format(

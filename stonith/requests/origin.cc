@@ -81,7 +81,7 @@ void Origin::on_view(const std::set<RequestId>& spared) {
 }
 
 // The target was a member, and may have died of the order and taken the quorum along. The executor reads its
-// power and answers under the request's old name. One of an older release does not answer.
+// power and answers under the request's old name.
 bool Origin::awaits_reading(Key key) {
   Pending& p = pending_.at(key);
   const Roster& roster = parts_.roster;

@@ -39,7 +39,6 @@ void Race::on_view(bool had_company) {
     return;
   }
   end_race();
-  context_.send(TakesTurns{context_.self.incarnation, true});
   awake_at_ = now;
   if (members == 2) tick();
 }

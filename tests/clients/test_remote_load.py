@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A remote node keeps its connection under load: with 2,000 resources, on a slow link, and among strangers.
 
-    --only this_release      leaves out the scenarios that need the previous release's programs
+    --only this_release      leaves out the scenarios that need the programs of release 0.2.0, which sends no message in parts
 """
 import contextlib
 import os
@@ -49,7 +49,7 @@ for _ in range(int(sys.argv[2])):
 
 class Load:
     def __init__(self, lab: Lab, old: str) -> None:
-        """`old` is the node that has the previous release, if any."""
+        """`old` is the node that has release 0.2.0, if any."""
         self.lab, self.cluster, self.old = lab, Cluster(lab, every=0.5), old
 
     def shell(self, node: str, command: str) -> str:
@@ -58,7 +58,7 @@ class Load:
     def begin(self, resources: int) -> None:
         lab = self.lab
         if self.old:
-            previous_release.install(lab, self.old)
+            previous_release.install(lab, self.old, release=previous_release.OLDER)
         for node in lab.names:
             lab.start(node)
         self.cluster.wait_online(*lab.names, seconds=PATIENCE)
@@ -173,12 +173,7 @@ def this_release(suite: Suite) -> None:
             load.lab.end_of(reader)
 
 
-def previous_member(suite: Suite) -> None:
-    with loaded(suite, "n1") as load:
-        bursts(suite, load)
-
-
-def previous_node(suite: Suite) -> None:
+def older_node(suite: Suite) -> None:
     with loaded(suite, "r1") as load:
         bursts(suite, load)
 
@@ -202,4 +197,4 @@ def strangers_of_this_release(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("remote-load", this_release, strangers_of_this_release, previous_member, previous_node)
+    main("remote-load", this_release, strangers_of_this_release, older_node)

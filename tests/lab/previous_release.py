@@ -1,18 +1,28 @@
-"""The previous release of Systole: built once from this checkout's history, and installed on single nodes of a lab.
+"""Earlier releases of Systole: built once from this checkout's history, and installed on single nodes of a lab.
 
-    python3 -m lab.previous_release      builds it unless it is cached, and prints where its programs are
+    python3 -m lab.previous_release      builds them unless they are cached, and prints where their programs are
 
-SYSTOLE_OLD_BIN names another directory of its programs instead.
+PREVIOUS can be a member beside this release. OLDER cannot, but its remote daemon, arbitrator and tools must still work.
+SYSTOLE_OLD_BIN and SYSTOLE_OLDER_BIN name other directories of their programs instead.
 """
 import fcntl
 import os
 import shutil
 import subprocess
+from typing import NamedTuple
 
 from . import files, packages
 from .client import ROOT, Lab, LabError
 
-COMMIT, VERSION = "893dac9d", "0.2.0"
+
+class Release(NamedTuple):
+    commit: str
+    version: str
+    variable: str  # Of the environment.
+
+
+PREVIOUS = Release("7153e374", "0.3.0", "SYSTOLE_OLD_BIN")
+OLDER = Release("893dac9d", "0.2.0", "SYSTOLE_OLDER_BIN")
 _PARTS = {"bin": files.LAB_BIN, "resource.d": files.LAB_AGENTS}  # Of a build directory, and where a node has them.
 _CHOICE, _INSTALL = "/srv/previous-release", "/srv/install-release"
 # The lab has mounted this checkout's programs. The previous release's are mounted over them while the node has chosen it.
@@ -29,45 +39,46 @@ fi
 DAEMON = ["/bin/sh", "-ec", f"[ ! -e {_INSTALL} ] || {_INSTALL}; exec {files.LAB_BIN}/systoled"]
 
 
-def _build(target: str) -> None:
+def _build(release: Release, target: str) -> None:
     source = f"{target}.source"
     shutil.rmtree(source, ignore_errors=True)
     os.makedirs(source)
-    archive = subprocess.run(["git", "archive", COMMIT], cwd=ROOT, capture_output=True, check=False)
+    archive = subprocess.run(["git", "archive", release.commit], cwd=ROOT, capture_output=True, check=False)
     if archive.returncode != 0:
-        raise LabError(f"the previous release is built from commit {COMMIT}, which this checkout lacks: run  git fetch --unshallow,"
-                       f" or set SYSTOLE_OLD_BIN. {archive.stderr.decode(errors='replace').strip()}")
+        raise LabError(f"release {release.version} is built from commit {release.commit}, which this checkout lacks: run  git fetch"
+                       f" --unshallow, or set {release.variable}. {archive.stderr.decode(errors='replace').strip()}")
     subprocess.run(["tar", "-x", "-C", source], input=archive.stdout, check=True)
-    built = subprocess.run(["./dev", "build", "release", "node", "systole-remote"], cwd=source, text=True,
+    built = subprocess.run(["./dev", "build", "release", "node", "systole-remote", "systole-qnetd"], cwd=source, text=True,
                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     if built.returncode != 0:
-        raise LabError(f"release {VERSION} cannot be built in {source}:\n{built.stdout[-3000:]}")
+        raise LabError(f"release {release.version} cannot be built in {source}:\n{built.stdout[-3000:]}")
     for part in _PARTS:
         shutil.copytree(f"{source}/build/release/{part}", f"{source}/result/{part}", symlinks=True)
     os.rename(f"{source}/result", target)
     shutil.rmtree(source)
 
 
-def programs() -> str:
+def programs(release: Release = PREVIOUS) -> str:
     """The directory of its programs. The first call on a machine builds them, which takes as long as ./dev build."""
-    if given := os.environ.get("SYSTOLE_OLD_BIN"):
+    if given := os.environ.get(release.variable):
         return os.path.abspath(given)
-    target = f"{os.path.dirname(packages.cache_directory())}/release-{COMMIT}"
+    target = f"{os.path.dirname(packages.cache_directory())}/release-{release.commit}"
     os.makedirs(os.path.dirname(target), exist_ok=True)
     with open(f"{target}.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.exists(f"{target}/bin/systole-remote"):
+        if not os.path.exists(f"{target}/bin/systole-qnetd"):
             shutil.rmtree(target, ignore_errors=True)
-            _build(target)
+            _build(release, target)
     return f"{target}/bin"
 
 
-def install(lab: Lab, node: str, previous: bool = True) -> None:
-    """Gives the node the previous release's programs and agents, or this checkout's again.
+def install(lab: Lab, node: str, previous: bool = True, release: Release = PREVIOUS) -> None:
+    """Gives the node an earlier release's programs and agents, or this checkout's again.
 
-    As with a package, a running daemon is not restarted. The lab must have been made with daemon=DAEMON.
+    As with a package, a running daemon is not restarted. The lab must have been made with daemon=DAEMON. To change from
+    one earlier release to the other, install this checkout's in between.
     """
-    build = os.path.dirname(programs())
+    build = os.path.dirname(programs(release))
     mount = "\n    ".join(f"mount --bind '{build}/{part}' {target}" for part, target in _PARTS.items())
     lab.write(node, _INSTALL, _INSTALL_SCRIPT.format(choice=_CHOICE, mount=mount, targets=" ".join(_PARTS.values())), 0o755)
     if previous:
@@ -79,6 +90,6 @@ def install(lab: Lab, node: str, previous: bool = True) -> None:
 
 if __name__ == "__main__":
     try:
-        print(programs())
+        print(programs(PREVIOUS), programs(OLDER), sep="\n")
     except LabError as error:
         raise SystemExit(str(error)) from None

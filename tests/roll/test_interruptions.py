@@ -178,12 +178,12 @@ def upgrade(suite):
                 site.serve(HOME)
                 for node in lab.names:
                     site.says(node, f"cp -a --remove-destination /run/new/. {files.LAB_BIN}")
-                site.says("n1", "crm status", f"still Systole {previous_release.VERSION}")
+                site.says("n1", "crm status", f"still Systole {previous_release.PREVIOUS.version}")
             with suite.step("the manual's roll restarts each daemon, and none is fenced"):
                 site.says("n1", "crm cluster roll", "the roll is complete")
                 site.wait_clean()
                 site.wait_served("n1")
-                expect(previous_release.VERSION not in (said := site.says("n1", "crm cluster status")), said)
+                expect(previous_release.PREVIOUS.version not in (said := site.says("n1", "crm cluster status")), said)
                 expect("reboot" not in (said := site.says("n1", "stonith_admin --history '*'")), said)
 
 

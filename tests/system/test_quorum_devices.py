@@ -55,9 +55,9 @@ class Qnetd:
                 with open(f"{self.folder}/nodes/{name}", encoding="utf-8") as file:
                     self.lab.write(node, f"{TLS}/{name}", file.read(), 0o600)
 
-    def start(self):
+    def start(self, programs=None):
         with open(f"{self.folder}/log", "ab") as log:
-            self.child = self.lab.spawn("host", f"{binaries()}/systole-qnetd", "--folder", f"{self.folder}/tls", "--socket",
+            self.child = self.lab.spawn("host", f"{programs or binaries()}/systole-qnetd", "--folder", f"{self.folder}/tls", "--socket",
                                         f"{self.folder}/socket", "--state", f"{self.folder}/state/votes", stdout=log, stderr=log, stdin=subprocess.DEVNULL)
         wait_for(lambda: "Connected" in self.tool("-s"), 10, "the arbitrator answering its tool", last=self.log)
 

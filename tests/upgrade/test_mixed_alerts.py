@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Health alerts in a cluster with the previous release, whose DC knows nothing of them."""
+"""Health alerts in a cluster with the previous release."""
 import os
 import pathlib
 import re
@@ -27,7 +27,7 @@ def mixed(suite: Suite) -> None:
             lab.start(node)
             cluster.wait_online(*lab.names, seconds=PATIENCE)
 
-        with suite.step("the previous release accepts the alert, and the one newer member announces"):
+        with suite.step("members of both releases agree on one that announces"):
             files.write(str(log), "", 0o666)
             for node in lab.names:
                 previous_release.install(lab, node, node != "n2")
@@ -38,14 +38,14 @@ def mixed(suite: Suite) -> None:
                          "alert log /usr/share/systole/alerts/alert_file meta select-health=only to /run/lab/alerts")
             lab.exec("n1", "crm_verify", "--live-check", check=True)
             told("Problem")
-        with suite.step("a test alert names the members that cannot send it"):
-            said = cluster.crm("n2", "cluster", "test-alert", "--all", check=False).stdout
-            expect("ok     n2" in said and said.count("Not tested: its daemon does not know this request") == 2, said)
-        with suite.step("the incident outlasts a downgrade of that member, and ends after its upgrade"):
+        with suite.step("each release has the other send a test alert"):
+            for asked in ("n1", "n2"):
+                said = cluster.crm(asked, "cluster", "test-alert", "--all").stdout
+                expect(all(f"ok     {node}" in said for node in lab.names), said)
+        with suite.step("the incident outlasts an upgrade and a downgrade, and ends once"):
+            restart("n3", previous=False)
             restart("n2", previous=True)
             cluster.crm("n1", "configure", "delete", "nowhere")
-            cluster.wait_running("db", seconds=PATIENCE)
-            restart("n2", previous=False)
             told("Problem", "Resolved")
 
 

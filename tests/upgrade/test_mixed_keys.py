@@ -19,7 +19,7 @@ def mixed(suite: Suite) -> None:
         def health() -> str:
             return cluster.crm("n1", "cluster", "health", "--skip=failover", check=False).stdout
 
-        with suite.step("health names the older member that it cannot check, and checks an older remote node"):
+        with suite.step("health checks the keys of an older member and of an older remote node"):
             key = lab.exec("n1", "systole-remote", "--print-key", "r1", check=True).stdout
             lab.write("r1", KEY, key)
             for node in lab.names + lab.remotes:
@@ -28,14 +28,10 @@ def mixed(suite: Suite) -> None:
             cluster.wait_online(*lab.names, seconds=PATIENCE)
             cluster.load("n1", "property stonith-enabled=false", "location home r1 inf: n1", "primitive r1 ocf:pacemaker:remote")
             cluster.wait("n1", lambda view: "r1" in view.online, PATIENCE, "r1 online")
-            expect("n2 runs a release that cannot check them" in (said := health()) and "r1 would be" not in said, said)
+            expect("the members have the same key for remote nodes" in (said := health()), said)
             lab.write("r1", KEY, "systole-remote-key 1\n" + 64 * "0")
             expect("r1 would be fenced or restarted" in (said := health()), said)
             lab.write("r1", KEY, key)
-        with suite.step("a rotation is refused, because that member could not accept two keys"):
-            said = lab.exec("n1", "crm", "cluster", "rotate-key", "--remote")
-            expect(said.returncode == 1 and "n2 runs a release that cannot accept two keys" in said.stderr, said)
-            expect(lab.exec("n1", "sh", "-c", f"ls {KEY}*").stdout == f"{KEY}\n", "a key was written")
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ from lab import previous_release  # noqa: E402
 from load import ADDRESS, INIT_SCRIPT, RESOURCES, Load  # noqa: E402
 
 PATIENCE = 120
-OLD = previous_release.VERSION
+OLD = previous_release.PREVIOUS.version
 
 
 class Site(Cluster):
@@ -84,7 +84,7 @@ class Site(Cluster):
             wanted = ("note", f"the members run different releases: {members}") if mixed else ("ok", f"Systole {members}")
             expect(self.health(node) == [wanted], self.health(node))
             ring = json.loads(self.lab.exec(node, "systole", "ring", "--output-as=json", check=True).stdout)
-            expect(int(ring["protocol"][0]["level"]) == (3 if mixed else 4), ring["protocol"])
+            expect(int(ring["protocol"][0]["level"]) == (4 if mixed else 5), ring["protocol"])
             for name, release in self.releases.items():
                 logged = self.lab.log(node).rpartition(f"Node {name} runs Systole ")[2]
                 expect(logged.startswith(f"{release} "), f"the log of {node} lacks that of {name}")
@@ -207,15 +207,17 @@ def causes_of_fencing(suite: Suite) -> None:
             site.settle()
 
         origins = [f"stonith_admin by root on {node}" for node in ("n1", "n2")]
-        with suite.step(f"a request keeps its cause although {OLD} carries it out, and one of {OLD} is given none"):
+        events = [(origin, "administrator") for origin in origins]
+        with suite.step("a request has its cause in both releases, whichever was asked"):
             site.replace("n2", site.new)
             fence("n1")
             fence("n2")
-            expect(history("n2") == list(zip(origins, ("", "administrator"))), history("n2"))
-            expect("malformed" not in site.lab.log("n1"), site.lab.log("n1"))
-        with suite.step(f"{OLD} opens the history and the availability record that have causes"):
+            for node in ("n1", "n2"):
+                expect(history(node) == events, history(node))
+                expect("malformed" not in site.lab.log(node), site.lab.log(node))
+        with suite.step(f"{OLD} opens the history and the availability record that this release has written"):
             site.replace("n2", OLD)
-            expect(history("n2") == [(origin, "") for origin in origins], history("n2"))
+            expect(history("n2") == events, history("n2"))
             site.crm("n2", "availability")
             started = site.lab.log("n2")
             expect("empty fencing history" not in started and "damaged" not in started, started)

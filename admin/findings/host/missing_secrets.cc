@@ -16,7 +16,6 @@
 namespace systole::cli {
 namespace {
 
-// Longer than the wait after which a daemon of release 0.2.0 gives up on a silent member.
 constexpr Seconds kSecretCheckTime{8};
 
 struct UsedSecret {

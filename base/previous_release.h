@@ -1,0 +1,11 @@
+// The one earlier release whose members can be in a cluster with this one's (membership/levels.h), and what
+// an administrator is told about members that are older.
+#pragma once
+
+namespace systole {
+
+inline constexpr const char* kPreviousRelease = "0.3.0";
+inline constexpr const char* kHowToUpgrade =
+    "upgrade all nodes to 0.3.0 first, or stop all nodes and upgrade them together";
+
+}  // namespace systole
