@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "base/mutation.h"
 #include "base/shell_quoted.h"
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
@@ -118,8 +117,8 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
     if (node.member) members.push_back(node.name);
   Findings findings = blocked_findings(view.status);
   for (const auto& [id, nodes] : failed_on) {
-    const bool works = working.contains(id) && !mutation("old-failure-is-outage");
-    if (!wanted.contains(id) || works || has_finding(findings, Finding::Kind::kBlocked, id)) continue;
+    if (!wanted.contains(id) || working.contains(id) || has_finding(findings, Finding::Kind::kBlocked, id))
+      continue;
     findings.push_back(
         {Finding::Grade::kWrong,
          "resource",

@@ -29,6 +29,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
+#include "base/mutation.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 
@@ -104,6 +105,9 @@ void Checks::check_services(const pengine::ClusterStatus& status) {
     if (!has_finding(findings_, kBlocked, each.object)) findings_.push_back(std::move(each));
   if (!status.failures.empty())
     append(findings_, kept_off_findings(document, view_cluster(document, in_.now), now));
+  if (mutation("old-failure-is-outage"))
+    for (const OperationView& failure : view_cluster(document, in_.now).failures)
+      findings_.push_back({Grade::kWrong, "resource", "it has failed", "", kNotRunning, failure.resource});
   // Before there is a DC, the status section does not say who is here.
   if (info_.dc.empty() || std::ranges::none_of(status.nodes, &pengine::NodeStatus::online)) return;
   const auto ahead = info_.clock_ahead_ms.find(info_.dc);  // The history is stamped by the DC's clock.
