@@ -55,8 +55,9 @@ class Stacks : public Liveness {
     Stops& stops = stops_[event.resource];
     stops.blocked.erase(life);
     if (event.action == "stop" && event.code != 0) {
-      const bool repeated = !stops.failed.empty();
+      // Several failures in one life are one: a node that tries a stop by itself is asked for another.
       stops.failed.insert(life);
+      const bool repeated = stops.failed.size() > 1;
       if (service.blocks || repeated) stops.blocked.insert(life);
     }
     const bool well = event.action == "monitor" && (event.code == 0 || event.code == 8);
