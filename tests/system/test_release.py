@@ -264,7 +264,7 @@ def real_jobs(suite):
             expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
     with suite.step("every script with a deadline has a job that judges it"):
         imported = r"^from harness import (.*|\([^)]*)\bdeadline\b|harness\.deadline\("
-        timed = {path for path in scripts.paths - {OWN_PATH} if re.search(imported, (ROOT / path).read_text(), re.M)}
+        timed = {path for path in scripts.paths if re.search(imported, (ROOT / path).read_text(), re.M)}
         judged = {check.job.command[1] for check in listed if check.has_deadlines}
         expect(timed == judged and "tests/system/test_failover.py" in timed, timed ^ judged)
     with suite.step("the table of modules has a row for every file of the product, and names only what exists"):
