@@ -55,6 +55,16 @@ def counting(suite):
                                       noting("d")], at_once=3))
             notes = pathlib.Path(directory, "notes").read_text().split()
             expect(notes[2:] == ["-a", "-b", "+c", "-c", "+d", "-d"], notes)
+    with suite.step("a known fault passes only while its own checker fails the seed"):
+        def passes(line, status):
+            judge = [sys.executable, str(pathlib.Path(results.__file__).with_name("known_fault.py")), "L14 stack runs"]
+            job = Job("known", [*judge, "sh", "-c", f"echo '{line}'; exit {status}"])
+            return run(Stage("sim", lambda: [job]))[0].passed == 1
+
+        known = "seed 7: L14 stack runs: ip is not served"
+        expect(passes(known, 1), "the known failure was refused")
+        for line, status in (("nothing found", 0), ("seed 7: S21 plans: unsafe", 1), (known, 134)):
+            expect(not passes(line, status), f"it passed with '{line}' and status {status}")
     with suite.step("a compiler's warning fails a build"):
         warns = python("build", "print('a.cc:1:2: warning: unused [-Wunused]')", results.of_build)
         expect(run(Stage("build", lambda: [warns]))[0].failed == 1, "it passed")
