@@ -111,10 +111,23 @@ class Causes:
             if command is Command.RECONFIGURE:
                 yield self._of_parameter(asked, next((each.time for each in same if each.what is What.SETTLED), math.inf))
                 continue
-            end = _undone(same)
+            end = self._undone(asked, same)
             resources = RESOURCES if command is Command.STANDBY else GROUP if asked.detail == DB else (asked.detail,)
             only_demotion = command is Command.BAN and asked.detail == STORE
             yield Cause(asked.time, end, self._expiry(end, ORDERED), nodes, resources, only_demotion)
+
+    def _undone(self, asked: Record, later: list[Record]) -> float:
+        """When a setting was undone. A further undo counts only if the one before has failed, or a member may have missed it."""
+        since, time = asked.time, math.inf
+        for record in later:
+            if record.what is What.ASKED and time < math.inf:
+                break
+            if record.what in (What.SETTLED, What.ABANDONED):
+                time = record.time
+                if record.what is What.SETTLED and not any(span.meets(since, time) for span in self.contact.absences):
+                    break
+                since = time
+        return time
 
     def _of_parameter(self, asked: Record, ended: float) -> Cause:
         """If a member may have missed it, a merge can bring the parameter late, or take it back."""
@@ -131,14 +144,3 @@ class Causes:
                 yield each
             elif all(cause.once for cause in fitting):
                 spent.add((id(min(fitting, key=lambda cause: cause.end)), *place))
-
-
-def _undone(later: list[Record]) -> float:
-    """When a setting was undone for the last time before it was asked for anew. A merge may have brought it back in between."""
-    time = math.inf
-    for record in later:
-        if record.what is What.SETTLED:
-            time = record.time
-        elif record.what is What.ASKED and time < math.inf:
-            break
-    return time

@@ -88,8 +88,8 @@ class Administrator:
 
     def undo(self, setting: Setting, node: str) -> None:
         """Waits for the answer."""
-        self.ask(setting.argv(False), node)
-        self._note(What.SETTLED, setting)
+        answer = self.ask(setting.argv(False), node)
+        self._note(What.SETTLED if answer.succeeded else What.ABANDONED, setting)
 
     def _change(self, via: int) -> None:
         name = f"change-{next(self.numbers)}"
@@ -100,7 +100,7 @@ class Administrator:
     def _insist(self, setting: Setting, via: int, tries: int = 5) -> None:
         def then(answer: Answer) -> None:
             if answer.succeeded or tries == 1:
-                self._note(What.SETTLED, setting)
+                self._note(What.SETTLED if answer.succeeded else What.ABANDONED, setting)
             else:
                 self.machines.after(1, lambda: self._insist(setting, via + 1, tries - 1))
         self.run(setting.argv(False), via, then)

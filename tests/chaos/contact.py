@@ -28,8 +28,13 @@ class Contact:
                           (blow.node,))
                      for blow in self.blows if blow.fault is Fault.RESTART and blow.end < math.inf]
         # A span with two nodes is a cut, which leaves one of them out.
-        every = [*self.down, *self.away, *self._crashed(), *self._separated()]
-        self.absences = [span for span in every if set(span.nodes) <= set(shape.members)]
+        self.absences = self._absences(patient=False)
+        # Two members keep their quorum for as long as they must wait for each other.
+        self.missing_votes = self._absences(patient=shape.size == 2)
+
+    def _absences(self, patient: bool) -> list[Span]:
+        every = [*self.down, *self.away, *self._crashed(), *self._separated(patient)]
+        return [span for span in every if set(span.nodes) <= set(self.shape.members)]
 
     def _booted(self, off: Record) -> float:
         on = first(self.records, off.node, (What.ON,), off.time)
@@ -37,34 +42,41 @@ class Contact:
         return launched if launched < math.inf else on + BOOT
 
     def _joined(self, node: str, launched: float) -> float:
+        return min(launched + self.joining, self._seen_back(node, launched))
+
+    def _seen_back(self, node: str, launched: float) -> float:
         """A node that starts a service has joined, even if its time for that is not over."""
         started = next((each.time for each in self.records
                         if each.time > launched and (each.node, each.what, each.detail) == (node, What.BEGAN, "start")), math.inf)
-        return min(launched + self.joining, started + IN_FLIGHT)
+        return started + IN_FLIGHT
 
     def _crashed(self) -> list[Span]:
-        serious = [loss.blow for loss in self.losses]
-        return [Span(blow.begin, min(blow.begin + self.joining + STAYING_OUT * (blow in serious),
-                                     first(self.records, blow.node, POWERLESS, blow.begin)), (blow.node,))
-                for blow in self.blows if blow.fault in KILLS]
+        """After a crash that the cluster must sit out the daemon is back at once. After any other it may wait to be fenced."""
+        serious, found = [loss.blow for loss in self.losses], []
+        for blow in (each for each in self.blows if each.fault in KILLS):
+            launched = first(self.records, blow.node, (What.LAUNCHED,), blow.begin)
+            if blow in serious:
+                back = min(blow.begin + self.joining + STAYING_OUT, self._seen_back(blow.node, launched))
+            else:
+                back = min(blow.begin + self.joining, launched + IN_FLIGHT)
+            found.append(Span(blow.begin, min(back, first(self.records, blow.node, POWERLESS, blow.begin)), (blow.node,)))
+        return found
 
-    def _separated(self) -> list[Span]:
-        return [Span(blow.begin, min(blow.end + self.joining, loss.decided), tuple(filter(None, (blow.node, blow.detail))))
+    def _separated(self, patient: bool) -> list[Span]:
+        return [Span(loss.since if patient else blow.begin, min(blow.end + self.joining, loss.decided),
+                     tuple(filter(None, (blow.node, blow.detail))))
                 for loss in self.losses if (blow := loss.blow).fault in SILENCES]
-
-    def _absent(self, now: float) -> set[str]:
-        return {node for span in self.absences if span.holds(now) for node in span.nodes}
 
     def has_majority(self, node: str, now: float) -> bool:
         """Of two members, each needs the other for that."""
-        absent = self._absent(now)
+        absent = {each for span in self.absences if span.holds(now) for each in span.nodes}
         return node not in absent and 2 * len(absent) < self.shape.size
 
     def _lacks_quorum(self, now: float) -> bool:
         """One of two members has quorum alone, or with the arbitrator. A cut can keep Corosync from forming any membership."""
-        spans = [set(span.nodes) for span in self.absences if span.holds(now)]
+        spans = [set(span.nodes) for span in self.missing_votes if span.holds(now)]
         if self.shape.size == 2:
-            return len(self._absent(now)) == 2
+            return len({node for nodes in spans for node in nodes}) == 2
         if self.shape.provider == "corosync" and any(len(nodes) == 2 for nodes in spans):
             return True
         gone = {node for nodes in spans if len(nodes) == 1 for node in nodes}
@@ -73,7 +85,7 @@ class Contact:
 
     def without_quorum(self) -> list[Span]:
         """When even the members that no fault has touched may have had none."""
-        edges = sorted({edge for span in self.absences for edge in (span.begin, span.end)})
+        edges = sorted({edge for span in self.missing_votes for edge in (span.begin, span.end)})
         found: list[Span] = []
         for begin, end in zip(edges, edges[1:]):
             if self._lacks_quorum(min((begin + end) / 2, begin + 1)):

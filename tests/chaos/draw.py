@@ -127,7 +127,10 @@ def mixed_steps(dice: Dice) -> list[Step]:
 
 
 def brief_steps(dice: Dice) -> list[Step]:
-    """Three faults that must cost nothing, far enough apart to be lone, each with a change. Two crashes are no crash loop yet."""
+    """Three faults that must cost nothing, far enough apart to be lone, each with a change. Two crashes are no crash loop yet.
+
+    The exception is a crash that happens to hit a remote node, which may be fenced for it.
+    """
     longest = tolerated(dice.shape) - 0.4  # The test needs a moment to end a fault.
     faults = dice.random.sample([*SILENCES, Fault.HANG, Fault.CRASH, Fault.EXECUTOR], 3)
     steps = []

@@ -3,6 +3,8 @@
 One fault pays for one fencing, and only for a bounded time. A fault that the cluster must sit out, a full disk, a lost link of two,
 a killed service and an agent that fails in anything but a stop pay for none.
 """
+import itertools
+
 from contact import Contact
 from patience import RESTART_WAIT
 from plan import ACTION_TIMEOUT, SILENCE_LIMIT, Fault
@@ -12,7 +14,7 @@ from spans import POWERLESS, Span, deadline, first
 HEAD_START = 8  # The longest: 1 s more than the slowest device of a round needs.
 NOTICE = SILENCE_LIMIT + RESTART_WAIT  # Seconds from the end of a fault until a fencing for it must have been ordered.
 LONGEST_PAUSE = 60  # Between two attempts to fence. The pauses double, so none is longer than the device has failed.
-PROVOCATIONS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.OFF, What.REPAIRED)
+PROVOCATIONS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.REPAIRED)
 
 
 class Health:
@@ -40,7 +42,9 @@ class Health:
     def _harms(self) -> list[Span]:
         """A loss of power makes a node healthy again, unless the fault outlasts it."""
         def off(node: str, after: float) -> float:
-            return first(self.records, node, POWERLESS, after)
+            switched = [each.what for each in self.records
+                        if each.node == node and each.time <= after and each.what in (What.ON, *POWERLESS)]
+            return after if switched and switched[-1] in POWERLESS else first(self.records, node, POWERLESS, after)
 
         stops = [Span(each.time, min(self._until(each.time + ACTION_TIMEOUT), off(each.node, each.time)), (each.node,))
                  for each in self.records if each.what is What.SABOTAGED and each.detail == "stop"]
@@ -55,12 +59,16 @@ class Health:
     def _forgotten(self, node: str, now: float) -> bool:
         """A node that has left in order is healthy while all others are there to remember that.
 
-        A remote node that is still leaving is fenced too if the member that holds its connection fails.
+        A remote node that is still leaving is fenced too if the member that holds its connection fails. A member that leaves in
+        order has not failed.
         """
-        spans = self.contact.away + [Span(blow.begin, blow.end, (blow.node,)) for blow in self.contact.blows
-                                     if blow.fault is Fault.RESTART and blow.node not in self.contact.shape.members]
+        contact = self.contact
+        leaving = [Span(blow.begin, blow.end, (blow.node,)) for blow in contact.blows
+                   if blow.fault is Fault.RESTART and blow.node not in contact.shape.members]
+        failures = [span for span in contact.absences if span not in contact.away]
+        pairs = [*itertools.product(contact.away, contact.absences), *itertools.product(leaving, failures)]
         return any(node in away.nodes and away.holds(now) and other.nodes != (node,) and other.meets(away.begin, now)
-                   and now <= self._until(other.end) for away in spans for other in self.contact.absences)
+                   and now <= self._until(other.end) for away, other in pairs)
 
     def healthy(self, node: str, now: float) -> bool:
         return not (any(node in span.nodes and span.holds(now) for span in self.harms)

@@ -58,6 +58,13 @@ def _was_down(node: str, time: float, records: list[Record]) -> bool:
     return last not in ([], [What.LAUNCHED])
 
 
+def _stirs(record: Record) -> bool:
+    """It may have made the DC order an action that has not begun yet. A cleanup and a refresh are followed by probes."""
+    if record.what is What.COMMANDED:
+        return not {"--cleanup", "--refresh"}.isdisjoint(record.detail.split())
+    return record.what in (What.BEGAN, What.SUCCEEDED, What.ASKED, What.SETTLED, What.ABANDONED, What.FENCED, What.CLEANED)
+
+
 def _idle(blow: Blow, records: list[Record]) -> bool:
     """No action can have been pending on the node. One of the promotable clone, wherever it runs, comes with notifications."""
     running: set[tuple[str, str]] = set()
@@ -71,13 +78,24 @@ def _idle(blow: Blow, records: list[Record]) -> bool:
             running.discard((each.node, each.subject))
         elif each.what in POWERLESS:
             running = {place for place in running if place[0] != each.node}
-        # Each of these may have made the DC order an action that has not begun yet.
-        if recent and each.what in (What.BEGAN, What.SUCCEEDED, What.ASKED, What.SETTLED, What.FENCED, What.CLEANED):
+        if recent and _stirs(each):
             return False
         if (failed := broken(each)) and each.time > blow.begin - ACTION_TIMEOUT - IN_FLIGHT and (
                 each.node == blow.node or failed == STORE):
             return False
     return not any(node == blow.node or resource == STORE for node, resource in running)
+
+
+def _timed_out(hang: Blow, records: list[Record]) -> float:
+    """When an action that the hang has held up ran out of time. One that a fencing has cut short does not excuse that fencing."""
+    own = [each for each in records if each.node == hang.node]
+    for began in (each for each in own if each.what is What.BEGAN and each.time <= hang.end):
+        limit = began.time + ACTION_TIMEOUT - 1  # The cluster's timer starts before the agent does.
+        ended = any(each.what in POWERLESS or (each.what in (What.SUCCEEDED, What.BEGAN) and each.subject == began.subject)
+                    for each in own if began.time < each.time < limit)
+        if limit >= hang.begin and not ended:
+            return limit
+    return math.inf
 
 
 def _patient_until(shape: Shape, blow: Blow, others: list[Blow], records: list[Record]) -> float:
@@ -88,7 +106,8 @@ def _patient_until(shape: Shape, blow: Blow, others: list[Blow], records: list[R
         limit -= stalled(records, blow.begin - TOKEN, blow.begin) + stalled(records, until, until + TOKEN)
         if not _lone(blow, until, others, records):
             return blow.begin
-        return max(blow.begin, limit) if blow.end > limit else math.inf
+        outlasted = max(blow.begin, limit) if blow.end > limit else math.inf
+        return min(outlasted, _timed_out(blow, records)) if blow.fault is Fault.HANG else outlasted
     if blow.node not in shape.members:  # A remote node that closes its connection is fenced at once.
         return blow.begin
     fenced = max((each.time for each in records if each.what is What.FENCED and each.node == blow.node and each.time < blow.begin),

@@ -22,10 +22,10 @@ WELL_WITHIN = 0.75  # Of a limit. The rest is left for the token's rotation and 
 def tolerated(shape: Shape) -> float:
     """The seconds of a pause or a cut that are well within the patience, and so must cost nothing.
 
-    Corosync gives a node up well before `token` plus `consensus`. A remote node is lost when its connection's monitor times out.
+    Corosync may give a node up after the token alone. A remote node is lost when its connection's monitor times out.
     """
     if shape.provider == "corosync":
-        return TOKEN
+        return WELL_WITHIN * TOKEN
     return WELL_WITHIN * (min(SILENCE_LIMIT, MONITOR_TIMEOUT) if shape.remote else SILENCE_LIMIT)
 
 

@@ -42,6 +42,7 @@ class What(enum.Enum):
     # From the test, about a command that asks for a stop. The node and the detail are the node and the resource that it names.
     ASKED = "asked"
     SETTLED = "settled"  # A standby, ban or stop has been undone, or the command that sets a parameter has ended.
+    ABANDONED = "abandoned"  # The command that undoes a standby, ban or stop has failed, so that may still be in force.
     # From the watch on the test's machine, at the beginning of a stall. The subject is its length in seconds.
     STALLED = "stalled"
     # From the monitoring. The subject of an answer of health is the seconds that it took. The detail has "KIND:OBJECT" for each
@@ -63,7 +64,7 @@ class What(enum.Enum):
 
 STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
-                What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.STALLED)
+                What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -26,11 +26,14 @@ from lab.products import PEER, SYSTOLE  # noqa: E402
 from machines import Machines  # noqa: E402
 from main import confirmations, failures  # noqa: E402
 from patience import losses  # noqa: E402
-from plan import BRIEF, FAILOVER, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
+from plan import BRIEF, FAILOVER, KILLS, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
 from records import Record, What  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 from stalls import StallWatch  # noqa: E402
 from truth import Truth  # noqa: E402
+
+BUSY_CRASHES = "; ".join(f"0.5 {node} began cache stop; 1 {node} struck crash; 2 {node} launched" for node in ("n2", "n3"))
+REJOINED = "5 n2 began cache start; 5 n3 began cache start"
 
 
 def whole(nodes: list[str], at: int) -> list[str]:
@@ -221,11 +224,12 @@ def fencings(suite: Suite) -> None:
     check(suite, "a second fencing for one hang", wrong, f"{lasting('hang', 1, 35)}; {shot(10)}; 12 n2 on; {shot(30)}")
     check(suite, "a second fencing during one cut", None, f"1 n2 struck cut n1; {shot(10)}; 12 n2 on; {shot(30)}")
     check(suite, "a node resets itself for no reason", wrong, "30 n2 fenced n2; 30.1 n2 off")
-    check(suite, "a node that still boots", None, f"1 n2 off; 25 n2 on; {shot(30)}")
-    check(suite, "a node that joins after a slow boot", None, f"1 n2 off; 2 n2 on; 28 n2 launched; {shot(30)}")
+    off = "1 n2 struck power-loss; 1 n2 off"
+    check(suite, "a node that still boots", None, f"{off}; 25 n2 on; {shot(30)}")
+    check(suite, "a node that joins after a slow boot", None, f"{off}; 2 n2 on; 28 n2 launched; {shot(30)}")
     check(suite, "it has already started a service", wrong,
-          f"1 n2 off; 2 n2 on; 25 n2 launched; 26 n2 began cache start; {shot(30)}")
-    check(suite, "a slow device", None, "1 n2 off; 5 n1 ordered n2; 6 n2 on; 31 n2 fenced n1")
+          f"{off}; 2 n2 on; 25 n2 launched; 26 n2 began cache start; {shot(30)}")
+    check(suite, "a slow device", None, f"{off}; 5 n1 ordered n2; 6 n2 on; 31 n2 fenced n1")
     check(suite, "a fault that comes after the order", wrong, f"30.5 n2 struck hang; {shot(30)}")
     left = "1 n2 struck restart; 2 n2 exited 0"
     check(suite, "a node that has left in order", wrong, f"{left}; {shot(15)}")
@@ -233,6 +237,12 @@ def fencings(suite: Suite) -> None:
     leaving = f"1 r1 struck restart; {shot(15, 'r1')}"
     check(suite, "a remote node that is leaving", wrong, leaving, shape="three-remote")
     check(suite, "a member fails meanwhile", None, f"{leaving}; 2 n2 off", shape="three-remote")
+    check(suite, "a member restarts in order meanwhile", wrong,
+          f"{leaving}; 2 n3 struck restart; 3 n3 exited 0; 8 n3 launched", shape="three-remote")
+    again = f"{shot(10)}; 12 n2 on; 17 n2 launched; 19 n2 began cache start; {shot(38)}"
+    check(suite, "a second fencing for a cut that ended while the node was off", wrong,
+          f"{lasting('isolation', 1, 11.5)}; {again}", shape="two-arbitrator")
+    check(suite, "that cut outlasted the boot", None, f"{lasting('isolation', 1, 18)}; {again}", shape="two-arbitrator")
 
 
 def patience(suite: Suite) -> None:
@@ -242,6 +252,7 @@ def patience(suite: Suite) -> None:
         check(suite, f"one for a {fault} near its end", None, f"{lasting(fault, 1, 8.5)}; {shot(10)}")
     pause = f"{lasting('hang', 10, 15)}; {shot(16)}"
     check(suite, "a pause that outlasts the token, over Corosync", None, pause, shape="three-corosync")
+    check(suite, "one just short of the token", None, f"{lasting('hang', 10, 13.95)}; {shot(16)}", shape="three-corosync")
     check(suite, "a shorter one", wrong, f"{lasting('hang', 10, 13)}; {shot(16)}", shape="three-corosync")
     check(suite, "a node is given up early in a long cut", wrong, f"{lasting('isolation', 1, 40)}; {shot(5)}")
     check(suite, "a short pause follows another node's", None, f"{lasting('hang', 4, 9, 'n3')}; {pause}")
@@ -251,6 +262,12 @@ def patience(suite: Suite) -> None:
     check(suite, "a measured stall has made it longer", None, f"8 - stalled 2; {pause}")
     check(suite, "that stall was too short", wrong, f"9 - stalled 1; {pause}")
     check(suite, "that stall was at another time", wrong, f"40 - stalled 3; {pause}")
+    held = f"1 n2 began cache stop; {lasting('hang', 1.6, 8)}"
+    check(suite, "a short pause makes a stop time out", None, f"{held}; {shot(13.1)}")
+    check(suite, "that stop has succeeded in time", wrong, f"{held}; 9 n2 succeeded cache stop; {shot(13.1)}")
+    check(suite, "the node is fenced while that stop still has time", wrong, f"{held}; {shot(9)}")
+    check(suite, "that stop ran elsewhere", wrong, f"1 n3 began cache stop; {lasting('hang', 1.6, 8)}; {shot(13.1)}")
+    check(suite, "a cut holds up no action", wrong, f"1 n2 began cache stop; {lasting('isolation', 1.6, 8)}; {shot(13.1)}")
 
     def crash(at: float, kind: str = "crash", node: str = "n2") -> str:
         return f"{at} {node} struck {kind}; {at} {node} exited 137; {at + 1} {node} launched"
@@ -262,6 +279,10 @@ def patience(suite: Suite) -> None:
     check(suite, "that action ran elsewhere", wrong, f"25 n3 began cache stop; {fenced}")
     check(suite, "it ran elsewhere, with notifications", None, f"25 n3 began store stop; {fenced}")
     check(suite, "a crash just after a command", None, f"29.9 n2 asked standby; {fenced}")
+    for option in ("--refresh", "--cleanup"):
+        command = f"n1 commanded crm_resource --resource group {option}"
+        check(suite, f"a crash just after {option}", None, f"29.9 {command}; {fenced}")
+        check(suite, f"one long after {option}", wrong, f"20 {command}; {fenced}")
     check(suite, "a crash just after a service's failure", None, f"28 n2 struck service-crash cache; {fenced}")
     check(suite, "a second crash", wrong, f"{crash(1)}; {fenced}")
     check(suite, "a third crash", None, f"{crash(1)}; {crash(10)}; {fenced}")
@@ -283,6 +304,12 @@ def expiry(suite: Suite) -> None:
     loop = [f"{shot(at)}; {at + 2} n2 on; {at + 7} n2 launched" for at in range(10, 80, 10)]
     check(suite, "a node is fenced again while it boots", None, "; ".join([cut, *loop[:2]]))
     check(suite, "that goes on for more than a minute", wrong, "; ".join([lasting("isolation", 1, 9), *loop]))
+    resets = [f"{at} n2 launched; {at + 3} n2 fenced n2; {at + 3.1} n2 off; {at + 3.2} n2 on" for at in range(7, 65, 9)]
+    power = "1 n2 struck power-loss; 1 n2 off; 2 n2 on"
+    check(suite, "a node resets itself at each boot", None, "; ".join([power, *resets[:-1]]))
+    check(suite, "it still does after a minute", wrong, "; ".join([power, *resets]))
+    check(suite, "two crashed daemons may have stayed out, and with them quorum", None, f"{BUSY_CRASHES}; {shot(62)}")
+    check(suite, "both have long been back", wrong, f"{BUSY_CRASHES}; {REJOINED}; {shot(62)}")
     check(suite, "a daemon takes its time to stop", None, "1 n2 struck restart; 50 n2 exited 0")
     check(suite, "it never ends", Offence.UNMANAGED, "1 n2 struck restart")
     circle = "; ".join(f"{at} n1 began db start; {at + 1} n1 succeeded db start" for at in range(2, 88, 3))
@@ -326,6 +353,14 @@ def stops(suite: Suite) -> None:
     judged("three of five have not", 1, f"{both}; {restart(10)}", "five")
     judged("quorum has long been back", 1, f"{both}; {restart(60)}")
     judged("one of two has quorum alone", 1, f"1 n2 off; {restart(10)}", "two")
+    judged("two crashed daemons may have stayed out", 0, f"{BUSY_CRASHES}; {restart(60)}")
+    judged("both have long been back", 1, f"{BUSY_CRASHES}; {REJOINED}; {restart(60)}")
+    idle = "1 n3 off; 20 n2 struck crash; 21 n2 launched"
+    judged("the crash of an idle daemon takes quorum for a moment", 0, f"{idle}; {restart(22)}")
+    judged("that moment is long over", 1, f"{idle}; {restart(40)}")
+    split = lasting("cut n2", 1, 20, "n1")
+    judged("one of two stops early in a long cut", 1, f"{split}; {restart(1.5)}", "two")
+    judged("it does so when its patience is over", 0, f"{split}; {restart(10)}", "two")
     leaving = "5 n1 struck restart; 12 n1 exited 0"
     judged("a node leaves", 0, f"{leaving}; {restart(6)}")
     judged("another node restarts a service meanwhile", 1, f"{leaving}; {restart(6, 'cache', 'n2')}")
@@ -344,7 +379,11 @@ def stops(suite: Suite) -> None:
     judged("that of another node", 1, f"{asked('standby', 'n2')}; {restart(6)}")
     judged("a stop before the command", 1, f"{asked('standby', 'n1')}; {restart(4)}")
     judged("one long after it was undone", 1, f"{asked('standby', 'n1')}; {restart(40)}")
-    judged("a merge has brought it back", 0, f"{asked('standby', 'n1')}; {restart(40)}; 45 n1 settled standby")
+    revived = f"{restart(40)}; 45 n1 settled standby"
+    judged("a merge has brought it back", 0, f"{lasting('isolation', 6, 20, 'n3')}; {asked('standby', 'n1')}; {revived}")
+    judged("its undo was lost without any fault", 1, f"{asked('standby', 'n1')}; {revived}")
+    judged("a member was absent only later", 1, f"{lasting('isolation', 30, 44, 'n3')}; {asked('standby', 'n1')}; {revived}")
+    judged("the first undo has failed", 0, f"5 n1 asked standby; 15 n1 abandoned standby; {revived}")
     judged("a ban of the group", 0, f"{asked('ban db', 'n1')}; 6 n1 ended db; 7 n1 ended address")
     judged("it costs a demotion too", 1, f"{asked('ban db', 'n1')}; {demotion(6)}")
     judged("a ban of the primary", 0, f"{asked('ban store', 'n1')}; {demotion(6)}")
@@ -397,6 +436,16 @@ def changes(suite: Suite) -> None:
     healed = "1 n1 struck cut n2; 11 n1 mended cut n2"
     check(suite, "a cut has just ended", None, f"{healed}; 13 n2 acknowledged change-1", **listed)
     check(suite, "a cut has ended long ago", lost, f"{healed}; 35 n2 acknowledged change-1", **listed)
+    check(suite, "one of two acknowledges it early in a long cut", None, f"{healed}; 1.5 n1 acknowledged change-1", shape="two",
+          **listed)
+    crash = "1 n2 struck crash; 1 n2 exited 137; 2 n2 launched"
+    for shape, node in (("two", "n1"), ("three", "n2")):
+        check(suite, f"an idle daemon of {shape} is just starting again", None, f"{crash}; 3 {node} acknowledged change-1",
+              shape=shape, **listed)
+        check(suite, f"an idle daemon of {shape} is back", lost, f"{crash}; 9 {node} acknowledged change-1", shape=shape, **listed)
+    busy = f"0.5 n2 began cache stop; {crash}; 48 n2 acknowledged change-1"
+    check(suite, "a daemon that crashed in an action may have stayed out", None, busy, **listed)
+    check(suite, "it has started a service since", lost, f"{busy}; 5 n2 began cache start; 6 n2 succeeded cache start", **listed)
 
 
 def stalls(suite: Suite) -> None:
@@ -490,12 +539,14 @@ def plans(suite: Suite) -> None:
         expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
         expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command}, "a fault or a command is missing")
         expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
-    with suite.step("every sixth plan has only faults that excuse nothing, and many of them outlast the token"):
+    with suite.step("the faults of every sixth plan excuse nothing, except a crash on a remote node, and many outlast the token"):
         brief = [plan for plan in drawn if plan.kind == BRIEF]
         for plan in brief:
-            story = "; ".join(lasting(step.act.value, step.at, step.at + step.seconds) for step in plan.steps
-                              if isinstance(step.act, Fault))
-            expect(not losses(plan.shape, [*map(Record.parse, story.split("; "))]), plan)
+            steps = [step for step in plan.steps if isinstance(step.act, Fault)]
+            for node in plan.shape.nodes:
+                story = "; ".join(lasting(step.act.value, step.at, step.at + step.seconds, node) for step in steps)
+                found = [loss.blow.fault for loss in losses(plan.shape, [*map(Record.parse, story.split("; "))])]
+                expect(found == [step.act for step in steps if step.act in KILLS and node not in plan.shape.members], plan)
         expect(len(brief) == 17 and sum(step.seconds > TOKEN for plan in brief for step in plan.steps) >= len(brief), brief)
     with suite.step("a cluster with one link loses no link, which would count as harmless"):
         drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
