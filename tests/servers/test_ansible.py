@@ -19,15 +19,20 @@ from lab import packages, releases  # servers has made it importable.
 OLDEST, CURRENT = BOTH = releases.BOOKWORM, releases.TRIXIE
 CONFIGURATION = (ROOT / "packaging/ansible/cluster.crm").read_text()
 NOBODY = "-"
-# Prints the node that answers each request. The timeout only ends a hang.
+# Prints the node that answers each request. A request that gets no answer is sent again, so that it cannot outlast a node's turn,
+# and only the tenth timeout in a row counts as a failure.
 CLIENT = f"""
 import time, urllib.request
 opener = urllib.request.build_opener(urllib.request.ProxyHandler({{}}))
+timeouts = 0
 for _ in range(30000):
     try:
-        print(opener.open("http://{NETWORK}100/", timeout=20).read().decode().strip(), flush=True)
-    except OSError:
-        print("{NOBODY}", flush=True)
+        print(opener.open("http://{NETWORK}100/", timeout=2).read().decode().strip(), flush=True)
+        timeouts = 0
+    except OSError as error:
+        timeouts = timeouts + 1 if isinstance(getattr(error, "reason", error), TimeoutError) else 0
+        if timeouts % 10 == 0:
+            print("{NOBODY}", flush=True)
     time.sleep(0.05)
 """
 STARTS, STOPS = ["start of address", "start of nginx"], ["stop of nginx", "stop of address"]
@@ -202,9 +207,7 @@ def upgrade(suite, lab, control):
                    last_logged(lab, left, "Starting systole.service"), f"nginx did not start on {took} while {left} was stopped")
         done = {name: actions(lab, name)[earlier[name]:] for name in lab.names}
         expect(done == {"n1": STOPS, "n3": STARTS + STOPS, "n2": STARTS}, f"the service did more than move twice: {done}")
-        # A request that waits for the first move can outlast n3's turn.
-        expect(answered in (["n1", "n3", "n2"], ["n1", "n2"]),
-               f"a request failed outside a move, or the service went another way: {answered}")
+        expect(answered == ["n1", "n3", "n2"], f"a request failed outside a move, or the service went another way: {answered}")
 
 
 def under_systemd(suite, lab):
