@@ -85,6 +85,10 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
         break;
       default:
         beginning.begins(id, pending(action, key, batch.now_ms() / 1000));
+        // A node that stops without the DC has already listed what it must stop, and would leave anything
+        // that it starts now running. The DC plans again when the node has left.
+        if (shutdown.stops_by_itself() && (action.task() == "start" || action.task() == "migrate_from"))
+          break;
         if (mine) runner.perform(action, key, batch.now_ms() / 1000);
     }
   }

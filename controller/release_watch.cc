@@ -10,11 +10,15 @@
 namespace systole::controller {
 namespace {
 
+bool ignores_quorum(const ReleaseWatch::Situation& at) {
+  return property(at.document, "no-quorum-policy", at.local_now) == "ignore";
+}
+
 // Whether a node that is alone starts the services without fencing those that it does not see.
 bool lone_node_starts_services(const ReleaseWatch::Situation& at) {
-  if (property_is(at.document, "stonith-enabled", true, at.local_now)) return false;
-  return (at.quorum.two_node && !at.quorum.wait_for_all) ||
-         property(at.document, "no-quorum-policy", at.local_now) == "ignore";
+  const auto is_on = [&](const char* name) { return property_is(at.document, name, true, at.local_now); };
+  if (is_on("stonith-enabled") && is_on("startup-fencing")) return false;
+  return (at.quorum.two_node && !at.quorum.wait_for_all) || ignores_quorum(at);
 }
 
 }  // namespace
@@ -38,8 +42,9 @@ void ReleaseWatch::on_view(const Situation& situation) {
 
 void ReleaseWatch::on_too_old(const Situation& situation, NodeId node, bool gave_way) {
   if (gave_way) return leave(node);
-  // The first view shows whether this daemon has come to a cluster that runs without the old one.
-  if (situation.view.members.empty()) {
+  // A daemon without quorum harms nobody, and may only be the first of an upgraded cluster to boot. The first
+  // view in which it can act shows whether it belongs to a cluster that runs without the old daemon.
+  if (situation.view.members.empty() || !(situation.quorum.quorate || ignores_quorum(situation))) {
     undecided_ = node;
     return;
   }
@@ -50,9 +55,8 @@ void ReleaseWatch::on_too_old(const Situation& situation, NodeId node, bool gave
 void ReleaseWatch::leave(NodeId node) {
   if (std::exchange(left_, true)) return;
   log_.critical(
-      "Node {} runs a release of Systole before {}, which cannot be in a cluster with {}. This daemon stops, "
-      "so "
-      "that no service runs twice: {}",
+      "Node {} runs a release of Systole before {}, which cannot be in a cluster with {}. This daemon "
+      "stops, so that no service runs twice: {}",
       raw(node), kPreviousRelease, SYSTOLE_VERSION, kHowToUpgrade);
   leave_();
 }

@@ -49,7 +49,7 @@ class ReleaseWatch {
   Time started_;
   std::function<void()> leave_;
   std::map<NodeId, Incarnation> logged_;
-  std::optional<NodeId> undecided_;  // A too old daemon that was heard before the first view.
+  std::optional<NodeId> undecided_;  // A too old daemon that was heard before this one could act.
   bool had_quorum_ = false;
   bool had_company_ = false;  // It has had quorum together with another member.
   bool left_ = false;

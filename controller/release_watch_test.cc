@@ -24,13 +24,14 @@ TEST_F(MembersReleases, AreAnnouncedWithTheirLevel) {
 
 class TooOldDaemon : public ::testing::Test {
  protected:
-  void configure(const char* fencing, const char* policy) {
+  void configure(const char* fencing, const char* policy, const char* at_startup = "true") {
     document_ = cib::Document::parse(
                     fmt::format(R"(<cib><configuration><crm_config><cluster_property_set id="set">)"
                                 R"(<nvpair id="a" name="stonith-enabled" value="{}"/>)"
                                 R"(<nvpair id="b" name="no-quorum-policy" value="{}"/>)"
+                                R"(<nvpair id="c" name="startup-fencing" value="{}"/>)"
                                 R"(</cluster_property_set></crm_config></configuration><status/></cib>)",
-                                fencing, policy))
+                                fencing, policy, at_startup))
                     .value();
   }
   void SetUp() override { configure("true", "stop"); }
@@ -52,7 +53,31 @@ class TooOldDaemon : public ::testing::Test {
   ReleaseWatch watch_{Logger(), now_, [this] { ++left_; }};
 };
 
-TEST_F(TooOldDaemon, EndsOneThatHasNotHadQuorumOnce) {
+TEST_F(TooOldDaemon, DoesNotEndTheFirstOfAnUpgradedClusterToBoot) {
+  install(1, false);
+  hear();
+  now_ += Seconds(5);
+  install(2, true);
+  EXPECT_EQ(left_, 0);
+}
+
+TEST_F(TooOldDaemon, EndsOneThatGetsQuorumAloneJustAfterItsStart) {
+  install(1, false);
+  hear();
+  EXPECT_EQ(left_, 0);
+  install(1, true);
+  EXPECT_EQ(left_, 1);
+}
+
+TEST_F(TooOldDaemon, EndsAnyIfTheOldOneNeedsNoQuorumAndFencesNobodyAtItsStart) {
+  install(2, true);
+  configure("true", "ignore", "false");
+  hear();
+  EXPECT_EQ(left_, 1);
+}
+
+TEST_F(TooOldDaemon, EndsOneThatWouldActWithoutQuorumOnce) {
+  configure("true", "ignore");
   hear();
   EXPECT_EQ(left_, 0) << "before the first view";
   install(1, false);

@@ -48,6 +48,7 @@ class Shutdown {
   void leave();
 
   bool requested() const { return requested_; }
+  bool stops_by_itself() const { return phase_ >= Phase::kStoppingHere; }
   bool left() const { return phase_ == Phase::kLeft; }
   Result<void> check_invariants() const;
 

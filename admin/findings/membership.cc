@@ -170,7 +170,7 @@ void MembershipChecks::check_nodes() {
             fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
                         levels_text(seen->levels), levels_text(info_.levels)),
             seen->levels.newest < info_.levels.newest
-                ? fmt::format("stop its daemon and upgrade it. If it still runs services, {}", kHowToUpgrade)
+                ? fmt::format("its release is too old. {}{}", kIfKeptOut, kHowToUpgrade)
                 : "install on this node the version of Systole that it has");
     } else if (const auto* refused = refused_frames(info_, node)) {
       const RefusalWords words = refusal_words(refused->reason);

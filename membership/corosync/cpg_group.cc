@@ -190,10 +190,9 @@ void CpgGroup::keep_out(GroupMember from, const Hello& hello) {
   known.levels = {hello.level, hello.level};
   if (std::exchange(known.life, hello.life) != hello.life)
     log_.error(
-        "Node {} supports protocol levels up to {}, but this node needs at least {}, so it is kept out. Stop "
-        "its "
-        "daemon and upgrade it. If it still runs services, {}",
-        raw(from.node), hello.level, kLevels.oldest, kHowToUpgrade);
+        "Node {} supports protocol levels up to {}, but this node needs at least {}, so it is kept out. {}{}",
+        raw(from.node), hello.level, kLevels.oldest, kIfKeptOut, kHowToUpgrade);
+  too_old_heard_[from.node] = heard_[from];
   if (had_quorum_) return exclude({from});
   if (!obstacle_) obstacle_ = {from.node, heard_[from]};
 }
@@ -477,6 +476,7 @@ void CpgGroup::advance(Time now) {
   const bool paused = now - advanced_at_ > kPaused;
   advanced_at_ = now;
   give_way_if_due(now);
+  std::erase_if(too_old_, [&](const auto& old) { return now - too_old_heard_[old.first] > kSilent; });
   if (phase_ == Phase::kAlone) return;
   // A quorum device may take long to vote. Until then this partition must not go on fencing those who left.
   const bool in_doubt = phase_ == Phase::kSyncing && awaits_quorum();

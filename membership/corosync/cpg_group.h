@@ -104,7 +104,7 @@ class CpgGroup {
   const Quorum& quorum() const { return told_; }
   RingStatus::State state() const;
   const RingStatus::Counters& counters() const { return counters_; }
-  // The nodes whose last hello came from a daemon that is too old.
+  // The nodes on which a daemon that is too old has lately tried to join.
   const std::map<NodeId, RingStatus::Peer>& too_old() const { return too_old_; }
 
  private:
@@ -182,6 +182,7 @@ class CpgGroup {
   };
   std::optional<Obstacle> obstacle_;
   std::map<NodeId, RingStatus::Peer> too_old_;
+  std::map<NodeId, Time> too_old_heard_;  // When each of them last tried to join.
   bool had_quorum_ = false;  // In the last installed view, when the members began to change.
   bool gave_way_ = false;
 

@@ -294,10 +294,11 @@ TEST(CpgGroup, AClusterWithQuorumKeepsATooOldProcessOutAndStillTakesOthersIn) {
     EXPECT_EQ(p->seen.back().members.size(), 4U);
   }
   bus.kill(old);
+  pass_seconds(bus, 7);
+  EXPECT_TRUE(a.group.too_old().empty()) << "health would go on naming a daemon that has been stopped";
   bus.start(5);
   bus.settle();
   EXPECT_EQ(a.seen.back().members.size(), 5U);
-  EXPECT_TRUE(a.group.too_old().empty());
 }
 
 TEST(CpgGroup, AHelloThatAChangeOfMembersHasPartedFromItsLevelIsNotTooOld) {

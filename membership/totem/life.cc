@@ -77,8 +77,8 @@ Result<RingState> RingState::begin_life(Files& files, const Clock& clock, const 
                 "most {}: install the version that the other nodes have",
                 stored.level, levels.newest);
   }
-  // The previous release must still speak its own oldest level here. After an upgrade that has skipped it, it
-  // is installed on this node to join the older members.
+  // An administrator who has skipped the previous release must install it on this node. So store a level that
+  // still lets that release join the older members.
   const unsigned needed = std::max(stored.level, levels.oldest - 1U);
   levels.oldest = std::max(levels.oldest, static_cast<std::uint8_t>(stored.level));
   const auto wall = std::chrono::duration_cast<Milliseconds>(clock.wall().time_since_epoch()).count();

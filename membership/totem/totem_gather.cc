@@ -393,9 +393,8 @@ void TotemRing::note_levels(Peer& peer, Levels levels) {
   peer.refused_levels = levels;
   if (levels.newest < levels_.oldest) {
     log_.error(
-        "Node {} supports protocol levels up to {}, but this node needs at least {}, so it is kept out. "
-        "Stop its daemon and upgrade it. If it still runs services, {}",
-        raw(peer.life.node), levels.newest, levels_.oldest, kHowToUpgrade);
+        "Node {} supports protocol levels up to {}, but this node needs at least {}, so it is kept out. {}{}",
+        raw(peer.life.node), levels.newest, levels_.oldest, kIfKeptOut, kHowToUpgrade);
   } else {
     log_.error(
         "Node {} needs protocol level {}, but this node supports at most {}; upgrade this node to the "

@@ -38,6 +38,40 @@ TEST_F(TooOldMember, OfTwoNodesThatDoNotWaitForEachOtherTheUpgradedOneFencesNobo
   EXPECT_EQ(actions_, Names{});
 }
 
+TEST_F(TooOldMember, OneForgottenNodeDoesNotKeepAnUpgradedClusterFromStarting) {
+  run({.home = "n1", .older = 0b111, .before = kSkipped});
+  for (const char* name : {"n3", "n2", "n1"}) stop(name);
+  start("n3");
+  for (const char* name : {"n1", "n2"}) {
+    pass(Seconds(5));
+    start_upgraded(name);
+  }
+  pass(Seconds(60));
+  EXPECT_EQ(real().where("web"), Names{"n1"});
+}
+
+TEST_F(TooOldMember, ADaemonThatGivesWayDoesNotTakeOverTheServiceOfOneThatHasEndedFirst) {
+  std::string resources, constraints;
+  for (const char* id : {"a", "b", "c"}) {
+    resources += fmt::format(R"(<primitive id="{}" class="ocf" provider="pacemaker" type="Dummy"/>)", id);
+    constraints += fmt::format(R"(<rsc_location id="{0}-home" rsc="{0}" node="n1" score="10"/>)", id);
+  }
+  run({.home = "n2",
+       .properties = {{"stonith-enabled", "false"}, {"no-quorum-policy", "ignore"}},
+       .resources = resources,
+       .constraints = constraints,
+       .older = 0b111,
+       .before = kSkipped});
+  for (const char* name : {"n3", "n2", "n1"}) stop(name);
+  for (const char* name : {"n1", "n2"}) start_upgraded(name);
+  pass(Seconds(60));
+  ASSERT_EQ(real().where("web"), Names{"n2"});
+  real().agents.least = real().agents.most = Seconds(4);
+  start("n3");
+  pass(Seconds(120));
+  EXPECT_EQ(real().where("web"), Names{"n3"});
+}
+
 TEST_F(TooOldMember, AnUpgradedClusterKeepsItOutAndGoesOn) {
   run({.home = "n1", .older = 0b111, .before = kSkipped});
   for (const char* name : {"n3", "n2", "n1"}) stop(name);

@@ -62,10 +62,16 @@ class Site(Cluster):
 
 def skipped_release(suite: Suite, provider: str) -> None:
     with suite.laboratory(3, token=3000, provider=provider, start=False, daemon=previous_release.DAEMON) as lab:
-        with suite.step(f"with the provider {provider}, a daemon that finds a cluster of {OLDER.version} stops and names the way"):
+        with suite.step(f"with the provider {provider}, a daemon that finds a cluster of {OLDER.version} names the way"):
             site = Site(lab, OLDER)
             site.restart("n3", None)
-            site.wait_given_way("n3")
+            if provider == "ring":  # It has no quorum there, so it can wait.
+                wait_for(lambda: WAY in " ".join(site.crm("n3", "cluster", "health", check=False).stdout.split()), PATIENCE,
+                         "the advice", 0.5, lambda: lab.log("n3")[-3000:])
+                time.sleep(25)  # Longer than dc-deadtime, after which a node without quorum begins to act.
+                expect(WAY in lab.log("n3") and lab.stop("n3", PATIENCE) == 0, lab.log("n3")[-3000:])
+            else:
+                site.wait_given_way("n3")
             site.idle("n1")
             site.expect_actions("start n1")
         with suite.step(f"the first way works: that node joins with {PREVIOUS.version}"):
