@@ -88,7 +88,8 @@ def main(scripts: Scripts, checks: list[Check]) -> int:
         if part == "deadlines":
             parser.error("the deadlines are judged in the jobs of the other parts")
         if part not in parts:
-            parser.error(f"{part} is not a part of the release test; there are: {' '.join(parts)}")
+            parser.error(f"{part} is not a part of the release test, so run ./dev test {part}" if part in OUTSIDE else
+                         f"{part} is not a part of the release test; there are: {' '.join(parts)}")
     chosen = [check for part in asked for check in checks if check.part == part]
     exit_on_signals()
     try:

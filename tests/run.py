@@ -11,7 +11,7 @@ Without a name it runs the default parts, which compile the code once. docs/desi
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
   postgresql      random faults against PostgreSQL under our agent; it takes options too: ./dev test postgresql --help
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
-  release         every part with real programs, with a record of what has passed: ./dev test release --help
+  release         the test before a release, with a record of what has passed: ./dev test release --help
   built NAME      the unit suites that are built in build/NAME, as by a cross build
 
 With --build-only before them, the parts are built and not run. The output of each job is kept in build/test-logs/.

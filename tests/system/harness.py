@@ -125,10 +125,11 @@ def main(title, *scenarios, needs_programs=True):
     suite = Suite(title)
     chosen = [s for s in scenarios if (options.only or "") in s.__name__ and options.scenario in (None, s.__name__)
               and s.__name__ not in options.without]
+    unknown = set(options.without) - {s.__name__ for s in scenarios}
     if not chosen and os.geteuid() != 0:  # A script that needs root offers none of its scenarios to another user.
         suite.skip(title, "no such scenario runs without root")
-    elif not chosen:
-        arguments.error(f"no scenario is chosen; there are: {' '.join(s.__name__ for s in scenarios)}")
+    elif not chosen or (unknown and os.geteuid() == 0):
+        arguments.error(f"{'no such scenario' if unknown else 'no scenario is chosen'}; there are: {' '.join(s.__name__ for s in scenarios)}")
     if needs_programs and not os.access(f"{binaries()}/systoled", os.X_OK):
         suite.skip(title, f"there is no systoled in {binaries()}: ./dev build")
         chosen = []

@@ -108,6 +108,7 @@ def sittings(suite):
             repo.gives(0, [], says=f"The release test has passed for {repo.first}")
         with suite.step("a commit reruns what it touches, and the end names the other commit"):
             head = repo.commit({"tests/fake/a.py": "\n"})
+            repo.gives(1, [], "--status", says="due in first: a\n")
             repo.gives(0, ["a"], says=f"{repo.first}, and still valid: b second\nThe release test has passed for {head}")
             repo.gives(1, [], "--json", "--exact")
             expect([job["state"] for job in json.loads(repo.said)["parts"]["first"]["jobs"]] == ["passed", "due"], repo.said)

@@ -61,10 +61,14 @@ class Report:
         everything = self.builds + self.jobs
         skipped = [f"skipped: {job.check.job.name}: {case}" for job in self.jobs if job.entries for case in job.entries[-1].skipped]
         yield from skipped
-        yield f"{'part':<18}{'state':<11}{'jobs':>7}  passed on"
+        yield f"{'part':<18}{'state':<11}{'passed':>7}  on"
         for part, jobs in self.parts.items():
             share = f"{sum(job.state is State.PASSED for job in jobs)}/{len(jobs)}"
             yield f"{part:<18}{state_of(jobs).value:<11}{share:>7}  {' '.join(commit[:8] for commit in passes_of(jobs))}".rstrip()
+        for part, jobs in self.parts.items():
+            due = [job.check.job.name for job in jobs if job.state is State.DUE]
+            if 0 < len(due) < len(jobs):
+                yield f"due in {part}: {' '.join(due)}"
         for job in everything:
             yield from remarks_on(job)
         yield f"Outside the release test: {' '.join(self.outside)}"
@@ -80,7 +84,7 @@ class Report:
                f"Flakes: {sum(bool(job.flakes) for job in everything)}. Skipped cases: {len(skipped)}.")
 
     def passed_on(self, commit: str) -> Iterator[str]:
-        """Whole parts by their names, and the jobs of the others."""
+        """Whole parts by their names. Of the others, a few jobs are named and more are counted."""
         for part, jobs in self.parts.items():
             names = passes_of(jobs).get(commit, [])
-            yield from [part] if len(names) == len(jobs) else names
+            yield from [part] if len(names) == len(jobs) else names if len(names) < 6 else [f"{part} ({len(names)} jobs)"]

@@ -51,7 +51,7 @@ class RecordingRunner(Runner):
         if self.changed:
             self.interrupted = True  # No further job begins, because the built programs may be another tree's.
         if self.interrupted:
-            print(f"     {job.name} is not recorded", flush=True)
+            print(f"     {job.name} is not recorded, and is due in the next run", flush=True)
             return
         ran = counts.passed or job.count is results.of_build
         complete = ran and all(case.endswith(results.BY_DESIGN) for case in counts.skipped)
