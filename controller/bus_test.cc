@@ -40,15 +40,15 @@ class BusTest : public ::testing::Test {
   const std::string longer = std::string(100'000, 'x');
 };
 
-TEST_F(BusTest, LongMessagesAreCompressedWhereThatIsAllowed) {
+TEST_F(BusTest, LongMessagesAreCompressedAndReadEitherWay) {
   const Bytes compressed = send(longer);
   EXPECT_LT(compressed.size(), 1000U);
   EXPECT_EQ(send("short").size(), 6U);
   EXPECT_EQ(heard(compressed), std::vector{longer});
-  Bus over_corosync(ring, Logger(), false);
-  ASSERT_TRUE(over_corosync.multicast(Channel::kCib, to_bytes(longer)));
-  EXPECT_EQ(ring.sent.back().size(), longer.size() + 1);
-  EXPECT_EQ(heard(ring.sent.back()), std::vector{longer});
+  // A member with release 0.3.0 sends long messages uncompressed over Corosync.
+  Bytes plain = send("x");
+  plain.resize(longer.size() + 1, 'x');
+  EXPECT_EQ(heard(plain), std::vector{longer});
 }
 
 TEST_F(BusTest, WhatCannotBeExpandedIsDropped) {
