@@ -183,7 +183,7 @@ class CpgGroup {
   std::optional<Obstacle> obstacle_;
   std::map<NodeId, RingStatus::Peer> too_old_;
   std::map<NodeId, Time> too_old_heard_;  // When each of them last tried to join.
-  bool had_quorum_ = false;  // In the last installed view, when the members began to change.
+  bool had_quorum_ = false;               // In the last installed view, when the members began to change.
   bool gave_way_ = false;
 
   RingId totem_ring_, quorum_ring_;
