@@ -25,7 +25,12 @@ struct Levels {
 inline constexpr Levels kLevels{4, 5};
 
 // What members do only if all of them can. The value is the level that introduced it. A feature is removed
-// from here when kLevels.oldest has it. So far level 5 only lets the next release tell 0.4.0 from 0.3.0.
-enum class Feature : std::uint8_t {};
+// from here when kLevels.oldest has it.
+enum class Feature : std::uint8_t {
+  kClusterIdentity = 5,  // The members state which cluster their CIBs belong to, and the merge obeys that.
+  kAgentStateGuard = 5,  // A replacement of the configuration keeps the state that agents have written.
+  kDeviceChange = 5,     // A reload can add, replace or remove the quorum device.
+  kSharedSecrets = 5,    // A joining member receives the secrets and the remote key that it lacks.
+};
 
 }  // namespace systole::membership

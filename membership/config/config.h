@@ -49,6 +49,7 @@ struct LinkOptions {
 
 struct TotemOptions {
   std::string cluster_name;
+  std::string cluster_uuid;  // Written by pcs; empty if the file has none.
   std::uint64_t config_version = 0;
   bool clear_node_high_bit = false;  // Of ids that are made of addresses.
   // Without `token` in the file: Corosync's default for three nodes.

@@ -42,9 +42,9 @@ Result<void> ConfigParser::totem(const Line& line) {
       return bad(line, fmt::format("version is \"{}\", only 2 exists", shown(line.value)));
     return {};
   }
-  if (key == "cluster_name") {
-    if (line.value.size() > kMaxName) return bad(line, "cluster_name is longer than 255 bytes");
-    t.cluster_name = line.value;
+  if (key == "cluster_name" || key == "cluster_uuid") {
+    if (line.value.size() > kMaxName) return bad(line, fmt::format("{} is longer than 255 bytes", key));
+    (key == "cluster_name" ? t.cluster_name : t.cluster_uuid) = line.value;
     return {};
   }
   if (key == "config_version") return set_number(line, t.config_version, 0, UINT64_MAX);
