@@ -38,7 +38,7 @@ MAY_USE = {
 LAYERS = {
     "base": "os",
     "membership": "config crypto transport quorum totem node corosync",
-    "cib": "document reading rules fencing schema ops acl journal replica",
+    "cib": "document reading tree rules fencing schema ops acl agents journal replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",
     "report": "format status availability",
     "lrmd": "execd secrets systemd",
@@ -80,7 +80,7 @@ READERS = [
     ("cib pengine report controller admin cli web", r"\b\w*(id|resource|instance)\.r?find\(':'\)",
      "cib::without_instance()",
      # These also cut KIND:ID or ID:ROLE. The schema must refuse on every release what it refuses on the others.
-     "admin/edit/configuration.cc cib/schema/schema.cc pengine/verify/timeline.cc web/api/sight.cc"),
+     "admin/edit/configuration.cc cib/schema/schema.cc cib/tree/objects.cc pengine/verify/timeline.cc web/api/sight.cc"),
     ("pengine report controller admin cli web", r'[!=]= "[-+]?INFINITY"', "cib::parse_score()",
      # These only spell a score in another way.
      """admin/language/cursor.cc admin/language/kinds.cc admin/language/rules.cc report/change_text.cc
