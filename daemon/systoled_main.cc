@@ -48,6 +48,7 @@
 #include "membership/corosync/corosync_access.h"
 #include "membership/corosync/corosync_node.h"
 #include "membership/node/ring_thread.h"
+#include "membership/quorum/quorum_owner.h"
 #include "membership/totem/life.h"
 #include "qdevice/device_ring.h"
 #include "qdevice/disk/disk_device.h"
@@ -207,6 +208,9 @@ Result<void> Daemon::join() {
 }
 
 Result<void> Daemon::start_ring() {
+  if (auto own = membership::claim_quorum_state(*files_, paths_.state, setup_.self, setup_.config, log_);
+      !own)
+    return own;
   auto state = membership::RingState::begin_life(*files_, runtime_.clock(), paths_.state, setup_.self,
                                                  log_.named("membership"));
   if (!state) return fail(state.error());
@@ -306,6 +310,7 @@ void Daemon::start_node() {
   parts.ring_host.digest = setup_.digest;
   parts.ring_host.configured = [this](const membership::ClusterConfig& config) {
     log_.set_level(level_of(config));
+    membership::record_quorum_owner(*files_, paths_.state, setup_.self, config, log_);
     carriers_.note_addresses();
     read_certificates(config);
   };
