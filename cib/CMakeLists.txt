@@ -5,7 +5,8 @@ compile_apart(document/bzip2.cc document/saved.cc)  # So that only the programs 
 # Apart, so that the load balancer reads durations without the CIB's libraries.
 component(cib_values SOURCES document/values.cc)
 component(cib
-  DIRECTORIES . document reading tree rules fencing schema ops acl agents journal replica WITHOUT document/values.cc
+  DIRECTORIES . document reading tree rules fencing schema ops acl agents journal identity merge replica
+  WITHOUT document/values.cc
   USES cib_values base
   LINKS PkgConfig::PUGIXML SQLite::SQLite3 OpenSSL::Crypto Threads::Threads BZip2::BZip2)
 microbench(cib_bench SOURCES testing/cib_bench.cc USES cib)

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "cib/replica/majority_mark.h"
+#include "cib/merge/majority_mark.h"
 #include "controller/dc/dc.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"

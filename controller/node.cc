@@ -27,6 +27,15 @@ std::string own_name(const Node::Parts& parts) {
   return node != nullptr ? node->name : fmt::format("node{}", raw(parts.self.node));
 }
 
+cib::Site site_of(const Node::Parts& parts) {
+  cib::Site site{{parts.config.totem.cluster_name, parts.config.totem.cluster_uuid},
+                 {},
+                 parts.paths.state,
+                 parts.paths.cib + "/cib.xml"};
+  for (const auto& node : parts.config.nodes) site.nodes.insert(node.name);
+  return site;
+}
+
 // Maps in one order: how far a message can be compressed would depend on where it lies in memory else, and a
 // simulated story with it.
 Bytes serialized(const wire::Message& message) {
@@ -139,6 +148,7 @@ void Node::State::tell_nodelist() {
   std::map<NodeId, unsigned> votes;
   for (const auto& node : parts.config.nodes) votes[node.id] = node.votes;
   replica.set_votes(std::move(votes));
+  replica.set_site(site_of(parts));
   fencer.set_nodes(parts.config.nodes.size());
 }
 
@@ -177,6 +187,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   fencer.on_view(view, names, std::exchange(delays, ring.delays) != ring.delays);
   crashes.note_running(time_to_be_fenced());
   early_query.on_view(view, names);
+  replica.set_quorum(quorum);
   replica.set_daemons(majority.daemons(quorum, parts.config));
   replica.on_view(view, majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
@@ -217,6 +228,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   crashes.note_running(time_to_be_fenced());
   engine.on_quorum(quorum);
+  replica.set_quorum(quorum);
   replica.set_daemons(majority.daemons(quorum, parts.config));
   replica.on_quorum(majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
@@ -365,6 +377,7 @@ Node::~Node() = default;
 
 Result<void> Node::start() {
   State& s = *state_;
+  s.replica.set_site(site_of(s.parts));
   if (auto started = s.replica.start(); !started) return started;
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
   s.crashes.note_running({});
@@ -457,6 +470,7 @@ NodeStatus Node::status() const {
 
 Result<void> Node::check_invariants() const {
   const State& s = *state_;
+  if (auto sound = s.replica.check_invariants(); !sound) return sound;
   if (auto sound = s.engine.check_invariants(); !sound) return sound;
   if (auto sound = s.connections.check_invariants(); !sound) return sound;
   if (!s.idle_queries.empty() && dc_of(s.view) != s.parts.self.node)

@@ -26,8 +26,8 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   health_command_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
   health_alerts_.emplace(ports_, log_.named("alerts"), node, *alerts_,
                          std::bind_front(&HealthCommand::check, &*health_command_));
-  node.on_change([this, &node](const cib::Change& change) {
-    if (change.configuration) archiver_.export_soon(node.cib().document());
+  node.on_change([this](const cib::Change& change) {
+    if (change.configuration && exporter_) exporter_->export_soon();
   });
   const Logger log = log_.named("availability");
   recorder_.emplace(ports_, log, node, [this](const RecordFile::Batch& batch) { record_file_->add(batch); });
@@ -44,6 +44,7 @@ controller::Service::Host NodeServices::for_api() {
             for (std::string& warning : health_alerts_->warnings())
               if (std::ranges::count(warnings, warning) == 0) warnings.push_back(std::move(warning));
             for (const std::string& warning : archiver_.warnings()) warnings.push_back(warning);
+            if (exporter_ && !exporter_->warning().empty()) warnings.push_back(exporter_->warning());
             if (std::string warning = record_file_->warning(); !warning.empty())
               warnings.push_back(std::move(warning));
             return warnings;
@@ -80,15 +81,20 @@ void NodeServices::test_alert(const ipc::TestAlertRequest& request,
 }
 
 void NodeServices::started(controller::Node& node) {
-  archiver_.start_export(node.cib().version());
-  archiver_.export_soon(node.cib().document());
+  const Logger log = log_.named("archive");
+  cib::Replica& replica = node.cib();
+  exporter_.emplace(Exporter::Parts{
+      *ports_.timers, log, node.journal(),
+      std::make_shared<controller::CibExport>(*ports_.files, log, paths_.cib, replica.export_state()),
+      std::bind_front(&Archiver::run, &archiver_), std::bind_front(&cib::Replica::document, &replica),
+      std::bind_front(&cib::Replica::awaits_export, &replica), replica.export_record()});
+  exporter_->export_soon();
 }
 
 void NodeServices::finish(std::function<void()> done) {
-  archiver_.flush_export();
   recorder_->finish();
   health_alerts_->finish();
-  alerts_->drain(std::move(done));
+  exporter_->finish([this, done = std::move(done)] { alerts_->drain(done); });
 }
 
 controller::Service::Caller caller_of(const ipc::Peer& peer, const ipc::Request& request) {

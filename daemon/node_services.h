@@ -10,6 +10,7 @@
 #include "daemon/alerts/health_command.h"
 #include "daemon/alerts/unprivileged_processes.h"
 #include "daemon/archive/archiver.h"
+#include "daemon/archive/exporter.h"
 #include "daemon/archive/record_file.h"
 #include "daemon/director_reader.h"
 #include "ipc/peer.h"
@@ -36,6 +37,7 @@ class NodeServices {
   Logger log_;
   Paths paths_;
   Archiver archiver_;
+  std::optional<Exporter> exporter_;
   DirectorReader directors_;
   UnprivilegedProcesses unprivileged_, as_daemon_;
   controller::Node* node_ = nullptr;

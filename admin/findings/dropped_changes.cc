@@ -23,4 +23,14 @@ std::vector<Finding> dropped_change_findings(const std::vector<DroppedChange>& c
   return findings;
 }
 
+std::vector<Finding> notice_findings(const std::vector<cib::Notice>& notices) {
+  std::vector<Finding> findings;
+  findings.reserve(notices.size());
+  for (const cib::Notice& notice : notices)
+    findings.push_back({notice.doubtful ? Finding::Grade::kWrong : Finding::Grade::kNote, "changes",
+                        printable(notice.sentence()), printable(notice.remedy()), Finding::Kind::kSetAside,
+                        notice.id});
+  return findings;
+}
+
 }  // namespace systole::cli

@@ -15,6 +15,7 @@ const char* Finding::kind_name() const {
                                      "missing-agent",
                                      "missing-secret",
                                      "dropped-change",
+                                     "set-aside",
                                      "not-survived",
                                      "unmanaged",
                                      "standby",

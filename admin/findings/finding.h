@@ -53,6 +53,7 @@ struct Finding {
     kMissingAgent,
     kMissingSecret,
     kDroppedChange,
+    kSetAside,
     kNotSurvived,
     kUnmanaged,
     kStandby,

@@ -28,6 +28,7 @@
 #include "admin/findings/weak_spots.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
+#include "admin/session/notices.h"
 #include "admin/state/votes.h"
 #include "base/mutation.h"
 #include "report/format/output.h"
@@ -50,6 +51,7 @@ class Checks : Checklist {
       check_cib(pengine::cluster_status(*in_.document, local_time(in_.now)));
     if (in_.document != nullptr) append(findings_, planned_work_findings(*in_.document, in_.now));
     append(findings_, dropped_change_findings(in_.dropped));
+    append(findings_, notice_findings(in_.notices));
     begin("daemon");
     for (const std::string& warning : info_.warnings)
       wrong({kDaemonWarning}, printable(warning),
@@ -188,6 +190,7 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (auto versions = session.history(1); versions && !versions->empty())
     input.last_change = versions->front();
   if (auto dropped = session.dropped_changes({})) input.dropped = std::move(*dropped);
+  if (auto notices = read_notices(session)) input.notices = std::move(*notices);
   input.clock_synchronised = clock_synchronised();
   const std::string& state = context.paths.state;
   if (const auto space = disk_space(state))

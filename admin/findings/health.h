@@ -11,6 +11,7 @@
 #include "admin/session/context.h"
 #include "admin/session/session.h"
 #include "cib/document.h"
+#include "cib/identity/notice.h"
 #include "pengine/analysis/cluster_status.h"
 
 namespace systole::cli {
@@ -22,6 +23,7 @@ struct HealthInput {
   std::vector<FenceEvent> fencing;
   std::optional<JournalVersion> last_change;
   std::vector<DroppedChange> dropped;
+  std::vector<cib::Notice> notices = {};
   Findings outages;  // By outage_findings().
   WallTime now{};
   bool of_host = true;  // False: this host's disk and files are left out.

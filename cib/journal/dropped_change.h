@@ -22,6 +22,7 @@ struct DroppedChange {
   static std::optional<DroppedChange> from_xml(pugi::xml_node element);  // None unless it is one.
 };
 
+inline constexpr std::size_t kChangeIdLength = 10;
 // Version numbers repeat after a merge, so the time is part of a change's identity.
 std::string change_id(const Version& version, WallTime when);
 

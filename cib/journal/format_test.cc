@@ -7,7 +7,7 @@
 #include "base/os/asio_runtime.h"
 #include "cib/journal/inspection.h"
 #include "cib/journal/sqlite_journal.h"
-#include "cib/replica/ancestry.h"
+#include "cib/merge/ancestry.h"
 #include "cib/replica/dropped_list.h"
 #include "tests/fixtures/fixtures.h"
 

@@ -35,6 +35,10 @@ std::string superseded_note(const Version& winner, std::string_view source, cons
                      to_string(fork));
 }
 
+std::string set_aside_note(const Version& winner, std::string_view source) {
+  return fmt::format("{}{} of {}; it belongs to another cluster", kSupersededLead, to_string(winner), source);
+}
+
 bool is_superseded_note(std::string_view note) { return note.starts_with(kSupersededLead); }
 
 std::optional<Version> fork_in_note(std::string_view note) {

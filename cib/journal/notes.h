@@ -14,6 +14,8 @@ std::optional<Version> parse_version(std::string_view text);  // "0.12.3"; what 
 
 // For a CIB that lost a merge. `fork` is its last version that the winner descends from.
 std::string superseded_note(const Version& winner, std::string_view source, const Version& fork);
+// For the CIB of another cluster. It has no fork, so none of its changes is listed as dropped.
+std::string set_aside_note(const Version& winner, std::string_view source);
 bool is_superseded_note(std::string_view note);
 // None for other notes, and for those of releases that did not record the fork.
 std::optional<Version> fork_in_note(std::string_view note);

@@ -65,6 +65,7 @@ void DroppedList::start(const Journal::Records& records, const std::vector<Journ
       closed_.insert(id);
     } else if (const auto xml = parse_xml(text, kMaxWritten)) {
       if (const auto change = DroppedChange::from_xml(xml->document_element())) add(*change);
+      if (const auto notice = Notice::from_xml(xml->document_element())) add(*notice);
     }
   }
   if (!unexamined_merges(history, closed_).empty()) scan();
@@ -107,18 +108,47 @@ void DroppedList::add(const DroppedChange& change) {
       to_string(change.version), change.author, change.summary);
 }
 
+void DroppedList::add(const Notice& notice) {
+  notices_.emplace(notice.id, notice);
+  log_.warning("{}. Remedy: {}", notice.sentence(), notice.remedy());
+}
+
+void DroppedList::notify(const Notice& notice) {
+  add(notice);
+  store({{notice.id, notice.to_xml()}});
+  share_(notice.to_xml());
+}
+
+void DroppedList::end_notices(Notice::Kind kind) {
+  std::vector<std::string> ids;
+  for (const auto& [id, notice] : notices_)
+    if (notice.kind == kind) ids.push_back(id);
+  store(mark_closed(ids));
+}
+
+void DroppedList::forget_all() {
+  Journal::Records records;
+  for (const auto& [id, change] : std::exchange(open_, {})) records[id] = kClosedRecord;
+  for (const auto& [id, notice] : std::exchange(notices_, {})) records[id] = kClosedRecord;
+  for (const auto& [id, text] : records) closed_.insert(id);
+  store(std::move(records));
+}
+
 void DroppedList::announce() {
   for (const auto& [id, change] : open_) share_(change.to_xml());
+  for (const auto& [id, notice] : notices_) share_(notice.to_xml());
 }
 
 void DroppedList::receive(pugi::xml_node message) {
   const std::string id = message.attribute("id").value();
   if (std::string_view(message.name()) == "closed") return store(mark_closed({id}));
   const auto change = DroppedChange::from_xml(message);
-  if (!change || open_.contains(id)) return;
+  const auto notice = Notice::from_xml(message);
+  if ((!change && !notice) || is_open(id)) return;
   if (closed_.contains(id)) return share_closed(id);
-  add(*change);
-  store({{id, change->to_xml()}});
+  if (change) add(*change);
+  if (notice) add(*notice);
+  store({{id, to_xml(message)}});
 }
 
 std::vector<DroppedChange> DroppedList::changes() const {
@@ -129,9 +159,17 @@ std::vector<DroppedChange> DroppedList::changes() const {
   return sorted;
 }
 
+std::vector<Notice> DroppedList::notices() const {
+  std::vector<Notice> sorted;
+  sorted.reserve(notices_.size());
+  for (const auto& [id, notice] : notices_) sorted.push_back(notice);
+  std::ranges::stable_sort(sorted, {}, &Notice::when);
+  return sorted;
+}
+
 void DroppedList::close(const std::vector<std::string>& ids, std::function<void(Result<void>)> done) {
   for (const std::string& id : ids)
-    if (!open_.contains(id) && !closed_.contains(id))
+    if (!is_open(id) && !closed_.contains(id))
       return done(
           fail(Errc::kNotFound, "There is no dropped change {}; `crm history dropped` lists them", id));
   for (const std::string& id : ids) share_closed(id);
@@ -145,6 +183,7 @@ Journal::Records DroppedList::mark_closed(const std::vector<std::string>& ids) {
     if (const auto change = open_.extract(id))
       log_.notice("Dropped configuration change {} by {} was reapplied or dismissed",
                   to_string(change.mapped().version), change.mapped().author);
+    notices_.erase(id);
     if (closed_.insert(id).second) records[id] = kClosedRecord;
   }
   return records;

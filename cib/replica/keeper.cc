@@ -82,7 +82,7 @@ JournalEntry Keeper::current(std::string note) const {
 
 JournalEntry Keeper::whole(std::string note) const {
   JournalEntry entry = current(std::move(note));
-  entry.document = kept_text(document_(), mark_);
+  entry.document = identity_ + kept_text(document_(), mark_);
   return entry;
 }
 
@@ -108,6 +108,18 @@ void Keeper::keep_mark(const std::string& mark) {
   edit.set(edit.root(), kMark, mark);
   entry.patch = edit.patch(&entry.version, &entry.version);
   append(std::move(entry));
+}
+
+void Keeper::change_identity(std::string comment) {
+  identity_ = std::move(comment);
+  identity_due_ = whole_due_ = true;
+}
+
+void Keeper::store_identity() {
+  if (!identity_due_ || failing_) return;  // The next retry writes it.
+  whole_due_ = false;
+  patches_ = patch_bytes_ = 0;
+  append(whole(kMajorityNote));
 }
 
 void Keeper::changed(const Op& op, const Applied& applied, const std::string& author, Journal::Word word) {
@@ -161,6 +173,7 @@ void Keeper::append(JournalEntry entry, Journal::Word word, bool quiet) {
   const Version version = entry.version;
   const bool is_whole = !entry.document.empty();
   if (is_whole) append_losers();
+  if (is_whole) identity_due_ = false;
   const std::uint64_t chain = *chain_;
   const auto done = [this, version, is_whole, chain,
                      alive = std::weak_ptr(chain_)](const Result<void>& result) {
@@ -191,7 +204,7 @@ void Keeper::written(const Version& version, bool is_whole) {
   if (std::exchange(failing_, false)) {
     log_.notice("The journal is writable again; version {} is stored", to_string(version));
     // What changed while this was written is not in it.
-    if (refused_ > version || mark_due_) append(whole_again());
+    if (refused_ > version || mark_due_ || identity_due_) append(whole_again());
   }
   journaled_ = version;
   progressed_();

@@ -29,6 +29,11 @@ class Keeper {
   void changed(const Op& op, const Applied& applied, const std::string& author, Journal::Word word);
   // The document's cib/@update-quorum from now on, until a change of the configuration brings a later one.
   void keep_mark(const std::string& mark);
+  // The comment that precedes each whole document (cib/identity/identity.h). A changed one is written with
+  // the next entry, or by store_identity().
+  void restore_identity(std::string comment) { identity_ = std::move(comment); }
+  void change_identity(std::string comment);
+  void store_identity();
   void collect() { journal_.collect(); }
   // The document will be replaced: keeps it, with a note, as what was lost.
   void keep_loser(const std::string& note);
@@ -66,6 +71,8 @@ class Keeper {
   std::size_t patches_ = 0, patch_bytes_ = 0;
   std::size_t unanswered_ = 0;  // Entries of append() that the journal has not answered yet.
   Timers::Id retry_ = 0;
+  std::string identity_;
+  bool identity_due_ = false;  // No whole document has been given to the journal since it changed.
   std::string mark_;       // Of keep_mark(); empty: the document's own.
   bool mark_due_ = false;  // It came while the disk refused, and was not given to it since.
 };

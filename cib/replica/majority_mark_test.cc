@@ -1,8 +1,8 @@
 // Merges in which the later majority lacks changes that an earlier one has acknowledged.
-#include "cib/replica/majority_mark.h"
+#include "cib/merge/majority_mark.h"
 
 #include "cib/document/author.h"
-#include "cib/replica/ancestry.h"
+#include "cib/merge/ancestry.h"
 #include "cib/replica/wire.h"
 #include "cib/testing/replica_test_bus.h"
 

@@ -12,6 +12,7 @@ namespace systole::cib {
 namespace {
 
 constexpr std::size_t kRememberedDigests = 512;
+constexpr std::size_t kIdLength = 32;  // Of a cluster's id, in hexadecimal digits.
 std::string author_of(const Op& op) { return Author{op.user, op.origin, op.client}.text(); }
 
 }  // namespace
@@ -28,7 +29,10 @@ Replica::State::State(Ports p, Logger l, NodeLife life, std::string name, Journa
       channel(*ports.timers, log, [this](Bytes m) { return effects.multicast(std::move(m)); }),
       shared(*ports.timers, log, [this](Bytes m) { return effects.share(std::move(m)); }),
       journal(j),
-      dropped(*ports.timers, log, j, [this](const std::string& xml) { share(xml); }) {}
+      dropped(*ports.timers, log, j, [this](const std::string& xml) { share(xml); }),
+      belonging(*ports.timers, log, keeper, site,
+                [this] { leftovers.settle(*document, belonging.identity(), !round.decision.running); }),
+      leftovers(ports, log, node_name, site, [this](const Notice& notice) { dropped.notify(notice); }) {}
 
 Replica::State::~State() {
   alive.end();
@@ -38,6 +42,49 @@ Replica::State::~State() {
     p.done(fail(Errc::kUnavailable,
                 "this node is leaving the cluster before the change was acknowledged: it may have been "
                 "applied; check on another node"));
+}
+
+Result<void> Replica::State::start() {
+  auto loaded = keeper.load(&loaded_records, &missed_majority);
+  if (!loaded) return fail(std::move(loaded.error()));
+  noted_majority = missed_majority;
+  const auto stored = ClusterIdentity::take_from(*loaded);
+  loaded->track_digest();
+  document = IndexedDocument(std::move(*loaded));
+  stamped.reset();
+  const auto history = journal.history(Ancestry::kLength).value_or(std::vector<JournalEntry>{});
+  load_ancestry(loaded_records, history);
+  dropped.start(loaded_records, history);
+  const std::string unique = fmt::format("{} {} {} {}", site.label.name, node_name, raw(self.incarnation),
+                                         ports.clock->wall().time_since_epoch().count());
+  belonging.start(stored, *document, ExportRecord::digest_of(unique).substr(0, kIdLength));
+  // Release 0.3.0 leaves the record as it is while it exports, so the record is valid only with an identity.
+  leftovers.examine(stored ? ExportRecord::parse(loaded_records[ExportRecord::kKey]) : ExportRecord{},
+                    *document);
+  if (leftovers.export_state() == ExportState::kGone) {
+    const ClusterLabel &was = stored.value().label, &is = site.label;
+    if (was.name != is.name || (!is.uuid.empty() && was.uuid != is.uuid)) start_over();
+  }
+  return {};
+}
+
+Result<void> Replica::State::check_invariants() const {
+  using enum Round::Phase;
+  const auto broken = [](const char* what) { return fail(Errc::kCorrupt, "{}", what); };
+  const bool decided = round.phase == kAwaitingDocument || round.phase == kSynced;
+  if ((round.phase == kNoView) != view.members.empty())
+    return broken("a round runs without a view, or none in one");
+  if (round.phase != kNoView && decided != (round.states.size() == view.members.size()))
+    return broken("the merge is not decided exactly when all members have stated their CIBs");
+  if (synced() && round.decision.next != Decision::Next::kAgree)
+    return broken("the members are synced although the merge has asked for another round");
+  if (synced() && !queue.empty()) return broken("operations wait although the members are synced");
+  if (synced() && lineage != view.id) return broken("the synced CIB was not agreed on in this view");
+  if (synced() && sees_majority() && !belonging.running())
+    return broken("a synced majority does not count as a running cluster");
+  if (belonging.running() && leftovers.offer() && synced())
+    return broken("a running cluster may still load cib.xml");
+  return {};
 }
 
 void Replica::State::submit(Op op, Done done) {
@@ -58,7 +105,24 @@ void Replica::State::submit(Op op, Done done) {
   const std::uint64_t sequence = ++last_sequence;
   const auto at =
       pending.emplace(sequence, Pending{std::move(op), std::move(done), view.id, false, {}, {}}).first;
-  if (synced) send_op(sequence, at->second);
+  if (synced()) send_op(sequence, at->second);
+}
+
+// An absent node may still have a dismissed change, which would take effect if its CIB continued this one. So
+// this CIB gets a version that the other does not have.
+void Replica::State::close_dropped(const std::vector<std::string>& ids,
+                                   std::function<void(Result<void>)> done) {
+  const std::size_t listed = dropped.changes().size();
+  dropped.close(ids, std::move(done));
+  if (dropped.changes().size() == listed || view.members.size() >= votes.size()) return;
+  Op op;
+  op.kind = Op::Kind::kBump;
+  op.user = "hacluster";
+  op.client = "crmd-dismissal";
+  submit(std::move(op), [log = log](const Result<Applied>& bumped) {
+    if (!bumped)
+      log.warning("A dismissed change may come back with an absent node: {}", bumped.error().message);
+  });
 }
 
 void Replica::State::send_op(std::uint64_t sequence, const Pending& p) {
@@ -66,7 +130,7 @@ void Replica::State::send_op(std::uint64_t sequence, const Pending& p) {
 }
 
 void Replica::State::on_op(const OpMessage& message) {
-  if (!synced) return queue.push_back(message);
+  if (!synced()) return queue.push_back(message);
   if (message.sync == sync_id()) compare(message.from.node, message.seen);
   if (applied[message.from].contains(message.sequence)) return;  // Sent again after a view change.
   applied[message.from].insert(message.sequence);
@@ -112,9 +176,11 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   remember();
   if (result->changed_configuration && counts) mark_majority(by_agent);
   if (result->changed_configuration) {
+    belonging.note_change(op);
     keeper.changed(op_here, *result, author_of(op),
                    message == nullptr ? Journal::Word{} : word_for(*message));
     ancestry.add(*document, op.origin);
+    if (belonging.identity().counts) dropped.end_notices(Notice::Kind::kJournalLost);
     if (by_agent) protect_agents_write();
     report_later();
   }
@@ -145,7 +211,7 @@ void Replica::State::remember() {
 }
 
 void Replica::State::compare(NodeId sender, const Stamp& seen) {
-  if (resync_asked > round || recent_attempts() >= kMaxRounds) return;  // Said already.
+  if (resync_asked > round.number || recent_attempts() >= kMaxRounds) return;  // Said already.
   const auto mine = digests.find(seen.version);
   if (mine == digests.end() || mine->second == seen.digest) return;
   log.critical(
@@ -179,13 +245,16 @@ void Replica::State::share(const std::string& xml) {
 
 void Replica::State::on_shared(NodeId sender, ByteView frame) {
   const auto payload = shared.receive(sender, frame);
-  if (!payload || sender == self.node) return;
+  if (!payload) return;
   const auto message = parse_xml(as_text(*payload), kMaxWritten);
   if (!message)
     return log.error("Invalid history message from node {}: {}", raw(sender), message.error().message);
   const pugi::xml_node element = message->document_element();
+  if (std::string_view(element.name()) == kAllegianceElement) return on_allegiance(sender, element);
+  if (sender == self.node) return;
   if (auto received = Ancestry::from_xml(element)) {
-    if (chosen && !synced && sender == source) source_ancestry = std::move(received);
+    if (round.phase == Round::Phase::kAwaitingDocument && sender == round.decision.source)
+      round.source_ancestry = std::move(received);
   } else {
     dropped.receive(element);
   }
@@ -197,19 +266,11 @@ Replica::Replica(Ports ports, Logger log, NodeLife self, std::string node_name, 
                                      std::move(effects))) {}
 Replica::~Replica() = default;
 
-Result<void> Replica::start() {
-  Journal::Records records;
-  auto loaded = state_->keeper.load(&records, &state_->missed_majority);
-  if (!loaded) return fail(std::move(loaded.error()));
-  state_->noted_majority = state_->missed_majority;
-  loaded->track_digest();
-  state_->document = IndexedDocument(std::move(*loaded));
-  state_->stamped.reset();
-  const auto history = state_->journal.history(Ancestry::kLength).value_or(std::vector<JournalEntry>{});
-  state_->load_ancestry(records, history);
-  state_->dropped.start(records, history);
-  state_->loaded_records = std::move(records);
-  return {};
+Result<void> Replica::start() { return state_->start(); }
+
+void Replica::set_site(Site site) {
+  state_->site = std::move(site);
+  state_->observe_support();
 }
 
 std::string Replica::loaded_record(const std::string& key) const {
@@ -221,17 +282,16 @@ void Replica::on_view(const membership::View& view, bool majority) { state_->on_
 void Replica::set_votes(std::map<NodeId, unsigned> votes) { state_->votes = std::move(votes); }
 void Replica::on_quorum(bool majority) {
   state_->has_majority = majority;
-  if (!majority || !state_->synced) return;
-  state_->mark_majority();
-  state_->keep_mark();
+  if (majority && state_->synced()) {
+    state_->mark_majority();
+    state_->keep_mark();
+  }
+  state_->observe_support();
 }
 void Replica::set_changes_count(bool count) { state_->changes_count = count; }
 void Replica::set_daemons(Daemons daemons) { state_->daemons = daemons; }
-// Less than most of the view's members do not speak for its majority any more, whatever they still make of
-// it: another part of the view may make something else.
-void Replica::on_transitional(const membership::View& surviving) {
-  if (2 * surviving.members.size() <= state_->view.members.size()) state_->has_majority = false;
-}
+void Replica::set_quorum(const membership::Quorum& quorum) { state_->quorum = quorum; }
+void Replica::on_transitional(const membership::View& surviving) { state_->on_transitional(surviving); }
 void Replica::on_message(NodeId sender, ByteView message) {
   if (const auto payload = state_->channel.receive(sender, message)) state_->dispatch(sender, *payload);
 }
@@ -241,9 +301,15 @@ void Replica::on_told(NodeId sender, ByteView message) { state_->on_told(sender,
 void Replica::on_shared(NodeId sender, ByteView message) { state_->on_shared(sender, message); }
 std::vector<DroppedChange> Replica::dropped_changes() const { return state_->dropped.changes(); }
 void Replica::close_dropped(const std::vector<std::string>& ids, std::function<void(Result<void>)> done) {
-  state_->dropped.close(ids, std::move(done));
+  state_->close_dropped(ids, std::move(done));
 }
-bool Replica::synced() const { return state_->synced; }
+std::vector<Notice> Replica::notices() const { return state_->dropped.notices(); }
+ExportState Replica::export_state() const { return state_->leftovers.export_state(); }
+const ExportRecord& Replica::export_record() const { return state_->leftovers.export_record(); }
+bool Replica::awaits_export() const { return state_->leftovers.offer().has_value(); }
+const ClusterIdentity& Replica::identity() const { return state_->belonging.identity(); }
+Result<void> Replica::check_invariants() const { return state_->check_invariants(); }
+bool Replica::synced() const { return state_->synced(); }
 const Document& Replica::document() const { return *state_->document; }
 Version Replica::version() const { return state_->document->version(); }
 RingId Replica::last_majority() const { return state_->known_mark().view; }

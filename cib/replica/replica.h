@@ -4,9 +4,9 @@
 // the cluster's nodes and of their votes, or of all members where they have fewer: so the next majority has
 // one that knows it.
 //
-// After a view is installed its members compare versions and digests; the best document is sent to those that
-// have another, and only then does `synced` come, at the same place in the total order for all. A document
-// that lost is kept in the journal. Operations submitted meanwhile wait.
+// After a view is installed its members state what they have, and choose one document (cib/merge/merge.h). It
+// is sent to those that have another, and only then does `synced` come, at the same place in the total order
+// for all. A document that lost is kept in the journal. Operations submitted meanwhile wait.
 //
 // State machine: events in (on_view, on_message, timers of the port), effects out through the functions of
 // Effects. Runs on the main loop.
@@ -20,10 +20,13 @@
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/document.h"
+#include "cib/identity/export_state.h"
+#include "cib/identity/notice.h"
 #include "cib/journal/dropped_change.h"
 #include "cib/journal/journal.h"
+#include "cib/merge/majority_mark.h"
 #include "cib/ops/ops.h"
-#include "cib/replica/majority_mark.h"
+#include "cib/replica/site.h"
 #include "membership/membership.h"
 
 namespace systole::cib {
@@ -61,7 +64,8 @@ class Replica {
   Replica(Ports ports, Logger log, NodeLife self, std::string node_name, Journal& journal, Effects effects);
   ~Replica();
 
-  // Reads the journal. Damage is logged and survived; only an unreadable disk is an error.
+  void set_site(Site site);  // Before start(), and when corosync.conf has changed.
+  // Reads the journal and cib.xml. Damage is logged and survived; only an unreadable disk is an error.
   Result<void> start();
   // What start() found in the journal under this key (Journal::store()); empty if nothing.
   std::string loaded_record(const std::string& key) const;
@@ -73,6 +77,7 @@ class Replica {
   // Without a majority: changes of the configuration count as a majority's all the same, until the view ends.
   void set_changes_count(bool count);
   void set_daemons(Daemons daemons);  // Of the view and quorum that on_view() or on_quorum() tells next.
+  void set_quorum(const membership::Quorum& quorum);  // Likewise.
   // The view ends: what it still delivers reaches only these of it.
   void on_transitional(const membership::View& surviving);
   void on_message(NodeId sender, ByteView message);
@@ -88,9 +93,17 @@ class Replica {
 
   // Changes that were lost at a merge and that nobody has reapplied or dismissed yet, oldest first.
   std::vector<DroppedChange> dropped_changes() const;
-  // Removes them from that list on all nodes; `done` once this node's disk has it. Errors: kNotFound, kIo.
+  std::vector<Notice> notices() const;  // Likewise.
+  // Removes changes and notices on all nodes; `done` once this node's disk has it. Errors: kNotFound, kIo.
   void close_dropped(const std::vector<std::string>& ids, std::function<void(Result<void>)> done);
 
+  // What start() found of cib.xml. While awaits_export(), the file may still be loaded and must stay.
+  ExportState export_state() const;
+  const ExportRecord& export_record() const;
+  bool awaits_export() const;
+
+  const ClusterIdentity& identity() const;
+  Result<void> check_invariants() const;
   bool synced() const;
   const Document& document() const;
   Version version() const;

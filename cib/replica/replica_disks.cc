@@ -74,7 +74,7 @@ void Replica::State::ask_own_disk() {
 }
 
 void Replica::State::settle() {
-  if (!synced) return;
+  if (!synced()) return;
   ask_own_disk();
   std::vector<std::pair<std::uint64_t, Result<Applied>>> over;
   for (auto& [sequence, p] : pending) {
@@ -98,7 +98,7 @@ void Replica::State::settle() {
 void Replica::State::on_told(NodeId sender, ByteView payload) {
   const auto message = decode(payload);
   const auto* durable = message ? std::get_if<DurableMessage>(&*message) : nullptr;
-  if (durable == nullptr || !synced || durable->sync != sync_id() || !durable->durable) return;
+  if (durable == nullptr || !synced() || durable->sync != sync_id() || !durable->durable) return;
   Disk& disk = disks[sender];
   if (disk.failing || disk.journaled >= durable->journaled) return;
   disk.journaled = durable->journaled;
@@ -106,7 +106,7 @@ void Replica::State::on_told(NodeId sender, ByteView payload) {
 }
 
 void Replica::State::on_durable(NodeId sender, const DurableMessage& message) {
-  if (!synced || message.sync != sync_id()) return;
+  if (!synced() || message.sync != sync_id()) return;
   compare(sender, message.seen);
   if (sender == self.node) return;
   note_disk(sender, message);
@@ -164,7 +164,7 @@ void Replica::State::disk_progressed() {
     if (keeper.journaled() && std::exchange(scan_due, false)) dropped.scan();
     if (std::exchange(disk_was_failing, keeper.failing())) keep_ancestry();
     note_unsaved_majority();
-    if (!synced) return;  // The next agreement tells it.
+    if (!synced()) return;  // The next agreement tells it.
     say();
     report_later();
     // Of its own disk this node need not hear from the ring.
@@ -212,7 +212,7 @@ void Replica::State::report_when_due() {
     report_timer = 0;
     if (ports.clock->now() < *report_at) return report_when_due();
     report_at.reset();
-    if (!synced) return;
+    if (!synced()) return;
     keeper.collect();
     if (reported < keeper.journaled().value_or(Version{})) report_disk();
   });

@@ -1,19 +1,25 @@
-// The inside of Replica, in three files: replica.cc applies operations, replica_disks.cc acknowledges them by
-// what members say of their disks, replica_sync.cc brings the members of a view to one document.
+// The inside of Replica, in four files: replica.cc applies operations, replica_disks.cc acknowledges them by
+// what members say of their disks, replica_sync.cc runs the rounds in which the members of a view choose one
+// document, and replica_adoption.cc changes this node's document as they decide.
 #pragma once
 
 #include <deque>
 
 #include "base/lifetime.h"
+#include "cib/merge/merge.h"
 #include "cib/ops/indexed_document.h"
-#include "cib/replica/ancestry.h"
+#include "cib/replica/belonging.h"
 #include "cib/replica/channel.h"
 #include "cib/replica/dropped_list.h"
 #include "cib/replica/keeper.h"
+#include "cib/replica/leftovers.h"
 #include "cib/replica/replica.h"
 #include "cib/replica/wire.h"
 
 namespace systole::cib {
+
+inline constexpr const char* kMarkAttribute = "update-quorum";
+inline constexpr const char* kAllegianceElement = "allegiance";  // A message of Effects::share.
 
 struct Replica::State {
   State(Ports p, Logger l, NodeLife life, std::string name, Journal& j, Effects e);
@@ -36,8 +42,28 @@ struct Replica::State {
     std::string reason;
   };
 
+  // One attempt of the view's members to come to one document.
+  struct Round {
+    enum class Phase : std::uint8_t {
+      kNoView,
+      kStating,           // Not every member's statement has been delivered.
+      kAwaitingDocument,  // The decision is made. It stays so if this node cannot adopt the document.
+      kSynced,
+    };
+    Phase phase = Phase::kNoView;
+    std::uint32_t number = 0;
+    std::map<NodeId, StateMessage> states = {};
+    Statements statements = {};  // A member's allegiance comes before the rest of its statement.
+    Decision decision = {};      // From kAwaitingDocument on.
+    std::optional<Ancestry> source_ancestry = {};  // Of the chosen document, if its source has sent it.
+    std::set<NodeId> refusing = {};                // Cannot adopt the chosen document, after all attempts.
+  };
+
   // replica.cc
+  Result<void> start();
+  Result<void> check_invariants() const;
   void submit(Op op, Done done);
+  void close_dropped(const std::vector<std::string>& ids, std::function<void(Result<void>)> done);
   void send_op(std::uint64_t sequence, const Pending& pending);
   void on_op(const OpMessage& message);
   Result<Applied> apply_here(const Op& op, const OpMessage* message = nullptr, bool of_dc = false);
@@ -84,40 +110,46 @@ struct Replica::State {
   void protect_agents_write();
   void keep_mark();
   void note_unsaved_majority();
-  bool is_status_outdated() const;
-  void erase_status();
+  void on_transitional(const membership::View& surviving);
+  bool sees_majority() const { return has_majority && daemons != Daemons::kFew; }
+  void observe_support();
   void begin_round(std::uint32_t next);
+  void state_allegiance();
+  void on_allegiance(NodeId sender, pugi::xml_node element);
   void on_state(NodeId sender, StateMessage message);
   void on_document(NodeId sender, const DocumentMessage& message);
+  void end_round();
   static constexpr std::uint32_t kMaxRounds = 5;  // One soon after the other.
   std::uint32_t recent_attempts() const;
   void on_resync(NodeId sender, const ResyncMessage& message);
   void on_refusal(NodeId sender);
   void give_up(const std::string& why);
   void request_resync();
-  void choose();
-  bool may_continue(const StateMessage& state) const;
-  bool is_backed(const StateMessage& state) const;
-  bool may_overrule(const StateMessage& state) const;
-  MajorityMark::Place furthest_backed() const;
-  void challenge_chosen(const std::string& xml);
-  void join_status_of(const Document& other, const MajorityMark& joined_mark);
-  bool adopt(const std::string& xml);
-  void reread();
-  void replace(Document other, const std::string& note);
   void complete();
   void take_over_table();
   void resume_pending();
   std::vector<NodeId> joined(bool all) const;
+  bool has_chosen_document() const { return round.states.at(self.node).stamp == round.decision.stamp; }
   std::string name_of_source() const {
+    const NodeId source = round.decision.source;
     return effects.name_of ? effects.name_of(source) : fmt::format("node {}", raw(source));
   }
+
+  // replica_adoption.cc
+  void start_over();
+  void answer(const std::string& xml);
+  bool adopt(const std::string& xml);
+  void keep_superseded(const Ancestry& winner, const Version& fork);
+  void set_aside(const Ancestry& winner);
+  void load_file();
+  void erase_status();
+  void reread();
+  void replace(Document other, const std::string& note);
   void keep_ancestry();
   void load_ancestry(const Journal::Records& records, const std::vector<JournalEntry>& history);
-  void keep_superseded(const Ancestry& winner, const Version& fork);
+
   void share(const std::string& xml);
   void on_shared(NodeId sender, ByteView frame);
-
   void dispatch(NodeId sender, ByteView payload);
 
   Ports ports;
@@ -131,16 +163,21 @@ struct Replica::State {
   Channel channel;
   Channel shared;  // For Effects::share. Each message is one XML element.
   Journal& journal;
-  Ancestry ancestry;                        // Of `document`.
-  std::optional<Ancestry> source_ancestry;  // Of the chosen document, if its source sent it in this round.
+  Ancestry ancestry;  // Of `document`.
   DroppedList dropped;
+  Site site;
+  Belonging belonging;
+  Leftovers leftovers;
   bool disk_was_failing = false;
   bool scan_due = false;  // Once the adopted document is on the disk.
   Lifetime alive;
 
   membership::View view;
-  std::uint32_t round = 0;
-  bool in_view = false, synced = false;
+  Round round;
+  bool synced() const { return round.phase == Round::Phase::kSynced; }
+  membership::Quorum quorum;
+  // The last view had a majority that no other partition can have had meanwhile, and all of it goes on.
+  bool keeps_majority = false;
   bool has_majority = false, changes_count = false;
   Daemons daemons = Daemons::kUncounted;
   std::map<NodeId, unsigned> votes;  // Of all configured nodes.
@@ -154,16 +191,12 @@ struct Replica::State {
     MajorityMark mark;
   };
   std::optional<Choice> first_choice;  // Of this view's first round, while a member may replace it.
-  SyncId sync_id() const { return {view.id, round}; }
+  SyncId sync_id() const { return {view.id, round.number}; }
 
-  std::map<NodeId, StateMessage> states;  // Of this round.
-  NodeId source{};                        // Whose document was chosen.
-  MajorityMark chosen_mark;               // The furthest of all who have that document.
-  bool chosen = false;
+  bool file_was_chosen = false;    // In this view. No cib.xml is offered any more.
   std::uint32_t resync_asked = 0;  // Round last asked for in this view.
   std::uint32_t attempts = 0;      // In this view, up to `last_attempt`.
   Time last_attempt{};
-  std::set<NodeId> refusing;    // Cannot take over what this round has chosen, after all attempts.
   RingId lineage;               // View of the last completed agreement in this life.
   std::deque<OpMessage> queue;  // Delivered in this view before the agreement.
 

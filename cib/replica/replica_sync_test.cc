@@ -1,6 +1,6 @@
 // Replicas that meet: whose document is taken, and what becomes of the others.
 #include "cib/document/author.h"
-#include "cib/replica/ancestry.h"
+#include "cib/merge/ancestry.h"
 #include "cib/replica/wire.h"
 #include "cib/testing/replica_test_bus.h"
 

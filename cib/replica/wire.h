@@ -9,8 +9,8 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "cib/document.h"
+#include "cib/merge/statement.h"
 #include "cib/ops/ops.h"
-#include "cib/replica/majority_mark.h"
 
 namespace systole::cib {
 
@@ -34,12 +34,6 @@ struct SyncId {
   RingId view;
   std::uint32_t round = 0;
   auto operator<=>(const SyncId&) const = default;
-};
-
-struct Stamp {  // A document by name.
-  Version version;
-  std::string digest;
-  bool operator==(const Stamp&) const = default;
 };
 
 struct OpMessage {

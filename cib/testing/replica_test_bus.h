@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "cib/replica/replica.h"
+#include "membership/testing/memory_files.h"
 
 namespace systole::cib {
 
@@ -200,6 +201,8 @@ class TestBus {
     std::string gave_up;        // Why.
     bool garbles_sync = false;  // Reads another document than was sent.
     std::vector<std::string> log;
+    Site site = {};
+    membership::MemoryFiles files = {};
   };
   struct Frame {
     NodeId sender;
@@ -258,6 +261,7 @@ class TestBus {
     Ports ports;
     ports.clock = &world;
     ports.timers = &world;
+    ports.files = &n.files;
     Logger log([&n](Level, std::string_view, std::string_view text) { n.log.emplace_back(text); }, "cib");
     Replica::Effects effects;
     effects.multicast = [this, id](Bytes b) -> Result<void> {
@@ -281,6 +285,7 @@ class TestBus {
       effects.tell = [this, id](NodeId to, Bytes b) { told_.push_back({id, raw(to), std::move(b)}); };
     }
     n.replica = std::make_unique<Replica>(ports, log, n.life, "n" + std::to_string(id), n.journal, effects);
+    n.replica->set_site(n.site);
     const auto started = n.replica->start();
     EXPECT_TRUE(started) << started.error().message;
   }
@@ -294,6 +299,7 @@ class TestBus {
   // A new view of these nodes. What they had sent and was not ordered yet goes into the new view.
   void view(const std::vector<unsigned>& members, bool majority = false) {
     membership::View v;
+    v.level = level;
     v.id = {++ring_, NodeId{members.front()}};
     for (const unsigned id : members) v.members.push_back(node(id).life);
     for (const unsigned id : members) {
@@ -375,6 +381,7 @@ class TestBus {
   bool hold_disks = false, refuse_sending = false;
   bool over_corosync = false;  // A minority of the nodes has its majority by nodes without a daemon.
   bool shares = false;  // Nodes that start from now on have Effects::share.
+  std::uint8_t level = membership::kLevels.oldest;  // Of the next views.
   std::size_t longest_frame = 0;
   Duration hears_later{};  // Each member, than the one before.
 

@@ -21,9 +21,21 @@ Response history_response(const std::vector<cib::JournalEntry>& entries) {
   return response;
 }
 
-Response dropped_response(const std::vector<cib::DroppedChange>& changes) {
+Response dropped_response(const cib::Replica& replica) {
   Response response;
-  for (const cib::DroppedChange& change : changes) {
+  for (const cib::Notice& each : replica.notices()) {
+    ipc::Notice& notice = *response.add_notices();
+    notice.set_id(each.id);
+    notice.set_kind(static_cast<ipc::Notice::Kind>(each.kind));
+    notice.set_node(each.node);
+    notice.set_when(epoch_seconds(each.when));
+    notice.set_cluster(each.cluster);
+    notice.set_version(cib::to_string(each.version));
+    notice.set_resources(each.resources);
+    notice.set_path(each.path);
+    notice.set_doubtful(each.doubtful);
+  }
+  for (const cib::DroppedChange& change : replica.dropped_changes()) {
     ipc::DroppedChange& dropped = *response.add_dropped();
     dropped.set_id(change.id);
     dropped.set_version(cib::to_string(change.version));
@@ -70,12 +82,12 @@ void Service::State::history_entry(const ipc::HistoryRequest& body, const Reply&
 }
 
 void Service::State::dropped(const ipc::DroppedRequest& body, const Reply& reply) {
-  if (body.close().empty()) return reply(dropped_response(node.cib().dropped_changes()));
+  if (body.close().empty()) return reply(dropped_response(node.cib()));
   reply.arm();
   node.cib().close_dropped({body.close().begin(), body.close().end()},
                            [self = shared_from_this(), reply](const Result<void>& closed) {
                              if (!closed || self->over) return reply(closed);
-                             reply(dropped_response(self->node.cib().dropped_changes()));
+                             reply(dropped_response(self->node.cib()));
                            });
 }
 

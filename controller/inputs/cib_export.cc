@@ -5,19 +5,22 @@
 namespace systole::controller {
 namespace {
 
-constexpr std::string_view kExportMark = "<!-- systole-cib-export 1:";
-
-bool is_our_export(const Bytes& content) { return as_text(content).starts_with(kExportMark); }
-
-std::string marked(std::string_view xml) {
-  return fmt::format("{} a copy of the configuration. Changes to this file have no effect. -->\n{}",
-                     kExportMark, xml);
-}
+bool is_our_export(const Bytes& content) { return as_text(content).starts_with(cib::kExportMark); }
 
 }  // namespace
 
-CibExport::CibExport(Files& files, Logger log, const std::string& directory)
-    : files_(files), log_(std::move(log)), directory_(directory), path_(directory + "/cib.xml") {}
+CibExport::CibExport(Files& files, Logger log, const std::string& directory, cib::ExportState found)
+    : files_(files),
+      log_(std::move(log)),
+      directory_(directory),
+      path_(directory + "/cib.xml"),
+      found_(found) {}
+
+std::string CibExport::marked(std::string_view xml) {
+  return fmt::format(
+      "{} a copy of the configuration. A changed file is loaded only when the whole cluster starts. -->\n{}",
+      cib::kExportMark, xml);
+}
 
 void CibExport::find_checkpoints() {
   std::vector<std::pair<WallTime, std::string>> found;
@@ -29,49 +32,39 @@ void CibExport::find_checkpoints() {
     if (content && status && is_our_export(*content)) found.emplace_back(status->changed, path);
   }
   std::ranges::sort(found);
-  checkpoints_.clear();
-  for (auto& [changed, path] : found) checkpoints_.push_back(std::move(path));
+  checkpoints_.emplace();
+  for (auto& [changed, path] : found) checkpoints_->push_back(std::move(path));
 }
 
-Result<void> CibExport::add_checkpoint(std::string_view xml, const cib::Version& version) {
-  const std::string path = fmt::format("{}/cib-{}.raw", directory_, version.epoch), text = marked(xml);
+Result<void> CibExport::add_checkpoint(std::string_view text, const cib::Version& version) {
+  if (!checkpoints_) find_checkpoints();
+  const std::string path = fmt::format("{}/cib-{}.raw", directory_, version.epoch);
   const auto present = files_.read(path);
   if (present && (!is_our_export(*present) || as_text(*present) == text)) return {};
   if (auto written = files_.write_atomic(path, as_bytes(text), 0600); !written) return written;
-  std::erase(checkpoints_, path);
-  checkpoints_.push_back(path);
-  for (; checkpoints_.size() > kMostCheckpoints; checkpoints_.pop_front())
-    if (auto removed = files_.remove(checkpoints_.front()); !removed) return removed;
+  std::erase(*checkpoints_, path);
+  checkpoints_->push_back(path);
+  for (; checkpoints_->size() > kMostCheckpoints; checkpoints_->pop_front())
+    if (auto removed = files_.remove(checkpoints_->front()); !removed) return removed;
   return {};
 }
 
-void CibExport::start(const cib::Version& loaded) {
-  find_checkpoints();
-  const auto content = files_.read(path_);
-  if (!content && content.error().code == Errc::kNotFound) return;
-  if (!content || !is_our_export(*content)) {
-    return log_.warning(
-        "{} was not written by Systole and is not loaded; to take it over, run: crm import pacemaker", path_);
-  }
-  const auto document = cib::Document::parse(as_text(*content));
-  newer_than_journal_ = !document || document->version() > loaded;
-  if (newer_than_journal_) {
-    log_.warning(
-        "{0} is newer than the journal and is not loaded; if no other node has the configuration, run: "
-        "cibadmin --replace --force --xml-file {0}",
-        path_);
-  }
-}
-
-Result<void> CibExport::write(std::string_view xml, bool has_resources) {
+Result<bool> CibExport::write(std::string_view text, bool has_resources, const cib::ExportRecord& record) {
+  using enum cib::ExportState;
   const auto present = files_.read(path_);
   if (!present && present.error().code != Errc::kNotFound) return fail(present.error());
-  if (present && (newer_than_journal_ || !is_our_export(*present))) {
-    if (!has_resources) return {};
-    if (auto kept = keep(is_our_export(*present) ? "previous" : "pacemaker"); !kept) return kept;
+  const bool predates_record =
+      present && record.on_disk.empty() && found_ == kUnchanged && is_our_export(*present);
+  if (present && !predates_record && !record.knows(as_text(*present))) {
+    const bool is_pacemakers =
+        !is_our_export(*present) && (found_ == kPacemakers || files_.status(path_ + ".sig"));
+    if (!has_resources && (is_pacemakers || found_ == kNewerThanJournal)) return false;
+    if (auto kept = keep(is_pacemakers ? "pacemaker" : "previous"); !kept) return fail(kept.error());
   }
-  newer_than_journal_ = false;
-  return files_.write_atomic(path_, as_bytes(marked(xml)), 0600);
+  return files_.write_atomic(path_, as_bytes(text), 0600).map([this] {
+    found_ = kUnchanged;
+    return true;
+  });
 }
 
 // Pacemaker discards a cib.xml that does not match cib.xml.sig, so the signature goes with its file.

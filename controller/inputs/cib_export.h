@@ -1,30 +1,31 @@
-// CibExport: DIRECTORY/cib.xml, a copy of the configuration for backups and for Pacemaker's tools. The
-// journal is the CIB's storage; this file is never loaded. Calls block on the disk; one thread at a time.
+// CibExport: DIRECTORY/cib.xml, a copy of the configuration for backups and for Pacemaker's tools. Calls
+// block on the disk; one thread at a time.
 //
 // The last versions are kept as cib-EPOCH.raw, where `pcs config checkpoint` looks for Pacemaker's. Those
 // that Pacemaker has left are neither replaced nor deleted.
 //
-// A cib.xml that is Pacemaker's, or newer than the journal, may be the only copy of a configuration. It stays
-// in place until this cluster has a resource, and is then kept under another name.
+// A cib.xml that is not one of our recorded exports is kept under another name. If it is Pacemaker's, or
+// newer than the journal, it may be the only copy of a configuration, and stays in place until this cluster
+// has a resource.
 #pragma once
 
 #include <deque>
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "cib/document.h"
+#include "cib/identity/export_state.h"
 
 namespace systole::controller {
 
 class CibExport {
  public:
-  CibExport(Files& files, Logger log, const std::string& directory);
+  // `found`: what the file was when the daemon started.
+  CibExport(Files& files, Logger log, const std::string& directory, cib::ExportState found);
 
-  // Looks at the file that is there. `loaded` is the version that the journal had.
-  void start(const cib::Version& loaded);
-  // `xml` is from configuration_xml(). Errors: those of Files.
-  Result<void> write(std::string_view xml, bool has_resources);
-  Result<void> add_checkpoint(std::string_view xml, const cib::Version& version);
+  static std::string marked(std::string_view xml);  // The text of an export of configuration_xml().
+  // Whether it has written the file. Errors: those of Files.
+  Result<bool> write(std::string_view text, bool has_resources, const cib::ExportRecord& record);
+  Result<void> add_checkpoint(std::string_view text, const cib::Version& version);
 
   static constexpr std::size_t kMostCheckpoints = 100;
 
@@ -35,8 +36,8 @@ class CibExport {
   Files& files_;
   Logger log_;
   std::string directory_, path_;
-  std::deque<std::string> checkpoints_;  // Paths, the oldest first.
-  bool newer_than_journal_ = false;
+  std::optional<std::deque<std::string>> checkpoints_;  // Paths, the oldest first.
+  cib::ExportState found_;                              // kUnchanged once it has been written.
 };
 
 }  // namespace systole::controller

@@ -151,18 +151,22 @@ TEST(Bzip2, DamagedOrHugeDataIsRefused) {
     EXPECT_FALSE(cib::bunzip2(packed.substr(0, size), SIZE_MAX));
 }
 
+std::string export_of(const cib::Document& document) {
+  return CibExport::marked(configuration_xml(document));
+}
+cib::ExportRecord writing(const cib::Document& document) {
+  return {{}, cib::ExportRecord::digest_of(export_of(document))};
+}
+
 TEST(CibExportTest, PacemakersFileStaysUntilThereIsAResourceAndIsThenKept) {
   membership::MemoryFiles files;
   files.files["/c/cib.xml"] = {to_bytes("<cib theirs/>")};
   files.files["/c/cib.xml.sig"] = {to_bytes("digest")};
-  std::string log;
-  CibExport exported(files, Logger([&](Level, std::string_view, std::string_view line) { log += line; }, ""),
-                     "/c");
-  exported.start({});
-  EXPECT_THAT(log, HasSubstr("crm import pacemaker"));
-  ASSERT_TRUE(exported.write(configuration_xml(cib::Document::empty()), false));
+  CibExport exported(files, Logger(), "/c", cib::ExportState::kPacemakers);
+  EXPECT_EQ(exported.write(export_of(cib::Document::empty()), false, {}), false);
   EXPECT_EQ(as_text(files.files["/c/cib.xml"].content), "<cib theirs/>");
-  for (int i = 0; i < 2; ++i) ASSERT_TRUE(exported.write(configuration_xml(cib_with_a_group()), true));
+  for (int i = 0; i < 2; ++i)
+    ASSERT_EQ(exported.write(export_of(cib_with_a_group()), true, writing(cib_with_a_group())), true);
   EXPECT_THAT(*files.list("/c"), ElementsAre("cib.xml", "cib.xml.pacemaker", "cib.xml.pacemaker.sig"));
   EXPECT_EQ(as_text(files.files["/c/cib.xml.pacemaker"].content), "<cib theirs/>");
   EXPECT_FALSE(cib::Document::parse(as_text(files.files["/c/cib.xml"].content))
@@ -180,23 +184,21 @@ TEST(CibExportTest, ThatOfAnEarlierReleaseOpensWholeAndIsTakenForOurOwn) {
     EXPECT_TRUE(document->section("resources").find_child_by_attribute("id", "web"));
     membership::MemoryFiles files;
     files.files["/c/cib.xml"] = {to_bytes(stored)};
-    CibExport exported(files, Logger(), "/c");
-    exported.start(document->version());
-    ASSERT_TRUE(exported.write(configuration_xml(*document), true));
+    CibExport exported(files, Logger(), "/c", cib::examine_export(stored, false, {}, *document).state);
+    ASSERT_EQ(exported.write(export_of(*document), true, writing(*document)), true);
     EXPECT_THAT(*files.list("/c"), ElementsAre("cib.xml"));
-    EXPECT_EQ(as_text(files.files["/c/cib.xml"].content), stored);
+    const std::string_view written = as_text(files.files["/c/cib.xml"].content);
+    EXPECT_TRUE(written.starts_with("<!-- systole-cib-export 1: "));
+    EXPECT_EQ(written.substr(written.find('\n')), stored.substr(stored.find('\n')));
   }
 }
 
 TEST(CibExportTest, AnExportThatIsNewerThanTheJournalIsKept) {
   membership::MemoryFiles files;
-  CibExport exported(files, Logger(), "/c");
-  ASSERT_TRUE(exported.write(configuration_xml(cib_with_a_group(9)), true));
-  exported.start({0, 9, 0});
-  ASSERT_TRUE(exported.write(configuration_xml(cib_with_a_group(10)), true));
-  EXPECT_THAT(*files.list("/c"), ElementsAre("cib.xml"));
-  exported.start({});
-  ASSERT_TRUE(exported.write(configuration_xml(cib_with_a_group(1)), true));
+  files.files["/c/cib.xml"] = {to_bytes(export_of(cib_with_a_group(10)))};
+  CibExport exported(files, Logger(), "/c", cib::ExportState::kNewerThanJournal);
+  EXPECT_EQ(exported.write(export_of(cib::Document::empty()), false, {}), false);
+  ASSERT_EQ(exported.write(export_of(cib_with_a_group(1)), true, {}), true);
   EXPECT_THAT(std::string(as_text(files.files["/c/cib.xml.previous"].content)), HasSubstr(R"(epoch="10")"));
 }
 
@@ -204,11 +206,10 @@ TEST(CibExportTest, OnlyTheLastCheckpointsAreKeptAndPacemakersStay) {
   membership::MemoryFiles files;
   files.files["/c/cib-2.raw"] = {to_bytes("<cib theirs/>")};
   const auto add_versions = [&](int first, int last) {
-    CibExport exported(files, Logger(), "/c");
-    exported.start({});
+    CibExport exported(files, Logger(), "/c", cib::ExportState::kUnchanged);
     for (int epoch = first; epoch <= last; ++epoch) {
       const cib::Document document = cib_with_a_group(epoch);
-      ASSERT_TRUE(exported.add_checkpoint(configuration_xml(document), document.version()));
+      ASSERT_TRUE(exported.add_checkpoint(export_of(document), document.version()));
     }
   };
   add_versions(1, 5);

@@ -4,17 +4,15 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "controller/inputs/exported_xml.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::daemon {
 namespace {
 
 constexpr std::size_t kMostQueuedBytes = 64U << 20, kMostQueuedTasks = 256;
-constexpr Seconds kExportDelay{1}, kFinishWithin{2};
+constexpr Seconds kFinishWithin{2};
 constexpr int kArchiverNice = 10;
 constexpr const char* kInputSubject = "a scheduler input";
-constexpr const char* kExportSubject = "cib.xml";
 
 tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk is too slow"); }
 
@@ -25,7 +23,6 @@ Archiver::Archiver(Timers& timers, Files& files, Logger log, const Paths& paths,
     : timers_(timers),
       log_(std::move(log)),
       inputs_(files, paths.pengine, std::move(node)),
-      export_(files, log_, paths.cib),
       retry_(retry),
       thread_([this] { work(); }) {}
 
@@ -124,26 +121,13 @@ void Archiver::answer(const ipc::InputRequest& request, std::function<void(const
     respond(queue_full())();
 }
 
-void Archiver::start_export(const cib::Version& loaded) {
-  enqueue({[this, loaded] { export_.start(loaded); }});
-}
-
-void Archiver::export_soon(const cib::Document& document) {
-  if (std::exchange(unexported_, &document) == nullptr)
-    timers_.after(kExportDelay, [this] { flush_export(); });
-}
-
-void Archiver::flush_export() {
-  const cib::Document* document = std::exchange(unexported_, nullptr);
-  if (document == nullptr) return;
-  std::string xml = controller::configuration_xml(*document);
-  const std::size_t bytes = xml.size();
-  Attempt attempt = [this, text = std::move(xml), version = document->version(),
-                     has_resources = !document->section("resources").first_child().empty()] {
-    return export_.write(text, has_resources).and_then([&] { return export_.add_checkpoint(text, version); });
-  };
-  auto run = [this, write = std::move(attempt)] { report(kExportSubject, write(), write); };
-  if (!enqueue({std::move(run), bytes})) export_soon(*document);
+void Archiver::run(std::function<void()> work, std::function<void()> done) {
+  const std::lock_guard lock(mutex_);
+  queue_.push_back({[this, work = std::move(work), done = std::move(done)] {
+    work();
+    timers_.post(done);
+  }});
+  changed_.notify_one();
 }
 
 }  // namespace systole::daemon

@@ -1,6 +1,6 @@
-// Archiver: writes scheduler inputs and cib.xml, and searches the inputs, on a thread of low priority.
+// Archiver: writes scheduler inputs and searches them, on a thread of low priority that also writes cib.xml.
 // Neither the main loop nor the scheduler waits for it; if the disk falls behind, inputs are dropped.
-// The last input and the last cib.xml that could not be written are tried again until there is room.
+// The last input that could not be written is tried again until there is room.
 #pragma once
 
 #include <condition_variable>
@@ -10,7 +10,6 @@
 #include <thread>
 
 #include "base/paths.h"
-#include "controller/inputs/cib_export.h"
 #include "controller/inputs/input_archive.h"
 
 namespace systole::daemon {
@@ -30,10 +29,8 @@ class Archiver {
 
   // On the main loop, where `done` is called too.
   void answer(const ipc::InputRequest& request, std::function<void(const ipc::Response&)> done);
-  void start_export(const cib::Version& loaded);
-  // Exports `document`, which must outlive the main loop, after a second: changes come in bursts.
-  void export_soon(const cib::Document& document);
-  void flush_export();  // Without that wait.
+  // Runs `work` on the thread, however full its queue is. The caller has one such task at a time.
+  void run(std::function<void()> work, std::function<void()> done);
 
  private:
   struct Task {
@@ -55,9 +52,7 @@ class Archiver {
   Timers& timers_;
   Logger log_;
   controller::InputArchive inputs_;
-  controller::CibExport export_;
   const Duration retry_;
-  const cib::Document* unexported_ = nullptr;
 
   mutable std::mutex mutex_;  // For the rest.
   std::condition_variable changed_;

@@ -32,24 +32,25 @@ class ArchiverTest : public testing::Test, public Timers {
   std::string directory = fmt::format("{}archiver-{}", testing::TempDir(), ::getpid());
 };
 
-TEST_F(ArchiverTest, CibXmlIsWrittenAgainWithoutAChangeHoweverBusyTheArchiverIs) {
-  const cib::Document document = cib::Document::empty();
+TEST_F(ArchiverTest, AnInputIsWrittenAgainHoweverBusyTheArchiverIs) {
+  controller::PreparedInput input{{}, {}, cib::Document::empty().serialize()};
+  input.note.limits = {-1, -1, -1};
   Paths paths;
-  paths.cib = paths.pengine = directory;
-  const std::string file = directory + "/cib.xml";
+  paths.pengine = directory + "/inputs";
+  const std::string file = fmt::format("{}/{}-0.bz2", paths.pengine, controller::kInputSeries[0]);
   for (const bool busy : {false, true}) {
     std::filesystem::remove_all(directory);
-    std::filesystem::create_directories(file);  // It is in the way.
+    std::filesystem::create_directories(directory);
+    ASSERT_TRUE(files->write_atomic(paths.pengine, {}, 0600));  // It is in the way.
     Archiver archiver(*this, *files, {}, paths, "n1", Milliseconds(300));
     const auto other_work = [&] {
       if (busy) archiver.answer({}, [](const ipc::Response&) {});
     };
-    archiver.export_soon(document);
-    archiver.flush_export();
+    archiver.save(input);
     ASSERT_TRUE(await_warnings(archiver, 1, other_work));
-    EXPECT_THAT(archiver.warnings().front(), testing::StartsWith("Could not save cib.xml"));
+    EXPECT_THAT(archiver.warnings().front(), testing::StartsWith("Could not save a scheduler input"));
     std::this_thread::sleep_for(Milliseconds(50));  // The first repetition comes at once.
-    std::filesystem::remove(file);
+    std::filesystem::remove(paths.pengine);
     ASSERT_TRUE(await_warnings(archiver, 0, other_work)) << busy;
     EXPECT_TRUE(std::filesystem::is_regular_file(file));
   }

@@ -232,7 +232,7 @@ void add_unknown_states(const Sight& sight, Json& overview) {
 bool is_warned_of(const cli::Finding& finding) {
   using enum cli::Finding::Kind;
   return finding.area == "resource" || finding.kind == kUnfenceable || finding.kind == kUnclean ||
-         finding.kind == kDroppedChange;
+         finding.kind == kDroppedChange || finding.kind == kSetAside;
 }
 
 Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
@@ -281,8 +281,10 @@ Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight) {
     if (fencing) input.fencing = std::move(*fencing);
     input.outages = cli::forecast_fencing(cluster).map(cli::outage_findings).value_or(cli::Findings());
   }
-  if (!input.sight.restricted())
+  if (!input.sight.restricted()) {
     input.dropped = cluster.dropped_changes({}).value_or(std::vector<cli::DroppedChange>());
+    input.notices = cli::read_notices(cluster).value_or(std::vector<cib::Notice>());
+  }
   return input;
 }
 
@@ -295,6 +297,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
                                               .status = &status,
                                               .fencing = input.fencing,
                                               .dropped = input.dropped,
+                                              .notices = input.notices,
                                               .outages = input.outages,
                                               .now = now,
                                               .of_host = false});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/session/context.h"
+#include "admin/session/notices.h"
 #include "pengine/analysis/replication_status.h"
 #include "web/api/json.h"
 #include "web/api/sight.h"
@@ -13,6 +14,7 @@ struct OverviewInput {
   std::vector<cli::FenceEvent> fencing;  // In any order.
   std::vector<cli::DroppedChange> dropped;
   cli::Findings outages;
+  std::vector<cib::Notice> notices = {};
 };
 Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight);
 

@@ -71,13 +71,17 @@ bool run_load(Shell& shell, const Invocation& call) {
   if (trim_blanks(*text).empty() && !shell.overrides(fmt::format("{} is empty", args[1]),
                                                      "; to delete the whole configuration, use `erase`"))
     return false;
+  return load_replacing(shell, *text, xml);
+}
+
+bool load_replacing(Shell& shell, std::string_view text, bool xml) {
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
   std::vector<std::string> all;
   for (const auto object : Configuration((*copy)->mine.root()).objects())
     if (name_of(object) != "node" && object_id(object) != "cib-bootstrap-options")
       all.push_back(replacement_key(object));
-  return put_text(shell, *text, xml, Configuration::Put::kReplace, &all, kFile);
+  return put_text(shell, text, xml, Configuration::Put::kReplace, &all, Definitions::From::kFile);
 }
 
 bool run_save(Shell& shell, const Invocation& call) {

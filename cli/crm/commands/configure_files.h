@@ -7,6 +7,7 @@
 namespace systole::crm {
 
 bool run_load(Shell& shell, const Invocation& call);
+bool load_replacing(Shell& shell, std::string_view text, bool xml);  // As `load replace`. It does not commit.
 bool run_save(Shell& shell, const Invocation& call);
 bool run_edit(Shell& shell, const Invocation& call);
 bool run_filter(Shell& shell, const Invocation& call);

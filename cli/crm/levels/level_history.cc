@@ -116,20 +116,25 @@ constexpr Command kCommands[] = {
     {.name = "dropped",
      .usage = "[<id>|<version> ...]",
      .brief = "changes that were lost when partitions merged",
-     .help = "Lists them. With arguments, also shows those changes as patches.",
+     .help =
+         "Lists them, and the configurations that nodes have set aside. With arguments, also shows those\n"
+         "changes as patches.",
      .run = run_dropped},
     {.name = "reapply",
      .usage = "[<id>|<version> ...]",
      .brief = "apply dropped changes again",
      .help =
          "Applies all dropped changes, or those given, in one commit. A change that conflicts with a newer\n"
-         "one is reported and stays in the list; the newer one is never overwritten.",
+         "one is reported and stays in the list; the newer one is never overwritten. The id of a "
+         "configuration\n"
+         "that a node has set aside, given on that node, replaces the whole configuration with it.",
      .run = run_reapply},
     {.name = "dismiss",
      .usage = "[<id>|<version> ...]",
      .brief = "discard dropped changes",
      .help =
-         "Removes all dropped changes, or those given, from the list on every node without applying them.",
+         "Removes all dropped changes, or those given, from the list on every node without applying them.\n"
+         "A configuration that was set aside leaves the list too, and its file stays.",
      .run = run_dismiss},
 };
 

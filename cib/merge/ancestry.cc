@@ -1,4 +1,4 @@
-#include "cib/replica/ancestry.h"
+#include "cib/merge/ancestry.h"
 
 #include <fmt/ranges.h>
 

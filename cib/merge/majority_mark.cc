@@ -1,4 +1,4 @@
-#include "cib/replica/majority_mark.h"
+#include "cib/merge/majority_mark.h"
 
 #include <fmt/format.h>
 

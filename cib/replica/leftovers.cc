@@ -1,0 +1,115 @@
+#include "cib/replica/leftovers.h"
+
+#include <algorithm>
+
+#include "cib/agents/kept_state.h"
+#include "cib/document/portable.h"
+#include "cib/journal/dropped_change.h"
+
+namespace systole::cib {
+
+Leftovers::Leftovers(Ports ports, Logger log, std::string node_name, const Site& site, Notify notify)
+    : ports_(ports),
+      log_(std::move(log)),
+      node_name_(std::move(node_name)),
+      site_(site),
+      notify_(std::move(notify)) {}
+
+void Leftovers::examine(ExportRecord record, const Document& journaled) {
+  record_ = std::move(record);
+  const std::string& path = site_.export_path;
+  if (path.empty()) return;
+  const auto read = ports_.files->read(path);
+  if (!read && read.error().code != Errc::kNotFound)
+    return log_.warning("Could not check whether {} was replaced: {}", path, read.error().message);
+  const auto content = read ? std::optional(std::string(as_text(*read))) : std::nullopt;
+  found_ = examine_export(content, ports_.files->status(path + ".sig").has_value(), record_, journaled);
+  offered_ = found_.state == ExportState::kReplaced;
+  switch (found_.state) {
+    case ExportState::kUnchanged:
+      return;
+    case ExportState::kGone:
+      return log_.warning("{} has been deleted, but the journal still has the configuration", path);
+    case ExportState::kTorn:
+      return log_.warning("{} is not a complete CIB and is not loaded; it will be kept as cib.xml.previous",
+                          path);
+    case ExportState::kPacemakers:
+      return log_.warning(
+          "{} was not written by Systole and is not loaded; to take it over, run: crm import pacemaker",
+          path);
+    case ExportState::kNewerThanJournal:
+      return log_.warning(
+          "{0} is newer than the journal and is not loaded; if no other node has the configuration, run: "
+          "cibadmin --replace --force --xml-file {0}",
+          path);
+    case ExportState::kReplaced:
+      return log_.notice(
+          "{} has been replaced or edited. It is loaded if the whole cluster is starting, and if it has the "
+          "highest version or every starting node has it",
+          path);
+  }
+}
+
+std::optional<Stamp> Leftovers::offer() const {
+  return offered_ ? std::optional(Stamp{found_.document->version(), found_.digest}) : std::nullopt;
+}
+
+Op Leftovers::loading(const Document& present) const {
+  Document wanted = with_status_of(found_.document.value(), present);
+  if (wanted.version() < Version{present.version().admin_epoch, present.version().epoch, 0})
+    for (const AgentsPart& part : keep_agents_state(present, wanted))
+      log_.warning("Loading {}: {}", site_.export_path, part.sentence());
+  Op op;
+  op.kind = Op::Kind::kReplace;
+  op.xml = wanted.serialize();
+  op.force = op.keep_status = true;
+  op.user = "root";
+  op.client = "cib.xml";
+  op.origin = node_name_;
+  op.when = ports_.clock->wall();
+  return op;
+}
+
+void Leftovers::settle(const Document& present, const ClusterIdentity& identity, bool has_started) {
+  if (std::exchange(offered_, false) && !have_same_configuration(*found_.document, present))
+    set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, false);
+  if (found_.state == ExportState::kGone && has_started && identity.counts)
+    notify_(notice_about(Notice::Kind::kFileGone, present));
+  if (found_.state == ExportState::kNewerThanJournal && !identity.counts &&
+      ClusterIdentity::infer(*found_.document).counts) {
+    Notice notice = notice_about(Notice::Kind::kJournalLost, *found_.document);
+    notice.path = site_.export_path;
+    notify_(notice);
+  }
+  found_.document.reset();
+}
+
+Notice Leftovers::notice_about(Notice::Kind kind, const Document& document) const {
+  Notice notice;
+  notice.kind = kind;
+  notice.node = node_name_;
+  notice.when = ports_.clock->wall();
+  notice.version = {document.version().admin_epoch, document.version().epoch, 0};
+  notice.resources = static_cast<unsigned>(document.section("resources").select_nodes(".//primitive").size());
+  notice.id = ExportRecord::digest_of(notice.to_xml()).substr(0, kChangeIdLength);
+  return notice;
+}
+
+void Leftovers::set_aside(Notice::Kind kind, const Document& document, const std::string& cluster,
+                          bool doubtful) {
+  Notice notice = notice_about(kind, document);
+  notice.cluster = cluster;
+  notice.doubtful = doubtful;
+  if (!site_.state_directory.empty()) {
+    std::string xml = with_status_of(document, Document::empty()).serialize(true);
+    make_portable(xml);
+    const std::string path = fmt::format("{}/set-aside-{}.xml", site_.state_directory, notice.id);
+    if (const auto written = ports_.files->write_atomic(path, as_bytes(xml), 0600))
+      notice.path = path;
+    else
+      log_.error("Could not write the configuration that is set aside: {}", written.error().message);
+  }
+  notify_(notice);
+}
+
+}  // namespace systole::cib

@@ -1,0 +1,83 @@
+#include "daemon/archive/exporter.h"
+
+#include "controller/inputs/exported_xml.h"
+
+namespace systole::daemon {
+
+void Exporter::export_soon() {
+  due_ = true;
+  if (!underway_ && !next_.pending()) next_.start(kDelay, [this] { begin(); });
+}
+
+void Exporter::finish(std::function<void()> done) {
+  finished_ = std::move(done);
+  deadline_.start(kFinishWithin, [this] { answer_finish(); });
+  if (underway_ && !next_.pending()) return;
+  next_.cancel();
+  if (underway_) return announce();
+  if (due_ && !parts_.must_wait()) return begin();
+  answer_finish();
+}
+
+void Exporter::answer_finish() {
+  deadline_.cancel();
+  if (finished_) std::exchange(finished_, nullptr)();
+}
+
+void Exporter::begin() {
+  if (parts_.must_wait()) return export_soon();
+  due_ = false;
+  const cib::Document& document = parts_.document();
+  underway_ = std::make_shared<const Export>(
+      Export{controller::CibExport::marked(controller::configuration_xml(document)), document.version(),
+             !document.section("resources").first_child().empty()});
+  announce();
+}
+
+void Exporter::announce() {
+  record({parts_.record.on_disk, cib::ExportRecord::digest_of(underway_->text)}, [this] { write(); });
+}
+
+void Exporter::write() {
+  const auto written = std::make_shared<Result<bool>>();
+  const auto checkpoint = std::make_shared<Result<void>>();
+  parts_.in_background(
+      [file = parts_.file, what = underway_, known = parts_.record, written, checkpoint] {
+        *written = file->write(what->text, what->has_resources, known);
+        if (*written) *checkpoint = file->add_checkpoint(what->text, what->version);
+      },
+      [this, alive = alive_.watch(), written, checkpoint] {
+        if (!alive) return;
+        if (!*written) return failed(written->error());
+        const cib::ExportRecord& known = parts_.record;
+        record({**written ? known.being_written : known.on_disk, {}},
+               [this, checkpoint] { *checkpoint ? ended() : failed(checkpoint->error()); });
+      });
+}
+
+void Exporter::record(cib::ExportRecord record, std::function<void()> then) {
+  parts_.record = std::move(record);
+  parts_.journal.store({{cib::ExportRecord::kKey, parts_.record.text()}},
+                       [this, alive = alive_.watch(), then = std::move(then)](const Result<void>& stored) {
+                         if (alive) stored ? then() : failed(stored.error());
+                       });
+}
+
+// A failure is logged when it begins, not each time.
+void Exporter::failed(const Error& error) {
+  const bool begins = warning_.empty();
+  warning_ = fmt::format("Could not save cib.xml: {}", error.message);
+  if (begins) parts_.log.warning("{}", warning_);
+  next_.start(kRetry, [this] { announce(); });
+  answer_finish();
+}
+
+void Exporter::ended() {
+  underway_.reset();
+  const bool is_late = !std::exchange(warning_, {}).empty();
+  if (due_ && (finished_ || is_late)) return begin();
+  if (due_) export_soon();
+  answer_finish();
+}
+
+}  // namespace systole::daemon

@@ -1,0 +1,130 @@
+#!/usr/bin/env python3
+"""Hosts with a past: the cluster keeps its configuration, and cib.xml means what it means to other tools."""
+import glob
+import os
+import re
+
+from harness import Cluster, expect, main, own_ring, wait_for
+
+CIB = "/var/lib/pacemaker/cib"
+
+
+def configure(lab, nodes, name, listed):
+    entries = "".join(f"node {{\nname: {n}\nnodeid: {n[1:]}\nring0_addr: {lab.address(n)}\n}}\n" for n in listed)
+    for node in nodes:
+        lab.write(node, "/etc/corosync/corosync.conf", f"totem {{\ncluster_name: {name}\ntoken: 4000\n}}\nnodelist {{\n{entries}}}\n")
+
+
+def start(cluster, *nodes):
+    for node in nodes:
+        cluster.lab.start(node)
+    cluster.wait_online(*nodes)
+
+
+def stop(lab, *nodes):
+    for node in reversed(nodes):
+        lab.stop(node)
+
+
+def add_service(cluster, node, name):
+    cluster.load(node, "property stonith-enabled=false", f"primitive {name} ocf:pacemaker:Dummy")
+    cluster.wait_running(name, asking=node)
+
+
+def expect_only(cluster, node, *names):
+    for name in names:
+        cluster.wait_running(name, asking=node)
+    found = re.findall(r"^primitive (\S+)", cluster.crm(node, "configure", "show").stdout, re.M)
+    expect(sorted(found) == sorted(names), f"the cluster has {found}")
+
+
+def health(cluster, node):
+    return cluster.crm(node, "cluster", "health", check=False).stdout
+
+
+def delete(lab, nodes, directory, pattern):
+    for node in nodes:
+        for path in glob.glob(f"{lab.disk(node, directory)}/{pattern}"):
+            os.remove(path)
+
+
+@own_ring("a change of the nodelist")
+def reused_host(suite):
+    with suite.laboratory(3, start=False) as lab:
+        cluster = Cluster(lab)
+        with suite.step("a host from a cluster of the same name, with later views, does not replace the configuration"):
+            configure(lab, ["n3"], "production", ["n3"])
+            start(cluster, "n3")
+            add_service(cluster, "n3", "toy")
+            stop(lab, "n3")
+            start(cluster, "n3")
+            stop(lab, "n3")
+            configure(lab, ["n1", "n2"], "production", ["n1", "n2"])
+            start(cluster, "n1", "n2")
+            add_service(cluster, "n1", "shop")
+            configure(lab, lab.names, "production", lab.names)
+            cluster.crm("n1", "cluster", "reload")
+            lab.start("n3")
+            cluster.wait_online(*lab.names)
+            expect_only(cluster, "n3", "shop")
+        with suite.step("health on another node says where the host's configuration is, and its command brings that back"):
+            said = health(cluster, "n1")
+            named = re.search(r"note .*set aside in (\S+) on n3.*run on n3: crm (history reapply \w+)", said, re.S)
+            expect(named, said)
+            expect("run this command there" in cluster.crm("n1", *named[2].split(), check=False).stderr, "n1 has no such file")
+            cluster.crm("n1", "history", "reapply")
+            expect_only(cluster, "n1", "shop")
+            cluster.crm("n3", "-F", *named[2].split())
+            expect_only(cluster, "n1", "toy")
+            expect("set aside" not in health(cluster, "n2") and os.path.exists(lab.disk("n3", named[1])), health(cluster, "n2"))
+        with suite.step("two nodes that have lost their journals take the configuration of the third"):
+            lab.exec("n1", "sh", "-c", "for i in $(seq 530); do crm_attribute -n note -v $i; done", check=True, timeout=300)
+            stop(lab, *lab.names)
+            delete(lab, ["n1", "n2"], "/var/lib/systole", "journal*")
+            start(cluster, "n1", "n2")
+            lab.start("n3")
+            cluster.wait_online(*lab.names)
+            expect_only(cluster, "n1", "toy")
+            expect("changes" not in health(cluster, "n1"), health(cluster, "n1"))
+
+
+@own_ring("a new cluster_name")
+def cib_xml(suite):
+    with suite.laboratory(2, start=False) as lab:
+        cluster = Cluster(lab)
+        configure(lab, lab.names, "first", lab.names)
+        start(cluster, *lab.names)
+        add_service(cluster, "n1", "shop")
+        backup = lab.exec("n1", "cibadmin", "--query", check=True).stdout
+        with suite.step("a renamed cluster keeps its configuration"):
+            add_service(cluster, "n1", "mistake")
+            stop(lab, *lab.names)
+            configure(lab, lab.names, "second", lab.names)
+            start(cluster, *lab.names)
+            expect_only(cluster, "n1", "shop", "mistake")
+        with suite.step("a backup that replaces cib.xml on all nodes is loaded before anything starts"):
+            stop(lab, *lab.names)
+            starts = sum(lab.log(node).count("mistake") for node in lab.names)
+            for node in lab.names:
+                lab.exec(node, "sh", "-c", f"cat >{CIB}/cib.xml", input=backup, check=True)
+            start(cluster, *lab.names)
+            expect_only(cluster, "n2", "shop")
+            expect(sum(lab.log(node).count("mistake") for node in lab.names) == starts, "the former configuration was acted on")
+            expect("via cib.xml" in cluster.crm("n1", "history", "log").stdout, "the history does not show the load")
+        with suite.step("a deleted cib.xml costs nothing, and health names the command that starts over"):
+            stop(lab, *lab.names)
+            delete(lab, lab.names, CIB, "*")
+            start(cluster, *lab.names)
+            expect_only(cluster, "n1", "shop")
+            expect("cibadmin --erase" in health(cluster, "n1"), health(cluster, "n1"))
+        with suite.step("with a new name as well, it is a new cluster"):
+            stop(lab, *lab.names)
+            delete(lab, lab.names, CIB, "*")
+            configure(lab, lab.names, "third", lab.names)
+            start(cluster, *lab.names)
+            expect_only(cluster, "n1")
+            wait_for(lambda: "n2 started over" in health(cluster, "n1"), 10, "a note of health", last=lambda: health(cluster, "n1"))
+
+
+if __name__ == "__main__":
+    main("reused-hosts", reused_host, cib_xml)
