@@ -87,7 +87,8 @@ void NodeServices::started(controller::Node& node) {
       *ports_.timers, log, node.journal(),
       std::make_shared<controller::CibExport>(*ports_.files, log, paths_.cib, replica.export_state()),
       std::bind_front(&Archiver::run, &archiver_), std::bind_front(&cib::Replica::document, &replica),
-      std::bind_front(&cib::Replica::awaits_export, &replica), replica.export_record()});
+      std::bind_front(&cib::Replica::awaits_export, &replica),
+      std::bind_front(&cib::Replica::export_record, &replica)});
   exporter_->export_soon();
 }
 

@@ -8,26 +8,35 @@
 namespace systole::cib {
 namespace {
 
-// CIBs without an id are told apart by their names. A running cluster without one is also kept apart from
-// those that join it, because two clusters can have the same name.
-auto cluster_key(const Allegiance& allegiance) {
-  const ClusterIdentity& identity = allegiance.identity;
-  const bool by_name = identity.counts && identity.id.empty();
-  return std::tuple(identity.counts, identity.counts ? identity.id : "", by_name ? identity.label.name : "",
-                    by_name && allegiance.running);
+// A host that was cloned or removed, and then ran as a cluster of its own, still has the id. It is known by
+// its other name, or by a CIB that lacks most nodes of the running cluster. A running cluster without an id
+// is kept apart from all that join it, because two clusters can have the same name.
+auto cluster_key(const Allegiance& own, const Statements& statements) {
+  const ClusterIdentity& identity = own.identity;
+  const auto runs_with_nodes = [&](const Statement& statement) {
+    const Allegiance& other = statement.allegiance.value();
+    return other.identity.counts && other.identity.id == identity.id && other.running && other.lists_nodes;
+  };
+  const bool is_apart = identity.id.empty()
+                            ? !own.running
+                            : !own.running && !own.lists_nodes &&
+                                  std::ranges::any_of(statements | std::views::values, runs_with_nodes);
+  using Key = std::tuple<bool, std::string, std::string, bool>;
+  return identity.counts ? Key(true, identity.id, identity.label.name, is_apart) : Key();
 }
 
 std::vector<StatedCluster> stated_clusters(const Statements& statements) {
-  std::map<decltype(cluster_key({})), StatedCluster> by_key;
+  std::map<decltype(cluster_key({}, {})), StatedCluster> by_key;
   for (const auto& [node, statement] : statements) {
     const Allegiance& allegiance = statement.allegiance.value();
-    StatedCluster& cluster = by_key[cluster_key(allegiance)];
+    StatedCluster& cluster = by_key[cluster_key(allegiance, statements)];
     cluster.members.insert(node);
     cluster.counts = allegiance.identity.counts;
-    cluster.has_id |= !allegiance.identity.id.empty();
+    cluster.id = cluster.counts ? allegiance.identity.id : "";
     cluster.running |= allegiance.running;
     cluster.label_matches |= allegiance.label_matches;
     cluster.lists_nodes |= allegiance.lists_nodes;
+    cluster.lists_members |= allegiance.lists_members;
   }
   std::vector<StatedCluster> clusters;
   for (auto& [key, cluster] : by_key) {
@@ -37,21 +46,20 @@ std::vector<StatedCluster> stated_clusters(const Statements& statements) {
   return clusters;
 }
 
-// Blank nodes take any configuration, except one that was stored under another name or cluster_uuid. They
-// take even that if it is running or has their id. If it has most of their nodes, the cluster was probably
-// renamed while it rested, and they take it unless they have already begun to run without it.
-bool is_taken_by(const StatedCluster& blank, const StatedCluster& other, const Statements& statements) {
+// Blank nodes take any configuration, except one that was stored under another name or cluster_uuid and is
+// not running. But if that has most of the configured nodes and not all of those present, it is a cluster
+// that was renamed and got new nodes while it rested. They take it unless they have already begun to run
+// without it.
+bool is_taken_by(const StatedCluster& blank, const StatedCluster& other) {
   if (mutation("blank-cib-wins")) return other.best.outranks(blank.best);
-  const auto id_of = [&](NodeId member) { return statements.at(member).allegiance.value().identity.id; };
-  const bool shares_id =
-      other.has_id && std::ranges::count(blank.members, id_of(*other.members.begin()), id_of) > 0;
-  return other.label_matches || other.running || shares_id || (other.lists_nodes && !blank.running);
+  return other.label_matches || other.running ||
+         (other.lists_nodes && !other.lists_members && !blank.running);
 }
 
 // Nodes without an id may be outdated nodes of the cluster that has one, which were off during its upgrade.
 // So their number alone does not let them win.
 bool may_be_outdated(const StatedCluster& cluster, const StatedCluster& other) {
-  return !cluster.has_id && other.counts && other.has_id && other.best.outranks(cluster.best) &&
+  return cluster.id.empty() && !other.id.empty() && other.best.outranks(cluster.best) &&
          std::tie(other.running, other.label_matches) >= std::tie(cluster.running, cluster.label_matches);
 }
 
@@ -61,7 +69,7 @@ std::vector<StatedCluster> choose_cluster(const Statements& statements) {
   std::vector<StatedCluster> clusters = stated_clusters(statements);
   const auto blank = std::ranges::find(clusters, false, &StatedCluster::counts);
   const auto is_taken = [&](const StatedCluster& cluster) {
-    return cluster.counts && (blank == clusters.end() || is_taken_by(*blank, cluster, statements));
+    return cluster.counts && (blank == clusters.end() || is_taken_by(*blank, cluster));
   };
   auto chosen = blank;
   for (auto cluster = clusters.begin(); cluster != clusters.end(); ++cluster) {

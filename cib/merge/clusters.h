@@ -11,8 +11,10 @@ namespace systole::cib {
 struct StatedCluster {
   std::set<NodeId> members;
   RankedCib best;
-  bool counts = false, has_id = false;
-  bool running = false, label_matches = false, lists_nodes = false;  // Any member says so.
+  bool counts = false;
+  std::string id;  // Empty if it is blank, or has none.
+  // As in Allegiance, if any member says so.
+  bool running = false, label_matches = false, lists_nodes = false, lists_members = false;
 
   // If two clusters are equal in this, their choice is a tie.
   auto claim() const {

@@ -105,15 +105,17 @@ class Merge {
                               backed > decision_.mark.backed() && backed == decision_.backing};
     }
     if (!cluster.counts || has_chosen_cib(node)) return {};
-    const bool may_be_kin = chosen().counts && !(chosen().has_id && cluster.has_id);
+    const bool lacks_id = chosen().counts && (chosen().id.empty() || cluster.id.empty());
+    const bool shares_id = !lacks_id && cluster.id == chosen().id;
     const bool is_better = ranked_cib(statements_, node).outranks(chosen().best);
-    const bool fits = cluster.lists_nodes && (cluster.label_matches || !chosen().counts);
+    const bool fits = cluster.lists_nodes && (cluster.label_matches || shares_id || !chosen().counts);
     const bool is_tie = chosen().counts && cluster.claim() == chosen().claim();
-    return {.standing = may_be_kin && fits && !is_better ? Standing::kOwn
-                        : fits || is_tie                 ? Standing::kRival
-                                                         : Standing::kForeign,
-            .may_continue = may_be_kin && is_later && !is_better,
-            .may_outrank = may_be_kin && may_answer && is_better};
+    Standing standing = fits || is_tie ? Standing::kRival : Standing::kForeign;
+    // It has probably just been off during an upgrade or a renaming.
+    if ((lacks_id || shares_id) && fits && !is_better) standing = Standing::kOwn;
+    return {.standing = standing,
+            .may_continue = lacks_id && is_later && !is_better,
+            .may_outrank = lacks_id && may_answer && is_better};
   }
 
   // A file is loaded if every member has it, or else if it alone has the highest version in the cluster.

@@ -105,7 +105,7 @@ TEST(MergeOfThree, BesideThePreviousReleaseAllChooseAsItDoesWhateverClustersThey
 TEST(MergeOfThree, WithinOneClusterTheRankingIsThatOfThePreviousRelease) {
   for_each_three(cibs_of_one_cluster(), false, [](Three three) {
     const Conclusion expected = conclusion_of_previous_release(three);
-    // A node that has been off still has the name from before a renaming.
+    // A node that has been off still has the former cluster_uuid.
     three[0].allegiance = allegiance_to("x", false, false);
     three[1].allegiance = allegiance_to("x", true);
     three[2].allegiance = allegiance_to("x");
@@ -159,6 +159,7 @@ void check_choice_of_cluster(const Three& three) {
     const Decision::Member& member = decision.members.at(node);
     const bool has_ids = !identity.id.empty() && !chosen.identity.id.empty();
     if (!identity.counts || (has_ids && identity.id == chosen.identity.id)) {
+      if (identity.counts && !statement.allegiance->lists_nodes) continue;  // It may have run by itself.
       EXPECT_EQ(member.standing, Standing::kOwn) << "the cluster takes itself for foreign";
     } else if (has_ids || !chosen.identity.counts) {
       EXPECT_NE(member.standing, Standing::kOwn) << "another cluster's configuration is not set aside";

@@ -9,6 +9,7 @@ void Allegiance::write_to(pugi::xml_node element) const {
   element.append_attribute("running") = running;
   element.append_attribute("label-matches") = label_matches;
   element.append_attribute("lists-nodes") = lists_nodes;
+  element.append_attribute("lists-members") = lists_members;
   element.append_attribute("sees-majority") = sees_majority;
   element.append_attribute("unused-id") = unused_id.c_str();
   if (!file) return;
@@ -28,7 +29,8 @@ std::optional<Allegiance> Allegiance::from_xml(pugi::xml_node element) {
                     element.attribute("unused-id").value(),
                     file_version
                         ? std::optional(Stamp{*file_version, element.attribute("file-digest").value()})
-                        : std::nullopt};
+                        : std::nullopt,
+                    element.attribute("lists-members").as_bool()};
 }
 
 }  // namespace systole::cib

@@ -25,6 +25,7 @@ struct Allegiance {
   bool sees_majority = false;  // This view has a majority of the votes and of the daemons.
   std::string unused_id;       // For a CIB that has none yet.
   std::optional<Stamp> file;   // A cib.xml that somebody has replaced. The digest is that of its text.
+  bool lists_members = true;   // Its CIB has every member of this view among its nodes.
   bool operator==(const Allegiance&) const = default;
 
   void write_to(pugi::xml_node element) const;

@@ -26,8 +26,8 @@ void Belonging::start(const std::optional<ClusterIdentity>& stored, const Docume
                       std::string unused_id) {
   unused_id_ = std::move(unused_id);
   identity_ = stored.value_or(ClusterIdentity::infer(document));
-  if (!stored && document.version() == Version{}) identity_.id = unused_id_;
-  if (!identity_.counts) identity_.label = site_.label;
+  // A blank journal keeps no id: it may be part of an image from which several clusters are made.
+  if (!identity_.counts) identity_ = {unused_id_, false, site_.label};
   keeper_.restore_identity(identity_.as_comment());
 }
 

@@ -187,6 +187,40 @@ TEST_F(HostsWithAPast, ABlankClusterDoesNotTakeWhatWasStoredUnderAnotherName) {
   expect_on({1, 2, 3}, "", 1);
 }
 
+TEST_F(HostsWithAPast, NorDoNodesOfTheFormerClusterThatWereWipedAndMeetItsLastNodeFirst) {
+  found({1, 2, 3}, "trial", "toy");
+  wipe({1, 2});
+  configure({1, 2, 3}, "production", {1, 2, 3});
+  form({1, 3});
+  expect_on({1, 3}, "", 1);
+}
+
+TEST_F(HostsWithAPast, ARemovedHostThatHasRunByItselfDoesNotWinWithTheClustersId) {
+  for (const std::string name : {"staging", "production"}) {
+    wipe({1, 2, 3});
+    found({1, 2, 3}, "production", "shop");
+    form({1, 2});
+    configure({3}, name, {3});
+    form({3});
+    add(3, "toy");
+    if (name == "production")
+      apply(3, {.kind = Op::Kind::kDeleteAll, .xpath = "//nodes/node[@id!='3']", .user = "root"});
+    configure({3}, "production", {1, 2, 3});
+    form({1, 2, 3});
+    expect_on({1, 2, 3}, "shop ", 1);
+  }
+}
+
+TEST_F(HostsWithAPast, ClustersFromOneImageWithABlankJournalAreNotOne) {
+  found({1}, "hacluster", "");
+  bus_.crash(2);
+  bus_.node(2).journal.disk = bus_.node(1).journal.disk;
+  bus_.start(2);
+  found({1}, "hacluster", "a");
+  found({2}, "hacluster", "b");
+  EXPECT_NE(replica(1).identity().id, replica(2).identity().id);
+}
+
 TEST_F(HostsWithAPast, ABackupThatIsLoadedOnNewNodesStaysWhenAnOldNodeReturns) {
   found({1, 2, 3}, "production", "old");
   lengthen_history(1);
@@ -300,6 +334,21 @@ TEST_F(HostsWithAPast, ABackupOnEveryStartingNodeIsLoadedBeforeTheMembersAreSync
   expect_on({1, 2, 3}, "shop ");
   EXPECT_FALSE(replica(3).awaits_export());
   EXPECT_THAT(bus_.node(1).journal.history(1).value().at(0).author, HasSubstr("via cib.xml"));
+}
+
+TEST_F(HostsWithAPast, ABackupIsLoadedWhenTheQuorumDevicesVoteComesLate) {
+  found({1, 2}, "production", "shop");
+  const std::string backup = replica(1).document().serialize();
+  add(1, "mistake");
+  record_export({1, 2});
+  put_export({1, 2}, backup);
+  restart({1, 2});
+  form({1});
+  replica(1).on_quorum(true);
+  EXPECT_TRUE(replica(1).check_invariants());
+  bus_.run();
+  expect_on({1}, "shop ");
+  EXPECT_TRUE(replica(1).export_record().knows(backup)) << "it must not be loaded a second time";
 }
 
 TEST_F(HostsWithAPast, AnEditedFileIsLoadedOnlyWhenTheWholeClusterStarts) {

@@ -25,6 +25,8 @@ void Leftovers::examine(ExportRecord record, const Document& journaled) {
   const auto content = read ? std::optional(std::string(as_text(*read))) : std::nullopt;
   found_ = examine_export(content, ports_.files->status(path + ".sig").has_value(), record_, journaled);
   offered_ = found_.state == ExportState::kReplaced;
+  // The next export forgets the one that was being written, which may be the one on the disk.
+  if (content && record_.knows(*content)) record_ = {ExportRecord::digest_of(*content), {}};
   switch (found_.state) {
     case ExportState::kUnchanged:
       return;
@@ -71,14 +73,18 @@ Op Leftovers::loading(const Document& present) const {
 }
 
 void Leftovers::settle(const Document& present, const ClusterIdentity& identity, bool has_started) {
-  if (std::exchange(offered_, false) && !have_same_configuration(*found_.document, present))
-    set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, false);
+  const bool is_lost = std::exchange(offered_, false) &&
+                       !have_same_configuration(*found_.document, present) &&
+                       !set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, false);
+  // Otherwise the file would be loaded again, over later changes, if a full disk kept it from being exported.
+  if (found_.state == ExportState::kReplaced && !is_lost) record_ = {found_.digest, {}};
   if (found_.state == ExportState::kGone && has_started && identity.counts)
     notify_(notice_about(Notice::Kind::kFileGone, present));
   if (found_.state == ExportState::kNewerThanJournal && !identity.counts &&
       ClusterIdentity::infer(*found_.document).counts) {
     Notice notice = notice_about(Notice::Kind::kJournalLost, *found_.document);
     notice.path = site_.export_path;
+    notice.doubtful = true;
     notify_(notice);
   }
   found_.document.reset();
@@ -95,7 +101,7 @@ Notice Leftovers::notice_about(Notice::Kind kind, const Document& document) cons
   return notice;
 }
 
-void Leftovers::set_aside(Notice::Kind kind, const Document& document, const std::string& cluster,
+bool Leftovers::set_aside(Notice::Kind kind, const Document& document, const std::string& cluster,
                           bool doubtful) {
   Notice notice = notice_about(kind, document);
   notice.cluster = cluster;
@@ -110,6 +116,7 @@ void Leftovers::set_aside(Notice::Kind kind, const Document& document, const std
       log_.error("Could not write the configuration that is set aside: {}", written.error().message);
   }
   notify_(notice);
+  return !notice.path.empty();
 }
 
 }  // namespace systole::cib

@@ -29,7 +29,8 @@ class Leftovers {
   // of those that it has started with.
   void settle(const Document& present, const ClusterIdentity& identity, bool has_started);
 
-  void set_aside(Notice::Kind kind, const Document& document, const std::string& cluster, bool doubtful);
+  // Whether the file was written.
+  bool set_aside(Notice::Kind kind, const Document& document, const std::string& cluster, bool doubtful);
 
  private:
   Notice notice_about(Notice::Kind kind, const Document& document) const;

@@ -80,7 +80,7 @@ Result<void> Replica::State::check_invariants() const {
     return broken("the members are synced although the merge has asked for another round");
   if (synced() && !queue.empty()) return broken("operations wait although the members are synced");
   if (synced() && lineage != view.id) return broken("the synced CIB was not agreed on in this view");
-  if (synced() && sees_majority() && !belonging.running())
+  if (synced() && sees_majority() && !belonging.running() && resync_asked <= round.number)
     return broken("a synced majority does not count as a running cluster");
   if (belonging.running() && leftovers.offer() && synced())
     return broken("a running cluster may still load cib.xml");

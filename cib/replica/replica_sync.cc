@@ -85,6 +85,14 @@ void Replica::State::on_view(const membership::View& v, bool majority_of_votes) 
 void Replica::State::observe_support() {
   using enum Belonging::Support;
   if (!synced()) return;
+  // A quorum device's vote can come after the merge, which then has loaded no cib.xml for lack of a majority.
+  const auto& own = round.statements.at(self.node).allegiance;
+  const auto has_file = [](const auto& each) {
+    return each.second.allegiance && each.second.allegiance->file;
+  };
+  if (sees_majority() && !belonging.running() && own && !own->sees_majority &&
+      std::ranges::any_of(round.statements, has_file))
+    return request_resync();
   belonging.on_support(sees_majority() ? kMajority : quorum.quorate ? kQuorum : kNone);
 }
 
@@ -109,6 +117,10 @@ void Replica::State::begin_round(std::uint32_t next) {
 void Replica::State::state_allegiance() {
   Allegiance own = belonging.state(*document);
   own.sees_majority = sees_majority();
+  own.lists_members = std::ranges::all_of(view.members, [this](const NodeLife& member) {
+    const std::string id = std::to_string(raw(member.node));
+    return !document->section("nodes").find_child_by_attribute("node", "id", id.c_str()).empty();
+  });
   if (!file_was_chosen) own.file = leftovers.offer();
   if (view.members.size() == 1) round.statements[self.node].allegiance = own;
   pugi::xml_document xml;

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <thread>
 
+#include "base/log.h"
 #include "base/paths.h"
 #include "controller/inputs/input_archive.h"
 

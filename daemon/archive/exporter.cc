@@ -27,6 +27,7 @@ void Exporter::answer_finish() {
 void Exporter::begin() {
   if (parts_.must_wait()) return export_soon();
   due_ = false;
+  if (!record_) record_ = parts_.first_record();
   const cib::Document& document = parts_.document();
   underway_ = std::make_shared<const Export>(
       Export{controller::CibExport::marked(controller::configuration_xml(document)), document.version(),
@@ -35,29 +36,29 @@ void Exporter::begin() {
 }
 
 void Exporter::announce() {
-  record({parts_.record.on_disk, cib::ExportRecord::digest_of(underway_->text)}, [this] { write(); });
+  record({record_->on_disk, cib::ExportRecord::digest_of(underway_->text)}, [this] { write(); });
 }
 
 void Exporter::write() {
   const auto written = std::make_shared<Result<bool>>();
   const auto checkpoint = std::make_shared<Result<void>>();
   parts_.in_background(
-      [file = parts_.file, what = underway_, known = parts_.record, written, checkpoint] {
+      [file = parts_.file, what = underway_, known = *record_, written, checkpoint] {
         *written = file->write(what->text, what->has_resources, known);
         if (*written) *checkpoint = file->add_checkpoint(what->text, what->version);
       },
       [this, alive = alive_.watch(), written, checkpoint] {
         if (!alive) return;
         if (!*written) return failed(written->error());
-        const cib::ExportRecord& known = parts_.record;
+        const cib::ExportRecord& known = *record_;
         record({**written ? known.being_written : known.on_disk, {}},
                [this, checkpoint] { *checkpoint ? ended() : failed(checkpoint->error()); });
       });
 }
 
 void Exporter::record(cib::ExportRecord record, std::function<void()> then) {
-  parts_.record = std::move(record);
-  parts_.journal.store({{cib::ExportRecord::kKey, parts_.record.text()}},
+  record_ = std::move(record);
+  parts_.journal.store({{cib::ExportRecord::kKey, record_->text()}},
                        [this, alive = alive_.watch(), then = std::move(then)](const Result<void>& stored) {
                          if (alive) stored ? then() : failed(stored.error());
                        });

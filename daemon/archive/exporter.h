@@ -21,8 +21,8 @@ class Exporter {
     // Runs the first function on a thread that may wait for the disk, and then the second on the main loop.
     std::function<void(std::function<void()>, std::function<void()>)> in_background;
     std::function<const cib::Document&()> document;
-    std::function<bool()> must_wait;  // The file that is there may still be loaded.
-    cib::ExportRecord record;
+    std::function<bool()> must_wait;                  // The file that is there may still be loaded.
+    std::function<cib::ExportRecord()> first_record;  // Asked once that wait is over.
   };
   static constexpr Seconds kDelay{1}, kRetry{5}, kFinishWithin{2};
 
@@ -47,8 +47,9 @@ class Exporter {
   void answer_finish();
 
   Parts parts_;
-  bool due_ = false;                        // The CIB has changed since the last export began.
-  std::shared_ptr<const Export> underway_;  // Also while it waits to be tried again.
+  std::optional<cib::ExportRecord> record_;  // As the journal was last given it.
+  bool due_ = false;                         // The CIB has changed since the last export began.
+  std::shared_ptr<const Export> underway_;   // Also while it waits to be tried again.
   std::string warning_;
   std::function<void()> finished_;
   Timer next_, deadline_;

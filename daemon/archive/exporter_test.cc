@@ -44,7 +44,7 @@ class ExporterTest : public testing::Test {
        },
        [this]() -> const cib::Document& { return document_; },
        [this] { return must_wait_; },
-       {}}};
+       [] { return cib::ExportRecord{}; }}};
 };
 
 TEST_F(ExporterTest, AnEarlierExportThatIsPutBackCountsAsReplaced) {

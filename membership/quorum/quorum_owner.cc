@@ -30,7 +30,8 @@ Result<void> set_quorum_state_aside(Files& files, const std::string& path, ByteV
                                     const Logger& log) {
   std::string kept = path + ".set-aside";
   for (int number = 2; files.status(kept); ++number) kept = fmt::format("{}.set-aside-{}", path, number);
-  if (auto written = files.write_atomic(kept, content, 0640); !written) return written;
+  // A full disk refuses the copy, but takes new content for the file itself.
+  if (!files.write_atomic(kept, content, 0640)) kept = fmt::format("this text: {}", as_text(content));
   log.warning("The quorum state was stored under another cluster_name, and is set aside as {}", kept);
   return files.write_atomic(path, as_bytes(to_text(QuorumMemory{})), 0640);
 }
