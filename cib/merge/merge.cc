@@ -106,7 +106,7 @@ class Merge {
     }
     if (!cluster.counts || has_chosen_cib(node)) return {};
     const bool lacks_id = chosen().counts && (chosen().id.empty() || cluster.id.empty());
-    const bool shares_id = !lacks_id && cluster.id == chosen().id;
+    const bool shares_id = !cluster.id.empty() && cluster.id == chosen().id;
     const bool is_better = ranked_cib(statements_, node).outranks(chosen().best);
     const bool fits = cluster.lists_nodes && (cluster.label_matches || shares_id || !chosen().counts);
     const bool is_tie = chosen().counts && cluster.claim() == chosen().claim();
