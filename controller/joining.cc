@@ -31,6 +31,11 @@ Joining::Joining(Parts parts) : parts_(std::move(parts)) {
   if (const auto record = parts_.ports.files->read(joined_path(parts_.paths)))
     predecessor_.assign(record->begin(), record->end());
   was_in_cluster_ = !predecessor_.empty();
+  left_ = LeftAttributes::load(*parts_.ports.files, parts_.paths);
+  // The file is outdated if a later daemon has joined, or has stopped the services.
+  if (left_ && (predecessor_ != joined_record(left_->incarnation()) || !parts_.runner.has_services()))
+    left_.reset();
+  if (left_) inherit_attributes(left_->attributes());
 }
 
 pugi::xml_node Joining::own_state_in(const cib::Document& document) const {
@@ -46,13 +51,39 @@ void Joining::on_view() {
   view_is_new_ = true;
 }
 
-void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
+void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place, LocalTime now) {
   was_in_cluster_ |= had_quorum_;
   const bool joins = std::exchange(view_is_new_, false) && std::ranges::count(joined, parts_.self.node) > 0;
   if (joins && phase_ == Phase::kReported) phase_ = Phase::kUnreported;
   if (kept_place &&
-      predecessor_ == joined_record(known_life(parts_.replica.document(), parts_.name).incarnation))
-    inherit_attributes();
+      predecessor_ == joined_record(known_life(parts_.replica.document(), parts_.name).incarnation)) {
+    predecessor_.clear();
+    inherit_attributes(own_state_in(parts_.replica.document()).child("transient_attributes"));
+  }
+  if (left_ && phase_ != Phase::kReported) review_left_attributes(now);
+  if (phase_ == Phase::kReported && had_quorum_) left_.reset();
+}
+
+// A daemon that starts is alone at first, so it asks each CIB that it meets what has happened meanwhile.
+void Joining::review_left_attributes(LocalTime now) {
+  const bool fenced = has_outlived_fencing();
+  const std::set<std::string> outdated = left_->outdated_scores(parts_.replica.document(), parts_.name, now);
+  for (const pugi::xml_node pair : pairs_of(left_->attributes())) {
+    const std::string name = pair.attribute("name").value();
+    if (!fenced && !outdated.contains(name)) continue;
+    const pugi::xml_node kept = find_pair(attributes(), name);
+    if (kept && std::string_view(kept.attribute("value").value()) == pair.attribute("value").value())
+      kept.parent().remove_child(kept);
+  }
+}
+
+void Joining::on_leaving(LocalTime now) {
+  if (!has_joined_ || !parts_.runner.has_services()) return;
+  const auto stored = LeftAttributes::store(*parts_.ports.files, parts_.paths, parts_.self.incarnation,
+                                            attributes(), parts_.replica.document(), now);
+  if (!stored)
+    parts_.log.warning("The next daemon will not have this node's transient attributes: {}",
+                       stored.error().message);
 }
 
 // Fencing erases the incarnation, and a clean shutdown does not.
@@ -80,14 +111,11 @@ void Joining::save_attributes() {
 
 // The daemon has restarted and the host has not, so its services still run. Without their promotion scores,
 // or the attributes that location rules ask for, they would be demoted or moved.
-void Joining::inherit_attributes() {
-  predecessor_.clear();
-  const auto op = copy_attributes(own_state_in(parts_.replica.document()).child("transient_attributes"),
-                                  saved_, [this](pugi::xml_node pair) {
-                                    const std::string name = pair.attribute("name").value();
-                                    return name != "shutdown" && name != pengine::kWatchdogAttribute &&
-                                           !find_pair(attributes(), name);
-                                  });
+void Joining::inherit_attributes(pugi::xml_node from) {
+  const auto op = copy_attributes(from, saved_, [this](pugi::xml_node pair) {
+    const std::string name = pair.attribute("name").value();
+    return name != "shutdown" && name != pengine::kWatchdogAttribute && !find_pair(attributes(), name);
+  });
   if (!op) return;
   if (const auto applied = cib::apply(saved_, *op); !applied)
     parts_.log.warning("Could not keep the node attributes of the previous daemon: {}",
@@ -104,6 +132,7 @@ void Joining::add_standby() {
 
 void Joining::note_joined() {
   predecessor_.clear();
+  if (had_quorum_) left_.reset();
   if (std::exchange(has_joined_, true)) return;
   const auto written = parts_.ports.files->write_atomic(
       joined_path(parts_.paths), as_bytes(joined_record(parts_.self.incarnation)), 0600);
@@ -119,6 +148,7 @@ void Joining::report_if_asked() {
       std::to_string(raw(parts_.self.incarnation)) != own.attribute("incarnation").value()) {
     return;
   }
+  if (holds_report_ && holds_report_()) return;
   if (phase_ == Phase::kReported) save_attributes();
   phase_ = Phase::kReporting;
   if (parts_.start_state.on_report()) add_standby();

@@ -15,6 +15,7 @@
 #include "base/paths.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
+#include "controller/left_attributes.h"
 #include "controller/local/crash_record.h"
 #include "controller/local/runner.h"
 #include "controller/start_state.h"
@@ -47,8 +48,10 @@ class Joining {
     had_quorum_ |= quorate;
     was_in_cluster_ |= quorate && !view_is_new_;
   }
-  // Without `kept_place`, a restarted daemon inherits nothing: its scores could depose a newer primary.
-  void on_synced(const std::vector<NodeId>& joined, bool kept_place);
+  // Without `kept_place`, a daemon inherits nothing from one that crashed: its scores could depose a newer
+  // primary.
+  void on_synced(const std::vector<NodeId>& joined, bool kept_place, LocalTime now);
+  void on_leaving(LocalTime now);  // If services keep running, the next daemon gets the attributes.
   void on_change(const cib::Change& change);
   void report_if_asked();  // When the CIB is synced, and after each change of its status.
 
@@ -56,6 +59,7 @@ class Joining {
   bool has_outlived_fencing() const;
   bool has_reported() const { return phase_ == Phase::kReported && parts_.replica.synced(); }
   void never_report() { withheld_ = true; }
+  void hold_report(std::function<bool()> holds) { holds_report_ = std::move(holds); }
 
   pugi::xml_node attributes() const;  // This node's <transient_attributes>.
   Result<void> check_invariants() const;
@@ -67,7 +71,8 @@ class Joining {
     kReported,    // They are in the CIB.
   };
   void save_attributes();
-  void inherit_attributes();
+  void inherit_attributes(pugi::xml_node from);
+  void review_left_attributes(LocalTime now);
   void add_standby();
   void note_joined();
   void restore_attributes(const std::vector<std::string>& told);
@@ -86,6 +91,9 @@ class Joining {
   std::string predecessor_;   // The record of the last incarnation that joined since this host booted.
   // Before this view and since the boot, an earlier daemon has joined or this one has had quorum.
   bool was_in_cluster_ = false;
+  // From a predecessor that left in order, until this daemon has joined a partition with quorum.
+  std::optional<LeftAttributes> left_;
+  std::function<bool()> holds_report_;  // May be empty.
   cib::Document saved_ = cib::Document::empty();
   Lifetime alive_;
 };

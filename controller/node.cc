@@ -242,7 +242,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
   leave_if_fenced_meanwhile();
   if (joining.has_outlived_fencing()) start_state.begin(false);
   runner.look_for_leftovers();
-  joining.on_synced(joined, engine.has_kept_own_place());
+  joining.on_synced(joined, engine.has_kept_own_place(), parts.local_now());
   parts.ports.timers->post([this, watch = alive.watch(), at, joined] {
     if (!watch || shutdown.left() || at != view || !replica.synced()) return;
     configure_parts();
@@ -367,6 +367,7 @@ void Node::State::leave_ring() {
   connections.close_all();
   watchdog.leave(runner.anything_active());
   crashes.note_orderly_end();
+  joining.on_leaving(parts.local_now());
   parts.membership->leave();
 }
 

@@ -278,12 +278,12 @@ def restart_under_a_database(suite):
             expect("stop of db-address" in database.lab.log("n1"), "the log does not show the address's stop")
         with suite.step("during a restart as the page describes it, the database takes writes"):
             before = servers()
-            (*restart, ([asking], look)), end = blocks_under("Restarting the daemon")
+            restart, end = blocks_under("Restarting the daemon")
             site.follow(restart)
             await_write()
-        with suite.step("once the score is back, the end of the maintenance leaves both servers and the address alone"):
-            wait_for(lambda: re.search(r"Node: n2\b.*\n(    .*\n)*?    \* master-db\s+: \d", site.shell(asking, look)),
-                     postgresql.PATIENCE, "n2's promotion score", last=lambda: site.shell(asking, look))
+        with suite.step("n2 has kept its score, and the end of the maintenance leaves both servers and the address alone"):
+            shown = site.shell("n1", "crm_mon -1A")
+            expect(re.search(r"Node: n2\b.*\n(    .*\n)*?    \* master-db\s+: \d", shown), shown)
             site.follow(end)
             expect(database.wait_ready() == "n2" and all(before) and servers() == before, f"{before} became {servers()}")
             expect("stop of db-address" not in database.lab.log("n2"), "the address was stopped")
