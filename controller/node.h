@@ -153,6 +153,10 @@ class Node {
   // For the local API: a message to the receivers of every member, in total order. Old daemons ignore it.
   Result<void> share(const std::string& message);
   void on_shared(std::function<void(NodeId sender, ByteView message)> receiver);
+  // While `holds` returns true, this node does not report its state when it joins, so the DC plans nothing.
+  // Call report_if_asked() when it may have become false.
+  void hold_report(std::function<bool()> holds);
+  void report_if_asked();
   void on_remote_request(RemoteRequests handler);
   NodeLife self() const;
   const Paths& paths() const;

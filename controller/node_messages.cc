@@ -126,6 +126,10 @@ void Node::on_shared(std::function<void(NodeId, ByteView)> receiver) {
 void Node::on_operation(std::function<void(const Recorded&)> observer) {
   state_->operation_observers.push_back(std::move(observer));
 }
+void Node::hold_report(std::function<bool()> holds) { state_->joining.hold_report(std::move(holds)); }
+void Node::report_if_asked() {
+  if (!state_->shutdown.left()) state_->joining.report_if_asked();
+}
 void Node::on_remote_request(RemoteRequests handler) { state_->remote_requests = std::move(handler); }
 NodeLife Node::self() const { return state_->parts.self; }
 const Paths& Node::paths() const { return state_->parts.paths; }

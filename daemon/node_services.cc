@@ -1,13 +1,17 @@
 #include "daemon/node_services.h"
 
+#include <unistd.h>
+
 #include "controller/health/trial.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
+#include "lrmd/remote_keys.h"
 
 namespace systole::daemon {
 
 NodeServices::NodeServices(Ports ports, Logger log, const Paths& paths, const std::string& node_name)
     : ports_(ports),
+      as_root_(ports),
       log_(std::move(log)),
       paths_(paths),
       archiver_(*ports.timers, *ports.files, log_.named("archive"), paths, node_name),
@@ -29,6 +33,9 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   node.on_change([this](const cib::Change& change) {
     if (change.configuration && exporter_) exporter_->export_soon();
   });
+  secrets_.emplace(as_root_, log_.named("secrets"), node,
+                   controller::secrets::Store::Place{paths_, node.config().totem.cluster_name,
+                                                     lrmd::remote_key_path(), ::getegid()});
   const Logger log = log_.named("availability");
   recorder_.emplace(ports_, log, node, [this](const RecordFile::Batch& batch) { record_file_->add(batch); });
   record_file_.emplace(*ports_.timers, *ports_.files, log, paths_.state + "/availability",
@@ -55,7 +62,8 @@ controller::Service::Host NodeServices::for_api() {
             recorder_->note(controller::availability::cleanup_entry(resource, node, author));
           },
       .directors = std::bind_front(&DirectorReader::read, &directors_),
-      .test_alert = std::bind_front(&NodeServices::test_alert, this)};
+      .test_alert = std::bind_front(&NodeServices::test_alert, this),
+      .change_secret = std::bind_front(&controller::secrets::Exchange::change, &*secrets_)};
 }
 
 void NodeServices::test_alert(const ipc::TestAlertRequest& request,

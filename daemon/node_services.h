@@ -1,5 +1,6 @@
 // NodeServices: what the daemon runs beside its Node and the simulator does not: alerts, saved scheduler
-// inputs, cib.xml and the availability record. They observe the node and never hold it up.
+// inputs, cib.xml, the availability record and the exchange of secrets. They observe the node. Only the
+// exchange holds it up, briefly, when it joins.
 #pragma once
 
 #include <optional>
@@ -7,6 +8,7 @@
 #include "controller/alerts/alerts.h"
 #include "controller/api/service.h"
 #include "controller/availability/recorder.h"
+#include "controller/secrets/exchange.h"
 #include "daemon/alerts/health_command.h"
 #include "daemon/alerts/unprivileged_processes.h"
 #include "daemon/archive/archiver.h"
@@ -34,6 +36,7 @@ class NodeServices {
                   const std::function<void(const ipc::Response&)>& done);
 
   Ports ports_;
+  Ports as_root_;  // Its processes are not those of `ports_`, which give up their rights.
   Logger log_;
   Paths paths_;
   Archiver archiver_;
@@ -46,6 +49,7 @@ class NodeServices {
   std::optional<controller::health::HealthAlerts> health_alerts_;
   std::optional<RecordFile> record_file_;
   std::optional<controller::availability::Recorder> recorder_;
+  std::optional<controller::secrets::Exchange> secrets_;
 };
 
 // The peer, or the user whom the request names if the peer is unrestricted.

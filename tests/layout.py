@@ -44,7 +44,7 @@ LAYERS = {
     "lrmd": "execd secrets systemd",
     "stonith": "watchdog devices power requests",
     "qdevice": "votes qnetd net disk",
-    "controller": "records attributes inputs local remote dc alerts fencing availability health access api",
+    "controller": "records attributes inputs local remote dc alerts fencing secrets availability health access api",
     "balancer": "config checks ipvs director",
     "admin": "language edit session state changes findings checks operations",
     "cli": "tool fencing agent pacemaker corosync crm",
@@ -71,7 +71,7 @@ READERS = [
     ("report web cli admin/findings", r'"(meta_attributes|instance_attributes|node_state)"',
      "cib::rules::Resolver, pengine::ClusterStatus or cib/reading/nodes.h",
      # These write sets, or look at every stored pair whatever its rule says.
-     """admin/findings/config/configuration.cc admin/findings/host/missing_secrets.cc cli/agent/local_subject.cc
+     """admin/findings/config/configuration.cc cli/agent/local_subject.cc
         cli/crm/bootstrap/cib_summary.cc cli/crm/commands/attribute_commands.cc cli/crm/commands/operations.cc
         cli/crm/levels/level_node.cc cli/crm/levels/level_ra.cc cli/crm/levels/level_resource.cc
         cli/crm/takeover/set_scores.cc cli/fencing/secrets.cc

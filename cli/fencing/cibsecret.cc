@@ -1,6 +1,8 @@
 // cibsecret: keeps sensitive resource parameters out of the CIB.
 #include <algorithm>
+#include <charconv>
 
+#include "cli/fencing/secret_store.h"
 #include "cli/fencing/secrets.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -22,21 +24,51 @@ Manual cibsecret_manual() {
           "  cibsecret sync                         copy this node's secrets to all members\n"};
 }
 
+// The words are ACTION NAME CLUSTER KEY-PATH KEY-GROUP: see controller::secrets::Store.
+Result<std::string> serve_exchange(Console& console, const std::string& directory,
+                                   const std::vector<std::string>& words) {
+  const std::string &action = words[0], &name = words[1];
+  const auto unknown = [&] {
+    return fail(Errc::kInvalidArgument, "--local has no action {} with these arguments", printable(action));
+  };
+  unsigned group = 0;
+  if (words.size() != 5 ||
+      std::from_chars(words[4].data(), words[4].data() + words[4].size(), group).ec != std::errc())
+    return unknown();
+  const SecretStore store(directory, words[2], {words[3], group});
+  const auto nothing = [](auto&&...) { return std::string(); };
+  if (action == "list") return store.list().map(lrmd::copies_text);
+  if (action == "give") return store.read(name);
+  if (action == "drop") return store.change(SecretStore::secret_named(name), std::nullopt).map(nothing);
+  if (action != "learn" && action != "take" && action != "keep-and-take") return unknown();
+  // The input is a line that describes the right copy, and then its value.
+  const auto input = console.input();
+  if (!input) return input;
+  const std::size_t line = input->find('\n') + 1;
+  auto right = lrmd::parse_copies(std::string_view(*input).substr(0, line));
+  if (!right || !right->contains(name)) return unknown();
+  if (action == "learn") return store.store_history(name, right->at(name).replaced).map(nothing);
+  return store.take(name, right->at(name), input->substr(line), action == "keep-and-take");
+}
+
 // For systoled: see lrmd::secret_tool().
-Result<std::string> serve_daemon(Console& console, const SecretFiles& files,
+Result<std::string> serve_daemon(Console& console, const std::string& directory,
                                  const std::vector<std::string>& words) {
   if (words.size() < 3)
     return fail(Errc::kInvalidArgument, "--local needs an action, a resource and a parameter");
+  const SecretFiles files(directory);
   const SecretName name{words[1], words[2]};
-  const auto nothing = [] { return std::string(); };
+  const auto change = [&](const std::optional<std::string>& value) {
+    // A daemon of release 0.3.0 does not name its cluster, and would take any output for a digest.
+    const bool named = words.size() > 3;
+    return SecretStore(directory, named ? words[3] : "", {}).change(name, value).map([&](bool changed) {
+      return std::string(changed && named ? "changed" : "");
+    });
+  };
   if (words[0] == "digest") return files.read(name).map(secret_digest);
-  if (words[0] == "remove") return files.remove(name).map(nothing);
-  if (words[0] == "write")
-    return console.input()
-        .and_then([&](const std::string& value) { return files.write(name, value); })
-        .map(nothing);
-  if (words[0] != "read")
-    return fail(Errc::kInvalidArgument, "--local has no action {}", printable(words[0]));
+  if (words[0] == "remove") return change(std::nullopt);
+  if (words[0] == "write") return console.input().and_then(change);
+  if (words[0] != "read") return serve_exchange(console, directory, words);
   std::string values;
   for (std::size_t i = 2; i < words.size(); ++i) {
     auto value = files.read({words[1], words[i]});
@@ -73,9 +105,8 @@ int run_cibsecret(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, cibsecret_manual(), parsed)) return *done;
   const bool local = parsed.has("local");
-  const auto text = local
-                        ? serve_daemon(*context.console, SecretFiles(parsed.value("local")), parsed.operands)
-                        : serve_user(context, parsed.operands, !parsed.has("no-cib"));
+  const auto text = local ? serve_daemon(*context.console, parsed.value("local"), parsed.operands)
+                          : serve_user(context, parsed.operands, !parsed.has("no-cib"));
   if (text) {
     context.console->out(*text);
     return 0;

@@ -2,6 +2,7 @@
 
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
+#include "admin/session/secret_transport.h"
 #include "cli/tool/output.h"
 #include "cli/tool/values.h"
 #include "lrmd/secrets/secret.h"
@@ -47,19 +48,6 @@ Result<void> Secrets::configure(const SecretName& name, const std::optional<std:
   });
 }
 
-// Systole's own ring is always encrypted.
-Result<void> Secrets::check_transport() {
-  const auto info = session_.info(true);
-  if (!info) return fail(info.error());
-  if (!info->engine) return {};
-  if (info->engine->settings.empty())
-    return fail(Errc::kUnavailable, "Corosync is not running on this host or does not answer");
-  const auto cipher = info->engine->settings.find("totem.crypto_cipher");
-  if (cipher != info->engine->settings.end() && cipher->second.value != "none") return {};
-  return fail(Errc::kDenied,
-              "Corosync would send the secret unencrypted: set totem.crypto_cipher in corosync.conf");
-}
-
 Result<void> Secrets::on_members(Action action, const SecretName& name, const std::string& value) {
   ipc::Request request;
   ipc::SecretRequest& body = *request.mutable_secret();
@@ -74,8 +62,8 @@ Result<void> Secrets::on_members(Action action, const SecretName& name, const st
   for (const ipc::NodeAnswer& answer : response->answers()) {
     if (answer.state() != ipc::NodeAnswer::ABSENT) continue;
     const char* consequence = action == Action::kSet
-                                  ? "did not get the secret; run `cibsecret sync` here when it is back"
-                              : action == Action::kDelete ? "keeps its copy of the secret"
+                                  ? "gets the secret when it joins; check that with `crm cluster health`"
+                              : action == Action::kDelete ? "keeps its copy of the secret until it joins"
                                                           : "was not checked";
     warn_(fmt::format("Node {} is not a member and {}", printable(answer.node()), consequence));
   }
@@ -91,7 +79,7 @@ Result<void> Secrets::set(const SecretName& name, const std::string& value) {
     return fail(Errc::kInvalidArgument, "A secret cannot be empty or \"{}\"", lrmd::kSecretReference);
   const auto before = configured(name);
   if (!before) return fail(before.error());
-  if (auto safe = check_transport(); !safe) return safe;
+  if (auto safe = check_secret_transport(session_); !safe) return safe;
   // The files come first: agents run as soon as the CIB changes.
   if (auto stored = on_members(Action::kSet, name, value); !stored) return stored;
   if (*before == lrmd::kSecretReference) return {};
@@ -138,7 +126,7 @@ Result<void> Secrets::remove(const SecretName& name) {
 Result<void> Secrets::sync() {
   const auto names = files_.list();
   if (!names) return fail(names.error());
-  if (auto safe = check_transport(); !safe) return safe;
+  if (auto safe = check_secret_transport(session_); !safe) return safe;
   std::string failures;
   for (const SecretName& name : *names) {
     const auto copied = files_.read(name).and_then(

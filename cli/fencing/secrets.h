@@ -31,7 +31,6 @@ class Secrets {
  private:
   enum class Action { kCheck, kSet, kDelete };
   Result<void> on_members(Action action, const SecretName& name, const std::string& value = {});
-  Result<void> check_transport();
   Result<std::optional<std::string>> configured(const SecretName& name);
   Result<void> require_secret(const SecretName& name);
   Result<void> configure(const SecretName& name, const std::optional<std::string>& value);

@@ -17,6 +17,7 @@ class Request;  // ipc/systole.pb.h
 class Response;
 class InputRequest;
 class DirectorRequest;
+class SecretRequest;
 class TestAlertRequest;
 class Availability;
 class AvailabilityRequest;
@@ -36,6 +37,8 @@ class Service {
         cleaned;
     std::function<void(const ipc::DirectorRequest&, std::function<void(const ipc::Response&)>)> directors;
     std::function<void(const ipc::TestAlertRequest&, std::function<void(const ipc::Response&)>)> test_alert;
+    // Sets or deletes this node's copy.
+    std::function<void(const ipc::SecretRequest&, std::function<void(const Result<void>&)>)> change_secret;
   };
   // `send` may be called inside request() and later.
   Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send,

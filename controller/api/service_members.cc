@@ -18,13 +18,9 @@ Response response_of(const Result<void>& result) {
 }
 
 // Response.text is the digest of a checked secret.
-void handle_secret(Processes& processes, const Paths& paths, const ipc::SecretRequest& body,
-                   const MemberPoll::Respond& respond) {
-  const char* action = body.kind() == ipc::SecretRequest::SET      ? "write"
-                       : body.kind() == ipc::SecretRequest::DELETE ? "remove"
-                                                                   : "digest";
-  ProcessSpec spec = lrmd::secret_tool(paths, action, body.resource(), {body.parameter()});
-  spec.input = body.value();
+void check_secret(Processes& processes, const Paths& paths, const ipc::SecretRequest& body,
+                  const MemberPoll::Respond& respond) {
+  ProcessSpec spec = lrmd::secret_tool(paths, "digest", body.resource(), {body.parameter()});
   processes.start(std::move(spec), [respond](const ProcessResult& result) {
     Response response;
     if (const std::string failure = lrmd::secret_tool_failure(result); !failure.empty())
@@ -59,8 +55,11 @@ Response summarize_answers(const MemberPoll::Answers& answers, const std::string
 
 void Service::State::do_members_part(const Request& request, const MemberPoll::Respond& respond) {
   const ipc::FenceRequest& body = request.fence();
-  if (request.has_secret() && ipc::SecretRequest::Kind_IsValid(request.secret().kind()))
-    return handle_secret(*ports.processes, node.paths(), request.secret(), respond);
+  if (request.has_secret() && request.secret().kind() == ipc::SecretRequest::CHECK)
+    return check_secret(*ports.processes, node.paths(), request.secret(), respond);
+  if (request.has_secret() && host.change_secret && ipc::SecretRequest::Kind_IsValid(request.secret().kind()))
+    return host.change_secret(request.secret(),
+                              [respond](const Result<void>& changed) { respond(response_of(changed)); });
   if (request.has_input() && host.inputs && ipc::InputRequest::Kind_IsValid(request.input().kind()))
     return share_inputs(request.input(), respond);
   if (request.has_director() && host.directors)

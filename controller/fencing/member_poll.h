@@ -18,7 +18,8 @@ enum class Shared : std::uint8_t {
   kHistoryPage,
   kAvailability,
   kFenceTest,
-  kHealthAlerts
+  kHealthAlerts,
+  kSecrets
 };
 Result<void> share(Node& node, Shared kind, std::string_view body);
 

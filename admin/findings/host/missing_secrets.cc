@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/findings/host/copy_command.h"
+#include "admin/session/secret_transport.h"
 #include "base/shell_quoted.h"
-#include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
+#include "cib/reading/used_secrets.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/secrets/secret.h"
 #include "pengine/config/basics.h"
@@ -18,27 +20,7 @@ namespace {
 
 constexpr Seconds kSecretCheckTime{8};
 
-struct UsedSecret {
-  std::string resource, parameter;
-  bool fences = false;
-};
-
-std::vector<UsedSecret> used_secrets(const cib::Document& document) {
-  std::vector<UsedSecret> secrets;
-  cib::ConfigurationIndex index(document.root().child("configuration"));
-  for (const pugi::xml_node resource : index.resources()) {
-    if (std::string_view(resource.name()) != "primitive") continue;
-    std::set<std::string_view> seen;
-    for (const pugi::xml_node owner : {resource, index.template_of(resource)}) {
-      for (const cib::ConfigurationIndex::Pair& pair : index.pairs(owner, "instance_attributes")) {
-        if (!seen.insert(pair.name).second || pair.value != lrmd::kSecretReference) continue;
-        secrets.push_back({resource.attribute("id").value(), std::string(pair.name),
-                           index.agent_part(resource, "class") == "stonith"});
-      }
-    }
-  }
-  return secrets;
-}
+using cib::UsedSecret;
 
 Result<ipc::Response> check_on_members(Session& session, const UsedSecret& secret) {
   ipc::Request request;
@@ -65,23 +47,30 @@ bool is_banned_for_good(const cib::Document& document, const std::string& resour
 }
 
 // `all.items()` names the members whose value differs. Nobody knows then which value is the stale one.
-std::string secret_remedy(const UsedSecret& secret, const ipc::Response& all) {
+std::string secret_remedy(Session& session, const UsedSecret& secret, const std::string& node,
+                          const ipc::Response& all) {
   const std::string set =
       fmt::format("crm resource secret {} set {}", secret.resource, shell_quoted(secret.parameter));
+  const auto transport = check_secret_transport(session);
+  if (!transport && transport.error().code == Errc::kDenied)
+    return fmt::format(
+        "Corosync does not encrypt, so run on a node with the right value: {}",
+        copy_command(fmt::format("{}/{}", lrmd::secrets_directory(paths_from_environment()), secret.resource),
+                     node));
   if (!all.items().empty()) return "the members' values differ, so store the right one again: " + set;
   const auto holder = std::ranges::find(all.answers(), ipc::NodeAnswer::DONE, &ipc::NodeAnswer::state);
   if (holder == all.answers().end()) return "no member that answered has it: " + set;
   return fmt::format("run on a node with the right value ({} has one): cibsecret sync", holder->node());
 }
 
-Finding lacking_secret(const cib::Document& document, const UsedSecret& secret, const ipc::NodeAnswer& answer,
-                       const ipc::Response& all) {
-  const bool fences_there = secret.fences && !is_banned_for_good(document, secret.resource, answer.node());
-  return {fences_there ? Finding::Grade::kWrong : Finding::Grade::kNote,
+Finding lacking_secret(Session& session, const cib::Document& document, const UsedSecret& secret,
+                       const ipc::NodeAnswer& answer, const ipc::Response& all) {
+  const bool banned = is_banned_for_good(document, secret.resource, answer.node());
+  return {banned ? Finding::Grade::kNote : Finding::Grade::kWrong,
           "secrets",
           printable(fmt::format("{} cannot rely on secret {} of {}{}: {}", answer.node(), secret.parameter,
                                 secret.fences ? "fencing device " : "", secret.resource, answer.message())),
-          printable(secret_remedy(secret, all)),
+          printable(secret_remedy(session, secret, answer.node(), all)),
           Finding::Kind::kMissingSecret,
           secret.resource};
 }
@@ -94,7 +83,7 @@ Finding unchecked_secrets(const std::string& why) {
 }  // namespace
 
 std::vector<Finding> secret_findings(Session& session, const cib::Document& document) {
-  const std::vector<UsedSecret> secrets = used_secrets(document);
+  const std::vector<UsedSecret> secrets = cib::used_secrets(document, lrmd::kSecretReference);
   std::vector<Finding> findings;
   std::set<std::string> silent;
   for (const UsedSecret& secret : secrets) {
@@ -110,7 +99,7 @@ std::vector<Finding> secret_findings(Session& session, const cib::Document& docu
         if (silent.insert(answer.node()).second)
           findings.push_back(unchecked_secrets(fmt::format("{}: {}", answer.node(), answer.message())));
       } else if (answer.state() == ipc::NodeAnswer::FAILED) {
-        findings.push_back(lacking_secret(document, secret, answer, *response));
+        findings.push_back(lacking_secret(session, document, secret, answer, *response));
       }
     }
   }

@@ -7,9 +7,9 @@
 
 namespace systole::cli {
 
-// Has every member check each parameter that is a secret in `document`. A fencing device's secret that is
-// missing, damaged or different on a member is wrong; another resource's is a note, because that resource may
-// never run there. None if there are no secrets.
+// Has every member check each parameter that is a secret in `document`. One that is missing, damaged or
+// different on a member is wrong, or only a note if the resource is banned from that member. None if there
+// are no secrets.
 std::vector<Finding> secret_findings(Session& session, const cib::Document& document);
 
 }  // namespace systole::cli

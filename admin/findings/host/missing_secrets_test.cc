@@ -51,7 +51,7 @@ TEST(MissingSecretsTest, OnlySecretsAreCheckedAndAnAbsentNodeIsNoFault) {
   EXPECT_TRUE(secret_findings(session, cib::Document::empty()).empty());
 }
 
-TEST(MissingSecretsTest, ADevicesSecretIsWrongAndAnotherIsANote) {
+TEST(MissingSecretsTest, AMissingSecretIsWrong) {
   SecretsSession session;
   session.n1.set_state(ipc::NodeAnswer::FAILED);
   const std::vector<Finding> findings = session.findings();
@@ -59,7 +59,7 @@ TEST(MissingSecretsTest, ADevicesSecretIsWrongAndAnotherIsANote) {
   EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);
   EXPECT_THAT(findings[0].text, HasSubstr("n1 cannot rely on secret password of fencing device bmc2"));
   EXPECT_THAT(findings[0].remedy, HasSubstr("(n2 has one): cibsecret sync"));
-  EXPECT_EQ(findings[1].grade, Finding::Grade::kNote);
+  EXPECT_EQ(findings[1].grade, Finding::Grade::kWrong);
 }
 
 TEST(MissingSecretsTest, ASilentMemberEndsTheCheckWithANote) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/findings/host/copy_command.h"
 #include "base/shell_quoted.h"
 #include "ipc/systole.pb.h"
 #include "report/format/output.h"
@@ -85,8 +86,7 @@ class KeyComparison {
     if (model_ == &member || rotating_)
       return fmt::format("give all members the same {0}, {0}.next and {0}.old, and then run: {1}",
                          model_->path(), kRotateRemoteKey);
-    return fmt::format("copy {} from {} to {}, with its owner and mode", model_->path(), model_->name(),
-                       member.name());
+    return fmt::format("run on {}: {}", model_->name(), copy_command(model_->path(), member.name()));
   }
 
   std::optional<Finding> of_member(const Member& member) const {

@@ -42,7 +42,8 @@ TEST_F(RemoteKeyFindings, TheKeyThatTheNodesAcceptIsTheRightOneEvenInAMinority) 
   EXPECT_THAT(verdicts(), ElementsAre("wrong n3"));
   node("r1", "n3", 2);
   EXPECT_THAT(verdicts(), ElementsAre("wrong n1", "wrong n2"));
-  EXPECT_EQ(remote_key_findings(answer_)[0].remedy, "copy /key from n3 to n1, with its owner and mode");
+  EXPECT_EQ(remote_key_findings(answer_)[0].remedy,
+            "run on n3: tar -cP '/key' | ssh n1 tar -xP && crm_resource --cleanup -N n1");
 }
 
 TEST_F(RemoteKeyFindings, AHolderWhoseKeyIsRefusedIsNotCopiedFrom) {

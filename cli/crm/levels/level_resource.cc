@@ -1,6 +1,7 @@
 // The resource level: what is done to resources that are configured already.
 #include <algorithm>
 
+#include "admin/checks/metadata.h"
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
 #include "admin/session/document_session.h"
@@ -216,6 +217,12 @@ bool run_secret(Shell& shell, const Invocation& call) {
                                 a.size() == 4 ? std::optional(a[3]) : std::nullopt);
   if (!text) return shell.error(text.error());
   shell.out(*text);
+  if (a[1] == "set") {
+    const auto document = (*session)->document();
+    if (!document) return shell.error(document.error());
+    const Configuration configuration(document->root());
+    shell.report(parameter_warnings(shell, configuration, configuration.find_resource(a[0])));
+  }
   return a[1] == "show" || a[1] == "check" || shell.settle();
 }
 

@@ -1,0 +1,31 @@
+#include "cib/reading/used_secrets.h"
+
+#include <set>
+
+#include "cib/document/configuration_index.h"
+
+namespace systole::cib {
+
+std::vector<UsedSecret> used_secrets(const Document& document, std::string_view reference) {
+  const pugi::xml_node configuration = document.root().child("configuration");
+  // Most configurations have none, and need no index.
+  if (!configuration.find_node(
+          [&](pugi::xml_node each) { return reference == each.attribute("value").value(); }))
+    return {};
+  std::vector<UsedSecret> secrets;
+  ConfigurationIndex index(configuration);
+  for (const pugi::xml_node resource : index.resources()) {
+    if (std::string_view(resource.name()) != "primitive") continue;
+    std::set<std::string_view> seen;
+    for (const pugi::xml_node owner : {resource, index.template_of(resource)}) {
+      for (const ConfigurationIndex::Pair& pair : index.pairs(owner, "instance_attributes")) {
+        if (!seen.insert(pair.name).second || pair.value != reference) continue;
+        secrets.push_back({resource.attribute("id").value(), std::string(pair.name),
+                           index.agent_part(resource, "class") == "stonith"});
+      }
+    }
+  }
+  return secrets;
+}
+
+}  // namespace systole::cib
