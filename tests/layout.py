@@ -38,7 +38,7 @@ MAY_USE = {
 LAYERS = {
     "base": "os",
     "membership": "config crypto transport quorum totem node corosync",
-    "cib": "document reading tree rules fencing schema ops acl agents journal replica",
+    "cib": "document reading tree rules fencing schema ops acl agents journal identity merge replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",
     "report": "format status availability",
     "lrmd": "execd secrets systemd",
