@@ -1,6 +1,6 @@
 # Apart: tools do not need SQLite, and would load it at each start.
 set_source_files_properties(journal/journal_restore.cc journal/sqlite_journal.cc journal/sqlite_store.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-compile_apart( document_test.cc ops/ops_test.cc agents/kept_state_test.cc)
+compile_apart( document_test.cc ops/ops_test.cc agents/kept_state_test.cc agents/guarded_change_test.cc)
 compile_apart(document/bzip2.cc document/saved.cc)  # So that only the programs that call these load libbz2.
 # Apart, so that the load balancer reads durations without the CIB's libraries.
 component(cib_values SOURCES document/values.cc)

@@ -80,10 +80,10 @@ READERS = [
     ("cib pengine report controller admin cli web", r"\b\w*(id|resource|instance)\.r?find\(':'\)",
      "cib::without_instance()",
      # These also cut KIND:ID or ID:ROLE. The schema must refuse on every release what it refuses on the others.
-     "admin/edit/configuration.cc cib/schema/schema.cc cib/tree/objects.cc pengine/verify/timeline.cc web/api/sight.cc"),
+     "cib/schema/schema.cc cib/tree/objects.cc pengine/verify/timeline.cc web/api/sight.cc"),
     ("pengine report controller admin cli web", r'[!=]= "[-+]?INFINITY"', "cib::parse_score()",
      # These only spell a score in another way.
-     """admin/language/cursor.cc admin/language/kinds.cc admin/language/rules.cc report/change_text.cc
+     """admin/language/cursor.cc admin/language/rules.cc report/change_text.cc
         web/api/constraint_graph.cc"""),
     # And one parser of corosync.conf: nothing else looks for the braces of its sections.
     ("membership qdevice controller daemon admin cli web", r"""(back\(\) == |ends_with\()['"]\{['"]|== "\}\"""",

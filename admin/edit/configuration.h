@@ -11,30 +11,18 @@
 #include "admin/edit/note.h"
 #include "admin/language/parse.h"
 #include "base/result.h"
+#include "cib/tree/objects.h"
 
 namespace systole::crm {
 
-// The attributes by which a constraint names resources.
-inline constexpr const char* kRscAttributes[] = {"rsc", "with-rsc", "first", "then"};
+using cib::tree::kRscAttributes;
+using cib::tree::natural_less;
+using cib::tree::object_id;
 
-class Configuration {
+class Configuration : public cib::tree::Objects {
  public:
-  explicit Configuration(pugi::xml_node cib) : cib_(cib) {}
+  explicit Configuration(pugi::xml_node cib) : Objects(cib) {}
 
-  pugi::xml_node cib() const { return cib_; }
-  pugi::xml_node node() const { return cib_.child("configuration"); }
-  pugi::xml_node section(std::string_view name) const;  // Below <configuration>; null when missing.
-  pugi::xml_node make_section(std::string_view name);
-
-  // Every object, members of containers too, in the order of `show`: by kind, then by id (numbers within ids
-  // as numbers). Sets of properties and of defaults keep their order, because the first one wins.
-  std::vector<pugi::xml_node> objects() const;
-  // By id; nodes also by name; "fencing_topology"; "KIND:ID" where a node or a user has the name of
-  // another object. Null when there is none.
-  pugi::xml_node find(std::string_view id) const;
-  pugi::xml_node find_resource(std::string_view id) const;
-  pugi::xml_node find_node(std::string_view name) const;  // In any case of letters.
-  std::vector<pugi::xml_node> resources() const;          // Top ones.
   // "WHAT ID does not exist", with the nearest id if there is one. `what`: "resource", "object", "group"…
   std::string missing(std::string_view what, std::string_view id) const;
 
@@ -72,16 +60,12 @@ class Configuration {
   void take_members(pugi::xml_node fresh, pugi::xml_node old, const IdIndex& ids);
   void remove_object(pugi::xml_node object, std::vector<std::string>& also);
   void remove_references(std::string_view id, std::vector<std::string>& also);
-
-  pugi::xml_node cib_;
 };
 
 // A set, operations or a rule may be shared by naming the object that has it: puts the real ids into `tree`.
 void resolve_shared_parts(pugi::xml_node tree, IdIndex& ids);
 // "order:o1" for messages.
 std::string describe(pugi::xml_node object);
-// The id an object goes by in the shell: a node's name, "fencing_topology", else its id.
-std::string object_id(pugi::xml_node object);
 // Constraints, tags, levels and templates that name `id`.
 bool refers_to(pugi::xml_node object, std::string_view id);
 // Names what points at nothing: constraints, tags and topology without their resource, unknown templates,
@@ -89,7 +73,6 @@ bool refers_to(pugi::xml_node object, std::string_view id);
 Notes dangling_references(const Configuration& configuration, bool suggest = false);
 // Locations and fencing levels that name an unknown node: legal, and mostly a slip.
 Notes unknown_nodes(const Configuration& configuration);
-bool natural_less(std::string_view a, std::string_view b);  // "n2" before "n10".
 
 // Whether `move` or `ban` made the constraint.
 bool is_move_constraint(pugi::xml_node constraint);

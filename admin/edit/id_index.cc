@@ -5,12 +5,6 @@
 
 namespace systole::crm {
 
-bool has_unique_id(pugi::xml_node element) {
-  const auto name = name_of(element);
-  return !attr(element, "id").empty() && !names_object(element) && name != "node" && name != "acl_target" &&
-         name != "acl_group" && name != "acl_user" && name != "role_ref";
-}
-
 IdIndex::IdIndex(pugi::xml_node configuration) {
   walk(configuration, [&](pugi::xml_node element) {
     if (has_unique_id(element)) holders_.emplace(attr(element, "id"), element);

@@ -7,10 +7,9 @@
 #include <string_view>
 #include <unordered_map>
 
-namespace systole::crm {
+#include "admin/language/xml.h"
 
-// False for references, and for nodes, users and groups of users: their names may be any object's id too.
-bool has_unique_id(pugi::xml_node element);
+namespace systole::crm {
 
 class IdIndex {
  public:

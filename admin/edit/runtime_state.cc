@@ -21,12 +21,12 @@ std::vector<std::string> keep_pairs(pugi::xml_node old, pugi::xml_node owner, co
         return name_of(set) == name_of(old_set) && !set.child("rule") && find_nvpair(set, attr(pair, "name"));
       };
       if (!wanted(attr(pair, "name")) || owner.find_child(has_it)) continue;
-      pugi::xml_node set = counterpart(owner, old_set);
+      pugi::xml_node set = cib::counterpart(owner, old_set);
       if (!set) {
-        set = insert_in_place(owner, old_set);
+        set = cib::insert_in_place(owner, old_set);
         set.remove_children();
       }
-      insert_in_place(set, pair);
+      cib::insert_in_place(set, pair);
       kept.emplace_back(attr(pair, "name"));
     }
   }
@@ -45,7 +45,7 @@ bool is_foreign_set(pugi::xml_node object) {
 std::vector<std::string> keep_node_attributes(const Configuration& before, const Configuration& after) {
   std::vector<std::string> kept;
   for (const pugi::xml_node old : before.section("nodes").children("node")) {
-    const pugi::xml_node node = counterpart(after.section("nodes"), old);
+    const pugi::xml_node node = cib::counterpart(after.section("nodes"), old);
     if (!node) continue;
     for (const std::string& name : keep_pairs(old, node, [](std::string_view) { return true; }))
       kept.push_back(fmt::format("attribute {} of node {}", name, attr(old, "uname")));

@@ -8,18 +8,19 @@
 #include <string_view>
 #include <vector>
 
+#include "cib/tree/elements.h"
+
 namespace systole::crm {
 
-std::string_view attr(pugi::xml_node node, const char* name);  // Empty when absent.
-void set_attr(pugi::xml_node node, std::string_view name, std::string_view value);
-pugi::xml_node add_child(pugi::xml_node parent, std::string_view element, std::string_view id = {});
-std::vector<pugi::xml_node> elements(pugi::xml_node parent);  // Element children, no comments.
-std::string_view name_of(pugi::xml_node node);
+using cib::tree::add_child;
+using cib::tree::attr;
+using cib::tree::elements;
+using cib::tree::has_unique_id;
+using cib::tree::name_of;
+using cib::tree::names_object;
+using cib::tree::set_attr;
+using cib::tree::walk;
 
-// Depth first, `node` included.
-void walk(pugi::xml_node node, const std::function<void(pugi::xml_node)>& visit);
-// An element whose id is that of another object: resource_ref, obj_ref, an ACL's role, a placeholder.
-bool names_object(pugi::xml_node node);
 bool has_id(pugi::xml_node tree, std::string_view id);  // Of an element that is there itself.
 std::set<std::string> ids_in(pugi::xml_node tree);
 

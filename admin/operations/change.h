@@ -72,7 +72,7 @@ struct Change {
   void tell(std::string text) { notes.push_back({.text = std::move(text)}); }
   void tell(const AgentsPart& part, bool force) {
     agent_state.push_back(part);
-    notes.push_back(part.note(force));
+    notes.push_back(note_of(part, force));
   }
 };
 

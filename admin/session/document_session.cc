@@ -6,9 +6,11 @@
 #include "admin/session/local_agents.h"
 #include "base/text.h"
 #include "cib/acl/operations.h"
+#include "cib/agents/basis.h"
 #include "cib/document/agent_limits.h"
 #include "cib/document/fail_counts.h"
 #include "cib/ops/formats.h"
+#include "cib/ops/op_target.h"
 #include "cib/reading/counting.h"
 #include "cib/reading/nodes.h"
 #include "cib/rules/properties.h"
@@ -98,7 +100,9 @@ Result<std::string> DocumentSession::cib(cib::Op op, bool dry_run) {
   if (!document) return fail(document.error());
   op.when = host_now();
   op.user = user_;
-  op.client = client_;
+  const bool edits_copy =
+      place() != Place::kLive && op.kind != cib::Op::Kind::kQuery && !cib::is_for_status(op);
+  op.client = edits_copy ? client_ + cib::base_remark(**document) : client_;
   op.origin = host_name();
   if (is_restricted(**document)) {
     const auto permissions = cib::acl::permissions_of(**document, {user_, {}});

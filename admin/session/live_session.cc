@@ -18,6 +18,7 @@
 #include "cib/schema/schema.h"
 #include "ipc/client.h"
 #include "ipc/systole.pb.h"
+#include "report/format/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/stopping.h"
 
@@ -116,6 +117,8 @@ class LiveSession : public Session {
     auto response = call(std::move(request));
     if (!response) return fail(response.error());
     if (response->acceptance() == Response::WITHOUT_QUORUM) warn_without_quorum();
+    for (const std::string& kept : response->items())
+      std::fprintf(stderr, "%s: warning: %s\n", client_name_.c_str(), printable(kept).c_str());
     cib::make_portable(*response->mutable_text());
     return std::move(*response->mutable_text());
   }

@@ -1,5 +1,5 @@
 // Sends a change of the configuration to the cluster, and keeps the record of agents' state
-// (admin/edit/agent_state.h) up to date. The record is changed by ordinary operations, which the daemons of
+// (cib/agents/record.h) up to date. The record is changed by ordinary operations, which the daemons of
 // all releases apply alike.
 #pragma once
 

@@ -235,8 +235,7 @@ int run_cibadmin(Context& context) {
       op.kind == cib::Op::Kind::kUpgrade ? upgrade_notes(**session) : std::vector<std::string>();
   auto warnings = fit_backup(**session, op);
   if (!warnings) return refused(context, op, *command, warnings.error());
-  for (std::string& warning : replaced_agent_state(**session, op)) warnings->push_back(std::move(warning));
-  const auto answer = (*session)->cib(op, parsed.has("dry-run"));
+  const auto answer = send_and_warn(**session, op, parsed.has("dry-run"), *warnings);
   if (!answer) return refused(context, op, *command, answer.error());
   for (const std::string& warning : *warnings)
     context.console->err(fmt::format("cibadmin: warning: {}\n", printable(warning)));

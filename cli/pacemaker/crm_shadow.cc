@@ -188,8 +188,9 @@ class Shadow {
     if (!session) return answer_.fail(session.error());
     if (parsed_.has("all")) {
       const cib::Op op{.kind = cib::Op::Kind::kReplace, .xml = cib::to_xml(shadow->root()), .force = true};
-      const std::vector<std::string> warnings = replaced_agent_state(**session, op);
-      if (const auto done = (*session)->cib(op); !done) return answer_.fail(done.error());
+      std::vector<std::string> warnings;
+      if (const auto done = send_and_warn(**session, op, false, warnings); !done)
+        return answer_.fail(done.error());
       for (const std::string& warning : warnings) warn(warning);
       return answer_.finish();
     }
@@ -198,7 +199,7 @@ class Shadow {
     });
     const auto kept = crm::replace_configuration(**session, *shadow, base ? &*base : nullptr);
     if (!kept) return answer_.fail(kept.error());
-    for (const crm::AgentsPart& part : *kept) warn(part.note().text);
+    for (const crm::AgentsPart& part : *kept) warn(part.sentence());
     return answer_.finish();
   }
 

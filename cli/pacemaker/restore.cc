@@ -34,26 +34,33 @@ Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op) {
   return warnings;
 }
 
-std::vector<std::string> replaced_agent_state(Session& session, const cib::Op& op) {
+Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_run,
+                                  std::vector<std::string>& warnings) {
   using enum cib::Op::Kind;
   const bool replaces = op.kind == kReplace || op.kind == kPatch;
   const bool deletes = op.kind == kDelete || op.kind == kDeleteAll;
   if (session.place() != Session::Place::kLive || !(replaces || deletes) || op.section == "status" ||
       run_by_agent())
-    return {};
+    return session.cib(op, dry_run);
   const auto current = session.document();
-  if (!current) return {};
-  cib::Document replaced = current->clone();
-  if (!cib::apply(replaced, op)) return {};
-  const crm::Configuration present(current->root()), after(replaced.root());
-  std::vector<std::string> warnings;
-  for (const crm::AgentsPart& each :
-       replaces ? crm::differing_agent_state(present, present, after) : crm::AgentsParts())
-    warnings.push_back(
-        fmt::format("This replaces the {}, which {} writes. `crm configure load replace` would keep it",
-                    each.part.description(), cib::agent_text(each.agent)));
-  for (const crm::Note& note : crm::check_record_kept(present, after)) warnings.push_back(note.text);
-  return warnings;
+  auto answer = session.cib(op, dry_run);
+  if (!current || !answer) return answer;
+  cib::Document literal = current->clone();
+  if (!cib::apply(literal, op)) return answer;
+  const crm::Configuration before(current->root()), asked(literal.root());
+  const auto at_risk = replaces ? crm::differing_agent_state(before, before, asked) : crm::AgentsParts();
+  if (at_risk.empty() && crm::check_record_kept(before, asked).empty()) return answer;
+  const auto result = session.document();
+  if (!result) return answer;
+  const crm::Configuration after(result->root());
+  for (const crm::AgentsPart& each : at_risk)
+    if (cib::same_part(elements_of(asked, each.part), elements_of(after, each.part)))
+      warnings.push_back(
+          fmt::format("This replaces the {}, which {} writes. `crm configure load replace` would keep it",
+                      each.part.description(), cib::agent_text(each.agent)));
+  for (const crm::Note& note : crm::check_record_kept(before, dry_run && deletes ? asked : after))
+    warnings.push_back(note.text);
+  return answer;
 }
 
 }  // namespace systole::cli

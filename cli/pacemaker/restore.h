@@ -10,8 +10,10 @@ namespace systole::cli {
 // difference. Input that is not XML is left for the operation to refuse.
 Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op);
 
-// A replacement or a patch is literal, as in Pacemaker. These warnings name the agents' state that it
-// changes, and the entries of their record that it, or a deletion, removes.
-std::vector<std::string> replaced_agent_state(Session& session, const cib::Op& op);
+// Sends `op`, and appends to `warnings` the agents' state that it has replaced, and the entries of their
+// record that it has removed. A daemon of 0.3.0 replaces all such state, and a later one only what was edited
+// on purpose.
+Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_run,
+                                  std::vector<std::string>& warnings);
 
 }  // namespace systole::cli

@@ -1,5 +1,6 @@
 // The local API's requests about the document.
 #include "cib/acl/operations.h"
+#include "cib/agents/guarded_change.h"
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
 #include "cib/ops/op_target.h"
@@ -13,6 +14,7 @@ namespace systole::controller {
 namespace {
 
 constexpr std::size_t kClientNameMost = 100;  // Bytes: it stands in the document and its journal.
+constexpr std::size_t kSentenceMost = 1000;
 
 // Nothing: a newer tool's.
 std::optional<cib::Op::Kind> to_kind(ipc::CibRequest::Kind kind) {
@@ -103,22 +105,38 @@ void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, cons
     response.set_text(with_ordered_root(std::move(*answer)));
     return reply(std::move(response));
   }
-  if (body.dry_run()) return reply(try_change(caller, std::move(op)));
+  const bool dry_run = body.dry_run(), guarded = cib::may_restore_agents_state(op);
+  if (dry_run && !guarded) return reply(try_change(caller, std::move(op)));
   reply.arm();
   // A request that changed nothing may rest on an earlier change that is just as provisional.
   const bool of_status = cib::is_for_status(op);
-  const auto changed = [self = shared_from_this(), reply, of_status,
-                        author =
-                            fmt::format("{} via {}", user, op.client)](const Result<cib::Applied>& applied) {
+  const auto changed = [self = shared_from_this(), reply, of_status, dry_run,
+                        author = fmt::format("{} via {}", user, op.client)](
+                           const Result<cib::Applied>& applied, const std::vector<std::string>& kept = {}) {
     if (!applied) return reply(fail(applied.error()));
     if (self->over) return reply(Result<void>());
-    reply(self->accepted(applied->changed_configuration || (!applied->changed_status && !of_status), author));
+    if (dry_run) return reply(Result<std::vector<std::string>>(kept));
+    Response response =
+        self->accepted(applied->changed_configuration || (!applied->changed_status && !of_status), author);
+    for (const std::string& sentence : kept) {
+      self->log.warning("A change from {} differs from an agent's state. {}", author,
+                        lrmd::printable(sentence, kSentenceMost));
+      response.add_items(sentence);
+    }
+    reply(std::move(response));
   };
+  if (dry_run) return submit_guarded(caller, std::move(op), true, changed);
   if (of_status) return submit_checked(caller, std::move(op), changed);
-  gate.pass(reply.timeout() / 2, [this, caller, op = std::move(op), changed]() mutable {
-    op.when = ports.clock->wall();
-    submit_checked(caller, std::move(op), changed);
-  });
+  const Time latest = ports.clock->now() + reply.timeout();
+  gate.pass(reply.timeout() / 2,
+            [this, caller, op = std::move(op), changed, guarded, latest, reply]() mutable {
+              op.when = ports.clock->wall();
+              if (!guarded) return submit_checked(caller, std::move(op), changed);
+              // Until this node has the members' CIB, it does not know what agents have written.
+              when_synced(latest, reply, [this, caller, op = std::move(op), changed] {
+                submit_guarded(caller, op, false, changed);
+              });
+            });
 }
 
 Response Service::State::accepted(bool configuration, const std::string& author) const {

@@ -93,6 +93,47 @@ def restore(suite):
     return None
 
 
+def replacement(suite):
+    with suite.laboratory(2, token=4000) as lab:
+        cluster = Cluster(lab)
+
+        def shell(script):
+            return lab.exec("n1", "sh", "-ec", f"F=/run/saved.xml; {script}", check=True)
+
+        def agent(*command):
+            lab.exec("n2", "env", "OCF_RESOURCE_INSTANCE=db", *command, check=True)
+
+        def expect_kept(script):
+            cluster.crm("n1", "node", "attribute", "n2", "set", "rack", "2")
+            done = shell(script)
+            expect(done.stdout == "" and "This replaces" not in done.stderr and
+                   "copy of node n2 stays as it is now" in done.stderr and
+                   "crm_attribute --node n2 --name copy --update VALUE" in done.stderr, f"{script}: {done}")
+            expect([attribute(lab, "n2", name) for name in ("copy", "rack", "standby")] == ["stale", "1", "on"], script)
+
+        with suite.step("a backup is restored without its old state of agents, however it is sent"):
+            cluster.wait_online(*lab.names, seconds=90)
+            cluster.load("n1", "property stonith-enabled=false", "primitive db ocf:heartbeat:Dummy", "node n2 attributes rack=1")
+            agent("crm_attribute", "-N", "n2", "-n", "copy", "-v", "good")
+            shell("crm_resource --wait; cibadmin -Q >$F")
+            agent("crm_attribute", "-N", "n2", "-n", "copy", "-v", "stale")
+            agent("crm_attribute", "-N", "n2", "-n", "standby", "-v", "on")
+            for script in ("cibadmin --replace --force -x $F",
+                           "cibadmin --replace --scope configuration -x $F",
+                           "CIB_file=$F cibadmin -Q -o nodes | cibadmin --replace -o nodes -p",
+                           "cibadmin -Q | crm_diff -o - -n $F | cibadmin --patch --force -p",
+                           """sed 's/admin_epoch="0"/admin_epoch="5"/' $F | cibadmin --replace -p"""):
+                expect_kept(script)
+            expect('admin_epoch="5"' in shell("cibadmin -Q --no-children").stdout, "the raised version was not taken")
+            expect("copy of node n2 stays as it is now" in lab.log("n1"), "the daemon's log does not say so")
+        with suite.step("an edit of the present version changes that state, as pcs makes it with and without a file"):
+            shell("cibadmin -Q | sed s/stale/good/ | cibadmin --replace -o configuration -p")
+            expect(attribute(lab, "n2", "copy") == "good", "the edit was not applied")
+            shell("cibadmin -Q >$F; CIB_file=$F crm_attribute -N n2 -n copy -v stale; CIB_file=$F crm_attribute -N n2 -n rack -v 3\n"
+                  "cibadmin --replace -x $F")
+            expect(attribute(lab, "n2", "copy") == "stale", "the file's edit was not applied")
+
+
 def remote_node(suite):
     with suite.laboratory(1, remotes=1) as lab, suite.step("an agent on a remote node cannot set a property of others"):
         site = Site(lab)
@@ -109,4 +150,4 @@ def remote_node(suite):
 
 
 if __name__ == "__main__":
-    main("agent-state", restore, remote_node)
+    main("agent-state", restore, replacement, remote_node)

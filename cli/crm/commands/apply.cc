@@ -127,7 +127,7 @@ Result<void> keep_what_agents_wrote(Change& change, Remarks& remarks) {
   for (const AgentsPart& each : change.agent_state) {
     if (each.fate == AgentsPart::Fate::kKept) remarks.not_applied.push_back(each.part.description());
     if (each.fate != AgentsPart::Fate::kKeptLacking) continue;
-    std::erase(change.notes, each.note());
+    std::erase(change.notes, note_of(each));
     remarks.kept.push_back(each.part.description());
   }
   return {};

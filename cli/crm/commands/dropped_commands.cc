@@ -9,6 +9,7 @@
 #include "admin/session/notices.h"
 #include "cib/document/author.h"
 #include "cli/crm/commands/configure_files.h"
+#include "cli/crm/commands/explain_time.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commit.h"
 #include "cli/tool/output.h"
@@ -105,16 +106,22 @@ Result<std::string> dropped_patch(const cli::DroppedChange& change) {
   return cib::diff(*before, *after, false);
 }
 
+std::string history_time(Shell& shell, std::int64_t unix_seconds) {
+  const WallTime when{Seconds(unix_seconds)};
+  return zoned_text(shell.context().console->terminal() ? local_time(when) : LocalTime(when));
+}
+
 bool run_dropped(Shell& shell, const Invocation& call) {
   const auto dropped = select_dropped(shell, call.args);
   if (!dropped) return shell.error(dropped.error());
   for (const cib::Notice& notice : dropped->notices)
     shell.out(cli::printable(fmt::format("{} {:<10} {} {}  {}", notice.id, cib::to_string(notice.version),
-                                         utc_text(notice.when), notice.node, notice.sentence())) +
+                                         history_time(shell, epoch_seconds(notice.when)), notice.node,
+                                         notice.sentence())) +
               '\n');
   for (const cli::DroppedChange& change : dropped->changes) {
     shell.out(fmt::format("{} {:<10} {} {}  {}\n", cli::printable(change.id), change.version,
-                          utc_text(WallTime(Seconds(change.when))), cli::printable(change.author),
+                          history_time(shell, change.when), cli::printable(change.author),
                           cli::printable(change.summary)));
     if (call.args.empty()) continue;
     const auto patch = dropped_patch(change);

@@ -9,6 +9,9 @@
 
 namespace systole::crm {
 
+// How the history shows a time. People read local time, as all commands take it; scripts go on reading UTC.
+std::string history_time(Shell& shell, std::int64_t unix_seconds);
+
 bool run_dropped(Shell& shell, const Invocation& call);
 bool run_reapply(Shell& shell, const Invocation& call);
 bool run_dismiss(Shell& shell, const Invocation& call);

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cib/document/values.h"
 #include "cli/crm/commands/date_words.h"
+#include "report/format/output.h"
 
 namespace systole::crm {
 namespace {
@@ -122,6 +123,15 @@ std::optional<Milliseconds> read_age(std::string_view text) {
 }
 
 }  // namespace
+
+std::string zoned_text(LocalTime time) {
+  std::string text = cli::iso_text(epoch_seconds(time) + time.utc_offset.count());
+  const std::int64_t minutes = time.utc_offset.count() / 60;
+  if (minutes == 0) return text;
+  text.pop_back();  // The Z.
+  return fmt::format("{}{}{:02}:{:02}", text, minutes < 0 ? '-' : '+', std::abs(minutes) / 60,
+                     std::abs(minutes) % 60);
+}
 
 Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),
                                  TimeEdge edge) {

@@ -22,4 +22,7 @@ Result<WallTime> parse_past_time(std::string_view text, WallTime now,
 // Takes "--at TIME" out of `words`; the time may be several words. Nothing if it is not there.
 Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now);
 
+// "2026-03-01 02:14:30+01:00", or with Z for UTC. parse_past_time() reads it.
+std::string zoned_text(LocalTime time);
+
 }  // namespace systole::crm

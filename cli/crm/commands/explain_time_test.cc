@@ -45,6 +45,16 @@ TEST(ExplainTime, TimesOfTheLogAndOfDate) {
     EXPECT_EQ(asked_time(text), std::nullopt) << text;
 }
 
+TEST(ExplainTime, TheHistorysTimesAreRightWithAndWithoutTheirOffset) {
+  const WallTime when{Seconds(kMarch29 + 5 * kHour)};
+  const std::string shown = zoned_text(central_europe(when));
+  EXPECT_EQ(shown, "2026-03-29 07:00:00+02:00");
+  EXPECT_EQ(zoned_text({when, Seconds(-12600)}), "2026-03-29 01:30:00-03:30");
+  EXPECT_EQ(zoned_text(when), "2026-03-29 05:00:00Z");
+  for (const std::string& copied : {shown, shown.substr(0, 19), shown.substr(11, 8), zoned_text(when)})
+    EXPECT_EQ(asked_time(copied), 5 * kHour) << copied;
+}
+
 TEST(ExplainTime, AnythingElseIsRefused) {
   for (const char* text :
        {"", "web", "24:00", "12", "2026-02-30", "2026-03-29 5", "10:00 web", "10:00 2", "@-1", "ago"})

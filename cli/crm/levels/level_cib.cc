@@ -142,7 +142,7 @@ bool replace_in_cluster(Shell& shell, const cib::Document* base, const cib::Docu
   if (!session) return shell.error(session.error());
   const auto kept = replace_configuration(**session, shadow, base);
   if (!kept) return shell.error(kept.error());
-  for (const AgentsPart& part : *kept) shell.warn(part.note().text);
+  for (const AgentsPart& part : *kept) shell.warn(part.sentence());
   return true;
 }
 

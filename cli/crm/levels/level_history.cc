@@ -12,9 +12,8 @@ namespace {
 
 constexpr unsigned kMost = 10'000;  // Entries that the daemon lists.
 
-std::string log_line(const cli::JournalVersion& version) {
-  const std::string when =
-      version.when == 0 ? "(time not recorded) " : utc_text(WallTime(Seconds(version.when)));
+std::string log_line(Shell& shell, const cli::JournalVersion& version) {
+  const std::string when = version.when == 0 ? "(time not recorded) " : history_time(shell, version.when);
   return fmt::format("{:<12} {} {}{}{}\n", version.version, when, version.author,
                      version.note.empty() ? "" : "  ", cib::note_for_display(version.note));
 }
@@ -57,7 +56,7 @@ bool run_log(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   auto versions = (*session)->history(std::min(most, kMost));
   if (!versions) return shell.error(versions.error());
-  for (const auto& version : *versions) shell.out(log_line(version));
+  for (const auto& version : *versions) shell.out(log_line(shell, version));
   return true;
 }
 
@@ -79,7 +78,7 @@ bool run_diff(Shell& shell, const Invocation& call) {
   bool shown = true;
   for (const auto& version : *versions) {
     if (!is_wanted(version)) continue;
-    if (matches > 1 || version.patch.empty()) shell.out("# " + log_line(version));
+    if (matches > 1 || version.patch.empty()) shell.out("# " + log_line(shell, version));
     shown = show_entry(shell, **session, version) && shown;
   }
   const auto gap = gap_with(*versions, wanted);
