@@ -9,6 +9,10 @@ namespace {
 
 std::string left_attributes_path(const Paths& paths) { return paths.run + "/left-attributes"; }
 
+// Agents set the #health attributes. Other names with # are the cluster's own, such as the time of the
+// unfencing, and it sets them anew at a join.
+bool is_set_at_join(std::string_view name) { return name.starts_with('#') && !name.starts_with("#health"); }
+
 using Primaries = std::set<std::pair<std::string, std::string>>;  // Resource and node.
 
 Primaries primaries_in(const cib::Document& document, LocalTime now) {
@@ -33,10 +37,10 @@ Result<void> LeftAttributes::store(Files& files, const Paths& paths, Incarnation
   root.append_attribute("format") = 1;
   root.append_attribute("incarnation") = std::to_string(raw(incarnation)).c_str();
   pugi::xml_node kept = root.append_child("transient_attributes").append_child("instance_attributes");
-  // Names with # are the cluster's own, such as the time of the unfencing. It sets them anew at a join.
   for (const pugi::xml_node set : attributes.children("instance_attributes"))
     for (const pugi::xml_node pair : set.children("nvpair"))
-      if (*pair.attribute("name").value() != '#' && !pair.attribute(kOutlasts)) kept.append_copy(pair);
+      if (!is_set_at_join(pair.attribute("name").value()) && !pair.attribute(kOutlasts))
+        kept.append_copy(pair);
   for (const auto& [resource, node] : primaries_in(document, now)) {
     pugi::xml_node primary = root.append_child("primary");
     primary.append_attribute("resource") = resource.c_str();

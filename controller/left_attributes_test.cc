@@ -95,6 +95,15 @@ TEST_F(RestartInMaintenance, AClusterOfOneKeepsThem) {
   expect_nothing_moves();
 }
 
+TEST_F(RestartInMaintenance, AnUnhealthyNodeStaysUnhealthy) {
+  begin(3);
+  set("n2", "#health-disk", "red");
+  stop("n2");
+  boot("n2");
+  EXPECT_EQ(attribute_value(cluster->node("n1").cib().document(), "n2", "#health-disk", false).value_or("-"),
+            "red");
+}
+
 TEST_F(RestartInMaintenance, ARebootErasesThem) {
   begin(3);
   stop("n3");

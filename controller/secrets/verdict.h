@@ -3,8 +3,8 @@
 // 1. If a copy with a value is confirmed, only the confirmed copies count.
 // 2. A value is outdated if a member has replaced or deleted it more often than its holders know.
 // 3. The right value is the only one that is not outdated. If no copy of it is confirmed, at least half of
-// the
-//    members must have it or a value that it has replaced, because a single host may have brought it along.
+//    the members must have it or a value that it has replaced, because a single host may have brought it
+//    along.
 // 4. Without a right value, no copy that the configuration uses is changed.
 #pragma once
 
