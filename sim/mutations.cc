@@ -62,6 +62,8 @@ constexpr Mutation kMutations[] = {
      Arena::kCluster, ""},
     {"older-life-confirmed", "a fencing of an earlier life confirms the present one down", Arena::kCluster,
      "fenced-after-return"},
+    {"removed-node-stays-unclean", "the fencing of a node that only the nodes section has is not recorded",
+     Arena::kCluster, ""},
     {"order-dropped", "mandatory orders are taken as optional", Arena::kCluster, ""},
     {"stops-unordered", "orders hold for starts only", Arena::kCluster, ""},
     {"apart-dropped", "colocations of -INFINITY are forgotten", Arena::kCluster, ""},

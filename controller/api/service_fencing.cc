@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
+#include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/remote_states.h"
 #include "pengine/analysis/guests.h"
@@ -79,10 +80,9 @@ void Service::State::query_device(const ipc::FenceRequest& body, const Reply& re
                       });
 }
 
-// A lost node may have been taken out of corosync.conf.
 NodeId Service::State::target_id(const stonith::Request& request) const {
-  const auto* configured = node.config().find(request.target);
-  return configured != nullptr ? configured->id : known_life(node.cib().document(), request.target).node;
+  const auto known = known_node(node.cib().document(), node.config(), request.target);
+  return known ? known->id : NodeId{};
 }
 
 void Service::State::note_fenced(const stonith::Outcome& outcome) {
@@ -146,7 +146,7 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
         if (const auto refusal = refusal_for_guest(node.cib().document(), node.local_now(), request.target))
           return reply(fail(Errc::kIo, "{}", *refusal));
       request.life = known_life(node.cib().document(), request.target);
-      if (const auto* configured = node.config().find(request.target)) request.life.node = configured->id;
+      request.life.node = target_id(request);
       request.timeout = body.timeout_ms() > 0 ? Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs))
                                               : node.fencer().registry().timeout;
       request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
@@ -164,12 +164,8 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       return ask_fencer(std::move(request), test, reply);
     }
     case ipc::FenceRequest::CONFIRM:
-      // One that was taken out of corosync.conf after it was lost has yet to be confirmed.
-      if (node.config().find(body.target()) == nullptr &&
-          !is_remote_node(node.cib().document(), body.target()) &&
-          raw(known_life(node.cib().document(), body.target()).node) == 0) {
+      if (!known_node(node.cib().document(), node.config(), body.target()))
         return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
-      }
       // Nobody would believe it.
       if (is_member(body.target()))
         return reply(fail(Errc::kUnavailable,
@@ -203,8 +199,7 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       // The history may name a node that has been removed.
       const auto events =
           body.kind() == ipc::FenceRequest::CHECK ? std::vector<ipc::FenceOutcome>() : fence_history.events();
-      if (!body.target().empty() && node.config().find(body.target()) == nullptr &&
-          !is_remote_node(node.cib().document(), body.target()) &&
+      if (!body.target().empty() && !known_node(node.cib().document(), node.config(), body.target()) &&
           std::ranges::count(events, body.target(), &ipc::FenceOutcome::target) == 0)
         return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
       Request request;

@@ -8,6 +8,7 @@
 #include "controller/dc/plan_settings.h"
 #include "controller/dc/stop_failure_changes.h"
 #include "controller/records/attributes.h"
+#include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/records/remote_states.h"
@@ -191,6 +192,12 @@ void Engine::try_to_act() {
   for (const auto& [name, life] : fencing_.confirmed_down()) confirm_down(name, life);
   if (auto departed = forget_departed(replica_.document(), view_))
     submit(std::move(*departed), "departed nodes", true);
+  for (const NodeId id : members()) {
+    const auto* node = config_.find(id);
+    if (node == nullptr) continue;
+    if (auto former = erase_other_states(replica_.document(), node->name, std::to_string(raw(id))))
+      submit(std::move(*former), "a node's new id", true);
+  }
   write_nodes(!is_overtaken(replica_.document(), quorum_));
   write_properties();
   due(Changed::kStatus, "the membership changed");
@@ -209,6 +216,9 @@ void Engine::on_configuration() {
 
 // `new_ones`: what nobody knows has not run anywhere; else it would be taken for lost, and fenced.
 void Engine::write_nodes(bool new_ones) {
+  if (auto exchange = exchange_ids(replica_.document(), config_))
+    return submit(std::move(*exchange), "the nodes' ids", true, [this, new_ones] { write_nodes(new_ones); });
+  write_removed_nodes();
   const auto unknown = newcomers(replica_.document(), view_, config_);
   if (!unknown.empty() && !quorum_.quorate) return;  // Others may know more of them.
   if (new_ones) {
@@ -216,6 +226,14 @@ void Engine::write_nodes(bool new_ones) {
       submit(confirmed_down(replica_.document(), node.name, node.id), "a new node", true);
   }
   if (auto nodes = node_entries(replica_.document(), config_)) submit(std::move(*nodes), "the nodes section");
+}
+
+void Engine::write_removed_nodes() {
+  for (cib::Op& update : removed_node_updates(replica_.document(), config_, quorum_.quorate)) {
+    // Nothing depends on a new mark, so no plan waits for a disk because of it.
+    const bool wait = update.client == clients::kFencing || update.kind == cib::Op::Kind::kDeleteAll;
+    submit(std::move(update), "a removed node", wait);
+  }
 }
 
 void Engine::write_properties() {
@@ -268,16 +286,14 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
 }
 
 void Engine::confirm_down(const std::string& target, const NodeLife& life) {
-  const auto* node = config_.find(target);
-  // Taken out of corosync.conf meanwhile: it is confirmed all the same, as long as the document knows it.
-  const NodeId id = node != nullptr ? node->id : known_life(replica_.document(), target).node;
+  const auto node = known_node(replica_.document(), config_, target);
   std::optional<cib::Op> down;
-  if (node == nullptr && is_remote_node(replica_.document(), target))
+  if (node && node->is_remote)
     down = remote_fenced(replica_.document(), target, raw(life.incarnation),
                          epoch_seconds(ports_.clock->wall()));
-  else if (raw(id) != 0 && needs_confirmation(replica_.document(), life, target))
-    down = confirmed_down(replica_.document(), target, id);
-  if (!down) return;
+  else if (node && needs_confirmation(replica_.document(), life, target))
+    down = confirmed_down(replica_.document(), target, node->state_id);
+  if (!down) return after_confirmation(target, life);
   log_.about(target).notice("{} is confirmed down", target);
   runner_.cancel_fencing_retry(target);
   for (cib::Op& mark : NotificationLedger::fenced(target, replica_.document()))
@@ -285,7 +301,20 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
   // No plan has recorded them if an administrator has fenced the node, and its history is about to be erased.
   if (auto records = record_failed_stops(replica_.document(), {target}))
     submit(std::move(*records), "the stops that have failed");
-  submit(std::move(*down), "a node's fencing", true);
+  if (auto former = erase_other_states(replica_.document(), target, node->state_id))
+    submit(std::move(*former), "a node's fencing", true);
+  submit(std::move(*down), "a node's fencing", true,
+         [this, target, life] { after_confirmation(target, life); });
+}
+
+void Engine::after_confirmation(const std::string& target, const NodeLife& life) {
+  if (!acting()) return;
+  if (is_left_unclean(replica_.document(), target, life)) {
+    log_.about(target).error("{} was fenced, but the CIB does not say so. Please report this as a bug",
+                             target);
+    left_unclean_ = target;
+  }
+  if (config_.find(target) == nullptr) write_removed_nodes();
 }
 
 // --- When to plan -----------------------------------------------------------------------------------------
@@ -594,6 +623,8 @@ const char* Engine::state() const {
 
 Result<void> Engine::check_invariants() const {
   const bool is_dc = dc_of(view_) == self_.node;
+  if (!left_unclean_.empty())
+    return fail(Errc::kCorrupt, "a successful fencing has left {} unclean", left_unclean_);
   if (acting() && !is_dc) return fail(Errc::kCorrupt, "it acts as DC in a view that has another one");
   if (!acting() && (is_due() || recheck_ != 0 || stop_failures_.writing()))
     return fail(Errc::kCorrupt, "it does not act as DC, but has a DC's work left");

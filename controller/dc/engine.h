@@ -97,6 +97,8 @@ class Engine {
   void write_nodes(bool new_ones);
   void write_properties();
   void confirm_down(const std::string& target, const NodeLife& life);
+  void after_confirmation(const std::string& target, const NodeLife& life);
+  void write_removed_nodes();
   void must_be_unfenced(const std::string& name);
   bool speaks_for_who_stayed(const std::vector<NodeId>& joined) const;
   cib::Op as_dc(cib::Op op) const;
@@ -143,6 +145,7 @@ class Engine {
   std::vector<NodeId> joined_;
   std::optional<Time> departure_at_;  // Of the first node whose leaving the cluster has not recovered from.
   FencingRecords fencing_;
+  std::string left_unclean_;  // A node that its confirmation has not made clean. That is a bug.
   ActivationTokens tokens_;
   TransitionRunner runner_;
   Settling settling_;

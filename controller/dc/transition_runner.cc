@@ -7,6 +7,7 @@
 #include "cib/document/fail_counts.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
+#include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 
@@ -268,7 +269,7 @@ void TransitionRunner::dispatch_event(int index, wire::ActionBatch& batch) {
 void TransitionRunner::dispatch_fencing(int index) {
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
   NodeLife life = known_life(replica_.document(), action.node);
-  if (const auto* node = config_.find(action.node)) life.node = node->id;
+  if (const auto node = known_node(replica_.document(), config_, action.node)) life.node = node->id;
   const auto* self = config_.find(self_);
   stonith::Request request =
       fencing_request(action, life, transition_->graph(), self != nullptr ? self->name : "?");

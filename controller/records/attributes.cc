@@ -15,7 +15,10 @@ pugi::xml_node holder(const cib::Document& document, const std::string& node, bo
 }
 
 Result<std::string> id_of(const cib::Document& document, const membership::ClusterConfig& config,
-                          const std::string& node) {
+                          const std::string& node, bool permanent) {
+  // The entry of a node that was added again under another id keeps the old one.
+  if (const pugi::xml_node entry = holder(document, node, true); entry && permanent)
+    return std::string(entry.attribute("id").value());
   if (const auto* configured = config.find(node)) return std::to_string(raw(configured->id));
   for (const pugi::xml_node known : {holder(document, node, true), node_state(document, node)}) {
     if (known) return std::string(known.attribute("id").value());
@@ -39,6 +42,16 @@ cib::Op deletion(const cib::Document& document, const std::string& node, const s
   return op;
 }
 
+// After two entries have exchanged their ids, the usual id of a set may belong to the other one.
+std::string set_id(const cib::Document& document, const std::string& node_id) {
+  std::string id = "nodes-" + node_id;
+  const auto has_it = [&](pugi::xml_node entry) {
+    return node_id != entry.attribute("id").value() && entry.find_child_by_attribute("id", id.c_str());
+  };
+  while (document.section("nodes").find_child(has_it)) id += "-2";
+  return id;
+}
+
 cib::Op setting(const cib::Document& document, const std::string& node, const std::string& id,
                 const std::string& name, const std::string& value, bool permanent, bool is_private) {
   pugi::xml_document change;
@@ -52,7 +65,8 @@ cib::Op setting(const cib::Document& document, const std::string& node, const st
     entry.append_attribute("uname") = node.c_str();
     const pugi::xml_node known = find_pair(holder(document, node, true), name);
     pugi::xml_node set = entry.append_child("instance_attributes");
-    set.append_attribute("id") = known ? known.parent().attribute("id").value() : ("nodes-" + id).c_str();
+    set.append_attribute("id") =
+        known ? known.parent().attribute("id").value() : set_id(document, id).c_str();
     const std::string nvpair_id = pair_id(holder(document, node, true), set, name);
     pugi::xml_node pair = set.append_child("nvpair");
     pair.append_attribute("id") = nvpair_id.c_str();
@@ -119,7 +133,7 @@ bool changes_only_private(std::string_view patch) {
 Result<cib::Op> attribute_op(const cib::Document& document, const membership::ClusterConfig& config,
                              const std::string& node, const std::string& name, const std::string& value,
                              bool permanent, bool is_private) {
-  const auto id = id_of(document, config, node);
+  const auto id = id_of(document, config, node, permanent);
   if (!id) return fail(id.error());
   if (name.empty()) return fail(Errc::kInvalidArgument, "a node attribute needs a name");
   if (node.find('\'') != std::string::npos)

@@ -7,6 +7,7 @@
 #include "base/version.h"
 #include "cib/document/member_release.h"
 #include "controller/records/attributes.h"
+#include "controller/records/known_nodes.h"
 #include "controller/records/properties.h"
 #include "controller/records/remote_states.h"
 
@@ -57,11 +58,15 @@ cib::Op status_op(cib::Op::Kind kind, std::string xml, const char* client) {
   return op;
 }
 
-pugi::xml_node append_state(pugi::xml_node status, NodeId id, const std::string& name) {
+pugi::xml_node append_state(pugi::xml_node status, const std::string& id, const std::string& name) {
   pugi::xml_node state = status.append_child("node_state");
-  state.append_attribute("id") = std::to_string(raw(id)).c_str();
+  state.append_attribute("id") = id.c_str();
   state.append_attribute("uname") = name.c_str();
   return state;
+}
+
+pugi::xml_node append_state(pugi::xml_node status, NodeId id, const std::string& name) {
+  return append_state(status, std::to_string(raw(id)), name);
 }
 
 bool is_member(const membership::View& view, std::string_view id) {
@@ -154,13 +159,18 @@ std::optional<cib::Op> forget_departed(const cib::Document& document, const memb
 }
 
 cib::Op confirmed_down(const cib::Document& document, const std::string& name, NodeId id) {
+  return confirmed_down(document, name, std::to_string(raw(id)));
+}
+
+cib::Op confirmed_down(const cib::Document& document, const std::string& name, const std::string& state_id) {
   pugi::xml_document change;
-  const bool known = static_cast<bool>(node_state(document, id));
+  const pugi::xml_node known =
+      document.section("status").find_child_by_attribute("node_state", "id", state_id.c_str());
   pugi::xml_node parent = known ? pugi::xml_node(change) : change.append_child("status");
-  const pugi::xml_node state = append_state(parent, id, name);
+  const pugi::xml_node state = append_state(parent, state_id, name);
   set_down(state);
   // Replacing what is there erases its history and its other attributes.
-  copy_attributes(node_state(document, id), state, true);
+  copy_attributes(known, state, true);
   return status_op(known ? cib::Op::Kind::kReplace : cib::Op::Kind::kModify,
                    cib::to_xml(change.first_child()), clients::kFencing);
 }
@@ -181,14 +191,15 @@ std::vector<membership::ConfiguredNode> newcomers(const cib::Document& document,
 }
 
 bool needs_confirmation(const cib::Document& document, const NodeLife& fenced, const std::string& name) {
-  const pugi::xml_node state = node_state(document, name);
-  if (!state) return true;
+  const auto states = states_of(document, name);
+  if (states.empty()) return true;
+  const pugi::xml_node state = states.back();
   const NodeLife known = known_life(document, name);
   if (raw(known.incarnation) != 0 && known.incarnation != fenced.incarnation &&
       !mutation("older-life-confirmed"))
     return false;
   if (state.attribute("remote_node").as_bool()) return !is_fenced_remote(state);
-  return std::string_view(state.attribute("expected").value()) != "down" ||
+  return states.size() > 1 || std::string_view(state.attribute("expected").value()) != "down" ||
          std::string_view(state.attribute("crmd").value()) != "offline" ||
          state.select_node(
              fmt::format("*[not(self::transient_attributes)] | transient_attributes/*/nvpair[not(@{})]",
@@ -248,7 +259,9 @@ bool rewrites_history(std::string_view patch) {
 }
 
 NodeLife known_life(const cib::Document& document, const std::string& name) {
-  const pugi::xml_node state = node_state(document, name);
+  const auto states = states_of(document, name);
+  if (states.empty()) return {};
+  const pugi::xml_node state = states.back();
   const auto id = parse_number(state.attribute("id").value());
   const auto incarnation = parse_number(state.attribute("incarnation").value());
   if (state.attribute("remote_node").as_bool())

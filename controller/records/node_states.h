@@ -46,6 +46,7 @@ bool is_overtaken(const cib::Document& document, const membership::Quorum& quoru
 // from running elsewhere until the node is back or fenced.
 std::optional<cib::Op> forget_departed(const cib::Document& document, const membership::View& view);
 // The node is confirmed down: nothing runs there.
+cib::Op confirmed_down(const cib::Document& document, const std::string& name, const std::string& state_id);
 cib::Op confirmed_down(const cib::Document& document, const std::string& name, NodeId id);
 // Configured nodes that the cluster has not had before, and that are not here yet: nothing of it can run
 // there.
