@@ -531,6 +531,14 @@ TEST_F(Health, WhyANodesFramesAreRefusedIsWhatIsWrong) {
   EXPECT_TRUE(has(of_nodes(), "another host uses this node's id; give each node a nodeid")) << of_nodes();
 }
 
+TEST_F(Health, ATwinIsNamedOnTheMembersAndIsAllThatItsOwnHostReports) {
+  input.info.refused = {{"node 3", "has-twin", 9}};
+  EXPECT_TRUE(has(found().at(0), "WRONG nodes gamma has a twin")) << found().at(0);
+  input.info.refused = {{fmt::format("node {}", input.info.local_id), "is-twin", 1}};
+  input.info.quorate = false;
+  expect_one("WRONG nodes this host is a twin of");
+}
+
 TEST_F(Health, FencingIsConfigured) {
   resources(kDevice, "<nvpair id='s' name='stonith-enabled' value='false'/>");
   expect_one("WRONG fencing it is disabled");

@@ -409,6 +409,11 @@ Result<void> Node::start() {
   handler.too_old = [&s](NodeId node, bool gave_way) {
     if (!s.shutdown.left()) s.releases.on_too_old(s.release_situation(), node, gave_way);
   };
+  handler.dismissed = [&s](membership::Dismissal why) {
+    s.ring_stalled = true;
+    s.fencer.on_quorum(false);
+    s.shutdown.go_dismissed(why);
+  };
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {
     s.watchdog.on_transitional(surviving);

@@ -31,6 +31,11 @@ void Shutdown::note_request() {
 
 void Shutdown::request() {
   if (requested_) return;
+  if (std::exchange(stays_, false)) {
+    requested_ = true;
+    if (left()) end(parts_.ports.clock->now());
+    return;
+  }
   parts_.log.notice("Shutdown requested: the DC will move this node's resources");
   note_request();
   record_request();
@@ -93,6 +98,13 @@ void Shutdown::go_unasked(const char* why, bool at_once) {
 // Its services start elsewhere in a moment: they have no order here any more.
 void Shutdown::go_fenced() { stop_here("this node counts as down", true, {}, kReportSurvival); }
 
+void Shutdown::go_dismissed(membership::Dismissal why) {
+  if (left()) return;
+  stays_ = why == membership::Dismissal::kTwin && !requested_;
+  if (parts_.runner.ran_nothing()) return leave();
+  go_unasked("the other nodes do not admit this daemon", true);
+}
+
 // What runs here and is to be left alone, by the names that histories have.
 std::set<std::string> Shutdown::unmanaged() const {
   std::set<std::string> names;
@@ -127,7 +139,7 @@ void Shutdown::leave() {
   if (std::exchange(phase_, Phase::kLeft) == Phase::kLeft) return;
   parts_.log.notice("this node leaves the cluster");
   parts_.leave_ring();
-  end(parts_.ports.clock->now() + kGivePower);
+  if (!stays_) end(parts_.ports.clock->now() + kGivePower);
 }
 
 // A node that was rebooted from here would stay off if the daemon ended before it has power again.

@@ -45,6 +45,9 @@ class Shutdown {
   // Without the DC. What is not managed keeps running. `at_once`: the stops have no order.
   void go_unasked(const char* why, bool at_once = false);
   void go_fenced();  // The others take this node for dead.
+  // The ring has ended. The daemon of a twin stays until it is asked to stop, so that health can say why it
+  // runs nothing, and so that no new incarnation takes its place.
+  void go_dismissed(membership::Dismissal why);
   void leave();
 
   bool requested() const { return requested_; }
@@ -65,6 +68,7 @@ class Shutdown {
   Parts parts_;
   Phase phase_ = Phase::kRunning;
   bool requested_ = false;
+  bool stays_ = false;  // After it has left, until a shutdown is requested.
   Time requested_at_{}, dc_seen_{}, watched_{};
   Timers::Id watch_timer_ = 0;
   Lifetime alive_;

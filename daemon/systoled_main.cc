@@ -336,6 +336,8 @@ void Daemon::start_node() {
     };
   }
   parts.stopped = [this] {
+    // After a failure, systemd starts the next daemon, whose incarnation is high enough.
+    if (ring_->status().dismissal == membership::Dismissal::kOutdated && !asked_to_stop_) exit_ = 1;
     services_->finish([this] {
       service_->stopped();
       // A turn later, so that who asked still gets the answer.

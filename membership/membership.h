@@ -15,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -98,6 +99,12 @@ struct Silence {
   std::vector<NodeLife> members;  // Ascending.
 };
 
+// Why the other nodes will never admit this incarnation.
+enum class Dismissal : std::uint8_t {
+  kTwin,      // Another host is running as this node.
+  kOutdated,  // They remember a higher incarnation. The next daemon on this host gets a higher one still.
+};
+
 enum class Delivery {
   kAgreed,  // As soon as the order is known.
   kSafe,    // Not before every member of the view has received it.
@@ -172,6 +179,7 @@ struct RingStatus {
     std::uint64_t frames = 0;
   };
   std::vector<Refused> refused;  // The trouble that began last comes first.
+  std::optional<Dismissal> dismissal;
   struct Key {
     std::uint32_t fingerprint = 0;    // Of the key that this node seals with.
     std::uint32_t next = 0;           // Rotation: the other key that is valid; 0: no rotation.
@@ -234,6 +242,8 @@ class Membership {
     // The daemon on `node` is too old to share a level with this one, so the two are never in one view.
     // `gave_way`: this node has left for good, because over Corosync both would have had the same quorum.
     std::function<void(NodeId node, bool gave_way)> too_old;
+    // This node has left the ring for good, and must stop what it runs. No callback follows.
+    std::function<void(Dismissal why)> dismissed;
   };
 
   static constexpr std::size_t kMaxMessage = 1 << 20;  // Bytes.

@@ -20,6 +20,7 @@
 #include "admin/findings/host/sbd_disk.h"
 #include "admin/findings/host/this_host.h"
 #include "admin/findings/membership.h"
+#include "admin/findings/node_identity.h"
 #include "admin/findings/outage.h"
 #include "admin/findings/planned_work.h"
 #include "admin/findings/ports/ports.h"
@@ -42,6 +43,8 @@ class Checks : Checklist {
   explicit Checks(const HealthInput& input) : in_(input), info_(input.info) {}
 
   std::vector<Finding> run() {
+    // Advice on quorum or fencing would make a twin act against the cluster.
+    if (auto twin = own_twin_finding(info_)) return {std::move(*twin)};
     findings_ = membership_findings(in_);
     if (in_.of_host) append(findings_, disk_findings(in_));
     if (in_.of_host) append(findings_, file_findings(in_));

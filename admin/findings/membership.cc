@@ -7,6 +7,7 @@
 #include "admin/findings/checklist.h"
 #include "admin/findings/crash_loops.h"
 #include "admin/findings/fence_events.h"
+#include "admin/findings/node_identity.h"
 #include "admin/findings/releases.h"
 #include "admin/findings/silence.h"
 #include "admin/state/votes.h"
@@ -211,6 +212,7 @@ void MembershipChecks::check_nodes() {
            "look at its links, load and log");
     }
   }
+  for (Finding& each : node_identity_findings(in_)) add(std::move(each));
   if (in_.document != nullptr)
     for (Finding& loop : crash_loop_findings(*in_.document, in_.now)) add(std::move(loop));
   good(fmt::format("all {} are members", info_.nodes.size()));

@@ -18,7 +18,7 @@ void complete_quorum(pengine::Quorum& quorum, const ClusterInfo& info) {
 }
 
 const ClusterInfo::Refused* refused_frames(const ClusterInfo& info, const ClusterInfo::Node& node) {
-  constexpr std::string_view kHarmless[] = {"crossed", "reflected", "replay"};
+  constexpr std::string_view kHarmless[] = {"crossed", "has-twin", "reflected", "replay"};
   const auto latest = std::ranges::find_if(info.refused, [&](const auto& each) {
     return each.sender == fmt::format("node {}", node.id) &&
            std::ranges::find(kHarmless, each.reason) == std::end(kHarmless);

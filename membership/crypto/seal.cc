@@ -205,15 +205,16 @@ bool Opener::decrypt(Session& session, const Header& header, ByteView datagram) 
 
 // An authentic frame, decrypted in out_: of a session known already (`candidate` is null) or of a new one.
 Refusal Opener::accept(Sender& sender, std::unique_ptr<Session> candidate, const Header& header,
-                       std::size_t link) {
-  Reader inner(out_);
-  const Incarnation incarnation{inner.u64()};
-  const std::uint32_t number = inner.u32();
+                       const Opened& frame, std::size_t link) {
+  const Incarnation incarnation = frame.from.incarnation;
+  const std::uint32_t number = frame.position.session;
   if (sender.id == self_.node) return incarnation == self_.incarnation ? Refusal::kReflected : Refusal::kTwin;
   if (candidate) {
     const bool later_life = incarnation > sender.incarnation;
     if (incarnation < sender.incarnation) return Refusal::kOldLife;
     if (!later_life && sender.newest && number <= sender.newest->number) return Refusal::kOldLife;
+    if (later_life && admits_ && !admits_({sender.id, sender.incarnation}, frame.from))
+      return Refusal::kNewLife;
     candidate->number = number;
     sender.before = later_life ? nullptr : std::move(sender.newest);
     if (sender.before && !keys_.contains(sender.before->key_fingerprint)) sender.before.reset();
@@ -275,9 +276,11 @@ Opener::Opened Opener::unseal(ByteView datagram, std::size_t link) {
                                           session_key(secret->second, header.salt, sender.id));
   }
   if (!decrypt(current != nullptr ? *current : *candidate, header, datagram)) return refuse(Refusal::kAuth);
-  const Refusal verdict = accept(sender, std::move(candidate), header, link);
+  Reader inner(out_);
+  opened.from.incarnation = Incarnation{inner.u64()};
+  opened.position = {inner.u32(), header.counter};
+  const Refusal verdict = accept(sender, std::move(candidate), header, opened, link);
   if (verdict != Refusal::kNone) return refuse(verdict);
-  opened.from.incarnation = sender.incarnation;
   opened.frame = ByteView(out_).subspan(kInner);
   return opened;
 }

@@ -14,9 +14,11 @@
 // Channel 0 carries the ring's frames, the same datagram perhaps on several links: the first copy counts.
 // Each link has a channel of its own for what concerns that link alone. A receiver keeps for each sender its
 // newest life, its two newest sessions while both keys are valid, and a window of counters for each channel:
-// what it has seen, what is older than the window, and every older life is refused.
+// what it has seen, what is older than the window, and every older life is refused. A later life replaces
+// the known one if the receiver admits it (transport/twins.h).
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -71,10 +73,11 @@ enum class Refusal {
   kAuth,         // Changed or forged.
   kReplay,
   kOldLife,    // Of an earlier life or session of its sender.
+  kNewLife,    // Of a later life that is not admitted.
   kReflected,  // Of this node itself.
   kTwin,       // Authentic, of another host that has this node's id.
 };
-inline constexpr std::size_t kRefusals = 12;
+inline constexpr std::size_t kRefusals = 13;
 
 class Opener {
  public:
@@ -86,10 +89,21 @@ class Opener {
   // Forgets those that are not among `peers`, windows and lives included.
   void set_peers(const std::vector<NodeId>& peers);
 
+  // `admits` decides whether a later life of a sender replaces the known one. Without it, every one does.
+  using Admits = std::function<bool(NodeLife known, NodeLife later)>;
+  void set_admission(Admits admits) { admits_ = std::move(admits); }
+
+  // Orders the frames of one life in one channel.
+  struct Position {
+    std::uint32_t session = 0;
+    std::uint64_t counter = 0;
+    auto operator<=>(const Position&) const = default;
+  };
   struct Opened {
     Refusal refusal = Refusal::kNone;
-    NodeLife from;  // Proven when there is no refusal; claimed, incarnation unknown, otherwise.
+    NodeLife from;  // Proven when the frame is authentic; claimed, incarnation unknown, otherwise.
     unsigned channel = 0;
+    Position position;      // Of an authentic frame.
     std::uint32_t key = 0;  // Fingerprint.
     unsigned version = 0;
     ByteView frame;  // Valid until the next call.
@@ -102,13 +116,15 @@ class Opener {
   struct Session;
   struct Header;
   bool decrypt(Session& session, const Header& header, ByteView datagram);
-  Refusal accept(Sender& sender, std::unique_ptr<Session> candidate, const Header& header, std::size_t link);
+  Refusal accept(Sender& sender, std::unique_ptr<Session> candidate, const Header& header,
+                 const Opened& frame, std::size_t link);
 
   NodeLife self_;
   std::string cluster_name_;
   std::uint16_t cluster_;
   std::map<std::uint32_t, Bytes> keys_;  // By fingerprint.
   std::map<NodeId, std::unique_ptr<Sender>> senders_;
+  Admits admits_;
   Bytes out_;
 };
 

@@ -68,13 +68,15 @@ Result<std::unique_ptr<RingNode>> RingNode::create(Parts parts) {
   const Parts& p = node->parts_;
   std::vector<Bytes> keys{p.key};
   if (!p.next_key.empty()) keys.push_back(p.next_key);
-  auto links =
-      Links::create({p.ports, p.log, p.config, node->self_, keys},
-                    {[n = node.get()](NodeLife from, ByteView frame) { n->received(from, frame); },
-                     [n = node.get()](NodeId peer, bool everywhere) { n->refused(peer, everywhere); },
-                     [n = node.get()] { n->settled(); }});
+  auto links = Links::create(
+      {p.ports, p.log, p.config, node->self_, keys},
+      {[n = node.get()](NodeLife from, ByteView frame) { n->received(from, frame); },
+       [n = node.get()](NodeId peer, bool everywhere) { n->refused(peer, everywhere); },
+       [n = node.get()] { n->settled(); }, [n = node.get()](NodeLife life) { return n->has_ended(life); },
+       [n = node.get()](NodeId from, const Verdict& verdict) { n->on_verdict(from, verdict); }});
   if (!links) return fail(links.error());
   node->links_ = std::move(*links);
+  node->links_->set_silence(SilenceWatch::limit_for(ring_parameters(p.config).heartbeat));
   node->changes_.emplace(node->context_, *node->links_, node->elections_, node->handler_, p.key, p.next_key);
   node->line_ = std::make_unique<NextLine>(
       p.lines, *p.ports.clock, p.log,
@@ -172,6 +174,7 @@ void RingNode::apply(const ClusterConfig& config) {
   parts_.config = config;
   line_->configure(parts_.config, self_.node);
   ring_.set_parameters(ring_parameters(parts_.config));
+  links_->set_silence(SilenceWatch::limit_for(ring_parameters(parts_.config).heartbeat));
   judge_.set_config(parts_.config);
   adapt_packing();
 }
@@ -224,6 +227,40 @@ void RingNode::told(NodeLife from, ByteView message) {
 
 void RingNode::settled() {
   if (running_) after_step();
+}
+
+// A member of release 0.3.0 reports the original as crashed as soon as it hears a twin. So a crash counts
+// only when the incarnation has left the view.
+bool RingNode::has_ended(NodeLife life) const {
+  const Peer* peer = ring_.peers().find(life.node);
+  if (peer == nullptr || life.incarnation <= peer->gone) return true;
+  return peer->crashed == life.incarnation && std::ranges::count(ring_.view().members, life) == 0;
+}
+
+void RingNode::on_verdict(NodeId from, const Verdict& verdict) {
+  if (!running_) return;
+  if (verdict.kind == Verdict::Kind::kTwin) {
+    parts_.log.critical(
+        "This host is a twin of node {0}: {1} hears another host that is running as {0}. This host runs "
+        "nothing. Disconnect it, or give it a name, node id and address of its own",
+        context_.name_of(self_.node), context_.name_of(from));
+    leave();
+    links_->fall_silent();
+    return dismiss(Dismissal::kTwin);
+  }
+  // An incarnation that has been a member is not outdated. The sender has then heard a twin of it.
+  if (verdict.kind != Verdict::Kind::kOutdated || had_company_) return;
+  parts_.log.warning(
+      "{} remembers incarnation {} of this node, which is higher than this daemon's, because this host has "
+      "lost its ring state. The daemon ends, and can join when it is started again",
+      context_.name_of(from), raw(verdict.accepted));
+  leave();
+  reserve_.surpass(verdict.accepted, [this] { dismiss(Dismissal::kOutdated); });
+}
+
+void RingNode::dismiss(Dismissal why) {
+  dismissal_ = why;
+  if (handler_.dismissed) handler_.dismissed(why);
 }
 
 void RingNode::refused(NodeId peer, bool everywhere) {
@@ -317,6 +354,7 @@ void RingNode::install(const Delivered::Installed& installed) {
   for (const auto& [node, cause] : installed.departures)
     parts_.log.notice("Node {} left the membership: {}", context_.name_of(node), cause);
   links_->set_members(view.members);
+  had_company_ |= view.members.size() > 1;
   quorum_ = judge_.judge(view, installed.facts);
   note_quorum();
   elections_.view_installed();
@@ -444,6 +482,10 @@ RingStatus RingNode::status() const {
     if (peer.gone != Incarnation{}) s.said_goodbye.push_back({id, peer.gone});
     if (peer.crashed > peer.gone) s.crashed.push_back({id, peer.crashed});
   }
+  s.dismissal = dismissal_;
+  // The tools read the reasons for refusals, also those of release 0.3.0.
+  if (dismissal_ == Dismissal::kTwin)
+    s.refused.push_back({fmt::format("node {}", raw(self_.node)), "is-twin", 1});
   links_->add_to(s);
   changes_->add_to(s);
   return s;

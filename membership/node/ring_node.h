@@ -69,6 +69,9 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   void received(NodeLife from, ByteView frame);
   void refused(NodeId peer, bool everywhere);
   void settled();
+  bool has_ended(NodeLife life) const;
+  void on_verdict(NodeId from, const Verdict& verdict);
+  void dismiss(Dismissal why);
   void told(NodeLife from, ByteView message);
   void adapt_packing();
   void watch_silence();
@@ -93,6 +96,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   Stored store_sequence(std::uint64_t ring_sequence) override { return reserve_.ask(ring_sequence); }
   bool line_stands(NodeId peer) const override;
   Duration round_trip(NodeId peer) const override { return links_->round_trip(peer); }
+  bool is_told_to_wait(NodeId peer) const override { return links_->is_told_to_wait(peer); }
   void deliver(Delivered delivered) override { events_.push_back(std::move(delivered)); }
   void too_old(NodeId peer) override {
     if (handler_.too_old) handler_.too_old(peer, false);
@@ -131,6 +135,8 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   std::optional<Reconfiguration> changes_;  // As soon as there are links.
   Handler handler_;
   bool running_ = false;
+  bool had_company_ = false;  // This incarnation has been in a view with another node.
+  std::optional<Dismissal> dismissal_;
   bool draining_ = false;
   bool kick_posted_ = false;
   bool space_wanted_ = false;

@@ -67,8 +67,10 @@ struct Event {
     kPrepare,
     kChanged,
     kSilent,
-    kTooOld,  // About `sender`.
-    kGaveWay  // Likewise.
+    kTooOld,   // About `sender`.
+    kGaveWay,  // Likewise.
+    kTwin,
+    kOutdated
   } kind = Kind::kMessage;
   NodeId sender{};
   Bytes message;
@@ -325,6 +327,10 @@ void RingThread::State::run() {
   h.too_old = [this](NodeId peer, bool gave_way) {
     to_main({gave_way ? Event::Kind::kGaveWay : Event::Kind::kTooOld, peer, {}, nullptr});
   };
+  h.dismissed = [this](Dismissal why) {
+    publish_status();
+    to_main({why == Dismissal::kTwin ? Event::Kind::kTwin : Event::Kind::kOutdated, {}, {}, nullptr});
+  };
   h.space = [this] { send_waiting(); };
   if (parts.give_up) {
     watch = std::make_unique<LoopWatch>(runtime.timers(), *parts.main, parts.log, parts.give_up);
@@ -395,6 +401,11 @@ void RingThread::State::drain_inbox() {
       case Event::Kind::kTooOld:
       case Event::Kind::kGaveWay:
         if (handler.too_old) handler.too_old(event.sender, event.kind == Event::Kind::kGaveWay);
+        break;
+      case Event::Kind::kTwin:
+      case Event::Kind::kOutdated:
+        if (handler.dismissed)
+          handler.dismissed(event.kind == Event::Kind::kTwin ? Dismissal::kTwin : Dismissal::kOutdated);
         break;
       case Event::Kind::kMessage:
         if (handler.message) handler.message(event.sender, event.message);

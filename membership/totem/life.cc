@@ -128,6 +128,12 @@ Result<void> RingState::keep(std::uint64_t sequence) {
   return store(std::max(reserved_, sequence + kReserve));
 }
 
+Result<void> RingState::surpass(Incarnation other) {
+  RingState raised = *this;
+  raised.self_.incarnation = std::max(self_.incarnation, other);
+  return raised.store(reserved_);
+}
+
 Result<void> RingState::store(std::uint64_t sequence) {
   const std::string text =
       fmt::format("systole-ring 1 {} {} {}\n", raw(self_.incarnation), sequence, needed_level_);

@@ -34,6 +34,8 @@ class RingState {
   Result<void> use(std::uint64_t sequence);
   // The same, and that some more are reserved.
   Result<void> keep(std::uint64_t sequence);
+  // Makes sure that the next life has a higher incarnation than `other`.
+  Result<void> surpass(Incarnation other);
   // In which this node can be in a ring.
   Levels levels() const { return levels_; }
   const QuorumMemory& quorum() const { return quorum_; }

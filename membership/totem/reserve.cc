@@ -18,6 +18,20 @@ Stored Reserve::ask(std::uint64_t sequence) {
   return soon ? Stored::kSoon : Stored::kNo;
 }
 
+void Reserve::surpass(Incarnation other, std::function<void()> done) {
+  wanted_ = 0;  // A further write would bring the old incarnation back.
+  auto work = [state = state_, other, log = log_]() mutable {
+    if (const auto stored = state.surpass(other); !stored) log.error("{}", stored.error().message);
+  };
+  if (!aside_) {
+    work();
+    return done();
+  }
+  aside_(std::move(work), [alive = alive_.watch(), done = std::move(done)] {
+    if (alive) done();
+  });
+}
+
 // Early only where nobody waits for it.
 bool Reserve::lacks() const { return !state_.has(wanted_) || (aside_ && state_.runs_low(wanted_)); }
 

@@ -36,6 +36,8 @@ class Reserve {
   Reserve& operator=(const Reserve&) = delete;
 
   Stored ask(std::uint64_t sequence);
+  // The last write of this life: RingState::surpass(). A failure is logged. Nothing may be asked afterwards.
+  void surpass(Incarnation other, std::function<void()> done);
 
  private:
   bool lacks() const;

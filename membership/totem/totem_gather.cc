@@ -333,10 +333,18 @@ void TotemRing::judge_candidates() {
   if (failed) send_join();
 }
 
+// A twin must not have a first view: even a view of this node alone may have quorum.
+bool TotemRing::may_be_twin() const {
+  return !installed_any_ && std::ranges::any_of(peers_.all(), [this](const auto& peer) {
+    return output_.is_told_to_wait(peer.first) && !peers_.hears_us(peer.second);
+  });
+}
+
 // True when `ring_sequence` may be used: it is on disk. Otherwise this node keeps silent for a while. With
 // others it commits only if one more is on disk, by which it can go alone when the disk refuses the next. A
 // disk that has not answered yet is asked again soon; but the others wait no longer than for a token.
 bool TotemRing::commit_to(std::uint64_t ring_sequence, bool alone) {
+  if (may_be_twin()) return false;
   const std::uint64_t needed = alone ? ring_sequence : ring_sequence + 1;
   const Stored stored = output_.store_sequence(needed);
   if (stored == Stored::kSoon) {

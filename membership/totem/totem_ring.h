@@ -109,6 +109,8 @@ class RingOutput {
   virtual void deliver(Delivered delivered) = 0;
   // A daemon is heard whose newest level is below this node's oldest. Called once for each of its lives.
   virtual void too_old(NodeId) {}
+  // Whether the peer has lately said that another incarnation of this node may still be running.
+  virtual bool is_told_to_wait(NodeId) const { return false; }
 };
 
 class TotemRing {
@@ -279,6 +281,7 @@ class TotemRing {
   void on_commit_info(NodeLife from, const CommitInfo& info);
   void advance_commit();
   CommitMember own_commit_member() const;
+  bool may_be_twin() const;
   bool commit_to(std::uint64_t ring_sequence, bool alone);
   bool disk_works();
   void go_alone();

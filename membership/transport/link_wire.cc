@@ -36,6 +36,10 @@ void encode(Bytes& out, const Beat& beat) {
     w.u64(echo.held);
     w.u16(echo.lost);
   }
+  if (!beat.verdict) return;
+  w.u8(static_cast<std::uint8_t>(beat.verdict->kind));
+  w.u64(raw(beat.verdict->refused));
+  w.u64(raw(beat.verdict->accepted));
 }
 
 std::optional<Beat> decode_beat(ByteView frame) {
@@ -53,6 +57,11 @@ std::optional<Beat> decode_beat(ByteView frame) {
     echo.lost = r->u16();
   }
   if (!r->ok() || beat.number == 0) return {};
+  const Verdict verdict{static_cast<Verdict::Kind>(r->u8()), Incarnation{r->u64()}, Incarnation{r->u64()}};
+  // The CIB stores incarnations as signed numbers, and a node that is outdated takes a higher one.
+  const bool in_range = raw(verdict.accepted) < (1ULL << 62U);
+  if (r->ok() && in_range && verdict.kind >= Verdict::Kind::kWait && verdict.kind <= Verdict::Kind::kOutdated)
+    beat.verdict = verdict;
   return beat;
 }
 

@@ -15,6 +15,18 @@ namespace systole::membership {
 
 enum class LinkFrame : std::uint8_t { kBeat = 32, kSizeProbe = 33, kSizeReply = 34, kPart = 35 };
 
+// What a node answers to an incarnation whose frames it refuses (twins.h). Release 0.3.0 ignores it.
+struct Verdict {
+  enum class Kind : std::uint8_t {
+    kWait = 1,      // The accepted incarnation may still be running.
+    kTwin = 2,      // Both are running.
+    kOutdated = 3,  // The accepted incarnation is higher, and has ended.
+  };
+  Kind kind = Kind::kWait;
+  Incarnation refused{}, accepted{};
+  bool operator==(const Verdict&) const = default;
+};
+
 // A link's heartbeat. What it echoes of a peer's beats proves to that peer that it was heard.
 struct Beat {
   std::uint64_t number = 0;  // Rises by one with each beat of the link.
@@ -28,6 +40,7 @@ struct Beat {
     bool operator==(const Echo&) const = default;
   };
   std::vector<Echo> echoes;
+  std::optional<Verdict> verdict = {};
 };
 
 struct SizeProbe {

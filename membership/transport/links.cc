@@ -57,8 +57,12 @@ Links::Links(Parts parts, Handler handler)
     : parts_(std::move(parts)),
       handler_(std::move(handler)),
       opener_(parts_.self, parts_.config.totem.cluster_name, peers_of(parts_.config, parts_.self.node)),
-      refusals_(parts_.log, *parts_.ports.clock, parts_.self.node) {
+      refusals_(parts_.log, *parts_.ports.clock, parts_.self.node),
+      twins_(parts_.log) {
   set_keys(parts_.keys);
+  opener_.set_admission([this](NodeLife known, NodeLife later) {
+    return twins_.admits(later, handler_.has_ended(known), parts_.ports.clock->now());
+  });
 }
 
 Links::~Links() = default;
@@ -181,6 +185,7 @@ void Links::apply(Prepared& prepared) {
   parts_.config = prepared.config;
   opener_.set_peers(peers_of(parts_.config, parts_.self.node));
   refusals_.set_nodes(parts_.config.nodes);
+  twins_.set_nodes(parts_.config.nodes);
   auto old = std::move(links_);
   links_.clear();
   for (auto& [number, sockets] : prepared.sockets) {
@@ -323,6 +328,7 @@ void Links::add_to(RingStatus& status) const {
       status.links.push_back(std::move(out));
     }
   }
+  twins_.add_to(status, parts_.ports.clock->now());
   refusals_.add_to(status);
   status.key.fingerprint = key_;
 }

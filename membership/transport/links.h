@@ -29,6 +29,7 @@
 #include "membership/transport/parts.h"
 #include "membership/transport/path.h"
 #include "membership/transport/refusals.h"
+#include "membership/transport/twins.h"
 
 namespace systole::membership {
 
@@ -42,6 +43,9 @@ class Links {
     // Its port is closed on one link, it seems. `everywhere`: and on each other that works, just now.
     std::function<void(NodeId peer, bool everywhere)> refused;
     std::function<void()> settled;  // After the last of frames that came together.
+    // Whether the incarnation has said goodbye, or its daemon is known to have ended.
+    std::function<bool(NodeLife life)> has_ended;
+    std::function<void(NodeId from, const Verdict& verdict)> verdict;  // On this incarnation.
   };
   struct Parts {
     Ports ports;  // clock, timers, random, network.
@@ -97,7 +101,15 @@ class Links {
   void apply(Prepared& prepared);
 
   // Those of the newest view.
-  void set_members(const std::vector<NodeLife>& members) { refusals_.set_members(members); }
+  void set_members(const std::vector<NodeLife>& members) {
+    refusals_.set_members(members);
+    twins_.set_members(members);
+  }
+  void set_silence(Duration limit) { twins_.set_silence(limit); }  // See Twins::set_silence().
+  // Whether the peer has lately told this incarnation to wait.
+  bool is_told_to_wait(NodeId peer) const;
+  // Nothing that arrives is answered any more. A twin's answers would draw the node's traffic to it.
+  void fall_silent() { silent_ = true; }
   void add_to(RingStatus& status) const;
 
  private:
@@ -156,6 +168,8 @@ class Links {
   void received(unsigned number, bool shared, const Endpoint& from, ByteView datagram);
   void received_link_frame(NodeLife from, unsigned number, Link& link, ByteView frame);
   void on_beat(NodeLife sender, unsigned number, Link& link, const Beat& beat);
+  void answer_contender(const Opener::Opened& frame, unsigned number, Link& link, const Endpoint& from);
+  void on_verdict(NodeId from, const Verdict& verdict);
   void on_part(NodeLife from, ByteView frame);
   void refused(unsigned number, const Endpoint& peer);
   void send_beats(unsigned number, Link& link, Time now);
@@ -177,6 +191,9 @@ class Links {
   bool heard_other_key_ = false;
   Opener opener_;
   Refusals refusals_;
+  Twins twins_;
+  std::map<NodeId, Time> told_to_wait_at_;
+  bool silent_ = false;
   std::map<unsigned, Link> links_;
   std::map<NodeId, Route> routes_;
   std::map<NodeId, std::pair<Incarnation, Assembly>> assemblies_;

@@ -17,7 +17,7 @@ double milliseconds(Duration d) { return std::chrono::duration<double, std::mill
 
 void Links::received(unsigned number, bool shared, const Endpoint& from, ByteView datagram) {
   const auto found = links_.find(number);
-  if (found == links_.end()) return;
+  if (found == links_.end() || silent_) return;
   Link& link = found->second;
   if (parts_.config.totem.block_unlisted_ips && !link.listed.contains(from.address)) {
     // What we send to a group comes back.
@@ -34,10 +34,14 @@ void Links::received(unsigned number, bool shared, const Endpoint& from, ByteVie
   const Opener::Opened opened = opener_.unseal(datagram, number);
   if (opened.refusal == Refusal::kDuplicate) return;
   if (opened.refusal == Refusal::kReflected && shared) return;
+  if (opened.refusal == Refusal::kOldLife || opened.refusal == Refusal::kNewLife)
+    answer_contender(opened, number, link, from);
+  if (opened.refusal == Refusal::kNewLife) return;  // It may be an ordinary restart, which is no trouble.
   if (opened.refusal != Refusal::kNone) {
     refusals_.refused(opened, from, number, key_);
     return;
   }
+  twins_.accepted(opened, parts_.ports.clock->now());
   if (opened.key != key_) heard_other_key_ = true;
   if (known != nullptr) {
     known->heard(parts_.ports.clock->now());
@@ -56,12 +60,38 @@ void Links::received(unsigned number, bool shared, const Endpoint& from, ByteVie
   }
 }
 
+void Links::answer_contender(const Opener::Opened& frame, unsigned number, Link& link, const Endpoint& from) {
+  const Time now = parts_.ports.clock->now();
+  const auto verdict = twins_.refused(frame, now);
+  if (!verdict) return;
+  const auto stamp = static_cast<std::uint64_t>(now.time_since_epoch().count());
+  frame_.clear();
+  encode(frame_, Beat{std::max<std::uint64_t>(link.beats, 1), stamp, false, {}, verdict});
+  link.sockets.unicast->send(from, sealer_->seal(frame_, link_channel(number)));
+}
+
+// Twins share an address, so each of them may get what is meant for the other.
+void Links::on_verdict(NodeId from, const Verdict& verdict) {
+  const Time now = parts_.ports.clock->now();
+  if (verdict.accepted == parts_.self.incarnation && verdict.kind == Verdict::Kind::kTwin)
+    twins_.note_own_twin(parts_.self.node, now);
+  if (verdict.refused != parts_.self.incarnation) return;
+  told_to_wait_at_[from] = now;
+  handler_.verdict(from, verdict);
+}
+
+bool Links::is_told_to_wait(NodeId peer) const {
+  const auto told = told_to_wait_at_.find(peer);
+  return told != told_to_wait_at_.end() && parts_.ports.clock->now() - told->second < twins_.silence();
+}
+
 void Links::received_link_frame(NodeLife from, unsigned number, Link& link, ByteView frame) {
   Path* known = path(from.node, number);
   if (known == nullptr) return;
   const Time now = parts_.ports.clock->now();
   if (const auto beat = decode_beat(frame)) {
     on_beat(from, number, link, *beat);
+    if (beat->verdict) on_verdict(from.node, *beat->verdict);
   } else if (const auto probe = decode_size_probe(frame)) {
     frame_.clear();
     encode_size_reply(frame_, *probe);

@@ -26,6 +26,8 @@ const char* reason_of(Refusal refusal) {
       return "replay";
     case Refusal::kOldLife:
       return "old-life";
+    case Refusal::kNewLife:
+      return "new-life";
     case Refusal::kReflected:
       return "reflected";
     case Refusal::kTwin:
@@ -135,8 +137,8 @@ void Refusals::refused(const Opener::Opened& opened, const Endpoint& from, std::
       break;
     case Refusal::kOldLife:
       log_.warning(
-          "Dropping frames of an earlier incarnation of node {} from {}: they are replayed, or that node "
-          "lost its ring state and its clock is behind (then set its clock and restart it)",
+          "Dropping frames of an earlier incarnation of node {} from {}: they are delayed or replayed, or "
+          "come from a twin, or that node has lost its ring state (then it restarts with a higher one)",
           id, who.text);
       break;
     case Refusal::kReflected:
@@ -147,6 +149,7 @@ void Refusals::refused(const Opener::Opened& opened, const Endpoint& from, std::
       break;
     case Refusal::kNone:
     case Refusal::kDuplicate:
+    case Refusal::kNewLife:
       break;
   }
 }

@@ -40,11 +40,9 @@ class RingAttackers : public WorkingRing {
     }
     return frames;
   }
-  // Sealed with the cluster's key by the host of `at`, as node `as` in its next life.
+  // Sealed with the cluster's key by the host of `at`, as node `as` in its next session.
   Bytes forged(std::size_t as, ByteView frame) {
-    NodeLife life = cluster->life(as);
-    life.incarnation = Incarnation{raw(life.incarnation) + 1};
-    membership::Sealer sealer(cluster->disk(0).key, "sim", life, world->random());
+    membership::Sealer sealer(cluster->disk(0).key, "sim", cluster->life(as), world->random(), 2);
     const ByteView datagram = sealer.seal(frame);
     return {datagram.begin(), datagram.end()};
   }
