@@ -28,7 +28,6 @@ inline constexpr Levels kLevels{4, 5};
 // from here when kLevels.oldest has it.
 enum class Feature : std::uint8_t {
   kClusterIdentity = 5,  // The members state which cluster their CIBs belong to, and the merge obeys that.
-  kAgentStateGuard = 5,  // A replacement of the configuration keeps the state that agents have written.
   kDeviceChange = 5,     // A reload can add, replace or remove the quorum device.
   kSharedSecrets = 5,    // A joining member receives the secrets and the remote key that it lacks.
 };
