@@ -38,10 +38,10 @@ Result<Op> patch_to(const Document& present, const Document& wanted, const Versi
   return op;
 }
 
-// pcs reads a part of the configuration, makes one change in it, and sends it back at once with the scope
+// pcs reads the constraints, makes one change in them, and sends them back at once with the scope
 // `configuration`. That is how `pcs constraint delete` removes a constraint of DRBD's handler.
 bool is_sent_like_pcs(const Op& op, pugi::xml_node given) {
-  return op.section == "configuration" && name_of(given) != "configuration" && name_of(given) != "cib";
+  return op.section == "configuration" && name_of(given) == "constraints";
 }
 
 }  // namespace
@@ -97,7 +97,8 @@ Result<GuardedChange::Resolved> GuardedChange::resolve(const Document& present, 
   if (!names_version && applied->changed_status && !applied->changed_configuration)
     return Resolved{std::move(*literal), {}};
 
-  if (!judged_) judge(given, present, wanted);
+  const bool is_first = !judged_;
+  if (is_first) judge(given, present, wanted);
   // What an agent has written since the request arrived is newer than the request, whatever that was meant to
   // do.
   const auto is_meant = [&](const PlacedPart& placed) {
@@ -105,7 +106,8 @@ Result<GuardedChange::Resolved> GuardedChange::resolve(const Document& present, 
                                                            elements_of(Objects(present.root()), placed.part));
   };
   const Version now = present.version(), next = wanted.version();
-  const bool is_literal = edits_judged_ && judged_->configuration_digest() == present.configuration_digest();
+  const bool is_literal =
+      edits_judged_ && (is_first || judged_->configuration_digest() == present.configuration_digest());
   const Version asked = version_of(name_of(given) == "diff" ? given.child("version").child("target") : given);
   // The members themselves refuse a whole CIB of the present version once another change has come first.
   if (is_literal && names_version && request_.kind == Op::Kind::kReplace && !request_.force &&

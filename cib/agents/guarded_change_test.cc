@@ -128,6 +128,13 @@ TEST_F(GuardedChangeTest, PcsDeletesAFenceButDoesNotLoseOneThatItHasNotSeen) {
   EXPECT_FALSE(find(present_, "fence"));
 }
 
+TEST_F(GuardedChangeTest, OldNodesAreNotTakenForACommandOfPcs) {
+  const Op old = replace(present_.section("nodes"), "configuration");
+  agent(set("copy", "stale"));
+  EXPECT_EQ(send(old), kCopy);
+  EXPECT_EQ(value(present_, "copy"), "stale");
+}
+
 TEST_F(GuardedChangeTest, AForcedPatchKeepsTheStateIfItIsFromOrToAnOlderVersion) {
   const Document old = present_.clone();
   agent(set("copy", "stale"));

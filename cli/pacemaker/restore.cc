@@ -2,6 +2,7 @@
 
 #include "admin/edit/agent_state.h"
 #include "admin/session/node_list.h"
+#include "cib/agents/guarded_change.h"
 #include "cib/document/author.h"
 
 namespace systole::cli {
@@ -50,16 +51,19 @@ Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_
   const crm::Configuration before(current->root()), asked(literal.root());
   const auto at_risk = replaces ? crm::differing_agent_state(before, before, asked) : crm::AgentsParts();
   if (at_risk.empty() && crm::check_record_kept(before, asked).empty()) return answer;
-  const auto result = session.document();
+  // A dry run leaves no result to look at. The daemon has then named what it would keep.
+  const bool may_be_kept = dry_run && cib::may_restore_agents_state(op);
+  const auto result = dry_run ? Result<cib::Document>(literal.clone()) : session.document();
   if (!result) return answer;
   const crm::Configuration after(result->root());
   for (const crm::AgentsPart& each : at_risk)
     if (cib::same_part(elements_of(asked, each.part), elements_of(after, each.part)))
-      warnings.push_back(
-          fmt::format("This replaces the {}, which {} writes. `crm configure load replace` would keep it",
-                      each.part.description(), cib::agent_text(each.agent)));
-  for (const crm::Note& note : crm::check_record_kept(before, dry_run && deletes ? asked : after))
-    warnings.push_back(note.text);
+      warnings.push_back(fmt::format("This replaces the {}, which {} writes{}", each.part.description(),
+                                     cib::agent_text(each.agent),
+                                     may_be_kept ? ", unless a warning above says that it stays"
+                                                 : ". `crm configure load replace` would keep it"));
+  if (may_be_kept) return answer;
+  for (const crm::Note& note : crm::check_record_kept(before, after)) warnings.push_back(note.text);
   return answer;
 }
 

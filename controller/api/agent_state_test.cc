@@ -52,6 +52,7 @@ class AgentStateGuard : public testing::Test {
     Service service(ports, Logger(), cluster_.node("n1"),
                     [&](std::uint64_t, const ipc::Response& r) { answer = r; });
     cluster_.run_for(Seconds(1));
+    for (int i = 0; i < 4; ++i) keep_status_busy();
     if (overtaking_)
       cluster_.node("n2").cib().submit(*std::exchange(overtaking_, std::nullopt), [](const auto&) {});
     ipc::Request request;
@@ -64,12 +65,22 @@ class AgentStateGuard : public testing::Test {
     EXPECT_EQ(cluster_.query("n2", fmt::format("//node[@description='{}']", edits_)).empty(), dry_run);
     return {answer->items().begin(), answer->items().end()};
   }
+  // Each change of the status is followed at once by another, until `status_changes_` are used up.
+  void keep_status_busy() {
+    if (status_changes_ == 0) return;
+    cluster_.node("n2").cib().submit({.kind = cib::Op::Kind::kModify,
+                                      .xpath = "//node_state",
+                                      .xml = fmt::format(R"(<node_state note="{}"/>)", status_changes_--)},
+                                     [this](const Result<cib::Applied>& applied) {
+                                       if (applied) cluster_.loop.post([this] { keep_status_busy(); });
+                                     });
+  }
   static auto says_kept() { return ElementsAre(HasSubstr("db-data-status of node n3 stays as it is now")); }
 
   TestCluster cluster_{3};
   std::optional<cib::Op>
       overtaking_;  // It is ordered before the next replacement, and applied after its arrival.
-  int edits_ = 0;
+  int edits_ = 0, status_changes_ = 0;
 };
 
 TEST_F(AgentStateGuard, ASectionChangesTheStateOnlyToAValueThatItNeverHad) {
@@ -100,6 +111,13 @@ TEST_F(AgentStateGuard, AnAgentsWriteThatOvertakesAReplacementSurvives) {
 TEST_F(AgentStateGuard, AChangeOfTheStatusDoesNotFailAReplacement) {
   overtaking_ = {.kind = cib::Op::Kind::kModify, .xpath = "//node_state", .xml = R"(<node_state note="1"/>)"};
   EXPECT_THAT(replace(nodes_with("good")), ElementsAre());
+}
+
+TEST_F(AgentStateGuard, AReplacementGetsThroughAStatusThatNeverRests) {
+  cluster_.change(agent_sets("stale"));
+  status_changes_ = 2000;
+  EXPECT_THAT(replace(nodes_with("good")), says_kept());
+  EXPECT_THAT(state(), HasSubstr("stale"));
 }
 
 }  // namespace

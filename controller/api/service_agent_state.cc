@@ -9,7 +9,7 @@
 namespace systole::controller {
 
 struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
-  static constexpr int kMostAttempts = 100;
+  static constexpr int kMostAttempts = 100, kAttemptsBeforeForce = 5;
 
   Guarded(std::shared_ptr<State> s, Caller c, cib::Op op, bool dry, GuardedDone d)
       : service(std::move(s)),
@@ -70,7 +70,18 @@ struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
         std::pair(cib::configuration_version(present().version()), present().configuration_digest()))
       return resolve();
     cib::readdress(resolved.op, present().version());
+    resolved.op.force = attempts >= kAttemptsBeforeForce && may_be_forced();
     submit();
+  }
+
+  // In a large transition the status may never rest. A forced patch fits any version, and still touches only
+  // what the request changes. But the members then ignore its target version, and ACLs were checked for only
+  // one configuration.
+  bool may_be_forced() const {
+    const auto patch = cib::parse_xml(resolved.op.xml, cib::kMaxWritten);
+    return patch && !service->restricts(caller) &&
+           cib::version_of(patch->child("diff").child("version").child("target")).admin_epoch ==
+               present().version().admin_epoch;
   }
 
   void finish(const Result<cib::Applied>& applied) const {

@@ -1,5 +1,6 @@
 // The local API's requests about the document.
 #include "cib/acl/operations.h"
+#include "cib/agents/basis.h"
 #include "cib/agents/guarded_change.h"
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
@@ -62,6 +63,11 @@ cib::Op to_op(cib::Op::Kind kind, const ipc::CibRequest& body, const std::string
   return op;
 }
 
+bool edits_present_version(const cib::Op& op, const cib::Document& present) {
+  const auto given = cib::parse_xml(op.xml);
+  return given && cib::basis_of(given->document_element(), present) == cib::Basis::kPresent;
+}
+
 }  // namespace
 
 Result<std::string> Service::State::query(const Caller& caller, const cib::Op& op) {
@@ -106,7 +112,9 @@ void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, cons
     return reply(std::move(response));
   }
   const bool dry_run = body.dry_run(), guarded = cib::may_restore_agents_state(op);
-  if (dry_run && !guarded) return reply(try_change(caller, std::move(op)));
+  // `crm` tries its changes as forced patches. Nothing is kept against an edit, so they skip the guard.
+  if (dry_run && (!guarded || edits_present_version(op, node.cib().document())))
+    return reply(try_change(caller, std::move(op)));
   reply.arm();
   // A request that changed nothing may rest on an earlier change that is just as provisional.
   const bool of_status = cib::is_for_status(op);

@@ -215,6 +215,10 @@ TEST_F(AgentStateTest, CibadminReplacesLiterallyAndWarns) {
   agent_sets("-N node2 -n copy -v good");
   std::ofstream(path("cib.xml")) << cluster_.document.serialize();
   agent_sets("-N node2 -n copy -v stale");
+  EXPECT_THAT(tool(cli::run_cibadmin, "--replace --force --dry-run -x " + path("cib.xml")),
+              HasSubstr("This replaces the attribute copy of node node2"));
+  EXPECT_THAT(shown(), HasSubstr("copy=stale"));
+  console_.all.clear();
   EXPECT_THAT(tool(cli::run_cibadmin, "--replace --force -x " + path("cib.xml")),
               HasSubstr("This replaces the attribute copy of node node2"));
   EXPECT_THAT(shown(), HasSubstr("copy=good"));
