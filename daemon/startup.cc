@@ -9,6 +9,7 @@
 #include "controller/local/started_format.h"
 #include "daemon/host.h"
 #include "membership/crypto/key.h"
+#include "membership/node/device_record.h"
 #include "membership/totem/life.h"
 
 namespace systole::daemon {
@@ -71,6 +72,7 @@ void warn_of_unknown_size(Setup& setup) {
 Result<void> check_stored_formats(Files& files, const Paths& paths, NodeId self) {
   if (auto journal = cib::check_journal_format(paths.journal()); !journal) return journal;
   if (auto ring = membership::RingState::check_format(files, paths.state, self); !ring) return ring;
+  if (auto device = membership::DeviceRecord::check_format(files, paths.state, self); !device) return device;
   return controller::check_started_format(files, paths.started());
 }
 

@@ -21,6 +21,7 @@
 #include "cib/journal/sqlite_journal.h"
 #include "controller/api/service.h"
 #include "controller/dc/cluster_properties.h"
+#include "controller/fencing/device_removal.h"
 #include "controller/local/crash_record.h"
 #include "controller/node.h"
 #include "controller/records/results.h"
@@ -31,6 +32,7 @@
 #include "daemon/host.h"
 #include "daemon/identity.h"
 #include "daemon/last_word.h"
+#include "daemon/node_device.h"
 #include "daemon/node_services.h"
 #include "daemon/nodes/node_list.h"
 #include "daemon/privileges.h"
@@ -50,10 +52,6 @@
 #include "membership/node/ring_thread.h"
 #include "membership/quorum/quorum_owner.h"
 #include "membership/totem/life.h"
-#include "qdevice/device_ring.h"
-#include "qdevice/disk/disk_device.h"
-#include "qdevice/net/net_device.h"
-#include "qdevice/net/tcp_connection.h"
 
 namespace systole::daemon {
 namespace {
@@ -103,7 +101,6 @@ class Daemon {
   Result<void> join();
   Result<void> start_ring();
   void start_device();
-  void read_certificates(const membership::ClusterConfig& config);
   void start_node();
   Result<void> start_api();
   void on_signal(int signal);
@@ -124,9 +121,7 @@ class Daemon {
   std::unique_ptr<lrmd::RemoteProcesses> processes_;
   std::optional<NodeList> node_list_;
   std::unique_ptr<membership::RingThread> ring_;
-  std::unique_ptr<qdevice::QuorumDevice> device_;     // Null: there is none.
-  qdevice::TcpConnection* arbitrator_ = nullptr;      // The device's connection, if it is an arbitrator.
-  std::unique_ptr<qdevice::DeviceRing> device_ring_;  // The ring with it.
+  std::optional<NodeDevice> device_;  // Not over Corosync.
   std::unique_ptr<cib::SqliteJournal> journal_;
   std::unique_ptr<NodeServices> services_;
   std::unique_ptr<WorkerScheduler> scheduler_;
@@ -224,6 +219,11 @@ Result<void> Daemon::start_ring() {
                                       true,
                                       std::move(setup_.next_key),
                                       [log = log_](const std::string& why) { give_up(log, why); }};
+  if (setup_.config.provider == membership::Provider::kRing) {
+    auto record = membership::DeviceRecord::load(*files_, paths_.state, setup_.self, setup_.config, log);
+    if (!record) return fail(record.error());
+    parts.device_record = std::move(*record);
+  }
   auto ring = setup_.config.provider == membership::Provider::kCorosync
                   ? membership::RingThread::create(
                         std::move(parts),
@@ -239,43 +239,16 @@ Result<void> Daemon::start_ring() {
 }
 
 void Daemon::start_device() {
-  if (!setup_.config.quorum.device_votes) return;
-  if (setup_.config.provider == membership::Provider::kCorosync) {
+  if (setup_.config.provider == membership::Provider::kRing) {
+    device_.emplace(
+        NodeDevice::Parts{runtime_, *processes_, log_.named("qdevice"), certificate_folder(paths_), self_},
+        *ring_, setup_, [this](const membership::ClusterConfig& next) {
+          return controller::can_fence_without_device(node_->cib().document(), node_->local_now(), next);
+        });
+  } else if (setup_.config.quorum.device_votes) {
     log_.warning(
         "Corosync handles the quorum device itself (corosync-qdevice); this daemon does not contact it");
-    return;
   }
-  const Logger log = log_.named("qdevice");
-  Ports ports;
-  ports.clock = &runtime_.boot_clock();
-  ports.timers = &runtime_.boot_timers();
-  ports.processes = processes_.get();
-  if (setup_.config.quorum.device.model == membership::DeviceOptions::Model::kDisk) {
-    device_ = std::make_unique<qdevice::DiskDevice>(ports, log, setup_.config, self_, std::move(setup_.disk));
-  } else {
-    auto connection =
-        std::make_unique<qdevice::TcpConnection>(runtime_, setup_.config.quorum.device, setup_.device_tls);
-    arbitrator_ = connection.get();
-    device_ = std::make_unique<qdevice::NetDevice>(ports, log, setup_.config, self_, std::move(connection));
-  }
-  device_ring_ = std::make_unique<qdevice::DeviceRing>(*ring_, *device_);
-}
-
-// They may have been copied here since the start, or renewed. The helper reads them: the key is root's alone.
-void Daemon::read_certificates(const membership::ClusterConfig& config) {
-  if (arbitrator_ == nullptr || config.quorum.device.tls == membership::DeviceOptions::Tls::kOff) return;
-  const std::string folder = certificate_folder(paths_);
-  qdevice::load_credentials(*processes_, folder, [this, config, folder](Result<qdevice::Credentials> read) {
-    if (read && *read == setup_.certificates) return;
-    const auto tls = read ? qdevice::client_context(*read) : fail(read.error());
-    if (!tls)
-      return log_.warning("{}: no certificates to use for the quorum device: {}", folder,
-                          tls.error().message);
-    setup_.certificates = std::move(*read);
-    arbitrator_->use(*tls);
-    device_->configure(config);
-    log_.notice("Using the certificates in {} for the quorum device", folder);
-  });
 }
 
 void Daemon::start_node() {
@@ -296,8 +269,7 @@ void Daemon::start_node() {
   parts.paths = paths_;
   parts.config = setup_.config;
   parts.self = self_;
-  parts.membership = ring_.get();
-  if (device_ring_) parts.membership = device_ring_.get();
+  parts.membership = device_ ? &device_->ring() : ring_.get();
   parts.journal = journal_.get();
   parts.scheduler = scheduler_.get();
   parts.cores = processors();
@@ -312,7 +284,7 @@ void Daemon::start_node() {
     log_.set_level(level_of(config));
     membership::record_quorum_owner(*files_, paths_.state, setup_.self, config, log_);
     carriers_.note_addresses();
-    read_certificates(config);
+    if (device_) device_->renew_certificates(config);
   };
   if (setup_.config.provider == membership::Provider::kRing) {
     parts.ring_host.check_key = [this](const std::string& keyfile,

@@ -1,5 +1,5 @@
 compile_apart(config/config_test.cc config/reference_test.cc totem/ring_parts_test.cc totem/totem_gather_test.cc
-              quorum/quorum_test.cc)
+              quorum/quorum_test.cc node/device_change_test.cc)
 component(membership
   SOURCES corosync/corosync_changes.cc corosync/cpg_group.cc
   TESTS corosync/corosync_changes_test.cc corosync/cpg_group_test.cc

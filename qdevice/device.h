@@ -14,6 +14,10 @@ class QuorumDevice {
 
   virtual ~QuorumDevice() = default;  // Says nothing after it.
   virtual void start(Say say) = 0;
+  // Before start(): whether this node reaches the device and is accepted by it. The ring runs with `running`.
+  virtual void try_out(const membership::ClusterConfig& /*running*/, std::function<void(Result<void>)> done) {
+    done(fail(Errc::kUnsupported, "this quorum device cannot be added while the cluster runs"));
+  }
   // A new view: what was said of others is void. The device says something of this one as soon as it can; no
   // later than it knows that it cannot.
   virtual void view(const membership::View& view, const membership::Quorum& without) = 0;

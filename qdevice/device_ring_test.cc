@@ -31,8 +31,9 @@ class ToldDevice : public QuorumDevice {
 
 TEST(DeviceRing, TheDeviceGetsWhatWasPreparedWhateverElseIsRefusedMeanwhile) {
   ToldRing ring;
-  ToldDevice device;
-  DeviceRing both(ring, device);
+  auto owned = std::make_unique<ToldDevice>();
+  ToldDevice& device = *owned;
+  DeviceRing both(ring, {}, std::move(owned), {});
   both.start({});
   auto config = std::make_shared<ClusterConfig>();
   config->totem.cluster_name = "new";
@@ -49,8 +50,9 @@ TEST(DeviceRing, TheDeviceGetsWhatWasPreparedWhateverElseIsRefusedMeanwhile) {
 
 TEST(DeviceRing, TheDeviceKeepsWhatItHasWhenTheChangeFails) {
   ToldRing ring;
-  ToldDevice device;
-  DeviceRing both(ring, device);
+  auto owned = std::make_unique<ToldDevice>();
+  ToldDevice& device = *owned;
+  DeviceRing both(ring, {}, std::move(owned), {});
   both.start({});
   both.prepared(7, {}, std::make_shared<ClusterConfig>());
   RingChange change;

@@ -2,6 +2,7 @@
 component(sim_world DIRECTORIES world USES base)
 
 # The ring alone: clusters of RingNode, for checking extended virtual synchrony.
+compile_apart(cluster/device_change_test.cc)
 compile_apart(ring/ring_cuts_test.cc checks/fencing_loops.cc)
 component(sim_ring
   DIRECTORIES ring

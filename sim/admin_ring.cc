@@ -1,4 +1,4 @@
-// What administrators change of the ring while it runs: the cluster's key, and timers in corosync.conf.
+// What administrators change of the ring while it runs: the cluster's key, and corosync.conf.
 #include "membership/crypto/seal.h"
 #include "sim/faults/faults.h"
 
@@ -70,6 +70,46 @@ void Injector::reload_timers(Machine& m, SeededRandom& random) {
     if (other->alive() && (by_all || other.get() == &m))
       other->node->reload_ring(told<controller::RingChanges::Outcome>(*other, "reload corosync.conf"));
   }
+}
+
+// The files are edited some time before the reload, so a node may start with the new one meanwhile.
+void Injector::change_arbitrator(Machine& m, SeededRandom& random) {
+  using Device = RingFiles::Device;
+  conf_.device = conf_.device == Device::kFirst ? Device::kSecond : Device::kFirst;
+  copy_conf(random.chance(0.1) ? &any(random) : nullptr);
+  const Duration later = random.chance(0.7) ? Duration{} : random.between({}, Seconds(4));
+  Machine* const victim = random.chance(0.4) ? &any(random) : nullptr;
+  const Duration into = random.between({}, Milliseconds(100));
+  world_.after(later, [this, &m, victim, into] {
+    if (!m.alive()) return;
+    cluster_.disturb();
+    m.node->reload_ring(told<controller::RingChanges::Outcome>(m, "change the arbitrator"));
+    if (victim == nullptr) return;
+    world_.after(into, [this, victim] {
+      if (!victim->alive()) return;
+      world_.trace(victim->name + " loses power while the arbitrator is changed");
+      cluster_.crash_host(*victim);
+      cluster_.boot_after(*victim, Seconds(8));
+    });
+  });
+}
+
+// What health asks for on a node that runs with another arbitrator than the others.
+void Injector::finish_arbitrator_change() {
+  Machine* const dc = cluster_.dc();
+  if (!cluster_.shape().device_changes || world_.now() < changing_until_ || dc == nullptr ||
+      dc->view.members.size() < cluster_.machines().size())
+    return;
+  const auto done = [this](const auto& m) {
+    return m->alive() && m->ring->status().device_problem.empty() &&
+           (m->device_ring->config().quorum.device.host == kSecondArbitrator) ==
+               (conf_.device == RingFiles::Device::kSecond);
+  };
+  if (std::ranges::all_of(cluster_.machines(), done)) return;
+  changing_until_ = world_.now() + Seconds(25);
+  copy_conf(nullptr);
+  cluster_.disturb();
+  dc->node->reload_ring(told<controller::RingChanges::Outcome>(*dc, "complete the change of the arbitrator"));
 }
 
 // To whose daemon has said that it could not store the new one. It may have been restarted since, and be out.

@@ -76,6 +76,7 @@ class Run {
     shape.before = {oldest, static_cast<std::uint8_t>(oldest + seed % (newest - oldest))};
     shape.device_votes = workload_.device_votes;
     shape.device = workload_.device;
+    shape.device_changes = std::ranges::count(workload_.faults, "change-arbitrator", &Fault::kind) > 0;
     shape.quorum = workload_.quorum;
     shape.newcomer = workload_.newcomer;
     shape.remotes = workload_.remotes;

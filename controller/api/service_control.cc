@@ -3,6 +3,7 @@
 #include "controller/records/properties.h"
 #include "controller/records/remote_states.h"
 #include "lrmd/invocation.h"
+#include "membership/quorum/counted_device.h"
 #include "pengine/analysis/holdups.h"
 
 namespace systole::controller {
@@ -13,6 +14,37 @@ Result<void> settled(const cib::Document& document) {
   if (pengine::read_holdups(document).holdups.empty()) return {};
   return fail(Errc::kConflict,
               "the cluster is idle, but the DC has left work undone: see crm cluster health");
+}
+
+// After a reload that changed the quorum device, the members have yet to agree on it and to get its vote.
+void reply_when_device_works(const std::shared_ptr<Service::State>& service, Time latest,
+                             const RingChanges::Outcome& outcome, const Service::State::Reply& reply) {
+  if (service->over) return;
+  const membership::RingStatus ring = service->node.membership().status();
+  const auto gets_vote = [&](const NodeLife& member) {
+    const auto heard = ring.device.find(member.node);
+    return heard != ring.device.end() && heard->second.casts;
+  };
+  const bool votes =
+      !service->node.config().quorum.device_votes || std::ranges::all_of(ring.view.members, gets_vote);
+  if (ring.device_problem.empty() && votes) return reply(outcome);
+  if (service->ports.clock->now() >= latest)
+    return reply(fail(
+        Errc::kTimeout, "Reloaded corosync.conf, but the change of the quorum device is not complete. {}",
+        ring.device_problem.empty() ? "Not every node gets its vote: run crm cluster health on each"
+                                    : ring.device_problem));
+  service->ports.timers->after(Milliseconds(100),
+                               [=] { reply_when_device_works(service, latest, outcome, reply); });
+}
+
+void reload_and_reply(const std::shared_ptr<Service::State>& service, const Service::State::Reply& reply) {
+  service->node.reload_ring(
+      [service, reply, before = service->node.config()](const RingChanges::Outcome& outcome) {
+        if (!outcome || service->over || before.provider != membership::Provider::kRing ||
+            membership::same_device_section(before, service->node.config()))
+          return reply(outcome);
+        reply_when_device_works(service, service->ports.clock->now() + Seconds(15), outcome, reply);
+      });
 }
 
 }  // namespace
@@ -34,7 +66,7 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
       return reply(node.membership().cancel_wait_for_all());
     case ipc::ControlRequest::RELOAD:
       reply.arm();
-      return node.reload_ring([reply](const RingChanges::Outcome& r) { reply(r); });
+      return reload_and_reply(shared_from_this(), reply);
     case ipc::ControlRequest::ROTATE_KEY:
       reply.arm();
       return node.rotate_key([reply](const RingChanges::Outcome& r) { reply(r); });

@@ -86,10 +86,11 @@ Result<ClusterConfig> parse_with(const std::string& section, const std::string& 
   std::string device;
   if (section.starts_with("quorum.device")) {
     device = fmt::format(
-        "device {{\nmodel: net\n{}net {{\nhost: q\n{}}}\ndisk {{\ndevice: /q\n{}}}\n"
+        "device {{\nmodel: {}\n{}net {{\nhost: q\n{}}}\ndisk {{\ndevice: /q\n{}}}\n"
         "heuristics {{\nexec_NAME: /q\n{}}}\n}}\n",
-        in("quorum.device"), section == "quorum.device" ? "algorithm: lms\n" : in("quorum.device.net"),
-        in("quorum.device.disk"), in("quorum.device.heuristics"));
+        section == "quorum.device.disk" ? "disk" : "net", in("quorum.device"),
+        section == "quorum.device" ? "algorithm: lms\n" : in("quorum.device.net"), in("quorum.device.disk"),
+        in("quorum.device.heuristics"));
   }
   return parse_corosync_conf(
       in("") + "totem {\ncluster_name: c\n" + in("totem") + "interface {\n" + in("totem.interface") +
@@ -178,10 +179,15 @@ TEST(CorosyncConfPage, WritingADefaultChangesNothingAndAnotherValueDoes) {
 TEST(CorosyncConfPage, AReloadIsRefusedForTheKeysThatSaySo) {
   for (const Key& key : keys()) {
     if (key.reload == "link" || key.reload == "votes") continue;  // They depend on the cluster's state.
+    if (key.name == "model") continue;                            // It can change to one of its two values.
     const ClusterConfig now = parse_with(key.section, "").value();
     QuorumJudge judge(now, {});
-    ASSERT_TRUE(judge.judge({{1, NodeId{1}}, {{NodeId{1}, Incarnation{1}}, {NodeId{2}, Incarnation{1}}}}, {})
-                    .quorate);
+    ASSERT_TRUE(
+        judge
+            .judge(
+                {{1, NodeId{1}}, {{NodeId{1}, Incarnation{1}}, {NodeId{2}, Incarnation{1}}}, kLevels.newest},
+                {})
+            .quorate);
     const bool refused = std::ranges::any_of(key.values(), [&](const std::string& value) {
       const auto next = parse_with(key, value);
       return next && !may_change(now, *next, judge, NodeId{1}, false);

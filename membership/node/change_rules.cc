@@ -176,7 +176,78 @@ Result<void> has_new_addresses(const ClusterConfig& now, const ClusterConfig& ne
   return {};
 }
 
+// Neither device votes during the change, so the nodes' own votes have to be enough at each of its steps.
+Result<void> outlasts_device_change(const ClusterConfig& next, QuorumJudge judge) {
+  if (!judge.quorate()) return {};
+  judge.forget_device_votes();
+  judge.set_config(next);
+  const CountedDevice wanted = device_of(next), counted = judge.counted_device();
+  for (const CountedDevice& step : {counted, counted.towards(wanted), wanted}) {
+    judge.count_by(step);
+    const Quorum then = judge.again();
+    if (then.quorate) continue;
+    return fail(Errc::kInvalidConfig,
+                "the nodes would lose their quorum until the new quorum device votes: {} votes would be "
+                "needed, and they have {}. {}",
+                then.threshold, then.votes,
+                next.nodes.size() == 1
+                    ? "Add a second node first, or restart this node with the new corosync.conf"
+                    : "Give the device fewer votes than the nodes have together, and check expected_votes");
+  }
+  return {};
+}
+
 }  // namespace
+
+const ConfiguredNode* first_absent(const ClusterConfig& config, const View& view) {
+  for (const ConfiguredNode& node : config.nodes)
+    if (std::ranges::count(view.members, node.id, &NodeLife::node) == 0) return &node;
+  return nullptr;
+}
+
+Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& next, const View& view) {
+  const CountedDevice from = device_of(now), to = device_of(next);
+  const bool same_nodes = std::ranges::equal(now.nodes, next.nodes, [](const auto& one, const auto& other) {
+    return one.id == other.id && one.votes == other.votes;
+  });
+  if (!same_nodes && from.name == to.name && now.quorum.device == next.quorum.device)
+    return fail(Errc::kInvalidConfig,
+                "the quorum device's votes would change from {} to {}, because their default depends on the "
+                "number of nodes: write  votes: {}  into the device section of corosync.conf on all nodes",
+                from.votes, to.votes, from.votes);
+  if (to.name == CountedDevice::kDisk)
+    return fail(
+        Errc::kInvalidConfig,
+        "a quorum disk cannot be added or changed while the cluster runs: restart all nodes for that");
+  if (!same_nodes)
+    return fail(Errc::kInvalidConfig,
+                "the quorum device and the nodes cannot change in one reload: change one after the other");
+  if (from.name == to.name && from.votes != to.votes)
+    return fail(
+        Errc::kInvalidConfig,
+        "the arbitrator's votes cannot change from {} to {} in one reload: remove the arbitrator, and "
+        "then add it with the new votes",
+        from.votes, to.votes);
+  if (next.quorum.allow_downscale)
+    return fail(
+        Errc::kInvalidConfig,
+        "with allow_downscale, the quorum device cannot change while the cluster runs: stop all nodes "
+        "for that");
+  if (const unsigned all = votes_of(next) + to.votes; next.quorum.expected_votes.value_or(all) != all)
+    return fail(Errc::kInvalidConfig,
+                "expected_votes is {}, but there would be {} votes with {}: correct it, or leave it out",
+                *next.quorum.expected_votes, all, describe(to));
+  if (const ConfiguredNode* absent = first_absent(now, view))
+    return fail(Errc::kInvalidConfig,
+                "the quorum device cannot change while {} is not a member: start it with the new "
+                "corosync.conf, or remove it from the cluster first",
+                absent->name);
+  if (!view.speaks(Feature::kDeviceChange))
+    return fail(Errc::kInvalidConfig,
+                "the quorum device cannot change while a member runs release 0.3.0: upgrade all nodes first, "
+                "or stop all nodes for the change");
+  return {};
+}
 
 // By what the view counts, which is the same at all members: some may have made this change before.
 bool ties_must_rest(const ClusterConfig& next, const QuorumJudge& judge) {
@@ -199,14 +270,6 @@ Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, con
         "one after another, or put the old path back",
         now.totem.keyfile, next.totem.keyfile));
   if (next.provider != now.provider) return refuse("systole.provider cannot change while the cluster runs");
-  if (now.quorum.device_votes && next.quorum.device_votes && next.quorum.device == now.quorum.device &&
-      next.quorum.device_votes != now.quorum.device_votes)
-    return refuse(fmt::format(
-        "the quorum device's votes would change from {} to {}, because their default depends on the number "
-        "of nodes: write  votes: {}  into the device section of corosync.conf on all nodes",
-        *now.quorum.device_votes, *next.quorum.device_votes, *now.quorum.device_votes));
-  if (next.quorum.device_votes != now.quorum.device_votes || next.quorum.device != now.quorum.device)
-    return refuse("the quorum device cannot change while the cluster runs: restart all nodes for that");
   const auto name = [&now](NodeId id) {
     const ConfiguredNode* node = now.find(id);
     return node != nullptr ? node->name : fmt::format("node {}", raw(id));
@@ -221,6 +284,10 @@ Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, con
     return refuse(fmt::format("{} cannot change its name while it runs", name(self)));
   if (auto here = has_new_addresses(now, next, self); !here) return here;
   if (auto rules = may_change_quorum(now, next); !rules) return rules;
+  if (!same_device_section(now, next))
+    return may_change_device(now, next, judge.view()).and_then([&] {
+      return outlasts_device_change(next, judge);
+    });
   if (only_discovers(now, next)) return {};
   return judge.quorate() ? may_move_votes(now, next, judge) : keeps_quorum_away(now, next, judge, others);
 }

@@ -11,6 +11,10 @@ namespace systole::membership {
 // `others`: nodes outside the view are heard.
 Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, const QuorumJudge& judge,
                         NodeId self, bool others);
+// The part of may_change() about another section quorum.device that needs no votes to be counted.
+Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& next, const View& view);
+// A configured node that is not a member; null: all are.
+const ConfiguredNode* first_absent(const ClusterConfig& config, const View& view);
 // Whether a working link to each member stays unchanged, for a member that misses the change.
 Result<void> keeps_links(const ClusterConfig& now, const ClusterConfig& next, const View& view, NodeId self,
                          const std::function<bool(NodeId, unsigned link)>& is_up);

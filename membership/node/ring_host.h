@@ -33,6 +33,8 @@ class RingHost {
   virtual void views_released() = 0;
   // An election or an administrator has changed the votes.
   virtual void votes_changed() = 0;
+  // The cluster counts by another quorum device.
+  virtual void counting_changed() = 0;
   // All members switch to this configuration now.
   virtual void apply(const ClusterConfig& config) = 0;
 };

@@ -49,12 +49,14 @@ RingNode::RingNode(Parts parts)
                  ring_.stored(parts_.ports.clock->now());
                  after_step();
                }),
-      judge_(parts_.config, parts_.state.quorum()),
+      judge_(parts_.config, parts_.state.quorum(),
+             parts_.device_record ? std::optional(parts_.device_record->found()) : std::nullopt),
       ring_(ring_parameters(parts_.config), self_, parts_.state.ring_sequence(), *this,
             parts_.log.named("totem"), parts_.state.levels()),
       context_{*this, self_, parts_.ports, parts_.log, parts_.config, ring_, judge_, quorum_},
       elections_(context_, parts_.state, parts_.aside),
-      device_(context_) {
+      device_(context_),
+      agreement_(context_, parts_.device_record, parts_.aside) {
   tell_facts();
 }
 
@@ -176,7 +178,20 @@ void RingNode::apply(const ClusterConfig& config) {
   ring_.set_parameters(ring_parameters(parts_.config));
   links_->set_silence(SilenceWatch::limit_for(ring_parameters(parts_.config).heartbeat));
   judge_.set_config(parts_.config);
+  withhold_device_vote();
+  agreement_.advance();
   adapt_packing();
+}
+
+// This node talks to the device of its corosync.conf. That device has no say until the cluster counts by it.
+Result<void> RingNode::set_device_vote(const RingId& view, const QuorumDeviceVote& vote) {
+  if (!judge_.device_agreed()) return {};
+  return device_.set(view, vote);
+}
+
+// So that the members do not wait for this node's word, or go on counting what it heard from another device.
+void RingNode::withhold_device_vote() {
+  if (!judge_.device_agreed()) (void)device_.set(judge_.view().id, {});
 }
 
 // One kick for all that is sent in this turn of the loop, so that it is packed together.
@@ -202,6 +217,7 @@ void RingNode::leave() {
   news_.clear();
   parts_.ports.timers->cancel(std::exchange(timer_, 0));
   device_.stop();
+  agreement_.stop();
   elections_.stop();
   changes_->stop();
 }
@@ -356,6 +372,7 @@ void RingNode::install(const Delivered::Installed& installed) {
   links_->set_members(view.members);
   had_company_ |= view.members.size() > 1;
   quorum_ = judge_.judge(view, installed.facts);
+  if (agreement_.view_judged()) quorum_ = judge_.again();
   note_quorum();
   elections_.view_installed();
   tell_facts();
@@ -366,6 +383,7 @@ void RingNode::install(const Delivered::Installed& installed) {
   device_.view_installed(handler_.ask_device != nullptr);
   if (handler_.ask_device) handler_.ask_device(view, quorum_);
   device_.device_asked();
+  withhold_device_vote();
 }
 
 void RingNode::views_released() {
@@ -397,7 +415,9 @@ void RingNode::tell_of_nodelist() {
 }
 
 void RingNode::internal_message(NodeId sender, ByteView message) {
-  if (device_.take_message(sender, message) || elections_.take_message(sender, message)) return;
+  if (device_.take_message(sender, message) || elections_.take_message(sender, message) ||
+      agreement_.take_message(sender, message))
+    return;
   changes_->take_message(sender, message);
 }
 
@@ -463,6 +483,7 @@ RingStatus RingNode::status() const {
   s.view = ring_.view();
   s.quorum = quorum_;
   s.device = judge_.device();
+  s.device_problem = agreement_.problem();
   s.counters = ring_.counters();
   s.token_rotation = ring_.rotation();
   s.worst_delay = worst_delay_;

@@ -10,6 +10,7 @@
 #include "base/ports.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"
+#include "membership/node/device_agreement.h"
 #include "membership/node/device_vote.h"
 #include "membership/node/elections.h"
 #include "membership/node/reconfiguration.h"
@@ -33,6 +34,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
     Bytes next_key;          // A rotation was not over when this node's last life ended; empty: none.
     Lines* lines = nullptr;  // Null: there are none, and members knock.
     Reserve::Aside aside;    // Where the disk is written to; empty: on the ring's loop, which waits.
+    std::optional<DeviceRecord> device_record = {};  // Without it, the device of `config` counts.
   };
   // Binds the node's links. Errors: kInvalidConfig when the node is not in the nodelist or has no address;
   // kIo when an address cannot be bound.
@@ -46,9 +48,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   void leave() override;
   RingStatus status() const override;
   Result<void> set_expected_votes(unsigned votes) override { return elections_.set_expected_votes(votes); }
-  Result<void> set_device_vote(const RingId& view, const QuorumDeviceVote& vote) override {
-    return device_.set(view, vote);
-  }
+  Result<void> set_device_vote(const RingId& view, const QuorumDeviceVote& vote) override;
   Result<void> cancel_wait_for_all() override { return elections_.cancel_wait_for_all(); }
 
   Result<void> propose(RingChange::Kind kind, Bytes payload) override {
@@ -75,6 +75,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   void told(NodeLife from, ByteView message);
   void adapt_packing();
   void watch_silence();
+  void withhold_device_vote();
 
   // RingHost
   bool running() const override { return running_; }
@@ -86,6 +87,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   void renew(const RingId& view, std::uint64_t after) override;
   void views_released() override;
   void votes_changed() override { changes_->votes_changed(); }
+  void counting_changed() override { elections_.remember(); }
   void apply(const ClusterConfig& config) override;
 
   // RingOutput
@@ -132,6 +134,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   RingContext context_;
   Elections elections_;
   DeviceVote device_;
+  DeviceAgreement agreement_;
   std::optional<Reconfiguration> changes_;  // As soon as there are links.
   Handler handler_;
   bool running_ = false;

@@ -185,6 +185,7 @@ Result<std::unique_ptr<RingThread>> RingThread::create(Parts parts) {
   auto ring = RingNode::Parts{
       {}, parts.log, parts.config, parts.state, std::move(parts.key), std::move(parts.next_key)};
   ring.ports.random = random.get();
+  ring.device_record = parts.device_record;
   std::unique_ptr<Lines> lines;
   auto disk = std::make_unique<DiskThread>();
   auto thread = create(std::move(parts), [&](AsioRuntime& runtime) -> Result<std::unique_ptr<Membership>> {

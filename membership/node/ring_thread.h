@@ -30,6 +30,7 @@ class RingThread : public Membership {
     // leaves. Over Corosync, it is called for the ring's thread only if that does not exit.
     std::function<void(const std::string& why)> give_up;
     Duration patience = LoopWatch::kGiveUpAfter;  // With a thread that shall end: then `give_up`.
+    std::optional<DeviceRecord> device_record = {};  // As RingNode's.
   };
   // Binds the links and starts the thread; frames are ignored until start(). Errors: as RingNode::create.
   static Result<std::unique_ptr<RingThread>> create(Parts parts);

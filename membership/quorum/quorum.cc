@@ -20,7 +20,9 @@ unsigned moved(unsigned votes, unsigned from, unsigned to) {
 
 }  // namespace
 
-QuorumJudge::QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory) {
+QuorumJudge::QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory,
+                         const std::optional<CountedDevice>& counted)
+    : counted_(counted.value_or(device_of(config))) {
   set_config(config);
   const QuorumOptions& q = config_.quorum;
   if (q.expected_votes_tracking || q.allow_downscale) {
@@ -38,13 +40,20 @@ QuorumJudge::QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory
 }
 
 void QuorumJudge::set_config(const ClusterConfig& config) {
-  const QuorumOptions before = std::exchange(config_, config).quorum;
-  wait_for_all_ = config.quorum.wait_for_all.value_or(config.quorum.two_node);
+  file_ = config;
+  const CountedDevice configured = device_of(config);
+  count_by(configured.name == counted_.name ? configured : counted_);
+}
+
+void QuorumJudge::count_by(const CountedDevice& device) {
+  counted_ = device;
+  const QuorumOptions before = std::exchange(config_, counted_config(file_, counted_)).quorum;
+  wait_for_all_ = config_.quorum.wait_for_all.value_or(config_.quorum.two_node);
   // Who is quorate when wait_for_all is switched on need not begin to wait.
   seen_all_ |= quorate_;
   if (electorates_.seated.view.sequence == 0) {
     std::vector<NodeId> all;
-    for (const ConfiguredNode& node : config.nodes) all.push_back(node.id);
+    for (const ConfiguredNode& node : config_.nodes) all.push_back(node.id);
     electorates_.seated.tie_breaker = tie_breaker_of(config_.quorum, all);
   }
   count_configured(before);
@@ -62,7 +71,12 @@ void QuorumJudge::count_configured(const QuorumOptions& before) {
   const bool said = q.expected_votes != before.expected_votes;
   if (said || q.two_node != before.two_node || listed != listed_votes_) two_node_ = q.two_node;
   if (said || listed != listed_votes_) {
-    const unsigned from = said ? configured_votes_ : listed_votes_, to = said ? configured : listed;
+    // counted_config() drops expected_votes during a change of the device. If that was only the sum of the
+    // votes, the expected votes go on following the sum.
+    const bool same_rule = q.expected_votes.has_value() != before.expected_votes.has_value() &&
+                           configured == listed && configured_votes_ == own_votes_;
+    const bool set = said && !same_rule;
+    const unsigned from = set ? configured_votes_ : listed_votes_, to = set ? configured : listed;
     // Those that go may not have been expected any more.
     expected_votes_ = std::max(moved(expected_votes_, from, to), std::min(expected_votes_, to));
     most_expected_ = moved(most_expected_, from, to);
@@ -100,7 +114,7 @@ unsigned QuorumJudge::votes_of(NodeId node) const {
 }
 
 bool QuorumJudge::device_casts() const {
-  return config_.quorum.device_votes && !doubted_ &&
+  return config_.quorum.device_votes && !doubted_ && !counted_.between() &&
          std::any_of(device_.begin(), device_.end(), [](const auto& heard) { return heard.second.casts; });
 }
 

@@ -18,6 +18,7 @@
 #include "membership/config/config.h"
 #include "membership/facts.h"
 #include "membership/membership.h"
+#include "membership/quorum/counted_device.h"
 #include "membership/quorum/quorum_memory.h"
 
 namespace systole::membership {
@@ -34,11 +35,17 @@ struct Election {
 
 class QuorumJudge {
  public:
-  explicit QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory = {});
+  // Without `counted`, the device of `config` counts.
+  explicit QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory = {},
+                       const std::optional<CountedDevice>& counted = {});
 
   // From now on; again() has the effect. What was learned of quorum, or set at run time, stays: expected
   // votes change by those that are added or removed.
   void set_config(const ClusterConfig& config);
+  // set_config() does not change which quorum device counts; this does. again() has the effect.
+  void count_by(const CountedDevice& device);
+  const CountedDevice& counted_device() const { return counted_; }
+  bool device_agreed() const { return counted_ == device_of(file_); }  // It is the configured one.
   // A new view; the quorum device's votes for the last one are void.
   Quorum judge(const View& view, const ViewFacts& facts);
   // Again for the view judged last.
@@ -119,7 +126,9 @@ class QuorumJudge {
   void count_configured(const QuorumOptions& before);
   void learn_votes(const ViewFacts& facts);
 
-  ClusterConfig config_;
+  ClusterConfig file_;
+  CountedDevice counted_;
+  ClusterConfig config_;           // counted_config() of these two.
   unsigned configured_votes_ = 0;  // expected_votes as configured.
   unsigned own_votes_ = 0;         // Of this node's nodelist and the device.
   unsigned listed_votes_ = 0;      // The same when expected_votes_ were counted.

@@ -11,6 +11,9 @@ constexpr Milliseconds kRetry{1000}, kRetryAtOnce{50};
 // While a view waits for its word, members go by the last one, which had the vote, and another side may
 // have it already. So they ask more often, and do not wait for who is silent: this long, for so many beats.
 constexpr Milliseconds kWaitingPace{250}, kSilence{1500};
+constexpr Milliseconds kLongestTry{8000};  // Well within the time that a reload may take.
+constexpr const char* kNoAnswer =
+    "it does not answer (a corosync-qnetd never does: the arbitrator must be systole-qnetd)";
 constexpr std::size_t kUnanswered = 4;
 constexpr unsigned kChangesOfAView = 16;  // Bits of Settings::changed that count them.
 
@@ -51,6 +54,36 @@ void NetDevice::start(Say say) {
   });
 }
 
+// It greets and reports no view, so it gets no vote. An arbitrator that serves the cluster already refuses
+// other rules than those of the connected nodes, so it is greeted with the running ones.
+void NetDevice::try_out(const membership::ClusterConfig& running, std::function<void(Result<void>)> done) {
+  const DeviceOptions& used = running.quorum.device;
+  const bool in_use = running.quorum.device_votes && used.host == options_.host && used.port == options_.port;
+  const auto end = [this, done = std::move(done)](const std::string& problem) {
+    connection_->close();
+    ports_.timers->cancel(connect_timer_);
+    if (problem.empty()) return done({});
+    last_problem_ = problem;
+    done(fail(Errc::kUnavailable, "{}", unreached()));
+  };
+  connect_timer_ =
+      ports_.timers->after(std::min(options_.connect_timeout, kLongestTry), [end] { end(kNoAnswer); });
+  Connection::Handler handler;
+  handler.opened = [this, greeting = in_use ? greeting_of(running, greeting_.life) : greeting_] {
+    wire::ToArbiter hello;
+    write(greeting, *hello.mutable_hello());
+    connection_->send(hello);
+  };
+  handler.received = [end](const std::string& frame) {
+    wire::FromArbiter message;
+    if (!message.ParseFromString(frame)) return end("it sent an invalid message");
+    if (message.has_welcome()) return end("");
+    if (message.has_refused()) end("it refuses this node: " + std::string(beginning(message.refused(), 200)));
+  };
+  handler.closed = [end](const std::string& why) { end(why.empty() ? "it closed the connection" : why); };
+  connection_->open(std::move(handler));
+}
+
 bool NetDevice::has_heuristics() const {
   return options_.heuristics.mode != DeviceOptions::Heuristics::Mode::kOff;
 }
@@ -82,9 +115,7 @@ void NetDevice::counted(const membership::Quorum& quorum) {
 }
 
 void NetDevice::dial() {
-  connect_timer_ = ports_.timers->after(options_.connect_timeout, [this] {
-    failed("it does not answer (a corosync-qnetd never does: the arbitrator must be systole-qnetd)");
-  });
+  connect_timer_ = ports_.timers->after(options_.connect_timeout, [this] { failed(kNoAnswer); });
   Connection::Handler handler;
   handler.opened = [this] {
     wire::ToArbiter hello;

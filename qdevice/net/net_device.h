@@ -28,6 +28,7 @@ class NetDevice : public QuorumDevice {
   ~NetDevice() override;
 
   void start(Say say) override;
+  void try_out(const membership::ClusterConfig& running, std::function<void(Result<void>)> done) override;
   void view(const membership::View& view, const membership::Quorum& without) override;
   void configure(const membership::ClusterConfig& config) override;
   void counted(const membership::Quorum& quorum) override;

@@ -71,6 +71,9 @@ class DeviceVotes : public Checker {
   // delivered meanwhile, so it begins nothing.
   static bool between_views(const Machine& m) { return m.ring->status().view != m.view; }
 
+  // It runs with another arbitrator than the one that counts, so it can get no vote until all nodes agree.
+  static bool changes_device(const Machine& m) { return !m.ring->status().device_problem.empty(); }
+
   void trouble() { calm_since_ = bench_.world().ring_now(); }
   // By ring time, as all that the device does.
   void look() {
@@ -85,6 +88,7 @@ class DeviceVotes : public Checker {
     for (const auto& m : bench_.cluster.machines()) {
       if (!m->alive()) continue;
       well &= !m->host->paused() && !m->disk.faults.read_only && bench_.cluster.device()->works_for(*m->host);
+      well &= !changes_device(*m);
       some |= m->quorum.quorate;
       may |= m->member() && may_win(m->view.members.size());
     }
@@ -127,6 +131,7 @@ class DeviceVotes : public Checker {
     for (const auto& m : bench_.cluster.machines()) {
       well &= bench_.cluster.device()->works_for(*m->host) && !m->disk.faults.read_only;
       if (!m->alive()) continue;
+      well &= !changes_device(*m);
       last = m.get();
       ++alive;
     }

@@ -1,5 +1,7 @@
 // The arbitrator of a simulated cluster: production's Clusters on a host of its own, and the nodes'
 // connections to it. Of systole-qnetd the sockets alone are not here.
+#include <deque>
+
 #include "qdevice/net/net_device.h"
 #include "qdevice/qdevice.pb.h"
 #include "qdevice/qnetd/clusters.h"
@@ -11,49 +13,34 @@ namespace {
 
 using qdevice::Clusters;
 
-class Arbitrator : public SimDevice {
+// One systole-qnetd on its host.
+class Arbitrator {
  public:
-  Arbitrator(World& world, const membership::ClusterConfig& config)
-      : SimDevice(world, config), host_(world.add_host("arbitrator", {"10.9.0.1"})) {
+  Arbitrator(World& world, SimDevice& owner, const std::string& cluster, const std::string& name,
+             const std::string& address)
+      : world_(world), owner_(owner), cluster_(cluster), host_(world.add_host(name, {address})) {
     start();
   }
 
-  std::unique_ptr<qdevice::QuorumDevice> attach(Host& node, const Ports& ports, const Logger& log,
-                                                NodeLife self) override;
-  void accept(const std::shared_ptr<Stream>& stream);
-  Host& host() { return host_; }
-  bool listens() const { return clusters_ != nullptr; }
-
-  void fail_all(SeededRandom& random) override;
-  void cut(const Host& node) override {
-    world().cut(node.name(), host_.name());
-    world().cut(host_.name(), node.name());
-  }
-  void slow(Host&, SeededRandom& random) override {
-    if (host_.up()) host_.pause(random.between(Milliseconds(100), config().quorum.device.timeout * 3));
-  }
-  void spoil(SeededRandom& random) override {
+  void start();
+  void fail(SeededRandom& random);
+  void spoil(SeededRandom& random) {
     for (const auto& [id, stream] : streams_) {
       if (random.chance(0.7)) stream->cut();
     }
   }
-  void mend() override {
-    start();
-    for (const auto& node : config().nodes) {
-      world().mend(node.name, host_.name());
-      world().mend(host_.name(), node.name);
-    }
-  }
-  bool works_for(const Host& node) const override {
-    return listens() && !host_.paused() && !Stream::is_cut(world(), node, host_);
-  }
+  void accept(const std::shared_ptr<Stream>& stream);
+  Host& host() const { return host_; }
+  bool listens() const { return clusters_ != nullptr; }
 
  private:
-  void start();
   void arm();
   void drop(Clusters::Connection id);
   Time now() const { return host_.ring_ports().clock->now(); }
 
+  World& world_;
+  SimDevice& owner_;
+  const std::string& cluster_;
   Host& host_;
   std::unique_ptr<Clusters> clusters_;  // Null: its process does not run.
   std::map<Clusters::Connection, std::shared_ptr<Stream>> streams_;
@@ -115,19 +102,65 @@ class Dialled : public qdevice::Connection {
   Timers::Id timer_ = 0;
 };
 
-std::unique_ptr<qdevice::QuorumDevice> Arbitrator::attach(Host& node, const Ports& ports, const Logger& log,
-                                                          NodeLife self) {
-  return std::make_unique<qdevice::NetDevice>(ports, log, config(), self,
-                                              std::make_unique<Dialled>(world(), *this, node));
-}
+class Arbitrators : public SimDevice {
+ public:
+  Arbitrators(World& world, const membership::ClusterConfig& config, bool second) : SimDevice(world, config) {
+    all_.emplace_back(world, *this, config.totem.cluster_name, "arbitrator", "10.9.0.1");
+    if (second) all_.emplace_back(world, *this, config.totem.cluster_name, kSecondArbitrator, "10.9.0.2");
+  }
+
+  std::unique_ptr<qdevice::QuorumDevice> attach(Host& node, const Ports& ports, const Logger& log,
+                                                NodeLife self,
+                                                const membership::QuorumOptions& quorum) override {
+    membership::ClusterConfig own = config();
+    own.quorum = quorum;
+    Arbitrator& named = quorum.device.host == kSecondArbitrator ? all_.back() : all_.front();
+    return std::make_unique<qdevice::NetDevice>(ports, log, own, self,
+                                                std::make_unique<Dialled>(world(), named, node));
+  }
+  void fail_all(SeededRandom& random) override { any(random).fail(random); }
+  void cut(const Host& node) override {
+    for (const Arbitrator& one : all_) {
+      world().cut(node.name(), one.host().name());
+      world().cut(one.host().name(), node.name());
+    }
+  }
+  void slow(Host&, SeededRandom& random) override {
+    Host& host = any(random).host();
+    if (host.up()) host.pause(random.between(Milliseconds(100), config().quorum.device.timeout * 3));
+  }
+  void spoil(SeededRandom& random) override { any(random).spoil(random); }
+  void mend() override {
+    for (Arbitrator& one : all_) {
+      one.start();
+      for (const auto& node : config().nodes) {
+        world().mend(node.name, one.host().name());
+        world().mend(one.host().name(), node.name);
+      }
+    }
+  }
+  bool works_for(const Host& node) const override {
+    return std::ranges::all_of(all_, [&](const Arbitrator& one) {
+      return one.listens() && !one.host().paused() && !Stream::is_cut(world(), node, one.host());
+    });
+  }
+
+ private:
+  // Draws nothing where there is only one, so that those seeds keep their stories.
+  Arbitrator& any(SeededRandom& random) {
+    return all_.size() > 1 && random.chance(0.5) ? all_.back() : all_.front();
+  }
+
+  std::deque<Arbitrator> all_;
+};
 
 void Arbitrator::start() {
   if (clusters_) return;
-  world().wake();
-  touch();
+  world_.wake();
+  owner_.touch();
   if (!host_.up()) host_.boot();
   clusters_ = std::make_unique<Clusters>(
-      now(), world().logger("arbitrator"),
+      now(), world_.logger(host_.name()),
       Clusters::Output{[this](Clusters::Connection to, const qdevice::wire::FromArbiter& message) {
                          if (const auto found = streams_.find(to); found != streams_.end())
                            found->second->send(Stream::kServer, message.SerializeAsString());
@@ -136,7 +169,7 @@ void Arbitrator::start() {
 }
 
 // Its process, or the whole host; either way it has forgotten everything when it comes back.
-void Arbitrator::fail_all(SeededRandom& random) {
+void Arbitrator::fail(SeededRandom& random) {
   const bool power = random.chance(0.5);
   const Duration back = random.between(Milliseconds(50), Seconds(random.chance(0.5) ? 3 : 60));
   if (!clusters_) return;
@@ -144,8 +177,8 @@ void Arbitrator::fail_all(SeededRandom& random) {
   host_.crash();
   for (auto& [id, stream] : std::exchange(streams_, {})) stream->close(Stream::kServer);
   if (!power) host_.boot();
-  touch();
-  world().after(back, [this] { start(); });
+  owner_.touch();
+  world_.after(back, [this] { start(); });
 }
 
 void Arbitrator::accept(const std::shared_ptr<Stream>& stream) {
@@ -160,7 +193,7 @@ void Arbitrator::accept(const std::shared_ptr<Stream>& stream) {
                                      streams_.erase(id);
                                      arm();
                                    }});
-  clusters_->opened(now(), id, "a node", config().totem.cluster_name);
+  clusters_->opened(now(), id, "a node", cluster_);
   arm();
 }
 
@@ -185,8 +218,9 @@ void Arbitrator::arm() {
 
 }  // namespace
 
-std::unique_ptr<SimDevice> make_arbitrator(World& world, const membership::ClusterConfig& config) {
-  return std::make_unique<Arbitrator>(world, config);
+std::unique_ptr<SimDevice> make_arbitrator(World& world, const membership::ClusterConfig& config,
+                                           bool second) {
+  return std::make_unique<Arbitrators>(world, config, second);
 }
 
 }  // namespace systole::sim

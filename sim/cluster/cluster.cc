@@ -144,7 +144,7 @@ Cluster::Cluster(World& world, ClusterShape shape)
   }
   if (shape_.device_votes > 0) {
     device_ = shape_.device.model == membership::DeviceOptions::Model::kNet
-                  ? make_arbitrator(world_, config_)
+                  ? make_arbitrator(world_, config_, shape_.device_changes)
                   : make_shared_disk(world_, config_);
   }
   if (shape_.newcomer) {
@@ -258,12 +258,16 @@ WatchedRing::Observer Cluster::watch(Machine& m) {
   return watch;
 }
 
-void Cluster::make_device(Machine& m, const Logger& log) {
+void Cluster::make_device(Machine& m, const membership::ClusterConfig& config, const Logger& log) {
   Ports ports = m.host->device_ports();
   m.device_processes = make_processes(real_, m.name, ports);
   ports.processes = m.device_processes.get();
-  m.device = device_->attach(*m.host, ports, log.named("qdevice"), m.life);
-  m.device_ring = std::make_unique<qdevice::DeviceRing>(*m.ring, *m.device);
+  const auto attach = [this, &m, ports, log](const membership::ClusterConfig& of) {
+    return device_->attach(*m.host, ports, log.named("qdevice"), m.life, of.quorum);
+  };
+  m.device_ring = std::make_unique<qdevice::DeviceRing>(
+      *m.ring, config, config.quorum.device_votes ? attach(config) : nullptr,
+      [attach](const membership::ClusterConfig& next, const auto& made) { made(attach(next)); });
 }
 
 // The daemon ends itself when its main loop hangs.
@@ -298,19 +302,23 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
   const Logger log = world_.logger(m.name);
   membership::ClusterConfig config = m.ring_files->config();
   RingFiles::Keys keys = m.ring_files->keys();
-  auto ring = membership::RingNode::create({.ports = m.host->ring_ports(),
-                                            .log = log.named("membership"),
-                                            .config = config,
-                                            .state = std::move(state),
-                                            .key = std::move(keys.key),
-                                            .next_key = std::move(keys.next),
-                                            .aside = [host = m.host](auto work, auto then) {
-                                              host->write_aside(std::move(work), std::move(then));
-                                            }});
+  std::optional<membership::DeviceRecord> record;
+  if (shape_.device_changes)
+    record = membership::DeviceRecord::load(*ports.files, "/var/lib/systole", m.id, config, log).value();
+  auto ring = membership::RingNode::create(
+      {.ports = m.host->ring_ports(),
+       .log = log.named("membership"),
+       .config = config,
+       .state = std::move(state),
+       .key = std::move(keys.key),
+       .next_key = std::move(keys.next),
+       .aside = [host = m.host](auto work,
+                                auto then) { host->write_aside(std::move(work), std::move(then)); },
+       .device_record = std::move(record)});
   check(ring.has_value(), ring ? "" : ring.error().message.c_str());
   m.ring = std::make_unique<WatchedRing>(world_, *m.host, std::move(*ring), watch(m));
   make_watch(m, log);
-  if (device_) make_device(m, log);
+  if (device_) make_device(m, config, log);
   controller::Node::Parts parts;
   parts.ports = ports;
   parts.log = log;
@@ -350,7 +358,6 @@ void Cluster::stop_life(Machine& m) {
   m.host->crash();
   m.node.reset();
   m.device_ring.reset();
-  m.device.reset();
   m.device_processes.reset();
   m.watch.reset();
   m.ring.reset();

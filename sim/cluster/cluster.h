@@ -30,6 +30,7 @@ struct ClusterShape {
   bool double_checks = false;  // Every plan is made twice and compared.
   unsigned device_votes = 0;   // Of a quorum device; 0: there is none.
   membership::DeviceOptions device;
+  bool device_changes = false;       // There is a second arbitrator, and nodes remember which one counts.
   membership::QuorumOptions quorum;  // Where there is none: how votes are counted.
   bool newcomer = false;             // The last node is not listed at first, and does not run.
   bool default_token = false;        // That of a corosync.conf without `token`, instead of 1 s.
@@ -57,7 +58,6 @@ class Cluster {
     std::unique_ptr<WatchedRing> ring;
     std::unique_ptr<LoopWatch> watch;                  // Of the main loop, by the ring's.
     std::unique_ptr<Processes> device_processes;       // On ring time, as the device; null: there is none.
-    std::unique_ptr<qdevice::QuorumDevice> device;     // Likewise.
     std::unique_ptr<qdevice::DeviceRing> device_ring;  // The ring with it.
     std::unique_ptr<controller::Dialer> dialer;
     std::unique_ptr<controller::Node> node;
@@ -135,7 +135,7 @@ class Cluster {
  private:
   void stop_life(Machine& m);
   void make_node(Machine& m, const Ports& ports, membership::RingState state);
-  void make_device(Machine& m, const Logger& log);
+  void make_device(Machine& m, const membership::ClusterConfig& config, const Logger& log);
   void make_watch(Machine& m, const Logger& log);
   WatchedRing::Observer watch(Machine& m);
   void set_attribute(const std::string& node, const std::string& name, const std::string& value);

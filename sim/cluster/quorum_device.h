@@ -20,9 +20,11 @@ class SimDevice {
   SimDevice(const SimDevice&) = delete;
   SimDevice& operator=(const SimDevice&) = delete;
 
-  // The device of one life of a node. `ports`: on ring time, with processes.
+  // The device of one life of a node, whose corosync.conf has `quorum`. `ports`: on ring time, with
+  // processes.
   virtual std::unique_ptr<qdevice::QuorumDevice> attach(Host& node, const Ports& ports, const Logger& log,
-                                                        NodeLife self) = 0;
+                                                        NodeLife self,
+                                                        const membership::QuorumOptions& quorum) = 0;
 
   // Faults.
   void die(SeededRandom& random) {  // For everybody; back by itself.
@@ -54,7 +56,10 @@ class SimDevice {
   Time touched_{}, died_{};
 };
 
-std::unique_ptr<SimDevice> make_arbitrator(World& world, const membership::ClusterConfig& config);
+// `second`: there is one more on the host kSecondArbitrator, which knows nothing of the first.
+inline constexpr const char* kSecondArbitrator = "arbitrator2";
+std::unique_ptr<SimDevice> make_arbitrator(World& world, const membership::ClusterConfig& config,
+                                           bool second);
 std::unique_ptr<SimDevice> make_shared_disk(World& world, const membership::ClusterConfig& config);
 
 }  // namespace systole::sim

@@ -6,11 +6,24 @@
 #include "base/paths.h"
 #include "membership/crypto/key.h"
 #include "membership/crypto/seal.h"
+#include "sim/cluster/quorum_device.h"
 
 namespace systole::sim {
 namespace {
 
 constexpr Duration kLongest = Milliseconds(20);  // That a program or thread takes to read or store a file.
+
+// The quorum section is taken from the shape, and these lines say how it differs.
+constexpr std::string_view kSecondDevice = "# the second arbitrator\n", kNoDevice = "# no quorum device\n";
+
+void change_device(membership::ClusterConfig& config, std::string_view text) {
+  membership::QuorumOptions& quorum = config.quorum;
+  if (text.ends_with(kSecondDevice)) quorum.device.host = kSecondArbitrator;
+  if (!text.ends_with(kNoDevice)) return;
+  *quorum.expected_votes -= *std::exchange(quorum.device_votes, std::nullopt);
+  quorum.device = {};
+  quorum.two_node = config.nodes.size() == 2;
+}
 
 std::string conf_text(const membership::ClusterConfig& shape, const RingFiles::Conf& conf) {
   std::string text =
@@ -23,7 +36,10 @@ std::string conf_text(const membership::ClusterConfig& shape, const RingFiles::C
       text += fmt::format("    ring{}_addr: {}\n", link, node.addresses[link]);
     text += "  }\n";
   }
-  return text + "}\nquorum {\n  provider: corosync_votequorum\n}\n";
+  text += "}\nquorum {\n  provider: corosync_votequorum\n}\n";
+  if (conf.device != RingFiles::Device::kFirst)
+    text += conf.device == RingFiles::Device::kSecond ? kSecondDevice : kNoDevice;
+  return text;
 }
 
 }  // namespace
@@ -59,6 +75,7 @@ controller::RingHost::Loaded RingFiles::load() const {
   check(config.has_value(), config ? "" : config.error().message.c_str());
   config->wait_for_consensus = shape_.wait_for_consensus;
   config->quorum = shape_.quorum;
+  change_device(*config, as_text(*text));
   if (const std::size_t missing = shape_.nodes.size() - config->nodes.size(); missing > 0)
     *config->quorum.expected_votes -= static_cast<unsigned>(missing);
   return {std::move(*config), std::move(*text)};  // Whatever tells one file from another is a digest.

@@ -15,10 +15,13 @@ class RingFiles {
   // `shape`: all nodes that there may be, and their quorum; it outlives this.
   RingFiles(World& world, Host& host, const membership::ClusterConfig& shape, ByteView key);
 
+  // kFirst is the quorum device of `shape`, if it has one. The others need a shape with an arbitrator.
+  enum class Device { kFirst, kSecond, kNone };
   struct Conf {
     Milliseconds token{};
     std::uint64_t version = 0;
     std::size_t nodes = 0;  // The first ones are listed.
+    Device device = Device::kFirst;
   };
   // By an administrator. Errors: kIo, the disk is full.
   Result<void> copy_conf(const Conf& conf);

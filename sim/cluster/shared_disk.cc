@@ -19,7 +19,7 @@ class SharedDisk : public SimDevice {
   }
 
   std::unique_ptr<qdevice::QuorumDevice> attach(Host& node, const Ports& ports, const Logger& log,
-                                                NodeLife self) override;
+                                                NodeLife self, const membership::QuorumOptions&) override;
   void fail_all(SeededRandom& random) override {
     const Duration back = random.between(Seconds(1), Seconds(60));
     dead_until_ = std::max(dead_until_, world().now() + back);
@@ -134,7 +134,7 @@ class Reached : public qdevice::Disk {
 };
 
 std::unique_ptr<qdevice::QuorumDevice> SharedDisk::attach(Host& node, const Ports& ports, const Logger& log,
-                                                          NodeLife self) {
+                                                          NodeLife self, const membership::QuorumOptions&) {
   return std::make_unique<qdevice::DiskDevice>(ports, log, config(), self,
                                                std::make_unique<Reached>(*this, node));
 }

@@ -155,6 +155,9 @@ constexpr FaultKind kKinds[] = {
     {"device-breaks", 4, "connections to the arbitrator break; writes to the quorum disk fail and tear",
      &Injector::device_breaks, true},
     {"device-good", 8, "the quorum device works, and all reach it", &Injector::device_good, true},
+    {"change-arbitrator", 0,
+     "an administrator replaces the arbitrator, and a node may fail in the middle of that",
+     &Injector::change_arbitrator, true},
     {"heuristics-fail", 3, "the quorum device's heuristics fail on a node, always or at times",
      &Injector::heuristics_fail, true},
     {"heuristics-hang", 3, "likewise they hang", &Injector::heuristics_hang, true},
@@ -273,6 +276,16 @@ void draw_remote_faults(SeededRandom& random, Workload& w) {
   std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
+// Likewise. Beside an older release, the arbitrator may change only while all nodes are stopped.
+void draw_arbitrator_changes(SeededRandom& random, Workload& w) {
+  if (w.device_votes == 0 || w.device.model != membership::DeviceOptions::Model::kNet || w.older != 0 ||
+      std::ranges::count(w.faults, "change-version", &Fault::kind) > 0)
+    return;
+  for (std::uint64_t i = random.below(4); i > 0; --i)
+    w.faults.push_back({"change-arbitrator", random.between({}, w.faults_end), random.next()});
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
 Shape draw_which_shape(SeededRandom& random, Profile profile) {
   constexpr Shape kShapes[] = {Shape::kPostgres, Shape::kPostgres, Shape::kNfs, Shape::kMachines};
   const bool shaped = random.chance(0.3) || profile == Profile::kStacks;
@@ -311,6 +324,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   if (!w.remotes.empty()) draw_remote_faults(shapes, w);
   SeededRandom versions(seed ^ 0x76657273696f6eULL);
   if (versions.chance(0.25)) w.older = versions.next();
+  SeededRandom arbitrators(seed ^ 0x716e657464ULL);
+  if (profile == Profile::kDevice) draw_arbitrator_changes(arbitrators, w);
   w.nodes = nodes;
   if (w.device_votes > 0) w.device_votes = votes_of(w.device, nodes);
   w.fault_parts = w.faults.size();

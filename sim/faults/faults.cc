@@ -565,6 +565,7 @@ void Injector::switch_on() {
   }
   bring_back_remotes();
   finish_adding();
+  finish_arbitrator_change();
   copy_keys();
   // Once, when all are there to remember it.
   Machine* dc = cluster_.dc();

@@ -140,6 +140,7 @@ class Injector : public Cluster::Observer {
   void admin_options(Cluster::Machine&, SeededRandom&);
   void rotate_key(Cluster::Machine&, SeededRandom&);
   void reload_timers(Cluster::Machine&, SeededRandom&);
+  void change_arbitrator(Cluster::Machine&, SeededRandom&);
   void add_node(Cluster::Machine&, SeededRandom&);
 
  private:
@@ -186,6 +187,7 @@ class Injector : public Cluster::Observer {
   void copy_keys();
   void copy_conf(const Cluster::Machine* forgotten);
   void finish_adding();
+  void finish_arbitrator_change();
   void property(Cluster::Machine& m, const std::string& name, const std::string& value);
   std::string some_top(SeededRandom& random) const;
 
@@ -198,6 +200,7 @@ class Injector : public Cluster::Observer {
   std::multiset<std::pair<NodeId, std::string>> questions_;  // Who was asked what.
   RingFiles::Conf conf_;                                     // The newest corosync.conf.
   Time adding_until_{};                                      // A node; then it is tried again.
+  Time changing_until_{};                                    // The arbitrator; likewise.
   unsigned flapping_ = 0;                                    // A calm ends flapping and crash loops.
   unsigned lossy_ = 0;                                       // Likewise, of a network that loses datagrams.
   Time frozen_until_{};

@@ -40,9 +40,9 @@ def service(cluster):
 
 
 class Qnetd:
-    def __init__(self, lab):
-        self.lab, self.child = lab, None
-        self.folder = f"{lab.directory}/qnetd"
+    def __init__(self, lab, port=5403):
+        self.lab, self.child, self.port = lab, None, port
+        self.folder = f"{lab.directory}/qnetd" + ("" if port == 5403 else f"-{port}")
         run = lambda *argv: subprocess.run([f"{binaries()}/systole-qnetd", *argv, "--folder", f"{self.folder}/tls"], check=True,
                                            stdout=subprocess.DEVNULL)
         run("--init")
@@ -58,7 +58,8 @@ class Qnetd:
     def start(self, programs=None):
         with open(f"{self.folder}/log", "ab") as log:
             self.child = self.lab.spawn("host", f"{programs or binaries()}/systole-qnetd", "--folder", f"{self.folder}/tls", "--socket",
-                                        f"{self.folder}/socket", "--state", f"{self.folder}/state/votes", stdout=log, stderr=log, stdin=subprocess.DEVNULL)
+                                        f"{self.folder}/socket", "--state", f"{self.folder}/state/votes", "--port", str(self.port),
+                                        stdout=log, stderr=log, stdin=subprocess.DEVNULL)
         wait_for(lambda: "Connected" in self.tool("-s"), 10, "the arbitrator answering its tool", last=self.log)
 
     def kill(self):
@@ -157,6 +158,68 @@ def lost_with_arbitrator(suite):
             cluster.crm("n2", "-F", "cluster", "start-without", "n1")
             wait_for(lambda: cluster.holders(SERVICE) == ["n2"], 30, "the service on n2", last=lambda: cluster.text("n2"))
     return None
+
+
+@own_ring("the quorum devices")
+def changed_while_running(suite):
+    with suite.laboratory(2, token=4000, two_node=True) as lab:
+        if lab.loopback:
+            return suite.skip("an arbitrator that changes", "it needs network namespaces")
+        old, new = Qnetd(lab), Qnetd(lab, 5404)
+        old.start()
+        new.start()
+        try:
+            steps_of_change(suite, lab, old, new)
+        finally:
+            old.kill()
+            new.kill()
+    return None
+
+
+def steps_of_change(suite, lab, old, new):
+    cluster = Cluster(lab)
+    service(cluster)
+    cluster.idle("n1")
+    with open(lab.disk("n1", "/etc/corosync/corosync.conf"), encoding="utf-8") as file:
+        two_node = file.read()
+    last_start = lambda: re.findall(r'<lrm_rsc_op [^>]*operation="start"[^>]*>', lab.exec("n1", "cibadmin", "-Q", check=True).stdout)
+    started = last_start()
+    logged = {node: len(lab.log(node)) for node in lab.names}
+
+    def reload(qnetd):
+        device = qnetd and f"device {{\n model: net\n timeout: 4000\n net {{\n host: {lab.address('host')}\n port: {qnetd.port}\n }}\n }}"
+        rewrite(lab, lambda _: two_node.replace("two_node: 1", device) if qnetd else two_node)
+        return lab.exec("n2", "crm", "cluster", "reload")
+
+    def expect_done(answer, votes, flag):
+        expect(answer.returncode == 0, answer.stderr)
+        for node in lab.names:
+            expect(quorum(lab, node)[:2] == (True, votes) and flag in quorum(lab, node)[2], f"{node}: {quorum(lab, node)}")
+
+    def expect_refused(answer, why, votes):
+        expect(answer.returncode != 0 and why in answer.stderr, answer.stderr)
+        expect(quorum(lab, "n1")[:2] == (True, votes), str(quorum(lab, "n1")))
+
+    with suite.step("one reload takes two nodes from two_node to an arbitrator, and returns when it votes"):
+        old.certify()
+        expect_done(reload(old), 3, "Qdevice")
+    with suite.step("another arbitrator is refused until the nodes have its certificates, and then takes over"):
+        expect_refused(reload(new), "Could not reach the quorum device", 3)
+        new.certify()
+        expect_done(reload(new), 3, "Qdevice")
+        expect(new.tool("-l").count("ACK (ACK)") == 2 and not old.tool("-l"), old.tool("-l") + new.tool("-l"))
+    with suite.step("its removal is refused while the nodes could not be fenced without it, and otherwise restores two_node"):
+        cluster.crm("n1", "-F", "configure", "property", "maintenance-mode=true", "stonith-enabled=true")
+        expect_refused(reload(None), "could not be fenced", 3)
+        cluster.crm("n1", "-F", "configure", "property", "maintenance-mode=false", "stonith-enabled=false")
+        expect_done(reload(None), 2, "2Node")
+    with suite.step("no node has lost its quorum, and the service was never stopped"):
+        for node in lab.names:
+            news = lab.log(node)[logged[node]:]
+            expect(news.count("All nodes now count their votes") == 3, news)
+            expect("without quorum" not in news and "lost quorum" not in news, news)
+        expect(len(started) == 1 and last_start() == started, f"{started} {last_start()}")
+        expect(cluster.holders(SERVICE) == ["n1"], cluster.text("n1"))
 
 
 def steps_of_arbitrator(suite, lab, cluster, qnetd, ping):
@@ -370,4 +433,5 @@ def change_of_an_absent_node(suite):
 
 
 if __name__ == "__main__":
-    main("quorum-devices", arbitrator, late_certificates, lost_with_arbitrator, disk, late_disk, mistyped_heuristics, change_of_an_absent_node)
+    main("quorum-devices", arbitrator, late_certificates, lost_with_arbitrator, changed_while_running, disk, late_disk, mistyped_heuristics,
+         change_of_an_absent_node)
