@@ -1,8 +1,11 @@
 #include "cli/crm/bootstrap/arguments.h"
 
+#include <algorithm>
 #include <span>
+#include <sstream>
 
 #include "base/text.h"
+#include "cli/crm/bootstrap/arbitrator.h"
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -14,10 +17,6 @@ constexpr auto kFlag = cli::Option::Takes::kNothing, kValued = cli::Option::Take
 
 constexpr const char* kInsteadOfSbd =
     "Set up SBD or the watchdog after init: see the guide \"Watchdog and shared-disk fencing\"";
-constexpr const char* kInsteadOfQdevice =
-    "Set up systole-qnetd, write a quorum.device section in corosync.conf on all nodes, then run: crm "
-    "cluster "
-    "restart --all";
 constexpr const char* kInsteadOfStorage =
     "Configure storage as resources after init: crm configure primitive ...";
 constexpr const char* kInsteadOfAdminIp =
@@ -37,21 +36,21 @@ constexpr cli::Option kRefusedInitOptions[] = {
      "nodes, then "
      "run: crm cluster restart --all"},
     {"admin-ip", 'A', kValued, "IP", kInsteadOfAdminIp},
-    {"qnetd-hostname", 0, kValued, "HOST", kInsteadOfQdevice},
-    {"qdevice-port", 0, kValued, "PORT", kInsteadOfQdevice},
-    {"qdevice-algo", 0, kValued, "ALGORITHM", kInsteadOfQdevice},
-    {"qdevice-tie-breaker", 0, kValued, "TIE_BREAKER", kInsteadOfQdevice},
-    {"qdevice-tls", 0, kValued, "TLS", kInsteadOfQdevice},
-    {"qdevice-heuristics", 0, kValued, "COMMAND", kInsteadOfQdevice},
-    {"qdevice-heuristics-mode", 0, kValued, "MODE", kInsteadOfQdevice},
     {"ocfs2-device", 'o', kValued, "DEVICE", kInsteadOfStorage},
     {"cluster-lvm2", 'C', kFlag, "", kInsteadOfStorage},
     {"mount-point", 'm', kValued, "MOUNT", kInsteadOfStorage},
 };
 constexpr cli::Option kRefusedJoinOptions[] = {{"watchdog", 'w', kValued, "WATCHDOG", kInsteadOfSbd}};
-constexpr cli::Option kRefusedRemoveOptions[] = {{"qdevice", 0, kFlag, "",
-                                                  "Delete the quorum.device section from corosync.conf on "
-                                                  "all nodes, then run: crm cluster restart --all"}};
+
+// Each of these needs --qnetd-hostname.
+constexpr cli::Option kArbitratorOptions[] = {
+    {"qdevice-port", 0, kValued, "PORT"},
+    {"qdevice-algo", 0, kValued, "ALGORITHM"},
+    {"qdevice-tie-breaker", 0, kValued, "TIE_BREAKER"},
+    {"qdevice-tls", 0, kValued, "TLS"},
+    {"qdevice-heuristics", 0, kValued, "COMMAND"},
+    {"qdevice-heuristics-mode", 0, kValued, "MODE"},
+};
 
 constexpr std::pair<std::string_view, const char*> kRefusedStages[] = {
     {"ssh", kInsteadOfSsh},
@@ -63,7 +62,6 @@ constexpr std::pair<std::string_view, const char*> kRefusedStages[] = {
     {"ocfs2", kInsteadOfStorage},
     {"vgfs", kInsteadOfStorage},
     {"admin", kInsteadOfAdminIp},
-    {"qdevice", kInsteadOfQdevice},
 };
 
 constexpr cli::Option kYesOption{"yes", 'y'}, kQuietOption{"quiet", 'q'};
@@ -102,26 +100,80 @@ std::string without_root(const std::string& host) {
   return host.starts_with("root@") ? host.substr(5) : host;
 }
 
+Result<std::optional<ArbitratorChoice>> read_arbitrator(const cli::Parsed& parsed) {
+  for (const cli::Option& option : kArbitratorOptions) {
+    if (!parsed.has(option.key)) continue;
+    if (!parsed.has("qnetd-hostname"))
+      return fail(Errc::kInvalidArgument, "Option --{} needs --qnetd-hostname", option.key);
+    // corosync.conf would take these characters for its own syntax.
+    if (const std::string value = parsed.value(option.key);
+        value.empty() || value.find_first_of("\r\n#{}") != std::string::npos)
+      return fail(Errc::kInvalidArgument,
+                  "Invalid --{} \"{}\": it is empty, or has a line break, '#' or a brace", option.key,
+                  cli::printable(value));
+  }
+  if (!parsed.has("qnetd-hostname")) return std::nullopt;
+  ArbitratorChoice choice{without_root(parsed.value("qnetd-hostname"))};
+  if (!is_host_name_or_address(choice.host))
+    return fail(Errc::kInvalidArgument,
+                "Invalid --qnetd-hostname \"{}\": give a host to which root can log in",
+                cli::printable(choice.host));
+  for (const auto& [key, value] : {std::pair{"qdevice-port", &choice.port},
+                                   {"qdevice-algo", &choice.algorithm},
+                                   {"qdevice-tie-breaker", &choice.tie_breaker},
+                                   {"qdevice-tls", &choice.tls},
+                                   {"qdevice-heuristics-mode", &choice.heuristics_mode}}) {
+    if (parsed.has(key)) *value = parsed.value(key);
+  }
+  if (choice.algorithm != "ffsplit" && choice.algorithm != "lms")
+    return fail(Errc::kInvalidArgument, "Unknown --qdevice-algo \"{}\": use ffsplit or lms",
+                cli::printable(choice.algorithm));
+  std::istringstream commands(parsed.value("qdevice-heuristics"));
+  for (std::string command; std::getline(commands >> std::ws, command, ';');)
+    if (!command.empty()) choice.heuristics.push_back(command);
+  if (parsed.has("qdevice-heuristics-mode") && choice.heuristics.empty())
+    return fail(Errc::kInvalidArgument, "Option --qdevice-heuristics-mode needs --qdevice-heuristics");
+  return choice;
+}
+
+// `cluster_options`: those that only the whole of init takes.
+Result<ParsedCommand> parse_qdevice_stage(const cli::Parsed& parsed,
+                                          std::span<const cli::Option> cluster_options,
+                                          const std::optional<ArbitratorChoice>& choice) {
+  if (!choice) return fail(Errc::kInvalidArgument, "Stage qdevice needs --qnetd-hostname HOST");
+  for (const cli::Option& option : cluster_options)
+    if (parsed.has(option.key))
+      return fail(Errc::kInvalidArgument, "Stage qdevice does not take --{}", option.key);
+  return ParsedCommand{flags_of(parsed), [choice](Operation& op) { return set_arbitrator(op, *choice); }};
+}
+
 Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
+  const cli::Option cluster_options[] = {kInterfaceOption,
+                                         {"name", 'n', kValued, "NAME"},
+                                         {"node", 'N', kValued, "NODE", "", "nodes"},
+                                         {"multi-heartbeats", 'M'},
+                                         {"ipv6", 'I'},
+                                         {"provider", 0, kValued, "PROVIDER"},
+                                         {"token", 0, kValued, "MS"}};
   // -u and --no-overwrite-sshkey ask for what init always does.
-  const auto parsed = read_arguments(args,
-                                     {kYesOption,
-                                      kQuietOption,
-                                      kInterfaceOption,
-                                      {"name", 'n', kValued, "NAME"},
-                                      {"node", 'N', kValued, "NODE", "", "nodes"},
-                                      {"multi-heartbeats", 'M'},
-                                      {"ipv6", 'I'},
-                                      {"unicast", 'u'},
-                                      {"provider", 0, kValued, "PROVIDER"},
-                                      {"token", 0, kValued, "MS"},
-                                      {"no-overwrite-sshkey"}},
-                                     kRefusedInitOptions);
+  std::vector<cli::Option> options{kYesOption,
+                                   kQuietOption,
+                                   {"unicast", 'u'},
+                                   {"no-overwrite-sshkey"},
+                                   {"qnetd-hostname", 0, kValued, "HOST"}};
+  std::ranges::copy(cluster_options, std::back_inserter(options));
+  std::ranges::copy(kArbitratorOptions, std::back_inserter(options));
+  const auto parsed = read_arguments(args, std::move(options), kRefusedInitOptions);
   if (!parsed) return fail(parsed.error());
+  const auto arbitrator = read_arbitrator(*parsed);
+  if (!arbitrator) return fail(arbitrator.error());
+  if (parsed->operands == std::vector<std::string>{"qdevice"})
+    return parse_qdevice_stage(*parsed, cluster_options, *arbitrator);
   if (auto plain = refuse_stages(*parsed); !plain) return fail(plain.error());
   InitRequest request{parsed->value("name"),
                       {parsed->values("interface"), parsed->has("ipv6"), parsed->has("multi-heartbeats")},
                       {}};
+  request.arbitrator = *arbitrator;
   if (parsed->has("name") && request.name.empty())
     return fail(Errc::kInvalidArgument, "The cluster name is empty");
   if (parsed->has("provider")) {
@@ -156,11 +208,15 @@ Result<ParsedCommand> parse_join(const std::vector<std::string>& args) {
 }
 
 Result<ParsedCommand> parse_remove(const std::vector<std::string>& args) {
-  const auto parsed = read_arguments(args, {kYesOption, kQuietOption, kClusterNodeOption, {"force", 'F'}},
-                                     kRefusedRemoveOptions);
+  const auto parsed =
+      read_arguments(args, {kYesOption, kQuietOption, kClusterNodeOption, {"force", 'F'}, {"qdevice"}});
   if (!parsed) return fail(parsed.error());
   std::vector<std::string> nodes = parsed->values("cluster-node");
   nodes.insert(nodes.end(), parsed->operands.begin(), parsed->operands.end());
+  if (parsed->has("qdevice")) {
+    if (!nodes.empty()) return fail(Errc::kInvalidArgument, "Give either --qdevice or node names, not both");
+    return ParsedCommand{flags_of(*parsed), remove_quorum_device};
+  }
   if (nodes.empty()) return fail(Errc::kInvalidArgument, "Name the node to remove: crm cluster remove NODE");
   return ParsedCommand{flags_of(*parsed), [nodes](Operation& op) { return remove_nodes(op, nodes); }};
 }

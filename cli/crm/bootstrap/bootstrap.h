@@ -17,6 +17,7 @@ struct InitRequest {
   std::vector<std::string> others;  // Hosts to join.
   std::optional<membership::Provider> provider = {};  // Empty: that of the existing cluster, or the ring.
   std::optional<Milliseconds> token = {};  // Empty: that of the existing cluster, or by the platform.
+  std::optional<ArbitratorChoice> arbitrator = {};
 };
 Result<void> init_cluster(Operation& op, const InitRequest& request);
 

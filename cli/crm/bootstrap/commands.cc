@@ -64,6 +64,9 @@ class ShellEnvironment final : public Environment {
   std::unique_ptr<Host> remote_host(const std::string& destination) override {
     return host_over(ssh_exchange(destination, SignalTrap::take, host_keys_));
   }
+  Result<std::string> run_script(const std::string& destination, const std::string& script) override {
+    return run_script_over_ssh(destination, script);
+  }
   Time now() override { return std::chrono::steady_clock::now(); }
   void sleep(Duration time) override { cli::sleep_for(time); }
   bool interrupted() override { return SignalTrap::take(); }

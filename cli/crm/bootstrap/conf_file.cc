@@ -6,6 +6,7 @@
 #include "base/address_text.h"
 #include "base/check.h"
 #include "membership/config/conf_tree.h"
+#include "membership/quorum/counted_device.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -45,6 +46,35 @@ void follow_nodes(ConfTree& tree, const membership::ClusterConfig& before,
     while (!tree.options("quorum.two_node").empty()) tree.erase(*tree.options("quorum.two_node").back());
   if (before.totem.config_version != 0)
     tree.set("totem.config_version", std::to_string(before.totem.config_version + 1));
+}
+
+// Erases the quorum device, and adjusts the other options for one that has `votes`; 0: there will be none.
+void make_room_for_device(ConfTree& tree, membership::ClusterConfig config, unsigned votes) {
+  while (!tree.sections("quorum.device").empty()) tree.erase(*tree.sections("quorum.device").back());
+  config.quorum.device_votes = votes > 0 ? std::optional(votes) : std::nullopt;
+  if (config.quorum.expected_votes) config.quorum.expected_votes = total_votes(config.nodes) + votes;
+  follow_nodes(tree, config, config.nodes, true);
+}
+
+// `votes`: 0 leaves them to the default, which follows the number of nodes.
+ConfEntry device_section(const ArbitratorChoice& choice, unsigned votes, const ConfTree& before) {
+  ConfEntry section{.name = "device", .entries = {{"model", "net"}}};
+  if (votes > 0) section.entries.push_back({"votes", std::to_string(votes)});
+  for (const std::string key : {"timeout", "sync_timeout"})
+    for (const std::string& value : before.values("quorum.device." + key))
+      section.entries.push_back({key, value});
+  section.entries.push_back({.name = "net",
+                             .entries = {{"host", choice.host},
+                                         {"port", choice.port},
+                                         {"tls", choice.tls},
+                                         {"algorithm", choice.algorithm},
+                                         {"tie_breaker", choice.tie_breaker}}});
+  if (choice.heuristics.empty()) return section;
+  ConfEntry heuristics{.name = "heuristics", .entries = {{"mode", choice.heuristics_mode}}};
+  for (const std::string& command : choice.heuristics)
+    heuristics.entries.push_back({fmt::format("exec_{}", heuristics.entries.size()), command});
+  section.entries.push_back(std::move(heuristics));
+  return section;
 }
 
 }  // namespace
@@ -107,6 +137,39 @@ Result<ConfFile> ConfFile::without_node(const std::string& name, bool allow_two_
   return parse(tree.text());
 }
 
+Result<ConfFile> ConfFile::with_arbitrator(const ArbitratorChoice& choice) const {
+  if (over_corosync()) return fail(Errc::kUnsupported, "{}", kNoArbitratorOverCorosync);
+  for (const ConfiguredNode& node : config_.nodes) {
+    if (membership::same_node_name(node.name, choice.host) ||
+        std::ranges::count(node.addresses, choice.host) > 0)
+      return fail(Errc::kInvalidArgument, "{} is a node of the cluster. The arbitrator needs another host",
+                  choice.host);
+  }
+  const bool lms = choice.algorithm == "lms";
+  const unsigned votes = lms ? std::max(total_votes(config_.nodes), 2U) - 1 : 1;
+  ConfTree tree(text_);
+  const ConfEntry section = device_section(choice, lms && !config_.quorum.expected_votes ? 0 : votes, tree);
+  make_room_for_device(tree, config_, votes);
+  tree.append("quorum", section);
+  auto next = parse(tree.text());
+  if (!next)
+    return fail(next.error().code, "With this arbitrator, corosync.conf would be invalid: {}",
+                next.error().message);
+  if (!next->config_.quorum.device_votes)
+    return fail(
+        Errc::kInvalidConfig,
+        "An arbitrator excludes last_man_standing and auto_tie_breaker. Remove them from corosync.conf "
+        "first, with all nodes stopped");
+  return membership::same_device_section(config_, next->config_) ? *this : std::move(*next);
+}
+
+Result<ConfFile> ConfFile::without_quorum_device() const {
+  if (!config_.quorum.device_votes) return *this;
+  ConfTree tree(text_);
+  make_room_for_device(tree, config_, 0);
+  return parse(tree.text());
+}
+
 std::vector<std::string> addresses_in_use(std::vector<std::string> addresses) {
   std::erase(addresses, "");
   return addresses;
@@ -124,6 +187,11 @@ bool is_plain_name(std::string_view name) {
   return !name.empty() && name.size() <= 253 && alphanumeric(name.front()) &&
          std::ranges::all_of(name,
                              [&](char c) { return alphanumeric(c) || c == '.' || c == '-' || c == '_'; });
+}
+
+bool is_host_name_or_address(std::string_view text) {
+  return is_plain_name(text) ||
+         (is_ipv6(text) && text.find_first_not_of("0123456789abcdefABCDEF:.") == std::string_view::npos);
 }
 
 }  // namespace systole::crm::bootstrap

@@ -10,6 +10,17 @@ namespace systole::crm::bootstrap {
 
 using membership::ConfiguredNode;
 
+// The values as corosync.conf has them; the file's parser checks them.
+struct ArbitratorChoice {
+  std::string host, port = "5403", algorithm = "ffsplit", tie_breaker = "lowest", tls = "on";
+  std::vector<std::string> heuristics = {};  // Commands.
+  std::string heuristics_mode = "sync";
+};
+
+inline constexpr const char* kNoArbitratorOverCorosync =
+    "Over Corosync, the quorum device is corosync-qdevice, which this command does not manage. Set it up as "
+    "corosync-qdevice(8) says";
+
 class ConfFile {
  public:
   static Result<ConfFile> parse(std::string text);
@@ -24,11 +35,14 @@ class ConfFile {
   // True if all nodes have loopback addresses, as in the sample file of Debian's corosync package.
   bool is_sample() const;
 
-  // Both return the file unchanged if there is nothing to do. Otherwise they also adjust two_node,
+  // These four return the file unchanged if there is nothing to do. Otherwise they also adjust two_node,
   // expected_votes and config_version.
   Result<ConfFile> with_node(const ConfiguredNode& node) const;
   // `allow_two_node` is false while one of the two remaining nodes is down and will be removed next.
   Result<ConfFile> without_node(const std::string& name, bool allow_two_node = true) const;
+  // In place of the file's quorum device, whose timeouts stay.
+  Result<ConfFile> with_arbitrator(const ArbitratorChoice& choice) const;
+  Result<ConfFile> without_quorum_device() const;
 
  private:
   ConfFile(std::string text, membership::ClusterConfig config)
@@ -45,5 +59,6 @@ bool is_ipv6(std::string_view address);
 // Letters, digits, '.', '-' and '_', starting with a letter or digit: safe in corosync.conf and as an
 // argument.
 bool is_plain_name(std::string_view name);
+bool is_host_name_or_address(std::string_view text);
 
 }  // namespace systole::crm::bootstrap

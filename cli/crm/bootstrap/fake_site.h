@@ -31,6 +31,7 @@ struct FakeMachine {
   std::vector<std::string> probes;
   std::map<std::string, std::string> replica_keys;  // By the replica's name.
   bool old_release = false;
+  std::optional<std::string> arbitrates;  // If it runs an arbitrator: what that lists of the cluster.
   Time absent_until{};  // Its daemon runs, but does not answer yet.
 };
 
@@ -118,6 +119,15 @@ class FakeSite final : public Environment {
 
   std::unique_ptr<Host> local_host() override { return remote_host(here_); }
   std::unique_ptr<Host> remote_host(const std::string& destination) override;
+  // The script is the one that sets up an arbitrator.
+  Result<std::string> run_script(const std::string& destination, const std::string&) override {
+    std::optional<std::string>& listed = machines.at(destination).arbitrates;
+    listed = listed.value_or("");
+    return fmt::format(
+        "== connected\n{0}== ca.pem\nca.pem of {1}\n== cert.pem\ncert.pem of {1}\n== key.pem\nkey.pem of "
+        "{1}\n",
+        *listed, destination);
+  }
   Time now() override { return now_; }
   void sleep(Duration time) override { now_ += time; }
   bool interrupted() override {
@@ -182,7 +192,9 @@ class FakeHost final : public Host {
     if (path == lrmd::kRemoteKeyPath) {
       EXPECT_EQ(mode & 0137U, 0U);
     } else {
-      EXPECT_EQ(mode, path.starts_with(kFakeKey) ? 0400U : 0644U) << path;
+      EXPECT_EQ(mode,
+                path.starts_with(kFakeKey) || path.find("/key.pem") != std::string::npos ? 0400U : 0644U)
+          << path;
     }
     machine_.files.erase(path);
     if (content) machine_.files[path] = *content;
@@ -289,7 +301,7 @@ class FakeHost final : public Host {
   }
   Result<void> connect(const std::string& host, unsigned) override {
     FakeMachine& target = site_.machines[host];
-    if (target.units[kRemoteUnit].active && !target.firewalled) return {};
+    if ((target.units[kRemoteUnit].active || target.arbitrates) && !target.firewalled) return {};
     return fail(Errc::kIo, "no answer");
   }
   Result<RemoteNodeState> remote_node(const std::string& name) override {

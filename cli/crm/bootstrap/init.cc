@@ -1,6 +1,7 @@
 // crm cluster init
 #include <algorithm>
 
+#include "cli/crm/bootstrap/arbitrator.h"
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
@@ -79,6 +80,8 @@ Result<ConfFile> create_cluster(Operation& op, Machine& here, std::vector<Machin
   if (!choice) return fail(choice.error());
   auto conf = ConfFile::create(name, self, is_ipv6(addresses->front()),
                                request.provider.value_or(membership::Provider::kRing), choice->token);
+  // Several nodes get their arbitrator last, because its votes can depend on their number.
+  if (conf && request.arbitrator && others.size() == 1) conf = conf->with_arbitrator(*request.arbitrator);
   if (!conf) return conf;
   if (auto unused = check_ports(op, here, *conf, self, {}); !unused) return fail(unused.error());
   explain_token(op, *choice, *conf);
@@ -86,6 +89,12 @@ Result<ConfFile> create_cluster(Operation& op, Machine& here, std::vector<Machin
       fmt::format("cluster {} on {} ({})", name, here.name(), fmt::join(*addresses, ", "));
   if (auto agreed = op.confirm("Create " + plan); !agreed) return fail(agreed.error());
   op.info("Creating " + plan);
+  if (conf->config().quorum.device_votes) {
+    auto ready = enrol_at_arbitrator(op, *conf).and_then([&](const Certificates& certificates) {
+      return prepare_for_arbitrator(op, here, *conf, certificates);
+    });
+    if (!ready) return fail(ready.error());
+  }
   const auto key = op.environment().random_bytes(membership::kNewKey);
   if (!key) return fail(key.error());
   if (auto written = install_files(op, here, *conf, *key, false); !written) return fail(written.error());
@@ -115,6 +124,17 @@ Result<void> wait_until_formed(Operation& op, Machine& here, const ConfFile& con
   });
 }
 
+// A single node has quorum only with its arbitrator's vote.
+Result<void> wait_for_arbitrator(Operation& op, Machine& here, const ConfFile& conf) {
+  if (conf.config().nodes.size() > 1 || !conf.config().quorum.device_votes) return {};
+  auto voted = op.wait_for("the arbitrator's vote", Seconds(30), [&] {
+    return here.host->daemon().map([](const DaemonState& daemon) { return daemon.quorate; });
+  });
+  if (voted || voted.error().code != Errc::kTimeout) return voted;
+  return fail(Errc::kTimeout, "{}. The end of the log (journalctl -u {}):\n{}", voted.error().message, kUnit,
+              here.host->service_log().value_or("(not available)"));
+}
+
 }  // namespace
 
 Result<void> init_cluster(Operation& op, const InitRequest& request) {
@@ -129,6 +149,8 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
   op.info(fmt::format("Checking {}", here.name()));
   const auto provider = request.provider ? *request.provider : provider_of(here);
   if (!provider) return fail(provider.error());
+  if (request.arbitrator && *provider == membership::Provider::kCorosync)
+    return fail(Errc::kUnsupported, "{}", kNoArbitratorOverCorosync);
   if (auto fit = check_new_node(op, here, *provider); !fit) return fit;
   const auto others = check_other_hosts(op, here, request, *provider);
   if (!others) return fail(others.error());
@@ -137,10 +159,14 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
   const auto conf = configure_first_node(op, here, *others, request);
   if (!conf) return fail(conf.error());
   if (auto started = start_node(op, here, *conf); !started) return started;
+  if (auto voted = wait_for_arbitrator(op, here, *conf); !voted) return voted;
   if (auto formed = wait_until_formed(op, here, *conf); !formed) return formed;
   if (auto enabled = set_enabled(op, here, true); !enabled) return enabled;
   for (Machine* other : *others)
     if (auto added = add_node(op, *other, here, {}); !added) return added;
+  if (request.arbitrator) {
+    if (auto set = set_arbitrator(op, *request.arbitrator); !set) return set;
+  }
 
   const auto cib = here.host->cib();
   if (!cib) return fail(cib.error());

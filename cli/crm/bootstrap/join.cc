@@ -2,10 +2,12 @@
 //
 // The members load the longer node list first, and the new node starts last. The DC then knows that the node
 // has never run and does not fence it. The new node cannot have quorum without a member: it has one vote of
-// three or more, or two_node makes it wait for the other node.
+// three or more, or two_node makes it wait for the other node, or the arbitrator keeps its vote with the
+// members.
 #include <algorithm>
 
 #include "base/text.h"
+#include "cli/crm/bootstrap/arbitrator.h"
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
@@ -88,11 +90,11 @@ Result<void> check_unattached(Machine& machine, const LiveCluster& cluster, cons
 
 Result<void> check_quorum_allows_join(const ConfFile& conf) {
   const membership::QuorumOptions& quorum = conf.config().quorum;
-  if (quorum.device_votes)
+  if (quorum.device_votes && quorum.device.model == membership::DeviceOptions::Model::kDisk)
     return fail(
         Errc::kUnsupported,
-        "This cluster has a quorum device, which join does not set up. Copy corosync.conf, the key and the "
-        "device's certificates to the new node by hand, then run: crm cluster reload");
+        "This cluster has a quorum disk, which join does not set up. Copy corosync.conf and the key to "
+        "the new node by hand, then run: crm cluster reload");
   const bool alone_is_quorate = quorum.two_node || quorum.expected_votes == 1U;
   if (!quorum.enabled || (alone_is_quorate && !quorum.wait_for_all.value_or(quorum.two_node)))
     return fail(Errc::kInvalidConfig,
@@ -145,6 +147,12 @@ Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluste
 
   Machine& contact = *cluster.contact;
   const bool listed = cluster.conf.config().find(node.name) != nullptr;
+  if (change->conf.config().quorum.device_votes) {
+    auto ready = read_certificates(contact).and_then([&](const Certificates& certificates) {
+      return prepare_for_arbitrator(op, machine, change->conf, certificates);
+    });
+    if (!ready) return ready;
+  }
   if (auto written = install_files(op, machine, change->conf, cluster.key, listed); !written) return written;
   if (!listed)
     op.undo().add(fmt::format("run `systole crm_node --force --remove {}` on {}", node.name, contact.name()),

@@ -125,6 +125,13 @@ Result<NodelistChange> plan_change(Operation& op, const LiveCluster& cluster, co
                                    const std::function<Result<ConfFile>(const ConfFile&)>& edit) {
   auto conf = edit(cluster.conf);
   if (!conf) return fail(conf.error());
+  const membership::ClusterConfig &now = cluster.conf.config(), &next = conf->config();
+  if (now.nodes.size() != next.nodes.size() && now.quorum.device_votes != next.quorum.device_votes)
+    return fail(Errc::kUnsupported,
+                "The quorum device's votes follow the number of nodes, and cannot change together with it. "
+                "Remove the device first (crm cluster remove --qdevice) and add it again afterwards, or keep "
+                "its votes: write  votes: {}  into its section of corosync.conf on all nodes, and reload",
+                now.quorum.device_votes.value_or(0));
   NodelistChange change{{}, std::move(*conf)};
   for (const ConfiguredNode& node : cluster.conf.config().nodes) {
     if (node.name == subject || !cluster.is_member(node.name)) continue;

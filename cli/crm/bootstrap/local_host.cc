@@ -25,8 +25,8 @@ namespace {
 // The daemon's user must be able to read corosync.conf, whatever the administrator's umask is.
 Result<void> write_with_mode(const std::string& path, const std::string& content, unsigned mode) {
   const mode_t mask = ::umask(0);
-  ::mkdir(path.substr(0, path.rfind('/')).c_str(),
-          0755);  // If it is missing; write_file() reports a failure.
+  for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1))
+    ::mkdir(path.substr(0, end).c_str(), 0755);  // If it is missing; write_file() reports a failure.
   auto written = cli::write_file(path, content, mode);
   ::umask(mask);
   return written;

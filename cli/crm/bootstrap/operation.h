@@ -19,6 +19,8 @@ class Environment {
   virtual ~Environment() = default;
   virtual std::unique_ptr<Host> local_host() = 0;
   virtual std::unique_ptr<Host> remote_host(const std::string& destination) = 0;  // Connects at first use.
+  // Runs a shell script as root on a host that need not have the program systole, and returns its output.
+  virtual Result<std::string> run_script(const std::string& destination, const std::string& script) = 0;
   virtual Time now() = 0;
   virtual void sleep(Duration time) = 0;
   virtual bool interrupted() = 0;  // By a signal. Reports each signal once.

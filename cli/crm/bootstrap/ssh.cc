@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "base/os/fd.h"
+#include "base/os/run_program.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/wire.h"
 #include "cli/tool/output.h"
@@ -71,12 +72,13 @@ struct Pipe {
   }
 };
 
-std::vector<std::string> ssh_command(const std::string& destination, HostKeys host_keys) {
+std::vector<std::string> ssh_command(const std::string& destination, HostKeys host_keys,
+                                     const char* program) {
   std::vector<std::string> command{
       "ssh", "-T", "-l", "root", "-oConnectTimeout=20", "-oServerAliveInterval=10"};
   if (!Fd(::open("/dev/tty", O_RDWR | O_CLOEXEC)).open()) command.emplace_back("-oBatchMode=yes");
   if (host_keys == HostKeys::kKnownOnly) command.emplace_back("-oStrictHostKeyChecking=yes");
-  command.insert(command.end(), {"--", destination, "systole crm cluster serve"});
+  command.insert(command.end(), {"--", destination, program});
   return command;
 }
 
@@ -127,8 +129,7 @@ class SshSession {
 
  private:
   Result<void> connect() {
-    const bool address = destination_.find_first_not_of("0123456789abcdefABCDEF:.") == std::string::npos;
-    if (!is_plain_name(destination_) && !(address && is_ipv6(destination_)))
+    if (!is_host_name_or_address(destination_))
       return fail(Errc::kInvalidArgument, "\"{}\" is not a host name or address",
                   cli::printable(destination_));
     if (auto started = start(); !started) return started;
@@ -148,8 +149,8 @@ class SshSession {
     Pipe in, out, err;
     if (!in.open() || !out.open() || !err.open())
       return fail(Errc::kIo, "Cannot create a pipe for ssh: {}", std::strerror(errno));
-    const auto pid =
-        spawn_ssh(ssh_command(destination_, host_keys_), {in.read.get(), out.write.get(), err.write.get()});
+    const auto pid = spawn_ssh(ssh_command(destination_, host_keys_, "systole crm cluster serve"),
+                               {in.read.get(), out.write.get(), err.write.get()});
     if (!pid) return fail(pid.error());
     pid_ = *pid;
     requests_ = std::move(in.write);
@@ -230,6 +231,23 @@ class SshSession {
 Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted, HostKeys host_keys) {
   return [session = std::make_shared<SshSession>(destination, std::move(interrupted), host_keys)](
              const std::string& request) { return session->exchange(request); };
+}
+
+Result<std::string> run_script_over_ssh(const std::string& destination, const std::string& script) {
+  ProgramCall call;
+  call.words = ssh_command(destination, HostKeys::kAsConfigured, "sh -s");
+  call.input = script;
+  call.capture = ProgramCall::Capture::kApart;
+  call.timeout = kLoginLimit;
+  auto end = run_program(std::move(call));
+  if (!end) return fail(end.error().code, "Cannot run ssh to {}: {}", destination, end.error().message);
+  if (end->code == 0) return std::move(end->output);
+  std::erase(end->errors, '\r');
+  while (end->errors.ends_with('\n')) end->errors.pop_back();
+  const std::string errors = cli::printable_lines(end->errors);
+  if (end->code != kSshFailed) return fail(Errc::kIo, "Failed on {}: {}", destination, errors);
+  return fail(Errc::kIo, "Cannot log in to {0} as root: {1}\nMake `ssh root@{0} true` work from this host.",
+              destination, errors);
 }
 
 Result<void> serve_requests(Host& host) {

@@ -19,6 +19,9 @@ enum class HostKeys : std::uint8_t { kAsConfigured, kKnownOnly };
 Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted,
                       HostKeys host_keys = HostKeys::kAsConfigured);
 
+// Runs `script` with sh, as root, and returns its standard output.
+Result<std::string> run_script_over_ssh(const std::string& destination, const std::string& script);
+
 // The other end: answers requests on standard input until it is closed.
 Result<void> serve_requests(Host& host);
 

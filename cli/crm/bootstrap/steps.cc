@@ -140,6 +140,12 @@ Result<void> install_files(Operation& op, Machine& machine, const ConfFile& conf
   return replace_file(op, machine, {machine.facts.conf_path, conf.text(), kConfMode}, *tag);
 }
 
+Result<void> install_file(Operation& op, Machine& machine, const std::string& path,
+                          const std::string& content, unsigned mode) {
+  return backup_tag(machine).and_then(
+      [&](const std::string& tag) { return replace_file(op, machine, {path, content, mode}, tag); });
+}
+
 Result<void> retire_files(Operation& op, Machine& machine, const ConfFile& conf) {
   const auto tag = backup_tag(machine);
   if (!tag) return fail(tag.error());

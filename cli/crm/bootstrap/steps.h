@@ -27,6 +27,9 @@ Result<membership::Provider> provider_of(Machine& machine);
 // in the cluster and has its key.
 Result<void> install_files(Operation& op, Machine& machine, const ConfFile& conf, const std::string& key,
                            bool is_listed);
+// Writes one file, and saves the one that it replaces.
+Result<void> install_file(Operation& op, Machine& machine, const std::string& path,
+                          const std::string& content, unsigned mode);
 // Saves corosync.conf, the key and the daemon state under new names, so that the daemon cannot start.
 Result<void> retire_files(Operation& op, Machine& machine, const ConfFile& conf);
 // Writes `conf` on all members and has them reload it.

@@ -169,7 +169,8 @@ bool run_rotate_key(Shell& shell, const Invocation& call) {
 
 constexpr Command kCommands[] = {
     {.name = "init",
-     .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I] [--provider corosync] [--token MS]",
+     .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I] [--provider corosync] [--token MS] "
+              "[--qnetd-hostname HOST] [qdevice]",
      .brief = "create a cluster on this node",
      .help = "Checks this host, writes corosync.conf and the cluster key, and starts and enables "
              "systole.service.\n"
@@ -184,7 +185,17 @@ constexpr Command kCommands[] = {
              "  --token MS              totem.token (default: by the platform; longer in a cloud)\n"
              "  -y, --yes               do not ask\n"
              "  -q, --quiet             print only warnings and errors\n\n"
-             "  crm cluster init -y -n web -N node2",
+             "An arbitrator is set up over ssh as root, on a host with the package systole-qnetd. With the\n"
+             "stage qdevice, the running cluster gets one, or its quorum device is replaced.\n\n"
+             "  --qnetd-hostname HOST           the arbitrator's host\n"
+             "  --qdevice-port PORT             its TCP port (default: 5403)\n"
+             "  --qdevice-algo ALGORITHM        ffsplit (default) or lms\n"
+             "  --qdevice-tie-breaker NODE      lowest (default), highest, or a node id\n"
+             "  --qdevice-tls TLS               on (default), off or required\n"
+             "  --qdevice-heuristics COMMAND    with its absolute path; separate several by ;\n"
+             "  --qdevice-heuristics-mode MODE  sync (default), on or off\n\n"
+             "  crm cluster init -y -n web -N node2\n"
+             "  crm cluster init qdevice -y --qnetd-hostname qnetd",
      .run = bootstrap::run_bootstrap},
     {.name = "join",
      .usage = "[-y] [-q] -c HOST [-i IF]...",
@@ -212,12 +223,13 @@ constexpr Command kCommands[] = {
              "  crm cluster add-remote -y far1",
      .run = bootstrap::run_bootstrap},
     {.name = "remove",
-     .usage = "[-y] [-q] [-F] [-c] NODE...",
+     .usage = "[-y] [-q] [-F] [-c] NODE... | --qdevice",
      .brief = "take nodes out of the cluster",
      .help = "Stops and disables each node, deletes it from corosync.conf and the CIB, and keeps its files "
              "under\n"
              "names that contain \"saved-\". Needs ssh as root to all nodes.\n\n"
              "  -c, --cluster-node NODE  the node's name or ring address\n"
+             "  --qdevice                remove the quorum device instead, while all nodes are members\n"
              "  -F, --force              allow this node, or a node that is down and cannot be reached\n"
              "  -y, --yes                do not ask\n"
              "  -q, --quiet              print only warnings and errors",
