@@ -537,6 +537,8 @@ TEST_F(Health, ATwinIsNamedOnTheMembersAndIsAllThatItsOwnHostReports) {
   input.info.refused = {{fmt::format("node {}", input.info.local_id), "is-twin", 1}};
   input.info.quorate = false;
   expect_one("WRONG nodes this host is a twin of");
+  EXPECT_TRUE(has(found().at(0), "may still run")) << found().at(0);
+  EXPECT_TRUE(has(found().at(0), "switch this host off")) << found().at(0);
 }
 
 TEST_F(Health, FencingIsConfigured) {

@@ -1,6 +1,8 @@
 #include "controller/shutdown.h"
 
 #include "base/os/loop_watch.h"
+#include "cib/document/values.h"
+#include "cib/reading/resources.h"
 #include "controller/records/attributes.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
@@ -20,6 +22,28 @@ constexpr Milliseconds kPowerLook{100};
 // A node that survives its fencing stays in the ring this long, so that its report of that is delivered. It
 // makes that report once it has outlasted the reserve of its power supply (fencing/wiring_watch.cc).
 constexpr Milliseconds kReportSurvival{2500};
+constexpr Duration kDefaultTimeout = Seconds(20);                 // Of an operation.
+constexpr Milliseconds kLongestTimeout = std::chrono::hours(24);  // A sum of these does not overflow.
+
+// The longest timeout that a stop of this primitive may have, whichever rules apply.
+Duration longest_stop(const cib::Document& document, pugi::xml_node primitive) {
+  Duration longest = kDefaultTimeout;
+  const auto consider = [&](pugi::xml_node holder, const char* path) {
+    for (const pugi::xpath_node& found : holder.select_nodes(path)) {
+      if (const auto timeout = cib::parse_stored_duration(found.attribute().value()))
+        longest = std::max<Duration>(longest, std::clamp(*timeout, Milliseconds::zero(), kLongestTimeout));
+    }
+  };
+  const pugi::xml_node its_template =
+      document.section("resources")
+          .find_child_by_attribute("template", "id", primitive.attribute("template").value());
+  for (const pugi::xml_node holder : {primitive, its_template}) {
+    consider(holder, "operations/op[@name='stop']/@timeout");
+    consider(holder, "operations/op[@name='stop']//nvpair[@name='timeout']/@value");
+  }
+  consider(document.root(), "configuration/op_defaults//nvpair[@name='timeout']/@value");
+  return longest;
+}
 
 }  // namespace
 
@@ -100,9 +124,29 @@ void Shutdown::go_fenced() { stop_here("this node counts as down", true, {}, kRe
 
 void Shutdown::go_dismissed(membership::Dismissal why) {
   if (left()) return;
+  dismissed_ = true;
   stays_ = why == membership::Dismissal::kTwin && !requested_;
   if (parts_.runner.ran_nothing()) return leave();
-  go_unasked("the other nodes do not admit this daemon", true);
+  // Nobody fences this host, so a stop that is cut short would leave its service running twice.
+  go_unasked("the other nodes do not admit this daemon");
+  if (!left()) warn_of_services();
+}
+
+void Shutdown::warn_of_services() const {
+  if (!parts_.runner.has_services()) return;
+  parts_.log.critical(
+      "Services may still be running on this host, and the other nodes may start them too. Switch this host "
+      "off");
+}
+
+// Runner::stop_all() gives a stop half of the time that is left, so the timeouts count twice.
+Duration Shutdown::time_to_stop_in_order() const {
+  if (!dismissed_) return kStopInOrder;
+  const cib::Document& document = parts_.replica.document();
+  Duration sum{};
+  for (const std::string& resource : parts_.runner.active())
+    sum += longest_stop(document, cib::find_resource(document, resource));
+  return std::max(kStopInOrder, 2 * sum);
 }
 
 // What runs here and is to be left alone, by the names that histories have.
@@ -125,7 +169,7 @@ void Shutdown::stop_here(const char* why, bool at_once, const std::set<std::stri
   if (phase_ >= next) return;
   phase_ = next;
   parts_.log.warning("Stopping this node's resources without the DC: {}", why);
-  parts_.runner.stop_all(at_once ? kStopAtOnce : kStopInOrder, at_once, kept,
+  parts_.runner.stop_all(at_once ? kStopAtOnce : time_to_stop_in_order(), at_once, kept,
                          [this, alive = alive_.watch(), linger] {
                            if (!alive) return;
                            if (linger == Duration::zero()) return leave();
@@ -138,6 +182,7 @@ void Shutdown::stop_here(const char* why, bool at_once, const std::set<std::stri
 void Shutdown::leave() {
   if (std::exchange(phase_, Phase::kLeft) == Phase::kLeft) return;
   parts_.log.notice("this node leaves the cluster");
+  if (dismissed_) warn_of_services();
   parts_.leave_ring();
   if (!stays_) end(parts_.ports.clock->now() + kGivePower);
 }

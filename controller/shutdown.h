@@ -46,7 +46,7 @@ class Shutdown {
   void go_unasked(const char* why, bool at_once = false);
   void go_fenced();  // The others take this node for dead.
   // The ring has ended. The daemon of a twin stays until it is asked to stop, so that health can say why it
-  // runs nothing, and so that no new incarnation takes its place.
+  // starts nothing, and so that no new incarnation takes its place.
   void go_dismissed(membership::Dismissal why);
   void leave();
 
@@ -63,11 +63,14 @@ class Shutdown {
   void watch();
   std::set<std::string> unmanaged() const;
   void stop_here(const char* why, bool at_once, const std::set<std::string>& kept, Duration linger = {});
+  Duration time_to_stop_in_order() const;
+  void warn_of_services() const;
   void end(Time latest);
 
   Parts parts_;
   Phase phase_ = Phase::kRunning;
   bool requested_ = false;
+  bool dismissed_ = false;
   bool stays_ = false;  // After it has left, until a shutdown is requested.
   Time requested_at_{}, dc_seen_{}, watched_{};
   Timers::Id watch_timer_ = 0;

@@ -27,9 +27,11 @@ bool is_removed(const ClusterInfo& info, pugi::xml_node entry) {
 
 std::optional<Finding> own_twin_finding(const ClusterInfo& info) {
   if (!is_reported(info, info.local_id, "is-twin")) return {};
+  // The status in a twin's CIB is outdated, so it cannot show that the services here have stopped.
   return Finding{
       Finding::Grade::kWrong, "nodes",
-      fmt::format("this host is a twin of {}, which is running on another host, so it runs nothing",
+      fmt::format("this host is a twin of {}, which is running on another host; it starts nothing, but "
+                  "services that were running here may still run",
                   printable(info.local_node)),
       refusal_words("is-twin").remedy, Finding::Kind::kNoMembership};
 }

@@ -93,6 +93,7 @@ class Runner {
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && !anything_active(); }
   bool anything_active() const { return !started_.empty() || !doubtful_.empty(); }  // Or possibly active.
+  std::vector<std::string> active() const { return started_.resources(); }  // What stop_all() would stop.
   bool has_services() const;  // Started or found resources, other than devices and connections.
   // No operation is under way and no result waits.
   bool quiet() const;

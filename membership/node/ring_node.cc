@@ -257,7 +257,7 @@ void RingNode::on_verdict(NodeId from, const Verdict& verdict) {
   if (!running_) return;
   if (verdict.kind == Verdict::Kind::kTwin) {
     parts_.log.critical(
-        "This host is a twin of node {0}: {1} hears another host that is running as {0}. This host runs "
+        "This host is a twin of node {0}: {1} hears another host that is running as {0}. This host starts "
         "nothing. Disconnect it, or give it a name, node id and address of its own",
         context_.name_of(self_.node), context_.name_of(from));
     leave();

@@ -10,6 +10,9 @@ constexpr Duration kPathAnswerInterval =
     Milliseconds(5);  // At most one beat on request per path in this time.
 constexpr std::size_t kEchoesMost = 48;                    // Of 22 bytes each: in one packet on any way.
 constexpr Duration kRefusalAge = Milliseconds(50);         // Older ones prove nothing.
+// A twin hears no verdicts while the original has the address, so the last one holds for this long. A restart
+// waits only until the peer hears it (TotemRing::may_be_twin), unless that peer is lost meanwhile.
+constexpr Duration kWaitLasts = Seconds(60);
 
 double milliseconds(Duration d) { return std::chrono::duration<double, std::milli>(d).count(); }
 
@@ -82,7 +85,7 @@ void Links::on_verdict(NodeId from, const Verdict& verdict) {
 
 bool Links::is_told_to_wait(NodeId peer) const {
   const auto told = told_to_wait_at_.find(peer);
-  return told != told_to_wait_at_.end() && parts_.ports.clock->now() - told->second < twins_.silence();
+  return told != told_to_wait_at_.end() && parts_.ports.clock->now() - told->second < kWaitLasts;
 }
 
 void Links::received_link_frame(NodeLife from, unsigned number, Link& link, ByteView frame) {

@@ -30,11 +30,14 @@ bool Twins::Signs::take(const Opener::Opened& frame, Time now) {
 void Twins::accepted(const Opener::Opened& frame, Time now) {
   Node& node = nodes_[frame.from.node];
   if (node.incumbent != frame.from.incarnation) {
-    node.incumbent = frame.from.incarnation;
+    const Incarnation former = std::exchange(node.incumbent, frame.from.incarnation);
+    std::erase_if(node.contenders,
+                  [&](const auto& entry) { return entry.first > former && !entry.second.twin_since; });
+    // Copies of a former incumbent's frames must not show that it still runs, so its position is kept.
+    if (former != Incarnation{}) contender(node, former, now).signs = node.signs;
     node.signs = {{}, now};
     node.gap = {};
     node.is_member = node.was_member = false;
-    std::erase_if(node.contenders, [](const auto& entry) { return !entry.second.twin_since; });
   }
   const Duration gap = now - node.signs.last;
   if (!node.signs.take(frame, now)) return;
@@ -47,6 +50,9 @@ void Twins::accepted(const Opener::Opened& frame, Time now) {
 
 void Twins::note_gap(Node& node, Duration gap, Time now) const {
   constexpr Duration kRemembered = Seconds(60);
+  // A longer gap is a pause or an outage, because no network holds frames back for so long.
+  constexpr Duration kLongestDelay = Seconds(15);
+  gap = std::min(gap, kLongestDelay);
   if (now > node.gap_counts_until) node.gap = {};
   if (gap < silence_ || gap < node.gap) return;
   node.gap = gap;

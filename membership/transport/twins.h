@@ -29,7 +29,6 @@ class Twins {
   void set_members(const std::vector<NodeLife>& members);
   // A daemon that runs is never silent for this long.
   void set_silence(Duration limit) { silence_ = limit; }
-  Duration silence() const { return silence_; }
 
   // A frame that the opener has accepted.
   void accepted(const Opener::Opened& frame, Time now);

@@ -334,7 +334,7 @@ RefusalWords refusal_words(std::string_view reason) {
         "compare the nodelist in corosync.conf of both hosts, or find out who sends them"}},
       {"is-twin",
        {"of this host, which is a twin of that node",
-        "disconnect this host, or give it a name, node id and address of its own; if the other host is off "
+        "switch this host off, or give it a name, node id and address of its own; if the other host is off "
         "for good: crm cluster restart"}},
       {"key",
        {"encrypted with another cluster key",
@@ -342,8 +342,9 @@ RefusalWords refusal_words(std::string_view reason) {
       {"malformed", {"are not cluster traffic", "compare the versions of both nodes"}},
       {"old-life",
        {"of an earlier incarnation of their sender",
-        "if that node has lost its ring state, start its daemon again (release 0.3.0 needs an upgrade "
-        "first); otherwise look for a twin of it, or for who replays them"}},
+        "if that node has lost its ring state, start its daemon again (if it or all members run "
+        "release 0.3.0, first upgrade it and one member); otherwise look for a twin of it, or for who "
+        "replays them"}},
       {"reflected", {"this node's own, come back", "look for a loop in the network"}},
       {"replay", {"came a second time", "find out who replays them"}},
       {"twin", {"of another host with this node's id", "give each node a nodeid of its own"}},

@@ -129,6 +129,28 @@ TEST_F(RingTwins, ATwinThatWouldHaveQuorumAloneHasNoView) {
   EXPECT_EQ(cluster->view(0), view);
 }
 
+TEST_F(RingTwins, ATwinThatStopsHearingVerdictsGoesOnWaiting) {
+  build(2, true);
+  start_twin();
+  world.run_for(Seconds(1));
+  twin_receives = false;
+  world.run_for(Seconds(45));
+  EXPECT_FALSE(dismissal);
+  twin_receives = true;
+  world.run_for(Seconds(5));
+  expect_twin_named();
+}
+
+TEST_F(RingTwins, ALongPauseOfTheOriginalDoesNotDelayTheProofAsLong) {
+  build(3);
+  cluster->host(original).pause(Seconds(120));
+  world.run_for(Seconds(121));
+  ASSERT_TRUE(agree_within(Seconds(30))) << cluster->describe();
+  start_twin();
+  world.run_for(Seconds(25));
+  expect_twin_named();
+}
+
 TEST_F(RingTwins, ATwinThatTakesTheAddressDoesNotTakeThePlace) {
   build(3);
   twin_takes_the_address();
@@ -204,7 +226,10 @@ TEST_F(RingTwins, CopiesOfOldDatagramsDoNotDelayARestart) {
   EXPECT_TRUE(agree_within(Milliseconds(100))) << cluster->describe();
   view = cluster->view(0);
   world.run_for(Seconds(12));
-  for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(cluster->view(i), view);
+  for (std::size_t i = 0; i < 3; ++i) {
+    EXPECT_EQ(cluster->view(i), view);
+    EXPECT_FALSE(names_twin(i)) << i;
+  }
 }
 
 TEST_F(RingTwins, DelayedDatagramsDoNotKeepARestartedNodeOut) {
