@@ -223,11 +223,10 @@ Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& ne
     return fail(Errc::kInvalidConfig,
                 "the quorum device and the nodes cannot change in one reload: change one after the other");
   if (from.name == to.name && from.votes != to.votes)
-    return fail(
-        Errc::kInvalidConfig,
-        "the arbitrator's votes cannot change from {} to {} in one reload: remove the arbitrator, and "
-        "then add it with the new votes",
-        from.votes, to.votes);
+    return fail(Errc::kInvalidConfig,
+                "the arbitrator's votes cannot change from {} to {} in one reload. Put the old corosync.conf "
+                "back before any node restarts. Then remove the arbitrator, and add it with the new votes",
+                from.votes, to.votes);
   if (next.quorum.allow_downscale)
     return fail(
         Errc::kInvalidConfig,
@@ -244,7 +243,8 @@ Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& ne
                 absent->name);
   if (!view.speaks(Feature::kDeviceChange))
     return fail(Errc::kInvalidConfig,
-                "the quorum device cannot change while a member runs release 0.3.0: upgrade all nodes first, "
+                "the quorum device cannot change while a member runs release 0.3.0. Put the old "
+                "corosync.conf back on all nodes before any of them restarts. Then upgrade all nodes first, "
                 "or stop all nodes for the change");
   return {};
 }

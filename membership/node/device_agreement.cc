@@ -6,7 +6,8 @@
 namespace systole::membership {
 namespace {
 
-// [ type u8 | ring | name text | votes u32 | ready u8 ]. It counts only in the view that it names.
+// [ type u8 | ring | name text | votes u32 | ready u8 | agreed u8 ]. It counts only in the view that it
+// names.
 constexpr std::uint8_t kDeviceStatement = 20;
 constexpr std::size_t kLongestDeviceName = 512;
 constexpr Duration kRetryDeviceRecord = Seconds(1);
@@ -26,6 +27,7 @@ DeviceAgreement::DeviceAgreement(const RingContext& context, std::optional<Devic
 bool DeviceAgreement::view_judged() {
   statements_.clear();
   sent_.reset();
+  changing_ = false;
   QuorumJudge& judge = context_.judge;
   const bool all_here = first_absent(context_.config, judge.view()) == nullptr;
   if (!judge.device_agreed() && !all_here) context_.log.warning("{}", problem());
@@ -48,9 +50,19 @@ bool DeviceAgreement::take_message(NodeId sender, ByteView message) {
   statement.wanted.name = r.text(kLongestDeviceName);
   statement.wanted.votes = r.u32();
   statement.ready = r.boolean();
+  statement.agreed = r.boolean();
   if (!r.done() || ring != context_.judge.view().id) return true;
+  const CountedDevice counted = context_.judge.counted_device();
+  if (statement.agreed && !counted.allows(statement.wanted)) {
+    context_.log.warning(
+        "{} counts its votes with {}, and this node does not: it counts no vote of a device until all nodes "
+        "agree",
+        context_.name_of(sender), describe(statement.wanted));
+    count_by(counted.towards(statement.wanted));
+  }
+  changing_ |= !statement.agreed;
   statements_[sender] = std::move(statement);
-  decide();
+  if (changing_) decide();
   advance();
   return true;
 }
@@ -88,12 +100,13 @@ void DeviceAgreement::count_by(const CountedDevice& device) {
 
 void DeviceAgreement::speak() {
   const QuorumJudge& judge = context_.judge;
-  if (judge.device_agreed() && statements_.empty() && !sent_) return;
+  const CountedDevice wanted = device_of(context_.config);
+  if (wanted.name == CountedDevice::kNone && judge.device_agreed() && statements_.empty() && !sent_) return;
   if (!judge.view().speaks(Feature::kDeviceChange) || first_absent(context_.config, judge.view()) != nullptr)
     return;
-  const CountedDevice wanted = device_of(context_.config);
-  const Statement statement{wanted, judge.counted_device().allows(wanted) && on_disk_.allows(wanted) &&
-                                        (!writing_ || writing_->allows(wanted))};
+  const bool ready = judge.counted_device().allows(wanted) && on_disk_.allows(wanted) &&
+                     (!writing_ || writing_->allows(wanted));
+  const Statement statement{wanted, ready, judge.device_agreed()};
   if (std::exchange(sent_, statement) == statement) return;
   Bytes message;
   Writer w(message);
@@ -102,6 +115,7 @@ void DeviceAgreement::speak() {
   w.text(wanted.name);
   w.u32(wanted.votes);
   w.u8(statement.ready ? 1 : 0);
+  w.u8(statement.agreed ? 1 : 0);
   (void)context_.send(std::move(message));
 }
 

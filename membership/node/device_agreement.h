@@ -7,8 +7,9 @@
 // device's vote, and needs as many votes as with the heavier device. So its quorum shares a node with every
 // other quorum, wherever the change is interrupted. The next view of all nodes completes it.
 //
-// Members state what they want in the ring's order. While all of them count by the device that they want,
-// nothing is sent.
+// Members state what they want in the ring's order. A node that has a device does so in every view of all
+// nodes, because a node without a record goes by its file and may break the invariant. Whoever hears that
+// another node counts by another device goes between. Without a device or a change, nothing is sent.
 #pragma once
 
 #include <map>
@@ -39,6 +40,7 @@ class DeviceAgreement {
   struct Statement {
     CountedDevice wanted;
     bool ready = false;  // The sender counts by no other device, and would not after a restart.
+    bool agreed = false;  // The sender counts by the device that it wants.
     bool operator==(const Statement&) const = default;
   };
   void decide();
@@ -57,6 +59,7 @@ class DeviceAgreement {
   std::string disk_problem_;
   std::map<NodeId, Statement> statements_;  // Each member's last one in this view.
   std::optional<Statement> sent_;           // In this view.
+  bool changing_ = false;                   // A statement in this view has shown that a change is needed.
   Timer retry_timer_;
   Lifetime alive_;
 };

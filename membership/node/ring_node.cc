@@ -415,9 +415,8 @@ void RingNode::tell_of_nodelist() {
 }
 
 void RingNode::internal_message(NodeId sender, ByteView message) {
-  if (device_.take_message(sender, message) || elections_.take_message(sender, message) ||
-      agreement_.take_message(sender, message))
-    return;
+  if (device_.take_message(sender, message) || elections_.take_message(sender, message)) return;
+  if (agreement_.take_message(sender, message)) return withhold_device_vote();
   changes_->take_message(sender, message);
 }
 

@@ -30,7 +30,7 @@ QuorumJudge::QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory
     most_expected_ = std::max(expected_votes_, moved(memory.expected_votes, listed, listed_votes_));
     expected_votes_ = most_expected_;
   }
-  if (!follows()) return;
+  if (!follows() && !counted_.between()) return;
   electorates_.add(memory.electorates);
   // The nodelist was changed while this node was down: perhaps all were, and the others know only the new
   // one.
@@ -51,6 +51,8 @@ void QuorumJudge::count_by(const CountedDevice& device) {
   wait_for_all_ = config_.quorum.wait_for_all.value_or(config_.quorum.two_node);
   // Who is quorate when wait_for_all is switched on need not begin to wait.
   seen_all_ |= quorate_;
+  // Nobody is elected beside a device, so electors from before it would decide for ever.
+  if (config_.quorum.device_votes && !counted_.between()) electorates_ = {};
   if (electorates_.seated.view.sequence == 0) {
     std::vector<NodeId> all;
     for (const ConfiguredNode& node : config_.nodes) all.push_back(node.id);
@@ -177,6 +179,10 @@ QuorumJudge::Tally QuorumJudge::count(unsigned votes, unsigned expected, NodeId 
 QuorumJudge::Tally QuorumJudge::tally(const Electorate& electorate, const Nodes& here) const {
   const NodeId tie_breaker = electorate.tie_breaker;
   if (electorate.electors.empty()) return count(present(here), expected(), tie_breaker, here);
+  // Between devices, other nodes may still go by the electors, or already by the votes of all nodes.
+  if (counted_.between()) {
+    if (const Tally all = count(present(here), expected(), tie_breaker, here); !all.quorum()) return all;
+  }
   unsigned votes = 0, expected = 0;
   bool strangers = false;
   for (const NodeId node : electorate.electors) {

@@ -559,6 +559,32 @@ TEST(QuorumDevice, WhoHasTheVoteAfterAnotherPartitionKnowsThatItWasOvertaken) {
   EXPECT_EQ(QuorumJudge(config).judge(view_of(11, {1, 2}), facts).overtaken, 9U) << "who joins hears of it";
 }
 
+TEST(QuorumDevice, EndsWhatWasElectedBeforeIt) {
+  ClusterConfig config = config_of(5);
+  config.quorum.device_votes = 1;
+  config.quorum.device.host = "arbitrator";
+  QuorumMemory stored;
+  stored.electorates.seated = {{8, NodeId{1}}, 1, {}, {NodeId{1}, NodeId{2}}};
+  const CountedDevice none{CountedDevice::kNone, 0}, device = device_of(config);
+  QuorumJudge judge(config, stored, none);
+  EXPECT_TRUE(judge.judge(view_of(9, {1, 2}), {}).quorate);
+
+  judge.count_by(none.towards(device));
+  QuorumJudge restarted(config, judge.memory(), judge.counted_device());
+  for (QuorumJudge* between : {&judge, &restarted}) {
+    EXPECT_FALSE(between->judge(view_of(10, {1, 2}), {}).quorate);
+    EXPECT_FALSE(between->judge(view_of(11, {2, 3, 4, 5}), {}).quorate);
+    EXPECT_TRUE(between->judge(view_of(12, first(5)), {}).quorate);
+  }
+
+  judge.count_by(device);
+  EXPECT_EQ(judge.memory(), QuorumMemory{});
+  EXPECT_FALSE(judge.judge(view_of(13, {1, 2}), {}).quorate);
+  judge.judge(view_of(14, {3, 4, 5}), {});
+  judge.set_device_vote(NodeId{3}, {.casts = true});
+  EXPECT_TRUE(judge.again().quorate);
+}
+
 TEST(QuorumDevice, AMasterWinsWithoutAMajority) {
   ClusterConfig config = config_of(5);
   config.quorum.device_votes = 1;

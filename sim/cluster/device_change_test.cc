@@ -214,6 +214,45 @@ TEST(DeviceChange, ANodeThatStartsWithTheNewFileBeforeTheReloadGetsNoQuorumByIt)
   }
 }
 
+// A node that was upgraded from 0.3.0 after its file was edited has no record, and goes by that file.
+TEST(DeviceChange, NodesThatCountByDifferentDevicesNoticeItAndCountNeither) {
+  for (const auto& [from, to] : kChanges) {
+    Site site(1, 2);
+    site.change_to(from);
+    site.write(to);
+    ASSERT_TRUE(site.node(1).host->files().remove("/var/lib/systole/quorum-device-2"));
+    site.restart(site.node(1));
+    site.run_for(Seconds(15));
+    ASSERT_EQ(site.node(0).view.members.size(), 2U);
+    EXPECT_TRUE(site.node(0).quorum.quorate);
+    EXPECT_THAT(site.node(0).ring->status().device_problem + site.node(1).ring->status().device_problem,
+                HasSubstr("crm cluster reload"));
+    site.rivals.clear();  // Nothing can prevent two quorums before the nodes have met.
+    site.isolate(site.node(1));
+    site.run_for(Seconds(20));
+    EXPECT_EQ(site.rivals, "");
+    site.world.heal();
+    site.cluster->disturb();
+    site.run_for(Seconds(20));
+    site.change_to(to);
+  }
+}
+
+TEST(DeviceChange, AReusedHostWithTheRecordOfAnotherDeviceTakesTheClustersOne) {
+  Site site(1, 3);
+  const std::string_view record = "systole-quorum-device 1\ncluster {}\ndevice elsewhere:5403\nvotes 1\n";
+  for (const std::string& name : {site.cluster->config().totem.cluster_name, std::string("other")}) {
+    const std::string text = fmt::format(fmt::runtime(record), name);
+    ASSERT_TRUE(
+        site.node(2).host->files().write_atomic("/var/lib/systole/quorum-device-3", as_bytes(text), 0640));
+    site.restart(site.node(2));
+    EXPECT_TRUE(site.run_until([&] {
+      EXPECT_THAT(site.node(0).ring->status().device_problem, testing::Not(HasSubstr("counts no vote")));
+      return site.counts_by(Device::kFirst);
+    }));
+  }
+}
+
 TEST(DeviceChange, WaitsForANodeThatCannotStoreIt) {
   Site site(1, 2);
   site.write(Device::kSecond);

@@ -12,6 +12,7 @@ namespace {
 
 constexpr const char* kCertificateFiles[] = {"ca.pem", "cert.pem", "key.pem"};
 constexpr Duration kArbitratorStartLimit = Seconds(5);  // An arbitrator that was just started.
+constexpr Duration kVoteLimit = Seconds(30);
 
 // The arbitrator's host has only the package systole-qnetd, so it runs this in place of `crm cluster serve`.
 // Each part of its output follows a line "== NAME".
@@ -58,20 +59,8 @@ Result<LiveCluster> open_whole_cluster(Operation& op) {
   return cluster;
 }
 
-// A cluster that keeps its arbitrator keeps its certificates.
-Result<Certificates> certificates_for(Operation& op, const LiveCluster& cluster, const ConfFile& next) {
-  const membership::QuorumOptions& now = cluster.conf.config().quorum;
-  const membership::DeviceOptions& wanted = next.config().quorum.device;
-  if (!now.device_votes || now.device.host != wanted.host || now.device.port != wanted.port)
-    return enrol_at_arbitrator(op, next);
-  auto kept = read_certificates(*cluster.contact);
-  if (!kept || !kept->empty() || wanted.tls == membership::DeviceOptions::Tls::kOff) return kept;
-  return enrol_at_arbitrator(op, next);
-}
-
-}  // namespace
-
-Result<Certificates> enrol_at_arbitrator(Operation& op, const ConfFile& conf) {
+// `known`: the nodes that the arbitrator lists under the cluster's name are known to be this cluster's.
+Result<Certificates> enrol(Operation& op, const ConfFile& conf, bool known) {
   const std::string &cluster = conf.config().totem.cluster_name, &host = conf.config().quorum.device.host;
   if (!is_plain_name(cluster))
     return fail(
@@ -83,7 +72,7 @@ Result<Certificates> enrol_at_arbitrator(Operation& op, const ConfFile& conf) {
     return fail(going.error());
   const auto output = op.environment().run_script(host, fmt::format("cluster={}\n{}", cluster, kEnrolScript));
   if (!output) return fail(output.error());
-  if (!part_of_output(*output, "connected").empty()) {
+  if (!known && !part_of_output(*output, "connected").empty()) {
     auto allowed = op.refuse_unless_forced(fmt::format(
         "The arbitrator on {} already serves a cluster named {}. Unless that is this cluster, the two would "
         "take each other's vote: give this one another cluster_name.",
@@ -96,6 +85,39 @@ Result<Certificates> enrol_at_arbitrator(Operation& op, const ConfFile& conf) {
     if (certificates[name].empty()) return fail(Errc::kIo, "The arbitrator on {} sent no {}", host, name);
   }
   return certificates;
+}
+
+// A cluster that keeps its arbitrator keeps its certificates, if each member gets the vote with them.
+// `voting`: how many members do.
+Result<Certificates> certificates_for(Operation& op, const LiveCluster& cluster, const ConfFile& next,
+                                      std::size_t voting) {
+  const membership::ClusterConfig &now = cluster.conf.config(), &wanted = next.config();
+  const bool same = membership::device_of(now).name == membership::device_of(wanted).name;
+  if (same && voting == now.nodes.size()) {
+    auto kept = read_certificates(*cluster.contact);
+    if (!kept || !kept->empty() || wanted.quorum.device.tls == membership::DeviceOptions::Tls::kOff)
+      return kept;
+  }
+  return enrol(op, next, same && voting > 0);
+}
+
+bool runs_with(Machine& machine, const ConfFile& conf) {
+  return machine.host->read(machine.facts.conf_path).value_or(FileContent()) == conf.text() &&
+         !machine.host->conf_differs().value_or(true);
+}
+
+// A reload waits for the vote only if it changes the device's section, and not for new certificates.
+Result<void> wait_for_votes(Operation& op, Machine& contact, std::size_t members) {
+  return op.wait_for("the arbitrator's vote on every node", kVoteLimit, [&] {
+    return contact.host->members_with_device_vote().map(
+        [&](const std::vector<std::string>& names) { return names.size() == members; });
+  });
+}
+
+}  // namespace
+
+Result<Certificates> enrol_at_arbitrator(Operation& op, const ConfFile& conf) {
+  return enrol(op, conf, false);
 }
 
 Result<Certificates> read_certificates(Machine& member) {
@@ -141,22 +163,36 @@ Result<void> set_arbitrator(Operation& op, const ArbitratorChoice& choice) {
   if (!change) return fail(change.error());
   const membership::CountedDevice before = membership::device_of(cluster->conf.config());
   const std::string wanted = membership::describe(membership::device_of(change->conf.config()));
-  if (!change->needed) {
+  Machine& contact = *cluster->contact;
+  const auto voting = contact.host->members_with_device_vote();
+  if (!voting) return fail(voting.error());
+  if (!change->needed && voting->size() == change->members.size()) {
     op.info(fmt::format("The cluster already has {}", wanted));
     return {};
   }
-  if (change->members.size() == 1)
+  if (change->needed && change->members.size() == 1)
     return fail(Errc::kUnsupported,
                 "A single node would lose its quorum until the arbitrator votes. Join a second node first");
-  auto agreed =
-      op.confirm(before.votes == 0 ? "Add " + wanted
-                                   : fmt::format("Replace {} by {}", membership::describe(before), wanted));
-  if (!agreed) return agreed;
-  const auto certificates = certificates_for(op, *cluster, change->conf);
+  std::string question = before.votes == 0
+                             ? "Add " + wanted
+                             : fmt::format("Replace {} by {}", membership::describe(before), wanted);
+  if (!change->needed) question = fmt::format("Set up {} again, as not every node gets its vote", wanted);
+  if (auto agreed = op.confirm(question); !agreed) return agreed;
+  const auto certificates = certificates_for(op, *cluster, change->conf, voting->size());
   if (!certificates) return fail(certificates.error());
-  for (Machine* member : change->members)
-    if (auto ready = prepare_for_arbitrator(op, *member, change->conf, *certificates); !ready) return ready;
-  if (auto changed = change_nodelist(op, change->members, change->conf); !changed) return changed;
+  auto changed = change_nodelist(op, change->members, change->conf, [&](Machine& member) {
+    return prepare_for_arbitrator(op, member, change->conf, *certificates);
+  });
+  if (changed && !change->needed) changed = wait_for_votes(op, contact, change->members.size());
+  // If only the vote is late, the daemons run with the new files, and these stay. The old arbitrator may be
+  // gone, so the daemons might refuse to go back to it.
+  if (!changed && changed.error().code == Errc::kTimeout && runs_with(contact, change->conf)) {
+    op.undo().commit();
+    return fail(Errc::kTimeout,
+                "{}\nThe cluster keeps {}. Run crm cluster health on each node to see what is missing",
+                changed.error().message, wanted);
+  }
+  if (!changed) return changed;
   op.info(fmt::format("The cluster has {}", wanted));
   return {};
 }

@@ -97,6 +97,62 @@ TEST_F(BootstrapArbitrator, WhatCannotWorkIsRefusedAndChangesNothing) {
   expect_refusal([&] { return add("n3"); }, "n2 is offline");
 }
 
+TEST_F(BootstrapArbitrator, ARefusedReplacementLeavesTheDaemonsWithTheOldCertificates) {
+  form_pair();
+  ASSERT_EQ(add("n4"), "");
+  site.machines["n3"].refuses_nodes = true;
+  expect_refusal([&] { return add("n3"); }, "All changes were undone");
+  EXPECT_EQ(site.machines["n2"].loaded_ca, "ca.pem of n4\n");
+}
+
+TEST_F(BootstrapArbitrator, AReplacementWhoseVoteIsLateStaysAndIsNotCalledASuccess) {
+  form_pair();
+  ASSERT_EQ(add("n4"), "");
+  site.machines["n4"].refuses_nodes = true;
+  site.machines["n3"].withholds_vote = true;
+  for (int run = 0; run < 2; ++run) {
+    EXPECT_THAT(add("n3"), testing::HasSubstr("The cluster keeps the arbitrator n3:5403"));
+    EXPECT_EQ(site.machines["n2"].files[kFakeConf], site.machines["n2"].loaded->text());
+    EXPECT_EQ(key("n2"), "key.pem of n3\n");
+  }
+}
+
+TEST_F(BootstrapArbitrator, IsSetUpAgainIfAMemberGetsNoVote) {
+  form_pair();
+  ASSERT_EQ(add("n4"), "");
+  site.machines["n4"].installation = ", reinstalled";
+  ASSERT_EQ(add("n4"), "");
+  for (const char* node : {"n1", "n2"})
+    EXPECT_EQ(site.machines[node].loaded_ca, "ca.pem of n4, reinstalled\n");
+
+  site.machines["n4"].arbitrates = "Cluster \"web\":\n";
+  site.machines["n2"].files[kFakeCa] = site.machines["n2"].loaded_ca = "stale";
+  ASSERT_EQ(add("n4"), "");
+  EXPECT_EQ(site.machines["n2"].loaded_ca, "ca.pem of n4, reinstalled\n");
+}
+
+TEST_F(BootstrapArbitrator, AReplacementKeepsTheOptionsThatAreNotGiven) {
+  form_pair();
+  ASSERT_EQ(add("n4", {"--qdevice-port=5500", "--qdevice-algo=lms", "--qdevice-tie-breaker=highest",
+                       "--qdevice-tls=required", "--qdevice-heuristics=/bin/ping -c1 gw; /bin/true"}),
+            "");
+  for (const char* node : {"n1", "n2"}) {
+    std::string& text = site.machines[node].files[kFakeConf];
+    text.insert(text.find("tls: required"), "force_ip_version: 4\n");
+    site.machines[node].loaded = ConfFile::parse(text).value();
+  }
+  membership::DeviceOptions expected = quorum("n1").device;
+  ASSERT_EQ(add("n4"), "");
+  EXPECT_TRUE(quorum("n2").device == expected);
+  ASSERT_EQ(add("n3", {"--qdevice-tie-breaker=lowest"}), "");
+  expected.host = "n3";
+  expected.port = 5403;
+  expected.tie_breaker = membership::DeviceOptions::TieBreaker::kLowest;
+  EXPECT_TRUE(quorum("n2").device == expected);
+  ASSERT_EQ(add("n3", {"--qdevice-heuristics=/bin/false"}), "");
+  EXPECT_EQ(quorum("n2").device.heuristics.commands.size(), 1U);
+}
+
 TEST_F(BootstrapArbitrator, AFailedReplacementIsUndoneAndAKilledOneCanBeRunAgain) {
   form_pair();
   ASSERT_EQ(add("n4"), "");

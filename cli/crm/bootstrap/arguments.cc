@@ -125,7 +125,7 @@ Result<std::optional<ArbitratorChoice>> read_arbitrator(const cli::Parsed& parse
                                    {"qdevice-heuristics-mode", &choice.heuristics_mode}}) {
     if (parsed.has(key)) *value = parsed.value(key);
   }
-  if (choice.algorithm != "ffsplit" && choice.algorithm != "lms")
+  if (!choice.algorithm.empty() && choice.algorithm != "ffsplit" && choice.algorithm != "lms")
     return fail(Errc::kInvalidArgument, "Unknown --qdevice-algo \"{}\": use ffsplit or lms",
                 cli::printable(choice.algorithm));
   std::istringstream commands(parsed.value("qdevice-heuristics"));

@@ -56,6 +56,48 @@ void make_room_for_device(ConfTree& tree, membership::ClusterConfig config, unsi
   follow_nodes(tree, config, config.nodes, true);
 }
 
+ConfEntry copy_of_section(const ConfTree& tree, const std::string& name) {
+  ConfEntry copy{.name = name};
+  for (const ConfEntry* section : tree.sections("quorum.device." + name))
+    for (const ConfEntry& option : section->entries) copy.entries.push_back({option.name, option.value});
+  return copy;
+}
+
+// An empty `given` keeps the section's value, or writes `otherwise` if it has none.
+void choose_option(ConfEntry& section, const std::string& key, const std::string& given,
+                   const std::string& otherwise = {}) {
+  if (given.empty() && std::ranges::count(section.entries, key, &ConfEntry::name) > 0) return;
+  std::erase_if(section.entries, [&](const ConfEntry& option) { return option.name == key; });
+  section.entries.push_back({key, given.empty() ? otherwise : given});
+}
+
+ConfEntry net_section(const ArbitratorChoice& choice, const ConfTree& before) {
+  ConfEntry net = copy_of_section(before, "net");
+  if (before.values("quorum.device.net.host") != std::vector{choice.host})
+    std::erase_if(net.entries, [](const ConfEntry& option) { return option.name == "port"; });
+  choose_option(net, "host", choice.host);
+  choose_option(net, "port", choice.port, "5403");
+  choose_option(net, "tls", choice.tls, "on");
+  choose_option(net, "algorithm", choice.algorithm, "ffsplit");
+  choose_option(net, "tie_breaker", choice.tie_breaker, "lowest");
+  return net;
+}
+
+// New commands replace the old ones with their scores, and are not left switched off.
+ConfEntry heuristics_section(const ArbitratorChoice& choice, const ConfTree& before) {
+  ConfEntry heuristics = copy_of_section(before, "heuristics");
+  if (choice.heuristics.empty()) return heuristics;
+  std::erase_if(heuristics.entries, [](const ConfEntry& option) {
+    return option.name.starts_with("exec_") || option.name.starts_with("score_") ||
+           option.name == "min_score" || (option.name == "mode" && option.value == "off");
+  });
+  choose_option(heuristics, "mode", choice.heuristics_mode, "sync");
+  unsigned number = 0;
+  for (const std::string& command : choice.heuristics)
+    heuristics.entries.push_back({fmt::format("exec_{}", ++number), command});
+  return heuristics;
+}
+
 // `votes`: 0 leaves them to the default, which follows the number of nodes.
 ConfEntry device_section(const ArbitratorChoice& choice, unsigned votes, const ConfTree& before) {
   ConfEntry section{.name = "device", .entries = {{"model", "net"}}};
@@ -63,17 +105,9 @@ ConfEntry device_section(const ArbitratorChoice& choice, unsigned votes, const C
   for (const std::string key : {"timeout", "sync_timeout"})
     for (const std::string& value : before.values("quorum.device." + key))
       section.entries.push_back({key, value});
-  section.entries.push_back({.name = "net",
-                             .entries = {{"host", choice.host},
-                                         {"port", choice.port},
-                                         {"tls", choice.tls},
-                                         {"algorithm", choice.algorithm},
-                                         {"tie_breaker", choice.tie_breaker}}});
-  if (choice.heuristics.empty()) return section;
-  ConfEntry heuristics{.name = "heuristics", .entries = {{"mode", choice.heuristics_mode}}};
-  for (const std::string& command : choice.heuristics)
-    heuristics.entries.push_back({fmt::format("exec_{}", heuristics.entries.size()), command});
-  section.entries.push_back(std::move(heuristics));
+  section.entries.push_back(net_section(choice, before));
+  if (ConfEntry heuristics = heuristics_section(choice, before); !heuristics.entries.empty())
+    section.entries.push_back(std::move(heuristics));
   return section;
 }
 
@@ -145,10 +179,15 @@ Result<ConfFile> ConfFile::with_arbitrator(const ArbitratorChoice& choice) const
       return fail(Errc::kInvalidArgument, "{} is a node of the cluster. The arbitrator needs another host",
                   choice.host);
   }
-  const bool lms = choice.algorithm == "lms";
-  const unsigned votes = lms ? std::max(total_votes(config_.nodes), 2U) - 1 : 1;
   ConfTree tree(text_);
-  const ConfEntry section = device_section(choice, lms && !config_.quorum.expected_votes ? 0 : votes, tree);
+  const bool was_lms = tree.values("quorum.device.net.algorithm") == std::vector<std::string>{"lms"};
+  const bool lms = choice.algorithm.empty() ? was_lms : choice.algorithm == "lms";
+  const bool keeps_votes =
+      lms && was_lms && config_.quorum.device_votes && !tree.values("quorum.device.votes").empty();
+  unsigned votes = lms ? std::max(total_votes(config_.nodes), 2U) - 1 : 1;
+  if (keeps_votes) votes = *config_.quorum.device_votes;
+  const bool by_default = lms && !keeps_votes && !config_.quorum.expected_votes;
+  const ConfEntry section = device_section(choice, by_default ? 0 : votes, tree);
   make_room_for_device(tree, config_, votes);
   tree.append("quorum", section);
   auto next = parse(tree.text());

@@ -10,11 +10,11 @@ namespace systole::crm::bootstrap {
 
 using membership::ConfiguredNode;
 
-// The values as corosync.conf has them; the file's parser checks them.
+// The values as corosync.conf has them; the file's parser checks them. Empty: the value was not given.
 struct ArbitratorChoice {
-  std::string host, port = "5403", algorithm = "ffsplit", tie_breaker = "lowest", tls = "on";
+  std::string host, port = {}, algorithm = {}, tie_breaker = {}, tls = {};
   std::vector<std::string> heuristics = {};  // Commands.
-  std::string heuristics_mode = "sync";
+  std::string heuristics_mode = {};
 };
 
 inline constexpr const char* kNoArbitratorOverCorosync =
@@ -40,7 +40,8 @@ class ConfFile {
   Result<ConfFile> with_node(const ConfiguredNode& node) const;
   // `allow_two_node` is false while one of the two remaining nodes is down and will be removed next.
   Result<ConfFile> without_node(const std::string& name, bool allow_two_node = true) const;
-  // In place of the file's quorum device, whose timeouts stay.
+  // In place of the file's quorum device. Its options stay unless `choice` gives others, except for the port
+  // of another host.
   Result<ConfFile> with_arbitrator(const ArbitratorChoice& choice) const;
   Result<ConfFile> without_quorum_device() const;
 

@@ -15,6 +15,7 @@
 namespace systole::crm::bootstrap {
 
 inline const std::string kFakeConf = "/etc/corosync/corosync.conf", kFakeKey = "/etc/corosync/authkey";
+inline const std::string kFakeCa = "/etc/corosync/qdevice/net/tls/ca.pem";
 
 struct FakeMachine {
   HostFacts facts;
@@ -32,6 +33,9 @@ struct FakeMachine {
   std::map<std::string, std::string> replica_keys;  // By the replica's name.
   bool old_release = false;
   std::optional<std::string> arbitrates;  // If it runs an arbitrator: what that lists of the cluster.
+  std::string installation;               // Of its arbitrator. Another one accepts other certificates.
+  bool refuses_nodes = false, withholds_vote = false;  // Its arbitrator does.
+  std::string loaded_ca;                               // By the running daemon.
   Time absent_until{};  // Its daemon runs, but does not answer yet.
 };
 
@@ -75,6 +79,7 @@ class FakeSite final : public Environment {
                           fmt::join(machine.state, " "), machine.loaded ? machine.loaded->text() : "nothing");
       text += fmt::format("Corosync: enabled {}, runs with {}\n", machine.units.at(kCorosyncUnit).enabled,
                           machine.corosync_conf);
+      if (machine.loaded) text += fmt::format("Trusts: {}\n", machine.loaded_ca);
       const UnitState& remote = machine.units.at(kRemoteUnit);
       text += fmt::format("Remote: enabled {}, active {}\n", remote.enabled, remote.active);
       for (const auto& [path, content] : machine.files) text += fmt::format("{}: {}\n", path, content);
@@ -126,7 +131,7 @@ class FakeSite final : public Environment {
     return fmt::format(
         "== connected\n{0}== ca.pem\nca.pem of {1}\n== cert.pem\ncert.pem of {1}\n== key.pem\nkey.pem of "
         "{1}\n",
-        *listed, destination);
+        *listed, destination + machines.at(destination).installation);
   }
   Time now() override { return now_; }
   void sleep(Duration time) override { now_ += time; }
@@ -259,6 +264,15 @@ class FakeHost final : public Host {
                        static_cast<unsigned>(members.size()),
                        members};
   }
+  Result<std::vector<std::string>> members_with_device_vote() override {
+    std::vector<std::string> names = site_.members_with(machine_);
+    std::erase_if(names, [&](const std::string& name) {
+      const FakeMachine& member = site_.machines[name];
+      const FakeMachine* arbitrator = arbitrator_of(*member.loaded);
+      return !accepts(*member.loaded, member.loaded_ca) || arbitrator->withholds_vote;
+    });
+    return names;
+  }
   Result<bool> conf_differs() override { return machine_.loaded->text() != machine_.files[kFakeConf]; }
   Result<CibSummary> cib() override {
     if (!machine_.loaded) return fail(Errc::kUnavailable, "not running");
@@ -275,13 +289,20 @@ class FakeHost final : public Host {
     for (const std::string& name : members)
       if (site_.machines[name].files[kFakeConf] != conf->text() || conf->config().find(name) == nullptr)
         return fail(Errc::kInvalidConfig, "reload refused by {}", name);
+    const FakeMachine* arbitrator = arbitrator_of(*conf);
+    const bool is_new = arbitrator != nullptr && arbitrator != arbitrator_of(*machine_.loaded);
+    for (const std::string& name : members)
+      if (is_new && !accepts(*conf, ca_of(site_.machines[name])))
+        return fail(Errc::kUnavailable, "the arbitrator refuses {}", name);
     for (const std::string& name : members) {
       site_.machines[name].loaded = *conf;
+      site_.machines[name].loaded_ca = ca_of(site_.machines[name]);
       if (conf->over_corosync()) site_.machines[name].corosync_conf = conf->text();
     }
     for (const ConfiguredNode& node : conf->config().nodes)
       site_.cib_nodes[machine_.loaded_key].insert(node.name);
     site_.check_one_quorum();
+    if (is_new && arbitrator->withholds_vote) return fail(Errc::kTimeout, "reloaded, but no vote");
     return {};
   }
   Result<void> forget_node(const std::string& name) override {
@@ -344,6 +365,19 @@ class FakeHost final : public Host {
     return std::ranges::count(site_.members_with(machine_), name) > 0;
   }
 
+  static std::string ca_of(const FakeMachine& machine) {
+    return machine.files.contains(kFakeCa) ? machine.files.at(kFakeCa) : "";
+  }
+  const FakeMachine* arbitrator_of(const ConfFile& conf) const {
+    const auto found = site_.machines.find(conf.config().quorum.device.host);
+    return conf.config().quorum.device_votes && found != site_.machines.end() ? &found->second : nullptr;
+  }
+  bool accepts(const ConfFile& conf, const std::string& ca) const {
+    const FakeMachine* arbitrator = arbitrator_of(conf);
+    return arbitrator != nullptr && !arbitrator->refuses_nodes &&
+           ca == fmt::format("ca.pem of {}{}\n", arbitrator->facts.name, arbitrator->installation);
+  }
+
   void start() {
     ASSERT_TRUE(machine_.files.contains(kFakeConf) && machine_.files.contains(kFakeKey));
     EXPECT_FALSE(machine_.state.contains("foreign-journal")) << "an old CIB could supersede the cluster's";
@@ -352,6 +386,7 @@ class FakeHost final : public Host {
       EXPECT_EQ(machine_.corosync_conf, machine_.loaded->text());
     }
     machine_.loaded_key = machine_.files[kFakeKey];
+    machine_.loaded_ca = ca_of(machine_);
     machine_.state.insert("journal");
     if (machine_.loaded->config().nodes.size() == 1)
       site_.cib_nodes[machine_.loaded_key].insert(machine_.facts.name);

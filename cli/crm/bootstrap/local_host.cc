@@ -114,6 +114,16 @@ class LocalHost final : public Host {
     if (!info) return named<DaemonState>(fail(info.error()));
     return daemon_state_of(*info);
   }
+  Result<std::vector<std::string>> members_with_device_vote() override {
+    return named(context_.cluster()
+                     .and_then([](const auto& session) { return session->info(); })
+                     .map([](const cli::ClusterInfo& info) {
+                       std::vector<std::string> names;
+                       for (const cli::ClusterInfo::Node& node : info.nodes)
+                         if (node.member && node.device_casts) names.push_back(node.name);
+                       return names;
+                     }));
+  }
   Result<bool> conf_differs() override {
     return named(context_.cluster()
                      .and_then([](const auto& session) { return session->check_files(); })

@@ -40,6 +40,9 @@ class RemoteHost final : public Host {
   Result<std::string> service_log() override { return call<std::string>("service_log"); }
   Result<void> corosync(CorosyncAction action) override { return call<void>("corosync", action); }
   Result<DaemonState> daemon() override { return call<DaemonState>("daemon"); }
+  Result<std::vector<std::string>> members_with_device_vote() override {
+    return call<std::vector<std::string>>("members_with_device_vote");
+  }
   Result<bool> conf_differs() override { return call<bool>("conf_differs"); }
   Result<CibSummary> cib() override { return call<CibSummary>("cib"); }
   Result<void> reload() override { return call<void>("reload"); }
@@ -154,6 +157,7 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "service_log") return run_method(host, &Host::service_log, in);
   if (method == "corosync") return run_method(host, &Host::corosync, in);
   if (method == "daemon") return run_method(host, &Host::daemon, in);
+  if (method == "members_with_device_vote") return run_method(host, &Host::members_with_device_vote, in);
   if (method == "conf_differs") return run_method(host, &Host::conf_differs, in);
   if (method == "cib") return run_method(host, &Host::cib, in);
   if (method == "reload") return run_method(host, &Host::reload, in);

@@ -155,13 +155,16 @@ Result<void> retire_files(Operation& op, Machine& machine, const ConfFile& conf)
   return set_state_aside(op, machine, *tag);
 }
 
-Result<void> change_nodelist(Operation& op, const std::vector<Machine*>& members, const ConfFile& conf) {
+Result<void> change_nodelist(Operation& op, const std::vector<Machine*>& members, const ConfFile& conf,
+                             const std::function<Result<void>(Machine&)>& prepare) {
   if (auto going = op.step("Updating corosync.conf on the members and reloading it"); !going) return going;
   Machine& first = *members.front();
   // Recorded before the files, so that it runs after they are restored.
   op.undo().add(
       fmt::format("run `systole crm cluster reload` on {}", first.name()),
       [&first] { return first.host->reload(); }, UndoLog::OnFailure::kHalt);
+  for (Machine* member : members)
+    if (auto ready = prepare ? prepare(*member) : Result<void>(); !ready) return ready;
   for (Machine* member : members)
     if (auto done = put_file(op, *member, {member->facts.conf_path, conf.text(), kConfMode}); !done)
       return done;

@@ -2,6 +2,7 @@
 // does nothing if the host is already in the wanted state.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,8 +33,10 @@ Result<void> install_file(Operation& op, Machine& machine, const std::string& pa
                           const std::string& content, unsigned mode);
 // Saves corosync.conf, the key and the daemon state under new names, so that the daemon cannot start.
 Result<void> retire_files(Operation& op, Machine& machine, const ConfFile& conf);
-// Writes `conf` on all members and has them reload it.
-Result<void> change_nodelist(Operation& op, const std::vector<Machine*>& members, const ConfFile& conf);
+// Writes `conf` on all members and has them reload it. `prepare` first gives each member the other files that
+// the reload reads. The undo restores all of these before it reloads.
+Result<void> change_nodelist(Operation& op, const std::vector<Machine*>& members, const ConfFile& conf,
+                             const std::function<Result<void>(Machine&)>& prepare = {});
 
 Result<void> set_enabled(Operation& op, Machine& machine, bool enabled);
 Result<void> start_node(Operation& op, Machine& machine, const ConfFile& conf);
