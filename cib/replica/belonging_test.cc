@@ -336,6 +336,28 @@ TEST_F(HostsWithAPast, ABackupOnEveryStartingNodeIsLoadedBeforeTheMembersAreSync
   EXPECT_THAT(bus_.node(1).journal.history(1).value().at(0).author, HasSubstr("via cib.xml"));
 }
 
+TEST_F(HostsWithAPast, ABackupWithARaisedVersionDoesNotBringBackAnAgentsState) {
+  const auto set_status = [this](const char* value) {
+    apply(1, {.kind = Op::Kind::kModify,
+              .section = "nodes",
+              .xml = fmt::format(R"(<node id="1"><instance_attributes id="s"><nvpair id="s-d" )"
+                                 R"(name="db-data-status" value="{}"/></instance_attributes></node>)",
+                                 value)});
+  };
+  found({1}, "production", "db");
+  set_status("SYNC");
+  Document backup = replica(1).document().clone();
+  backup.set_version({1, 0, 0});
+  set_status("DISCONNECT");
+  add(1, "mistake");
+  record_export({1});
+  put_export({1}, backup.serialize());
+  restart({1});
+  form({1});
+  expect_on({1}, "db ");
+  EXPECT_THAT(replica(1).document().serialize(), HasSubstr("DISCONNECT"));
+}
+
 TEST_F(HostsWithAPast, ABackupIsLoadedWhenTheQuorumDevicesVoteComesLate) {
   found({1, 2}, "production", "shop");
   const std::string backup = replica(1).document().serialize();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/agents/basis.h"
 #include "cib/agents/kept_state.h"
 #include "cib/document/portable.h"
 #include "cib/journal/dropped_change.h"
@@ -58,7 +59,7 @@ std::optional<Stamp> Leftovers::offer() const {
 
 Op Leftovers::loading(const Document& present) const {
   Document wanted = with_status_of(found_.document.value(), present);
-  if (wanted.version() < Version{present.version().admin_epoch, present.version().epoch, 0})
+  if (basis_of(found_.document->root(), present) != Basis::kPresent)
     for (const AgentsPart& part : keep_agents_state(present, wanted))
       log_.warning("Loading {}: {}", site_.export_path, part.sentence());
   Op op;

@@ -22,7 +22,8 @@ class Leftovers {
   const ExportRecord& export_record() const { return record_; }
 
   std::optional<Stamp> offer() const;  // The replaced cib.xml, until it is loaded or set aside.
-  // The operation that loads it over `present`. If the file is older, the agents' state is kept.
+  // The operation that loads it over `present`. The agents' state is kept, unless the file
+  // is an edit of that very version.
   Op loading(const Document& present) const;
   void withdraw_offer() { offered_ = false; }
   // The cluster runs with `present`, so cib.xml will not be loaded any more. `has_started`: this node is one
