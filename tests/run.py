@@ -61,6 +61,7 @@ KNOWN_FAULTS = [("611272442", "remote", "L14 stack runs", "no-instance-on-the-fr
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
+FOREIGN_HOST = ["--past", "reused", "--seed", "843"]  # A round of the chaos test that fails on release 0.3.0.
 
 Filter = Callable[[str], bool]
 
@@ -175,9 +176,11 @@ class Plan:
         campaign = [sys.executable, "tests/chaos/main.py"]
         if "chaos-few" in parts:
             rounds = Job("chaos-few", [*campaign, "--seed", *FEW_ROUNDS], results.of_script)
-            self.add(rounds.name, [rounds, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs())
+            past = Job("chaos-few-past", [*campaign, *FOREIGN_HOST], results.of_script)
+            self.add(rounds.name, [rounds, past, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs())
         if "chaos" in parts:
-            self.add("chaos", [Job("chaos", campaign, results.of_script)], self.programs())
+            self.add("chaos", [Job("chaos", campaign, results.of_script),
+                               Job("chaos-past", [*campaign, "--past"], results.of_script)], self.programs(), at_once=1)
 
     def postgresql(self) -> None:
         campaign = [sys.executable, "tests/postgresql/main.py"]

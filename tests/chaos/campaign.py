@@ -25,7 +25,8 @@ class Result:
     logs: pathlib.Path | None = None
 
     def title(self) -> str:
-        return f"seed {self.plan.seed} ({self.plan.shape.name}, {self.plan.kind}) on {self.product.name}"
+        past = [event.kind for event in self.plan.past.events] if self.plan.past else []
+        return f"seed {self.plan.seed} ({', '.join([*past, self.plan.shape.name, self.plan.kind])}) on {self.product.name}"
 
     def document(self) -> dict[str, object]:
         figures = {} if not self.verdict else {
@@ -43,10 +44,10 @@ class Campaign(Driver):
         self.stalls = StallWatch(labs_directory())
 
     def _play(self, plan: Plan, product: Manager) -> Result:
-        name, began = f"{plan.seed}-{product.name.lower()}", time.time()
+        name, began = f"{plan.seed}-{'past' if plan.past else product.name.lower()}", time.time()
         verdict, problem, kept, spotless = None, "", None, False
         try:
-            with (lab_for(product, f"chaos-{os.getpid()}-{name}", plan.shape) as lab,
+            with (lab_for(product, f"chaos-{os.getpid()}-{name}", plan.hosts) as lab,
                   contextlib.closing(Round(lab, plan, product, self.interrupted)) as game):
                 try:
                     game.set_up()

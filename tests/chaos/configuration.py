@@ -1,6 +1,6 @@
 """The cluster's configuration for a plan. It is the same XML for both products."""
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Plan
-from records import ADDRESS, CACHE, DB, STORE
+from records import ADDRESS, CACHE, DB, FOREIGN, STORE
 
 SERVICE_ADDRESS = "10.77.0.100"
 TOPS = {DB: "group", STORE: "stores", CACHE: "caches"}  # What commands name.
@@ -35,7 +35,7 @@ def resources(plan: Plan, device: dict[str, object]) -> str:
     store = _service(STORE, 1, 1, plan.promotion, _monitor(MONITOR_INTERVAL - 1, 'role="Promoted"'))
     promotable = _pairs("meta_attributes", TOPS[STORE], {"promotable": "true", "notify": "true"})
     remote = _primitive("r1", "ocf:pacemaker:remote", {"server": "r1"}, _monitor()) if plan.shape.remote else ""
-    return (_primitive("fencing", "stonith:fence_chaos", {"pcmk_host_list": " ".join(plan.shape.nodes), **device}) + remote
+    return (_primitive("fencing", "stonith:fence_chaos", {"pcmk_host_list": " ".join(plan.hosts.nodes), **device}) + remote
             + f'<group id="{TOPS[DB]}">{address}{_service(DB, plan.recovery, plan.drain)}</group>'
             + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
             + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2)}</clone>')
@@ -57,3 +57,10 @@ def configuration(plan: Plan, properties: dict[str, str], device: dict[str, obje
             + "</constraints><rsc_defaults>" + _pairs("meta_attributes", "defaults", {"resource-stickiness": 100})
             + "</rsc_defaults><op_defaults>" + _pairs("meta_attributes", "operations", {"timeout": f"{ACTION_TIMEOUT}s"})
             + f"</op_defaults>{alerts}</configuration>")
+
+
+def trial_configuration(admin_epoch: int) -> str:
+    """Of another cluster. Its service would start at once wherever this configuration wins, because fencing is off."""
+    return (f'<cib admin_epoch="{admin_epoch}"><configuration><crm_config>'
+            + _pairs("cluster_property_set", FOREIGN, {"stonith-enabled": "false"})
+            + f"</crm_config><resources>{_service(f'{FOREIGN}-toy', 0.2, 0.2)}</resources></configuration></cib>")

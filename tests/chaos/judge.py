@@ -2,8 +2,9 @@
 import dataclasses
 import enum
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
+import memory
 import truthfulness
 from causes import Causes, interruptions
 from contact import LEAVING, Contact
@@ -26,9 +27,14 @@ class Offence(enum.Enum):
     CRASHED = "daemon ended"
     FALSE_VERDICT = "false verdict"
     WRONG_ALERT = "wrong alert"
+    WRONG_CONFIGURATION = "wrong configuration"
+    FOREIGN_SERVICE = "foreign service"
+    FENCED_AGAIN = "removed node fenced again"
 
 
-INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LOST_CHANGE, Offence.CRASHED)  # Even if the machine stalled.
+# These fail a round even if the machine stalled.
+INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LOST_CHANGE, Offence.CRASHED, Offence.WRONG_CONFIGURATION,
+               Offence.FOREIGN_SERVICE)
 
 
 class Outcome(enum.Enum):
@@ -161,7 +167,7 @@ def wrong_fencings(evidence: Evidence) -> Iterator[Violation]:
     for record in evidence.records:
         if record.what is What.ORDERED:
             was_healthy[record.node, record.subject] = health.healthy(record.subject, record.time)
-        elif record.what is What.FENCED:
+        elif record.what is What.FENCED and record.node in evidence.shape.nodes:
             if was_healthy.pop((record.subject, record.node), health.healthy(record.node, record.time)):
                 yield Violation(Offence.HEALTHY_FENCED, record.time, f"{record.node} was fenced by {record.subject}")
 
@@ -247,6 +253,27 @@ def lies(evidence: Evidence) -> Iterator[Violation]:
         yield from (Violation(Offence.WRONG_ALERT, *lie) for lie in check(shape, records))
 
 
+def troubled_past(evidence: Evidence) -> Iterator[Violation]:
+    """After each event of the past, and at the end, the cluster must have its own configuration and nothing of another."""
+    records = evidence.records
+    at_end = [Record(records[-1].time, node, What.SHOWN, detail=text) for node, text in evidence.configurations.items() if text]
+    for offence, found in ((Offence.WRONG_CONFIGURATION, memory.wrong_configurations(records + at_end)),
+                           (Offence.FOREIGN_SERVICE, memory.foreign_services(records)),
+                           (Offence.FENCED_AGAIN, memory.repeated_fencings(records)),
+                           (Offence.FALSE_VERDICT, memory.wrong_notices(records))):
+        yield from (Violation(offence, *each) for each in found)
+    for record, truth in replay(evidence):
+        if record.what is What.RESUMED and truth.lacking():
+            yield Violation(Offence.LEFT_DOWN, record.time,
+                            f"missing after the event '{record.subject}': {', '.join(truth.lacking())}")
+
+
+def in_each_era(check: Callable[[Evidence], Iterator[Violation]]) -> Callable[[Evidence], Iterator[Violation]]:
+    """What excuses a fencing or a stop depends on the shape that the cluster had at that time."""
+    return lambda evidence: (each for shape, begin, end in memory.eras(evidence.shape, evidence.records)
+                             for each in check(dataclasses.replace(evidence, shape=shape)) if begin <= each.time < end)
+
+
 def outage(evidence: Evidence) -> float:
     seconds, last, down = 0.0, 0.0, False
     for record, truth in replay(evidence):
@@ -267,8 +294,9 @@ def fencings(evidence: Evidence) -> int:
     return count
 
 
-CHECKS = (doubles, left_down, wrong_fencings, needless_stops, stuck_daemons, crashes, lost_changes, lies)
-UNFINISHED_CHECKS = (doubles, crashes)  # What a round that has broken off can still prove.
+CHECKS = (doubles, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes, lost_changes, lies,
+          troubled_past)
+UNFINISHED_CHECKS = (doubles, crashes, troubled_past)  # What a round that has broken off can still prove.
 
 
 def judge(evidence: Evidence, finished: bool = True) -> Verdict:

@@ -41,6 +41,11 @@ class Machines:
         self.first_processes: dict[str, tuple[int, str]] = {}
         self.last_change = time.time()
 
+    def reshape(self, shape: Shape) -> None:
+        """No daemon is started on a host that the shape lacks."""
+        self.shape = shape
+        self.journal.note("-", What.RESHAPED, shape.name)
+
     def after(self, seconds: float, action: Callable[[], object]) -> None:
         heapq.heappush(self.agenda, (time.time() + seconds, next(self.numbers), action))
 

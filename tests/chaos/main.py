@@ -16,6 +16,7 @@ sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw, fits  # noqa: E402
+from draw_past import EVENTS, draw_with_past, first_shapes  # noqa: E402
 from judge import Outcome  # noqa: E402
 from lab import campaigns  # noqa: E402
 from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
@@ -24,6 +25,7 @@ from products import lacks  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 
 ROUNDS = 20
+ANY = "any"  # The value of --past that leaves the events to the seed.
 
 
 def parse() -> argparse.Namespace:
@@ -32,12 +34,26 @@ def parse() -> argparse.Namespace:
     add("--shape", choices=SHAPES, metavar="X", help=f"this cluster in every round: {', '.join(SHAPES)}")
     kinds = [*KINDS, BRIEF, MIXED]
     add("--kind", choices=kinds, metavar="K", help=f"these faults in every round: {', '.join(kinds)}")
+    add("--past", nargs="?", const=ANY, choices=[ANY, *EVENTS], metavar="EVENT",
+        help=f"give every cluster a past of two events; or only this event, and no faults without --kind: {', '.join(EVENTS)}")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)
     if options.shape and options.kind and not fits(options.kind, SHAPES[options.shape]):
         arguments.error(f"{options.kind} needs a shape with two links")
+    if options.past and options.peer:
+        arguments.error("--past cannot be combined with --peer")
+    if options.past:
+        events = EVENTS if options.past == ANY else [options.past]
+        if not any(options.shape in (None, shape.name) for event in events for shape in first_shapes(event, options.kind)):
+            arguments.error("this past does not fit the shape or the kind of faults")
     return options
+
+
+def plan_of(seed: int, options: argparse.Namespace) -> Plan:
+    if options.past:
+        return draw_with_past(seed, SHAPES.get(options.shape), options.kind, None if options.past == ANY else options.past)
+    return draw(seed, SHAPES.get(options.shape), options.kind)
 
 
 def describe(result: Result, options: argparse.Namespace) -> list[str]:
@@ -50,7 +66,9 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
     lines += [f"at {each.time:.1f} s, {each.offence.value}: {each.text}" for each in verdict.violations] if verdict else []
     if result.outcome is not Outcome.PASSED:
         chosen = f" --shape {options.shape}" if options.shape else ""
-        if result.plan != draw(result.plan.seed, SHAPES.get(options.shape)):
+        if options.past:
+            chosen += f" --past {options.past}" + f" --kind {options.kind}" * bool(options.kind)
+        elif result.plan != draw(result.plan.seed, SHAPES.get(options.shape)):
             chosen += f" --kind {result.plan.kind}"
         lines.append(f"replay: ./dev test chaos --seed {result.plan.seed}{chosen}{'' if ours else ' --peer'}")
     return [*lines, f"logs: {result.logs}" if result.logs else ""]
@@ -99,7 +117,7 @@ def main(options: argparse.Namespace) -> int:
     products = [SYSTOLE, PEER] if options.peer else [SYSTOLE]
     if options.peer:
         PEER.fetch()
-    plans = [draw(seed, SHAPES.get(options.shape), options.kind) for seed in campaigns.seeds(options, ROUNDS)]
+    plans = [plan_of(seed, options) for seed in campaigns.seeds(options, ROUNDS)]
     skipped = [f"seed {plan.seed} ({plan.shape.name}) on {product.name}: {reason}"
                for plan in plans for product in products if (reason := lacks(product, plan.shape))]
     results = play(plans, products, options)

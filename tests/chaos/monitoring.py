@@ -1,6 +1,7 @@
 """A monitoring system: asks the members for their health all the time, and writes the answers down for the judge."""
 import itertools
 import json
+import re
 import time
 import xml.etree.ElementTree as ET
 
@@ -8,18 +9,20 @@ from commands import HEALTH, QUERY, Administrator, Answer
 from configuration import TOPS
 from machines import Machines
 from records import What
-from truthfulness import RECOVERY, open_incidents
+from truthfulness import RECOVERY, only_of_twins, open_incidents
 
 INTERVAL = 2
+# A finding of the kind set-aside may also tell of a lost journal or cib.xml. One about foreign state names its file.
+SET_ASIDE_FILE = re.compile(r"/set-aside-\w+\.xml")
 # What health rightly reports until a person acts.
 REMEDIES = {"too-many-failures": ["crm_resource", "--cleanup"], "kept-off": ["crm_resource", "--cleanup"],
             "dropped-change": ["crm", "-F", "history", "dismiss"], "fencing-failed": ["crm", "fencing", "cleanup"]}
 
 
-def wrong_findings(answer: Answer) -> list[dict[str, str]] | None:
+def findings(answer: Answer, key: str = "grade", value: str = "wrong") -> list[dict[str, str]] | None:
     """None if the daemon has not answered."""
     try:
-        return [each for each in json.loads(answer.output)["findings"] if each["grade"] == "wrong"]
+        return [each for each in json.loads(answer.output)["findings"] if each[key] == value]
     except (ValueError, KeyError):
         return None
 
@@ -48,11 +51,14 @@ class Monitoring:
     def _record(self, answer: Answer, began: float) -> None:
         if answer.node == "-":
             return
-        wrong = wrong_findings(answer)
+        wrong = findings(answer)
         verdict = What.PASSED if answer.succeeded else What.UNANSWERED if wrong is None else What.FAILED
         topics = " ".join(f"{each['kind']}:{each['object']}" for each in wrong or [])
         self.machines.journal.note(answer.node, verdict, f"{time.time() - began:.2f}",
                                    f"{topics} | {'; '.join(each['text'] for each in wrong)}" if wrong else "")
+        for each in findings(answer, "kind", "set-aside") or []:
+            if SET_ASIDE_FILE.search(each["text"]):
+                self.machines.journal.note(answer.node, What.SET_ASIDE, f"{time.time() - began:.2f}", each["text"])
         if self.machines.truth.unserved():
             self.administrator.run_on(answer.node, QUERY, self._record_intent)
 
@@ -70,10 +76,16 @@ class Monitoring:
                 self.machines.run_until(lambda: False, INTERVAL)
         self.machines.run_until(lambda: not open_incidents(self.machines.journal.records), RECOVERY)
 
-    def _passes(self, node: str) -> bool:
+    def check(self, node: str) -> Answer:
+        """Asks at once, and waits for the answer."""
         began = time.time()
         answer = self.administrator.ask(HEALTH, node)
         self._record(answer, began)
-        for kind in {each["kind"] for each in wrong_findings(answer) or []} & REMEDIES.keys():
+        return answer
+
+    def _passes(self, node: str) -> bool:
+        answer = self.check(node)
+        for kind in {each["kind"] for each in findings(answer) or []} & REMEDIES.keys():
             self.administrator.ask(REMEDIES[kind], node)
-        return answer.succeeded
+        topics = [f"{each['kind']}:{each['object']}" for each in findings(answer) or []]
+        return answer.succeeded or only_of_twins(topics, self.machines.journal.records)

@@ -2,6 +2,7 @@
 import dataclasses
 import enum
 
+from events import Past
 from records import What
 from shapes import Shape
 
@@ -126,3 +127,9 @@ class Plan:
     latency: float
     link: int  # The one that link cuts affect. Two different ones could add up to a whole cut.
     steps: tuple[Step, ...]
+    past: Past | None = None  # `shape` is the one that the cluster has after it.
+
+    @property
+    def hosts(self) -> Shape:
+        """What the lab must have."""
+        return self.past.hosts if self.past else self.shape

@@ -4,6 +4,8 @@ import enum
 
 # The resources of every round: a group of the first two, a promotable clone, and a clone.
 ADDRESS, DB, STORE, CACHE = RESOURCES = "address", "db", "store", "cache"
+FOREIGN = "trial"  # Each id in the configuration of a foreign host begins with it.
+TWIN = "twin"  # The node in the records of a second host with a member's name and address. ON names that member.
 
 
 class What(enum.Enum):
@@ -51,6 +53,15 @@ class What(enum.Enum):
     FAILED = "failed"
     UNANSWERED = "unanswered"
     WITHHELD = "withheld"  # The configuration says that the subject, a service, is to be stopped.
+    SET_ASIDE = "set-aside"  # Health has told of foreign state. The subject is as in an answer, and the detail the text.
+    # From the test, about the round's past.
+    HAPPENED = "happened"  # An event begins. The subject is its kind.
+    RESUMED = "resumed"  # The cluster has had its time to become whole after the event.
+    RESHAPED = "reshaped"  # From now on corosync.conf describes the shape that the subject names.
+    IMPLANTED = "implanted"  # The node now has the state of another cluster.
+    DISMISSED = "dismissed"  # The administrator has closed the notice about that state.
+    COMMITTED = "committed"  # What people have committed, while the cluster had quorum. See memory.py.
+    SHOWN = "shown"  # The detail is the node's configuration.
     # From the alert agent. The subject is "begin" or "end", and the detail the incident's id, kind and object.
     ALERTED = "alerted"
     # The phases of a round.
@@ -64,7 +75,8 @@ class What(enum.Enum):
 
 STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
-                What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED)
+                What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED, What.SET_ASIDE, What.RESUMED,
+                What.DISMISSED, What.COMMITTED, What.SHOWN)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -13,7 +13,9 @@ from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View
 from lab.products import Manager
 from machines import Machines
+from memory import WHOLE
 from monitoring import Monitoring
+from past import Chronicle
 from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
 from products import HERE, device
 from records import ADDRESS, CACHE, DB, STORE, Record, What
@@ -27,10 +29,11 @@ QUIET = 3  # Seconds without an action after which a cluster seems to have done 
 class Round:
     def __init__(self, lab: Lab, plan: Plan, product: Manager, interrupted: threading.Event) -> None:
         self.lab, self.plan, self.product = lab, plan, product
-        self.machines = Machines(lab, plan.shape, interrupted)
+        self.machines = Machines(lab, plan.hosts, interrupted)
         self.truth, self.journal = self.machines.truth, self.machines.journal
         self.faults, self.administrator = Faults(self.machines, plan, product), Administrator(self.machines)
         self.monitoring = Monitoring(self.machines, self.administrator)
+        self.chronicle = plan.past and Chronicle(plan.past, self.machines, self.faults, self.monitoring)
         self.holders = {Anchor.FIRST: "n1", Anchor.GROUP: plan.group_home, Anchor.PRIMARY: plan.primary_home}
         self.machines.listeners.append(self._follow_holders)
         self.repaired = False
@@ -48,9 +51,15 @@ class Round:
     def _quiet(self, seconds: float = QUIET) -> bool:
         return time.time() - self.machines.last_change >= seconds
 
+    def _configuration(self) -> str:
+        return configuration(self.plan, self.product.properties, device(self.product, self.plan.shape),
+                             health_alert(f"{HERE}/alert") if self.product.has_health else "")
+
     def set_up(self) -> None:
         """The status only tells when to load the configuration."""
-        shape, end = self.plan.shape, time.time() + SETUP_PATIENCE
+        if self.chronicle:
+            self.chronicle.prepare()
+        shape, end = self.machines.shape, time.time() + SETUP_PATIENCE
         while True:
             self._pause(1)
             view = View(self.administrator.ask(["crm_mon", "-1", "--output-as=xml"]).output)
@@ -58,10 +67,8 @@ class Round:
                 break
             if time.time() > end:
                 raise LabError("the cluster did not form")
-        xml = configuration(self.plan, self.product.properties, device(self.product, shape),
-                            health_alert(f"{HERE}/alert") if self.product.has_health else "")
-        self.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe", input=xml,
-                      check=True)
+        self.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe",
+                      input=self._configuration(), check=True)
         if not self.machines.run_until(lambda: not self.truth.lacking() and self._quiet(1), SETUP_PATIENCE):
             raise LabError(f"missing before the first fault: {', '.join(self.truth.lacking())}")
 
@@ -95,9 +102,11 @@ class Round:
         self.journal.note("-", What.OPENED)
         if self.product.has_health:
             self.monitoring.start()
+        if self.chronicle:
+            self.chronicle.play(self._configuration())
         if self.plan.kind == MIXED:
             self._play_between(0, SECONDS)
-        else:
+        elif self.plan.steps:
             self._play_between(0, HALF_TIME)
             self.machines.run_until(lambda: not self.truth.lacking(), HALF_TIME)
             self._play_between(HALF_TIME, SECONDS)
@@ -197,20 +206,23 @@ class Round:
         folder.mkdir(parents=True)
         origin = self.journal.origin()
         clock = time.strftime("%H:%M:%S", time.localtime(origin)) + f"{origin % 1:.3f}"[1:]
-        records = [record for record in self.journal.so_far() if record.what is not What.MONITORED]
+        records = [record for record in self.journal.so_far() if record.what is not What.MONITORED and record.subject != WHOLE]
         (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
-        (folder / "plan").write_text("".join(f"{line}\n" for line in (self.plan.shape.name, *self.plan.steps)))
-        for node in self.plan.shape.nodes:
+        past = self.plan.past.lines() if self.plan.past else []
+        (folder / "plan").write_text("".join(f"{line}\n" for line in (self.plan.shape.name, *past, *self.plan.steps)))
+        for node in self.plan.hosts.nodes:
             for program in {"systole", "corosync", self.product.log}:
                 if text := self.lab.log(node, program):
                     (folder / f"{node}-{os.path.basename(program)}.log").write_text(text)
 
     def keep_state(self, folder: pathlib.Path) -> None:
         """The cluster's own account, for whoever looks for the cause."""
-        for node in self.plan.shape.members:
+        for node in self.machines.shape.members:
             for name, argv in (("status", ["crm_mon", "-1rfA"]), ("cib.xml", ["cibadmin", "--query"])):
                 (folder / f"{node}-{name}").write_text(self.administrator.ask(argv, node).output)
 
     def close(self) -> None:
         self.administrator.leave()
+        if self.chronicle:
+            self.chronicle.close()
         self.journal.close()

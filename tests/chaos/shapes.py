@@ -37,3 +37,4 @@ SHAPES = {shape.name: shape for shape in (
     Shape("three-remote", 3, remote=True),
     Shape("five", 5),
 )}
+EVERY_SHAPE = SHAPES | {"four": Shape("four", 4)}  # A cluster of five has this one after it has lost a node for good.

@@ -16,6 +16,8 @@ sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw  # noqa: E402
+from draw_past import CALM, EVENTS, draw_with_past  # noqa: E402
+from events import Disk  # noqa: E402
 from faults import Faults  # noqa: E402
 from harness import Suite, expect, main  # noqa: E402
 from journal import Journal  # noqa: E402
@@ -448,6 +450,89 @@ def changes(suite: Suite) -> None:
     check(suite, "it has started a service since", lost, f"{busy}; 5 n2 began cache start; 6 n2 succeeded cache start", **listed)
 
 
+def configuration(note: int = 2, resources: str = '<primitive id="db" type="Service"/>', more: str = "") -> str:
+    return (f'<configuration><nodes><node><nvpair name="note" value="{note}"/></node></nodes>'
+            f"<resources>{resources}</resources>{more}</configuration>")
+
+
+def configurations(suite: Suite) -> None:
+    def shows(sentence: str, wanted: Offence | None, text: str) -> None:
+        own = dict.fromkeys(SHAPES["three"].nodes, configuration())
+        check(suite, f"after an event, {sentence}", wanted, f"{committed}; 20 n2 shown configuration {text}", has=own)
+        check(suite, f"at the end, {sentence}", wanted, committed, has=own | {"n2": text})
+    wrong = Offence.WRONG_CONFIGURATION
+    committed = f"1 - committed configuration {configuration()}; 2 - committed note 1; 3 - committed note 2"
+    shows("a node has what was committed", None, configuration())
+    shows("a command has added a constraint", None, configuration(more='<rsc_location id="change-1"/>'))
+    shows("a node has an earlier version", wrong, configuration(note=1))
+    shows("a node has an empty configuration", wrong, "<configuration/>")
+    shows("a resource is gone", wrong, configuration(resources=""))
+    shows("a resource has changed", wrong, configuration(resources='<primitive id="db" type="Dummy"/>'))
+    shows("there is a further resource", wrong, configuration(more='<primitive id="toy"/>'))
+    shows("there is a property of the foreign host", wrong, configuration(more='<nvpair id="trial-stonith-enabled"/>'))
+    check(suite, "a foreign service starts", Offence.FOREIGN_SERVICE, "5 n3 began trial-toy start")
+    check(suite, "a twin starts a service", Offence.FOREIGN_SERVICE, "5 twin began cache start")
+    check(suite, "a foreign service is only stopped", None, "5 n3 began trial-toy stop")
+    check(suite, "the cluster is whole after an event", None, "5 - resumed wiped")
+    check(suite, "an instance is missing after an event", Offence.LEFT_DOWN, "4 n3 ended cache; 5 - resumed wiped")
+    check(suite, "an added node runs nothing", Offence.LEFT_DOWN, "-9 - reshaped two; 4 - reshaped three; 5 - resumed added; "
+          "6 - reshaped two", shape="two")
+    with suite.step("a lost configuration fails a round that has broken off while the machine stalled"):
+        records = [*map(Record.parse, f"{committed}; 20 n2 shown configuration <configuration/>".split("; "))]
+        found = judge(Evidence(SHAPES["three"], records, {}, None, TOKEN + 1), finished=False)
+        expect((found.offences, found.outcome) == ([wrong], Outcome.FAILED), found)
+
+
+def notices(suite: Suite) -> None:
+    false, host, end = Offence.FALSE_VERDICT, "5 n3 implanted", "20 - resumed reused; 21 - dismissed"
+    told = f"{host}; 10 n1 set-aside 0.1 text; {end}"
+    check(suite, "health tells of foreign state", None, told)
+    check(suite, "health is silent about foreign state", false, f"{host}; {end}")
+    check(suite, "health is silent about a second foreign host", false, f"{told}; 30 n2 implanted; 40 - resumed reused")
+    check(suite, "health tells of foreign state in a cluster that has had none", false, "10 n1 set-aside 0.1 text")
+    check(suite, "health tells of it before the foreign host comes", false, f"2 n1 set-aside 0.1 text; {told}")
+    check(suite, "health tells of it long after the dismissal", false, f"{told}; 30 n1 set-aside 0.1 text")
+    check(suite, "a slow answer to an earlier question tells of it", None, f"{told}; 30 n1 set-aside 9.5 text")
+    well = "5 twin on n1; 13 twin off; 96 - well; 97 n1 passed 0.1; 97 n2 passed 0.1; 97 n3 failed 0.1"
+    check(suite, "health still tells of a twin at the end", None, f"{well} conf-differs:n1 | text")
+    check(suite, "health tells of a twin of another node", false, f"{well} conf-differs:n2 | text")
+    check(suite, "health fails for something else beside a twin", false, f"{well} conf-differs:n1 poor-link:n1 | text")
+
+
+def memberships(suite: Suite) -> None:
+    again, healthy = Offence.FENCED_AGAIN, Offence.HEALTHY_FENCED
+    removed = "-9 - reshaped three; 5 - reshaped two; 10 n3 fenced n1; 11 n3 on"
+    check(suite, "a removed node is fenced once", None, removed, shape="two")
+    check(suite, "a removed node is fenced twice", again, f"{removed}; 30 n3 fenced n2", shape="two")
+    check(suite, "it is fenced again after all members were down", again,
+          f"{removed}; 20 n1 off; 20 n2 off; 21 n2 on; 26 n2 launched; 30 n3 fenced n2", shape="two")
+    check(suite, "it is fenced once after each of two removals", None,
+          f"{removed}; 20 - reshaped three; 25 - reshaped two; 30 n3 fenced n2", shape="two")
+    check(suite, "it is fenced while it is still a healthy member", healthy, f"{removed}; 2 n3 fenced n1; 3 n3 on", shape="two")
+    split = f"{lasting('isolation', 20, 35)}; 30 n1 fenced n2"
+    check(suite, "an isolated node wins while the cluster has two nodes", None, f"-9 - reshaped two; {split}; 60 - reshaped three")
+    check(suite, "an isolated node wins when the cluster has three", healthy, f"-9 - reshaped two; 5 - reshaped three; {split}")
+
+
+def pasts(suite: Suite) -> None:
+    drawn = [draw_with_past(seed) for seed in range(1000, 1500)]
+    events = [event for plan in drawn for event in plan.past.events]
+    with suite.step("a seed always gives the same past, and any 14 seeds in a row begin with every kind of event"):
+        expect(drawn[:40] == [draw_with_past(seed) for seed in range(1000, 1040)], "the plans differ")
+        expect({plan.past.events[0].kind for plan in drawn[:14]} == set(EVENTS), "a kind is missing")
+        expect({event.disk for event in events} == set(Disk), "a kind of disk is missing")
+        expect(all(plan.shape == plan.past.events[-1].setup.shape for plan in drawn), "the faults are for another shape")
+    with suite.step("one member always keeps its state, and a foreign host that meets a resting cluster can be told from it"):
+        for event in (each for each in events if each.disk not in (Disk.KEPT, Disk.NO_EXPORT)):
+            expect(set(event.nodes) < set(event.setup.shape.members), event)
+        for event, own in ((each, each.setup) for each in events if each.trial and each.resting):
+            expect(event.trial.name != own.name or (own.uuid and event.trial.uuid not in ("", own.uuid)), event)
+    with suite.step("the seed of the default part still brings a host of the same name to a running cluster"):
+        plan = draw_with_past(843, only="reused")
+        event, = plan.past.events
+        expect(plan.kind == CALM and not plan.past.old and not event.resting and event.trial.name == event.setup.name, plan)
+
+
 def stalls(suite: Suite) -> None:
     with suite.step("a stall longer than the token makes a round void, unless a service ran twice or a daemon crashed"):
         stories = ("", "1 n2 fenced n1", "1 n2 serving db", "1 n2 exited 134")
@@ -560,4 +645,4 @@ def plans(suite: Suite) -> None:
 
 if __name__ == "__main__":
     main("chaos-judge", doubles, services, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts, alerts,
-         stalls, runs, nodes, figures, plans, needs_programs=False)
+         configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, needs_programs=False)

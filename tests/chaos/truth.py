@@ -4,6 +4,7 @@ import dataclasses
 
 from plan import Fault
 from records import ADDRESS, CACHE, DB, STATES, STORE, Record, What
+from shapes import EVERY_SHAPE
 
 
 @dataclasses.dataclass
@@ -30,6 +31,8 @@ class Truth:
             self.frozen.discard(node)
             for copies in self.copies.values():
                 copies.pop(node, None)
+        elif what is What.RESHAPED:
+            self.nodes = EVERY_SHAPE[record.subject].nodes
         elif what is What.ON:
             self.off.discard(node)
         elif what in (What.STRUCK, What.MENDED) and record.subject == Fault.ISOLATION.value:

@@ -5,7 +5,7 @@ import math
 from collections.abc import Iterator
 
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Fault
-from records import ADDRESS, CACHE, DB, STORE, Record, What
+from records import ADDRESS, CACHE, DB, STORE, TWIN, Record, What
 from shapes import Shape
 from truth import Truth
 
@@ -133,6 +133,11 @@ def silences(_shape: Shape, records: list[Record]) -> Lies:
             return
 
 
+def only_of_twins(topics: list[str], records: list[Record]) -> bool:
+    """Health fails for ten minutes after a node has had a twin, which is longer than a round. A topic is "KIND:OBJECT"."""
+    return bool(topics) and set(topics) <= {f"conf-differs:{each.subject}" for each in records if each.node == TWIN}
+
+
 def false_alarms(shape: Shape, records: list[Record]) -> Lies:
     """The last answer of each member, which was asked again and again once all was well."""
     well = next((record.time for record in records if record.what is What.WELL), math.inf)
@@ -140,7 +145,7 @@ def false_alarms(shape: Shape, records: list[Record]) -> Lies:
     for node in shape.members if well < math.inf else []:
         if node not in last:
             yield well, f"health gave no answer on {node}"
-        elif last[node].what is What.FAILED:
+        elif last[node].what is What.FAILED and not only_of_twins(last[node].detail.partition(" | ")[0].split(), records):
             yield last[node].time, f"health still failed on {node} when all was well: {last[node].detail}"
 
 
@@ -183,7 +188,8 @@ def lost_with_its_sender(incident: Incident, records: list[Record]) -> bool:
 
 
 def open_incidents(records: list[Record]) -> list[Incident]:
-    return [each for each in incidents(records) if not each.alerts["end"] and not lost_with_its_sender(each, records)]
+    return [each for each in incidents(records) if not each.alerts["end"] and not lost_with_its_sender(each, records)
+            and not only_of_twins([f"{each.kind}:{each.subject}"], records)]
 
 
 def upset_between(records: list[Record], begin: float, end: float) -> bool:

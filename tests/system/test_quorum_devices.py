@@ -4,6 +4,7 @@ network between the nodes is cut, a node loses power, the device goes away: the 
 import contextlib
 import os
 import re
+import shutil
 import subprocess
 import time
 
@@ -48,7 +49,12 @@ class Qnetd:
         run("--init")
         run("--sign", lab.lab["name"], "--out", f"{self.folder}/nodes")
 
-    def certify(self):
+    def certify(self, cluster=None):
+        """`cluster` is the cluster_name, if that is not the lab's name."""
+        if cluster:
+            shutil.rmtree(f"{self.folder}/nodes")
+            subprocess.run([f"{binaries()}/systole-qnetd", "--sign", cluster, "--out", f"{self.folder}/nodes", "--folder",
+                            f"{self.folder}/tls"], check=True, stdout=subprocess.DEVNULL)
         for node in self.lab.names:
             os.makedirs(self.lab.disk(node, TLS), exist_ok=True)
             for name in ("ca.pem", "cert.pem", "key.pem"):

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # What all programs on a node of a chaos round share. They start few processes, because many labs run at once.
 here=/run/lab/chaos
+[ ! -e /run/chaos/twin ] || HOSTNAME=twin  # The judge must tell a twin from the node whose name it has.
 
 # note WHAT [SUBJECT [DETAIL]]: a line for the judge, in a file that all nodes share. records.py reads it.
 note() { echo "$EPOCHREALTIME $HOSTNAME $*" >>$here/records; }
