@@ -63,7 +63,7 @@ constexpr Mutation kMutations[] = {
     {"older-life-confirmed", "a fencing of an earlier life confirms the present one down", Arena::kCluster,
      "fenced-after-return"},
     {"removed-node-stays-unclean", "the fencing of a node that only the nodes section has is not recorded",
-     Arena::kCluster, ""},
+     Arena::kCluster, "", false, Profile::kPast},
     {"order-dropped", "mandatory orders are taken as optional", Arena::kCluster, ""},
     {"stops-unordered", "orders hold for starts only", Arena::kCluster, ""},
     {"apart-dropped", "colocations of -INFINITY are forgotten", Arena::kCluster, ""},
@@ -113,6 +113,10 @@ constexpr Mutation kMutations[] = {
      "lost-remote"},
     {"guest-never-left-off", "a guest in which a stop keeps failing is restarted without end",
      Arena::kCluster, "broken-remote"},
+    {"foreign-cib-wins", "the merge ranks the CIBs of different clusters against each other", Arena::kCluster,
+     "", false, Profile::kPast},
+    {"blank-cib-wins", "the empty CIB of wiped nodes can outrank the one that people made", Arena::kCluster,
+     "", false, Profile::kPast},
     {"outage-unreported", "health passes while a service that has not failed can run nowhere",
      Arena::kCluster, "", true},
     {"old-failure-is-outage", "health fails for a service that has recovered", Arena::kCluster, "", true},
@@ -125,6 +129,7 @@ bool try_mutation(const Mutation& mutation, unsigned jobs) {
   CampaignOptions options;
   options.arena = mutation.arena;
   options.seed.scenario = mutation.scenario;
+  options.seed.profile = mutation.profile;
   if (mutation.health) judge_health(options.seed);
   options.count = kMostSeeds;
   options.jobs = jobs;
@@ -134,10 +139,10 @@ bool try_mutation(const Mutation& mutation, unsigned jobs) {
   std::string by;
   for (const auto& [checker, count] : result.by_checker())
     by += fmt::format("{}{} ({})", by.empty() ? "" : ", ", checker, count);
+  const char* story = mutation.profile == Profile::kPast ? "past" : mutation.scenario;
   std::printf("%-6s %-31s in %zu of %llu seeds%s%s: %s\n", result.failures.empty() ? "MISSED" : "caught",
               mutation.name, result.failures.size(), static_cast<unsigned long long>(result.seeds),
-              *mutation.scenario == 0 ? "" : " of ", mutation.scenario,
-              by.empty() ? mutation.says : by.c_str());
+              *story == 0 ? "" : " of ", story, by.empty() ? mutation.says : by.c_str());
   std::fflush(stdout);
   return !result.failures.empty();
 }

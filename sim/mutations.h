@@ -15,6 +15,7 @@ struct Mutation {
   Arena arena;           // Where it is looked for.
   const char* scenario;  // And in which stories; empty: random ones.
   bool health = false;   // They run with --health.
+  Profile profile = Profile::kMixed;
 };
 std::span<const Mutation> mutations();
 bool mutations_built();                      // Whether this program can make them.

@@ -1,7 +1,7 @@
 #include "sim/run_seed.h"
 
-#include "sim/checks/checkers.h"
-#include "sim/faults/faults.h"
+#include "sim/past/run_past.h"
+#include "sim/run.h"
 
 namespace systole::sim {
 namespace {
@@ -14,97 +14,90 @@ Workload draw(std::uint64_t seed, const SeedOptions& options) {
                                   : draw_scenario(options.scenario, seed, options.drop);
 }
 
-class Run {
- public:
-  Run(std::uint64_t seed, const SeedOptions& options)
-      : world_(seed),
-        workload_(draw(seed, options)),
-        cluster_(start(seed, options)),
-        checkers_(*cluster_, workload_),
-        injector_(*cluster_, workload_,
-                  {[this](const std::string& mark, std::optional<bool> there) {
-                     checkers_.acknowledged(mark, there);
-                   },
-                   [this](const std::string& what) { checkers_.asked(what); },
-                   [this](const std::string& what) { checkers_.answered(what); },
-                   [this](const std::string& what) { checkers_.bench().violated("S7 outsiders", what); }}) {
-    if (options.checker != nullptr) checkers_.add(options.checker(checkers_.bench()));
-  }
+}  // namespace
 
-  // A life that ends answers what was asked: whoever listens must still be there.
-  ~Run() { cluster_->end(); }
-  Run(const Run&) = delete;
-  Run& operator=(const Run&) = delete;
+Run::Run(std::uint64_t seed, const SeedOptions& options, Workload workload, Time begin, const Adjust& adjust)
+    : world_(seed),
+      workload_(std::move(workload)),
+      begin_(begin),
+      cluster_(start(seed, options, adjust)),
+      checkers_(*cluster_, workload_) {
+  if (options.checker != nullptr) checkers_.add(options.checker(checkers_.bench()));
+}
 
-  SeedResult go() {
-    injector_.schedule();
-    const Time end(workload_.faults_end);
-    while (world_.now() < end && checkers_.violation().empty()) world_.run_for(Milliseconds(100));
-    injector_.calm();
-    checkers_.calm();
-    if (workload_.has_bundle) looked_at_ = world_.now() + Bounds::kBundle;
-    rest();
-    if (!checkers_.violation().empty() || !restless_input_.empty()) {
-      for (const auto& m : cluster_->machines())
-        if (m->alive())
-          world_.trace(fmt::format("DOCUMENT of {}: {}", m->name, m->node->cib().document().serialize()));
-    }
-    return {checkers_.violation(),           world_.digest(), world_.events(),     workload_.nodes,
-            world_.now().time_since_epoch(), world_.rested(), describe(workload_), restless_input_};
-  }
+// A life that ends answers what was asked: whoever listens must still be there.
+Run::~Run() { cluster_->end(); }
 
- private:
-  std::unique_ptr<Cluster> start(std::uint64_t seed, const SeedOptions& options) {
-    if (options.trace) {
-      world_.on_trace = [this, trace = options.trace](Time when, std::string_view line) {
-        look_for_secrets(line);
-        trace(when, line);
-      };
-    } else if (seed % 16 == 0) {
-      world_.on_trace = [this](Time, std::string_view line) { look_for_secrets(line); };
-    }
-    world_.trace(describe(workload_));
-    ClusterShape shape;
-    shape.nodes = workload_.nodes;
-    shape.links = workload_.links;
-    shape.drift = workload_.drift;
-    shape.cib = workload_.cib;
-    shape.cib.insert(shape.cib.rfind("</configuration>"), options.alerts);
-    shape.older = workload_.older;
-    // Any of the versions before this one.
-    const auto [oldest, newest] = membership::kLevels;
-    shape.before = {oldest, static_cast<std::uint8_t>(oldest + seed % (newest - oldest))};
-    shape.device_votes = workload_.device_votes;
-    shape.device = workload_.device;
-    shape.device_changes = std::ranges::count(workload_.faults, "change-arbitrator", &Fault::kind) > 0;
-    shape.quorum = workload_.quorum;
-    shape.newcomer = workload_.newcomer;
-    shape.remotes = workload_.remotes;
-    shape.wait_for_consensus = seed % 3 != 2;
-    shape.double_checks = seed % 16 == 1;
-    auto cluster = std::make_unique<Cluster>(world_, std::move(shape));
-    cluster->real().heuristics_take = workload_.heuristics_take;
-    cluster->real().two_feeds = workload_.two_feeds;
-    cluster->real().outlets = workload_.outlets;
-    cluster->real().habits = workload_.habits;
-    return cluster;
-  }
-  void look_for_secrets(std::string_view line) {
-    secret_seen_ |= !workload_.secret.empty() && line.find(workload_.secret) != std::string_view::npos;
-    secret_seen_ |= shows_a_key(line);
-  }
-  bool settle(Duration bound);
-  void rest();
+void Run::go(Allows allows) {
+  injector_.emplace(
+      *cluster_, workload_,
+      Injector::Administration{
+          [this](const std::string& mark, std::optional<bool> there) { checkers_.acknowledged(mark, there); },
+          [this](const std::string& what) { checkers_.asked(what); },
+          [this](const std::string& what) { checkers_.answered(what); },
+          [this](const std::string& what) { checkers_.bench().violated("S7 outsiders", what); },
+          std::move(allows)});
+  injector_->schedule();
+  const Time end(workload_.faults_end);
+  while (world_.now() < end && checkers_.violation().empty()) world_.run_for(Milliseconds(100));
+  injector_->calm();
+  checkers_.calm();
+  if (workload_.has_bundle) looked_at_ = world_.now() + Bounds::kBundle;
+  rest();
+}
 
-  World world_;
-  Workload workload_;
-  bool secret_seen_ = false, planned_anew_ = false;
-  std::string restless_input_;
-  Time looked_at_{};  // Before that, what died while its monitor lied may not have been found.
-  std::unique_ptr<Cluster> cluster_;
-  Checkers checkers_;
-  Injector injector_;
-};
+SeedResult Run::result() {
+  if (!checkers_.violation().empty() || !restless_input_.empty()) {
+    for (const auto& m : cluster_->machines())
+      if (m->alive())
+        world_.trace(fmt::format("DOCUMENT of {}: {}", m->name, m->node->cib().document().serialize()));
+  }
+  return {checkers_.violation(), world_.digest(), world_.events(),     workload_.nodes,
+          world_.now() - begin_, world_.rested(), describe(workload_), restless_input_};
+}
+
+std::unique_ptr<Cluster> Run::start(std::uint64_t seed, const SeedOptions& options, const Adjust& adjust) {
+  if (options.trace) {
+    world_.on_trace = [this, trace = options.trace](Time when, std::string_view line) {
+      look_for_secrets(line);
+      trace(Time(when - begin_), line);
+    };
+  } else if (seed % 16 == 0) {
+    world_.on_trace = [this](Time, std::string_view line) { look_for_secrets(line); };
+  }
+  world_.run_until(begin_);
+  world_.trace(describe(workload_));
+  ClusterShape shape;
+  shape.nodes = workload_.nodes;
+  shape.links = workload_.links;
+  shape.drift = workload_.drift;
+  shape.cib = workload_.cib;
+  shape.cib.insert(shape.cib.rfind("</configuration>"), options.alerts);
+  shape.older = workload_.older;
+  // Any of the versions before this one.
+  const auto [oldest, newest] = membership::kLevels;
+  shape.before = {oldest, static_cast<std::uint8_t>(oldest + seed % (newest - oldest))};
+  shape.device_votes = workload_.device_votes;
+  shape.device = workload_.device;
+  shape.device_changes = std::ranges::count(workload_.faults, "change-arbitrator", &Fault::kind) > 0;
+  shape.quorum = workload_.quorum;
+  shape.newcomer = workload_.newcomer;
+  shape.remotes = workload_.remotes;
+  shape.wait_for_consensus = seed % 3 != 2;
+  shape.double_checks = seed % 16 == 1;
+  if (adjust) adjust(shape);
+  auto cluster = std::make_unique<Cluster>(world_, std::move(shape));
+  cluster->real().heuristics_take = workload_.heuristics_take;
+  cluster->real().two_feeds = workload_.two_feeds;
+  cluster->real().outlets = workload_.outlets;
+  cluster->real().habits = workload_.habits;
+  return cluster;
+}
+
+void Run::look_for_secrets(std::string_view line) {
+  secret_seen_ |= !workload_.secret.empty() && line.find(workload_.secret) != std::string_view::npos;
+  secret_seen_ |= shows_a_key(line);
+}
 
 // Until all has been well for a while. False: the bound has passed, or something was violated.
 bool Run::settle(Duration bound) {
@@ -114,7 +107,7 @@ bool Run::settle(Duration bound) {
   while (world_.now() < end && checkers_.violation().empty() && quiet < kQuietLooks) {
     world_.run_for(kLook);
     // A host that was powered off by a late device is given power again by the administrator.
-    injector_.switch_on();
+    injector_->switch_on();
     const std::string now = checkers_.not_yet_stable();
     quiet = now.empty() && world_.now() > looked_at_ ? quiet + 1 : 0;
     if (!now.empty()) missing = now;  // The last trouble is told, also when it had just gone.
@@ -154,8 +147,11 @@ void Run::rest() {
   }
 }
 
-}  // namespace
-
-SeedResult run_seed(std::uint64_t seed, const SeedOptions& options) { return Run(seed, options).go(); }
+SeedResult run_seed(std::uint64_t seed, const SeedOptions& options) {
+  if (options.profile == Profile::kPast && options.scenario.empty()) return run_past(seed, options);
+  Run run(seed, options, draw(seed, options));
+  run.go();
+  return run.result();
+}
 
 }  // namespace systole::sim

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/past/story.h"
+
 namespace systole::sim {
 namespace {
 
@@ -19,8 +21,7 @@ class Shrinker {
     result_.drop = options_.seed.drop;
     checker_ = result_.finding.checker();
     if (checker_.empty()) return result_;
-    const Workload whole = options_.seed.scenario.empty() ? draw_workload(seed_, options_.seed.profile)
-                                                          : draw_scenario(options_.seed.scenario, seed_);
+    const Workload whole = draw_whole();
     for (bool smaller = true; smaller;) {
       smaller = shrink_set(&Drop::faults, whole.fault_parts);
       smaller = shrink_set(&Drop::resources, whole.resource_parts) || smaller;
@@ -31,6 +32,11 @@ class Shrinker {
   }
 
  private:
+  Workload draw_whole() const {
+    if (!options_.seed.scenario.empty()) return draw_scenario(options_.seed.scenario, seed_);
+    const Profile profile = options_.seed.profile;
+    return profile == Profile::kPast ? draw_story(seed_).workload : draw_workload(seed_, profile);
+  }
   bool still_fails(const Drop& drop) {
     ++result_.trials;
     options_.seed.drop = drop;

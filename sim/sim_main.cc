@@ -87,7 +87,7 @@ void list() {
 // said that a person should know. --trace-all has the rest.
 bool of_interest(std::string_view line) {
   for (const char* word : {"FAULT ", "WORLD ", "CALM ", "RESTLESS ", "VIOLATION ", "ACKNOWLEDGED ", "boot ",
-                           "crash ", "pause ", "ALERT "}) {
+                           "crash ", "pause ", "ALERT ", "PAST "}) {
     if (line.starts_with(word)) return true;
   }
   if (line.starts_with("DOCUMENT ")) return false;
@@ -186,8 +186,10 @@ void add_options(CLI::App& app, Arguments& a) {
          "--profile", a.profile,
          "mixed; dense: fault upon fault; long: hours with a fault every few minutes; device: mixed, with a "
          "quorum device in every cluster; stacks: mixed, with a database, file server or virtual machines; "
-         "remote: mixed, with remote nodes, a guest node or a bundle")
-      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections", "stacks", "remote"}))
+         "remote: mixed, with remote nodes, a guest node or a bundle; past: hosts are reused, wiped, "
+         "restored, "
+         "cloned, added and removed")
+      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections", "stacks", "remote", "past"}))
       ->capture_default_str();
   std::vector<std::string> names;
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
@@ -226,6 +228,7 @@ int main(int argc, char** argv) {
                  : a.profile == "elections" ? Profile::kElections
                  : a.profile == "stacks"    ? Profile::kStacks
                  : a.profile == "remote"    ? Profile::kRemote
+                 : a.profile == "past"      ? Profile::kPast
                                             : Profile::kMixed;
   if (a.health) judge_health(seed);
   if (a.ring) a.campaign.arena = Arena::kRing;
@@ -240,6 +243,10 @@ int main(int argc, char** argv) {
   }
   if (!a.restless_directory.empty() && (a.ring || a.shrink || a.mutate)) {
     std::fprintf(stderr, "--save-restless has no effect with --ring, --shrink or --mutate: leave it out\n");
+    return 2;
+  }
+  if (a.health && seed.profile == Profile::kPast) {
+    std::fprintf(stderr, "--health cannot judge the profile past: leave one of them out\n");
     return 2;
   }
   if ((a.mutate || !a.mutation.empty()) && !mutations_built()) {

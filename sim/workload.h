@@ -27,6 +27,7 @@ enum class Profile {
                // decide.
   kStacks,     // As kMixed, and every cluster of 2 to 8 nodes has one of the shapes below.
   kRemote,     // As kMixed, with 2 to 5 members, and remote nodes, a guest node or a bundle with a primitive.
+  kPast,       // Several chapters, in which disks, nodes and names change (past/story.h).
 };
 
 // Configurations that people run (stacks.cc).
@@ -149,6 +150,7 @@ struct Workload {
 
   std::vector<Fault> faults;  // By time.
   Duration faults_end{};
+  unsigned earlier_marks = 0;  // The administrator's marks have higher numbers.
 
   const Service* service(const std::string& id) const;
 };

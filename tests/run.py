@@ -154,6 +154,7 @@ class Plan:
         campaign = [program, "--twice", "--first", "1", "--save-restless", str(RESTLESS)]
         jobs = [Job("sim-seeds", [*campaign, "--seeds", str(seeds)]),
                 Job("sim-remote", [*campaign, "--profile", "remote", "--seeds", str(seeds // 4)]),
+                Job("sim-past", [*campaign, "--profile", "past", "--seeds", str(seeds // 4)]),
                 Job("sim-health", [program, "--health", "--seeds", str(seeds // 6)]),
                 Job("sim-restless", [*campaign, "--scenario", "never-rests", "--seeds", "1"]),
                 Job("sim-large", [program, "--seed", LARGE_SEED]),

@@ -17,6 +17,10 @@ class Documents : public Checker {
     survivors_[m.id].clear();
     keep_journaled_past(m);
   }
+  void on_new_disk(Machine& m) override {
+    pasts_.erase(m.id);
+    std::erase_if(digests_, [&](const auto& each) { return std::get<0>(each.first).representative == m.id; });
+  }
   void on_transitional(Machine& m, const membership::View& v) override { survivors_[m.id] = v.members; }
   void on_view(Machine& m, const membership::View&) override { survivors_[m.id].clear(); }
   void on_change(Machine& m, const cib::Change& change) override {

@@ -24,6 +24,11 @@ class Views : public Checker {
     }
     last = m.life.incarnation;
   }
+  // Without its stored sequence, a node counts its own views from an earlier number.
+  void on_new_disk(Machine& m) override {
+    last_view_.erase(m.id);
+    std::erase_if(views_, [&](const auto& view) { return view.first.representative == m.id; });
+  }
   void on_view(Machine& m, const membership::View& view) override {
     const auto [found, inserted] = views_.try_emplace(view.id, view);
     if (!inserted && found->second != view) {
@@ -77,6 +82,10 @@ class Deliveries : public Checker {
   using Checker::Checker;
 
   void on_boot(Machine& m) override { at_[m.id] = {}; }
+  void on_new_disk(Machine& m) override {
+    std::erase_if(orders_, [&](const auto& order) { return order.first.representative == m.id; });
+    std::erase_if(moves_, [&](const auto& move) { return move.first.first.representative == m.id; });
+  }
   void on_transitional(Machine& m, const membership::View&) override { at_[m.id].transitional = true; }
   void on_message(Machine& m, NodeId sender, ByteView message) override {
     Place& place = at_[m.id];

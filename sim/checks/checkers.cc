@@ -102,6 +102,14 @@ constexpr CheckerName kNames[] = {
     {"H2 no false alarm", "a minute after all is well, health fails only for what is still true (--health)"},
     {"H3 alerts",
      "each lasting outage has one alert at its beginning, and each incident one at its end (--health)"},
+    {"P1 committed configuration",
+     "no node gives up what people have committed, and each chapter ends with all of it (past)"},
+    {"P2 foreign resource", "no resource of another cluster starts on a node (past)"},
+    {"P3 set aside",
+     "a foreign configuration is set aside and reported, and the cluster's own never is (past)"},
+    {"P4 removed node", "a removed node is fenced at most once in a view, and does not stay unclean (past)"},
+    {"P5 twin", "a twin of a running node starts nothing, fences nobody and changes no view (past)"},
+    {"P6 no command", "the cluster forms, and takes changes, whatever its disks hold (past)"},
     {"D determinism", "one seed gives one story (--twice)"},
 };
 

@@ -8,6 +8,7 @@
 #include "controller/local/crash_record.h"
 #include "controller/records/attributes.h"
 #include "membership/crypto/key.h"
+#include "membership/quorum/quorum_owner.h"
 #include "sim/cluster/programs.h"
 
 namespace systole::sim {
@@ -59,7 +60,8 @@ class SimScheduler : public controller::SchedulerPort {
 
 membership::ClusterConfig make_config(const ClusterShape& shape) {
   membership::ClusterConfig config;
-  config.totem.cluster_name = "sim";
+  config.totem.cluster_name = shape.name;
+  config.totem.cluster_uuid = shape.uuid;
   config.wait_for_consensus = shape.wait_for_consensus;
   if (shape.default_token) {
     config.totem.token = membership::TotemOptions::kDefaultToken;
@@ -68,7 +70,7 @@ membership::ClusterConfig make_config(const ClusterShape& shape) {
   for (unsigned i = 1; i <= shape.nodes; ++i) {
     membership::ConfiguredNode node{NodeId{i}, fmt::format("n{}", i), {}, 1};
     for (unsigned link = 0; link < shape.links; ++link)
-      node.addresses.push_back(fmt::format("10.{}.0.{}", link, i));
+      node.addresses.push_back(fmt::format("10.{}.{}.{}", link, shape.subnet, i));
     config.nodes.push_back(std::move(node));
   }
   config.quorum = shape.quorum;
@@ -116,6 +118,7 @@ Cluster::Cluster(World& world, ClusterShape shape)
   real_.set_attribute = std::bind_front(&Cluster::set_attribute, this);
   Bytes key(membership::kNewKey);
   world_.random().fill(key);
+  if (!shape_.key.empty()) key = shape_.key;
   auto document = cib::Document::parse(shape_.cib);
   check(document.has_value(), document ? "" : document.error().message.c_str());
   for (const membership::ConfiguredNode& configured : config_.nodes) {
@@ -136,11 +139,10 @@ Cluster::Cluster(World& world, ClusterShape shape)
   remotes_->on_message = [this](const std::string& node, const std::string& message) {
     tell([&](Observer& o) { o.on_remote_message(node, message); });
   };
-  for (const auto& [name, remote] : remotes_->all()) {
-    Machine& m = *stand_ins_.emplace_back(std::make_unique<Machine>());
-    m.name = name;
-    m.host = remote.host;
-    m.awaited = true;
+  for (const auto& [name, remote] : remotes_->all()) add_stand_in(name, remote.host);
+  for (unsigned i = 1; i <= shape_.unlisted; ++i) {
+    const std::string name = fmt::format("n{}", shape_.nodes + i);
+    add_stand_in(name, &world_.add_host(name, {}));
   }
   if (shape_.device_votes > 0) {
     device_ = shape_.device.model == membership::DeviceOptions::Model::kNet
@@ -151,8 +153,30 @@ Cluster::Cluster(World& world, ClusterShape shape)
     machines_.back()->awaited = true;
     for (auto& m : machines_) (void)m->ring_files->copy_conf({config_.totem.token, 1, shape_.nodes - 1});
   }
-  for (auto& m : machines_) boot(*m);
+  for (auto& m : machines_)
+    if (shape_.boots) boot(*m);
   look_for_quiet();
+}
+
+void Cluster::add_stand_in(const std::string& name, Host* host) {
+  Machine& m = *stand_ins_.emplace_back(std::make_unique<Machine>());
+  m.name = name;
+  m.host = host;
+  m.awaited = true;
+}
+
+void Cluster::unlist_last() {
+  check(!machines_.back()->alive() && machines_.back()->awaited, "a node is stopped before it is removed");
+  stand_ins_.push_back(std::move(machines_.back()));
+  machines_.pop_back();
+  --shape_.nodes;
+  ++shape_.unlisted;
+  config_ = make_config(shape_);
+}
+
+void Cluster::note_new_disk(Machine& m) {
+  check(!m.alive(), "a disk is changed while its daemon does not run");
+  tell([&](Observer& o) { o.on_new_disk(m); });
 }
 
 Cluster::~Cluster() { end(); }
@@ -207,6 +231,14 @@ void Cluster::boot(Machine& m) {
           controller::CrashRecord(*ports.files, {}, world_.logger(m.name)).note_start(ports.clock->now())) {
     world_.trace(fmt::format("{} stays away: {}", m.name, absence->reason));
     return boot_after(m, absence->time + Milliseconds(1));
+  }
+  if (shape_.labels_quorum_state) {
+    const auto claimed = membership::claim_quorum_state(*ports.files, Paths().state, m.id,
+                                                        m.ring_files->config(), world_.logger(m.name));
+    if (!claimed) {
+      world_.trace(m.name + " cannot start: " + claimed.error().message);
+      return boot_after(m, kRestart);
+    }
   }
   auto state = membership::RingState::begin_life(*ports.files, *ports.clock, "/var/lib/systole", m.id,
                                                  world_.logger(m.name), m.levels);
@@ -329,6 +361,10 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
   parts.journal = m.journal.get();
   parts.scheduler = m.scheduler.get();
   parts.ring_host = m.ring_files->port();
+  if (shape_.labels_quorum_state)
+    parts.ring_host.configured = [&m, log](const membership::ClusterConfig& reloaded) {
+      membership::record_quorum_owner(m.host->files(), Paths().state, m.id, reloaded, log);
+    };
   m.dialer = remotes_->dialer(*m.host);
   parts.dialer = m.dialer.get();
   parts.stopped = [this, &m, life = m.life] {

@@ -36,6 +36,12 @@ struct ClusterShape {
   bool default_token = false;        // That of a corosync.conf without `token`, instead of 1 s.
   bool wait_for_consensus = true;
   RemoteShape remotes;
+  std::string name = "sim", uuid;  // cluster_name and cluster_uuid.
+  Bytes key;                       // Empty: one is drawn.
+  unsigned subnet = 0;             // The third number of each address.
+  unsigned unlisted = 0;  // So many hosts follow the last node. They run no daemon, but can be fenced.
+  bool boots = true;      // False: the caller prepares the disks, and starts the daemons.
+  bool labels_quorum_state = false;  // As systoled does. It matters only where disks or names change.
 };
 
 // By the document.
@@ -79,6 +85,7 @@ class Cluster {
     virtual ~Observer() = default;
     virtual void on_boot(Machine&) {}
     virtual void on_end(Machine&) {}  // The daemon's life is over.
+    virtual void on_new_disk(Machine&) {}  // Between two lives: what the node had stored is gone.
     virtual void on_transitional(Machine&, const membership::View&) {}
     virtual void on_view(Machine&, const membership::View&) {}
     virtual void on_quorum(Machine&) {}  // Of the same view, another one.
@@ -125,6 +132,9 @@ class Cluster {
   void crash_host(Machine& m);    // Power lost: services gone, no goodbye. Does not boot by itself.
   void crash_daemon(Machine& m);  // kill -9 of the daemon: services go on, its port refuses.
   void set_power(const std::string& name, bool on, const std::string& by);
+  // The last node, whose daemon has ended, is left out of each corosync.conf that is written from now on.
+  void unlist_last();
+  void note_new_disk(Machine& m);
   // Something has changed that rings may have to answer: a fault, or its end.
   void disturb();
   // Starts the daemon a while later.
@@ -133,6 +143,7 @@ class Cluster {
   }
 
  private:
+  void add_stand_in(const std::string& name, Host* host);
   void stop_life(Machine& m);
   void make_node(Machine& m, const Ports& ports, membership::RingState state);
   void make_device(Machine& m, const membership::ClusterConfig& config, const Logger& log);

@@ -29,6 +29,8 @@ std::string conf_text(const membership::ClusterConfig& shape, const RingFiles::C
   std::string text =
       fmt::format("totem {{\n  version: 2\n  cluster_name: {}\n  config_version: {}\n  token: {}\n}}\n",
                   shape.totem.cluster_name, conf.version, conf.token.count());
+  if (!shape.totem.cluster_uuid.empty())
+    text.insert(text.rfind('}'), fmt::format("  cluster_uuid: {}\n", shape.totem.cluster_uuid));
   text += "nodelist {\n";
   for (const membership::ConfiguredNode& node : std::span(shape.nodes).first(conf.nodes)) {
     text += fmt::format("  node {{\n    nodeid: {}\n    name: {}\n", raw(node.id), node.name);

@@ -69,6 +69,7 @@ void Injector::schedule() {
 void Injector::inject(const Fault& fault) {
   SeededRandom random(fault.draw);
   Machine& m = any(random);
+  if (administration_.allows && !administration_.allows(fault, m)) return;
   cluster_.disturb();
   world_.trace(fmt::format("FAULT {} ({})", fault.kind, m.name));
   (this->*fault_kind(fault.kind).bring)(m, random);

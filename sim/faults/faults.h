@@ -25,6 +25,7 @@ struct FaultKind {
 std::span<const FaultKind> fault_kinds();
 const FaultKind& fault_kind(const std::string& name);
 void draw_faults(SeededRandom& random, Workload& workload, Profile profile);
+void draw_quorum(SeededRandom& random, membership::QuorumOptions& quorum);  // Options with which nodes elect.
 
 class Injector : public Cluster::Observer {
  public:
@@ -34,6 +35,7 @@ class Injector : public Cluster::Observer {
     std::function<void(const std::string& what)> asked;     // One more answer is owed.
     std::function<void(const std::string& what)> answered;  // Or its node ended.
     std::function<void(const std::string& what)> outsider;  // An outsider's datagram was not refused.
+    std::function<bool(const Fault&, const Cluster::Machine&)> allows = {};  // Unset: every fault.
   };
   Injector(Cluster& cluster, const Workload& workload, Administration administration);
 
@@ -195,7 +197,7 @@ class Injector : public Cluster::Observer {
   World& world_;
   const Workload& workload_;
   Administration administration_;
-  unsigned marks_ = 0, broken_ = 0;
+  unsigned marks_ = workload_.earlier_marks, broken_ = 0;
   std::vector<std::string> standing_marks_;
   std::multiset<std::pair<NodeId, std::string>> questions_;  // Who was asked what.
   RingFiles::Conf conf_;                                     // The newest corosync.conf.
