@@ -26,8 +26,11 @@ void Belonging::start(const std::optional<ClusterIdentity>& stored, const Docume
                       std::string unused_id) {
   unused_id_ = std::move(unused_id);
   identity_ = stored.value_or(ClusterIdentity::infer(document));
-  // A blank journal keeps no id: it may be part of an image from which several clusters are made.
-  if (!identity_.counts) identity_ = {unused_id_, false, site_.label};
+  // A blank journal keeps its id only if it has met other nodes, which may have configured the cluster since.
+  // Otherwise it may be part of an image from which several clusters are made.
+  const bool has_peers = document.section("nodes").first_child().next_sibling();
+  if (!identity_.counts && !(stored && has_peers && identity_.label == site_.label))
+    identity_ = {unused_id_, false, site_.label};
   keeper_.restore_identity(identity_.as_comment());
 }
 

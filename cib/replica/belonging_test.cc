@@ -211,6 +211,19 @@ TEST_F(HostsWithAPast, ARemovedHostThatHasRunByItselfDoesNotWinWithTheClustersId
   }
 }
 
+TEST_F(HostsWithAPast, ANodeThatWasOffAtTheFirstChangeStillBelongsToTheCluster) {
+  found({1, 2, 3}, "production", "");
+  form({1, 3});
+  add(1, "shop");
+  restart({1, 2, 3});
+  form({2});
+  add(2, "lone");
+  form({1, 2, 3});
+  EXPECT_EQ(bus_.resources(2), "shop ");
+  EXPECT_EQ(replica(1).dropped_changes().size(), 1U);
+  EXPECT_TRUE(replica(1).notices().empty());
+}
+
 TEST_F(HostsWithAPast, ClustersFromOneImageWithABlankJournalAreNotOne) {
   found({1}, "hacluster", "");
   bus_.crash(2);
