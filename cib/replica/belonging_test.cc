@@ -145,6 +145,18 @@ TEST_F(HostsWithAPast, NeitherTheSameNameNorAJournalOfThePreviousReleaseLetsItWi
   expect_on({1, 2, 3}, "shop ", 1);
 }
 
+TEST_F(HostsWithAPast, SuchAJournalFromATrialOnTheSameHostsIsSetAsideAndNotListedAsDroppedChanges) {
+  found({1, 2, 3}, "production", "toy");
+  add(1, "other-toy");
+  store_as_previous_release({3});
+  wipe({1, 2});
+  form({1, 2});
+  enter_nodes(1);
+  add(1, "shop");
+  form({1, 2, 3});
+  expect_on({1, 2, 3}, "shop ", 1);
+}
+
 TEST_F(HostsWithAPast, ItLosesAlsoWhenTheClusterStartsWithIt) {
   prepare_reused_host("production");
   restart({1, 2});
