@@ -333,10 +333,15 @@ void TotemRing::judge_candidates() {
   if (failed) send_join();
 }
 
-// A twin must not have a first view: even a view of this node alone may have quorum.
+// A twin must not have a first view: even a view of this node alone may have quorum. A peer that has fallen
+// silent since it told this node to wait does not hold it back once another peer has accepted it.
 bool TotemRing::may_be_twin() const {
-  return !installed_any_ && std::ranges::any_of(peers_.all(), [this](const auto& peer) {
-    return output_.is_told_to_wait(peer.first) && !peers_.hears_us(peer.second);
+  if (installed_any_) return false;
+  const bool is_accepted = std::ranges::any_of(
+      peers_.all(), [this](const auto& peer) { return peers_.mutual(peer.second, now_); });
+  return std::ranges::any_of(peers_.all(), [&](const auto& peer) {
+    return output_.is_told_to_wait(peer.first) && !peers_.hears_us(peer.second) &&
+           (!is_accepted || peers_.heard(peer.second, now_));
   });
 }
 
