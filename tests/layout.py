@@ -50,7 +50,7 @@ LAYERS = {
     "cli": "tool fencing agent pacemaker corosync crm",
     "cli/crm": "support bootstrap commands fencing takeover import availability lvs planned levels",
     "web": "http access api history metrics console server",
-    "sim": "world ring cluster faults fencing checks predictions health",
+    "sim": "world ring cluster faults fencing checks predictions health past",
 }
 # Headers that lower subdirectories may include all the same.
 SHARED = {
