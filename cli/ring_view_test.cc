@@ -538,7 +538,17 @@ TEST_F(Health, ATwinIsNamedOnTheMembersAndIsAllThatItsOwnHostReports) {
   input.info.quorate = false;
   expect_one("WRONG nodes this host is a twin of");
   EXPECT_TRUE(has(found().at(0), "may still run")) << found().at(0);
-  EXPECT_TRUE(has(found().at(0), "switch this host off")) << found().at(0);
+  EXPECT_TRUE(has(check_health(input).at(0).remedy, "switch this host off"));
+}
+
+TEST_F(Health, AConfigurationThatWasSetAsideFailsItIfThatMayBeTheRealOne) {
+  input.notices = {{.id = "1f", .node = "gamma", .cluster = "trial", .resources = 1, .path = "/aside.xml"}};
+  expect_one("note changes gamma joined with the configuration of another cluster");
+  input.notices[0].resources = 20;
+  expect_one("WRONG changes gamma joined");
+  input.notices[0].resources = 1;
+  input.notices[0].doubtful = true;
+  expect_one("WRONG changes gamma joined");
 }
 
 TEST_F(Health, FencingIsConfigured) {

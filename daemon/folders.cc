@@ -100,6 +100,7 @@ Result<void> make_folders(Files& files, const Paths& paths, const Identity& iden
     if (::geteuid() != 0) continue;
     if (auto given = give_folder(folder, identity); !given) return given;
   }
+  give_file(paths.cib + "/cib.xml", identity);  // Root may have restored a backup there.
   return {};
 }
 

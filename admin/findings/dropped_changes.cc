@@ -23,13 +23,17 @@ std::vector<Finding> dropped_change_findings(const std::vector<DroppedChange>& c
   return findings;
 }
 
-std::vector<Finding> notice_findings(const std::vector<cib::Notice>& notices) {
+std::vector<Finding> notice_findings(const std::vector<cib::Notice>& notices, const cib::Document* document) {
   std::vector<Finding> findings;
-  findings.reserve(notices.size());
-  for (const cib::Notice& notice : notices)
-    findings.push_back({notice.doubtful ? Finding::Grade::kWrong : Finding::Grade::kNote, "changes",
-                        printable(notice.sentence()), printable(notice.remedy()), Finding::Kind::kSetAside,
-                        notice.id});
+  for (const cib::Notice& notice : notices) {
+    // The rules of the merge know nothing of sizes, but a larger configuration may well be the real one.
+    const bool is_larger =
+        notice.kind == cib::Notice::Kind::kOtherCluster && document != nullptr &&
+        notice.resources > document->section("resources").select_nodes(".//primitive").size();
+    findings.push_back({notice.doubtful || is_larger ? Finding::Grade::kWrong : Finding::Grade::kNote,
+                        "changes", printable(notice.sentence()), printable(notice.remedy()),
+                        Finding::Kind::kSetAside, notice.id});
+  }
   return findings;
 }
 

@@ -11,6 +11,7 @@ namespace systole::cli {
 
 // One finding for each change, up to a limit; none if there are no changes.
 std::vector<Finding> dropped_change_findings(const std::vector<DroppedChange>& changes);
-std::vector<Finding> notice_findings(const std::vector<cib::Notice>& notices);
+// `document` is the cluster's whole CIB, or null.
+std::vector<Finding> notice_findings(const std::vector<cib::Notice>& notices, const cib::Document* document);
 
 }  // namespace systole::cli

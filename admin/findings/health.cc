@@ -54,7 +54,7 @@ class Checks : Checklist {
       check_cib(pengine::cluster_status(*in_.document, local_time(in_.now)));
     if (in_.document != nullptr) append(findings_, planned_work_findings(*in_.document, in_.now));
     append(findings_, dropped_change_findings(in_.dropped));
-    append(findings_, notice_findings(in_.notices));
+    append(findings_, notice_findings(in_.notices, info_.partial_view ? nullptr : in_.document));
     begin("daemon");
     for (const std::string& warning : info_.warnings)
       wrong({kDaemonWarning}, printable(warning),

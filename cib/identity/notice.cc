@@ -15,8 +15,11 @@ std::string Notice::sentence() const {
                                          : fmt::format("It is set aside in {} on {}", path, node);
   switch (kind) {
     case Kind::kOtherCluster:
-      return fmt::format("{} joined with the configuration {}. {}{}", node, of_cluster, place,
-                         doubtful ? ". The nodes cannot be sure that they chose the right one" : "");
+      return fmt::format(
+          "{} joined with the configuration {}, whose name, cluster_uuid or past differs from this "
+          "cluster's. {}{}",
+          node, of_cluster, place,
+          doubtful ? ". The nodes cannot be sure that they chose the right one" : "");
     case Kind::kNewCluster:
       return fmt::format(
           "{} started over, because cib.xml was gone and corosync.conf has a new cluster_name or "

@@ -46,14 +46,24 @@ std::vector<StatedCluster> stated_clusters(const Statements& statements) {
   return clusters;
 }
 
+// Whether most of the configured nodes have come with this cluster's configuration. That counts those which
+// met a blank node first and have set it aside, so that the order in which the nodes start does not decide.
+bool is_on_most_nodes(const StatedCluster& cluster, const Statements& statements) {
+  const Allegiance& holder = statements.at(*cluster.members.begin()).allegiance.value();
+  const auto had_it = std::ranges::count_if(
+      statements, [&](const auto& each) { return each.second.allegiance.value().former == holder.identity; });
+  return 2 * (cluster.members.size() + static_cast<std::size_t>(had_it)) > holder.configured_nodes;
+}
+
 // Blank nodes take any configuration, except one that was stored under another name or cluster_uuid and is
-// not running. But if that has most of the configured nodes and not all of those present, it is a cluster
-// that was renamed and got new nodes while it rested. They take it unless they have already begun to run
-// without it.
-bool is_taken_by(const StatedCluster& blank, const StatedCluster& other) {
+// not running. They take even that if it has most of the configured nodes, and the cluster was evidently
+// renamed: most nodes have come with it, or the blank ones are new to it and have not begun to run without
+// it.
+bool is_taken_by(const StatedCluster& blank, const StatedCluster& other, const Statements& statements) {
   if (mutation("blank-cib-wins")) return other.best.outranks(blank.best);
-  return other.label_matches || other.running ||
-         (other.lists_nodes && !other.lists_members && !blank.running);
+  const bool was_renamed =
+      other.lists_nodes && (is_on_most_nodes(other, statements) || (!other.lists_members && !blank.running));
+  return other.label_matches || other.running || was_renamed;
 }
 
 // Nodes without an id may be outdated nodes of the cluster that has one, which were off during its upgrade.
@@ -69,7 +79,7 @@ std::vector<StatedCluster> choose_cluster(const Statements& statements) {
   std::vector<StatedCluster> clusters = stated_clusters(statements);
   const auto blank = std::ranges::find(clusters, false, &StatedCluster::counts);
   const auto is_taken = [&](const StatedCluster& cluster) {
-    return cluster.counts && (blank == clusters.end() || is_taken_by(*blank, cluster));
+    return cluster.counts && (blank == clusters.end() || is_taken_by(*blank, cluster, statements));
   };
   auto chosen = blank;
   for (auto cluster = clusters.begin(); cluster != clusters.end(); ++cluster) {

@@ -85,11 +85,18 @@ Conclusion conclusion_of(const Decision& decision) {
 
 Allegiance allegiance_to(std::string id, bool running = false, bool label_matches = true,
                          bool lists_nodes = true) {
-  return {
-      {std::move(id), true, {"name", ""}}, running, label_matches, lists_nodes, true, "new", std::nullopt};
+  return {{std::move(id), true, {"name", ""}},
+          running,
+          label_matches,
+          lists_nodes,
+          true,
+          "new",
+          std::nullopt,
+          true,
+          7};
 }
 Allegiance blank_allegiance(bool running = false) {
-  return {{"fresh", false, {"name", ""}}, running, true, true, true, "new", std::nullopt};
+  return {{"fresh", false, {"name", ""}}, running, true, true, true, "new", std::nullopt, true, 7};
 }
 
 TEST(MergeOfThree, BesideThePreviousReleaseAllChooseAsItDoesWhateverClustersTheyState) {

@@ -12,6 +12,8 @@ void Allegiance::write_to(pugi::xml_node element) const {
   element.append_attribute("lists-members") = lists_members;
   element.append_attribute("sees-majority") = sees_majority;
   element.append_attribute("unused-id") = unused_id.c_str();
+  element.append_attribute("configured-nodes") = configured_nodes;
+  if (former) element.append_attribute("former") = former->text().c_str();
   if (!file) return;
   element.append_attribute("file-version") = to_string(file->version).c_str();
   element.append_attribute("file-digest") = file->digest.c_str();
@@ -30,7 +32,9 @@ std::optional<Allegiance> Allegiance::from_xml(pugi::xml_node element) {
                     file_version
                         ? std::optional(Stamp{*file_version, element.attribute("file-digest").value()})
                         : std::nullopt,
-                    element.attribute("lists-members").as_bool()};
+                    element.attribute("lists-members").as_bool(),
+                    element.attribute("configured-nodes").as_uint(),
+                    ClusterIdentity::parse(element.attribute("former").value())};
 }
 
 }  // namespace systole::cib

@@ -26,6 +26,9 @@ struct Allegiance {
   std::string unused_id;       // For a CIB that has none yet.
   std::optional<Stamp> file;   // A cib.xml that somebody has replaced. The digest is that of its text.
   bool lists_members = true;   // Its CIB has every member of this view among its nodes.
+  std::size_t configured_nodes = 0;
+  // Of a blank member: the cluster whose configuration it has set aside in this incarnation.
+  std::optional<ClusterIdentity> former = {};
   bool operator==(const Allegiance&) const = default;
 
   void write_to(pugi::xml_node element) const;

@@ -34,11 +34,18 @@ void Belonging::start(const std::optional<ClusterIdentity>& stored, const Docume
   keeper_.restore_identity(identity_.as_comment());
 }
 
-void Belonging::start_over() { set({unused_id_, false, site_.label}); }
+void Belonging::start_over() {
+  set({unused_id_, false, site_.label});
+  former_.reset();
+}
 
 void Belonging::set(ClusterIdentity identity) {
   if (!identity.counts) identity.label = site_.label;
   if (identity == identity_) return;
+  if (identity.counts)
+    former_.reset();
+  else if (identity_.counts)
+    former_ = identity_;
   identity_ = std::move(identity);
   keeper_.change_identity(identity_.as_comment());
 }
@@ -49,7 +56,9 @@ Allegiance Belonging::state(const Document& document) const {
           .label_matches = identity_.was_stored_under(site_.label) && !renamed_.pending(),
           .lists_nodes = lists_most_of(document, site_.nodes),
           .unused_id = unused_id_,
-          .file = std::nullopt};
+          .file = std::nullopt,
+          .configured_nodes = site_.nodes.size(),
+          .former = former_};
 }
 
 void Belonging::join(ClusterIdentity identity, bool is_running) {

@@ -36,6 +36,7 @@ class Belonging {
   void on_support(Support support);
 
   const ClusterIdentity& identity() const { return identity_; }
+  const std::optional<ClusterIdentity>& former() const { return former_; }
   bool running() const { return running_; }
 
  private:
@@ -47,6 +48,7 @@ class Belonging {
   const Site& site_;
   std::function<void()> began_running_;
   ClusterIdentity identity_;
+  std::optional<ClusterIdentity> former_;  // Set aside for the blank cluster that this node is in now.
   std::string unused_id_;
   bool running_ = false, announced_ = false;
   Timer quorum_lasts_;  // Pending while the partition has only kQuorum and does not count as running yet.

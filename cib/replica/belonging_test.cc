@@ -270,6 +270,16 @@ TEST_F(HostsWithAPast, ARenamedClusterKeepsItsConfigurationEvenIfANewNodeIsMetFi
   EXPECT_EQ(replica(3).identity().label, (ClusterLabel{"new", "uuid"}));
 }
 
+TEST_F(HostsWithAPast, ARenamedClusterKeepsItsConfigurationEvenIfAWipedNodeIsMetFirst) {
+  found({1, 2, 3}, "old", "shop");
+  wipe({1});
+  configure({1, 2, 3}, "new", {1, 2, 3});
+  form({1, 2});
+  expect_on({1, 2}, "", 1);
+  form({1, 2, 3});
+  expect_on({1, 2, 3}, "shop ");
+}
+
 TEST_F(HostsWithAPast, AnUpgradeAndADowngradeKeepTheConfigurationAndANodeThatWasOff) {
   found({1, 2, 3}, "production", "shop");
   restart({3});
@@ -428,6 +438,9 @@ TEST_F(HostsWithAPast, ALostJournalIsReportedUntilTheConfigurationIsBack) {
   record_export({1, 2, 3});
   wipe({1, 2});
   restart({3});
+  form({1, 2});
+  expect_on({1, 2}, "", 2);
+  restart({1, 2});
   form({1, 2});
   expect_on({1, 2}, "", 2);
   form({1, 2, 3});

@@ -114,6 +114,7 @@ void DroppedList::add(const Notice& notice) {
 }
 
 void DroppedList::notify(const Notice& notice) {
+  if (is_open(notice.id) || closed_.contains(notice.id)) return;
   add(notice);
   store({{notice.id, notice.to_xml()}});
   share_(notice.to_xml());

@@ -95,10 +95,12 @@ Notice Leftovers::notice_about(Notice::Kind kind, const Document& document) cons
   Notice notice;
   notice.kind = kind;
   notice.node = node_name_;
-  notice.when = ports_.clock->wall();
+  // A lost journal is found again at each start, and must then get the same id.
+  if (kind != Notice::Kind::kJournalLost) notice.when = ports_.clock->wall();
   notice.version = {document.version().admin_epoch, document.version().epoch, 0};
   notice.resources = static_cast<unsigned>(document.section("resources").select_nodes(".//primitive").size());
   notice.id = ExportRecord::digest_of(notice.to_xml()).substr(0, kChangeIdLength);
+  notice.when = ports_.clock->wall();
   return notice;
 }
 

@@ -88,6 +88,7 @@ bool Replica::State::adopt(const std::string& xml) {
     set_aside(winner);
   else if (other_configuration)
     keep_superseded(winner, fork);
+  if (belonging.former() && belonging.former() == decision.identity) withdraw_notice(winner.head());
   const bool only_status = !other_configuration && winner.head() == mine;
   const std::string note =
       only_status ? kMajorityNote
@@ -109,6 +110,13 @@ void Replica::State::set_aside(const Ancestry& winner) {
   leftovers.set_aside(Notice::Kind::kOtherCluster, *document, belonging.identity().label.name,
                       round.decision.members.at(self.node).standing != Decision::Standing::kForeign);
   keeper.keep_loser(set_aside_note(winner.head(), name_of_source()));
+}
+
+// The cluster whose configuration this node had set aside has won after all.
+void Replica::State::withdraw_notice(const Version& adopted) {
+  for (const Notice& notice : dropped.notices())
+    if (notice.kind == Notice::Kind::kOtherCluster && notice.node == node_name && notice.version <= adopted)
+      dropped.close({notice.id}, [](const Result<void>&) {});  // The keeper reports a disk that fails.
 }
 
 // If the file is refused, it stays on offer, and is set aside with a notice when the cluster runs.

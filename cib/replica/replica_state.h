@@ -141,6 +141,7 @@ struct Replica::State {
   bool adopt(const std::string& xml);
   void keep_superseded(const Ancestry& winner, const Version& fork);
   void set_aside(const Ancestry& winner);
+  void withdraw_notice(const Version& adopted);
   void load_file();
   void erase_status();
   void reread();

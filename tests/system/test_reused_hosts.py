@@ -106,7 +106,7 @@ def cib_xml(suite):
             stop(lab, *lab.names)
             starts = sum(lab.log(node).count("mistake") for node in lab.names)
             for node in lab.names:
-                lab.exec(node, "sh", "-c", f"cat >{CIB}/cib.xml", input=backup, check=True)
+                lab.exec(node, "sh", "-c", f"rm {CIB}/*; umask 077; cat >{CIB}/cib.xml", input=backup, check=True)
             start(cluster, *lab.names)
             expect_only(cluster, "n2", "shop")
             expect(sum(lab.log(node).count("mistake") for node in lab.names) == starts, "the former configuration was acted on")
