@@ -84,6 +84,8 @@ class Deliveries : public Checker {
   void on_boot(Machine& m) override { at_[m.id] = {}; }
   void on_new_disk(Machine& m) override {
     std::erase_if(orders_, [&](const auto& order) { return order.first.representative == m.id; });
+    // Others may still be in such a view, which is about to end.
+    for (auto& [node, place] : at_) place.transitional |= place.view && place.view->representative == m.id;
     std::erase_if(moves_, [&](const auto& move) { return move.first.first.representative == m.id; });
   }
   void on_transitional(Machine& m, const membership::View&) override { at_[m.id].transitional = true; }
