@@ -39,7 +39,7 @@ class DeviceAgreement {
  private:
   struct Statement {
     CountedDevice wanted;
-    bool ready = false;  // The sender counts by no other device, and would not after a restart.
+    bool ready = false;   // The sender counts by no other device, and would not after a restart.
     bool agreed = false;  // The sender counts by the device that it wants.
     bool operator==(const Statement&) const = default;
   };

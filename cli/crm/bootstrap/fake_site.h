@@ -36,7 +36,7 @@ struct FakeMachine {
   std::string installation;               // Of its arbitrator. Another one accepts other certificates.
   bool refuses_nodes = false, withholds_vote = false;  // Its arbitrator does.
   std::string loaded_ca;                               // By the running daemon.
-  Time absent_until{};  // Its daemon runs, but does not answer yet.
+  Time absent_until{};                                 // Its daemon runs, but does not answer yet.
 };
 
 class FakeSite final : public Environment {
