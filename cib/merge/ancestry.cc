@@ -90,10 +90,14 @@ bool Ancestry::contains(const Step& step) const {
   return found != steps_.end() && found->version == step.version && found->digest == step.digest;
 }
 
-Version Ancestry::fork_from(const Ancestry& winner, const Version& seen_by_majority) const {
+std::optional<Version> Ancestry::last_shared_with(const Ancestry& other) const {
   const auto common =
-      std::find_if(steps_.rbegin(), steps_.rend(), [&](const Step& step) { return winner.contains(step); });
-  if (common != steps_.rend()) return common->version;
+      std::find_if(steps_.rbegin(), steps_.rend(), [&](const Step& step) { return other.contains(step); });
+  return common == steps_.rend() ? std::nullopt : std::optional(common->version);
+}
+
+Version Ancestry::fork_from(const Ancestry& winner, const Version& seen_by_majority) const {
+  if (const auto shared = last_shared_with(winner)) return *shared;
   const Version known_to_both = std::max(steps_.front().version, winner.steps_.front().version);
   return std::min({head(), previous_epoch(known_to_both), seen_by_majority});
 }

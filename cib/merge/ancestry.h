@@ -31,6 +31,7 @@ class Ancestry {
   bool ends_at(const Document& document) const;
   bool passes_through(const Document& document) const;  // Its configuration is one of these versions.
 
+  std::optional<Version> last_shared_with(const Ancestry& other) const;
   // The versions after the result are not ancestors of `winner`. Where the two do not reach back far enough
   // to tell, the versions up to `seen_by_majority` are taken to be. That can be wrong where a minority of
   // the daemons has had quorum, by a quorum device's vote or by Corosync's.

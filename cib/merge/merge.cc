@@ -173,4 +173,18 @@ ChoiceAnswer answer_choice(const Decision& decision, NodeId member, const Statem
   return {ChoiceAnswer::Kind::kContinues, by_agent ? MajorityMark{mark.view, mark.epoch} : mark};
 }
 
+bool is_foreign_to(const Decision& decision, NodeId member, const Statement& own,
+                   const Ancestry& own_ancestry, const Ancestry& chosen_ancestry) {
+  // Two clusters of the same name and nodes begin with the same versions: their properties and their nodes.
+  constexpr Version kWrittenByDaemons{0, 2, 0};
+  const bool by_standing = decision.members.at(member).standing != Standing::kOwn;
+  if (!own.allegiance || !own.allegiance->identity.counts || !own.allegiance->identity.id.empty())
+    return by_standing;
+  const auto shared = own_ancestry.last_shared_with(chosen_ancestry);
+  if (!shared) return by_standing;
+  if (*shared > kWrittenByDaemons) return by_standing && !own.allegiance->lists_nodes;
+  // If it were this cluster's, the chosen CIB would have what a majority has seen of it.
+  return by_standing || own.mark.epoch > shared->epoch;
+}
+
 }  // namespace systole::cib

@@ -74,4 +74,9 @@ ChoiceAnswer answer_choice(const Decision& decision, NodeId member, const Statem
                            const Ancestry& own_ancestry, const Document& chosen,
                            const Ancestry& chosen_ancestry);
 
+// Whether a member that takes the chosen CIB had another cluster's. Where its CIB has no id, the ancestries
+// can correct its standing.
+bool is_foreign_to(const Decision& decision, NodeId member, const Statement& own,
+                   const Ancestry& own_ancestry, const Ancestry& chosen_ancestry);
+
 }  // namespace systole::cib

@@ -289,11 +289,29 @@ TEST_F(HostsWithAPast, AnUpgradeAndADowngradeKeepTheConfigurationAndANodeThatWas
     form({2});
     EXPECT_EQ(replica(1).identity().id, "") << "only a majority gives an id";
     form({1, 2});
-    EXPECT_NE(replica(1).identity().id, "");
+    EXPECT_EQ(replica(1).identity().id, replica(3).identity().id);
     add(1, "r" + std::to_string(turn));
   }
   form({1, 2, 3});
   expect_on({1, 2, 3}, "shop r0 r1 ");
+}
+
+TEST_F(HostsWithAPast, ALoneChangeDuringAnUpgradeAndARenamingIsListedAsDropped) {
+  found({1, 2, 3}, "old", "shop");
+  apply(1, {.kind = Op::Kind::kCreate,
+            .section = "crm_config",
+            .xml = R"(<cluster_property_set id="p"><nvpair id="n" name="cluster-name" value="old"/>)"
+                   R"(</cluster_property_set>)"});
+  add(1, "mall");
+  store_as_previous_release({1, 2, 3});
+  configure({1, 2, 3}, "new", {1, 2, 3});
+  form({3});
+  add(3, "lone");
+  form({1, 2});
+  form({1, 2, 3});
+  EXPECT_EQ(bus_.resources(3), "shop mall ");
+  EXPECT_EQ(replica(1).dropped_changes().size(), 1U);
+  EXPECT_TRUE(replica(1).notices().empty());
 }
 
 TEST_F(HostsWithAPast, AJournalWithoutAnIdKeepsItsLaterChangesAgainstAnOutdatedRunningNode) {

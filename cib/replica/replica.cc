@@ -57,7 +57,11 @@ Result<void> Replica::State::start() {
   dropped.start(loaded_records, history);
   const std::string unique = fmt::format("{} {} {} {}", site.label.name, node_name, raw(self.incarnation),
                                          ports.clock->wall().time_since_epoch().count());
-  belonging.start(stored, *document, ExportRecord::digest_of(unique).substr(0, kIdLength));
+  // After a downgrade the cluster gets its former id again, so that nodes which were off still have the same.
+  const std::string& former_id = loaded_records[kIdRecord];
+  const bool was_downgraded = !stored && !former_id.empty() && ClusterIdentity::infer(*document).counts;
+  belonging.start(stored, *document,
+                  was_downgraded ? former_id : ExportRecord::digest_of(unique).substr(0, kIdLength));
   // Release 0.3.0 leaves the record as it is while it exports, so the record is valid only with an identity.
   leftovers.examine(stored ? ExportRecord::parse(loaded_records[ExportRecord::kKey]) : ExportRecord{},
                     *document);

@@ -9,7 +9,6 @@ namespace systole::cib {
 namespace {
 
 constexpr const char* kAncestryRecord = "ancestry";
-constexpr Version kWrittenByDaemons{0, 2, 0};  // A new cluster's properties and nodes.
 
 }  // namespace
 
@@ -77,12 +76,12 @@ bool Replica::State::adopt(const std::string& xml) {
   Ancestry winner = described ? std::move(*round.source_ancestry) : Ancestry(*parsed);
   const bool other_configuration = parsed->configuration_digest() != document->configuration_digest();
   const bool was_behind = !other_configuration || winner.passes_through(*document);
-  const Version common = ancestry.fork_from(winner, {mine.admin_epoch, known_mark().backed().epoch, 0});
-  // A CIB without an id that parted from the winner before any person's change was never this cluster's.
-  const bool is_unrelated = belonging.identity().counts && belonging.identity().id.empty() &&
-                            view.speaks(membership::Feature::kClusterIdentity) && common <= kWrittenByDaemons;
-  const bool is_foreign = is_unrelated || decision.members.at(self.node).standing != Decision::Standing::kOwn;
-  const Version fork = is_foreign && !was_behind ? Version{} : common;
+  const bool is_foreign =
+      view.speaks(membership::Feature::kClusterIdentity) &&
+      is_foreign_to(decision, self.node, round.statements.at(self.node), ancestry, winner);
+  const Version fork = is_foreign && !was_behind
+                           ? Version{}
+                           : ancestry.fork_from(winner, {mine.admin_epoch, known_mark().backed().epoch, 0});
   if (is_foreign) missed_majority = {};
   if (is_foreign && !was_behind)
     set_aside(winner);

@@ -19,6 +19,7 @@
 namespace systole::cib {
 
 inline constexpr const char* kMarkAttribute = "update-quorum";
+inline constexpr const char* kIdRecord = "cluster-id";           // Of the journal. It outlasts a downgrade.
 inline constexpr const char* kAllegianceElement = "allegiance";  // A message of Effects::share.
 
 struct Replica::State {

@@ -250,6 +250,8 @@ void Replica::State::complete() {
   disk_progressed();
   dropped.announce();
   observe_support();
+  if (const std::string& id = belonging.identity().id; !id.empty() && loaded_records[kIdRecord] != id)
+    journal.store({{kIdRecord, loaded_records[kIdRecord] = id}}, [](const Result<void>&) {});  // Only a hint.
   if (belonging.identity().counts) dropped.end_notices(Notice::Kind::kJournalLost);
   const SyncId here = sync_id();
   if (effects.synced) effects.synced(view, newcomers);
