@@ -49,6 +49,7 @@ void spare_kept_parts(cib::RecordChange& change, const cib::Document& before, co
 
 Result<void> change_record(const cib::RecordChange& change, const std::string& remark, const SendOp& send) {
   std::vector<cib::Op> ops;
+  ops.reserve(change.removed.size() + 1);
   for (const std::string& id : change.removed)
     ops.push_back({.kind = cib::Op::Kind::kDelete,
                    .xpath = fmt::format("{}/nvpair[@id={}]", record_path(), xpath_literal(id))});

@@ -129,7 +129,8 @@ def replacement(suite):
         with suite.step("an edit of the present version changes that state, as pcs makes it with and without a file"):
             shell("cibadmin -Q | sed s/stale/good/ | cibadmin --replace -o configuration -p")
             expect(attribute(lab, "n2", "copy") == "good", "the edit was not applied")
-            shell("cibadmin -Q >$F; CIB_file=$F crm_attribute -N n2 -n copy -v stale; CIB_file=$F crm_attribute -N n2 -n rack -v 3\n"
+            shell("cibadmin -Q >$F; CIB_file=$F crm_attribute -N n2 -n copy -v stale\n"
+                  "CIB_file=$F crm_attribute -N n2 -n rack -v 3\n"
                   "cibadmin --replace -x $F")
             expect(attribute(lab, "n2", "copy") == "stale", "the file's edit was not applied")
 

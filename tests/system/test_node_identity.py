@@ -61,7 +61,8 @@ def twin(suite):
         cluster.wait_running("app", "n2")
         with suite.step("a host that starts with the name and address of n2 is named a twin, and runs nothing"):
             lab.start("n3", daemon=False)
-            lab.exec("n3", "sh", "-ec", f"hostname n2; ip -4 addr flush dev eth0; ip addr add {lab.address('n2')}/24 dev eth0", check=True)
+            lab.exec("n3", "sh", "-ec", f"hostname n2; ip -4 addr flush dev eth0; ip addr add {lab.address('n2')}/24 dev eth0",
+                     check=True)
             daemon = lab.spawn("n3", "sh", "-c", "exec systoled 2>>/var/log/systole.log")
             wait_for(lambda: "this host is a twin of n2" in health(lab, "n3"), PATIENCE, "the twin's health", every=0.5,
                      last=lambda: health(lab, "n3"))

@@ -12,7 +12,8 @@ CIB = "/var/lib/pacemaker/cib"
 def configure(lab, nodes, name, listed):
     entries = "".join(f"node {{\nname: {n}\nnodeid: {n[1:]}\nring0_addr: {lab.address(n)}\n}}\n" for n in listed)
     for node in nodes:
-        lab.write(node, "/etc/corosync/corosync.conf", f"totem {{\ncluster_name: {name}\ntoken: 4000\n}}\nnodelist {{\n{entries}}}\n")
+        lab.write(node, "/etc/corosync/corosync.conf",
+                  f"totem {{\ncluster_name: {name}\ntoken: 4000\n}}\nnodelist {{\n{entries}}}\n")
 
 
 def start(cluster, *nodes):

@@ -44,7 +44,8 @@ def joining_members(suite):
             wait_for(lambda: lab.log("n3").count("from another member") == 3, 30, "two secrets and the key on n3")
             expect(shell(site, "n3", f"cat {SECRETS}/gone/fake {KEY}") == "first-value\n0123456789abcdef-ours\n", "other values")
         with suite.step("a resource that could not start for lack of its secret starts when that arrives"):
-            site.load("n1", "primitive late ocf:test:guarded params fake=lrm://", "location late-n3 late resource-discovery=exclusive inf: n3")
+            site.load("n1", "primitive late ocf:test:guarded params fake=lrm://",
+                      "location late-n3 late resource-discovery=exclusive inf: n3")
             site.idle("n1")
             expect(not site.view("n1").running_on("late"), site.text("n1"))
             lab.stop("n2")
@@ -81,7 +82,8 @@ def joining_members(suite):
             rejoin(site, "n2")
             code, said = site.run("n2", "crm", "cluster", "health")
             expect(code == 1 and "crm resource secret app set fake" in said, said)
-            expect([shell(site, node, f"cat {SECRETS}/app/fake") for node in ("n1", "n3")] == ["by-hand\n", PASSWORD + "\n"], "changed")
+            expect([shell(site, node, f"cat {SECRETS}/app/fake") for node in ("n1", "n3")] == ["by-hand\n", PASSWORD + "\n"],
+                   "changed")
         with suite.step("a mistyped name gets a warning"):
             said = site.run("n1", "crm", "resource", "secret", "gone", "set", "faek", "x")[1]
             expect("WARNING" in said and "faek" in said, said)
@@ -91,7 +93,8 @@ def unencrypted_corosync(suite):
     if not shutil.which("corosync", path="/usr/sbin:/usr/bin"):
         suite.skip("secrets over a Corosync that does not encrypt", "the package corosync is not installed")
         return
-    with switch_lab(suite, count=2, daemon=DAEMON, token=4000, provider="corosync", options={"totem.crypto_cipher": "none"}) as site:
+    with switch_lab(suite, count=2, daemon=DAEMON, token=4000, provider="corosync",
+                    options={"totem.crypto_cipher": "none"}) as site:
         with suite.step("no secret is sent over a Corosync that does not encrypt, and health names the command that copies it"):
             site.install_guarded()
             plant(site, "n1", "app", PASSWORD)
