@@ -42,7 +42,7 @@ Result<std::string> serve_exchange(Console& console, const std::string& director
   if (action == "drop") return store.change(SecretStore::secret_named(name), std::nullopt).map(nothing);
   if (action != "learn" && action != "take" && action != "keep-and-take") return unknown();
   // The input is a line that describes the right copy, and then its value.
-  const auto input = console.input();
+  auto input = console.input();
   if (!input) return input;
   const std::size_t line = input->find('\n') + 1;
   auto right = lrmd::parse_copies(std::string_view(*input).substr(0, line));

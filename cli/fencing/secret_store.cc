@@ -106,9 +106,9 @@ Result<bool> SecretStore::change(const SecretName& name, const std::optional<std
 
 // No earlier file is overwritten, and a repeated attempt makes no further one.
 Result<std::string> SecretStore::set_aside(const std::string& name) const {
-  const auto content = read_file(path_of(name));
+  auto content = read_file(path_of(name));
   if (!content) return content;
-  const auto first = is_remote_key(name) ? Result<std::string>(key_.path + ".set-aside")
+  auto first = is_remote_key(name) ? Result<std::string>(key_.path + ".set-aside")
                                          : hidden_path(kSetAsideDirectory, name);
   if (!first) return first;
   std::string path = *first;
@@ -135,7 +135,7 @@ Result<std::string> SecretStore::take(const std::string& name, const lrmd::Secre
                                       const std::string& value, bool keep) const {
   if (lrmd::secret_mark(cluster_, name, value) != right.mark)
     return fail(Errc::kConflict, "The other member did not send the value that it had announced");
-  const auto kept = keep ? set_aside(name) : std::string();
+  auto kept = keep ? set_aside(name) : std::string();
   if (!kept) return kept;
   return (is_remote_key(name) ? write_key(value) : files_.write(secret_named(name), value))
       .and_then([&] { return store_history(name, right.replaced); })

@@ -135,7 +135,7 @@ Result<void> prepare_for_arbitrator(Operation& op, Machine& machine, const ConfF
                                     const Certificates& certificates) {
   const membership::DeviceOptions& device = conf.config().quorum.device;
   Result<void> connected;
-  const auto reached = op.wait_for("the arbitrator", kArbitratorStartLimit, [&]() -> Result<bool> {
+  auto reached = op.wait_for("the arbitrator", kArbitratorStartLimit, [&]() -> Result<bool> {
     connected = machine.host->connect(device.host, device.port);
     return connected.has_value();
   });

@@ -199,7 +199,8 @@ Result<ConfFile> ConfFile::with_arbitrator(const ArbitratorChoice& choice) const
         Errc::kInvalidConfig,
         "An arbitrator excludes last_man_standing and auto_tie_breaker. Remove them from corosync.conf "
         "first, with all nodes stopped");
-  return membership::same_device_section(config_, next->config_) ? *this : std::move(*next);
+  if (membership::same_device_section(config_, next->config_)) return *this;
+  return next;
 }
 
 Result<ConfFile> ConfFile::without_quorum_device() const {
