@@ -64,7 +64,10 @@ void Fencer::State::on(NodeId, const Ended& message) {
   const Request& request = outcome.request;
   if (cuts(request.action)) {
     // Who ordered it knows no device of a shot that failed: it may have been cut off all the same.
-    if (orders.entries().contains(message.id) || !outcome.device.empty()) origin.saw_cut(request.target);
+    // A target that has just come back has seen no order, but the other members may have carried some out.
+    const bool was_own = !harmless && request.target == context.name && roster.nodes() > 2;
+    if (orders.entries().contains(message.id) || !outcome.device.empty() || was_own)
+      origin.saw_cut(request.target);
     if (outcome.succeeded) race.end_race();
     if (!outcome.succeeded && !harmless && request.target == context.name) {
       race.expect(outcome.called_off ? Race::Threat::kCalledOff : Race::Threat::kFailed, request,
