@@ -115,7 +115,7 @@ class Merge {
     if ((lacks_id || shares_id) && fits && !is_better) standing = Standing::kOwn;
     return {.standing = standing,
             .may_continue = lacks_id && is_later && !is_better,
-            .may_outrank = lacks_id && may_answer && is_better};
+            .may_outrank = (lacks_id || (shares_id && fits && !chosen().running)) && may_answer && is_better};
   }
 
   // A file is loaded if every member has it, or else if it alone has the highest version in the cluster.

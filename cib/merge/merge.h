@@ -31,7 +31,7 @@ struct Decision {
     Standing standing = Standing::kOwn;
     bool may_continue = false;  // A majority has seen a later configuration of it than the chosen one.
     bool may_overrule = false;  // It was the last to be with enough daemons, and the chosen CIB was not.
-    bool may_outrank = false;   // It has the better CIB, and a missing id hides whether it is this cluster's.
+    bool may_outrank = false;   // It has the better CIB, and may be this cluster's despite its id or name.
     bool answers() const { return may_continue || may_overrule || may_outrank; }
     bool operator==(const Member&) const = default;
   };

@@ -280,6 +280,16 @@ TEST_F(HostsWithAPast, ARenamedClusterKeepsItsConfigurationEvenIfAWipedNodeIsMet
   expect_on({1, 2, 3}, "shop ");
 }
 
+TEST_F(HostsWithAPast, ANodeThatWasOffDoesNotWinBecauseTheClusterHasGotItsOldNameBack) {
+  found({1, 2, 3}, "old", "shop");
+  configure({1, 2}, "new", {1, 2, 3});
+  form({1, 2});
+  add(1, "later");
+  configure({1, 2, 3}, "old", {1, 2, 3});
+  form({1, 3});
+  expect_on({1, 3}, "shop later ");
+}
+
 TEST_F(HostsWithAPast, AnUpgradeAndADowngradeKeepTheConfigurationAndANodeThatWasOff) {
   found({1, 2, 3}, "production", "shop");
   restart({3});
