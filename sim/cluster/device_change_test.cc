@@ -166,7 +166,7 @@ TEST(DeviceChange, IsRefusedWhileANodeIsAbsent) {
   Site site(1, 3);
   site.cluster->crash_host(site.node(2));
   ASSERT_TRUE(site.run_until([&] { return site.node(0).view.members.size() == 2; }));
-  for (const std::size_t i : {0, 1}) site.write(site.node(i), Device::kNone);
+  for (const std::size_t i : {0U, 1U}) site.write(site.node(i), Device::kNone);
   EXPECT_THAT(site.reload(), HasSubstr("while n3 is not a member"));
 }
 
