@@ -11,7 +11,7 @@ namespace {
 std::vector<std::string> files_below(Files& files, const std::string& directory) {
   std::vector<std::string> paths;
   for (const std::string& name : files.list(directory).value_or(std::vector<std::string>{})) {
-    const std::string path = directory + "/" + name;
+    const std::string path = fmt::format("{}/{}", directory, name);
     const std::vector<std::string> found =
         files.status(path)->directory ? files_below(files, path) : std::vector{path};
     paths.insert(paths.end(), found.begin(), found.end());
