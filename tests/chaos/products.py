@@ -39,7 +39,7 @@ def lab_for(product: Manager, name: str, shape: Shape) -> Iterator[Lab]:
         unit += ["env", f"SYSTOLE_FENCE_DIR={HERE}"]
         daemon = [*unit, f"{LAB_BIN}/systoled"]
     with (product.up(shape.size, name, mode="root", nets=shape.links, token=TOKEN * 1000, two_node=shape.two_node,
-                     options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), state_size="80m", start=False,
+                     options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), state_size="100m", start=False,
                      boot_delay=0, provider=shape.provider, daemon=daemon, remote_daemon=[*unit, product.remote_daemon()]) as lab,
           with_arbitrator(lab) if shape.arbitrator else contextlib.nullcontext()):
         product.prepare(lab)
