@@ -109,7 +109,7 @@ Result<std::string> SecretStore::set_aside(const std::string& name) const {
   auto content = read_file(path_of(name));
   if (!content) return content;
   auto first = is_remote_key(name) ? Result<std::string>(key_.path + ".set-aside")
-                                         : hidden_path(kSetAsideDirectory, name);
+                                   : hidden_path(kSetAsideDirectory, name);
   if (!first) return first;
   std::string path = *first;
   for (int number = 2; file_exists(path); path = fmt::format("{}-{}", *first, number++))
