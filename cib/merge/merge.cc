@@ -5,14 +5,13 @@
 
 #include "base/check.h"
 #include "base/mutation.h"
+#include "cib/agents/basis.h"
 #include "cib/merge/clusters.h"
 
 namespace systole::cib {
 namespace {
 
 using Standing = Decision::Standing;
-
-Version without_updates(const Version& version) { return {version.admin_epoch, version.epoch, 0}; }
 
 class Merge {
  public:
@@ -125,13 +124,13 @@ class Merge {
     const auto& first = allegiance_of(nodes.front()).file;
     if (first && std::ranges::all_of(nodes, [&](NodeId node) { return allegiance_of(node).file == first; }))
       return nodes.front();
-    Version highest = without_updates(decision_.stamp.version);
+    Version highest = configuration_version(decision_.stamp.version);
     std::map<std::string, NodeId> holders;  // Of the files of that version, by digest.
     for (const NodeId node : chosen().members) {
       const auto& file = allegiance_of(node).file;
-      if (!file || without_updates(file->version) < highest) continue;
-      if (without_updates(file->version) > highest) holders.clear();
-      highest = without_updates(file->version);
+      if (!file || configuration_version(file->version) < highest) continue;
+      if (configuration_version(file->version) > highest) holders.clear();
+      highest = configuration_version(file->version);
       holders.try_emplace(file->digest, node);
     }
     return holders.size() == 1 ? std::optional(holders.begin()->second) : std::nullopt;
