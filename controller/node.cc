@@ -146,10 +146,14 @@ void Node::State::configure(const membership::ClusterConfig& config) {
 
 void Node::State::tell_nodelist() {
   std::map<NodeId, unsigned> votes;
-  for (const auto& node : parts.config.nodes) votes[node.id] = node.votes;
+  std::set<NodeId> ids;
+  for (const auto& node : parts.config.nodes) {
+    votes[node.id] = node.votes;
+    ids.insert(node.id);
+  }
   replica.set_votes(std::move(votes));
   replica.set_site(site_of(parts));
-  fencer.set_nodes(parts.config.nodes.size());
+  fencer.set_nodes(std::move(ids));
 }
 
 Result<void> Node::State::send(const wire::Message& message, membership::Delivery delivery) {

@@ -51,7 +51,7 @@ void Fencer::restore(std::string_view record) {
 
 void Fencer::configure(const cib::Document& document) { state_->devices.configure(document); }
 
-void Fencer::set_nodes(std::size_t configured) { state_->roster.set_nodes(configured); }
+void Fencer::set_nodes(std::set<NodeId> configured) { state_->roster.set_nodes(std::move(configured)); }
 
 void Fencer::set_fallback(Fallback* fallback) { state_->origin.set_fallback(fallback); }
 

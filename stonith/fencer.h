@@ -155,9 +155,9 @@ class Fencer {
   void restore(std::string_view record);  // What Effects::store was last given, before the first view.
   // Devices and levels from the document; called after each configuration change.
   void configure(const cib::Document& document);
-  // So many are in corosync.conf. Until it is told, those of the CIB count, which may be more: nodes that
+  // These are in corosync.conf. Until it is told, those of the CIB count, which may be more: nodes that
   // were removed, and remote ones.
-  void set_nodes(std::size_t configured);
+  void set_nodes(std::set<NodeId> configured);
   // `names`: of view.members, in their order.
   // `slept`: this node's host, or its daemon, stood still before the view came about.
   void on_view(const membership::View& view, const std::vector<std::string>& names, bool slept = false);

@@ -162,7 +162,7 @@ TEST(Fencer, TheHigherOfTwoWaitsLongerWhateverElseIsConfigured) {
     SCOPED_TRACE(delay);
     TestCluster c(3, device("pdu", {{"pcmk_delay_base", delay}}));
     c.take_turns();
-    for (const unsigned id : {1U, 2U}) c.nodes[id]->fencer->set_nodes(2);
+    for (const unsigned id : {1U, 2U}) c.nodes[id]->fencer->set_nodes({NodeId{1}, NodeId{2}});
     c.view({2});
     c.fence(2, c.request("n1"));
     const Duration wait = std::string_view(delay) == "0s" ? Duration{} : Duration(Seconds(5));
@@ -171,6 +171,16 @@ TEST(Fencer, TheHigherOfTwoWaitsLongerWhateverElseIsConfigured) {
     c.time.run(Seconds(2));
     EXPECT_FALSE(c.plant.off.empty());
   }
+}
+
+TEST(Fencer, ARemovedNodeIsFencedWithoutWaitingForATurn) {
+  TestCluster c(3, device("pdu", {}));
+  c.take_turns();
+  c.nodes[2]->fencer->set_nodes({NodeId{1}, NodeId{2}});
+  c.view({2});
+  c.fence(2, c.request("n3"));
+  c.time.run(Seconds(2));
+  EXPECT_FALSE(c.plant.off.empty());
 }
 
 // As a quorum device has it, which votes for others now.

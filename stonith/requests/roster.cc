@@ -65,7 +65,8 @@ NodeLife Roster::completed(const std::string& target, NodeLife life) const {
 
 bool Roster::faces(const std::string& target) const {
   const NodeId id = id_of(target);
-  return nodes() == 2 && view_.members.size() == 1 && raw(id) != 0 && id != context_.self.node;
+  const bool is_configured = configured_.empty() ? raw(id) != 0 : configured_.contains(id);
+  return nodes() == 2 && view_.members.size() == 1 && is_configured && id != context_.self.node;
 }
 
 Grounds Roster::grounds(const Request& request) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "stonith/requests/context.h"
 
@@ -21,14 +22,14 @@ class Roster {
  public:
   Roster(const Context& context, const Registry& registry) : context_(context), registry_(registry) {}
 
-  void set_nodes(std::size_t configured) { configured_ = configured; }
+  void set_nodes(std::set<NodeId> configured) { configured_ = std::move(configured); }
   void set_quorum(bool quorate, bool sole);
   void set_stalled(bool stalled) { stalled_ = stalled; }
   void set_view(const membership::View& view, const std::vector<std::string>& names, bool slept);
   void name_member(const NodeLife& member, const std::string& name);
 
   const membership::View& view() const { return view_; }
-  std::size_t nodes() const { return configured_ > 0 ? configured_ : registry_.nodes.size(); }
+  std::size_t nodes() const { return configured_.empty() ? registry_.nodes.size() : configured_.size(); }
   bool quorate() const { return quorate_; }
   // No other partition can fence while this one has quorum.
   bool fences_alone() const { return sole_quorum_ && !registry_.ignores_quorum; }
@@ -55,7 +56,7 @@ class Roster {
 
   const Context& context_;
   const Registry& registry_;
-  std::size_t configured_ = 0;
+  std::set<NodeId> configured_;
   membership::View view_;
   bool quorate_ = true, sole_quorum_ = false, slept_ = false, stalled_ = false;
   std::map<NodeId, std::string> names_;
