@@ -28,8 +28,22 @@ class Majority {
     other_fenced_ = false;
     other_left_ = alone() && shared_ && std::ranges::find_first_of(before, said_goodbye) != before.end();
   }
-  void on_synced() { shared_ |= !alone(); }
+  void on_synced() {
+    shared_ |= !alone();
+    knows_cluster_ |= shared_;
+  }
+  void on_wait_cancelled() { met_ &= knows_cluster_; }
   void on_other_fenced() { other_fenced_ = alone() && shared_; }
+
+  // The quorum by which this node acts. The ring ends wait_for_all when the nodes meet. If they part again
+  // before they have one CIB, this node's may be outdated or another cluster's, so it goes on waiting.
+  membership::Quorum confirm(membership::Quorum quorum, const membership::ClusterConfig& config) {
+    if (!alone() || !quorum.quorate) return quorum;
+    knows_cluster_ |= !met_ || !quorum.wait_for_all || config.provider == membership::Provider::kCorosync;
+    quorum.quorate = knows_cluster_;
+    quorum.waiting_for_all = !knows_cluster_;
+    return quorum;
+  }
 
   // No other partition can have quorum, and this one's CIB has every change that was made with quorum.
   bool held(const membership::Quorum& quorum) const {
@@ -64,6 +78,8 @@ class Majority {
   bool met_ = false;                                // This incarnation has been in a view with another node.
   bool shared_ = false;                             // They had one CIB in the last such view.
   bool other_fenced_ = false, other_left_ = false;  // In this view.
+  // This incarnation has had one CIB with another node, or has rightly had quorum alone.
+  bool knows_cluster_ = false;
 };
 
 }  // namespace systole::controller

@@ -174,7 +174,8 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   }
   view = installed;
   majority.on_view(view, ring.said_goodbye);
-  const bool lost_quorum = std::exchange(quorum, judged).quorate && !judged.quorate;
+  const bool lost_quorum =
+      std::exchange(quorum, majority.confirm(judged, parts.config)).quorate && !quorum.quorate;
   joining.note_quorum(quorum.quorate);
   idle_queries.clear();  // Asked again once synced.
   std::vector<std::string> names;
@@ -226,7 +227,8 @@ void Node::State::doubt_crash(NodeLife life, Time until) {
 }
 
 void Node::State::on_quorum(const membership::Quorum& judged) {
-  if (std::exchange(quorum, judged).quorate != judged.quorate) log_quorum(log, quorum);
+  const bool was_quorate = std::exchange(quorum, majority.confirm(judged, parts.config)).quorate;
+  if (quorum.quorate != was_quorate) log_quorum(log, quorum);
   joining.note_quorum(quorum.quorate);
   watchdog.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
@@ -456,6 +458,15 @@ const membership::Quorum& Node::quorum() const { return state_->quorum; }
 const std::string& Node::name() const { return state_->name; }
 
 bool Node::ran_nothing() const { return state_->runner.ran_nothing(); }
+
+Result<void> Node::cancel_wait_for_all() {
+  State& s = *state_;
+  s.majority.on_wait_cancelled();
+  const membership::RingStatus ring = s.parts.membership->status();
+  // The ring tells of no change if it has already stopped waiting.
+  if (s.quorum.waiting_for_all && ring.quorum.quorate && ring.view == s.view) s.on_quorum(ring.quorum);
+  return s.parts.membership->cancel_wait_for_all();
+}
 
 void Node::name_node(NodeId id, const std::string& name) {
   State& s = *state_;

@@ -132,6 +132,7 @@ class Node {
   void check_files(std::function<void(const FilesOnDisk&)> done);
   // Connections::check_keys().
   void check_remote_keys(bool renew, std::function<void(const ipc::RemoteKeys&)> done);
+  Result<void> cancel_wait_for_all();  // As Membership's.
   // The DC plans anew.
   void recheck();
   // `done` once the cluster is stable: no transition runs and none is due.

@@ -57,7 +57,7 @@ LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929",
                 "123181217", "123181157", "798961255", "798962237", "798962431", "798962656"]
 # Seeds that still fail, for a fault in docs/known-faults.md: (seed, profile, checker, name of the fault).
-KNOWN_FAULTS = [("540901818", "past", "P2 foreign resource", "reused-host-alone")]
+KNOWN_FAULTS = []
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.

@@ -63,7 +63,7 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
       return reply(set_expected_votes(body.value()));
     case ipc::ControlRequest::CANCEL_WAIT_FOR_ALL:
       log.warning("User {} asked to cancel wait_for_all", user);
-      return reply(node.membership().cancel_wait_for_all());
+      return reply(node.cancel_wait_for_all());
     case ipc::ControlRequest::RELOAD:
       reply.arm();
       return reload_and_reply(shared_from_this(), reply);

@@ -61,6 +61,32 @@ TEST_P(LoneChanges, GoingOnAloneWithoutAChangeDropsNone) {
   expect_to_remain("with quorum");
 }
 
+TEST_P(LoneChanges, ANodeGoesOnWaitingIfItLosesTheOtherBeforeItHasItsChanges) {
+  set_property(last(), "stop-all-resources", "true");
+  pass(Seconds(10));
+  actions_.clear();
+  const auto check_invariants = world_.checker;
+  world_.checker = [&](const Host* host) {
+    if (machine(first()).alive() && machine(first()).view.members.size() == 2) world_.cut(last(), first());
+    check_invariants(host);
+  };
+  start(first());
+  time_until([this] { return machine(first()).view.members.size() == 2; });
+  world_.checker = check_invariants;
+  machine(last()).awaited = true;
+  cluster_->crash_host(machine(last()));
+  pass(Seconds(60));
+  ASSERT_TRUE(machine(first()).quorum.quorate) << "the ring has seen both nodes";
+  ASSERT_FALSE(controller::property(node(first()).cib().document(), "stop-all-resources"));
+  EXPECT_TRUE(node(first()).quorum().waiting_for_all);
+  EXPECT_EQ(actions_, Names{});
+  EXPECT_EQ(fenced_, Names{});
+
+  ASSERT_TRUE(node(first()).cancel_wait_for_all());
+  pass(Seconds(60));
+  EXPECT_TRUE(real().active(first(), "web"));
+}
+
 TEST_P(LoneChanges, WhatTheDcWritesByItselfOutranksNothing) {
   set_property(last(), "mark", "with quorum");
   stop(last());
