@@ -33,13 +33,18 @@ std::string Notice::sentence() const {
     case Kind::kJournalLost:
       return fmt::format("the cluster has no configuration, but {} on {} has one ({}): the journal was lost",
                          path, node, content);
+    case Kind::kTakenAsRenamed:
+      return fmt::format(
+          "the cluster uses the configuration of {} ({}), which was stored under another cluster_name "
+          "(\"{}\") or cluster_uuid. That is right only if that cluster was renamed",
+          node, content, cluster);
   }
   return fmt::format("{} has a notice of a newer release", node);
 }
 
 std::string Notice::remedy() const {
   const std::string dismiss = fmt::format("crm history dismiss {}", id);
-  if (kind == Kind::kFileGone)
+  if (kind == Kind::kFileGone || kind == Kind::kTakenAsRenamed)
     return "to start over, stop the services and run: cibadmin --erase --force; to keep it: " + dismiss;
   if (path.empty())
     return fmt::format("to see it, run on {}: crm history diff {}; to keep the present one: {}", node,

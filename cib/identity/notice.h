@@ -1,5 +1,6 @@
-// Notice: a node has found a configuration on its disk that the cluster does not use, or has missed cib.xml.
-// All members list it until an administrator dismisses it. It holds nothing of that configuration. Pure.
+// Notice: a node has found a configuration on its disk that the cluster does not use or may have taken
+// wrongly, or has missed cib.xml. All members list it until an administrator dismisses it. It holds nothing
+// of that configuration. Pure.
 #pragma once
 
 #include <optional>
@@ -13,11 +14,12 @@ namespace systole::cib {
 struct Notice {
   // The numbers are stored, and are those of the local API.
   enum class Kind : std::uint8_t {
-    kOtherCluster = 0,   // The node joined with the configuration of another cluster.
-    kNewCluster = 1,     // cib.xml was gone, and corosync.conf names another cluster.
-    kFileNotLoaded = 2,  // Somebody had replaced cib.xml.
-    kFileGone = 3,       // The configuration was kept.
-    kJournalLost = 4,    // The cluster is blank, and cib.xml has a configuration.
+    kOtherCluster = 0,    // The node joined with the configuration of another cluster.
+    kNewCluster = 1,      // cib.xml was gone, and corosync.conf names another cluster.
+    kFileNotLoaded = 2,   // Somebody had replaced cib.xml.
+    kFileGone = 3,        // The configuration was kept.
+    kJournalLost = 4,     // The cluster is blank, and cib.xml has a configuration.
+    kTakenAsRenamed = 5,  // Blank nodes took a configuration of another name from a minority.
   };
 
   std::string id;

@@ -92,6 +92,8 @@ std::vector<StatedCluster> choose_cluster(const Statements& statements) {
     };
     if (chosen == blank || rank(*cluster) > rank(*chosen)) chosen = cluster;
   }
+  chosen->is_assumed_renamed = blank != clusters.end() && chosen != blank && !chosen->label_matches &&
+                               !chosen->running && !is_on_most_nodes(*chosen, statements);
   std::iter_swap(clusters.begin(), chosen);
   return clusters;
 }

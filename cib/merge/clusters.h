@@ -15,6 +15,7 @@ struct StatedCluster {
   std::string id;  // Empty if it is blank, or has none.
   // As in Allegiance, if any member says so.
   bool running = false, label_matches = false, lists_nodes = false, lists_members = false;
+  bool is_assumed_renamed = false;  // Blank nodes take it, although it may be a trial on the same hosts.
 
   // If two clusters are equal in this, their choice is a tie.
   auto claim() const {

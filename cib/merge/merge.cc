@@ -69,6 +69,7 @@ class Merge {
     decision_.mark = chosen().best.mark;
     decision_.unanimous = chosen().best.holders == statements_.size();
     decision_.running = chosen().running;
+    decision_.is_assumed_renamed = chosen().is_assumed_renamed;
     decision_.source =
         *std::ranges::find_if(chosen().members, [this](NodeId n) { return has_chosen_cib(n); });
     decision_.backing = decision_.mark.backed();

@@ -49,6 +49,7 @@ struct Decision {
   bool status_outdated = false;  // A member was in a later view with a majority than the chosen CIB.
   std::optional<ClusterIdentity> identity;  // None if only daemons of release 0.3.0 have the chosen CIB.
   bool running = false;                     // Whether that cluster was running before this view.
+  bool is_assumed_renamed = false;          // As in StatedCluster. A person must confirm that.
   std::map<NodeId, Member> members;
   Next next = Next::kAgree;
   NodeId file_holder{};

@@ -265,7 +265,10 @@ TEST_F(HostsWithAPast, ARenamedClusterKeepsItsConfigurationEvenIfANewNodeIsMetFi
   form({1, 2, 4});
   lengthen_history(1);
   form({1, 2, 3, 4});
-  expect_on({1, 2, 3, 4}, "shop ");
+  expect_on({1, 2, 3, 4}, "shop ", 1);
+  const Notice notice = replica(2).notices().at(0);
+  EXPECT_EQ(std::tie(notice.kind, notice.cluster), std::tuple(Notice::Kind::kTakenAsRenamed, "old"));
+  EXPECT_TRUE(notice.doubtful) << "when n4 took it, it may as well have been a trial's";
   restart({3});
   EXPECT_EQ(replica(3).identity().label, (ClusterLabel{"new", "uuid"}));
 }

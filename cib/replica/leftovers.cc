@@ -104,6 +104,13 @@ Notice Leftovers::notice_about(Notice::Kind kind, const Document& document) cons
   return notice;
 }
 
+void Leftovers::doubt_renaming(const Document& taken, const std::string& former_name) {
+  Notice notice = notice_about(Notice::Kind::kTakenAsRenamed, taken);
+  notice.cluster = former_name;
+  notice.doubtful = true;
+  notify_(notice);
+}
+
 bool Leftovers::set_aside(Notice::Kind kind, const Document& document, const std::string& cluster,
                           bool doubtful) {
   Notice notice = notice_about(kind, document);

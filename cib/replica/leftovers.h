@@ -30,6 +30,7 @@ class Leftovers {
   // of those that it has started with.
   void settle(const Document& present, const ClusterIdentity& identity, bool has_started);
 
+  void doubt_renaming(const Document& taken, const std::string& former_name);
   // Whether the file was written.
   bool set_aside(Notice::Kind kind, const Document& document, const std::string& cluster, bool doubtful);
 

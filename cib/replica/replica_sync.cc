@@ -173,6 +173,9 @@ void Replica::State::on_document(NodeId sender, const DocumentMessage& message) 
 // This node has the chosen document.
 void Replica::State::end_round() {
   const Decision& decision = round.decision;
+  if (decision.is_assumed_renamed && decision.source == self.node &&
+      std::ranges::count(dropped.notices(), Notice::Kind::kTakenAsRenamed, &Notice::kind) == 0)
+    leftovers.doubt_renaming(*document, belonging.identity().label.name);
   belonging.join(decision.identity.value_or(belonging.identity()),
                  decision.running || (!decision.identity && belonging.running()));
   take_over_table();
