@@ -32,7 +32,11 @@ cib::Site site_of(const Node::Parts& parts) {
                  {},
                  parts.paths.state,
                  parts.paths.cib + "/cib.xml"};
-  for (const auto& node : parts.config.nodes) site.nodes.insert(node.name);
+  for (const auto& node : parts.config.nodes) {
+    site.nodes.insert(node.name);
+    if (node.naming != membership::ConfiguredNode::Naming::kGiven)
+      site.unnamed_ids.insert(std::to_string(raw(node.id)));
+  }
   return site;
 }
 

@@ -28,7 +28,9 @@ std::vector<Finding> notice_findings(const std::vector<cib::Notice>& notices, co
   for (const cib::Notice& notice : notices) {
     // The rules of the merge know nothing of sizes, but a larger configuration may well be the real one.
     const bool is_larger =
-        notice.kind == cib::Notice::Kind::kOtherCluster && document != nullptr &&
+        (notice.kind == cib::Notice::Kind::kOtherCluster ||
+         notice.kind == cib::Notice::Kind::kFileNotLoaded) &&
+        document != nullptr &&
         notice.resources > document->section("resources").select_nodes(".//primitive").size();
     findings.push_back({notice.doubtful || is_larger ? Finding::Grade::kWrong : Finding::Grade::kNote,
                         "changes", printable(notice.sentence()), printable(notice.remedy()),

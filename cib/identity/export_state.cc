@@ -76,7 +76,7 @@ FoundExport examine_export(const std::optional<std::string>& content, bool is_si
   if (have_same_configuration(*document, journaled)) return {};
   // Without a record, nothing shows that anybody has touched an export of ours.
   const bool is_unrecorded = is_marked && record.on_disk.empty();
-  if (is_unrecorded && document->version() <= journaled.version()) return {};
+  if (is_unrecorded && document->version() <= journaled.version()) return {ExportState::kNoNewerThanJournal};
   return {is_unrecorded ? ExportState::kNewerThanJournal : ExportState::kReplaced, std::move(*document),
           ExportRecord::digest_of(*content)};
 }

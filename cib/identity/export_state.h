@@ -25,12 +25,13 @@ struct ExportRecord {
 };
 
 enum class ExportState : std::uint8_t {
-  kUnchanged,         // Also if the daemon has never written one, and there is none.
-  kGone,              // The daemon had written one.
-  kTorn,              // It is no CIB.
-  kPacemakers,        // Only `crm import pacemaker` loads it.
-  kNewerThanJournal,  // It is our own export, and the journal that recorded it is lost.
-  kReplaced,          // Or edited.
+  kUnchanged,           // Also if the daemon has never written one, and there is none.
+  kGone,                // The daemon had written one.
+  kTorn,                // It is no CIB.
+  kPacemakers,          // Only `crm import pacemaker` loads it.
+  kNewerThanJournal,    // It is our own export, and the journal that recorded it is lost.
+  kNoNewerThanJournal,  // It is an unrecorded export, as of release 0.3.0: outdated, restored or edited.
+  kReplaced,            // Or edited.
 };
 
 struct FoundExport {

@@ -24,7 +24,7 @@ struct Allegiance {
   bool lists_nodes = false;    // It has most of the configured nodes.
   bool sees_majority = false;  // This view has a majority of the votes and of the daemons.
   std::string unused_id;       // For a CIB that has none yet.
-  std::optional<Stamp> file;   // A cib.xml that somebody has replaced. The digest is that of its text.
+  std::optional<Stamp> file;   // A cib.xml that somebody has replaced. The digest is of its configuration.
   bool lists_members = true;   // Its CIB has every member of this view among its nodes.
   std::size_t configured_nodes = 0;
   // Of a blank member: the cluster whose configuration it has set aside in this incarnation.

@@ -453,6 +453,30 @@ TEST_F(HostsWithAPast, AnEditedFileIsLoadedOnlyWhenTheWholeClusterStarts) {
   expect_on({1, 2, 3}, "mall ", 1);
 }
 
+TEST_F(HostsWithAPast, ANodeThatIsDeletedFromEachFileIsGoneAndNoBackupBringsItBack) {
+  found({1, 2, 3}, "production", "shop");
+  const std::string backup = replica(1).document().serialize();
+  add(1, "later");
+  record_export({1, 2});
+  for (const unsigned id : {1U, 2U}) {
+    Document file = replica(id).document().clone();
+    Op deletion{.kind = Op::Kind::kDeleteAll, .xpath = "//nodes/node[@id='3']", .user = "root"};
+    deletion.origin = "n" + std::to_string(id);
+    ASSERT_TRUE(cib::apply(file, deletion));
+    put_export({id}, file.serialize());
+  }
+  configure({1, 2}, "production", {1, 2});
+  form({1, 2});
+  expect_on({1, 2}, "shop later ");
+  EXPECT_FALSE(replica(1).document().section("nodes").find_child_by_attribute("uname", "n3"));
+
+  put_export({1, 2}, backup);
+  restart({1, 2});
+  form({1, 2});
+  expect_on({1, 2}, "shop ");
+  EXPECT_FALSE(replica(1).document().section("nodes").find_child_by_attribute("uname", "n3"));
+}
+
 TEST_F(HostsWithAPast, AnInvalidFileIsReportedAndTheClusterStarts) {
   found({1, 2}, "production", "shop");
   std::string edited = record_export({1, 2});
@@ -462,6 +486,7 @@ TEST_F(HostsWithAPast, AnInvalidFileIsReportedAndTheClusterStarts) {
   form({1, 2});
   expect_on({1, 2}, "shop ", 1);
   EXPECT_TRUE(bus_.logged(1, "Could not load"));
+  EXPECT_TRUE(replica(2).notices().at(0).doubtful);
 }
 
 TEST_F(HostsWithAPast, ALostJournalIsReportedUntilTheConfigurationIsBack) {
@@ -499,7 +524,7 @@ TEST(ExportedFile, OnlyAFileThatSomebodyHasChangedCountsAsReplaced) {
   EXPECT_EQ(state(journaled.serialize(), written), kUnchanged);
   EXPECT_EQ(state(current.substr(0, 90), written), kTorn);
   EXPECT_EQ(state("", written), kTorn);
-  EXPECT_EQ(state(old, {}), kUnchanged);
+  EXPECT_EQ(state(old, {}), kNoNewerThanJournal);
   EXPECT_EQ(state(text(later), {}), kNewerThanJournal);
   EXPECT_EQ(state(later.serialize(), {}), kReplaced);
   EXPECT_EQ(state(later.serialize(), written, true), kPacemakers);

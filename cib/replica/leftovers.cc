@@ -45,6 +45,11 @@ void Leftovers::examine(ExportRecord record, const Document& journaled) {
           "{0} is newer than the journal and is not loaded; if no other node has the configuration, run: "
           "cibadmin --replace --force --xml-file {0}",
           path);
+    case ExportState::kNoNewerThanJournal:
+      return log_.warning(
+          "{} differs from the journal, which has no record of it. It is not loaded, and will be kept as "
+          "cib.xml.previous",
+          path);
     case ExportState::kReplaced:
       return log_.notice(
           "{} has been replaced or edited. It is loaded if the whole cluster is starting, and if it has the "
@@ -53,8 +58,27 @@ void Leftovers::examine(ExportRecord record, const Document& journaled) {
   }
 }
 
+// The same edit on each node gives files that differ in who wrote them and when.
 std::optional<Stamp> Leftovers::offer() const {
-  return offered_ ? std::optional(Stamp{found_.document->version(), found_.digest}) : std::nullopt;
+  if (!offered_) return std::nullopt;
+  const Document& file = found_.document.value();
+  return Stamp{file.version(), ExportRecord::digest_of(to_xml(file.section("configuration")))};
+}
+
+// The cluster would fence a removed node that a backup brings back, or whose record of a fencing it erases.
+void Leftovers::keep_nodes_removed(const Document& present, Document& wanted) const {
+  pugi::xml_node nodes = wanted.section("nodes");
+  for (const pugi::xpath_node& found : nodes.select_nodes("node[not(@type='remote')]")) {
+    const std::string name = found.node().attribute("uname").value();
+    if (site_.nodes.contains(name) || site_.unnamed_ids.contains(found.node().attribute("id").value()))
+      continue;
+    if (const auto known = present.section("nodes").find_child_by_attribute("node", "uname", name.c_str()))
+      nodes.insert_copy_before(known, found.node());
+    else
+      log_.warning("Loading {}: node {} is left out, because it is not in corosync.conf", site_.export_path,
+                   name);
+    nodes.remove_child(found.node());
+  }
 }
 
 Op Leftovers::loading(const Document& present) const {
@@ -62,6 +86,7 @@ Op Leftovers::loading(const Document& present) const {
   if (basis_of(found_.document->root(), present) != Basis::kPresent)
     for (const AgentsPart& part : keep_agents_state(present, wanted))
       log_.warning("Loading {}: {}", site_.export_path, part.sentence());
+  keep_nodes_removed(present, wanted);
   Op op;
   op.kind = Op::Kind::kReplace;
   op.xml = wanted.serialize();
@@ -76,7 +101,7 @@ Op Leftovers::loading(const Document& present) const {
 void Leftovers::settle(const Document& present, const ClusterIdentity& identity, bool has_started) {
   const bool is_lost = std::exchange(offered_, false) &&
                        !have_same_configuration(*found_.document, present) &&
-                       !set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, false);
+                       !set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, has_started);
   // Otherwise the file would be loaded again, over later changes, if a full disk kept it from being exported.
   if (found_.state == ExportState::kReplaced && !is_lost) record_ = {found_.digest, {}};
   if (found_.state == ExportState::kGone && has_started && identity.counts)

@@ -35,6 +35,7 @@ class Leftovers {
   bool set_aside(Notice::Kind kind, const Document& document, const std::string& cluster, bool doubtful);
 
  private:
+  void keep_nodes_removed(const Document& present, Document& wanted) const;
   Notice notice_about(Notice::Kind kind, const Document& document) const;
 
   Ports ports_;

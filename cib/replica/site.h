@@ -13,6 +13,7 @@ struct Site {
   std::set<std::string> nodes;  // The names of the configured nodes.
   std::string state_directory;  // For configurations that are set aside. Empty: only the journal keeps them.
   std::string export_path;      // Of cib.xml. Empty: there is none.
+  std::set<std::string> unnamed_ids = {};  // Of the configured nodes that corosync.conf does not name.
 };
 
 }  // namespace systole::cib
