@@ -90,10 +90,15 @@ class LocalHost final : public Host {
     return named(content ? write_with_mode(path, *content, mode) : cli::remove_file(path));
   }
   Result<bool> save_state(const std::string& tag) override {
-    return named(require_stopped().and_then([&] { return save_state_files(context_.paths.state, tag); }));
+    return named(
+        require_stopped().and_then([&] { return save_export(context_.paths.cib, tag); }).and_then([&] {
+          return save_state_files(context_.paths.state, tag);
+        }));
   }
   Result<void> restore_state(const std::string& tag) override {
-    return named(restore_state_files(context_.paths.state, tag));
+    return named(restore_state_files(context_.paths.state, tag).and_then([&] {
+      return restore_export(context_.paths.cib, tag);
+    }));
   }
   Result<void> discard_state() override {
     return named(require_stopped().and_then([&] { return discard_state_files(context_.paths.state); }));

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "admin/session/host.h"
+#include "cib/identity/export_state.h"
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/ssh.h"
@@ -108,6 +109,14 @@ TEST(BootstrapState, IsSavedAndRestoredWhole) {
   ASSERT_TRUE(cli::write_file(directory + "/journal", "new"));
   EXPECT_FALSE(restore_state_files(directory, "t"));
   EXPECT_TRUE(discard_state_files(directory) && restore_state_files(directory, "t"));
+  const std::string exported = std::string(directory) + "/cib.xml", ours(cib::kExportMark);
+  ASSERT_TRUE(cli::write_file(exported, "<cib/>", 0600) && save_export(directory, "t"));
+  EXPECT_TRUE(cli::file_exists(exported)) << "Pacemaker's file is needed for the import";
+  ASSERT_TRUE(cli::write_file(exported, ours, 0600) && save_export(directory, "t"));
+  EXPECT_FALSE(cli::file_exists(exported));
+  ASSERT_TRUE(cli::write_file(exported, "later", 0600) && restore_export(directory, "t"));
+  EXPECT_EQ(cli::read_file(exported), ours);
+  ASSERT_TRUE(cli::remove_file(exported));
   EXPECT_THAT(cli::list_folder(directory), testing::ElementsAre("journal", "journal-wal"));
   EXPECT_EQ(cli::read_file(directory + "/journal").value(), "old");
   std::filesystem::remove_all(directory);

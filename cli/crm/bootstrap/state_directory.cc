@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/session/host.h"
+#include "cib/identity/export_state.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -44,6 +45,20 @@ Result<void> restore_state_files(const std::string& directory, const std::string
     if (auto moved = rename_within(directory, name, name.substr(prefix.size())); !moved) return moved;
   }
   return {};
+}
+
+Result<void> save_export(const std::string& directory, const std::string& tag) {
+  if (!cli::read_file(directory + "/cib.xml").value_or("").starts_with(cib::kExportMark)) return {};
+  return rename_within(directory, "cib.xml", "cib.xml.saved-" + tag);
+}
+
+// A daemon that ran meanwhile has exported the state that is discarded.
+Result<void> restore_export(const std::string& directory, const std::string& tag) {
+  const std::string saved = "cib.xml.saved-" + tag;
+  if (!cli::file_exists(directory + "/" + saved)) return {};
+  return cli::remove_file(directory + "/cib.xml").and_then([&] {
+    return rename_within(directory, saved, "cib.xml");
+  });
 }
 
 Result<void> discard_state_files(const std::string& directory) {
