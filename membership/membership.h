@@ -105,6 +105,14 @@ enum class Dismissal : std::uint8_t {
   kOutdated,  // They remember a higher incarnation. The next daemon on this host gets a higher one still.
 };
 
+// How many ring sequences a node stores ahead of their use. Its next incarnation begins after them, and a
+// member whose disk is sick can admit that one only if it has stored even more (totem/reserve.h).
+enum class Lead : std::uint8_t {
+  kShort,  // Another node cannot store any more.
+  kUsual,
+  kLong,  // A node is down, and will return with the usual lead.
+};
+
 enum class Delivery {
   kAgreed,  // As soon as the order is known.
   kSafe,    // Not before every member of the view has received it.
@@ -264,6 +272,7 @@ class Membership {
   // There is evidence that the members of that Silence are down. Each is probed, and leaves the view at once
   // unless it answers. Nothing happens if a member has fallen silent or was heard since that report.
   virtual void drop_silent(std::uint64_t /*number*/) {}
+  virtual void set_lead(Lead /*lead*/) {}  // Call it only while this node's disk works.
   // Says goodbye: peers form their view without waiting for the token's loss. No callback afterwards.
   virtual void leave() = 0;
   virtual RingStatus status() const = 0;

@@ -42,6 +42,7 @@ class DeviceRing : public membership::Membership {
   membership::RingStatus status() const override;
   Result<void> set_expected_votes(unsigned votes) override { return ring_.set_expected_votes(votes); }
   Result<void> cancel_wait_for_all() override { return ring_.cancel_wait_for_all(); }
+  void set_lead(membership::Lead lead) override { ring_.set_lead(lead); }
   void set_congested(bool congested) override { ring_.set_congested(congested); }
   bool has_room(std::size_t size) override { return ring_.has_room(size); }
   Result<void> propose(membership::RingChange::Kind kind, Bytes payload) override {

@@ -59,6 +59,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   }
 
   bool has_room(std::size_t size) override;
+  void set_lead(Lead lead) override { reserve_.set_lead(lead); }
   void set_congested(bool congested) override { ring_.set_congested(congested); }
 
   NodeLife self() const { return self_; }

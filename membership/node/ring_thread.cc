@@ -480,6 +480,11 @@ void RingThread::drop_silent(std::uint64_t number) {
   state_->runtime.timers().post([s = state_.get(), number] { s->node->drop_silent(number); });
 }
 
+void RingThread::set_lead(Lead lead) {
+  if (!state_->running) return;
+  state_->runtime.timers().post([s = state_.get(), lead] { s->node->set_lead(lead); });
+}
+
 void RingThread::State::take_outbox() {
   std::vector<Outgoing> messages;
   {

@@ -45,6 +45,7 @@ class RingThread : public Membership {
   Result<void> multicast(Bytes message, Delivery delivery) override;
   void tell(NodeId member, Bytes message) override;
   void drop_silent(std::uint64_t number) override;
+  void set_lead(Lead lead) override;
   // Returns when the goodbye is sent: some milliseconds, unless the engine hangs (see Parts::patience).
   void leave() override;
   RingStatus status() const override;  // At most 100 ms old; older only if that thread is starved.

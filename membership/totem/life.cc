@@ -124,8 +124,8 @@ Result<void> RingState::use(std::uint64_t sequence) {
   return store(sequence + kReserve);
 }
 
-Result<void> RingState::keep(std::uint64_t sequence) {
-  return store(std::max(reserved_, sequence + kReserve));
+Result<void> RingState::keep(std::uint64_t sequence, std::uint64_t more) {
+  return store(std::max(reserved_, sequence + more));
 }
 
 Result<void> RingState::surpass(Incarnation other) {

@@ -3,6 +3,8 @@
 // disk is reserved ahead: reserve.h.
 #pragma once
 
+#include <algorithm>
+
 #include "base/ids.h"
 #include "base/log.h"
 #include "base/ports.h"
@@ -14,6 +16,8 @@ namespace systole::membership {
 
 class RingState {
  public:
+  static constexpr std::uint64_t kReserve = 64;  // Ring sequences stored ahead.
+
   // Begins a new life: reads `directory`/ring-NODEID and quorum-NODEID, raises the incarnation above the
   // stored one and not below the wall clock's milliseconds, and stores it. A missing file begins at nothing;
   // a damaged one is set aside with a warning. `levels`: what this program speaks. Errors: kIo, when the
@@ -28,12 +32,12 @@ class RingState {
   std::uint64_t ring_sequence() const { return first_; }  // No earlier life used a greater one.
   // Whether no later life will use `sequence` again.
   bool has(std::uint64_t sequence) const { return sequence <= reserved_; }
-  // Whether half of what is reserved ahead is used, once `sequence` is.
-  bool runs_low(std::uint64_t sequence) const { return !has(sequence + kReserve / 2); }
   // Makes sure that no later life will use `sequence` again.
   Result<void> use(std::uint64_t sequence);
-  // The same, and that some more are reserved.
-  Result<void> keep(std::uint64_t sequence);
+  // The same, and that `more` are reserved after it.
+  Result<void> keep(std::uint64_t sequence, std::uint64_t more = kReserve);
+  // Gives up the sequences after `sequence`, of which none may have been used. The next keep() stores that.
+  void release_after(std::uint64_t sequence) { reserved_ = std::min(reserved_, sequence); }
   // Makes sure that the next life has a higher incarnation than `other`.
   Result<void> surpass(Incarnation other);
   // In which this node can be in a ring.
@@ -43,8 +47,6 @@ class RingState {
   Result<void> remember(const QuorumMemory& quorum);
 
  private:
-  static constexpr std::uint64_t kReserve = 64;  // Ring sequences stored ahead.
-
   RingState(Files& files, std::string path, std::string quorum_path, NodeLife self, std::uint64_t first,
             Levels levels)
       : files_(&files),

@@ -1,6 +1,19 @@
 #include "membership/totem/reserve.h"
 
 namespace systole::membership {
+namespace {
+
+// The least of each lead exceeds the most of the next shorter one by many views.
+struct Margin {
+  std::uint64_t least = 0, most = 0;
+};
+Margin margin_of(Lead lead) {
+  constexpr std::uint64_t kUsual = RingState::kReserve;
+  if (lead == Lead::kShort) return {3, 6};
+  return lead == Lead::kUsual ? Margin{kUsual / 2, kUsual} : Margin{kUsual * 3 / 2, kUsual * 2};
+}
+
+}  // namespace
 
 Reserve::Reserve(RingState state, const Clock& clock, Logger log, Aside aside, std::function<void()> answered)
     : state_(std::move(state)),
@@ -18,8 +31,13 @@ Stored Reserve::ask(std::uint64_t sequence) {
   return soon ? Stored::kSoon : Stored::kNo;
 }
 
+void Reserve::set_lead(Lead lead) {
+  lead_ = lead;
+  if (lacks()) write();
+}
+
 void Reserve::surpass(Incarnation other, std::function<void()> done) {
-  wanted_ = 0;  // A further write would bring the old incarnation back.
+  surpassed_ = true;
   auto work = [state = state_, other, log = log_]() mutable {
     if (const auto stored = state.surpass(other); !stored) log.error("{}", stored.error().message);
   };
@@ -33,15 +51,21 @@ void Reserve::surpass(Incarnation other, std::function<void()> done) {
 }
 
 // Early only where nobody waits for it.
-bool Reserve::lacks() const { return !state_.has(wanted_) || (aside_ && state_.runs_low(wanted_)); }
+bool Reserve::lacks() const {
+  const Margin margin = margin_of(lead_);
+  const bool fits = state_.has(wanted_ + margin.least) && !state_.has(wanted_ + margin.most + 1);
+  return !surpassed_ && (!state_.has(wanted_) || (aside_ && !fits));
+}
 
 void Reserve::write() {
   const Time now = clock_.now();
   if (writing_since_ || (refused_at_ && now - *refused_at_ < kTryAgain)) return;
   writing_since_ = now;
+  const std::uint64_t more = margin_of(lead_).most;
+  state_.release_after(wanted_ + more);  // From now on the disk may have the lower number.
   auto next = std::make_shared<RingState>(state_);
   auto outcome = std::make_shared<Result<void>>();
-  auto work = [next, outcome, sequence = wanted_] { *outcome = next->keep(sequence); };
+  auto work = [next, outcome, sequence = wanted_, more] { *outcome = next->keep(sequence, more); };
   if (!aside_) {
     work();
     return written(*next, *outcome);

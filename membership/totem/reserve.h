@@ -10,6 +10,7 @@
 #include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
+#include "membership/membership.h"
 #include "membership/totem/life.h"
 
 namespace systole::membership {
@@ -24,7 +25,7 @@ class Reserve {
  public:
   // Runs `work` where it holds up nobody, then `then` on the caller's loop.
   using Aside = std::function<void(std::function<void()> work, std::function<void()> then)>;
-  static constexpr Seconds kPatience{30};        // With a disk that does not answer.
+  static constexpr Seconds kPatience{60};        // With a disk that does not answer.
   static constexpr Milliseconds kTryAgain{900};  // After it has refused.
   static constexpr Seconds kTellAgain{60};
 
@@ -36,6 +37,7 @@ class Reserve {
   Reserve& operator=(const Reserve&) = delete;
 
   Stored ask(std::uint64_t sequence);
+  void set_lead(Lead lead);
   // The last write of this life: RingState::surpass(). A failure is logged. Nothing may be asked afterwards.
   void surpass(Incarnation other, std::function<void()> done);
 
@@ -44,7 +46,7 @@ class Reserve {
   void write();
   void written(const RingState& state, const Result<void>& outcome);
 
-  RingState state_;  // As it is on disk.
+  RingState state_;  // The disk has at least its sequences.
   const Clock& clock_;
   Logger log_;
   Aside aside_;
@@ -52,6 +54,8 @@ class Reserve {
   std::uint64_t wanted_;                            // The greatest sequence asked for.
   std::optional<Time> writing_since_, refused_at_;  // The latter until it takes one.
   std::optional<Time> told_at_;                     // That it is refused.
+  Lead lead_ = Lead::kUsual;
+  bool surpassed_ = false;  // A further write would bring the old incarnation back.
   Lifetime alive_;
 };
 

@@ -81,6 +81,26 @@ TEST_F(ReserveTest, ADiskThatRefusesOrNeverAnswersIsNotWaitedFor) {
   EXPECT_EQ(reserve.ask(1000), Stored::kYes);
 }
 
+TEST_F(ReserveTest, AShortLeadGivesUpOnlyUnusedSequencesAndDoesSoBeforeTheDiskHasIt) {
+  Reserve reserve(life(), clock_, Logger(), slow(), [] {});
+  ASSERT_EQ(reserve.ask(10), Stored::kYes);
+  reserve.set_lead(Lead::kShort);
+  EXPECT_EQ(reserve.ask(17), Stored::kSoon);
+  answer();
+  answer();
+  EXPECT_EQ(reserve.ask(17), Stored::kYes);
+  EXPECT_TRUE(writes_.empty());
+  EXPECT_EQ(life().ring_sequence(), 23U);
+}
+
+TEST_F(ReserveTest, NoLeadIsStoredAfterTheLastWriteOfAnIncarnation) {
+  Reserve reserve(life(), clock_, Logger(), slow(), [] {});
+  reserve.surpass(Incarnation{9000}, [] {});
+  reserve.set_lead(Lead::kLong);
+  answer();
+  EXPECT_TRUE(writes_.empty());
+}
+
 TEST_F(ReserveTest, WithoutAnotherThreadTheCallerWaits) {
   Reserve reserve(life(), clock_, Logger(), {}, {});
   EXPECT_EQ(reserve.ask(1000), Stored::kYes);
