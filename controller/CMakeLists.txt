@@ -6,7 +6,7 @@ compile_apart(api/agent_state_test.cc bus_test.cc records/results.cc records/nod
 compile_apart(actions.cc remote/remote_node.cc remote/updates.cc)
 component(controller
   TESTS testing/test_cluster.cc
-  DIRECTORIES . records attributes local remote dc fencing secrets alerts inputs availability health access api
+  DIRECTORIES . records attributes sickness local remote dc fencing secrets alerts inputs availability health access api
   USES ipc stonith lrmd pengine cib membership base
   LINKS controller_messages remote_messages ZLIB::ZLIB)
 

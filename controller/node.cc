@@ -141,6 +141,21 @@ Node::State::State(Parts p)
 
 Node::State::~State() { alive.end(); }
 
+SickMembers::Parts Node::State::sickness_parts() {
+  return {.ports = parts.ports,
+          .log = log,
+          .self = parts.self,
+          .name = name,
+          .config = parts.config,
+          .view = view,
+          .membership = *parts.membership,
+          .replica = replica,
+          .journal = *parts.journal,
+          .executor_silent = [] { return false; },
+          .has_joined = [this] { return !shutdown.left() && joining.has_reported(); },
+          .local_now = [this] { return parts.local_now(); }};
+}
+
 // corosync.conf was changed in the running ring.
 void Node::State::configure(const membership::ClusterConfig& config) {
   parts.config = config;
@@ -200,6 +215,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   replica.set_daemons(majority.daemons(quorum, parts.config));
   replica.on_view(view, majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
+  sick.on_view();
   dampener.on_view(view);
   clocks.on_view(names);
   end_view_of_connections();
@@ -275,6 +291,7 @@ void Node::State::leave_for_older_daemon() {
 void Node::State::configure_parts() {
   fencer.configure(replica.document());
   watchdog.configure();
+  sick.configure();
   crashes.note_running(time_to_be_fenced());
   runner.note_left_alone(parts.local_now());
   if (replica.synced()) runner.look_for_leftovers();
@@ -396,6 +413,7 @@ Result<void> Node::start() {
   s.start_state.begin(s.crashes.follows_crash());
   s.tell_nodelist();
   s.forget_old_delays(0);
+  s.sick.start();
   s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));
   s.fencer.configure(s.replica.document());
   membership::Membership::Handler handler;

@@ -23,6 +23,7 @@
 #include "controller/remote/connections.h"
 #include "controller/ring_changes.h"
 #include "controller/shutdown.h"
+#include "controller/sickness/sick_members.h"
 #include "controller/start_state.h"
 #include "stonith/power/early_query.h"
 
@@ -66,6 +67,7 @@ struct Node::State {
   Milliseconds time_to_be_fenced() const;              // fencing/own_fencing.cc
   void leave_if_fenced_meanwhile();                    // fencing/own_fencing.cc
   void end_view_of_connections();                      // node_actions.cc
+  SickMembers::Parts sickness_parts();
   void answer_idle();
   void ask_idle(std::uint64_t id);
 
@@ -98,6 +100,7 @@ struct Node::State {
 
   membership::View view;
   membership::Quorum quorum;
+  SickMembers sick{sickness_parts()};
   bool ring_stalled = false;                                    // See Membership::Handler::stalled.
   std::uint64_t delays = 0;                                     // RingStatus::delays at the last view.
   std::uint64_t next_id = 1;                                    // Of what this node asks the others.

@@ -420,6 +420,8 @@ std::string reason_text(const Reason& r) {
     case Cause::kCannotRise:
       return fmt::format("it cannot be {} there, because it has to wait for {}",
                          r.promotion ? "promoted" : "started", r.other);
+    case Cause::kSick:
+      return "the node is sick, and a healthy one can take it";
     case Cause::kNoGain:
       return "moving it and the resources colocated with it would meet fewer of their preferences than "
              "staying";

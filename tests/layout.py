@@ -44,7 +44,7 @@ LAYERS = {
     "lrmd": "execd secrets systemd",
     "stonith": "watchdog devices power requests",
     "qdevice": "votes qnetd net disk",
-    "controller": "records attributes inputs local remote dc alerts fencing secrets availability health access api",
+    "controller": "records attributes sickness inputs local remote dc alerts fencing secrets availability health access api",
     "balancer": "config checks ipvs director",
     "admin": "language edit session state changes findings checks operations",
     "cli": "tool fencing agent pacemaker corosync crm",

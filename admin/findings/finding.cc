@@ -42,6 +42,7 @@ const char* Finding::kind_name() const {
                                      "not-synchronised",
                                      "slow-token",
                                      "node-absent",
+                                     "node-sick",
                                      "conf-differs",
                                      "no-quorum",
                                      "quorum-device",

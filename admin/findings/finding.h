@@ -80,6 +80,7 @@ struct Finding {
     kNotSynchronised,
     kSlowToken,
     kNodeAbsent,
+    kNodeSick,
     kConfDiffers,
     kNoQuorum,
     kQuorumDevice,

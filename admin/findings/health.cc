@@ -18,6 +18,7 @@
 #include "admin/findings/host/missing_secrets.h"
 #include "admin/findings/host/remote_keys.h"
 #include "admin/findings/host/sbd_disk.h"
+#include "admin/findings/host/sick_nodes.h"
 #include "admin/findings/host/this_host.h"
 #include "admin/findings/membership.h"
 #include "admin/findings/node_identity.h"
@@ -76,6 +77,12 @@ class Checks : Checklist {
 
 void Checks::check_cib(const pengine::ClusterStatus& status) {
   const cib::Document& document = *in_.document;
+  append(findings_, sick_node_findings(status));
+  // Free space is no reason to call a disk good that takes no writes.
+  for (const pengine::NodeStatus& node : status.nodes)
+    if (node.name == info_.local_node && node.sickness.disk != cib::Sickness::Disk::kWorks)
+      std::erase_if(findings_,
+                    [](const Finding& each) { return each.area == "disk" && each.grade == Grade::kGood; });
   if (info_.partial_view) {
     findings_.push_back({Grade::kNote, "access",
                          "your ACLs hide part of the cluster, so it was not checked whether all nodes can be "

@@ -74,6 +74,8 @@ constexpr Option kClusterOptions[] = {
      "How long a node that shuts down waits for the DC before it stops its resources itself"},
     {"shutdown-lock", kBoolean, "false", "Whether resources wait for a node that was shut down cleanly"},
     {"shutdown-lock-limit", kDuration, "0", "How long they wait; 0: no limit"},
+    {"sick-node-remedy", kBoolean, "true",
+     "Whether changes are acknowledged without a sick node's disk, and new services avoid that node"},
     {"start-failure-is-fatal", kBoolean, "true", "Whether one failed start bans a resource from the node"},
     formerly("startup_fencing",
              {"startup-fencing", kBoolean, "true", "Whether nodes that are absent at startup are fenced"}),

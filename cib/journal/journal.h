@@ -89,6 +89,9 @@ class Journal {
   // Keeps the last view with a majority whose entry the disk has refused, in a place that a full disk still
   // lets be written. Zero: there is none. The default keeps nothing.
   virtual void note_unsaved_majority(RingId /*view*/) {}
+  // Writes a byte to the journal's disk, to learn whether that still works. `done` comes on the main loop,
+  // and no other probe may begin before. A lack of room is no error here. The default succeeds at once.
+  virtual void probe(const std::function<void(const Result<void>&)>& done) { done({}); }
 };
 
 }  // namespace systole::cib

@@ -59,6 +59,16 @@ Result<void> sync_folder(const std::string& path) {
   return fail(Errc::kIo, "cannot sync the directory of {}: {}", path, strerror(errno));
 }
 
+// A full disk may still take the journal's entries, for which room is set aside. A lack of
+// descriptors says nothing about the disk either.
+Result<void> write_probe(const std::string& path) {
+  const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+  if (file.open() && ::pwrite(file.get(), "\n", 1, 0) == 1 && ::fdatasync(file.get()) == 0) return {};
+  const int error = errno;
+  if (error == ENOSPC || error == EDQUOT || error == EMFILE || error == ENFILE) return {};
+  return fail(Errc::kIo, "cannot write {}: {}", path, strerror(error));
+}
+
 }  // namespace
 
 namespace {
@@ -115,6 +125,7 @@ struct SqliteJournal::State {
   Result<void> store_records(Records records);
   void tidy();
   void append(Waiting waiting);
+  void start_worker();  // With `mutex` held.
   void speak(const std::vector<Waiting>& batch);
   void speak_reserve();
   void answer(std::vector<Waiting> batch, const Result<void>& result);
@@ -122,6 +133,7 @@ struct SqliteJournal::State {
   const std::string path;
   const std::string repaired = path + ".repaired";  // A new file, until the damaged one is out of its place.
   const std::string majority_path = path.substr(0, path.rfind('/') + 1) + "majority";
+  const std::string probe_path = path.substr(0, path.rfind('/') + 1) + "probe";
   const std::unique_ptr<Files> files = state_files({majority_path});
   Timers& timers;
   Logger log;
@@ -135,6 +147,7 @@ struct SqliteJournal::State {
   std::mutex mutex;
   std::condition_variable wake;
   std::deque<Waiting> queue;
+  std::function<void(const Result<void>&)> probed;  // Set while a probe waits for the worker.
   bool ending = false;
   std::uint64_t appended = 0, answered = 0;
   std::uint64_t hurried = 0;  // So many entries' outcomes are told at once.
@@ -341,14 +354,26 @@ void SqliteJournal::State::append(Waiting waiting) {
     const std::lock_guard lock(mutex);
     queue.push_back(std::move(waiting));
     ++appended;
-    if (!worker.joinable()) {
-      worker = std::thread([this] {
-        pthread_setname_np(pthread_self(), "journal");
-        work();
-      });
-    }
+    start_worker();
   }
   wake.notify_one();
+}
+
+void SqliteJournal::probe(const std::function<void(const Result<void>&)>& done) {
+  {
+    const std::lock_guard lock(state_->mutex);
+    state_->probed = done;
+    state_->start_worker();
+  }
+  state_->wake.notify_one();
+}
+
+void SqliteJournal::State::start_worker() {
+  if (worker.joinable()) return;
+  worker = std::thread([this] {
+    pthread_setname_np(pthread_self(), "journal");
+    work();
+  });
 }
 
 void SqliteJournal::collect() {
@@ -369,7 +394,7 @@ void SqliteJournal::State::work() {
     std::vector<Waiting> batch;
     {
       std::unique_lock lock(mutex);
-      const auto called = [this] { return ending || !queue.empty(); };
+      const auto called = [this] { return ending || !queue.empty() || probed; };
       if (reserve.say && !wake.wait_for(lock, kReserve, called)) {
         lock.unlock();
         speak_reserve();
@@ -386,6 +411,11 @@ void SqliteJournal::State::work() {
         continue;
       }
       wake.wait(lock, called);
+      if (auto done = std::exchange(probed, nullptr)) {
+        lock.unlock();
+        timers.post([done = std::move(done), result = write_probe(probe_path)] { done(result); });
+        continue;
+      }
       if (queue.empty()) return;
       const bool entries = queue.front().records.empty();  // A batch is of one kind.
       while (!queue.empty() && batch.size() < kMaxBatch && queue.front().records.empty() == entries) {

@@ -37,6 +37,7 @@ class SqliteJournal : public Journal {
   void inspect(Inspection work, std::function<void(Result<void>)> done) override;  // Likewise.
   void store(Records records, std::function<void(Result<void>)> done) override;
   void note_unsaved_majority(RingId view) override;  // In the file `majority` beside the journal.
+  void probe(const std::function<void(const Result<void>&)>& done) override;  // In the file `probe`.
 
   struct State;
 

@@ -295,6 +295,14 @@ void Replica::on_quorum(bool majority) {
 void Replica::set_changes_count(bool count) { state_->changes_count = count; }
 void Replica::set_daemons(Daemons daemons) { state_->daemons = daemons; }
 void Replica::set_quorum(const membership::Quorum& quorum) { state_->quorum = quorum; }
+void Replica::set_sick_disks(SickDisks sick) {
+  if (sick == state_->sick_disks) return;
+  state_->sick_disks = std::move(sick);
+  if (!state_->pending.empty()) state_->disk_progressed();
+}
+std::optional<std::string> Replica::disk_error() const {
+  return state_->keeper.failing() ? std::optional(state_->keeper.reason()) : std::nullopt;
+}
 void Replica::on_transitional(const membership::View& surviving) { state_->on_transitional(surviving); }
 void Replica::on_message(NodeId sender, ByteView message) {
   if (const auto payload = state_->channel.receive(sender, message)) state_->dispatch(sender, *payload);

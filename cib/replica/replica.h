@@ -15,6 +15,8 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "base/log.h"
@@ -37,6 +39,14 @@ struct Change {
   bool configuration = false, status = false;
   Version before, after;
   std::string_view patch;  // Empty for a whole document.
+};
+
+// A member whose disk is sick counts as if it were off, provided that the others could go on without it.
+struct SickDisks {
+  bool dispensable = false;       // Otherwise every member's disk counts.
+  bool ignores_quorum = false;    // Any member could go on alone.
+  std::set<NodeId> hanging = {};  // For long enough. A disk that refuses a change says so itself.
+  bool operator==(const SickDisks&) const = default;
 };
 
 class Replica {
@@ -78,6 +88,8 @@ class Replica {
   void set_changes_count(bool count);
   void set_daemons(Daemons daemons);  // Of the view and quorum that on_view() or on_quorum() tells next.
   void set_quorum(const membership::Quorum& quorum);  // Likewise.
+  void set_sick_disks(SickDisks sick);
+  std::optional<std::string> disk_error() const;  // While this node's journal refuses.
   // The view ends: what it still delivers reaches only these of it.
   void on_transitional(const membership::View& surviving);
   void on_message(NodeId sender, ByteView message);

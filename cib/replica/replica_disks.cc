@@ -6,6 +6,7 @@
 // say the same in order when nothing came for a while, so a word that is lost costs that while.
 #include <algorithm>
 
+#include "base/mutation.h"
 #include "cib/replica/replica_state.h"
 
 namespace systole::cib {
@@ -38,17 +39,24 @@ std::uint64_t Replica::State::votes_needed() const {
 }
 
 Replica::State::Count Replica::State::count(const Version& version) const {
+  const Disk unheard;
   Count count;
   for (const NodeLife& member : view.members) {
     count.votes_possible += votes_of(member.node);
     const auto found = disks.find(member.node);
-    if (found == disks.end()) continue;
-    const Disk& disk = found->second;
+    const Disk& disk = found == disks.end() ? unheard : found->second;
     if (disk.journaled && *disk.journaled >= version) {
       ++count.written;
       count.votes_written += votes_of(member.node);
       count.own = count.own || member.node == self.node;
-    } else if (disk.failing && disk.refused >= version) {
+      continue;
+    }
+    const bool refuses = disk.failing && disk.refused >= version;
+    if (refuses || sick_disks.hanging.contains(member.node)) {
+      ++count.sick;
+      count.votes_sick += votes_of(member.node);
+    }
+    if (refuses) {
       ++count.refused;
       count.votes_possible -= votes_of(member.node);
       count.reasons +=
@@ -56,6 +64,14 @@ Replica::State::Count Replica::State::count(const Version& version) const {
     }
   }
   return count;
+}
+
+// If the sick members were off, the others would have quorum, and would acknowledge what all of them have
+// stored. Where they would not, the sick ones could restart and form a majority that lacks the change.
+bool Replica::State::can_do_without_sick(const Count& counted) const {
+  if (!sick_disks.dispensable || mutation("sick-disk-awaited")) return false;
+  const bool keep_quorum = quorum.quorate && quorum.votes >= quorum.threshold + counted.votes_sick;
+  return counted.sick < view.members.size() && (keep_quorum || sick_disks.ignores_quorum);
 }
 
 // The journal is asked only when nothing but its own word is missing: until then that would wake the loop in
@@ -80,10 +96,12 @@ void Replica::State::settle() {
   for (auto& [sequence, p] : pending) {
     if (!p.applied) continue;
     const Count counted = count(p.version);
-    if (counted.written >= disks_needed() && counted.votes_written >= votes_needed()) {
+    const bool without_sick = can_do_without_sick(counted);
+    if ((counted.written >= disks_needed() && counted.votes_written >= votes_needed()) ||
+        (without_sick && counted.written + counted.sick == view.members.size())) {
       over.emplace_back(sequence, std::move(p.result));
-    } else if (view.members.size() - counted.refused < disks_needed() ||
-               counted.votes_possible < votes_needed()) {
+    } else if (!without_sick && (view.members.size() - counted.refused < disks_needed() ||
+                                 counted.votes_possible < votes_needed())) {
       over.emplace_back(sequence, fail(Errc::kIo,
                                        "configuration {} is in effect on all members but not on the disks of "
                                        "a majority, so a power loss of all nodes would lose it ({}); free "

@@ -78,12 +78,15 @@ struct Replica::State {
     std::size_t written = 0, refused = 0;                 // Members whose disks have it, or refuse it.
     std::uint64_t votes_written = 0, votes_possible = 0;  // Possible: of those that have not refused.
     bool own = false;
+    std::size_t sick = 0;  // Members whose disks refuse it, or lack it and hang.
+    std::uint64_t votes_sick = 0;
     std::string reasons;
   };
   Count count(const Version& version) const;
   std::uint64_t votes_of(NodeId node) const;
   std::uint64_t votes_needed() const;
   std::size_t disks_needed() const;
+  bool can_do_without_sick(const Count& counted) const;
   void ask_own_disk();
   void settle();  // Acknowledges what can be, gives up what cannot.
   void on_told(NodeId sender, ByteView message);
@@ -206,6 +209,7 @@ struct Replica::State {
   std::map<std::uint64_t, Pending> pending;
   AppliedTable applied;
   std::map<NodeId, Disk> disks;
+  SickDisks sick_disks;
   bool progress_posted = false;
   Version collected;  // The journal has been asked to tell at once of what is up to here.
   // The newest change of another node: until enough disks have it, its author waits.

@@ -131,6 +131,8 @@ class StatusReader {
     s.reachable = member ? state.reachable : s.online;
     s.lost =
         !s.reachable && (member ? state.expected_member : s.unclean || (s.pending && !state.active.empty()));
+    if (member && s.reachable)
+      s.sickness = cib::Sickness::from(configured.attributes.get(cib::kSickAttribute));
     s.health = configured.health;
     if (config_.policy.health_strategy != "none") s.health_text = health_word(configured);
     return s;

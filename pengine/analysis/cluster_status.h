@@ -11,6 +11,7 @@
 
 #include "base/time.h"
 #include "cib/document.h"
+#include "cib/reading/sickness.h"
 #include "pengine/config/basics.h"
 #include "pengine/scheduler.h"
 
@@ -35,6 +36,7 @@ struct NodeStatus {
   bool reachable = false;               // Its daemon is in touch, also before the node has joined.
   bool lost =
       false;  // It is not in touch, and has neither left in order nor been fenced: resources may run there.
+  cib::Sickness sickness = {};  // Of a member that is in touch.
   // "online", "OFFLINE", "UNCLEAN (offline)", "standby (with active resources)", "pending"…
   std::string state_text() const;
   bool plain() const;  // Just online or OFFLINE: shown in a list.

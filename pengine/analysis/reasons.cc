@@ -29,8 +29,9 @@ const char* cause_name(Cause cause) {
                                            "not-enabled",
                                            "held",
                                            "blocked",
-                                           "no-gain"};
-  static_assert(std::size(kNames) == static_cast<std::size_t>(Cause::kNoGain) + 1);
+                                           "no-gain",
+                                           "sick"};
+  static_assert(std::size(kNames) == static_cast<std::size_t>(Cause::kSick) + 1);
   return kNames[static_cast<std::size_t>(cause)];
 }
 

@@ -36,6 +36,7 @@ struct Policy {
   Strategy strategy = Strategy::kDefault;
   std::string health_strategy = "none";
   bool symmetric = true, maintenance = false, stop_all = false;
+  bool avoid_sick_nodes = true;
   bool stop_removed = true, cancel_removed = true, remove_after_stop = false;
   bool start_failure_fatal = true, probes = true;
   bool shutdown_lock = false;
@@ -64,6 +65,7 @@ struct Node {
   AttributeMap attributes;  // Permanent, transient and built in (#uname, #id, #kind…).
   std::vector<Amount> capacity;
   int health = 0;  // What the health strategy adds to every resource's score here.
+  bool avoided = false;  // It is sick, and gets only what no healthy node can take.
 };
 
 // ---- Resources

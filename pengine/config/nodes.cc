@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/reading/sickness.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
@@ -99,6 +100,8 @@ void read_node_attributes(Reading& reading) {
   for (Node& node : config.nodes) {
     add_built_in_attributes(reading, node);
     node.health = health_of(config.policy, node);
+    node.avoided =
+        config.policy.avoid_sick_nodes && cib::Sickness::from(node.attributes.get(cib::kSickAttribute));
   }
 }
 

@@ -68,6 +68,7 @@ void read_policy(Reading& reading) {
   policy.symmetric = properties.flag("symmetric-cluster");
   policy.maintenance = properties.flag("maintenance-mode") && !mutation("maintenance-ignored");
   policy.stop_all = properties.flag("stop-all-resources");
+  policy.avoid_sick_nodes = properties.flag("sick-node-remedy");
   policy.stop_removed = properties.flag("stop-orphan-resources");
   policy.cancel_removed = properties.flag("stop-orphan-actions");
   policy.remove_after_stop = properties.flag("remove-after-stop");

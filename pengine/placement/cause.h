@@ -31,6 +31,7 @@ enum class Cause : std::uint8_t {
   kHeld,          // It cannot be stopped or demoted there, because the blocked resource `other` relies on it.
   kCannotRise,    // Its start or promotion would be blocked there, because of `other`.
   kNoGain,        // Moving it and its partners would meet fewer of their preferences than staying.
+  kSick,          // The node is sick, and a healthy one can take it.
 };
 
 inline bool is_colocation(Cause cause) { return cause == Cause::kColocation || cause == Cause::kDependent; }

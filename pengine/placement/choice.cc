@@ -101,7 +101,31 @@ class Judge {
   const Strategy strategy_;
 };
 
+// Scores change only if the best node is sick and new to the resource, so a sickness moves nothing at rest.
+// The dependents have been heard, so a healthy node counts only if they can run there too.
+void spare_sick_nodes(const Board& board, ResourceId primitive, const Judge& judge, Sheet& sheet) {
+  const auto is_sick = [&](NodeId node) { return board.config()[node].avoided; };
+  const ResourceState& state = board.cluster().observed[primitive];
+  const auto nodes = board.nodes_by_name();
+  if (state.migration || std::ranges::none_of(nodes, is_sick)) return;
+  const auto is_spared = [&](NodeId node) { return !state.on(node) && avoids(board, primitive, node); };
+  if (!is_spared(judge.winner(nodes)) ||
+      std::ranges::none_of(nodes, [&](NodeId node) { return judge.eligible(node) && !is_sick(node); }))
+    return;
+  for (const NodeId node : nodes)
+    if (is_spared(node)) sheet.ban({.kind = Term::Kind::kSick}, node);
+}
+
 }  // namespace
+
+bool avoids(const Board& board, ResourceId resource, NodeId node) {
+  const Configuration& config = board.config();
+  return config[node].avoided &&
+         std::ranges::none_of(board.options().corrections, [&](const Correction& each) {
+           return each.term.node == node && each.term.score > 0 &&
+                  config[each.resource].top == config[resource].top;
+         });
+}
 
 Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wanted) {
   const ResourceState& state = board.cluster().observed[primitive];
@@ -128,6 +152,7 @@ Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wan
   if (home && sheet[home] > 0 && !unique && (!wanted || sheet[wanted] < sheet[home] || !board.usable(wanted)))
     wanted = home;
   const Judge judge(board, sheet.scores(), home, wanted);
+  spare_sick_nodes(board, primitive, judge, sheet);
   Verdict verdict;
   if (const NodeId best = judge.winner(board.nodes_by_name()); best && judge.eligible(best)) {
     verdict.node = best;

@@ -125,6 +125,35 @@ class Placing : public testing::Test {
   int constraint_count_ = 0;
 };
 
+TEST_F(Placing, ASickNodeKeepsWhatItRunsAndGetsOnlyWhatNoHealthyNodeCanTake) {
+  attributes_["n1"].emplace_back("#sick", "format=1 disk=hangs");
+  for (const char* id : {"stays", "new", "away", "base", "tied"}) {
+    add(primitive(id));
+    locate(id, "n1", "INFINITY");
+    locate(id, "n3", "-INFINITY");
+  }
+  add(collection("clone", "all", primitive("each")));
+  run_on("stays", "n1");
+  run_on("away", "n2");
+  colocate("tied", "base", "INFINITY");
+  locate("tied", "n2", "-INFINITY");
+  EXPECT_EQ(placed(), "stays=n1 new=n2 away=n2 base=n1 tied=n1 each:0=n3 each:1=n2 each:2=n1");
+  properties_.emplace_back("sick-node-remedy", "false");
+  EXPECT_TRUE(placed().starts_with("stays=n1 new=n1 away=n1"));
+}
+
+TEST_F(Placing, ASickNodeIsPromotedOnlyIfItsAgentRatesNoHealthyCopyAsHigh) {
+  add_database(-1, 100, 100);
+  EXPECT_EQ(placed(), "db:0=n1 db:1=n2* db:2=n3");
+  attributes_["n2"].emplace_back("#sick", "format=1 disk=hangs");
+  EXPECT_EQ(placed(), "db:0=n1 db:1=n2 db:2=n3*");
+  attributes_["n3"] = {{"master-db", "99"}};
+  EXPECT_EQ(placed(), "db:0=n1 db:1=n2* db:2=n3");
+  attributes_["n1"] = {{"master-db", "100"}, {"#sick", "format=1 disk=hangs"}};
+  attributes_["n3"] = {{"master-db", "100"}};
+  EXPECT_EQ(placed(), "db:0=n1* db:1=n2 db:2=n3");
+}
+
 TEST_F(Placing, TiesGoByLoadThenCurrentNodeThenName) {
   for (const char* id : {"a", "b", "c", "d"}) add(primitive(id));
   run_on("c", "n1");

@@ -2,6 +2,7 @@
 
 #include <tuple>
 
+#include "pengine/placement/choice.h"
 #include "pengine/placement/primaries.h"
 #include "pengine/placement/standing.h"
 #include "pengine/placement/tree.h"
@@ -44,6 +45,7 @@ struct Candidate {
   int score = 0;  // With what the clone and its dependents make of the node.
   bool promoted_now = false, managed = true, able = true;
   bool fixed = false;  // It is promoted, and cannot be demoted.
+  bool spared = false;  // Its node is sick, and enough others can take the role.
   std::vector<Term> terms;
 };
 
@@ -61,8 +63,9 @@ class Election {
       if (const NodeId node = board_[head_of(config_, instance)].node)
         candidates_.push_back(nominate(instance, node));
     rate_candidates(impartial);
+    spare_sick_candidates();
     std::ranges::stable_sort(candidates_, {}, [](const Candidate& candidate) {
-      return std::tuple(!candidate.fixed, -candidate.score, !candidate.promoted_now);
+      return std::tuple(!candidate.fixed, candidate.spared, -candidate.score, !candidate.promoted_now);
     });
     const Arrangement& limits = config_.arrangement(clone_);
     Table<NodeId, int> on_node(config_.nodes.size());
@@ -240,6 +243,28 @@ class Election {
       for (const Term& term : nodes.terms())
         if (term.node == candidate.node && term.kind != Term::Kind::kPromotion)
           candidate.terms.push_back(term);
+    }
+  }
+
+  // A copy that its agent rates lower may lack data, so it does not take the role from one on a sick node.
+  void spare_sick_candidates() {
+    const auto is_avoided = [&](const Candidate& one) {
+      const NodeId host = board_.host(one.node);
+      return host && !one.promoted_now && avoids(board_, clone_, host);
+    };
+    const auto rating = [&](const Candidate& one) {
+      return agent_score(board_, one.instance, one.node, true);
+    };
+    for (Candidate& candidate : candidates_) {
+      if (!is_avoided(candidate) || !eligible(candidate)) continue;
+      const auto others = std::ranges::count_if(candidates_, [&](const Candidate& other) {
+        return !is_avoided(other) && other.managed && eligible(other) && rating(other) >= rating(candidate);
+      });
+      if (others < config_.arrangement(clone_).promoted_max) continue;
+      // It stays promotable, so that a correction can still send the role there.
+      credit(candidate, {.kind = Term::Kind::kSick}, -candidate.score);
+      candidate.score = 0;
+      candidate.spared = true;
     }
   }
 

@@ -152,6 +152,12 @@ class Text {
                                              {"RemoteOnline", NodeStatus::Kind::kRemote, true},
                                              {"RemoteOFFLINE", NodeStatus::Kind::kRemote, false},
                                              {"GuestOnline", NodeStatus::Kind::kGuest, true}};
+    // On a line of its own, because scripts read the others.
+    for (const NodeStatus& node : view_.status.nodes) {
+      if (node.sickness)
+        item(
+            coloured(printable(fmt::format("SICK: {}, because {}", node.name, node.sickness.cause())), kRed));
+    }
     for (const NodeStatus& node : view_.status.nodes) {
       if (!node.plain() || o_.by_node || o_.detail) single(node);
     }

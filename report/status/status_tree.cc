@@ -134,6 +134,7 @@ class Tree {
       set(n, "pending", node.pending);
       set(n, "unclean", node.unclean);
       set(n, "health", node.health_text.empty() ? "green" : lower_case(node.health_text));
+      if (node.sickness && o_.format == StatusFormat::kJson) set(n, "sick", node.sickness.cause());
       // What a node does not say is from before nodes said it.
       if (node.kind == NodeStatus::Kind::kMember && node.online)
         set(n, "feature_set", node.feature_set.empty() ? "<3.15.1" : node.feature_set);

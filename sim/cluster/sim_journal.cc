@@ -4,6 +4,11 @@
 #include "cib/ops/ops.h"
 
 namespace systole::sim {
+namespace {
+
+constexpr Milliseconds kThawLook{250};
+
+}  // namespace
 
 Result<cib::Journal::Loaded> SimJournal::load() {
   Loaded loaded;
@@ -52,6 +57,12 @@ void SimJournal::store(Records records, std::function<void(Result<void>)> done) 
   done({});
 }
 
+void SimJournal::probe(const std::function<void(const Result<void>&)>& done) {
+  if (disk_.faults.hangs) return (void)timers_.after(kThawLook, [this, done] { probe(done); });
+  if (disk_.faults.read_only) return done(fail(Errc::kIo, "the simulated disk is read-only"));
+  done({});
+}
+
 void SimJournal::sync() {
   in_sync_ = disk_.pending = waiting_.size();
   const auto chance = [&](double p) {
@@ -65,6 +76,7 @@ void SimJournal::sync() {
 }
 
 void SimJournal::synced() {
+  if (disk_.faults.hangs) return (void)timers_.after(kThawLook, [this] { synced(); });
   const bool failed =
       disk_.faults.full ||
       (disk_.faults.fails > 0 && static_cast<double>(random_.below(1'000'000)) < disk_.faults.fails * 1e6);

@@ -16,6 +16,7 @@ struct DiskFaults {
   double fails = 0;  // A sync that ends with an I/O error; the entries are not there.
   bool full = false;       // No entry is taken.
   bool read_only = false;  // Nor is the unsaved majority. Only together with `full`.
+  bool hangs = false;      // No write ends.
   unsigned lies = 0;  // So many of the last entries are gone when power is lost.
 };
 
@@ -44,6 +45,7 @@ class SimJournal : public cib::Journal {
   void note_unsaved_majority(RingId view) override {
     if (!disk_.faults.read_only) disk_.unsaved_majority = view;
   }
+  void probe(const std::function<void(const Result<void>&)>& done) override;
 
  private:
   struct Waiting {

@@ -241,9 +241,10 @@ Ports Host::device_ports() {
 }
 
 void Host::write_aside(std::function<void()> work, std::function<void()> then) {
-  const Duration takes = world_.random_.between(std::chrono::microseconds(100),
-                                                std::max<Duration>(write_takes, Milliseconds(3)));
+  const Duration takes = world_.random_.between(
+      std::chrono::microseconds(100), std::max<Duration>(write_takes, Milliseconds(writes_hang ? 250 : 3)));
   ring_ports().timers->after(takes, [this, work = std::move(work), then = std::move(then)] {
+    if (writes_hang) return write_aside(work, then);
     Host* const caller = std::exchange(world_.runs_on_, nullptr);
     work();
     world_.runs_on_ = caller;

@@ -107,6 +107,7 @@ class Host {
   // Runs `work`, which writes files, on a thread of its own, then `then` on the ring's loop.
   void write_aside(std::function<void()> work, std::function<void()> then);
   Duration write_takes{};  // At most, each.
+  bool writes_hang = false;  // Those of write_aside().
   // After so many more events of this host (1 or more) `then` runs, once, as an event of the world: every
   // place where code waits for something lies between two events.
   void after_events(std::uint64_t count, std::function<void()> then);

@@ -52,6 +52,14 @@ void collect_nodes(Exposition& out, const pengine::ClusterStatus& status) {
     for (const char* color : {"green", "yellow", "red"})
       health.add_flag({{"color", color}, {"node", node.name}}, own == color);
   }
+  Metric& sick = out.gauge("systole_node_sick", "1 if the member is sick for this cause.");
+  for (const pengine::NodeStatus& node : status.nodes) {
+    if (node.kind != pengine::NodeStatus::Kind::kMember) continue;
+    using enum cib::Sickness::Disk;
+    sick.add_flag({{"cause", "disk-fails"}, {"node", node.name}}, node.sickness.disk == kFails);
+    sick.add_flag({{"cause", "disk-hangs"}, {"node", node.name}}, node.sickness.disk == kHangs);
+    sick.add_flag({{"cause", "executor-silent"}, {"node", node.name}}, node.sickness.executor_silent);
+  }
 }
 
 // By node and resource.
