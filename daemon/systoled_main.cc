@@ -14,6 +14,7 @@
 #include "base/command_line.h"
 #include "base/features.h"
 #include "base/os/asio_runtime.h"
+#include "base/os/early_signals.h"
 #include "base/os/kernel.h"
 #include "base/os/log_writer.h"
 #include "base/os/state_files.h"
@@ -403,6 +404,7 @@ int Daemon::run() {
   signals_ = std::make_unique<boost::asio::signal_set>(
       *static_cast<boost::asio::io_context*>(runtime_.io_context()), SIGTERM, SIGINT, SIGHUP);
   watch_signals();
+  EarlySignals::deliver();
   // From the event loop: the local API answers by then.
   if (notifier_.enabled()) runtime_.timers().post([this] { keep_systemd_informed(); });
   const HeapTrimmer trimmer(runtime_.timers(), *files_, log_);
@@ -506,6 +508,7 @@ int start(const std::string& helper_program, const std::string& user) {
 }  // namespace systole::daemon
 
 int main(int argc, char** argv) {
+  systole::EarlySignals::keep({SIGTERM, SIGINT, SIGHUP});
   systole::CommandLine app{"systoled: the cluster daemon of one node; runs in the foreground"};
   app.about(
       "It keeps the membership and the configuration, places the resources, runs their agents and fences "

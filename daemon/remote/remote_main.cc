@@ -11,6 +11,7 @@
 #include <cstdio>
 
 #include "base/command_line.h"
+#include "base/os/early_signals.h"
 #include "base/os/kernel.h"
 #include "base/os/log_writer.h"
 #include "base/text.h"
@@ -86,6 +87,7 @@ class RemoteDaemon {
       });
       node_.shutdown();
     });
+    EarlySignals::deliver();
     runtime_.run();
     return exit_;
   }
@@ -203,7 +205,8 @@ int start_remote(const RemoteOptions& options, const std::vector<std::string>& w
 }  // namespace systole::daemon
 
 int main(int argc, char** argv) {
-  // First, because the variables may stand for options.
+  systole::EarlySignals::keep({SIGTERM, SIGINT});
+  // Before the options, because the variables may stand for them.
   const auto warnings = systole::daemon::is_first_process() ? systole::daemon::load_container_variables()
                                                             : std::vector<std::string>();
   systole::daemon::RemoteOptions options;

@@ -12,6 +12,7 @@
 
 #include "base/command_line.h"
 #include "base/directories.h"
+#include "base/os/early_signals.h"
 #include "base/os/log_writer.h"
 #include "base/os/state_files.h"
 #include "qdevice/qnetd/server.h"
@@ -129,6 +130,7 @@ void write_back_state(const std::string& path, const Logger& log) {
 }
 
 int serve(Files& files, const Options& options) {
+  EarlySignals::keep({SIGTERM, SIGINT});
   if (auto supported = check_last_votes_format(files, options.state); !supported)
     return complain(supported.error());
   const auto opened = open_log(options.log);
@@ -168,6 +170,7 @@ int serve(Files& files, const Options& options) {
   signals.async_wait([&](const boost::system::error_code& error, int) {
     if (!error) runtime.stop();
   });
+  EarlySignals::deliver();
   {
     NodelistKeeper keeper{files, options.state, runtime.timers(), server, log};
     keeper.run();
