@@ -60,6 +60,8 @@ Entry entry(const Recorded& op, std::string id) {
   }
   if (op.interval_ms > 0) e.emplace_back("degraded", op.degraded ? "true" : "false");
   if (!op.interrupted.empty()) e.emplace_back(pengine::engine::kInterrupted, op.interrupted);
+  if (task == "start" && op.task != task && has_failed(op))
+    e.emplace_back(pengine::engine::kFailedReload, "true");
   if (op.idle_since_boot) e.emplace_back(pengine::kIdleSinceBoot, "true");
   // By these the scheduler knows of migrations that were not finished.
   if (!op.migrate_source.empty()) e.emplace_back("migrate_source", op.migrate_source);
@@ -249,8 +251,9 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
   for (pugi::xml_node op : update.children("lrm_rsc_op")) {
     const pugi::xml_node old =
         present.find_child_by_attribute("lrm_rsc_op", "id", op.attribute("id").value());
-    for (const char* name : {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot,
-                             pengine::engine::kNeedsRecovery, pengine::engine::kInterrupted})
+    for (const char* name :
+         {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot, pengine::engine::kNeedsRecovery,
+          pengine::engine::kInterrupted, pengine::engine::kFailedReload})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }

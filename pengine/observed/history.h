@@ -21,6 +21,8 @@ constexpr int kPending = -1, kDone = 0, kCancelled = 1, kNotSupported = 3, kErro
 inline constexpr const char* kNeedsRecovery = "needs-recovery";
 // The attribute of an entry that stands for an action whose daemon ended before its result: that action.
 inline constexpr const char* kInterrupted = "interrupted";
+// The attribute of an entry that is recorded as a failed start, but was a failed reload.
+inline constexpr const char* kFailedReload = "failed-reload";
 
 // One lrm_rsc_op.
 struct Entry {

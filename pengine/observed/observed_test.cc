@@ -305,6 +305,40 @@ TEST_F(Observing, NewParametersRestartOrReloadAndClearFailures) {
   }
 }
 
+TEST_F(Observing, EntriesFromBeforeAFailureWithThePresentParametersDoNotClearIt) {
+  attributes_["n1"] = {{"fail-count-a#start_0", "1"}, {"last-failure-a#start_0", "900"}};
+  // The old monitor has other parameters, or is no longer configured.
+  for (const std::string& operations : {monitor(), std::string()}) {
+    resources_ = clone(primitive("a", set("instance_attributes", {{"x", "1"}}) + operations),
+                       {{"promotable", "true"}});
+    for (const std::string task : {"start", "promote", "demote", "stop"}) {
+      for (const bool present : {true, false}) {
+        properties_ = {{"stonith-enabled", "false"}};
+        history_.clear();
+        ran("a", "n1", "migrate_from");
+        ran("a", "n1", "monitor", {.rc = 8, .interval = 10'000, .expected = 8});
+        history_["n1"]["a"] += fmt::format(
+            R"(<lrm_rsc_op id="a_last_failure_0" operation="{}" call-id="999" rc-code="1" op-status="0" )"
+            R"(interval="0" transition-key="1:2:0:dc" op-digest="{}"/>)",
+            task, present ? digest({{"x", "1"}}) : digest({}));
+        read();
+        EXPECT_EQ(cluster_.observed.cleanups.empty(), present) << task << operations;
+      }
+    }
+  }
+}
+
+TEST_F(Observing, AFormerPrimaryIsPromotedAfterAFailedReloadButNotAfterAFailedStart) {
+  resources_ = clone(primitive("a", monitor()), {{"promotable", "true"}});
+  for (const bool reload : {false, true}) {
+    history_.clear();
+    ran("a", "n1", "monitor", {.rc = 8, .interval = 10'000, .expected = 8});
+    ran("a", "n1", "start", {.rc = 1, .more = reload ? R"(failed-reload="true")" : ""});
+    read();
+    EXPECT_EQ(state("a:0").active.at(0).role, reload ? Role::kPromoted : Role::kUnpromoted);
+  }
+}
+
 TEST_F(Observing, AChangeOfRoleDoesNotHideNewParameters) {
   resources_ = clone(primitive("a", set("instance_attributes", {{"x", "1"}})), {{"promotable", "true"}});
   AttributeMap configured;

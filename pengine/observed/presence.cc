@@ -244,7 +244,9 @@ class Fold {
 
   void fail(const Entry& entry, OnFail policy) {
     if (!entry.recurring()) state_.pending.reset();
-    if (entry.task == Task::kStart || entry.task == Task::kMigrateFrom) change_life(state_.role);
+    // A start has taken the place of the stop before it, so an older monitor does not tell the role.
+    if (entry.task == Task::kStart || entry.task == Task::kMigrateFrom)
+      change_life(entry.xml.attribute(kFailedReload).as_bool() ? state_.role : Role::kStarted);
     state_.role = role_after_failure(entry, policy);
     state_.ignored_failure |= !state_.active();
     if (!unhealed() || unhealed()->policy <= policy) state_.unhealed = state_.incidents.size();

@@ -298,11 +298,19 @@ bool Recorder::has_outdated_failures(const Visit& visit) {
   };
   if (std::ranges::any_of(entries_, failed_otherwise)) return true;
   if (!counted) return false;
+  // The history keeps monitors and migrations from before the last stop. If an operation has failed with the
+  // present parameters since, those have had their chance, and clearing the count would repeat it for ever.
+  int tried = -1;
+  for (const Entry& e : entries_)
+    if (e.last_failure && is_failure(e, true) && *e.digest != '\0' && !differs(e)) tried = e.call;
+  const auto untried = [&](int call) { return call < 0 || call >= tried; };
   const auto replaced = [&](const Recurring& r) {
     const auto shows_it = [&](const Entry& e) { return e.interval == r.interval && differs(e); };
-    return r.node == visit.node && (r.removed || (r.changed && std::ranges::any_of(entries_, shows_it)));
+    return r.node == visit.node && untried(r.call_id) &&
+           (r.removed || (r.changed && std::ranges::any_of(entries_, shows_it)));
   };
-  return std::ranges::any_of(visit.presence.definitive, [&](const Entry* e) { return differs(*e); }) ||
+  return std::ranges::any_of(visit.presence.definitive,
+                             [&](const Entry* e) { return untried(e->call) && differs(*e); }) ||
          std::ranges::any_of(observed_[visit.resource].recurring, replaced);
 }
 
