@@ -95,7 +95,9 @@ Result<std::string> resolve_host(const std::string& name, const std::string& ip_
   hints.ai_family = both ? AF_UNSPEC : wanted;
   hints.ai_socktype = SOCK_DGRAM;
   addrinfo* first = nullptr;
-  if (::getaddrinfo(name.c_str(), nullptr, &hints, &first) == 0) {
+  const int error = ::getaddrinfo(name.c_str(), nullptr, &hints, &first);
+  if (error == EAI_AGAIN) return fail(Errc::kUnavailable, "no name server has answered for {}", name);
+  if (error == 0) {
     const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(first, &::freeaddrinfo);
     const addrinfo* best = first;
     while (best != nullptr && best->ai_family != wanted) best = best->ai_next;

@@ -15,7 +15,8 @@ std::vector<membership::Interface> host_interfaces();  // Those that are up, loo
 unsigned processors();
 std::string program_beside(const std::string& name);  // In the folder of the running program.
 // The numeric address of a name, by the resolver. `ip_version` as in corosync.conf(5): ipv4, ipv6, or ipv4-6,
-// ipv6-4, which take the other where there is none. Blocks. Error: kInvalidConfig.
+// ipv6-4, which take the other where there is none. Blocks. Errors: kUnavailable if no name server
+// answers, otherwise kInvalidConfig.
 Result<std::string> resolve_host(const std::string& name, const std::string& ip_version);
 
 // Network managers remove an interface's addresses when it loses its carrier, so they have to be known

@@ -175,11 +175,15 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running) {
   if (setup.config.totem.keyfile.empty()) setup.config.totem.keyfile = paths.authkey;
   setup.keyfile = setup.config.totem.keyfile;
   const std::string host = host_name();
+  // In the answer to a reload, kUnavailable would tell the tools that no daemon runs.
+  Errc unresolved = Errc::kInvalidConfig;
   const auto resolve = [&](const std::string& name) {
-    return resolve_host(name, setup.config.totem.ip_version);
+    auto address = resolve_host(name, setup.config.totem.ip_version);
+    if (!address && raw(running) == 0) unresolved = address.error().code;
+    return address;
   };
   if (auto resolved = membership::resolve_addresses(setup.config, resolve); !resolved) {
-    return fail(resolved.error().code, "{}: {}", paths.conf, resolved.error().message);
+    return fail(unresolved, "{}: {}", paths.conf, resolved.error().message);
   }
   if (raw(running) != 0 && setup.config.find(running) == nullptr)
     return fail(

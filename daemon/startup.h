@@ -28,7 +28,7 @@ struct Setup {
 };
 
 // Reads Paths::conf and Paths::authkey, finds out which node this is. Errors: as the parser's, with the
-// file's name; kNotFound with the remedy.
+// file's name; kNotFound with the remedy; kUnavailable while a name server or an address is missing.
 Result<Setup> load_setup(Files& files, const Paths& paths);
 // The same without the key, which the daemon's user cannot read. `running`: the node that this daemon is
 // already.

@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
+#include <thread>
 
 #include "base/command_line.h"
 #include "base/features.h"
@@ -461,6 +462,19 @@ void write_back_state(const Paths& paths, const Logger& log) {
                 written.error().message);
 }
 
+// A name server or this host's address may come up later than the daemon. If the wait is in vain, systemd
+// starts the daemon again. The wait also keeps those starts below the unit's StartLimitBurst.
+Result<Setup> wait_for_setup(Files& files, const Paths& paths) {
+  const auto until = std::chrono::steady_clock::now() + Seconds(5);
+  for (;;) {
+    auto setup = load_setup(files, paths);
+    if (setup || setup.error().code != Errc::kUnavailable || EarlySignals::asked_to_stop() ||
+        std::chrono::steady_clock::now() >= until)
+      return setup;
+    std::this_thread::sleep_for(Milliseconds(500));
+  }
+}
+
 int start(const std::string& helper_program, const std::string& user) {
   const Paths paths = paths_from_environment();
   ServiceNotifier notifier = ServiceNotifier::take_from_environment();
@@ -471,7 +485,8 @@ int start(const std::string& helper_program, const std::string& user) {
   // the socket of one that ran as another user.
   if (auto room = ipc::make_room(paths.socket()); !room) return complain(room.error());
   auto files = daemon_files(paths);
-  auto setup = load_setup(*files, paths);
+  auto setup = wait_for_setup(*files, paths);
+  if (!setup && setup.error().code == Errc::kUnavailable && EarlySignals::asked_to_stop()) return 0;
   if (!setup) return complain(setup.error());
   const auto identity = choose_identity(user, host_accounts());
   if (!identity) return complain(identity.error());

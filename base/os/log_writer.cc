@@ -226,16 +226,13 @@ LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
     if (!states_.empty()) states_.back()->next = state.get();
     states_.push_back(std::move(state));
   };
-  const bool file = !targets.file.empty();
-  if (file) add(std::make_shared<FileSink>(targets.file), State::Mode::kDirect);
+  if (!targets.file.empty()) add(std::make_shared<FileSink>(targets.file), State::Mode::kDirect);
   if (!targets.journal.empty() && (targets.standard_error || targets.syslog)) {
-    add(std::make_shared<JournalSink>(targets.journal), file ? State::Mode::kQueue : State::Mode::kDirect);
+    add(std::make_shared<JournalSink>(targets.journal), State::Mode::kQueue);
     states_.back()->takes_fields = true;
     return;
   }
-  if (targets.standard_error) {
-    add(std::make_shared<StandardErrorSink>(), file ? State::Mode::kQueue : State::Mode::kDirect);
-  }
+  if (targets.standard_error) add(std::make_shared<StandardErrorSink>(), State::Mode::kQueue);
   if (targets.syslog) {
     add(std::make_shared<spdlog::sinks::syslog_sink_mt>(program_invocation_short_name, LOG_PID, LOG_DAEMON,
                                                         false),
@@ -244,7 +241,12 @@ LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
 }
 
 LogWriter::~LogWriter() {
-  if (states_.empty() || !states_.front()->thread.joinable()) return;
+  if (states_.empty()) return;
+  if (State& only = *states_.front(); !only.thread.joinable()) {
+    only.mode = State::Mode::kDirect;
+    for (const auto& line : std::exchange(only.lines, {})) only.write(line);
+    return;
+  }
   const State* first = states_.front().get();
   last_words_of.compare_exchange_strong(first, nullptr);
   unsigned milliseconds = kLastMilliseconds;

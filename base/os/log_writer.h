@@ -31,8 +31,8 @@ class LogWriter {
   LogWriter& operator=(const LogWriter&) = delete;
 
   Logger::SubjectSink sink() const;
-  // Once, when the process may have threads. Until then lines are written at once, to the file or else to
-  // standard error; other targets get them now.
+  // Once, when the process may have threads. Until then lines are written at once to the file, and wait for
+  // the other targets. If this is never called, the first target gets them when the writer ends.
   void start();
 
   struct State;  // Of one target.

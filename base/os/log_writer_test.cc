@@ -115,6 +115,17 @@ TEST_F(LogWriterTest, EachTargetHasAllLines) {
   EXPECT_EQ(content(path()), text);
 }
 
+TEST_F(LogWriterTest, StandardErrorIsNotWrittenBeforeTheStartButAfterOneThatFailed) {
+  ::testing::internal::CaptureStderr();
+  {
+    const LogWriter writer({"", true, false, ""}, "n1");
+    Logger(writer.sink(), "test").notice("before");
+    EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
+    ::testing::internal::CaptureStderr();
+  }
+  EXPECT_NE(::testing::internal::GetCapturedStderr().find("[test] notice: before\n"), std::string::npos);
+}
+
 // Says more than a pipe holds, and ends as a daemon does: by exit(), which flushes streams.
 [[noreturn]] void say_much_and_exit(const LogTargets& targets) {
   ::alarm(30);  // A failure, rather than a test that never ends.

@@ -4,7 +4,16 @@ import os
 import pathlib
 import signal
 
-from harness import FENCING, Cluster, expect, main, own_ring, wait_for
+from harness import FENCING, Cluster, expect, main, own_ring, rewrite, wait_for
+
+# Runs the daemon with a standard error that is a full pipe, which nobody reads.
+WITH_FULL_PIPE = """import fcntl, os
+reader, writer = os.pipe()
+os.set_inheritable(reader, True)
+os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_GETPIPE_SZ)))
+os.dup2(writer, 2)
+os.execvp("systoled", ["systoled"])
+"""
 
 
 def daemon_of(lab, node):
@@ -43,5 +52,30 @@ def early_signals(suite):
             expect(not [event for event in lab.events() if event["what"] == "off"], lab.events())
 
 
+@own_ring("the start")
+def name_server_is_down(suite):
+    with suite.laboratory(1, token=4000, start=False) as lab:
+        def status_with(sources):
+            lab.exec("n1", "sh", "-ec", "cd /etc; rm -f resolv.conf nsswitch.conf; echo nameserver 127.0.0.1 >resolv.conf; "
+                     f"echo hosts: {sources} >nsswitch.conf", check=True)
+            return lab.exec("n1", "systoled").returncode
+
+        lab.start("n1", daemon=False)
+        rewrite(lab, lambda text: text.replace(lab.address("n1"), "ring.test"))
+        with suite.step("an unknown name is an error in the configuration, and a silent name server one that systemd retries"):
+            expect((found := [status_with("files"), status_with("files dns")]) == [78, 102], found)
+        with suite.step("the daemon starts when the name resolves"):
+            lab.start("n1")
+            lab.exec("n1", "sh", "-ec", f"echo {lab.address('n1')} ring.test >>/etc/hosts", check=True)
+            wait_for(lambda: lab.start("n1") and Cluster(lab).view("n1"), 60, "the daemon's answer", every=0.2)
+
+
+def standard_error_is_blocked(suite):
+    with suite.laboratory(1, token=4000, daemon=["python3", "-c", WITH_FULL_PIPE]) as lab:
+        with suite.step("a daemon whose standard error is blocked starts and stops"):
+            Cluster(lab).wait_online("n1", seconds=60)
+            expect((status := lab.stop("n1")) == 0, status)
+
+
 if __name__ == "__main__":
-    main("daemon-start", early_signals)
+    main("daemon-start", early_signals, name_server_is_down, standard_error_is_blocked)
