@@ -300,6 +300,18 @@ TEST(FailedResources, ABlockedInstanceIsWrongAlthoughOthersRun) {
   EXPECT_TRUE(findings[0].remedy.ends_with("crm resource cleanup db")) << findings[0].remedy;
 }
 
+TEST_F(Health, ANodeThatWasJustFencedIsNotCalledRunning) {
+  input.info.nodes[1].member = false;
+  FenceEvent& event = input.fencing.emplace_back();
+  event.target = "beta";
+  event.action = "reboot";
+  event.succeeded = true;
+  event.completed = epoch_seconds(input.now) - 1;
+  EXPECT_EQ(found().at(0), "WRONG nodes beta was fenced a moment ago");
+  event.completed -= 60;
+  EXPECT_TRUE(found().at(0).starts_with("WRONG nodes beta is running and reachable")) << found().at(0);
+}
+
 TEST_F(Health, EachTroubleIsFoundOnce) {
   struct Case {
     std::function<void(HealthInput&)> make;

@@ -74,6 +74,14 @@ class MembershipChecks : Checklist {
     return std::ranges::any_of(info_.nodes, [this](const auto& node) { return is_heard(info_, node); });
   }
 
+  // The ring counts a node as heard for one token timeout after its last frame, and a fencing can be faster.
+  bool was_just_fenced(const ClusterInfo::Node& node) const {
+    const std::int64_t since = epoch_seconds(in_.now) - static_cast<std::int64_t>(token_us() / 1'000'000) - 1;
+    return is_heard(info_, node) && refused_frames(info_, node) == nullptr &&
+           (fenced_since(in_.fencing, node.name, "reboot", since) ||
+            fenced_since(in_.fencing, node.name, "off", since));
+  }
+
   // Fencing also leaves a node expected to be down, but erases its incarnation.
   bool shut_down_cleanly(const ClusterInfo::Node& node) const {
     if (in_.document == nullptr) return false;
@@ -182,6 +190,9 @@ void MembershipChecks::check_nodes() {
       wrong(absent,
             fmt::format("the daemon of {} has ended, and the node is fenced unless it restarts", name),
             "see its log; the entries on fencing below give the time left");
+    } else if (was_just_fenced(node)) {
+      wrong(absent, fmt::format("{} was fenced a moment ago", name),
+            "wait until it has booted, or switch it on; crm fencing history gives the cause");
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us && twin) {
       wrong(absent, fmt::format("{} ignores this node, because another host uses this node's id", name),
             refusal_words("twin").remedy);
@@ -221,7 +232,9 @@ void MembershipChecks::check_nodes() {
 // What brings votes back that are expected and not here.
 std::string MembershipChecks::votes_remedy() const {
   if (confs_differ()) return "first give all nodes the same corosync.conf: see the entries above";
-  if (missing_runs()) return "fix what keeps the running nodes out: see their entries above";
+  if (std::ranges::any_of(info_.nodes,
+                          [this](const auto& n) { return is_heard(info_, n) && !was_just_fenced(n); }))
+    return "fix what keeps the running nodes out: see their entries above";
   if (members() < info_.nodes.size()) return "bring the missing nodes back";
   if (has_device() && !info_.device_casts) return "restore the quorum device's vote";
   return fmt::format(
