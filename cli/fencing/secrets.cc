@@ -6,9 +6,37 @@
 #include "cli/tool/output.h"
 #include "cli/tool/values.h"
 #include "lrmd/secrets/secret.h"
+#include "pengine/analysis/cluster_status.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {
+namespace {
+
+bool has_instance_on(const std::vector<pengine::ResourceStatus>& resources, const std::string& primitive,
+                     const std::string& node) {
+  return std::ranges::any_of(resources, [&](const pengine::ResourceStatus& each) {
+    return (cib::without_instance(each.id) == primitive && std::ranges::count(each.nodes, node) > 0) ||
+           has_instance_on(each.children, primitive, node);
+  });
+}
+
+// Only members get secrets. A new one restarts its resource, and elsewhere that start would fail.
+Result<void> check_runs_on_members(Session& session, const std::string& primitive) {
+  const auto document = session.document();
+  if (!document) return fail(document.error());
+  const pengine::ClusterStatus status = pengine::cluster_status(*document, local_time(host_now()));
+  for (const pengine::NodeStatus& node : status.nodes) {
+    if (node.kind != pengine::NodeStatus::Kind::kMember &&
+        has_instance_on(status.resources, primitive, node.name))
+      return fail(Errc::kUnsupported,
+                  "{} runs on {}, and could not start there again, because only members get secrets. Keep "
+                  "the value in the CIB, or move the resource to a member first",
+                  primitive, printable(node.name));
+  }
+  return {};
+}
+
+}  // namespace
 
 Secrets::Secrets(const Paths& paths, Session& session, Warn warn, bool use_cib)
     : files_(lrmd::secrets_directory(paths)), session_(session), warn_(std::move(warn)), use_cib_(use_cib) {}
@@ -79,6 +107,9 @@ Result<void> Secrets::set(const SecretName& name, const std::string& value) {
     return fail(Errc::kInvalidArgument, "A secret cannot be empty or \"{}\"", lrmd::kSecretReference);
   const auto before = configured(name);
   if (!before) return fail(before.error());
+  if (use_cib_ && *before != lrmd::kSecretReference) {
+    if (auto usable = check_runs_on_members(session_, name.resource); !usable) return usable;
+  }
   if (auto safe = check_secret_transport(session_); !safe) return safe;
   // The files come first: agents run as soon as the CIB changes.
   if (auto stored = on_members(Action::kSet, name, value); !stored) return stored;

@@ -34,6 +34,11 @@ def ordinary_work(suite, site):
             done = lab.exec("r1", "sh", "-c", command)
             expect(done.returncode != 0 and "the remote node r1 may" in done.stderr, f"{command}: {done.stderr}")
         expect("pcmk_host_list" not in (cib := site.shell("r1", "cibadmin -Q")) and 'id="app"' in cib, cib)
+    with suite.step("a secret, with which its resources could not start again, is refused"):
+        for resource in ("app", "db"):
+            done = cluster.crm("n1", "resource", "secret", resource, "set", "password", "x", check=False)
+            expect(done.returncode != 0 and f"{resource} runs on r1" in done.stderr, done.stderr)
+        expect("lrm://" not in site.shell("n1", "cibadmin -Q"), "the CIB names a secret")
     with suite.step("a service that fails there is counted and restarted, and a cleanup forgets that"):
         before = site.starts()
         site.shell("r1", "kill $(cat /run/app.pid)")
