@@ -9,6 +9,10 @@ namespace {
 constexpr std::chrono::hours kLongestWay{1};  // No change is under way for longer.
 constexpr Seconds kApart{5}, kSame{1};
 constexpr Seconds kAskEvery{30};
+// A clock that is behind is believed only at the second message, and one question may go unanswered because
+// another member has just asked.
+constexpr Seconds kWatchEvery = 2 * kApart;
+constexpr unsigned kAnnouncements = 3;
 
 bool differs(Duration ahead) { return std::chrono::abs(ahead) > Clocks::kMost; }
 
@@ -56,6 +60,22 @@ void Clocks::on_message(const std::string& node, const wire::WallClock& told) {
 
 void Clocks::on_view(const std::vector<std::string>& members) {
   std::erase_if(ahead_, [&](const auto& known) { return std::ranges::count(members, known.first) == 0; });
+  if (!watch_.pending()) watch_.start(kWatchEvery, [this] { watch_own_clock(); });
+}
+
+Duration Clocks::wall_offset() const {
+  return ports_.clock->wall().time_since_epoch() - ports_.clock->now().time_since_epoch();
+}
+
+void Clocks::watch_own_clock() {
+  watch_.start(kWatchEvery, [this] { watch_own_clock(); });
+  if (const Duration offset = wall_offset(); std::chrono::abs(offset - offset_) > kSame) {
+    offset_ = offset;
+    announcements_ = kAnnouncements;
+  }
+  if (announcements_ == 0) return;
+  --announcements_;
+  tell(true);
 }
 
 void Clocks::tell(bool asks) {

@@ -4,7 +4,7 @@
 // certificates may have expired.
 //
 // A cluster at rest makes no changes. So while a member's clock differs, this node asks for the members'
-// time.
+// time. It also asks, and tells its own time, when its own clock has been set.
 #pragma once
 
 #include <functional>
@@ -16,6 +16,7 @@
 #include "base/log.h"
 #include "base/ports.h"
 #include "base/time.h"
+#include "base/timer.h"
 #include "controller/messages.pb.h"
 
 namespace systole::controller {
@@ -46,12 +47,17 @@ class Clocks {
   bool believed(const std::string& node, Duration ahead, Time now);
   void tell(bool asks);
   void ask_later();
+  Duration wall_offset() const;
+  void watch_own_clock();
 
   Ports ports_;
   Logger log_;
   std::function<void(const wire::Message&)> send_;
   Timers::Id ask_ = 0;
-  Time answer_from_{};  // All members hear an answer, so several questions need only one.
+  Timer watch_{*ports_.timers};
+  Duration offset_ = wall_offset();  // When this node's clock was last seen to be set.
+  unsigned announcements_ = 0;       // How often the members have yet to be told of that.
+  Time answer_from_{};               // All members hear an answer, so several questions need only one.
   std::map<std::string, Duration> ahead_;
   std::set<std::string> logged_;        // As differing. Unlike `ahead_`, it outlasts a node's absence.
   std::map<std::string, Said> behind_;  // Said once so far.

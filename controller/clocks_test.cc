@@ -76,6 +76,21 @@ TEST_F(ClocksTest, AskingEndsWhenTheClockIsRightOrItsNodeHasLeft) {
   EXPECT_EQ(said_.back(), "the clock of n2 agrees with this node's again") << "when it has returned";
 }
 
+TEST(ClocksInACluster, AllMembersOfAnIdleClusterNoticeThatAClockWasSet) {
+  for (const Seconds step : {Seconds(172'800), Seconds(-172'800), Seconds(60), Seconds(-60)}) {
+    TestCluster cluster(3);
+    for (const char* node : {"n1", "n2", "n3"}) cluster.boot(node);
+    ASSERT_TRUE(cluster.settle());
+    cluster.run_for(Seconds(100));
+    cluster.clock_is_wrong("n1", step);
+    cluster.run_for(Seconds(30));
+    for (const char* other : {"n2", "n3"}) {
+      EXPECT_EQ(std::chrono::round<Seconds>(cluster.node(other).status().clocks_ahead["n1"]), step);
+      EXPECT_EQ(std::chrono::round<Seconds>(cluster.node("n1").status().clocks_ahead[other]), -step);
+    }
+  }
+}
+
 TEST(ClocksInACluster, ACorrectedClockIsNoticedWithinAMinuteWithoutAnyChange) {
   for (const Seconds wrong : {Seconds(7200), Seconds(-7200)}) {
     TestCluster cluster(3);
