@@ -49,6 +49,7 @@
 #include "lrmd/remote_keys.h"
 #include "lrmd/remote_processes.h"
 #include "lrmd/watchdog_settings.h"
+#include "lrmd/watched_processes.h"
 #include "membership/corosync/corosync_access.h"
 #include "membership/corosync/corosync_node.h"
 #include "membership/node/ring_thread.h"
@@ -84,11 +85,17 @@ class Daemon {
         notifier_(std::move(notifier)),
         watchdog_(std::move(watchdog)),
         agent_environment_(paths_, process_environment(), log_.named("lrmd")) {
-    processes_ = std::make_unique<lrmd::RemoteProcesses>(runtime_, helper, [this] {
-      log_.critical("The process helper has exited, so this node cannot start or stop resources; exiting");
+    const auto end = [this] {
       exit_ = 1;
       runtime_.stop();
+    };
+    helper_ = std::make_unique<lrmd::RemoteProcesses>(runtime_, helper, [this, end] {
+      log_.critical("The process helper has exited, so this node cannot start or stop resources; exiting");
+      end();
     });
+    processes_ = std::make_unique<lrmd::WatchedProcesses>(
+        runtime_.timers(), log_.named("lrmd"), *helper_,
+        std::bind_front(&lrmd::RemoteProcesses::ping, helper_.get()), end);
   }
 
   Result<void> start();
@@ -120,7 +127,8 @@ class Daemon {
   lrmd::HostSettings settings_ = lrmd::host_settings(process_environment());
   AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
-  std::unique_ptr<lrmd::RemoteProcesses> processes_;
+  std::unique_ptr<lrmd::RemoteProcesses> helper_;
+  std::unique_ptr<lrmd::WatchedProcesses> processes_;
   std::optional<NodeList> node_list_;
   std::unique_ptr<membership::RingThread> ring_;
   std::optional<NodeDevice> device_;  // Not over Corosync.
@@ -326,6 +334,7 @@ void Daemon::start_node() {
     node_->shutdown();
   });
   node_->executor().inherit([this] { return agent_environment_.current(); });
+  node_->executor().watch_helper([this] { return processes_->is_silent(); });
   node_->fencer().inherit([this] { return agent_environment_.current(); });
   services_->observe(*node_, [this] { return agent_environment_.current(); });
   service_ = std::make_unique<controller::Service>(

@@ -105,6 +105,7 @@ struct Executor::State {
   UnitWatch units;
   SecretProcesses agents;
   std::function<Environment()> inherited = [] { return Environment(); };
+  std::function<bool()> silent = [] { return false; };
   std::map<std::string, Resource> resources;
   int last_call = 0;
   std::size_t in_flight = 0;
@@ -126,6 +127,10 @@ Executor::~Executor() {
 }
 
 void Executor::inherit(std::function<Environment()> source) { state_->inherited = std::move(source); }
+
+bool Executor::is_silent() const { return state_->silent(); }
+
+void Executor::watch_helper(std::function<bool()> silent) { state_->silent = std::move(silent); }
 
 int Executor::execute(Operation operation, Report report) {
   State& s = *state_;

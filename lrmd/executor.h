@@ -87,6 +87,10 @@ class Executor {
 
   // Agents inherit what `source` returns when they start; see common_environment(). Default: nothing.
   void inherit(std::function<Environment()> source);
+  // Whether the process helper has not answered for some seconds, so that no agent can run. It is what
+  // `silent` returns, which is WatchedProcesses::is_silent() in a daemon. Default: false.
+  bool is_silent() const;
+  void watch_helper(std::function<bool()> silent);
 
   // `report` is called on the main loop: once, or for a recurring operation at its first result and at every
   // change. A second recurring operation with the same (resource, task, interval) replaces the first.

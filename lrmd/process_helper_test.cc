@@ -223,6 +223,30 @@ TEST_F(Helper, WhenItIsKilledOperationsDieWithTheirChildrenAndDaemonsLive) {
   ::kill(daemon, SIGKILL);
 }
 
+TEST_F(Helper, AnswersAPingWhileAProgramHangs) {
+  world.processes->start(spec(world.script("a", "sleep 1000\n")), {});
+  bool answered = false;
+  world.processes->ping([&] { answered = true; });
+  EXPECT_TRUE(world.wait_until([&] { return answered; }));
+  EXPECT_FALSE(world.lost);
+}
+
+TEST_F(Helper, WhenItHangsBeyondTheDaemonsEndOperationsDieAndOldOrdersAreDropped) {
+  world.processes->start(spec(world.script("a", "echo $$ > $D/agent\nsleep 1000\n")), {});
+  world.run(spec("/bin/true"));  // The guard knows of the first program by then.
+  ASSERT_TRUE(world.wait_until([&] { return world.read_pid("agent") > 0; }));
+  ::kill(world.helper_pid, SIGSTOP);
+  ::waitpid(world.helper_pid, nullptr, WUNTRACED);
+  // Many, so that the first would have time to run.
+  const auto late = spec(world.script("b", "echo ran > $D/late\n"));
+  for (int i = 0; i < 60; ++i) world.processes->start(late, {});
+  world.processes.reset();
+  EXPECT_TRUE(world.wait_until([&] { return !is_alive(world.read_pid("agent")); }));
+  ::kill(world.helper_pid, SIGCONT);
+  world.wait_for_helper();
+  EXPECT_EQ(world.read("late"), "");
+}
+
 TEST_F(Helper, WhenItDiesEverythingIsReportedAndTheProgramIsTold) {
   std::optional<ProcessResult> result;
   auto s = spec("/bin/sleep");

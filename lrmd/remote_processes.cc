@@ -80,6 +80,12 @@ void RemoteProcesses::kill(Id id, int signal) {
   if (state_->running.count(id) != 0) state_->send(encode(KillRequest{id, signal}));
 }
 
+void RemoteProcesses::ping(std::function<void()> answered) {
+  const Id id = state_->next++;
+  state_->running.emplace(id, [answered = std::move(answered)](const ProcessResult&) { answered(); });
+  state_->send(encode(PingRequest{id}));
+}
+
 void RemoteProcesses::State::receive() {
   descriptor.async_wait(Descriptor::wait_read, [self = shared_from_this()](error_code error) {
     if (self->closed) return;

@@ -19,6 +19,8 @@ class RemoteProcesses : public Processes {
 
   Id start(ProcessSpec spec, std::function<void(ProcessResult)> done) override;
   void kill(Id id, int signal) override;
+  // Calls `answered` when the helper has answered, or is found to be gone.
+  void ping(std::function<void()> answered);
 
   struct State;
 

@@ -16,6 +16,16 @@ Result<void> settled(const cib::Document& document) {
               "the cluster is idle, but the DC has left work undone: see crm cluster health");
 }
 
+// For a request that needs the process helper. Without this, the caller would wait for its whole timeout.
+void fail_when_executor_is_silent(const std::shared_ptr<Service::State>& service,
+                                  const Service::State::Reply& reply) {
+  if (service->over || reply.answered()) return;
+  if (service->node.executor().is_silent())
+    return reply(fail(Errc::kTimeout, "the process helper systole-execd does not answer on this node"));
+  service->ports.timers->after(Seconds(1),
+                               [service, reply] { fail_when_executor_is_silent(service, reply); });
+}
+
 // After a reload that changed the quorum device, the members have yet to agree on it and to get its vote.
 void reply_when_device_works(const std::shared_ptr<Service::State>& service, Time latest,
                              const RingChanges::Outcome& outcome, const Service::State::Reply& reply) {
@@ -72,6 +82,8 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
       return node.rotate_key([reply](const RingChanges::Outcome& r) { reply(r); });
     case ipc::ControlRequest::CHECK_FILES:
       reply.arm();
+      fail_when_executor_is_silent(shared_from_this(), reply);
+      if (reply.answered()) return;
       return node.check_files([reply](const FilesOnDisk& found) {
         Response response;
         ipc::Files& files = *response.mutable_files();

@@ -54,6 +54,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
       });
     }
     Milliseconds timeout() const { return timeout_; }
+    bool answered() const { return shared_->answered; }
     // `filter` edits the answer before it is sent.
     void filter_with(std::function<void(Response&)> filter) const { shared_->filter = std::move(filter); }
     void operator()(Response response) const {

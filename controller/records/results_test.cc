@@ -106,6 +106,11 @@ TEST(History, AReloadLeavesTheResourceStarted) {
   EXPECT_EQ(value(history_entries(op("reload-agent", 0)).at(0), "operation"), "start");
 }
 
+TEST(History, AFailedReloadCanBeToldFromAFailedStart) {
+  EXPECT_EQ(value(history_entries(op("reload-agent", 1)).at(0), "failed-reload"), "true");
+  EXPECT_EQ(value(history_entries(op("start", 1)).at(0), "failed-reload"), "(absent)");
+}
+
 TEST(Failures, AreCountedForWhatChangesOrWatchesStateAndNotForProbes) {
   const auto suffix = [](const Recorded& r) {
     const auto f = counts_as(r, true, true);

@@ -26,6 +26,7 @@
 #include "ipc/systole.pb.h"
 #include "lrmd/remote_keys.h"
 #include "lrmd/remote_processes.h"
+#include "lrmd/watched_processes.h"
 
 namespace systole::daemon {
 namespace {
@@ -55,13 +56,14 @@ class RemoteDaemon {
   RemoteDaemon(const Paths& paths, Files& files, const Logger& log, lrmd::HelperHandle helper)
       : log_(log),
         environment_(paths, process_environment(), log.named("lrmd")),
-        processes_(
-            runtime_, helper,
-            [this] {
-              log_.critical(
-                  "The process helper has exited, so this node cannot start or stop resources; exiting");
-              end(1);
-            }),
+        helper_(runtime_, helper,
+                [this] {
+                  log_.critical(
+                      "The process helper has exited, so this node cannot start or stop resources; exiting");
+                  end(1);
+                }),
+        processes_(runtime_.timers(), log.named("lrmd"), helper_,
+                   std::bind_front(&lrmd::RemoteProcesses::ping, &helper_), [this] { end(1); }),
         node_({{&runtime_.clock(), &runtime_.timers(), random_.get(), nullptr, &files, &processes_},
                log,
                paths,
@@ -131,7 +133,8 @@ class RemoteDaemon {
   std::unique_ptr<Random> random_ = system_random();
   AgentEnvironment environment_;
   AsioRuntime runtime_;
-  lrmd::RemoteProcesses processes_;
+  lrmd::RemoteProcesses helper_;
+  lrmd::WatchedProcesses processes_;
   controller::RemoteNode node_;
   ipc::Server api_;
   TlsListener listener_;

@@ -1,5 +1,6 @@
 #include "lrmd/execd/guard.h"
 
+#include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -11,30 +12,37 @@ namespace systole::lrmd {
 namespace {
 
 constexpr std::size_t kMostGroups = 16384;  // Of more than that only the leaders die: see spawn.cc.
+constexpr timespec kTimeToExit{5, 0};       // For the helper, once the daemon has ended.
 
-[[noreturn]] void stand_guard(const std::atomic<pid_t>* groups, pid_t helper) {
+[[noreturn]] void stand_guard(const std::atomic<pid_t>* groups, pid_t helper, int socket) {
   ::prctl(PR_SET_NAME, "execd-guard");  // Who kills the helper by its name shall not hit its guard.
   sigset_t death;
   ::sigemptyset(&death);
   ::sigaddset(&death, SIGHUP);
   ::sigprocmask(SIG_BLOCK, &death, nullptr);
   ::prctl(PR_SET_PDEATHSIG, SIGHUP);
-  for (int signal = 0; ::getppid() == helper;) ::sigwait(&death, &signal);
-  std::for_each(groups, groups + kMostGroups, [](const std::atomic<pid_t>& group) {
-    if (group != 0) ::kill(-group, SIGKILL);
+  ::signal(SIGHUP, [](int) {});  // It interrupts ppoll().
+  sigset_t none;
+  ::sigemptyset(&none);
+  pollfd daemon{socket, 0, 0};
+  while (::getppid() == helper && daemon.revents == 0) ::ppoll(&daemon, 1, nullptr, &none);
+  std::for_each(groups, groups + kMostGroups, [](const std::atomic<pid_t>& slot) {
+    if (const pid_t group = slot; group != 0) ::kill(-group, SIGKILL);
   });
+  if (::getppid() == helper) ::ppoll(nullptr, 0, &kTimeToExit, &none);
+  if (::getppid() == helper) ::kill(helper, SIGKILL);
   ::_exit(0);
 }
 
 }  // namespace
 
-Guard::Guard() {
+Guard::Guard(int socket) {
   void* shared = ::mmap(nullptr, kMostGroups * sizeof *groups_, PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) return;
   groups_ = static_cast<std::atomic<pid_t>*>(shared);
   const pid_t helper = ::getpid();
-  if (::fork() == 0) stand_guard(groups_, helper);
+  if (::fork() == 0) stand_guard(groups_, helper, socket);
 }
 
 void Guard::add(pid_t group) {

@@ -5,7 +5,7 @@
 namespace systole::lrmd {
 namespace {
 
-enum : std::uint8_t { kStart = 1, kKill = 2, kEnd = 3 };
+enum : std::uint8_t { kStart = 1, kKill = 2, kEnd = 3, kPing = 4 };
 constexpr std::size_t kMaxItems = 65536;
 
 Bytes framed(Bytes body) {
@@ -56,6 +56,8 @@ bool fits(const ProcessSpec& spec) {
 
 Bytes encode(const HelperRequest& request) {
   if (const auto* start = std::get_if<StartRequest>(&request)) return framed(start_body(*start));
+  if (const auto* ping = std::get_if<PingRequest>(&request))
+    return framed(Writer().u8(kPing).u64(ping->id).take());
   const auto& kill = std::get<KillRequest>(request);
   return framed(Writer().u8(kKill).u64(kill.id).u32(static_cast<std::uint32_t>(kill.signal)).take());
 }
@@ -81,6 +83,8 @@ Result<HelperRequest> decode_request(ByteView body) {
     if (kill.id == 0 || signal == 0 || signal > 64) r.refuse();
     kill.signal = static_cast<int>(signal);
     request = kill;
+  } else if (kind == kPing) {
+    request = PingRequest{r.u64()};
   } else {
     r.refuse();
   }

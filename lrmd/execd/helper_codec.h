@@ -1,5 +1,6 @@
 // What systoled and its process helper say to each other over a stream socket pair: frames of a length
-// (32 bits, little-endian) and a body. Requests: start a process, signal its group. Report: it has ended.
+// (32 bits, little-endian) and a body. Requests: start a process, signal its group, ping. Report: it has
+// ended.
 #pragma once
 
 #include <optional>
@@ -21,11 +22,15 @@ struct KillRequest {
   Processes::Id id = 0;
   int signal = 0;
 };
+// The helper answers at once with an EndReport that has this id.
+struct PingRequest {
+  Processes::Id id = 0;
+};
 struct EndReport {
   Processes::Id id = 0;
   ProcessResult result;
 };
-using HelperRequest = std::variant<StartRequest, KillRequest>;
+using HelperRequest = std::variant<StartRequest, KillRequest, PingRequest>;
 
 // With the length before it. The caller has seen to it that it fits into kMaxFrame (see fits()).
 Bytes encode(const HelperRequest& request);

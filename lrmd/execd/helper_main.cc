@@ -1,5 +1,6 @@
 // systole-execd: the privileged process helper, started by systoled with one end of a socket pair as
 // descriptor 3. Nobody else starts it.
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -26,5 +27,8 @@ int main(int argc, char** argv) {
   // Our end is the socket's: a signal to the whole service must not come before systoled's orderly stop.
   systole::lrmd::restore_signals();
   for (const int signal : systole::lrmd::kIgnoredSignals) ::signal(signal, SIG_IGN);
+  // A helper that had to read its own code from a stalled disk would be taken for hanging. Without the right
+  // to lock memory it runs all the same. Its children do not inherit the lock.
+  ::mlockall(MCL_CURRENT);
   return systole::lrmd::Supervisor(systole::Fd(3)).run();
 }

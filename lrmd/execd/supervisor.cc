@@ -59,7 +59,8 @@ void drain(Fd& fd, std::string& kept, std::size_t limit, bool& truncated) {
 
 }  // namespace
 
-Supervisor::Supervisor(Fd socket) : socket_(std::move(socket)), signals_(child_signals()) {
+Supervisor::Supervisor(Fd socket)
+    : guard_(socket.get()), socket_(std::move(socket)), signals_(child_signals()) {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   ::fcntl(socket_.get(), F_SETFL, O_NONBLOCK);
   ::fcntl(socket_.get(), F_SETFD, FD_CLOEXEC);
@@ -139,6 +140,7 @@ void Supervisor::handle(HelperRequest request) {
     }
     return;
   }
+  if (const auto* ping = std::get_if<PingRequest>(&request)) return send({ping->id, {}});
   const auto& order = std::get<KillRequest>(request);
   if (const auto job = jobs_.find(order.id); job != jobs_.end()) return kill(job->second, order.signal);
   for (auto it = waiting_.begin(); it != waiting_.end(); ++it) {
@@ -170,6 +172,8 @@ void Supervisor::start_waiting() {
 void Supervisor::start(StartRequest request) {
   const Processes::Id id = request.id;
   if (jobs_.count(id) != 0) return;
+  // If this process has hung, the daemon may have ended since it asked, and the service may run elsewhere.
+  if (pollfd daemon{socket_.get(), 0, 0}; ::poll(&daemon, 1, 0) > 0) return;
   Job job;
   job.started = monotonic();
   job.stall_before = stalled();
@@ -291,8 +295,7 @@ void Supervisor::report(Job& job, Duration now) {
   result.waited = std::max(Duration::zero(), job.started - job.request.asked);
   result.ran = (job.reaped ? job.ended : now) - job.started;
   result.starved = std::clamp(stalled() - job.stall_before, Duration::zero(), result.ran);
-  const Bytes frame = encode(EndReport{job.request.id, std::move(result)});
-  outgoing_.insert(outgoing_.end(), frame.begin(), frame.end());
+  send({job.request.id, std::move(result)});
 }
 
 void Supervisor::report_unstarted(const StartRequest& request, ProcessResult::End end, int code) {
@@ -300,6 +303,10 @@ void Supervisor::report_unstarted(const StartRequest& request, ProcessResult::En
   report.result.end = end;
   report.result.code = code;
   report.result.waited = std::max(Duration::zero(), monotonic() - request.asked);
+  send(report);
+}
+
+void Supervisor::send(const EndReport& report) {
   const Bytes frame = encode(report);
   outgoing_.insert(outgoing_.end(), frame.begin(), frame.end());
 }

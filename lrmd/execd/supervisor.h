@@ -54,6 +54,7 @@ class Supervisor {
   bool ended(Job& job, Duration now, Duration& look_again);
   void report(Job& job, Duration now);
   void report_unstarted(const StartRequest& request, ProcessResult::End end, int code);
+  void send(const EndReport& report);
   Duration stalled() const;
 
   Guard guard_;
