@@ -146,6 +146,8 @@ struct RingThread::State : std::enable_shared_from_this<RingThread::State> {
   bool doubted = false;               // That does not count: the ring's thread was silent for too long.
   Seconds answers{0};                 // How long it has answered since.
   bool stalled = false;               // As Handler::stalled was told last.
+  // This node's own messages: accepted, delivered, and accepted before the doubt began.
+  std::uint64_t own_sent = 0, own_delivered = 0, sent_before_doubt = 0;
 
   // Both.
   std::mutex mutex;
@@ -176,6 +178,7 @@ struct RingThread::State : std::enable_shared_from_this<RingThread::State> {
   void publish_status();
   void watch_ring();
   void heard_ring(Seconds silent);
+  void set_doubted(bool now);
   void set_stalled(bool now);
   Quorum counted(const Quorum& told);
 };
@@ -262,7 +265,9 @@ void RingThread::State::watch_ring() {
 }
 
 // By then the others have gone on without this node. What it tells once it goes on may be of before: it is
-// believed again when it has answered for as long.
+// believed again when it has answered for as long, or has shown that it works. It shows that by a new view,
+// or by ordering a message that was sent during the doubt. A DC can do nothing before one of the two, so its
+// own doubt never stops the resources of other nodes.
 void RingThread::State::heard_ring(Seconds silent) {
   const auto [patience, vote_wait] = [this] {
     const std::lock_guard lock(mutex);
@@ -271,11 +276,16 @@ void RingThread::State::heard_ring(Seconds silent) {
   answers = silent > Seconds(0) ? Seconds(0) : answers + LoopWatch::kEvery;
   set_stalled(silent > patience || (stalled && answers <= patience));
   const bool doubts = silent > patience + vote_wait || (doubted && answers <= patience);
-  if (std::exchange(doubted, doubts) == doubts || !last_quorum || !last_quorum->quorate) return;
-  if (doubts)
+  if (doubts && !doubted && last_quorum && last_quorum->quorate)
     parts.log.critical("The membership thread has not responded for {} s; this node gives up quorum",
                        silent.count());
-  if (running && handler.quorum) handler.quorum(counted(*last_quorum));
+  set_doubted(doubts);
+}
+
+void RingThread::State::set_doubted(bool now) {
+  if (std::exchange(doubted, now) == now) return;
+  sent_before_doubt = own_sent;
+  if (last_quorum && last_quorum->quorate && running && handler.quorum) handler.quorum(counted(*last_quorum));
 }
 
 void RingThread::State::set_stalled(bool now) {
@@ -381,6 +391,7 @@ void RingThread::State::drain_inbox() {
         if (handler.transitional) handler.transitional(event.change->view);
         break;
       case Event::Kind::kView:
+        doubted = false;
         set_stalled(false);
         if (handler.view) handler.view(event.change->view, counted(event.change->quorum));
         break;
@@ -409,6 +420,8 @@ void RingThread::State::drain_inbox() {
           handler.dismissed(event.kind == Event::Kind::kTwin ? Dismissal::kTwin : Dismissal::kOutdated);
         break;
       case Event::Kind::kMessage:
+        if (event.sender == parts.state.self().node && ++own_delivered > sent_before_doubt)
+          set_doubted(false);
         if (handler.message) handler.message(event.sender, event.message);
         break;
       case Event::Kind::kTold:
@@ -458,6 +471,7 @@ Result<void> RingThread::multicast(Bytes message, Delivery delivery) {
     return fail(Errc::kUnavailable, "cannot send now: the ring's queue is full");
   }
   s.outbox_bytes += cost;
+  ++s.own_sent;
   bool post = false;
   {
     const std::lock_guard lock(s.mutex);

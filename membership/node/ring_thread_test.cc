@@ -264,6 +264,82 @@ TEST_F(RingThreadThatHangs, HasNoQuorumUntilItIsBackForAsLong) {
   EXPECT_GT(told[2].second - told[1].second, Milliseconds(1320));
 }
 
+// It hangs in each call of multicast() until `woken` is ready. Then it delivers the message, or a new view.
+class WakingRing : public HangingRing {
+ public:
+  WakingRing(Timers& timers, std::shared_future<void> woken)
+      : HangingRing(timers), woken_(std::move(woken)) {}
+  void start(Handler handler) override {
+    handler_ = std::move(handler);
+    install();
+  }
+  Result<void> multicast(Bytes message, Delivery) override {
+    woken_.wait();
+    as_text(message) == "view" ? install() : handler_.message(NodeId{1}, message);
+    return {};
+  }
+  RingStatus status() const override {
+    RingStatus status;
+    status.patience = Seconds(2);
+    return status;
+  }
+
+ private:
+  void install() {
+    Quorum quorum;
+    quorum.quorate = true;
+    handler_.view({{++views_, NodeId{1}}, {{NodeId{1}, Incarnation{1}}}}, quorum);
+  }
+  std::shared_future<void> woken_;
+  Handler handler_;
+  std::uint64_t views_ = 0;
+};
+
+class RingThreadThatWakes : public RingThreadTest {
+ protected:
+  // The events, if "old" is sent before the node doubts its quorum, and `later` after that.
+  std::string story(const char* later) {
+    auto state = RingState::begin_life(*files_, main_.clock(), directory_ + "/again", NodeId{1}, Logger());
+    std::promise<void> wake;
+    const auto ring = RingThread::create(
+        {&main_.timers(), Logger(), config_, state.value(), {}, false, {}, [](const std::string&) {}},
+        [&](AsioRuntime& runtime) -> Result<std::unique_ptr<Membership>> {
+          return std::make_unique<WakingRing>(runtime.timers(), wake.get_future().share());
+        });
+    const auto send = [&](const char* text) {
+      EXPECT_TRUE(ring.value()->multicast(to_bytes(text), Delivery::kAgreed));
+    };
+    std::string told;
+    Membership::Handler h;
+    h.view = [&](const View& view, const Quorum& quorum) {
+      if (view.id.sequence == 1) return send("old");
+      told += quorum.quorate ? " view with quorum" : " view without quorum";
+      main_.stop();
+    };
+    h.quorum = [&](const Quorum& quorum) {
+      told += quorum.quorate ? " quorum" : "doubt";
+      if (quorum.quorate) return;
+      send(later);
+      wake.set_value();
+    };
+    h.message = [&](NodeId, ByteView message) {
+      told += fmt::format(" {}", as_text(message));
+      if (as_text(message) == later) main_.stop();
+    };
+    ring.value()->start(std::move(h));
+    run();
+    return told;
+  }
+};
+
+TEST_F(RingThreadThatWakes, BelievesTheQuorumOfANewView) {
+  EXPECT_EQ(story("view"), "doubt old view with quorum");
+}
+
+TEST_F(RingThreadThatWakes, HasQuorumAgainBeforeItCanActOnItsDoubt) {
+  EXPECT_EQ(story("new"), "doubt old quorum new");
+}
+
 // Its engine answers no goodbye until `release` is ready.
 class StuckRing : public HangingRing {
  public:
