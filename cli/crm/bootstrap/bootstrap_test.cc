@@ -90,6 +90,31 @@ TEST_F(BootstrapTest, GrowsToThreeNodesAndShrinksToNone) {
   EXPECT_EQ(site.run("n2", {"remove", "-F", "n2"}), "");
 }
 
+TEST_F(BootstrapTest, AStopOfAllNodesEndsTheVotesOfCorosyncUnlessItIsNeeded) {
+  form_cluster(site, 3, true);
+  const auto voters_after_stop = [&](const char* nodes) {
+    EXPECT_EQ(site.run("n1", {"stop", nodes}), "");
+    int voters = 0;
+    for (const char* name : {"n1", "n2", "n3"})
+      voters += site.machines[name].units[kCorosyncUnit].active ? 1 : 0;
+    return voters;
+  };
+  EXPECT_EQ(voters_after_stop("n3"), 3);
+  const FakeMachine plain = site.machines["n3"];
+  const std::function<void(FakeMachine&)> needs[] = {
+      [](FakeMachine& m) { m.units["sbd.service"].active = true; },
+      [](FakeMachine& m) { m.units["corosync-qdevice.service"].active = true; },
+      [](FakeMachine& m) { m.files["/run/dlm_controld/dlm_controld.pid"] = "1"; },
+      [](FakeMachine& m) { m.files.erase(kCorosyncRequirement); }};
+  for (const auto& need : needs) {
+    need(site.machines["n3"]);
+    EXPECT_EQ(voters_after_stop("--all"), 3);
+    EXPECT_THAT(site.output, HasSubstr("Corosync keeps running and voting"));
+    site.machines["n3"] = plain;
+  }
+  EXPECT_EQ(voters_after_stop("--all"), 0);
+}
+
 TEST_F(BootstrapTest, OverCorosyncEveryNodeNeedsItAndNoOtherClusterMayUseIt) {
   expect_refusal("n1", kCorosyncWords, "Install the package corosync");
   expect_refusal("n1", {"init", "-y", "--provider", "knet"}, "use ring or corosync");

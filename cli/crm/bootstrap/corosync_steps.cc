@@ -27,6 +27,21 @@ Result<void> set_corosync_required(Operation& op, Machine& machine, bool require
                          "run `systemctl add-requires systole.service corosync.service`");
 }
 
+// Why the machine's Corosync must not be stopped; empty if it may be.
+Result<std::string> need_for_corosync(Machine& machine) {
+  for (const char* name : {"corosync-qdevice.service", "sbd.service"}) {
+    const auto unit = machine.host->unit(name);
+    if (!unit) return fail(unit.error());
+    if (unit->active) return fmt::format("{} uses it", name);
+  }
+  const auto dlm = machine.host->read("/run/dlm_controld/dlm_controld.pid");
+  if (!dlm) return fail(dlm.error());
+  if (*dlm) return "DLM uses it";
+  return machine.host->read(kCorosyncRequirement).map([](const FileContent& link) {
+    return link ? std::string() : fmt::format("{} would not start it again", kUnit);
+  });
+}
+
 }  // namespace
 
 Result<CorosyncUse> corosync_use(Machine& machine, const ConfFile& conf) {
@@ -79,6 +94,22 @@ Result<void> require_corosync(Operation& op, Machine& machine, const ConfFile& c
   }
   // Last, so that the undone start of Corosync does not stop a Systole that was running before.
   return set_corosync_required(op, machine, true);
+}
+
+Result<void> stop_corosync_everywhere(Operation& op, const std::vector<Machine*>& machines,
+                                      const ConfFile& conf) {
+  if (!conf.over_corosync()) return {};
+  for (Machine* machine : machines) {
+    const auto need = need_for_corosync(*machine);
+    if (!need) return fail(need.error());
+    if (need->empty()) continue;
+    op.info(fmt::format("Corosync keeps running and voting on all nodes, because {} on {}", *need,
+                        machine->name()));
+    return {};
+  }
+  for (Machine* machine : machines)
+    if (auto stopped = stop_corosync(op, *machine); !stopped) return stopped;
+  return {};
 }
 
 Result<void> retire_corosync(Operation& op, Machine& machine, const ConfFile& conf) {

@@ -20,6 +20,10 @@ Result<void> warn_of_stopped_corosync(Operation& op, Machine& machine);
 Result<void> stop_sample_corosync(Operation& op, Machine& machine, const ConfFile& conf);
 // Has systemd start Corosync before Systole, and stop Systole before Corosync.
 Result<void> require_corosync(Operation& op, Machine& machine, const ConfFile& conf);
+// After Systole has stopped on all nodes. Their votes would give quorum to the first node that starts again,
+// whatever changes it has missed. If one machine needs its Corosync, all keep theirs, and so their quorum.
+Result<void> stop_corosync_everywhere(Operation& op, const std::vector<Machine*>& machines,
+                                      const ConfFile& conf);
 // After Systole has stopped on a machine that leaves: Corosync stops, and nothing starts it again.
 Result<void> retire_corosync(Operation& op, Machine& machine, const ConfFile& conf);
 

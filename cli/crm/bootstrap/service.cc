@@ -194,7 +194,8 @@ Result<void> start_nodes(Operation& op, const NodeSelection& selection) {
 
 Result<void> stop_nodes(Operation& op, const NodeSelection& selection) {
   return select_targets(op, selection).and_then([&](const Targets& targets) {
-    return stop_machines(op, targets);
+    if (auto stopped = stop_machines(op, targets); !stopped || !targets.whole_cluster()) return stopped;
+    return stop_corosync_everywhere(op, targets.machines, *targets.conf);
   });
 }
 
