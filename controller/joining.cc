@@ -177,6 +177,18 @@ void Joining::report_if_asked() {
   });
 }
 
+void Joining::report_again() {
+  cib::Op op;
+  op.kind = cib::Op::Kind::kModify;
+  op.xpath = fmt::format("/cib/status/node_state[@id='{}'][@incarnation='{}'][@join='member']",
+                         raw(parts_.self.node), raw(parts_.self.incarnation));
+  op.xml = R"(<node_state join="pending"/>)";
+  op.user = "hacluster";
+  op.client = clients::kController;
+  // If it finds no such state, the node has to join anyway.
+  parts_.replica.submit(std::move(op), [](const Result<cib::Applied>&) {});
+}
+
 // What was set while the report was on its way has been overwritten by it.
 void Joining::restore_attributes(const std::vector<std::string>& told) {
   const cib::Document& document = parts_.replica.document();

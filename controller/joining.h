@@ -54,6 +54,9 @@ class Joining {
   void on_leaving(LocalTime now);  // If services keep running, the next daemon gets the attributes.
   void on_change(const cib::Change& change);
   void report_if_asked();  // When the CIB is synced, and after each change of its status.
+  // The node is about to act without the DC. Makes the next DC wait for a new report before it plans, even
+  // if the members stay the same: it must not start anything on top of a stop that it has not ordered.
+  void report_again();
 
   // Whether the node was fenced after an earlier daemon had joined, and has not booted since. When synced.
   bool has_outlived_fencing() const;

@@ -129,8 +129,8 @@ Node::State::State(Parts p)
                    [this] { return majority.held(quorum) || majority.held_for_changes(quorum); }}),
       joining({parts.ports, log, parts.paths, parts.self, name, *parts.membership, replica, runner, crashes,
                start_state, parts.settings.action_limit}),
-      shutdown({parts.ports, log, name, parts.config, replica, runner, [this] { return parts.local_now(); },
-                [this] { return has_dc(); }, [this] { leave_ring(); },
+      shutdown({parts.ports, log, name, parts.config, replica, runner, own_stop,
+                [this] { return parts.local_now(); }, [this] { return has_dc(); }, [this] { leave_ring(); },
                 [this] { return fencer.gives_power(); }, parts.stopped}) {
   fencer.set_fallback(&watchdog);
   bus.receive(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_message(s, m); });
@@ -205,6 +205,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   log.notice("view {}.{}: {} ({} quorum)", view.id.sequence, raw(view.id.representative),
              fmt::join(names, " "), quorum.quorate ? "with" : "without");
   if (lost_quorum) log_quorum(log, quorum);
+  provider.on_membership(parts.config.provider, quorum);
   watchdog.on_view(view, quorum);
   engine.on_view(view, quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
@@ -249,6 +250,7 @@ void Node::State::doubt_crash(NodeLife life, Time until) {
 void Node::State::on_quorum(const membership::Quorum& judged) {
   const bool was_quorate = std::exchange(quorum, majority.confirm(judged, parts.config)).quorate;
   if (quorum.quorate != was_quorate) log_quorum(log, quorum);
+  provider.on_membership(parts.config.provider, quorum);
   joining.note_quorum(quorum.quorate);
   watchdog.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
@@ -376,7 +378,7 @@ void Node::State::believe(const stonith::Outcome& outcome) {
 bool Node::State::has_dc() const {
   // Until the DC has noticed a quick restart, the state and its wish to stop are the previous daemon's.
   const pugi::xml_node state = node_state(replica.document(), parts.self.node);
-  return !ring_stalled && replica.synced() && !dc_name().empty() &&
+  return !ring_stalled && !provider.is_lost() && replica.synced() && !dc_name().empty() &&
          state.attribute("incarnation").as_ullong() == raw(parts.self.incarnation) &&
          std::string_view(state.attribute("join").value()) == "member";
 }
@@ -515,6 +517,7 @@ Result<void> Node::check_invariants() const {
   const State& s = *state_;
   if (auto sound = s.replica.check_invariants(); !sound) return sound;
   if (auto sound = s.engine.check_invariants(); !sound) return sound;
+  if (auto sound = s.runner.check_invariants(); !sound) return sound;
   if (auto sound = s.connections.check_invariants(); !sound) return sound;
   if (!s.idle_queries.empty() && dc_of(s.view) != s.parts.self.node)
     return fail(Errc::kCorrupt, "it holds questions that only the DC can answer");

@@ -57,6 +57,36 @@ Runner::Effects Node::State::runner_effects() {
   return effects;
 }
 
+OwnStop::Parts Node::State::own_stop_parts() {
+  return {*parts.ports.timers, log, runner, parts.cores, [this] {
+            return StopSetting{replica.document(), parts.local_now(), parts.self.node, name,
+                               joining.attributes()};
+          }};
+}
+
+ProviderWatch::Effects Node::State::provider_effects() {
+  ProviderWatch::Effects effects;
+  effects.look = [this] {
+    const membership::RingStatus ring = parts.membership->status();
+    return ProviderWatch::Sight{
+        .outside_group = ring.state == membership::RingStatus::State::kGather,
+        .silent = ring_stalled,
+        .fencing = property_is(replica.document(), "stonith-enabled", true, parts.local_now()),
+        .vote_wait = ring.vote_wait};
+  };
+  effects.lost = [this] {
+    if (shutdown.stops_by_itself()) return;
+    log.warning("No DC can act here without Corosync, so this node applies no-quorum-policy by itself");
+    joining.report_again();
+    own_stop.in_order(StopGoal::kNoQuorumPolicy,
+                      [this] { log.notice("This node has applied no-quorum-policy"); });
+  };
+  effects.back = [this] {
+    if (!shutdown.stops_by_itself()) own_stop.call_off();
+  };
+  return effects;
+}
+
 void Node::State::end_view_of_connections() {
   connections.on_view();
   for (const auto& [id, then] : std::exchange(barriers, {})) then();

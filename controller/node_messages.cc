@@ -1,6 +1,7 @@
 // What controllers say to each other, as every member applies it.
 #include "base/mutation.h"
 #include "controller/actions.h"
+#include "controller/local/tasks.h"
 #include "controller/node_state.h"
 #include "controller/records/cleanup.h"
 #include "controller/records/history_changes.h"
@@ -85,9 +86,9 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
         break;
       default:
         beginning.begins(id, pending(action, key, batch.now_ms() / 1000));
-        // A node that stops without the DC has already listed what it must stop, and would leave anything
-        // that it starts now running. The DC plans again when the node has left.
-        if (shutdown.stops_by_itself() && (action.task() == "start" || action.task() == "migrate_from"))
+        // A node that stops without the DC may already have stopped what this action needs. The DC plans
+        // again when the node has left.
+        if (shutdown.stops_by_itself() && (activates(task_of(action)) || task_of(action) == Task::kPromote))
           break;
         if (mine) runner.perform(action, key, batch.now_ms() / 1000);
     }

@@ -19,6 +19,7 @@
 #include "controller/local/runner.h"
 #include "controller/majority.h"
 #include "controller/node.h"
+#include "controller/provider_watch.h"
 #include "controller/release_watch.h"
 #include "controller/remote/connections.h"
 #include "controller/ring_changes.h"
@@ -63,6 +64,8 @@ struct Node::State {
   }
   stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
   Runner::Effects runner_effects();                    // node_actions.cc
+  OwnStop::Parts own_stop_parts();                     // node_actions.cc
+  ProviderWatch::Effects provider_effects();           // node_actions.cc
   Connection::Parts connection_parts();                // node_actions.cc
   Milliseconds time_to_be_fenced() const;              // fencing/own_fencing.cc
   void leave_if_fenced_meanwhile();                    // fencing/own_fencing.cc
@@ -93,7 +96,9 @@ struct Node::State {
   WatchdogFencing watchdog;
   StartState start_state;
   Joining joining;
+  OwnStop own_stop{own_stop_parts()};
   Shutdown shutdown;
+  ProviderWatch provider{*parts.ports.timers, provider_effects()};
   Majority majority;
   ReleaseWatch releases{log, parts.ports.clock->now(), [this] { leave_for_older_daemon(); }};
   stonith::EarlyQuery early_query{parts.ports, parts.log.named("stonith"), name, early_query_effects()};

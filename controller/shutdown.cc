@@ -1,12 +1,10 @@
 #include "controller/shutdown.h"
 
 #include "base/os/loop_watch.h"
-#include "cib/document/values.h"
-#include "cib/reading/resources.h"
 #include "controller/records/attributes.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
-#include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/left_alone.h"
 
 namespace systole::controller {
 namespace {
@@ -15,35 +13,12 @@ namespace {
 // those of other nodes. A member whose main loop hangs keeps a DC from coming until it gives up its place.
 constexpr Duration kNoDcPatience = LoopWatch::kGiveUpAfter + Seconds(5);
 constexpr Duration kShutdownLook = Seconds(1);  // So often a node that is to stop looks for a DC.
-constexpr Duration kStopInOrder = Seconds(60);  // For all stops without the DC.
-constexpr Duration kStopAtOnce = Seconds(10);   // When the others wait for it, or take it for dead already.
-constexpr Duration kGivePower = Seconds(20);    // So long a node that leaves is at it at most.
+// A node that leaves waits at most this long for a node that it reboots to have power again.
+constexpr Duration kGivePower = Seconds(20);
 constexpr Milliseconds kPowerLook{100};
 // A node that survives its fencing stays in the ring this long, so that its report of that is delivered. It
 // makes that report once it has outlasted the reserve of its power supply (fencing/wiring_watch.cc).
 constexpr Milliseconds kReportSurvival{2500};
-constexpr Duration kDefaultTimeout = Seconds(20);                 // Of an operation.
-constexpr Milliseconds kLongestTimeout = std::chrono::hours(24);  // A sum of these does not overflow.
-
-// The longest timeout that a stop of this primitive may have, whichever rules apply.
-Duration longest_stop(const cib::Document& document, pugi::xml_node primitive) {
-  Duration longest = kDefaultTimeout;
-  const auto consider = [&](pugi::xml_node holder, const char* path) {
-    for (const pugi::xpath_node& found : holder.select_nodes(path)) {
-      if (const auto timeout = cib::parse_stored_duration(found.attribute().value()))
-        longest = std::max<Duration>(longest, std::clamp(*timeout, Milliseconds::zero(), kLongestTimeout));
-    }
-  };
-  const pugi::xml_node its_template =
-      document.section("resources")
-          .find_child_by_attribute("template", "id", primitive.attribute("template").value());
-  for (const pugi::xml_node holder : {primitive, its_template}) {
-    consider(holder, "operations/op[@name='stop']/@timeout");
-    consider(holder, "operations/op[@name='stop']//nvpair[@name='timeout']/@value");
-  }
-  consider(document.root(), "configuration/op_defaults//nvpair[@name='timeout']/@value");
-  return longest;
-}
 
 }  // namespace
 
@@ -111,16 +86,29 @@ void Shutdown::watch() {
 }
 
 void Shutdown::go_unasked(const char* why, bool at_once) {
-  if (!property_is(parts_.replica.document(), "maintenance-mode", false, parts_.local_now()))
-    return stop_here(why, at_once, unmanaged());
-  parts_.log.warning(
-      "This node is leaving ({}); its resources keep running because the cluster is in maintenance mode",
-      why);
-  leave();
+  const cib::Document& document = parts_.replica.document();
+  if (property_is(document, "maintenance-mode", false, parts_.local_now())) {
+    parts_.log.warning(
+        "This node is leaving ({}); its resources keep running because the cluster is in maintenance mode",
+        why);
+    return leave();
+  }
+  if (!begin_to_stop(at_once ? Phase::kHurrying : Phase::kStoppingHere, why)) return;
+  if (!at_once) return parts_.own_stop.in_order(StopGoal::kLeave, [this] { leave(); });
+  parts_.own_stop.at_once(
+      pengine::left_alone(document, parts_.local_now(), parts_.name, parts_.runner.services()),
+      [this] { leave(); });
 }
 
 // Its services start elsewhere in a moment: they have no order here any more.
-void Shutdown::go_fenced() { stop_here("this node counts as down", true, {}, kReportSurvival); }
+void Shutdown::go_fenced() {
+  if (!begin_to_stop(Phase::kHurrying, "this node counts as down")) return;
+  parts_.own_stop.at_once({}, [this] {
+    parts_.ports.timers->after(kReportSurvival, [this, alive = alive_.watch()] {
+      if (alive) leave();
+    });
+  });
+}
 
 void Shutdown::go_dismissed(membership::Dismissal why) {
   if (left()) return;
@@ -139,44 +127,12 @@ void Shutdown::warn_of_services() const {
       "off");
 }
 
-// Runner::stop_all() gives a stop half of the time that is left, so the timeouts count twice.
-Duration Shutdown::time_to_stop_in_order() const {
-  if (!dismissed_) return kStopInOrder;
-  const cib::Document& document = parts_.replica.document();
-  Duration sum{};
-  for (const std::string& resource : parts_.runner.active())
-    sum += longest_stop(document, cib::find_resource(document, resource));
-  return std::max(kStopInOrder, 2 * sum);
-}
-
-// What runs here and is to be left alone, by the names that histories have.
-std::set<std::string> Shutdown::unmanaged() const {
-  std::set<std::string> names;
-  const std::function<void(const pengine::ResourceStatus&)> look = [&](const pengine::ResourceStatus& r) {
-    std::ranges::for_each(r.children, look);
-    if (r.kind != pengine::ResourceStatus::Kind::kPrimitive || !r.left_alone ||
-        std::ranges::find(r.nodes, parts_.name) == r.nodes.end())
-      return;
-    names.insert({r.id, r.shown_id});
-  };
-  std::ranges::for_each(pengine::cluster_status(parts_.replica.document(), parts_.local_now()).resources,
-                        look);
-  return names;
-}
-
-void Shutdown::stop_here(const char* why, bool at_once, const std::set<std::string>& kept, Duration linger) {
-  const Phase next = at_once ? Phase::kHurrying : Phase::kStoppingHere;
-  if (phase_ >= next) return;
-  phase_ = next;
+// False: the node is in that phase already, or beyond it.
+bool Shutdown::begin_to_stop(Phase phase, const char* why) {
+  if (phase_ >= phase) return false;
+  phase_ = phase;
   parts_.log.warning("Stopping this node's resources without the DC: {}", why);
-  parts_.runner.stop_all(at_once ? kStopAtOnce : time_to_stop_in_order(), at_once, kept,
-                         [this, alive = alive_.watch(), linger] {
-                           if (!alive) return;
-                           if (linger == Duration::zero()) return leave();
-                           parts_.ports.timers->after(linger, [this, alive] {
-                             if (alive) leave();
-                           });
-                         });
+  return true;
 }
 
 void Shutdown::leave() {
@@ -203,6 +159,8 @@ Result<void> Shutdown::check_invariants() const {
     return fail(Errc::kCorrupt, "a shutdown was requested, and nothing follows from it");
   if (phase_ == Phase::kWaitingForDc && (!requested_ || watch_timer_ == 0))
     return fail(Errc::kCorrupt, "the node waits for the DC without a request, or without a deadline");
+  if (phase_ == Phase::kStoppingHere && !parts_.own_stop.active())
+    return fail(Errc::kCorrupt, "the node waits for stops of its own, and none is under way");
   if (phase_ == Phase::kRunning && watch_timer_ != 0)
     return fail(Errc::kCorrupt, "a shutdown is watched that nobody has requested");
   return {};

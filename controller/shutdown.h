@@ -7,7 +7,6 @@
 
 #include <functional>
 #include <memory>
-#include <set>
 #include <string>
 
 #include "base/lifetime.h"
@@ -16,6 +15,7 @@
 #include "base/ports.h"
 #include "cib/replica/replica.h"
 #include "controller/local/runner.h"
+#include "controller/own_stop.h"
 #include "membership/config/config.h"
 
 namespace systole::controller {
@@ -28,7 +28,8 @@ class Shutdown {
     std::string name;
     const membership::ClusterConfig& config;
     cib::Replica& replica;
-    Runner& runner;
+    const Runner& runner;
+    OwnStop& own_stop;
     std::function<LocalTime()> local_now;
     std::function<bool()> has_dc;       // There is one, and it has taken this node in.
     std::function<void()> leave_ring;   // Called once.
@@ -61,9 +62,7 @@ class Shutdown {
   void record_request();  // In the CIB.
   bool is_asked_in_cib() const;
   void watch();
-  std::set<std::string> unmanaged() const;
-  void stop_here(const char* why, bool at_once, const std::set<std::string>& kept, Duration linger = {});
-  Duration time_to_stop_in_order() const;
+  bool begin_to_stop(Phase phase, const char* why);
   void warn_of_services() const;
   void end(Time latest);
 

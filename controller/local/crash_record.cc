@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "controller/local/unfinished.h"
+#include "controller/local/resource_records.h"
 
 namespace systole::controller {
 namespace {
@@ -37,21 +37,23 @@ void CrashRecord::store() {
 }
 
 std::optional<Absence> CrashRecord::note_start(Time now) {
-  const Unfinished unfinished(files_, started_, log_);
+  const ResourceRecords records(files_, started_, Logger());  // The Runner logs what cannot be read.
+  const std::vector<std::string> interrupted = records.names(&ResourceRecord::interrupted);
   if (std::exchange(running_, false)) {
     std::erase_if(crashes_, [&](Time when) { return now - when >= kLoopTime; });
     crashes_.push_back(now);
     if (crashes_.size() >= kLoopCrashes)
       absent_until_ = now + fencing_takes_ * (1U << std::min(crashes_.size() - kLoopCrashes, kMostDoublings));
-    else if (!unfinished.inherited().empty())
+    else if (!interrupted.empty())
       absent_until_ = now + fencing_takes_;
     store();
   }
   if (absent_until_ <= now) return std::nullopt;
-  if (unfinished.inherited().empty())
+  if (interrupted.empty())
     return Absence{absent_until_ - now, fmt::format("the daemon has crashed {} times within {} minutes",
                                                     crashes_.size(), kLoopTime.count())};
-  const auto& [resource, action] = *unfinished.inherited().begin();
+  const std::string& resource = interrupted.front();
+  const wire::Action& action = *records[resource].unfinished;
   return Absence{absent_until_ - now,
                  fmt::format("the daemon crashed before the {} of {} had succeeded",
                              action.task().empty() ? "last action" : action.task(), resource)};

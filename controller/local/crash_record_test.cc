@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "controller/local/unfinished.h"
+#include "controller/local/resource_records.h"
 #include "membership/testing/memory_files.h"
 
 namespace systole::controller {
@@ -23,7 +23,9 @@ class CrashRecordTest : public testing::Test {
     wire::Action action;
     action.set_resource("db");
     action.set_task("start");
-    Unfinished(files_, paths_.started(), Logger()).begins(action);
+    ResourceRecords(files_, paths_.started(), Logger()).change("db", [&](ResourceRecord& db) {
+      db.begin_change(action);
+    });
   }
 
   membership::MemoryFiles files_;
@@ -72,7 +74,7 @@ TEST_F(CrashRecordTest, AnEmptyOrDamagedFileStillMarksItsResource) {
   for (const std::string_view content : {"", "\xff\xff"}) {
     ASSERT_TRUE(files_.make_directory(paths_.started() + "-unfinished", 0700));
     ASSERT_TRUE(files_.write_atomic(paths_.started() + "-unfinished/db:1.action", as_bytes(content), 0600));
-    EXPECT_TRUE(Unfinished(files_, paths_.started(), Logger()).inherited().contains("db:1"));
+    EXPECT_TRUE(ResourceRecords(files_, paths_.started(), Logger())["db:1"].interrupted);
   }
 }
 

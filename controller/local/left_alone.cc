@@ -20,17 +20,18 @@ std::set<std::string> LeftAlone::suspects(const cib::Document& document, LocalTi
 void LeftAlone::note(const cib::Document& document, LocalTime now) {
   const std::set<std::string> names = suspects(document, now);
   for (const std::string& resource : pengine::left_alone(document, now, node_, {names.begin(), names.end()}))
-    started_.remember_left_alone(resource);
+    records_.change(resource, [](ResourceRecord& record) { record.left_alone = true; });
 }
 
 void LeftAlone::cleaned_up(const std::vector<std::string>& resources, const cib::Document& document,
                            LocalTime now) {
   std::vector<std::string> running;
-  for (const std::string& resource : resources) {
-    refreshed_.erase(resource);
-    if (started_.contains(resource)) running.push_back(resource);
-  }
-  refreshed_.merge(pengine::left_alone(document, now, node_, running));
+  for (const std::string& resource : resources)
+    if (records_[resource].started) running.push_back(resource);
+  const std::set<std::string> refreshed = pengine::left_alone(document, now, node_, running);
+  for (const std::string& resource : resources)
+    records_.change(resource,
+                    [&](ResourceRecord& record) { record.refreshed = refreshed.contains(resource); });
   note(document, now);
 }
 

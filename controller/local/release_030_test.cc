@@ -6,9 +6,8 @@
 #include "controller/fencing/fence_history.h"
 #include "controller/health/ledger.h"
 #include "controller/local/crash_record.h"
-#include "controller/local/started.h"
+#include "controller/local/resource_records.h"
 #include "controller/local/started_format.h"
-#include "controller/local/unfinished.h"
 #include "membership/testing/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 
@@ -28,27 +27,27 @@ TEST(Release030, AStartRecordOpensWhole) {
   const Paths paths;
   fill_run(files, paths, {"started/web.started"});
   ASSERT_TRUE(check_started_format(files, paths.started()));
-  Started started(files, paths.started(), Logger());
-  ASSERT_NE(started.find("web"), nullptr);
-  EXPECT_EQ(started.find("web")->type(), "Dummy");
-  EXPECT_EQ(started.find("web")->parameters().at("fake"), "one");
+  const ResourceRecords records(files, paths.started(), Logger());
+  ASSERT_NE(records["web"].started, nullptr);
+  EXPECT_EQ(records["web"].started->type(), "Dummy");
+  EXPECT_EQ(records["web"].started->parameters().at("fake"), "one");
 }
 
 TEST(Release030, AMarkSaysThatItsResourceMayHaveBeenStartedByHand) {
   membership::MemoryFiles files;
   const Paths paths;
   fill_run(files, paths, {"started-by-hand/web"});
-  const Started started(files, paths.started(), Logger());
-  EXPECT_FALSE(started.is_idle_since_boot("web"));
-  EXPECT_TRUE(started.is_idle_since_boot("db"));
+  const ResourceRecords records(files, paths.started(), Logger());
+  EXPECT_FALSE(records["web"].is_unused());
+  EXPECT_TRUE(records["db"].is_unused());
 }
 
 TEST(Release030, ACrashDuringAnActionKeepsTheNextDaemonAwayForTheRestOfItsTime) {
   membership::MemoryFiles files;
   const Paths paths;
   fill_run(files, paths, {"crashes", "started-unfinished/web.action"});
-  const Unfinished unfinished(files, paths.started(), Logger());
-  EXPECT_EQ(unfinished.inherited().at("web").parameters().at("op_sleep"), "10");
+  const ResourceRecords records(files, paths.started(), Logger());
+  EXPECT_EQ(records["web"].unfinished->parameters().at("op_sleep"), "10");
   CrashRecord crashes(files, paths, Logger());
   EXPECT_TRUE(crashes.follows_crash());
   const Time noted{Milliseconds(2316284)};

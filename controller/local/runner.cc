@@ -3,57 +3,16 @@
 #include "base/mutation.h"
 #include "base/ocf.h"
 #include "controller/actions.h"
+#include "controller/local/tasks.h"
 #include "controller/records/configured.h"
 
 namespace systole::controller {
 namespace {
 
-constexpr Milliseconds kFirstRetry{50};
-constexpr Milliseconds kRetryMost{5000};
 constexpr const char* kNoTransition = "00000000-0000-0000-0000-000000000000";  // Asked by this node itself.
-
-bool is_built_in(const wire::Action& a) { return a.agent_class() == "stonith" || is_connection(a); }
-
-bool changes_state(const std::string& task) {
-  return task == "start" || task == "stop" || task == "promote" || task == "demote" || task == "migrate_to" ||
-         task == "migrate_from";
-}
-
-bool is_probe(const wire::Action& a) { return a.task() == "monitor" && a.interval_ms() == 0; }
-
-wire::Action as_probe(wire::Action action) {
-  action.set_task("monitor");
-  action.set_interval_ms(0);
-  action.set_start_delay_ms(0);
-  action.set_expected_rc(ocf::kNotRunning);
-  action.set_key(operation_key(action.resource(), "monitor", 0));
-  return action;
-}
 
 std::string unasked_key(const wire::Action& action) {
   return to_string(TransitionKey{0, 0, action.expected_rc(), kNoTransition});
-}
-
-bool finds_running(int rc, lrmd::OpStatus status) {
-  return status == lrmd::OpStatus::kDone &&
-         (effective_rc(rc) == ocf::kOk || effective_rc(rc) == ocf::kRunningPromoted);
-}
-
-// A monitor's result that says nothing about whether the resource is active.
-bool is_inconclusive(const Recorded& op) {
-  const int rc = effective_rc(op.rc);
-  return rc != ocf::kOk && rc != ocf::kNotRunning && rc != ocf::kRunningPromoted &&
-         rc != ocf::kFailedPromoted;
-}
-
-// The agent says that nothing runs with these parameters, or that it cannot work with them.
-bool rules_out_parameters(int rc) {
-  return rc == ocf::kNotRunning || rc == ocf::kInvalidArgs || rc == ocf::kNotInstalled ||
-         rc == ocf::kNotConfigured;
-}
-
-Milliseconds later(unsigned refusals) {
-  return std::min(kRetryMost, kFirstRetry * (1U << std::min(refusals, 10U)));
 }
 
 }  // namespace
@@ -65,22 +24,26 @@ Runner::Runner(Ports ports, Logger log, const std::string& started, std::string 
       name_(std::move(name)),
       executor_(executor),
       effects_(std::move(effects)),
-      started_(*ports.files, started, log_),
-      unfinished_(*ports.files, started, log_),
-      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }) {
-  for (const auto& [resource, action] : unfinished_.inherited()) doubtful_.insert(resource);
-}
+      records_(*ports.files, started, log_),
+      results_(*ports.timers, log_, history_, effects_.record),
+      reload_rules_(*ports.timers, executor, [this] { results_.add_restart_records(reload_rules_); }) {}
 
 Runner::~Runner() {
   alive_.end();
   for (const auto& [id, watched] : watched_) ports_.timers->cancel(watched.timer);
 }
 
+// Ends what the action makes pointless.
+void Runner::make_way(const wire::Action& action) {
+  const Task task = task_of(action);
+  records_.change(action.resource(), [](ResourceRecord& record) { record.unseen = false; });
+  if (changes_state(task)) cancel_recurring(action.resource());
+  if (lowers(task)) withdraw(action.resource(), "promote");
+  if (task == Task::kStop) withdraw(action.resource(), "start");
+}
+
 void Runner::perform(wire::Action action, const std::string& key, std::int64_t now) {
-  started_.seen(action.resource());
-  if (changes_state(action.task())) cancel_recurring(action.resource());
-  if (action.task() == "stop" || action.task() == "demote") withdraw(action.resource(), "promote");
-  if (action.task() == "stop") withdraw(action.resource(), "start");
+  make_way(action);
   const Milliseconds missing = missing_time(action);
   if (missing > Milliseconds::zero()) {
     action.set_timeout_ms(action.timeout_ms() + static_cast<std::uint32_t>(missing.count()));
@@ -89,22 +52,51 @@ void Runner::perform(wire::Action action, const std::string& key, std::int64_t n
   tell_wait(key, executor_.busy(action.resource()) + missing);
   if (action.interval_ms() > 0) return start_recurring(action, key);
   history_.record(pending(action, key, now));
+  const InFlightPtr same = same_in_flight(action);
+  if (!same) return run(action, key);
+  same->action = std::move(action);
+  same->key = key;
+  same->reported = true;
+}
+
+// The job whose result also answers `action`, or null. That is never a notification, because its digest does
+// not cover what it tells. Nor is it a job that a later change of the resource's state will undo.
+Runner::InFlightPtr Runner::same_in_flight(const wire::Action& action) const {
   const auto found = in_flight_.find(id_of(action));
-  // What a notification tells is not in its digest: the next one is news.
-  // Nor is one the same after which its resource's state is to change otherwise: that would undo it.
-  const auto is_later = [&](const auto& other) {
-    return std::get<0>(other.first) == action.resource() && changes_state(std::get<1>(other.first)) &&
-           other.second->number > found->second->number;
+  if (found == in_flight_.end() || task_of(action) == Task::kNotify ||
+      found->second->action.digest() != action.digest())
+    return nullptr;
+  const auto undoes_it = [&](const auto& entry) {
+    const InFlight& other = *entry.second;
+    return other.action.resource() == action.resource() && changes_state(task_of(other.action)) &&
+           other.number > found->second->number;
   };
-  const bool same = found != in_flight_.end() && action.task() != "notify" &&
-                    found->second->action.digest() == action.digest() &&
-                    std::ranges::none_of(in_flight_, is_later);
-  if (same) {
-    found->second->action = action;
-    found->second->key = key;
-    return;
-  }
-  run(action, key);
+  return std::ranges::any_of(in_flight_, undoes_it) ? nullptr : found->second;
+}
+
+Duration Runner::perform_unasked(const wire::Action& action, Ended done) {
+  make_way(action);
+  // If the DC has asked for the same, the result must keep the key for which the DC waits.
+  if (!same_in_flight(action))
+    perform(action, unasked_key(action), at_dc(epoch_seconds(ports_.clock->wall())));
+  in_flight_.at(id_of(action))->done = std::move(done);
+  const bool twice = records_[action.resource()].other_copy != nullptr;
+  return executor_.busy(action.resource()) + Milliseconds(twice ? action.timeout_ms() : 0);
+}
+
+void Runner::stop_at_once(const std::string& resource, Milliseconds timeout, Ended done) {
+  break_off(resource);
+  wire::Action stop = with_task(*records_[resource].started, Task::kStop);
+  stop.set_timeout_ms(static_cast<std::uint32_t>(timeout.count()));
+  run(stop, unasked_key(stop));
+  InFlight& job = *in_flight_.at(id_of(stop));
+  job.reported = false;
+  job.done = std::move(done);
+}
+
+void Runner::break_off_unless_lowering(const std::string& resource) {
+  const InFlight* change = next_change(resource);
+  if (change == nullptr || !lowers(task_of(change->action))) break_off(resource);
 }
 
 // The plan that wanted it is over, and its quorum may be: nobody waits for the result.
@@ -121,7 +113,8 @@ void Runner::withdraw(const std::string& resource, const std::string& task) {
 // The timeout of a stop goes with its resource's configuration. Without that it gets as long as the start
 // had.
 Milliseconds Runner::missing_time(const wire::Action& action) const {
-  const wire::Action* started = action.task() == "stop" ? started_.find(action.resource()) : nullptr;
+  const wire::Action* started =
+      task_of(action) == Task::kStop ? records_[action.resource()].started.get() : nullptr;
   const cib::Document* document = effects_.document();
   if (started == nullptr || started->timeout_ms() <= action.timeout_ms() || document == nullptr ||
       ConfiguredResources(document->section("resources")).has(action.resource()))
@@ -142,17 +135,25 @@ void Runner::run(const wire::Action& action, const std::string& key) {
     for (const auto& [name, value] : action.parameters()) log_.info("{}: {}={}", action.key(), name, value);
   }
   auto job = std::make_shared<InFlight>(InFlight{action, key, ++asked_});
-  job->was_active = may_be_active(action.resource());
+  job->call.was_active = records_[action.resource()].may_be_active();
   in_flight_[id_of(action)] = job;
   if (is_built_in(action)) return run_device(job);
-  if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
-  if (next_change(action.resource()) == job.get()) unfinished_.begins(started_.fitted(action));
-  if (is_probe(action) || changes_state(action.task()))
-    job->accepts =
-        left_alone_.take_refresh(action.resource()) && is_probe(action) && started_.differs(action);
-  job->call_id = executor_.execute(to_operation(job->accepts ? action : started_.fitted(action), key),
-                                   [this, job](const lrmd::OpResult& result) { ended(job, result); });
+  records_.change(action.resource(), [&](ResourceRecord& record) {
+    const Task task = task_of(action);
+    if (activates(task)) record.started = shared_action(action);
+    if (next_change(action.resource()) == job.get()) record.begin_change(action);
+    if (is_probe(action) && record.refreshed && record.differs(action))
+      job->call.purpose = AgentCall::Purpose::kTrial;
+    if (is_probe(action) || changes_state(task)) record.refreshed = false;
+  });
+  call_agent(job);
   if (ReloadRules::concerns(action)) reload_rules_.learn(action);
+}
+
+void Runner::call_agent(const InFlightPtr& job) {
+  const wire::Action call = action_to_call(records_[job->action.resource()], job->action, job->call.purpose);
+  job->call_id = executor_.execute(to_operation(call, job->key),
+                                   [this, job](const lrmd::OpResult& result) { ended(job, result); });
 }
 
 // Null: no action that changes the resource's state is under way.
@@ -160,7 +161,8 @@ const Runner::InFlight* Runner::next_change(const std::string& resource) const {
   const InFlight* first = nullptr;
   for (auto it = in_flight_.lower_bound({resource, "", 0});
        it != in_flight_.end() && std::get<0>(it->first) == resource; ++it) {
-    if (changes_state(std::get<1>(it->first)) && (first == nullptr || it->second->number < first->number))
+    if (changes_state(task_of(it->second->action)) &&
+        (first == nullptr || it->second->number < first->number))
       first = it->second.get();
   }
   return first;
@@ -183,7 +185,7 @@ void Runner::run_device(const InFlightPtr& job) {
     ended(job, result);
   };
   // A device that was not started here is not running here, whatever it would answer.
-  if (action.task() == "monitor" && !started_.contains(action.resource())) {
+  if (is_probe(action) && !records_[action.resource()].started) {
     if (is_connection(action))  // Its probe also tells whether this member could hold it.
       return effects_.built_in(action, [done](int rc, const std::string& reason) {
         rc == ocf::kNotInstalled ? done(rc, reason) : done(ocf::kNotRunning, "");
@@ -210,7 +212,7 @@ void Runner::start_recurring(const wire::Action& action, const std::string& key)
         // It was asked for when the resource was thought to be here, and came after that had been found
         // wrong: no failure, but the DC waits for an answer.
         const bool stray = result.rc == ocf::kNotRunning && action.expected_rc() != ocf::kNotRunning &&
-                           !started_.contains(action.resource());
+                           !records_[action.resource()].started;
         if (stray) {
           cancel(action);
           return answer(result);
@@ -228,8 +230,7 @@ void Runner::record_late_start(const wire::Action& action, const std::string& ke
   op.rc = action.expected_rc();
   op.status = static_cast<int>(lrmd::OpStatus::kDone);
   history_.record(op);
-  waiting_.push_back({std::move(op), {}, {}});
-  post_flush();
+  results_.send({std::move(op)});
 }
 
 void Runner::watch_device(const OpId& id) {
@@ -311,10 +312,8 @@ void Runner::break_off(const std::string& resource) {
 
 // Whether this node is finding out that the resource runs, or has, and the document may not say so yet.
 bool Runner::has_news(const std::string& resource) const {
-  const auto about = [&](const Finished& f) { return f.op.resource == resource; };
   return in_flight_.contains({resource, "monitor", 0}) ||
-         (started_.contains(resource) &&
-          (std::ranges::any_of(sent_, about) || std::ranges::any_of(waiting_, about)));
+         (records_[resource].started && results_.has(resource));
 }
 
 void Runner::erase(const std::string& resource) {
@@ -322,10 +321,7 @@ void Runner::erase(const std::string& resource) {
   if (has_news(resource)) return;
   break_off(resource);
   history_.erase(resource);
-  started_.forget(resource);
-  unfinished_.forget(resource);
-  doubtful_.erase(resource);
-  other_copies_.erase(resource);
+  records_.change(resource, [](ResourceRecord& record) { record = {.left_alone = record.left_alone}; });
 }
 
 void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
@@ -341,13 +337,11 @@ void Runner::start_over() {
     for (const auto& [unused, task, interval] : ids) history_.erase_operation(resource, task, interval);
     cancel_recurring(resource);
   }
-  for (std::deque<Finished>* unrecorded : {&sent_, &waiting_})
-    for (const Finished& f : std::exchange(*unrecorded, {}))
-      if (f.failure && f.op.interval_ms > 0) history_.erase_failure(f.op.resource);
+  results_.drop_all();
 }
 
 Result<void> Runner::declare_failed(const std::string& resource, const std::string& reason) {
-  const wire::Action* started = started_.find(resource);
+  const wire::Action* started = records_[resource].started.get();
   if (started == nullptr) return fail(Errc::kNotFound, "{} is not running there", resource);
   if (const InFlight* change = next_change(resource))
     return fail(Errc::kConflict, "a {} of {} is under way there", change->action.task(), resource);
@@ -372,149 +366,52 @@ void Runner::failures_erased(const std::string& resource) {
   }
 }
 
-// Whether the scheduler will take this failed probe to mean that the resource is stopped.
-bool Runner::counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const {
-  const Recorded op = to_recorded(job.action, result);
-  return is_probe(job.action) && !is_built_in(job.action) && result.executed && is_unused(op) &&
-         left_alone_.suspects(*effects_.document(), LocalTime(ports_.clock->wall())).contains(op.resource);
-}
-
-// The resource may have been started at boot. On a broken node the stop fails too, which changes nothing.
-void Runner::stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed) {
-  job->followed = true;
-  lrmd::Operation stop = to_operation(job->action, "");
-  stop.task = "stop";
-  stop.start_delay = Milliseconds(0);
-  tell_wait(job->key, stop.timeout);
-  log_.about(name_, stop.resource)
-      .notice("The probe of {} has failed; stopping it in case it was started at boot", stop.resource);
-  executor_.execute(std::move(stop), [this, job, probed](const lrmd::OpResult&) { ended(job, probed); });
-}
-
-bool Runner::is_probe_after_crash(const InFlight& job, const lrmd::OpResult& result) const {
-  return is_probe(job.action) && started_.ran_at_crash(job.action.resource()) && !is_built_in(job.action) &&
-         !job.accepts && result.executed;
-}
-
-// It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
-bool Runner::misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const {
-  return is_probe_after_crash(job, result) && rules_out_parameters(result.rc);
-}
-
-// An administrator may have restarted it with the configured parameters, which a stop with the started ones
-// would miss.
-void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started) {
-  job->followed = true;
-  lrmd::Operation probe = to_operation(job->action, job->key);
-  tell_wait(job->key, probe.timeout);
-  executor_.execute(std::move(probe), [this, job, as_started](const lrmd::OpResult& result) {
-    if (!result.executed || rules_out_parameters(result.rc)) return ended(job, as_started);
-    if (!finds_running(result.rc, result.status) || !rules_out_parameters(as_started.rc)) {
-      other_copies_[job->action.resource()] = job->action;
-      return ended(job, as_started);
-    }
-    started_.remember(job->action);
-    ended(job, result);
-  });
-}
-
-// Follows a stop with the started parameters. `done` gets that stop's result, unless this one fails.
-void Runner::stop_other_copy(const lrmd::OpResult& stopped, Milliseconds timeout,
-                             std::function<void(const lrmd::OpResult&)> done) {
-  const auto other = other_copies_.find(stopped.resource);
-  if (other == other_copies_.end() || stopped.rc != ocf::kOk) return done(stopped);
-  wire::Action as_stop = other->second;
-  as_stop.set_task("stop");
-  lrmd::Operation stop = to_operation(as_stop, stopped.transition_key);
-  stop.start_delay = Milliseconds(0);
-  stop.timeout = timeout;
-  executor_.execute(std::move(stop), [this, stopped, done = std::move(done)](const lrmd::OpResult& result) {
-    if (result.rc != ocf::kOk && !rules_out_parameters(result.rc)) return done(result);
-    other_copies_.erase(stopped.resource);
-    done(stopped);
-  });
-}
-
-// After a crash a probe is not always believed. The resource then counts as failed, so that it is stopped
-// here.
-bool Runner::overrules_probe(const InFlight& job, const lrmd::OpResult& result) {
-  const std::string& resource = job.action.resource();
-  const auto interrupted = unfinished_.inherited().find(resource);
-  if (interrupted == unfinished_.inherited().end() && !misses_after_crash(job, result)) return false;
-  const wire::Action probe = started_.fitted(job.action);
-  Recorded op = to_recorded(probe, result);
-  op.transition_key = job.key;
-  if (interrupted != unfinished_.inherited().end()) {
-    set_unknown_result(op, interrupted->second);
-  } else {
-    set_missing_after_crash(op, started_.is_promoted(resource));
-  }
-  finish(probe, std::move(op), false);
-  return true;
-}
-
 void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
-  if (!job->followed && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
-  if (!job->followed && is_probe_after_crash(*job, result) && !finds_running(result.rc, result.status) &&
-      started_.differs(job->action))
-    return probe_as_configured(job, result);
-  if (!job->followed && job->action.task() == "stop" && other_copies_.contains(job->action.resource())) {
-    job->followed = true;
-    const Milliseconds timeout = to_operation(job->action, "").timeout;
-    tell_wait(job->key, timeout);
-    return stop_other_copy(result, timeout, [this, job](const lrmd::OpResult& both) { ended(job, both); });
+  const std::string resource = job->action.resource();
+  // Finding the suspects is costly, and they matter only for such a result.
+  job->call.suspect =
+      is_unused(job->action, result.rc) &&
+      left_alone_.suspects(*effects_.document(), LocalTime(ports_.clock->wall())).contains(resource);
+  CallVerdict verdict = judge_answer(records_[resource], job->action, job->call, result);
+  records_.change(resource, [&](ResourceRecord& record) { record = verdict.record; });
+  log_verdict(*job, result, verdict);
+  if (verdict.next && verdict.next != AgentCall::Purpose::kAsked) {
+    job->call.purpose = *verdict.next;
+    job->call.first = result;
+    tell_wait(job->key, Milliseconds(job->action.timeout_ms()));
+    return call_agent(job);
   }
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
-  if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)
+  if (verdict.next ||
+      (mutation("order-carried-out-twice") && task_of(job->action) == Task::kStart && result.rc != ocf::kOk))
     return run(job->action, job->key);
-  if (is_probe(job->action) && overrules_probe(*job, result)) return;
-  if (job->accepts) {
-    // If it does not run as configured, it may still run as it was started, and then needs its restart.
-    if (!finds_running(result.rc, result.status)) return run(job->action, job->key);
-    log_.notice("{} runs with its changed parameters and needs no restart", job->action.resource());
-    started_.remember(job->action);
-  }
-  // It does not run as it was started; perhaps as the configuration has it now.
-  if (is_probe(job->action) && result.executed && rules_out_parameters(result.rc) &&
-      started_.differs(job->action)) {
-    started_.forget(job->action.resource());
-    return run(job->action, job->key);
-  }
-  if (is_recorded(job->action.task())) started_.account_for(job->action.resource());
-  lrmd::OpResult keyed = result.executed ? result : without_agent(*job, result);
-  keyed.transition_key = job->key;
-  // Otherwise it would be stopped as a replica, without regard for what depends on its promoted role.
-  if (is_probe(job->action) && keyed.rc == ocf::kGenericError && started_.is_promoted(job->action.resource()))
-    keyed.rc = ocf::kFailedPromoted;
-  if (!is_recorded(job->action.task())) return answer(keyed);
-  const wire::Action done = started_.fitted(job->action);
-  finish(done, to_recorded(done, keyed), keyed.executed);
+  verdict.result.transition_key = job->key;
+  report(*job, verdict.result);
+  if (job->done) job->done(verdict.result);
 }
 
-bool Runner::may_be_active(const std::string& resource) const {
-  return started_.contains(resource) || doubtful_.contains(resource);
+void Runner::log_verdict(const InFlight& job, const lrmd::OpResult& answered,
+                         const CallVerdict& verdict) const {
+  const std::string& resource = job.action.resource();
+  if (verdict.next == AgentCall::Purpose::kStopInCase)
+    log_.about(name_, resource)
+        .notice("The probe of {} has failed; stopping it in case it was started at boot", resource);
+  if (verdict.next) return;
+  if (job.call.purpose == AgentCall::Purpose::kTrial && verdict.result.executed)
+    log_.notice("{} runs with its changed parameters and needs no restart", resource);
+  if (task_of(job.action) == Task::kStop && !verdict.result.executed && verdict.result.rc == ocf::kOk)
+    log_.notice("{} has not run on this node and needs no stop ({})", resource, answered.exit_reason);
 }
 
-// The agent could not be run. A resource that never ran here needs no stop, and a failed one would get the
-// node fenced. One that may be active must not pass for stopped, as it would with a probe that says "not
-// installed".
-lrmd::OpResult Runner::without_agent(const InFlight& job, lrmd::OpResult result) {
-  const std::string &resource = job.action.resource(), &task = job.action.task();
-  const bool starts = task == "start" || task == "migrate_from";
-  if (starts && !job.was_active && !doubtful_.contains(resource)) started_.forget(resource);
-  if (!may_be_active(resource)) unfinished_.forget(resource);
-  if (task == "stop" && !may_be_active(resource)) {
-    log_.notice("{} has not run on this node and needs no stop ({})", resource, result.exit_reason);
-    result.rc = ocf::kOk;
-    result.status = lrmd::OpStatus::kDone;
-    result.exit_reason.clear();
-  } else if (task == "monitor" && may_be_active(resource)) {
-    result.rc = ocf::kGenericError;
-    result.status = lrmd::OpStatus::kError;
-    result.exit_reason = "it may still be active, but cannot be checked: " + result.exit_reason;
-  }
-  return result;
+void Runner::report(const InFlight& job, const lrmd::OpResult& result) {
+  if (!is_recorded(job.action.task())) return answer(result);
+  const ResourceRecord& record = records_[job.action.resource()];
+  const wire::Action done = record.fitted(job.action);
+  Recorded op = to_recorded(done, result);
+  if (is_probe(done) && record.interrupted) op.interrupted = record.unfinished->task();
+  if (!job.reported) return note_result(done, op, result.executed);
+  finish(done, std::move(op), result.executed);
 }
 
 // Without history.
@@ -537,12 +434,20 @@ std::int64_t Runner::at_dc(std::int64_t changed) const {
 }
 
 // Without the CIB it is not known what was left to an administrator.
-bool Runner::is_unused(const Recorded& op) const {
-  return op.task == "monitor" && is_inconclusive(op) && effects_.document() != nullptr &&
-         started_.is_idle_since_boot(op.resource) && !unfinished_.contains(op.resource);
+bool Runner::is_unused(const wire::Action& action, int rc) const {
+  return task_of(action) == Task::kMonitor && is_inconclusive(rc) && effects_.document() != nullptr &&
+         records_[action.resource()].is_unused();
 }
 
-void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
+void Runner::note_result(const wire::Action& action, const Recorded& op, bool executed) {
+  const InFlight* next = next_change(op.resource);
+  records_.change(op.resource, [&](ResourceRecord& record) {
+    record.note_result(action, op, executed, next != nullptr ? &next->action : nullptr);
+  });
+}
+
+// `failure`: how it is counted, if not by its own task.
+void Runner::finish(const wire::Action& action, Recorded op, bool executed, std::optional<Failure> failure) {
   op.changed = at_dc(op.changed);
   // A new DC's clock may be behind the last one's: a failure is not older than the success before it.
   const std::int64_t before = history_.last_change(op.resource, op.call_id);
@@ -550,15 +455,14 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   // Failures expire by their stamps. But where a migration has failed, it matters more what may be left of
   // it.
   const bool bad = has_failed(op);
-  if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
-  if (executed) note_activity(action, op);
-  if (!is_built_in(action)) note_progress(op);
-  op.idle_since_boot = is_unused(op);
+  if (!bad || migrates(task_of(action))) op.changed = std::max(op.changed, action.earliest_stamp());
+  note_result(action, op, executed);
+  op.idle_since_boot = is_unused(action, op.rc);
+  const ResourceRecord& record = records_[op.resource];
   const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
-  const bool as_started =
-      (op.task == "promote" || op.task == "demote") && started_.has_parameters(op.resource);
-  const wire::Action& in_effect = as_started ? *started_.find(op.resource) : action;
+  const bool as_started = changes_role(task_of(action)) && record.has_parameters();
+  const wire::Action& in_effect = as_started ? *record.started : action;
   if (as_started) op.started_digest = in_effect.digest();
   std::optional<wire::Action> needs_rules;
   if (active && ReloadRules::concerns(action)) {
@@ -577,219 +481,89 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
     log.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
   }
   if (effects_.finished) effects_.finished(op);
-  auto failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
-  waiting_.push_back({std::move(op), std::move(failure), std::move(needs_rules)});
-  post_flush();
+  if (!failure) failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
+  results_.send({std::move(op), std::move(failure), std::move(needs_rules)});
 }
 
-void Runner::note_progress(const Recorded& op) {
-  const InFlight* next = next_change(op.resource);
-  if (next == nullptr && (changes_state(op.task) || op.task == "monitor")) unfinished_.note_result(op);
-  if (next != nullptr && changes_state(op.task)) unfinished_.begins(started_.fitted(next->action));
+bool Runner::anything_active() const { return !records_.names(&ResourceRecord::may_be_active).empty(); }
+
+std::vector<std::string> Runner::services() const {
+  return records_.names(
+      [](const ResourceRecord& record) { return record.started && !is_built_in(*record.started); });
 }
 
-void Runner::add_restart_records() {
-  for (Finished& f : waiting_) {
-    if (!f.needs_rules || reload_rules_.pending(*f.needs_rules)) continue;
-    f.op.restart = reload_rules_.record_for(*f.needs_rules);
-    f.needs_rules.reset();
-    if (f.op.restart && history_.knows(f.op.resource)) history_.record(f.op);
-  }
-  post_flush();
-}
-
-void Runner::note_activity(const wire::Action& action, const Recorded& op) {
-  const bool done = op.status == static_cast<int>(lrmd::OpStatus::kDone);
-  const bool ok = done && op.rc == ocf::kOk;
-  const std::string& task = op.task;
-  // A start that failed may have left something behind: it counts until a stop succeeded.
-  const bool starts = task == "start" || task == "migrate_from";
-  const bool runs = starts || task == "promote" ||
-                    (task == "monitor" && finds_running(op.rc, static_cast<lrmd::OpStatus>(op.status)));
-  const bool reloaded = ok && (task == "reload" || task == "reload-agent");
-  const bool gone = (ok && (task == "stop" || task == "migrate_to")) ||
-                    (done && op.rc == ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
-  if (reloaded || (runs && !started_.has_parameters(op.resource))) started_.remember(action);
-  if (task == "promote" || (task == "monitor" && effective_rc(op.rc) == ocf::kRunningPromoted))
-    started_.note_role(op.resource, true);
-  if (ok && (task == "demote" || task == "monitor")) started_.note_role(op.resource, false);
-  if (task == "stop" && !ok) started_.remember_failed_stop(action);
-  // The scheduler takes a probe with one of these codes to mean that the resource is inactive.
-  const bool absent =
-      done && task == "monitor" &&
-      (op.rc == ocf::kNotRunning || op.rc == ocf::kNotInstalled || op.rc == ocf::kInvalidArgs);
-  if (gone || (absent && !started_.has_parameters(op.resource))) started_.forget(op.resource);
-  if (gone || absent) {
-    doubtful_.erase(op.resource);
-  } else {
-    doubtful_.insert(op.resource);
-  }
-}
-
-bool Runner::has_services() const {
-  return std::ranges::any_of(started_.resources(),
-                             [this](const std::string& each) { return !is_built_in(*started_.find(each)); });
-}
-
-bool Runner::quiet() const { return in_flight_.empty() && waiting_.empty() && sent_.empty(); }
+bool Runner::quiet() const { return in_flight_.empty() && results_.empty(); }
 
 bool Runner::stopping() const {
   return std::ranges::any_of(in_flight_, [this](const auto& entry) {
-    const auto& [resource, task, interval] = entry.first;
-    return task == "stop" && executor_.busy(resource) > Duration::zero();
-  });
-}
-
-void Runner::stop_all(Duration deadline, bool at_once, const std::set<std::string>& kept,
-                      std::function<void()> done) {
-  std::vector<std::string> all = started_.resources();
-  std::erase_if(all, [&](const std::string& resource) { return kept.contains(resource); });
-  // A stop would wait for what runs, and its timeout counts only from its own beginning.
-  for (const std::string& resource : all) break_off(resource);
-  const auto untold = std::make_shared<std::function<void()>>(std::move(done));
-  const auto over = [alive = alive_.watch(), untold] {
-    if (const auto tell = std::exchange(*untold, nullptr); tell && alive) tell();
-  };
-  const Time end = ports_.clock->now() + deadline;
-  ports_.timers->after(deadline, [this, alive = alive_.watch(), untold, over] {
-    if (alive && *untold) log_.error("not all resources have stopped at the deadline");
-    over();
-  });
-  if (!at_once || all.empty()) return stop_last(all, end, over);
-  const auto running = std::make_shared<std::size_t>(all.size());
-  for (const std::string& resource : all) {
-    stop_last({resource}, end, [running, over] {
-      if (--*running == 0) over();
-    });
-  }
-}
-
-// One after the other, the youngest first: the order of constraints is not known without a plan.
-void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done) {
-  const Time now = ports_.clock->now();
-  if (left.empty() || now >= deadline) {
-    ports_.timers->post(done);
-    return;
-  }
-  const wire::Action* action = started_.find(left.back());
-  left.pop_back();
-  if (action == nullptr || is_built_in(*action)) return stop_last(std::move(left), deadline, done);
-  wire::Action as_stop = *action;
-  as_stop.set_task("stop");
-  unfinished_.begins(as_stop);
-  lrmd::Operation stop = to_operation(as_stop, "");
-  stop.interval = stop.start_delay = Milliseconds(0);
-  // Half of what is left, as long as there are others: one that hangs does not keep them from being stopped.
-  stop.timeout = std::chrono::ceil<Milliseconds>((deadline - now) / (left.empty() ? 1 : 2));
-  log_.about(name_, stop.resource).notice("stopping {} without a DC", stop.resource);
-  const auto next = [this, left, deadline, done](const lrmd::OpResult& result) {
-    if (result.rc == ocf::kOk) {
-      started_.forget(result.resource);
-      unfinished_.forget(result.resource);
-    } else {
-      log_.about(name_, result.resource).error("{} did not stop: {}", result.resource, result.exit_reason);
-    }
-    stop_last(left, deadline, done);
-  };
-  const Milliseconds timeout = stop.timeout;
-  executor_.execute(std::move(stop), [this, timeout, next](const lrmd::OpResult& result) {
-    stop_other_copy(result, timeout, next);
+    const wire::Action& action = entry.second->action;
+    return task_of(action) == Task::kStop && executor_.busy(action.resource()) > Duration::zero();
   });
 }
 
 void Runner::note_crash(bool in_loop) {
-  started_.note_crash();
+  for (const std::string& resource : records_.names(&ResourceRecord::unseen))
+    records_.change(resource, [](ResourceRecord& record) { record.ran_at_crash = true; });
   in_crash_loop_ = in_loop;
 }
 
 void Runner::look_for_leftovers() {
   if (!std::exchange(told_interrupted_, true)) {
-    for (const auto& [resource, action] : unfinished_.inherited()) {
-      report_interrupted(resource);
-      // The action may be what crashes the daemon, and the node was not fenced: the resource must move.
-      if (in_crash_loop_ && (action.task() == "start" || action.task() == "promote"))
-        waiting_.back().failure = Failure{resource + "#start_0", action.start_failure_is_fatal()};
-    }
+    for (const std::string& resource : records_.names(&ResourceRecord::interrupted))
+      report_interrupted(resource, in_crash_loop_);
   }
-  if (started_.unseen().empty()) return;
+  const std::vector<std::string> unseen = records_.names(&ResourceRecord::unseen);
+  if (unseen.empty()) return;
   const cib::Document* document = effects_.document();
   const ConfiguredResources configured(document != nullptr ? document->section("resources")
                                                            : pugi::xml_node());
   const bool dc_probes = document != nullptr && !skips_probes(document->root());
-  for (const std::string& resource : std::set(started_.unseen())) {
+  for (const std::string& resource : unseen) {
     if (configured.has(resource) && dc_probes) continue;
     if (document != nullptr && !configured.has(resource))
       log_.notice(
           "A previous incarnation of this daemon started {}, which is no longer configured; check whether it "
           "is still running",
           resource);
-    const wire::Action probe = as_probe(*started_.find(resource));
+    const wire::Action probe = with_task(*records_[resource].started, Task::kMonitor);
     perform(probe, unasked_key(probe), epoch_seconds(ports_.clock->wall()));
   }
 }
 
 // Without a probe, so that the node's first report has it.
-void Runner::report_interrupted(const std::string& resource) {
-  const auto found = unfinished_.inherited().find(resource);
-  if (found == unfinished_.inherited().end() || found->second.task().empty()) return;
-  const wire::Action interrupted = found->second;
-  started_.seen(resource);
-  for (const wire::Action& action : {interrupted, as_probe(interrupted)}) {
-    // A migrated service may have arrived on the other node, where only that entry gets it stopped.
-    if (!is_probe(action) && !action.task().starts_with("migrate_")) continue;
-    Recorded op = pending(action, unasked_key(action), epoch_seconds(ports_.clock->wall()));
-    op.call_id = executor_.take_call_id();
-    set_unknown_result(op, interrupted);
-    finish(action, std::move(op), false);
-  }
+void Runner::report_interrupted(const std::string& resource, bool in_crash_loop) {
+  const SharedAction interrupted = records_[resource].unfinished;
+  if (!records_[resource].interrupted || interrupted->task().empty()) return;
+  records_.change(resource, [](ResourceRecord& record) { record.unseen = false; });
+  const auto report_as = [&](const wire::Action& action, std::optional<Failure> failure) {
+    lrmd::OpResult result = as_unknown({}, *interrupted);
+    result.call_id = executor_.take_call_id();
+    result.transition_key = unasked_key(action);
+    result.changed_at = ports_.clock->wall();
+    Recorded op = to_recorded(action, result);
+    op.interrupted = interrupted->task();
+    finish(action, std::move(op), false, std::move(failure));
+  };
+  const Task task = task_of(*interrupted);
+  // A migrated service may have arrived on the other node, where only that entry gets it stopped.
+  if (migrates(task)) report_as(*interrupted, {});
+  std::optional<Failure> failure;
+  // The action may be what crashes the daemon, and the node was not fenced: the resource must move.
+  if (in_crash_loop && (task == Task::kStart || task == Task::kPromote))
+    failure = Failure{resource + "#start_0", interrupted->start_failure_is_fatal()};
+  report_as(with_task(*interrupted, Task::kMonitor), std::move(failure));
 }
 
-// On a later turn, so that results that come together go together.
-void Runner::post_flush() {
-  if (flush_posted_ || !sent_.empty()) return;
-  flush_posted_ = true;
-  ports_.timers->post([this, alive = alive_.watch()] {
-    if (!alive) return;
-    flush_posted_ = false;
-    flush();
-  });
-}
-
-void Runner::flush() {
-  if (!sent_.empty()) return;
-  while (!waiting_.empty() && !waiting_.front().needs_rules && sent_.size() < together_) {
-    sent_.push_back(std::move(waiting_.front()));
-    waiting_.pop_front();
+// The records check their own invariants with each change.
+Result<void> Runner::check_invariants() const {
+  for (const auto& [id, job] : in_flight_) {
+    const wire::Action& action = job->action;
+    if (is_built_in(action) || next_change(action.resource()) != job.get()) continue;
+    if (!records_[action.resource()].unfinished)
+      return fail(Errc::kCorrupt, "a crash would leave no trace of the {} of {}", action.task(),
+                  action.resource());
   }
-  if (sent_.empty()) return;
-  std::vector<HistoryUpdate> updates;
-  updates.reserve(sent_.size());
-  for (const Finished& f : sent_) updates.push_back({f.op, history_.entries(f.op), f.failure});
-  effects_.record(updates, [this, alive = alive_.watch()](const Result<void>& recorded) {
-    if (alive) flushed(recorded);
-  });
-}
-
-void Runner::flushed(const Result<void>& recorded) {
-  if (recorded) {
-    refusals_ = 0;
-    together_ = std::min(kTogether, together_ * 2);
-    sent_.clear();
-    return post_flush();
-  }
-  const bool for_ever =
-      recorded.error().code != Errc::kUnavailable && recorded.error().code != Errc::kTimeout;
-  log_.warning("Could not record the results of {} operations; retrying: {}", sent_.size(),
-               recorded.error().message);
-  // One that the document has no room for must not keep the others from being recorded.
-  if (for_ever && sent_.size() == 1) sent_.swap(waiting_);
-  if (for_ever) together_ = std::max<std::size_t>(1, together_ / 2);
-  std::move(waiting_.begin(), waiting_.end(), std::back_inserter(sent_));
-  waiting_.swap(sent_);
-  sent_.clear();
-  ports_.timers->after(later(refusals_++), [this, alive = alive_.watch()] {
-    if (alive) flush();
-  });
+  return {};
 }
 
 }  // namespace systole::controller

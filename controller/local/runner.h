@@ -2,13 +2,14 @@
 // through the executor or, for fencing devices and connections, the daemon itself; keeps the node's history;
 // and gets results into the document.
 //
-// Results that wait together go as one change; one change is under way at a time, and is submitted again
-// until it is applied. The same action asked for again while it is under way (a new DC, a new plan) is not
-// run twice: its result answers the newer request. Notifications are all run. A start or promotion that still
-// waits for its turn when the opposite is asked for is not run at all.
+// What may be active here is in ResourceRecords, what follows an agent's answer is decided by judge_answer(),
+// and ResultSender delivers the results.
+//
+// The same action asked for again while it is under way (a new DC, a new plan) is not run twice: its result
+// answers the newer request. Notifications are all run. A start or promotion that still waits for its turn
+// when the opposite is asked for is not run at all.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -20,10 +21,11 @@
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/document.h"
+#include "controller/local/agent_call.h"
 #include "controller/local/left_alone.h"
 #include "controller/local/reload_rules.h"
-#include "controller/local/started.h"
-#include "controller/local/unfinished.h"
+#include "controller/local/resource_records.h"
+#include "controller/local/result_sender.h"
 #include "controller/messages.pb.h"
 #include "controller/records/results.h"
 #include "lrmd/executor.h"
@@ -32,11 +34,11 @@ namespace systole::controller {
 
 class Runner {
  public:
-  static constexpr std::size_t kTogether = 256;  // Results in one call of Effects::record, at most.
+  static constexpr std::size_t kTogether = ResultSender::kTogether;
+  using Ended = std::function<void(const lrmd::OpResult&)>;
   using BuiltInDone = std::function<void(int rc, const std::string& reason)>;
   struct Effects {
-    // Errors other than kUnavailable and kTimeout would come again for the same results.
-    std::function<void(const std::vector<HistoryUpdate>&, std::function<void(const Result<void>&)>)> record;
+    ResultSender::Record record;
     // The result of an action that leaves no history.
     std::function<void(const wire::ActionResult&)> unrecorded;
     // An action cannot begin yet.
@@ -48,7 +50,7 @@ class Runner {
     // An operation has a result that history keeps. May be empty.
     std::function<void(const Recorded&)> finished = {};
   };
-  // `started`: the folder of started.h.
+  // `started`: the folder of resource_records.h.
   Runner(Ports ports, Logger log, const std::string& started, std::string name, lrmd::Executor& executor,
          Effects effects);
   ~Runner();
@@ -92,17 +94,24 @@ class Runner {
 
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && !anything_active(); }
-  bool anything_active() const { return !started_.empty() || !doubtful_.empty(); }  // Or possibly active.
-  std::vector<std::string> active() const { return started_.resources(); }  // What stop_all() would stop.
-  bool has_services() const;  // Started or found resources, other than devices and connections.
+  bool anything_active() const;  // Or possibly active.
+  const ResourceRecord& record(const std::string& resource) const { return records_[resource]; }
+  std::vector<std::string> services() const;  // Started or found resources, except devices and connections.
+  bool has_services() const { return !services().empty(); }
   // No operation is under way and no result waits.
   bool quiet() const;
   // Whether a stop is under way, and within its timeout.
   bool stopping() const;
-  // Stops everything that may be active here but `kept`, without the DC; `done` when each stop has ended, or
-  // at the deadline, whatever still runs then. `at_once`: nothing waits for anything else.
-  void stop_all(Duration deadline, bool at_once, const std::set<std::string>& kept,
-                std::function<void()> done);
+  Result<void> check_invariants() const;
+
+  // The next three are for a node that acts without the DC. `done` comes on a later turn, or never if the
+  // action is broken off or the executor does not answer.
+  // Performs and reports an action that does not recur. Returns how long that may take by the timeouts.
+  Duration perform_unasked(const wire::Action& action, Ended done);
+  // Kills what runs for one of services(), and stops it. The cluster is not told.
+  void stop_at_once(const std::string& resource, Milliseconds timeout, Ended done);
+  // Kills what runs for the resource, unless it is being stopped or demoted.
+  void break_off_unless_lowering(const std::string& resource);
 
  private:
   struct InFlight {
@@ -110,10 +119,10 @@ class Runner {
     std::string key;           // Of the newest request for it.
     std::uint64_t number = 0;  // In their order.
     int call_id = 0;           // The executor's; 0: it is built in.
-    bool was_active = false;   // The resource may have been active here when this was asked for.
-    bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
-    bool followed = false;     // A second call of the agent has followed the one that was asked for.
-    bool dropped = false;      // It is built in, and its result is not to be recorded.
+    AgentCall call{};
+    Ended done{};
+    bool reported = true;  // False: its result changes only the record.
+    bool dropped = false;  // It is built in, and its result is not to be recorded.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
   // The recurring monitor of a device or a connection.
@@ -126,18 +135,16 @@ class Runner {
     bool reported = false;
     std::int64_t changed = 0;
   };
-  struct Finished {
-    Recorded op;
-    std::optional<Failure> failure;
-    std::optional<wire::Action> needs_rules;  // Not sent until the agent's metadata is known.
-  };
   using OpId = std::tuple<std::string, std::string, std::uint32_t>;  // Resource, task, interval.
 
   static OpId id_of(const wire::Action& a) { return {a.resource(), a.task(), a.interval_ms()}; }
+  void make_way(const wire::Action& action);
+  InFlightPtr same_in_flight(const wire::Action& action) const;
   void withdraw(const std::string& resource, const std::string& task);
   void tell_wait(const std::string& key, Duration most);
   Milliseconds missing_time(const wire::Action& action) const;
   void run(const wire::Action& action, const std::string& key);
+  void call_agent(const InFlightPtr& job);
   const InFlight* next_change(const std::string& resource) const;
   void run_device(const InFlightPtr& job);
   void start_recurring(const wire::Action& action, const std::string& key);
@@ -147,29 +154,17 @@ class Runner {
   void cancel_recurring(const std::string& resource);
   void break_off(const std::string& resource);
   bool has_news(const std::string& resource) const;
-  bool is_unused(const Recorded& op) const;  // A failed monitor of what has not run here since the boot.
-  bool counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const;
-  void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
-  bool is_probe_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
-  bool misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
-  void probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
-  void stop_other_copy(const lrmd::OpResult& stopped, Milliseconds timeout,
-                       std::function<void(const lrmd::OpResult&)> done);
-  bool overrules_probe(const InFlight& job, const lrmd::OpResult& result);
+  // Whether this is a failed monitor of what has not run here since the boot.
+  bool is_unused(const wire::Action& action, int rc) const;
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
-  bool may_be_active(const std::string& resource) const;
-  lrmd::OpResult without_agent(const InFlight& job, lrmd::OpResult result);
+  void log_verdict(const InFlight& job, const lrmd::OpResult& answered, const CallVerdict& verdict) const;
+  void report(const InFlight& job, const lrmd::OpResult& result);
   void answer(const lrmd::OpResult& result);
-  void finish(const wire::Action& action, Recorded op, bool executed = true);
+  void note_result(const wire::Action& action, const Recorded& op, bool executed);
+  void finish(const wire::Action& action, Recorded op, bool executed = true,
+              std::optional<Failure> failure = {});
   std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
-  void note_activity(const wire::Action& action, const Recorded& op);
-  void note_progress(const Recorded& op);
-  void report_interrupted(const std::string& resource);
-  void stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done);
-  void add_restart_records();
-  void post_flush();
-  void flush();
-  void flushed(const Result<void>& recorded);
+  void report_interrupted(const std::string& resource, bool in_crash_loop = false);
 
   Ports ports_;
   Logger log_;
@@ -182,18 +177,11 @@ class Runner {
   std::map<OpId, InFlightPtr> in_flight_;            // Not recurring.
   std::map<std::string, std::set<OpId>> recurring_;  // Of the executor, by resource.
   std::map<OpId, Watched> watched_;
-  Started started_;
-  Unfinished unfinished_;
+  ResourceRecords records_;
+  ResultSender results_;
   bool told_interrupted_ = false, in_crash_loop_ = false;
-  LeftAlone left_alone_{started_, name_};
+  LeftAlone left_alone_{records_, name_};
   ReloadRules reload_rules_;
-  std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
-  // By resource: a probe with other parameters than the started ones, with which it may run too.
-  std::map<std::string, wire::Action> other_copies_;
-  std::deque<Finished> waiting_, sent_;
-  bool flush_posted_ = false;
-  unsigned refusals_ = 0;
-  std::size_t together_ = kTogether;  // Results in one change; fewer while it is refused.
   int device_calls_ = 0;
   Lifetime alive_;
 };

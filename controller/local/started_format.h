@@ -1,4 +1,4 @@
-// The format version of the start records (controller/local/started.h).
+// The format version of the start records (controller/local/resource_records.h).
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "controller/local/started.h"
+#include "controller/local/resource_records.h"
 #include "membership/testing/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 
@@ -14,15 +14,15 @@ TEST(StartedFormat, AnUnnumberedRecordOpensWholeAndIsWrittenAsVersion1) {
   ASSERT_TRUE(
       files.write_atomic("/run/web.started", as_bytes(fixtures::content("started/web.started")), 0600));
   ASSERT_TRUE(check_started_format(files, "/run"));
-  Started started(files, "/run", Logger());
-  ASSERT_NE(started.find("web"), nullptr);
-  const wire::Action action = *started.find("web");
+  ResourceRecords records(files, "/run", Logger());
+  ASSERT_NE(records["web"].started, nullptr);
+  const wire::Action action = *records["web"].started;
   EXPECT_EQ(action.agent_class(), "ocf");
   EXPECT_EQ(action.provider(), "pacemaker");
   EXPECT_EQ(action.type(), "Dummy");
   EXPECT_EQ(action.parameters().at("fake"), "one");
 
-  started.remember(action);
+  records.change("web", [&](ResourceRecord& web) { web.started = shared_action(action); });
   wire::Started record;
   ASSERT_TRUE(record.ParseFromString(std::string(as_text(files.read("/run/web.started").value()))));
   EXPECT_EQ(record.format(), 1U);
@@ -34,9 +34,9 @@ TEST(StartedFormat, AMarkOfRelease020SaysThatItsResourceMayHaveBeenStartedByHand
   for (const auto& mark : std::filesystem::directory_iterator(fixtures::path("../893dac9d/started-by-hand")))
     files.files["/run/started-by-hand/" + mark.path().filename().string()] = {
         to_bytes(fixtures::read_file(mark.path()))};
-  const Started started(files, "/run/started", Logger());
-  EXPECT_FALSE(started.is_idle_since_boot("web"));
-  EXPECT_TRUE(started.is_idle_since_boot("db"));
+  const ResourceRecords records(files, "/run/started", Logger());
+  EXPECT_FALSE(records["web"].is_unused());
+  EXPECT_TRUE(records["db"].is_unused());
 }
 
 TEST(StartedFormat, ANewerRecordIsRefused) {

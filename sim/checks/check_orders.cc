@@ -102,7 +102,7 @@ class Orders : public Checker {
       const RingId ordered_in = allowed.runs.front();
       allowed.runs.pop_front();
       forget_older(allowed_[m.name], event.resource, ordered_in);
-    } else if (event.action != "stop" || !stops_by_itself(m)) {
+    } else if (!goes_down_by_itself(m, event.action)) {
       bench_.violated("S5 stale orders",
                       fmt::format("{} of {} runs on {} {}", event.action, event.resource, event.node,
                                   allowed.ever ? "once more than it was ordered"
@@ -152,9 +152,11 @@ class Orders : public Checker {
                  0;
     });
   }
-  // Who leaves without a DC, or learns that it counts as down, stops what it has.
-  bool stops_by_itself(const Machine& m) const {
-    return m.alive() && (m.node->status().shutting_down || counts_as_down_.contains(m.life));
+  // A node that leaves without a DC demotes and stops what it has. One that counts as down only stops it.
+  bool goes_down_by_itself(const Machine& m, const std::string& action) const {
+    if (!m.alive()) return false;
+    if (m.node->status().shutting_down) return action == "stop" || action == "demote";
+    return action == "stop" && counts_as_down_.contains(m.life);
   }
   // Actions of a resource come one after the other, those of earlier views first: what has not had its turn
   // by now never may.

@@ -281,15 +281,121 @@ def every_corosync_is_silent(suite):
             for node in lab.names:
                 expect("this node gives up quorum" in lab.log(node), lab.log(node)[-1000:])
             expect(holders() == ["n2"], holders())
-        with suite.step("they answer again: the resource is restarted once, and no node is fenced"):
+        with suite.step("they answer again: the resource is left alone, and no node is fenced"):
             for node, engine in engines.items():
                 lab.exec(node, "kill", "-CONT", engine, check=True)
-            wait_for(lambda: lab.log("n2").count("start of app on n2: rc 0") == 2, 40, "a restart",
-                     last=lambda: lab.log("n2")[-1000:])
+            wait_for(lambda: all("This partition has quorum" in log or "(with quorum)" in log for log in
+                                 (lab.log(node).partition("gives up quorum")[2] for node in lab.names)), 40, "quorum on all nodes")
             cluster.wait_online(*lab.names)
             cluster.idle("n1")
-            expect(holders() == ["n2"] and lab.log("n2").count("stop of app on n2") == 1, lab.log("n2")[-1000:])
+            expect(holders() == ["n2"] and "stop of app on n2" not in lab.log("n2"), lab.log("n2")[-1000:])
             expect(not lab.events(), lab.events())
+
+
+def the_first_corosync_wakes(suite):
+    with suite.laboratory(3, token=3000) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online(*lab.names)
+        cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:pacemaker:Dummy", "location there app 100: n2",
+                     "primitive own ocf:pacemaker:Dummy", "location here own 100: n1")
+        cluster.wait_running("app", "n2")
+        cluster.wait_running("own", "n1")
+        with suite.step("n1's Corosync hangs, and there is no fencing: n1 stops its resource"):
+            signal_corosync(lab, "n1", "STOP")
+            cluster.wait("n2", lambda v: "n1" not in v.online, 40, "a view without n1")
+            wait_for(lambda: "stop of own on n1: rc 0" in lab.log("n1"), 40, "the stop", last=lambda: lab.log("n1")[-1000:])
+        with suite.step("it wakes, and n1 is the DC again: n2, which never lost quorum, keeps its resource"):
+            signal_corosync(lab, "n1", "CONT")
+            wait_for(lambda: lab.log("n1").count("start of own on n1: rc 0") == 2, 60, "the resource's return")
+            cluster.idle("n1")
+            expect("stop of app" not in lab.log("n2"), lab.log("n1")[-3000:])
+
+
+# Its stop waits while /run/hold-NAME exists. Like real agents, it changes its promotion score when it is demoted.
+RECORDER = """#!/bin/sh
+state=/run/state-$OCF_RESOURCE_INSTANCE
+case $1 in
+  meta-data) echo '<resource-agent name="Recorder"><parameters/><actions/></resource-agent>'; exit ;;
+  monitor) exit "$(cat "$state" 2>/dev/null || echo 7)" ;;
+esac
+echo "$OCF_RESOURCE_INSTANCE $1" >>/run/calls
+case $1 in
+  start|demote) echo 0 >"$state"; [ -z "$OCF_RESKEY_CRM_meta_clone_max" ] || crm_attribute -p -v 10 ;;
+  promote) echo 8 >"$state" ;;
+  stop) while [ -e "/run/hold-$OCF_RESOURCE_INSTANCE" ]; do sleep 0.1; done; rm -f "$state" ;;
+esac
+"""
+STACK_DOWN = ["db stop", "fs stop", "address stop", "disk demote", "disk stop"]
+STACK_UP = ["disk start", "disk promote", "address start", "fs start", "db start"]
+
+
+def signal_corosync(lab, node, name):
+    lab.exec(node, "sh", "-c", f"kill -{name} $(cat /run/corosync.pid)", check=True)
+
+
+def start_corosync(lab, node):
+    lab.exec(node, "sh", "-c", f"setsid --fork {' '.join(COROSYNC)} >>/var/log/corosync.log 2>&1", check=True)
+
+
+def take_calls(lab, expected):
+    """Waits until the agents on n1 have had exactly these calls since the last time."""
+    def calls():
+        return lab.exec("n1", "cat", "/run/calls").stdout.splitlines()
+
+    wait_for(lambda: calls() == expected, 60, f"the calls {expected}", last=calls)
+    lab.exec("n1", "rm", "-f", "/run/calls", check=True)
+
+
+def start_stack(lab):
+    """A group on a promoted disk, which can run only on n1."""
+    cluster = Cluster(lab)
+    cluster.wait_online(*lab.names)
+    for node in lab.names:
+        lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/local/Recorder", input=RECORDER, check=True)
+    cluster.load("n1", "property stonith-enabled=false", "op_defaults timeout=120s",
+                 *(f"primitive {name} ocf:local:Recorder" for name in ("disk", "address", "fs", "db")),
+                 "clone disks disk meta promotable=true", "group service address fs db",
+                 "location only disks rule -inf: #uname ne n1",
+                 "colocation together inf: service disks:Promoted", "order disk-first Mandatory: disks:promote service:start")
+    take_calls(lab, STACK_UP)
+    cluster.idle("n1")
+    return cluster
+
+
+def corosync_dies(suite):
+    with suite.laboratory(3, token=3000) as lab:
+        start_stack(lab)
+        with suite.step("n1's Corosync is killed: n1 applies no-quorum-policy, in order and with a demotion"):
+            signal_corosync(lab, "n1", "KILL")
+            take_calls(lab, STACK_DOWN)
+            expect("Could not demote" not in lab.log("n1"), lab.log("n1")[-2000:])
+        with suite.step("Corosync is back: the cluster knows of the stops, and starts the resources again"):
+            start_corosync(lab, "n1")
+            take_calls(lab, STACK_UP)
+
+
+def a_lone_corosync_dies(suite):
+    """The members stay the same, so no new view tells the daemon of it."""
+    with suite.laboratory(1) as lab:
+        cluster = start_stack(lab)
+        with suite.step("Corosync is back in the middle of the stops: nothing is started on top of the one that is under way"):
+            lab.exec("n1", "touch", "/run/hold-fs", check=True)
+            signal_corosync(lab, "n1", "KILL")
+            take_calls(lab, STACK_DOWN[:2])
+            known = len(lab.log("n1"))
+            start_corosync(lab, "n1")
+            wait_for(lambda: "fs_stop_0 on n1" in lab.log("n1")[known:], 30, "a DC that waits for the stop")
+            take_calls(lab, [])
+            lab.exec("n1", "rm", "/run/hold-fs", check=True)
+            take_calls(lab, STACK_UP[-2:])
+        with suite.step("with no-quorum-policy=freeze the resources run on, and a stop of the daemon ends them in order"):
+            cluster.load("n1", "property no-quorum-policy=freeze")
+            cluster.idle("n1")
+            signal_corosync(lab, "n1", "KILL")
+            wait_for(lambda: "has applied no-quorum-policy" in lab.log("n1"), 30, "the policy")
+            take_calls(lab, [])
+            expect(lab.stop("n1") == 0, lab.log("n1")[-2000:])
+            take_calls(lab, STACK_DOWN)
 
 
 def corosync_has_another_file(suite):
@@ -377,5 +483,6 @@ if __name__ == "__main__":
                  test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away, test_bad_input.people,
                  test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match, nodes_come_and_go, figures,
                  waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs, corosync_hangs,
-                 every_corosync_is_silent, corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
+                 every_corosync_is_silent, the_first_corosync_wakes, corosync_dies, a_lone_corosync_dies,
+                 corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
     main("over-corosync", *(SCENARIOS if shutil.which("corosync", path="/usr/sbin:/usr/bin") else (absent,)))
