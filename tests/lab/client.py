@@ -251,6 +251,15 @@ class Lab:
     def thaw(self, node):
         self.ask("thaw", node=node)
 
+    def spoil_disk(self, node, kind, lasting=False):
+        """Makes the node's losing disk "hang", return "eio" or turn "readonly". A power loss repairs it, unless it is `lasting`.
+        Returns the wall-clock second at which it began. The caller must not itself write to a disk that hangs."""
+        return self.ask("spoil_disk", node=node, kind=kind, lasting=lasting)["time"]
+
+    def thaw_disk(self, node):
+        """Ends a hang, if there is one. After any other kind, even a lasting one, the next power loss repairs the disk."""
+        self.ask("thaw_disk", node=node)
+
     def cut(self, node, peer=None, net=None, oneway=False):
         """Returns the cut, for heal()."""
         return self.ask("cut", node=node, **{"from": peer}, net=net, oneway=oneway)

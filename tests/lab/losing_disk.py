@@ -12,10 +12,11 @@ import subprocess
 import time
 
 from . import kernel
+from .sick_disks import Sickness
 
 _EXT4_IOC_SHUTDOWN, _WITHOUT_FLUSHING = 0x8004587D, 2
 # Otherwise ext4 would sync every 5 s, and also a file that replaces another. Discarding frees the image's memory.
-_OPTIONS = "commit=600,noauto_da_alloc,discard,noinit_itable"
+_OPTIONS = "commit=600,noauto_da_alloc,discard,noinit_itable,errors=remount-ro"
 
 
 def _run(*argv: str) -> str:
@@ -32,6 +33,7 @@ class LosingDisk:
         with open(os.memfd_create("disk"), "wb") as image:
             image.truncate(megabytes << 20)
             self.device = _run("losetup", "--find", "--show", f"/proc/{os.getpid()}/fd/{image.fileno()}")
+        self.sickness = Sickness(self.root, self.device)
         self.held = os.open(self.device, os.O_RDONLY)
         _run("losetup", "--detach", self.device)  # The kernel does so when this process has ended.
         _run("mkfs.ext4", "-q", "-b", "4096", "-J", "size=16", "-E", "lazy_journal_init=1", self.device)

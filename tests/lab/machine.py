@@ -146,6 +146,8 @@ class NamespaceMachine(Machine):
         network.plug(self.name, self.lab["nets"], self.pid)
         self.control.sendall(b"plugged\n")
         self._await_boot()
+        if self.losing_disk and self.losing_disk.sickness.lasting:
+            self.losing_disk.sickness.begin(self.losing_disk.sickness.lasting)
 
     def _main(self, control):
         os.setsid()
@@ -165,6 +167,8 @@ class NamespaceMachine(Machine):
         pids = [] if not self.frozen else process.with_parents(self.pids())
         process.send([self.pid], signal.SIGKILL)  # The kernel kills the rest of the namespace before it lets it go.
         process.send(pids, signal.SIGCONT)
+        if self.losing_disk:
+            self.losing_disk.sickness.thaw()  # A process that waits for a frozen disk does not end.
         self._await_end(self.pids)
         if self.losing_disk:
             self.losing_disk.lose_power()

@@ -83,6 +83,8 @@ class Warden:
         for each in self.machines.values():
             if each.frozen:
                 each.thaw()
+            if each.losing_disk:
+                each.losing_disk.sickness.thaw()
             each.losing_disk = None  # Nobody will read it.
             each.power_off()
         machine.reap(seconds=2)
@@ -135,6 +137,28 @@ class Warden:
     def do_thaw(self, request):
         self.event("thaw", node=request["node"])
         self.machine(request["node"]).thaw()
+        return {}
+
+    def _sickness(self, name):
+        disk = self.machine(name).losing_disk
+        if not disk:
+            raise OSError(f"{name} has no disk of its own: the lab needs losing_disks")
+        return disk.sickness
+
+    def do_spoil_disk(self, request):
+        sickness, when = self._sickness(request["node"]), time.time()
+        if not self.machine(request["node"]).on():
+            raise OSError(f"{request['node']} is off")
+        self.event("spoil-disk", node=request["node"], kind=request["kind"])
+        sickness.begin(request["kind"])
+        sickness.lasting = request["kind"] if request["lasting"] else None
+        return {"time": when}
+
+    def do_thaw_disk(self, request):
+        sickness = self._sickness(request["node"])
+        self.event("thaw-disk", node=request["node"])
+        sickness.lasting = None
+        sickness.thaw()
         return {}
 
     def do_cut(self, request):
