@@ -54,7 +54,8 @@ class ReplicationJudge {
   // Its obstacle is not that of another node, and there is a remedy on this one.
   static bool is_faulty(const Copy& copy) {
     using enum Obstacle;
-    constexpr std::array kFaults{kOtherDatabase, kNoAnswer, kUnrecorded, kNoConnection, kRepairFailed};
+    constexpr std::array kFaults{kOtherDatabase, kNoAnswer,  kUnrecorded, kNoConnection,
+                                 kRepairFailed,  kDiskHangs, kDiskFails,  kOutdated};
     return std::ranges::count(kFaults, copy.obstacle()) > 0;
   }
   static Report report_of(const Copy& copy) { return copy.report.value_or(Report()); }
@@ -108,6 +109,18 @@ class ReplicationJudge {
             copy.node);
       case Obstacle::kRepairFailed:
         return fmt::format("correct that cause on {}. The agent tries again by itself", copy.node);
+      case Obstacle::kDiskHangs:
+      case Obstacle::kDiskFails:
+        return fmt::format("check the storage and the kernel's log on {}{}", copy.node,
+                           copy.node == database_.primary
+                               ? ". The agent gives up this primary only for a replica that is in sync and "
+                                 "can write, and after a hang only when disk_timeout has passed"
+                               : "");
+      case Obstacle::kOutdated:
+        return fmt::format(
+            "the monitor restarts the agent's processes, unless the resource is in maintenance. If this "
+            "lasts, see the log of {}, and check its clock",
+            copy.node);
       default:
         if (copy.is(State::kStopped))
           return "wait: the cluster starts it, unless it is unmanaged or in maintenance";
@@ -273,7 +286,10 @@ class ReplicationJudge {
     if (database_.takes_writes() || primary.obstacle() == Obstacle::kUnrecorded) return;
     if (!database_.writes_wait()) {
       tell(primary.node, words);
-      return add(Kind::kNoPrimary, fmt::format("{} is promoted, but does not take writes", id_), words);
+      return add(Kind::kNoPrimary,
+                 fmt::format("{} is promoted, but {} take writes", id_,
+                             primary.obstacle() == Obstacle::kOutdated ? "may not" : "does not"),
+                 words);
     }
     if (primary.obstacle() == Obstacle::kNoReplica) {
       for (const Copy& copy : database_.copies)
@@ -288,7 +304,10 @@ class ReplicationJudge {
     for (const std::string& node : report_of(primary).nodes) {
       const Copy* copy = database_.find(node);
       told_.insert(node);
-      if (copy != nullptr && copy->online)
+      if (const std::string error = report_of(primary).detail; !error.empty())
+        words.add(fmt::format("{} cannot record that it goes on without {} ({})", primary.node, node, error),
+                  "correct that cause. The agent tries again by itself");
+      else if (copy != nullptr && copy->online)
         words.add(
             fmt::format("{} {}", node, is_faulty(*copy) ? obstacle_text(*copy) : "does not confirm them"),
             fmt::format("if this lasts, put it in standby (crm node standby {0}), or else fence it (crm node "

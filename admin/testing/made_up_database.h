@@ -35,6 +35,10 @@ class MadeUpDatabase {
     put(attributes, "instance_attributes", "private-" + node, "db-report", report.text());
     put(attributes, "instance_attributes", "status-" + node, "master-db", score);
   }
+  void pulse(const std::string& node, const cib::replication::Pulse& pulse) {  // After its report.
+    put(cib::node_state(document_, node).child("transient_attributes"), "instance_attributes",
+        "pulse-" + node, "db-pulse", pulse.text());
+  }
   void replicate(const std::string& primary, const std::string& replica) {
     using enum cib::replication::State;
     record({primary, replica});

@@ -4,6 +4,8 @@
 #include <syslog.h>
 
 #include "agents/postgresql/keeper.h"
+#include "agents/postgresql/sentry.h"
+#include "agents/postgresql/tester.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -91,6 +93,7 @@ class Action {
 
   Ocf start() {
     if (instance_.role() != Role::kStopped) return monitor() == Ocf::kGeneric ? Ocf::kGeneric : Ocf::kSuccess;
+    if (const auto usable = check_disk(); !usable) return outcome(usable);
     const auto view = read_cluster(after(30));
     if (!view) return refuse(view.error());
     const auto layout =
@@ -108,7 +111,37 @@ class Action {
     return outcome(stop_postmaster(*layout, timeout_ / 4)
                        .and_then([&] { return instance_.begin(*layout, Role::kReplica); })
                        .and_then([&] { return instance_.set_unchecked(!checked); })
+                       .and_then([&] { return await_disk(); })
                        .and_then([&] { return run_as_replica(*layout); }));
+  }
+
+  Result<void> keep(Process process) {
+    return instance_.runs(process) ? Result<void>() : instance_.start(process);
+  }
+  Result<void> keep_watch() {
+    return (instance_.is_stuck(Process::kSentry) ? instance_.end(Process::kSentry) : Result<void>())
+        .and_then([&] { return keep(Process::kTester); })
+        .and_then([&] { return keep(Process::kSentry); });
+  }
+
+  bool is_disk_hanging() const { return instance_.disk().state() == Disk::kHangs; }
+
+  Result<void> check_disk() const {
+    const DiskFacts disk = instance_.disk();
+    if (!is_sick(disk.state())) return {};
+    return fail(Errc::kIo, "the database's disk {} ({})", disk.state() == Disk::kHangs ? "hangs" : "fails",
+                disk.problem);
+  }
+
+  // A server that is started on a hanging disk cannot be stopped, so its node would be fenced after every
+  // boot.
+  Result<void> await_disk() {
+    for (;; pause_for(Milliseconds(2))) {
+      if (auto kept = keep_watch(); !kept) return kept;
+      if (const auto test = instance_.disk_test();
+          (test && test->began == Time()) || clock_now() >= after(70))
+        return check_disk();
+    }
   }
 
   // It does not wait for a recovery, unless PostgreSQL has failed in its last one.
@@ -122,7 +155,7 @@ class Action {
     const auto decision = keeper.run_until(after(70), settled);
     if (const auto failure = instance_.failure()) return fail(Errc::kIo, "{}", *failure);
     if (!decision && decision.error().code != Errc::kUnavailable) return fail(decision.error());
-    return instance_.start_keeper();
+    return instance_.start(Process::kKeeper);
   }
 
   // A replica cannot run with lower limits than its last primary had. Only a start as a primary puts those in
@@ -140,16 +173,18 @@ class Action {
   }
 
   Result<void> promote(const Layout& layout) {
-    if (auto ended = instance_.end_keeper(); !ended) return ended;
+    if (auto ended = instance_.end(Process::kKeeper); !ended) return ended;
     const auto promoted = [&]() -> Result<void> {
       Keeper keeper(instance_, layout, parameters());
       while (instance_.role() != Role::kPrimary) {
+        if (const auto begun = keeper.begin_attempt(); !begun) say(begun.error().message);
         const auto decision = keeper.run_until(after(50), [](const Decision& each) {
           return each.promotion ||
                  (each.report.state != State::kRecovering && each.report.obstacle != Obstacle::kNone) ||
                  each.source;
         });
         if (!decision) return fail(decision.error());
+        if (auto usable = check_disk(); !usable) return usable;
         if (!decision->promotion)
           return fail(Errc::kDenied,
                       "it is not certain that this copy is the newest; see crm cluster health");
@@ -165,13 +200,20 @@ class Action {
         return fail(Errc::kIo, "{}", instance_.failure().value_or("another node has been promoted"));
       return decision && decision->report.state == State::kPrimary ? drop_options(layout) : Result<void>();
     }();
-    const auto kept = instance_.start_keeper();
-    return promoted ? kept : promoted;
+    const auto kept = instance_.start(Process::kKeeper);
+    return promoted ? kept.and_then([&] { return instance_.end_attempt(); }) : promoted;
+  }
+
+  // The instance has failed, and its disk hangs. To wait for an orderly end would only delay the failover.
+  bool is_hopeless() const { return instance_.failure() && is_disk_hanging(); }
+  Result<void> end_keeper() {
+    return is_hopeless() ? instance_.end(Process::kKeeper, Seconds(1)) : instance_.end(Process::kKeeper);
   }
 
   // A copy that the cluster has never run stays as it was.
   Result<void> shut_down(const Layout& layout) {
-    return stop_postmaster(layout, after(60) - clock_now()).map([&] {
+    return stop_postmaster(layout, is_hopeless() ? Duration() : after(60) - clock_now()).map([&] {
+      if (is_disk_hanging()) return;
       if (const auto marked = stored_record(layout) ? make_replica(layout) : Result<void>(); !marked)
         say(marked.error().message);
     });
@@ -181,16 +223,16 @@ class Action {
     const auto server = find_postmaster(layout);
     if (instance_.role() == Role::kReplica && (!server || is_replica(layout))) return {};
     if (server && server->ready && !instance_.failure()) checkpoint_now(layout, *server, timeout_ / 4);
-    auto stopped = instance_.end_keeper().and_then([&] { return shut_down(layout); }).and_then([&] {
+    auto stopped = end_keeper().and_then([&] { return shut_down(layout); }).and_then([&] {
       return instance_.set_role(Role::kReplica);
     });
-    if (!stopped) return stopped;
+    if (!stopped || is_hopeless()) return stopped;
     // It no longer takes writes, so the demotion has succeeded whether or not it starts as a replica.
     Keeper keeper(instance_, layout, parameters());
     keeper.leave_start_to_keeper();
     if (const auto told = keeper.run_until(after(80), [](const Decision&) { return true; }); !told)
       say(told.error().message);
-    if (const auto kept = instance_.start_keeper(); !kept) say(kept.error().message);
+    if (const auto kept = instance_.start(Process::kKeeper); !kept) say(kept.error().message);
     return {};
   }
 
@@ -201,19 +243,25 @@ class Action {
     // An interrupted rewind would cost a whole copy.
     while (is_there(beside(layout->data, ".rewinding")) && is_rewinding() && clock_now() < after(30))
       pause_for(Milliseconds(100));
-    const auto stopped = instance_.end_keeper().and_then([&] { return instance_.end_life(); }).and_then([&] {
-      if (instance_.role() == Role::kReplica)
-        tell_stopped(&*layout, {});  // So commits do not wait for the shutdown.
-      return shut_down(*layout);
-    });
+    const auto stopped = end_keeper()
+                             .and_then([&] { return instance_.end_life(); })
+                             .and_then([&] {
+                               if (instance_.role() == Role::kReplica)
+                                 tell_stopped(&*layout, {});  // So commits do not wait for the shutdown.
+                               return shut_down(*layout);
+                             })
+                             .and_then([&] { return instance_.end(Process::kSentry); });
     if (!stopped) return outcome(stopped);
+    // The tester writes only its own file, so one that hangs is no reason to have the node fenced.
+    if (const auto ended = instance_.end(Process::kTester, Seconds(1)); !ended) say(ended.error().message);
     tell_stopped(&*layout, std::min(after(80), clock_now() + Seconds(5)));
     return outcome(instance_.set_role(Role::kStopped));
   }
 
   bool is_rewinding() {
     const auto view = link_.read();
-    return instance_.has_keeper() && view && view->published.value_or(Report{}).state == State::kRewinding;
+    return instance_.runs(Process::kKeeper) && view &&
+           view->published.value_or(Report{}).state == State::kRewinding;
   }
 
   // A server that runs already, for example since the boot, is taken over in the role that it has.
@@ -250,18 +298,31 @@ class Action {
 
   Result<void> check_running(const Layout& layout) {
     if (const auto failure = instance_.failure()) return fail(Errc::kIo, "{}", *failure);
+    if (const auto kept = keep_watch(); !kept) say(kept.error().message);
+    // The sentry judges a disk that stalls, because it knows whether another node could do better.
+    if (instance_.disk().is_late()) return {};
+    const auto checked = check_server(layout);
+    return instance_.disk().is_late() ? Result<void>() : checked;
+  }
+
+  Result<void> check_server(const Layout& layout) {
     const auto server = find_postmaster(layout);
+    if (auto usable = check_disk(); !server && !usable) return usable;
     if (!server && instance_.role() == Role::kPrimary)
       return fail(Errc::kIo, "PostgreSQL has ended; see {}", layout.log.string());
-    if (instance_.has_stuck_keeper())
-      if (auto ended = instance_.end_keeper(); !ended) return ended;
-    if (!instance_.has_keeper()) {
+    const bool was_stuck = instance_.runs(Process::kKeeper) && instance_.is_stuck(Process::kKeeper);
+    if (was_stuck)
+      if (auto ended = instance_.end(Process::kKeeper); !ended) return ended;
+    if (!instance_.runs(Process::kKeeper)) {
       // The scheduler needs the promotion score with the result of a probe.
-      if (const auto decision =
-              Keeper(instance_, layout, parameters()).run_until({}, [](const Decision&) { return true; });
-          !decision)
+      Keeper keeper(instance_, layout, parameters());
+      if (const auto decision = keeper.run_until({}, [](const Decision&) { return true; }); !decision) {
+        // A primary may still serve its clients, and health shows that its report is outdated.
+        if (was_stuck && keeper.is_blind() && instance_.role() == Role::kReplica)
+          return fail(decision.error());
         say(decision.error().message);
-      if (auto started = instance_.start_keeper(); !started) return started;
+      }
+      if (auto started = instance_.start(Process::kKeeper); !started) return started;
     }
     return server && server->ready ? check_answer(layout, *server) : Result<void>();
   }
@@ -271,7 +332,8 @@ class Action {
     if (instance_.role() == Role::kStopped) return probe(layout);
     const auto checked = layout.and_then([&](const Layout& known) { return check_running(known); });
     const bool promoted =
-        instance_.role() == Role::kPrimary || (layout && find_postmaster(*layout) && !is_replica(*layout));
+        instance_.role() == Role::kPrimary ||
+        (layout && !instance_.disk().is_late() && find_postmaster(*layout) && !is_replica(*layout));
     if (!checked) exit_reason(checked.error().message);
     if (promoted) return checked ? Ocf::kPromoted : Ocf::kFailedPromoted;
     return checked ? Ocf::kSuccess : Ocf::kGeneric;
@@ -299,13 +361,18 @@ Agent postgresql_agent() {
           .timeout = 20};  // Long work is the keeper's.
 }
 
-int keep() {
+int run_in_background(Process process) {
   ::openlog("PostgreSQL-agent", LOG_PID, LOG_DAEMON);
   Instance instance;
-  const auto layout = instance.become_keeper().and_then([&] { return instance.layout(); });
+  const auto layout = instance.become(process).and_then([&] { return instance.layout(); });
   const auto parameters = read_parameters();
   if (!layout || !parameters || instance.role() == Instance::Role::kStopped) return 1;
-  Keeper(instance, *layout, *parameters).run();
+  if (process == Process::kKeeper) Keeper(instance, *layout, *parameters).run();
+  if (process == Process::kSentry)
+    run_sentry(instance, parameters->policy);
+  else
+    run_tester(instance, *layout);
+  return 0;
 }
 
 }  // namespace systole::agents::postgresql

@@ -2,10 +2,11 @@
 #pragma once
 
 #include "agents/agent.h"
+#include "agents/postgresql/instance.h"
 
 namespace systole::agents::postgresql {
 
 Agent postgresql_agent();
-int keep();  // The keeper's process. It returns only if it cannot begin.
+int run_in_background(Process process);  // The main function of each.
 
 }  // namespace systole::agents::postgresql

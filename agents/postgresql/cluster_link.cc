@@ -11,6 +11,7 @@
 #include "cib/rules/properties.h"
 #include "ipc/systole.pb.h"
 #include "pengine/analysis/left_alone.h"
+#include "pengine/analysis/replication_status.h"
 
 namespace systole::agents::postgresql {
 namespace {
@@ -44,6 +45,17 @@ void read_quorum(const ipc::Status& status, std::string_view no_quorum_policy, C
                       !status.auto_tie_breaker() && !status.allow_downscale() && !status.has_engine() &&
                       status.expected_votes() >= all && no_quorum_policy != "ignore";
   facts.has_majority = facts.by_majority && status.quorate() && 2 * here > all;
+}
+
+pengine::Votes votes_in(const ipc::Status& status) {
+  pengine::Votes votes{.expected = static_cast<int>(status.expected_votes()),
+                       .two_node = status.two_node(),
+                       .assumed = false,
+                       .device = status.device_casts() ? static_cast<int>(status.device_votes()) : 0,
+                       .tie_breaker = status.auto_tie_breaker()};
+  for (const ipc::Status::Member& node : status.nodes())
+    votes.of_node[node.name()] = static_cast<int>(node.votes());
+  return votes;
 }
 
 }  // namespace
@@ -118,6 +130,7 @@ Result<ClusterView> ClusterLink::read() {
     auto parsed = cib::Document::parse(whole->text());
     if (!parsed) return fail(parsed.error());
     document_ = std::move(*parsed);
+    successor_.reset();
     // A small CIB that came late has only waited for the daemon, which is no reason to rest.
     if (whole->text().size() > kLargeCib)
       rest_until_ = clock_now() + std::min<Duration>(4 * (clock_now() - began), Seconds(1));
@@ -136,27 +149,44 @@ Result<ClusterView> ClusterLink::read() {
                              .unix_time = static_cast<std::uint64_t>(epoch_seconds(now))},
                    .ring = status.ring_sequence(),
                    .score = transient_value(document, self, "master-" + resource_)};
-  read_quorum(status, cib::ClusterProperties(document.root(), now).text("no-quorum-policy"), view.facts);
+  const cib::ClusterProperties properties(document.root(), now);
+  read_quorum(status, properties.text("no-quorum-policy"), view.facts);
+  view.facts.remedies_sickness = cib::parse_boolean(properties.text("sick-node-remedy")).value_or(true);
+  view.facts.fences = properties.flag("stonith-enabled");
+  votes_ = votes_in(status);
   for (const ipc::Status::Member& node : status.nodes()) {
     const auto report = found.reports.find(node.name());
     const bool is_current = node.member() && report != found.reports.end() &&
                             report->second.life.incarnation == node.incarnation();
     const auto current = is_current ? std::optional(report->second) : std::nullopt;
+    std::optional<Pulse> pulse;
+    if (const auto sent = found.pulses.find(node.name());
+        node.member() && sent != found.pulses.end() && sent->second.incarnation == node.incarnation())
+      pulse = sent->second;
     const bool down =
         std::string_view(cib::node_state(document, node.name()).attribute("expected").value()) == "down";
     if (node.name() != self) {
       view.facts.peers[node.name()] = {node.member() ? std::optional(node.incarnation()) : std::nullopt,
                                        !node.member() && down, current,
-                                       node.member() && is_chosen(node.name())};
+                                       node.member() && is_chosen(node.name()), pulse};
       continue;
     }
     view.incarnation = node.incarnation();
     view.published = current;
+    view.pulse = pulse;
     std::ranges::copy_if(node.addresses(), std::back_inserter(view.addresses),
                          [](const std::string& each) { return !each.empty(); });
   }
   if (view.incarnation == 0) return fail(Errc::kUnavailable, "this node is not in the membership");
   return view;
+}
+
+std::string ClusterLink::successor() {
+  if (!successor_ && document_)
+    for (const auto& database :
+         pengine::replicated_databases(*document_, local_time(std::chrono::system_clock::now()), votes_))
+      if (database.id == resource_) successor_ = database.successor;
+  return successor_.value_or("");
 }
 
 Result<void> ClusterLink::set_attribute(const std::string& name, const std::optional<std::string>& value,
@@ -177,6 +207,11 @@ Result<void> ClusterLink::publish(const Report& report) {
   return set_attribute(cib::replication::report_attribute(resource_), report.text(), true);
 }
 
+Result<void> ClusterLink::set_pulse(const std::optional<Pulse>& pulse) {
+  return set_attribute(cib::replication::pulse_attribute(resource_),
+                       pulse ? std::optional(pulse->text()) : std::nullopt, true);
+}
+
 Result<void> ClusterLink::set_score(std::optional<int> score) {
   return set_attribute("master-" + resource_, score ? std::optional(score_value(*score)) : std::nullopt,
                        false);
@@ -195,19 +230,33 @@ Result<void> ClusterLink::report_failure(const std::string& node) {
 }
 
 // The tool marks the property as an agent's state, so that an undo or a loaded configuration leaves it alone.
-Result<void> ClusterLink::write(const Record& record, const ClusterView& view) {
+Result<void> ClusterLink::send_record(const Record& record, Duration limit) {
   const AsRoot root;
   document_.reset();
   const auto ended = run_program(
       {.words = {"crm_attribute", "--type", "crm_config", "--set-name", cib::replication::kRecordSet,
                  "--name", cib::replication::record_property(resource_), "--update", record.text()},
        .capture = ProgramCall::Capture::kMerged,
-       .timeout = kCallLimit});
-  if (!ended) return fail(ended.error());
+       .timeout = limit});
+  if (!ended)
+    return fail(ended.error().code, "cannot write the record into the CIB: {}", ended.error().message);
   if (ended->code != 0)
     return fail(Errc::kIo, "cannot write the record into the CIB: {}",
                 last_words(split(ended->output, "\n")));
-  if (!view.facts.by_majority) return {};
+  return {};
+}
+
+Result<void> ClusterLink::write(const Record& record, const ClusterView& view) {
+  // The tool waits for the members' disks, so it is given little time at first. It is enough that the change
+  // is in effect.
+  for (Duration limit = Milliseconds(250); !needs_durable_cib(view.facts); limit *= 3) {
+    auto sent = send_record(record, limit);
+    if (sent) return sent;
+    if (const auto now = read(); now && now->facts.record == record && !needs_durable_cib(now->facts))
+      return {};
+    if (sent.error().code != Errc::kTimeout || 3 * limit > kCallLimit) return sent;
+  }
+  if (auto sent = send_record(record, kCallLimit); !sent) return sent;
   const auto after = call(status_request());
   if (!after) return fail(after.error());
   if (view.facts.has_majority && after->status().ring_sequence() == view.ring && after->status().synced())

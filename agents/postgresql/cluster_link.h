@@ -8,6 +8,7 @@
 #include "agents/postgresql/decision.h"
 #include "base/result.h"
 #include "ipc/client.h"
+#include "pengine/analysis/whatif.h"
 
 namespace systole::agents::postgresql {
 
@@ -18,6 +19,7 @@ struct ClusterView {
   std::vector<std::string> addresses;  // This node's.
   std::optional<Report> published;     // By this node.
   std::string score;                   // Its promotion score; empty: it has none.
+  std::optional<Pulse> pulse;          // This node's.
 
   std::vector<std::string> nodes() const;
   std::size_t copies() const;  // The nodes that have the database, and at least two.
@@ -31,8 +33,11 @@ class ClusterLink {
   // kUnsupported: this node is no member.
   Result<ClusterView> read();
   bool wait_for_change(Duration limit);
+  // The node that would be promoted if the primary's were fenced, or nothing. Call it directly after read().
+  std::string successor();
 
   Result<void> publish(const Report& report);
+  Result<void> set_pulse(const std::optional<Pulse>& pulse);
   Result<void> set_score(std::optional<int> score);
   Result<void> unchoose(const std::string& node);
   Result<void> report_failure(const std::string& node);
@@ -41,6 +46,7 @@ class ClusterLink {
 
  private:
   Result<ipc::Response> call(ipc::Request request);
+  Result<void> send_record(const Record& record, Duration limit);
   Result<void> set_attribute(const std::string& name, const std::optional<std::string>& value,
                              bool is_private, const std::string& node = "");
 
@@ -49,7 +55,9 @@ class ClusterLink {
   bool subscribed_ = false;
   std::optional<cib::Document> document_;  // Nothing: it has changed.
   std::uint64_t ring_ = 0;                 // In which it was read.
-  Time rest_until_{};                      // Reading a large CIB at each change would keep a processor busy.
+  pengine::Votes votes_;
+  std::optional<std::string> successor_;  // For that document.
+  Time rest_until_{};                     // Reading a large CIB at each change would keep a processor busy.
 };
 
 std::string score_value(int score);

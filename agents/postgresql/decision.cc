@@ -37,6 +37,14 @@ bool may_have_other_data(const Standing& standing, const Memory& memory) {
          server.position.lsn < standing.replayed_before(memory);
 }
 
+// No limit counts the time in which this node's own disk has stood still.
+void discount_stall(const Situation& at, Memory& memory) {
+  const Duration lost =
+      std::max(Duration(), at.disk.stalled - std::exchange(memory.disk_stalled, at.disk.stalled));
+  for (auto& [node, watch] : memory.watches) watch.progressed = std::min(at.now, watch.progressed + lost);
+  if (memory.stuck_since) memory.stuck_since = std::min(at.now, *memory.stuck_since + lost);
+}
+
 }  // namespace
 
 Standing::Standing(const Situation& situation) : at(situation), record(newest_record(situation)) {
@@ -49,6 +57,11 @@ const Report* Standing::report_of(const std::string& node) const {
   if (peer == at.cluster.peers.end()) return nullptr;
   const std::optional<Report>& report = peer->second.report;
   return report ? &*report : nullptr;
+}
+
+Pulse Standing::pulse_of(const std::string& node) const {
+  const auto peer = at.cluster.peers.find(node);
+  return peer == at.cluster.peers.end() ? Pulse{} : peer->second.pulse.value_or(Pulse{});
 }
 
 bool Standing::has_the_database() const {
@@ -70,13 +83,23 @@ bool Standing::has_ended(const std::string& node, Life life) const {
   if (found == at.cluster.peers.end()) return true;  // It was removed from the cluster.
   const ClusterFacts::Peer& peer = found->second;
   if (!peer.incarnation) return peer.gone;
-  return *peer.incarnation != life.incarnation || (peer.report && peer.report->life.number > life.number);
+  return *peer.incarnation != life.incarnation || (peer.report && peer.report->life.number > life.number) ||
+         (peer.pulse && peer.pulse->given_up == life);
+}
+
+// The cluster restarts an instance whose promotion has failed, and that ends its life. If the members have
+// not changed since, only they know of that end, and a record in which one of them had removed this node
+// would be in this node's CIB.
+bool Standing::has_seen_all_records() const {
+  if (!at.attempt || !record || !is_holder()) return false;
+  const Life named = record->holders.at(at.cluster.self);
+  return named.incarnation == at.attempt->incarnation && named.number >= at.attempt->number;
 }
 
 std::set<std::string> Standing::unheard() const {
   std::set<std::string> nodes;
-  if (!record || is_in_sync() || (at.cluster.has_majority && at.cluster.record == record) ||
-      mutation("old-record-trusted"))
+  if (!record || is_in_sync() || has_seen_all_records() ||
+      (at.cluster.has_majority && at.cluster.record == record) || mutation("old-record-trusted"))
     return nodes;
   for (const auto& [node, life] : record->holders) {
     const Report* report = report_of(node);
@@ -157,7 +180,12 @@ Decision decide(const Situation& situation, Memory& memory) {
       (situation.server.phase == ServerFacts::Phase::kStarting && memory.report.state == State::kPrimary);
   memory.silent_since = silent ? std::optional(memory.silent_since.value_or(situation.now)) : std::nullopt;
 
-  if (memory.failed)
+  discount_stall(situation, memory);
+  const bool unreadable = data.kind == DataFacts::Kind::kUnreadable;
+  if (unreadable) report.system = kUnknownSystem;
+  if (unreadable && !memory.failed && !situation.cluster.left_alone) decision.step = Decision::Step::kFail;
+
+  if (memory.failed || unreadable)
     report.state = State::kStopped;
   else if (situation.promoted)
     lead(standing, memory, decision);
@@ -168,6 +196,12 @@ Decision decide(const Situation& situation, Memory& memory) {
 
   if (!situation.promoted && standing.is_in_sync() && may_have_other_data(standing, memory))
     decision.step = Decision::Step::kNewLife;
+
+  // It keeps its life, so it can be promoted as soon as its disk is back.
+  if (!situation.promoted && is_sick(situation.disk.state())) {
+    decision.score = Decision::kNever;
+    decision.promotion.reset();
+  }
 
   if (is_long_silent(situation, memory)) {
     report.obstacle = Obstacle::kNoAnswer;

@@ -13,13 +13,14 @@
 
 namespace systole::agents::postgresql {
 
-using cib::replication::Life, cib::replication::Mode, cib::replication::Obstacle, cib::replication::Record,
-    cib::replication::Report, cib::replication::State;
+using cib::replication::Disk, cib::replication::Pulse, cib::replication::Life, cib::replication::Mode,
+    cib::replication::Obstacle, cib::replication::Record, cib::replication::Report, cib::replication::State;
 
 struct Policy {
   Mode mode = Mode::kSync;
   std::uint64_t max_lag = 16 << 20;
   Duration replica_timeout = Seconds(5);
+  Duration disk_timeout = Seconds(60);
 };
 
 // What this node's daemon knows.
@@ -29,6 +30,7 @@ struct ClusterFacts {
     bool gone = false;                         // It was fenced, or has left in order.
     std::optional<Report> report;              // Only one from its present incarnation.
     bool chosen = false;
+    std::optional<Pulse> pulse = {};  // Only one from its present incarnation.
   };
   std::string self;
   std::map<std::string, Peer> peers;  // All other configured members.
@@ -38,6 +40,21 @@ struct ClusterFacts {
   bool left_alone = false;            // The resource is unmanaged, or in maintenance.
   bool chosen = false;                // A person has chosen this node's copy.
   std::uint64_t unix_time = 0;
+  bool remedies_sickness = true;  // The property sick-node-remedy.
+  bool fences = true;             // The property stonith-enabled.
+};
+
+// What the test writes to the database's disk have shown.
+struct DiskFacts {
+  static constexpr Seconds kLateAfter{1}, kHangsAfter{10};
+
+  Disk last = Disk::kUnproven;  // The result of the last write that has returned.
+  std::string problem = {};     // The directory, and the error if there was one.
+  Duration waiting{};           // For the write that is under way.
+  Duration stalled{};           // The sum of the times by which writes were late.
+
+  bool is_late() const { return waiting >= kLateAfter; }
+  Disk state() const { return waiting >= kHangsAfter ? Disk::kHangs : last; }
 };
 
 struct DataFacts {
@@ -46,6 +63,7 @@ struct DataFacts {
     kOtherFiles,
     kDamaged,  // By a rewind that has not finished.
     kDatabase,
+    kUnreadable,  // And no server runs.
   };
   Kind kind = Kind::kEmpty;
   std::string system;
@@ -54,6 +72,8 @@ struct DataFacts {
   bool unfinished = false;  // It comes from a rewind or a copy, and was not consistent yet.
   bool disowned = false;    // See Decision::disown.
 };
+// A copy that cannot be read may still be the newest, so it is reported as that of this database.
+inline constexpr const char* kUnknownSystem = "unknown";
 
 // The replicas for which commits wait.
 struct Awaited {
@@ -112,10 +132,12 @@ struct Memory {
   std::optional<Time> stuck_since;   // A replica has neither streamed nor replayed anything since.
   Position stuck_at;
   std::uint32_t stuck_timeline = 0;  // The primary's.
+  Duration disk_stalled{};           // DiskFacts::stalled in the last round.
 
   // The keeper sets these.
-  bool has_run = false;  // PostgreSQL has run since it was last stopped on purpose.
-  bool failed = false;   // The cluster has been told of a failure.
+  std::string apply_error;  // Why the last decision was not carried out.
+  bool has_run = false;     // PostgreSQL has run since it was last stopped on purpose.
+  bool failed = false;      // The cluster has been told of a failure.
   // The newest attempts to log in on the primary: nothing before the first, and an empty text for success.
   std::optional<std::string> replication_error, query_error;
   bool rewind_spent = false, copy_spent = false;  // Since it last streamed, or the primary changed.
@@ -131,6 +153,10 @@ struct Situation {
   bool promoted = false;  // The role in which the cluster holds this instance.
   Life life;              // Its number is the time at which it began, in milliseconds.
   Time now{};
+  DiskFacts disk = {};
+  // The life in which a promotion of this node began that has not succeeded. Nothing if the members have
+  // changed since.
+  std::optional<Life> attempt = {};
 };
 
 struct Decision {
@@ -159,5 +185,49 @@ struct Decision {
 };
 
 Decision decide(const Situation& situation, Memory& memory);
+
+// Whether the primary must wait until the members' disks have a record. Only a plain majority trusts the
+// CIB's record. Elsewhere the one in the primary's data directory decides, so a member whose disk is sick
+// delays nothing.
+inline bool needs_durable_cib(const ClusterFacts& cluster) { return cluster.by_majority; }
+
+// The rest is for the sentry, which goes on while the keeper hangs on the disk. Its Situation has no facts of
+// the server, and of the data only what was last reported.
+
+struct KeeperProgress {
+  Time reported{};            // When it last confirmed its report. The keeper of release 0.3.0 does not tell.
+  std::uint64_t flushed = 0;  // The end of the WAL that it last saw a primary flush.
+};
+
+struct SentryFacts {
+  KeeperProgress progress = {};
+  std::string successor = {};  // The node that the cluster would promote if this one were fenced.
+};
+
+// A new sentry begins without it, which only makes its limits begin anew.
+struct SentryMemory {
+  Time now{};
+  Duration watched{};  // The time for which it has run. The other durations are readings of this clock.
+  struct Heard {
+    std::uint64_t time = 0;  // Pulse::time
+    Duration at{};
+  };
+  std::map<std::string, Heard> heard;
+  Time reported{};
+  Duration reported_at{};
+  std::uint64_t flushed = 0;
+  Duration excused_at{};  // Since then, this primary could not write and a replica could.
+  Life given_up;
+};
+
+// The sentry does these in this order.
+struct SentryDecision {
+  bool end_life = false;
+  std::optional<std::string> failure;  // Why the cluster is to replace this primary.
+  bool withdraw = false;               // The score becomes kNever. Only the keeper raises it.
+  Pulse pulse;
+};
+
+SentryDecision decide(const Situation& situation, const SentryFacts& facts, SentryMemory& memory);
 
 }  // namespace systole::agents::postgresql

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
+
 namespace systole::agents::postgresql {
 namespace {
 
@@ -389,6 +391,164 @@ TEST_F(Deciding, APrimaryThatWasStartedAtBootTakesNoWritesAfterAnotherWasPromote
   const Decision decision = after();
   EXPECT_EQ(decision.score, Decision::kNever);
   EXPECT_EQ(decision.awaited, (Awaited{.blocked = true}));
+}
+
+TEST_F(Deciding, AWriteThatWasNotConfirmedIsRepeatedUnchangedAndTheWaitIsTold) {
+  become_primary();
+  after();
+  at_.server.senders.clear();
+  ++peer().life.number;
+  at_.cluster.record = after().write;
+  memory_.apply_error = "no space";
+  at_.server.position.lsn = 950;
+  const Decision again = after(Seconds(6));
+  EXPECT_EQ(holders(again.write), Nodes{"n2"});
+  EXPECT_EQ(again.write, at_.cluster.record);
+  EXPECT_EQ(again.report.obstacle, Obstacle::kWritesWait);
+  EXPECT_EQ(again.report.detail, "no space");
+}
+
+TEST_F(Deciding, APromotionIsRepeatedUnchangedUntilItsTimelineMayHaveBeenUsed) {
+  lose_peer(true);
+  at_.cluster.record = after().promotion;
+  EXPECT_EQ(after().promotion, at_.cluster.record);
+  at_.data.record = at_.cluster.record;
+  EXPECT_EQ(after().promotion.value_or(Record{}).timeline, 5U);
+}
+
+TEST_F(Deciding, AFailedPromotionDoesNotDisqualifyAHolderThatWasInSync) {
+  peer() = {.life = {1, 2}, .system = kUnknownSystem};
+  const Life before = std::exchange(at_.life, {2, 7});
+  EXPECT_EQ(after().report.obstacle, Obstacle::kUnheard);
+  at_.attempt = at_.life;  // That life was never in the record.
+  EXPECT_EQ(after().promotion, std::nullopt);
+  at_.attempt = before;
+  EXPECT_TRUE(after().promotion);
+  leave_record();
+  EXPECT_EQ(after().promotion, std::nullopt);
+}
+
+TEST_F(Deciding, AnUnreadableCopyFailsAndMayStillBeTheNewest) {
+  at_.data = {.kind = DataFacts::Kind::kUnreadable};
+  at_.server = {};
+  const Decision decision = after();
+  EXPECT_TRUE(decision.step == Step::kFail && decision.score == Decision::kNever);
+  EXPECT_EQ(decision.report.system, kUnknownSystem);
+}
+
+TEST_F(Deciding, APrimaryDoesNotCountItsOwnStallAgainstAReplica) {
+  become_primary();
+  after();
+  at_.server.position.lsn = 950;
+  at_.disk.stalled = Seconds(119);
+  EXPECT_TRUE(after(Seconds(120)).report.dismissed.empty());
+  EXPECT_FALSE(after(Seconds(5)).report.dismissed.empty());
+  at_.cluster.peers["n1"].pulse = Pulse{.given_up = peer().life};
+  EXPECT_EQ(holders(after().write), Nodes{"n2"});
+}
+
+TEST_F(Deciding, AReplicaWhoseWritesFailIsAskedToLeaveAtOnceButNotByASickPrimary) {
+  become_primary();
+  at_.cluster.peers["n1"].pulse = Pulse{.disk = Disk::kFails};
+  EXPECT_FALSE(after().report.dismissed.empty());
+  at_.disk.last = Disk::kFails;
+  EXPECT_TRUE(after().report.dismissed.empty());
+}
+
+TEST_F(Deciding, APromotionDoesNotWaitForAHolderWhoseDiskHangs) {
+  become_primary();
+  at_.server.phase = Phase::kReplica;
+  peer().record.reset();
+  at_.cluster.peers["n1"].pulse = Pulse{.disk = Disk::kHangs};
+  EXPECT_TRUE(after().report.dismissed.contains("n1"));
+  at_.cluster.peers["n1"].pulse = Pulse{.disk = Disk::kHangs, .given_up = peer().life};
+  EXPECT_EQ(after().step, Step::kPromote);
+}
+
+TEST_F(Deciding, AReplicaStaysInSyncWithAPrimaryWhoseDiskHangs) {
+  at_.cluster.peers["n1"].pulse = Pulse{.disk = Disk::kHangs};
+  after();
+  memory_.replication_error = "";
+  EXPECT_EQ(after(Seconds(100)).score, Decision::kInSync);
+}
+
+// This node's disk hangs, and that of n1 works.
+class Watching : public Deciding {
+ protected:
+  Watching() { peer().promotable = true; }
+  // The decision after so many rounds of a second, or the first one with a failure.
+  SentryDecision hang(int seconds, const std::function<void()>& meanwhile = [] {}) {
+    SentryDecision decision;
+    for (; seconds > 0 && !decision.failure; --seconds) {
+      at_.now += Seconds(1);
+      at_.disk.waiting += Seconds(1);
+      ++pulse_.time;
+      meanwhile();
+      at_.cluster.peers["n1"].pulse = pulse_;
+      decision = decide(at_, facts_, sentry_);
+    }
+    return decision;
+  }
+
+  Pulse pulse_{.disk = Disk::kWrites};
+  SentryFacts facts_{{.reported = at_.now}, "n1"};
+  SentryMemory sentry_{.now = at_.now};
+};
+
+TEST_F(Watching, AHangIsToldSoonAndThePrimaryIsReplacedAfterItsLimit) {
+  become_primary();
+  EXPECT_EQ(hang(10).pulse.disk, Disk::kHangs);
+  EXPECT_TRUE(hang(3).pulse.outdated);
+  EXPECT_FALSE(hang(46).withdraw);
+  EXPECT_TRUE(hang(1).failure);
+}
+
+TEST_F(Watching, OnlyTimeInWhichTheReplicaCouldWriteCounts) {
+  become_primary();
+  hang(11);
+  pulse_.disk = Disk::kHangs;
+  EXPECT_FALSE(hang(120).failure);
+  pulse_.disk = Disk::kWrites;
+  at_.now += Seconds(100);  // Nor does a pause of the machine.
+  EXPECT_FALSE(hang(60).failure);
+  EXPECT_TRUE(hang(1).failure);
+}
+
+TEST_F(Watching, APrimaryWhoseWritesFailDoesNotWaitForThatLimit) {
+  become_primary();
+  EXPECT_TRUE(hang(2, [&] { at_.disk = {Disk::kFails}; }).failure);
+}
+
+TEST_F(Watching, APrimaryStaysUnlessItsReplacementWouldHelp) {
+  become_primary();
+  const std::map<std::string, std::function<void()>> reasons = {
+      {"its disk is only full", [&] { at_.disk = {Disk::kUnproven}; }},
+      {"its WAL advances", [&] { ++facts_.progress.flushed; }},
+      {"the remedy is off", [&] { at_.cluster.remedies_sickness = false; }},
+      {"there is no fencing", [&] { at_.cluster.fences = false; }},
+      {"maintenance", [&] { at_.cluster.left_alone = true; }},
+      {"the cluster would promote nobody", [&] { facts_.successor.clear(); }},
+      {"the replica's disk is full", [&] { pulse_.disk = Disk::kUnproven; }},
+      {"the replica's pulse stands still", [&] { pulse_.time = 7; }},
+      {"the replica's report is outdated", [&] { pulse_.outdated = true; }},
+      {"the replica has given up its place", [&] { pulse_.given_up = peer().life; }},
+      {"the replica is not ready", [&] { peer().promotable = false; }}};
+  const auto before = std::tuple(at_, pulse_, facts_, sentry_);
+  for (const auto& [reason, make_true] : reasons) {
+    std::tie(at_, pulse_, facts_, sentry_) = before;
+    EXPECT_FALSE(hang(200, make_true).withdraw) << reason;
+  }
+}
+
+TEST_F(Watching, AReplicaGivesUpItsPlaceOnlyWhenThePrimaryAsks) {
+  const SentryDecision stays = hang(200);
+  EXPECT_TRUE(stays.withdraw && !stays.end_life && !stays.failure);
+  EXPECT_EQ(after().score, Decision::kNever);
+  peer().dismissed["n2"] = at_.life;
+  const SentryDecision leaves = hang(1);
+  EXPECT_TRUE(leaves.end_life && leaves.pulse.given_up == at_.life);
+  ++at_.life.number;
+  EXPECT_FALSE(hang(1).end_life);
 }
 
 }  // namespace

@@ -93,7 +93,8 @@ int score_after_restart(const Standing& standing, const Record& record, Memory& 
     return Decision::kNever;
   }
   const auto is_holder = [&](const std::string& node, const Report* other) {
-    return record.holders.contains(node) && other != nullptr && other->system == record.system;
+    return record.holders.contains(node) && other != nullptr && other->system == record.system &&
+           !is_sick(standing.pulse_of(node).disk);
   };
   const auto is_unknown = [&](const std::string& node, const Report* other) {
     return is_holder(node, other) && is_about_to_tell(at, *other);
@@ -116,6 +117,15 @@ bool has_rival(const Standing& standing, const Record& record) {
          std::ranges::any_of(standing.at.cluster.peers, [&](const auto& peer) {
            return record.holders.contains(peer.first) && !peer.second.incarnation && !peer.second.gone;
          });
+}
+
+// This node has written the record for its promotion, but has not stored it, and so has not used its
+// timeline.
+bool is_own_unused_term(const Standing& standing, const Record& record) {
+  const Situation& at = standing.at;
+  return record.primary == at.cluster.self && standing.is_in_sync() &&
+         record.timeline > at.server.newest_timeline &&
+         !(at.data.record && is_same_term(*at.data.record, record));
 }
 
 }  // namespace
@@ -147,6 +157,7 @@ void elect(const Standing& standing, Memory& memory, Decision& decision) {
       (standing.is_in_sync() || !at.cluster.chosen)) {
     if (has_rival(standing, *standing.record)) return;
     Record& next = decision.promotion.emplace(*standing.record);
+    if (is_own_unused_term(standing, next)) return;
     next.version = {next.version.era, next.version.term + 1, 0};
     next.primary = at.cluster.self;
     next.timeline = timeline;

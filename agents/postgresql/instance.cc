@@ -14,9 +14,16 @@
 namespace systole::agents::postgresql {
 namespace {
 
-constexpr Seconds kKeeperLimit{10};  // For it to begin or to end.
+constexpr Seconds kBeginWithin{10};
 constexpr Seconds kStuckAfter{30};
 constexpr std::string_view kPrefix = "PostgreSQL-";
+
+// By Process. The name is also that of its lock.
+constexpr std::array kProcessNames{"keeper", "sentry", "tester"},
+    kProcessArguments{"keep", "watch", "test-disk"};
+
+const char* process_name(Process process) { return kProcessNames.at(static_cast<std::size_t>(process)); }
+Duration ticks_from(const std::string& text) { return Duration(leading_number<Duration::rep>(text)); }
 
 std::string instance_name() {
   const char* name = std::getenv("OCF_RESOURCE_INSTANCE");
@@ -31,6 +38,12 @@ struct flock whole_file() {
 }
 
 }  // namespace
+
+std::optional<Process> process_started_by(std::string_view argument) {
+  for (std::size_t i = 0; i < kProcessArguments.size(); ++i)
+    if (argument == kProcessArguments.at(i)) return static_cast<Process>(i);
+  return std::nullopt;
+}
 
 Instance::Instance()
     : resource_(instance_name()), directory_(Path(state_directory()) / (std::string(kPrefix) + resource_)) {}
@@ -81,10 +94,15 @@ Result<void> Instance::begin(const Layout& layout, Role role) {
       .and_then([&] { return set_role(role); });
 }
 
-Result<Life> Instance::life(std::uint64_t incarnation) {
+std::optional<Life> Instance::present_life(std::uint64_t incarnation) const {
   const auto words = split(read("life").value_or(""));
   if (words.size() == 2 && leading_number<std::uint64_t>(words[0]) == incarnation)
     return Life{incarnation, leading_number<std::uint64_t>(words[1])};
+  return std::nullopt;
+}
+
+Result<Life> Instance::life(std::uint64_t incarnation) {
+  if (const auto present = present_life(incarnation)) return *present;
   pause_for(Milliseconds(1));  // So that its number is new.
   const Life life{incarnation, static_cast<std::uint64_t>(to_ms(clock_now().time_since_epoch()))};
   return write("life", fmt::format("{} {}", life.incarnation, life.number)).map([&] { return life; });
@@ -125,20 +143,64 @@ Result<void> Instance::set_wal_end(const std::optional<WalEnd>& end) {
                    : std::nullopt);
 }
 
+std::optional<Life> Instance::attempt(std::uint64_t incarnation, std::uint64_t ring) const {
+  const std::string text = read("attempt").value_or(""), members = fmt::format("{} {} ", incarnation, ring);
+  if (!text.starts_with(members)) return std::nullopt;
+  return Life{incarnation, leading_number<std::uint64_t>(text.substr(members.size()))};
+}
+
+Result<void> Instance::begin_attempt(Life life, std::uint64_t ring) {
+  if (attempt(life.incarnation, ring)) return {};
+  return write("attempt", fmt::format("{} {} {}", life.incarnation, ring, life.number));
+}
+
+DiskFacts Instance::DiskTest::at(Time now) const {
+  const Duration waiting = began == Time() ? Duration() : now - began;
+  return {result, problem, waiting,
+          stalled + std::max<Duration>(Duration::zero(), waiting - DiskFacts::kLateAfter)};
+}
+
+Result<void> Instance::note(const DiskTest& test) {
+  return write("disk",
+               fmt::format("{}\n{}\n{}\n{}\n{}", ::getpid(), static_cast<unsigned>(test.result),
+                           test.began.time_since_epoch().count(), test.stalled.count(), test.problem));
+}
+
+std::optional<Instance::DiskTest> Instance::disk_test() const {
+  auto lines = split(read("disk").value_or(""), "\n");
+  if (lines.size() < 4 || pid_of(Process::kTester) != leading_number<pid_t>(lines[0])) return std::nullopt;
+  lines.resize(5);
+  return DiskTest{static_cast<Disk>(leading_number<unsigned>(lines[1])), lines[4], Time(ticks_from(lines[2])),
+                  ticks_from(lines[3])};
+}
+
+DiskFacts Instance::disk() const { return disk_test().value_or(DiskTest{}).at(clock_now()); }
+
+Result<void> Instance::note(const KeeperProgress& progress) {
+  return write("progress",
+               fmt::format("{} {}", progress.reported.time_since_epoch().count(), progress.flushed));
+}
+
+KeeperProgress Instance::progress() const {
+  const auto words = split(read("progress").value_or(""));
+  if (words.size() != 2) return {};
+  return {Time(ticks_from(words[0])), leading_number<std::uint64_t>(words[1])};
+}
+
 // Such a lock is not inherited, and names its holder. The holder must not open the file again.
-std::optional<pid_t> Instance::keeper() const {
+std::optional<pid_t> Instance::pid_of(Process process) const {
   const AsRoot root;
-  const Fd file(::open((directory_ / "keeper").c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd file(::open((directory_ / process_name(process)).c_str(), O_RDONLY | O_CLOEXEC));
   struct flock lock = whole_file();
   if (!file.open() || ::fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK || lock.l_pid <= 1)
     return std::nullopt;
   return lock.l_pid;
 }
 
-bool Instance::has_stuck_keeper() const {
+bool Instance::is_stuck(Process process) const {
   const AsRoot root;
   // Not the file's time, because the wall clock may jump.
-  const Fd file(::open((directory_ / "keeper").c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd file(::open((directory_ / process_name(process)).c_str(), O_RDONLY | O_CLOEXEC));
   Duration::rep seen = 0;
   return ::pread(file.get(), &seen, sizeof seen, 0) == sizeof seen &&
          clock_now() - Time(Duration(seen)) > kStuckAfter;
@@ -146,33 +208,35 @@ bool Instance::has_stuck_keeper() const {
 
 void Instance::show_progress() const {
   const Duration::rep now = clock_now().time_since_epoch().count();
-  if (lock_.open() && ::pwrite(lock_.get(), &now, sizeof now, 0) < 0) say("The keeper cannot write its file");
+  if (lock_.open() && ::pwrite(lock_.get(), &now, sizeof now, 0) < 0)
+    say("The agent cannot write its lock file");
 }
 
-Result<void> Instance::become_keeper() {
+Result<void> Instance::become(Process process) {
   const AsRoot root;
-  lock_.reset(::open((directory_ / "keeper").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  lock_.reset(::open((directory_ / process_name(process)).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   struct flock lock = whole_file();
   if (!lock_.open() || ::fcntl(lock_.get(), F_SETLK, &lock) != 0)
-    return fail(Errc::kExists, "{} has a keeper already", resource_);
+    return fail(Errc::kExists, "{} has a {} already", resource_, process_name(process));
   show_progress();
   // Only the action reads this pipe. If it has been killed, a stop may have looked for the lock too early,
-  // and SIGPIPE or the error ends the keeper.
+  // and SIGPIPE or the error ends this process.
   if (::write(STDOUT_FILENO, "\n", 1) != 1) return fail(Errc::kIo, "the action of {} has ended", resource_);
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   return {};
 }
 
-Result<void> Instance::start_keeper() {
+Result<void> Instance::start(Process process) {
   const AsRoot root;
   std::error_code error;
-  std::string program = std::filesystem::read_symlink("/proc/self/exe", error), action = "keep";
+  std::string program = std::filesystem::read_symlink("/proc/self/exe", error),
+              action = kProcessArguments.at(static_cast<std::size_t>(process));
   const std::array<char*, 3> words = {program.data(), action.data(), nullptr};
   std::array<int, 2> ends = {-1, -1};
   const pid_t pid = ::pipe2(ends.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
-  const Fd from_keeper(ends[0]);
+  const Fd from_child(ends[0]);
   Fd to_action(ends[1]);
-  if (pid < 0) return fail(Errc::kIo, "cannot start the keeper: {}", std::strerror(errno));
+  if (pid < 0) return fail(Errc::kIo, "cannot start the {}: {}", process_name(process), std::strerror(errno));
   if (pid == 0) {
     const int nothing = ::open("/dev/null", O_RDWR | O_CLOEXEC);
     ::dup2(to_action.get(), STDOUT_FILENO);
@@ -182,19 +246,19 @@ Result<void> Instance::start_keeper() {
     ::_exit(127);
   }
   to_action.reset();
-  pollfd answer{.fd = from_keeper.get(), .events = POLLIN, .revents = 0};
-  if (::poll(&answer, 1, static_cast<int>(to_ms(kKeeperLimit))) == 1 && has_keeper()) return {};
+  pollfd answer{.fd = from_child.get(), .events = POLLIN, .revents = 0};
+  if (::poll(&answer, 1, static_cast<int>(to_ms(kBeginWithin))) == 1 && runs(process)) return {};
   ::kill(pid, SIGKILL);
-  return fail(Errc::kIo, "the agent's keeper does not start");
+  return fail(Errc::kIo, "the agent's {} does not start", process_name(process));
 }
 
-Result<void> Instance::end_keeper() {
+Result<void> Instance::end(Process process, Duration limit) {
   const AsRoot root;
-  const Time deadline = clock_now() + kKeeperLimit;
-  while (const auto pid = keeper()) {
-    if (clock_now() > deadline)
-      return fail(Errc::kTimeout, "the agent's keeper, process {}, does not end", *pid);
+  const Time deadline = clock_now() + limit;
+  while (const auto pid = pid_of(process)) {
     ::kill(-*pid, SIGKILL);
+    if (clock_now() > deadline)
+      return fail(Errc::kTimeout, "the agent's {}, process {}, does not end", process_name(process), *pid);
     pause_for(Milliseconds(1));
   }
   return {};

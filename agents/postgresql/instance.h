@@ -1,4 +1,4 @@
-// What this node knows of its instance until the next boot, and the keeper's process. The files are root's.
+// What this node knows of its instance until the next boot, and the agent's processes. The files are root's.
 #pragma once
 
 #include <optional>
@@ -8,6 +8,10 @@
 #include "base/os/fd.h"
 
 namespace systole::agents::postgresql {
+
+// These run beside PostgreSQL while the instance is active.
+enum class Process : std::uint8_t { kKeeper, kSentry, kTester };
+std::optional<Process> process_started_by(std::string_view argument);
 
 class Instance {
  public:
@@ -33,6 +37,7 @@ class Instance {
   Result<void> set_refusal(const std::optional<std::string>& reason) { return write("refusal", reason); }
 
   Result<Life> life(std::uint64_t incarnation);  // A new one if the daemon has restarted.
+  std::optional<Life> present_life(std::uint64_t incarnation) const;  // It begins none.
   Result<void> end_life();
 
   std::optional<std::string> failure() const { return read("failure"); }
@@ -49,18 +54,40 @@ class Instance {
   std::optional<WalEnd> wal_end() const;
   Result<void> set_wal_end(const std::optional<WalEnd>& end);
 
-  bool has_keeper() const { return keeper().has_value(); }
-  bool has_stuck_keeper() const;
-  Result<void> start_keeper();
-  Result<void> end_keeper();  // With the tools that it runs.
-  // In the keeper. The first fails if there is another, or if the action that started it has ended.
-  Result<void> become_keeper();
+  // See Situation::attempt. It outlasts a stop, and the first attempt among the same members counts.
+  std::optional<Life> attempt(std::uint64_t incarnation, std::uint64_t ring) const;
+  Result<void> begin_attempt(Life life, std::uint64_t ring);
+  Result<void> end_attempt() { return write("attempt", std::nullopt); }
+
+  // The tester's notes.
+  struct DiskTest {
+    Disk result = Disk::kUnproven;
+    std::string problem = {};
+    Time began{};        // The write that is under way, if there is one.
+    Duration stalled{};  // Before that write.
+
+    DiskFacts at(Time now) const;
+  };
+  Result<void> note(const DiskTest& test);
+  // A tester that hangs outlasts a stop, so the next start knows of that hang.
+  std::optional<DiskTest> disk_test() const;
+  DiskFacts disk() const;
+
+  Result<void> note(const KeeperProgress& progress);
+  KeeperProgress progress() const;
+
+  bool runs(Process process) const { return pid_of(process).has_value(); }
+  bool is_stuck(Process process) const;
+  Result<void> start(Process process);
+  Result<void> end(Process process, Duration limit = Seconds(10));  // With the tools that it runs.
+  // In that process. The first fails if there is another, or if the one that started it has ended.
+  Result<void> become(Process process);
   void show_progress() const;
 
  private:
   std::optional<std::string> read(const char* name) const;
   Result<void> write(const char* name, const std::optional<std::string>& text);
-  std::optional<pid_t> keeper() const;
+  std::optional<pid_t> pid_of(Process process) const;
 
   std::string resource_;
   Path directory_;

@@ -42,13 +42,12 @@ Keeper::Keeper(Instance& instance, const Layout& layout, Parameters parameters)
       layout_(layout),
       parameters_(std::move(parameters)),
       link_(instance.resource()),
-      observer_(layout, parameters_.replication_user) {
-  memory_.failed = instance.failure().has_value();
-}
+      observer_(layout, parameters_.replication_user) {}
 
 void Keeper::log(const std::string& text) const {
   constexpr std::uintmax_t kLargest = 10 << 20;
   ::syslog(LOG_DAEMON | LOG_NOTICE, "%s: %s", instance_.resource().c_str(), text.c_str());
+  if (instance_.disk().is_late()) return;  // The keeper would hang too.
   const Path path = beside(layout_.data, ".log");
   if (std::error_code error; path != layout_.log && file_size(path, error) > kLargest && !error)
     rename(path, beside(path, ".1"), error);
@@ -60,6 +59,7 @@ void Keeper::log(const std::string& text) const {
 
 Result<Situation> Keeper::gather() {
   auto view = link_.read();
+  blind_ = view.has_value();
   if (!view) return fail(view.error());
   view_ = std::move(*view);
   const auto life = instance_.life(view_.incarnation);
@@ -81,9 +81,10 @@ Result<Situation> Keeper::gather() {
       return fail(told ? finished.error() : told.error());
     }
     const auto found = inspect(layout_);
-    if (!found) return fail(found.error());
-    data_ = *found;
-    inspected_ = true;
+    if (!found && (runs || found.error().code == Errc::kTimeout)) return fail(found.error());
+    if (!found && !view_.facts.left_alone) start_error_ = found.error().message;
+    data_ = found.value_or(Inspection{{.kind = DataFacts::Kind::kUnreadable}, {}});
+    inspected_ = found.has_value();
   } else if (data_.facts.kind == DataFacts::Kind::kDatabase) {
     data_.facts.record = stored_record(layout_);
   }
@@ -103,13 +104,16 @@ Result<Situation> Keeper::gather() {
       (memory_.has_run || server_.phase != ServerFacts::Phase::kDown) && !view_.facts.left_alone;
   if (server_.phase >= ServerFacts::Phase::kReplica && !std::exchange(has_answered_, true))
     if (auto cleared = instance_.set_suspect(false); !cleared) return fail(cleared.error());
+  memory_.failed |= instance_.failure().has_value();  // The sentry may have reported one.
   return Situation{parameters_.policy,
                    view_.facts,
                    data_.facts,
                    server_,
                    instance_.role() == Instance::Role::kPrimary,
                    *life,
-                   clock_now()};
+                   clock_now(),
+                   instance_.disk(),
+                   instance_.attempt(view_.incarnation, view_.ring)};
 }
 
 // A replica takes no connections until it knows which transactions were open, which it cannot if one of them
@@ -171,6 +175,7 @@ void Keeper::complete(Report& report) {
 
 // A score falls before the report says why, and rises after it.
 Result<void> Keeper::tell(Report report, int score) {
+  blind_ = false;
   complete(report);
   if (summary(report) != summary(told_.value_or(view_.published.value_or(Report{})))) log(summary(report));
   told_ = report;
@@ -184,7 +189,19 @@ Result<void> Keeper::tell(Report report, int score) {
     published_at_ = clock_now();
     return link_.publish(report);
   };
-  return score == Decision::kNever ? set_score().and_then(publish) : publish().and_then(set_score);
+  return (score == Decision::kNever ? set_score().and_then(publish) : publish().and_then(set_score)).map([&] {
+    // Without this note the report counts as outdated, which is no reason to leave the round's work undone.
+    (void)instance_.note(KeeperProgress{clock_now(), memory_.reached.lsn});
+  });
+}
+
+// The members are read first, so the life has lasted into their time.
+Result<void> Keeper::begin_attempt() {
+  return link_.read().and_then([&](const ClusterView& view) {
+    return instance_.life(view.incarnation).and_then([&](Life life) {
+      return instance_.begin_attempt(life, view.ring);
+    });
+  });
 }
 
 Result<void> Keeper::record_promotion(const Record& record) {
@@ -367,16 +384,21 @@ Result<Decision> Keeper::round() {
   if (!situation) return fail(situation.error());
   Decision decision = decide(*situation, memory_);
   const bool stores = decision.write || (decision.store && decision.store != data_.facts.record);
-  if (decision.step != Decision::Step::kNone || stores) hurry_until_ = clock_now() + kHurryFor;
+  if (decision.step != Decision::Step::kNone || (stores && memory_.apply_error.empty()))
+    hurry_until_ = clock_now() + kHurryFor;
   // PostgreSQL promotes itself while the record is written; its commits wait until a later round has seen
   // that. A failure is recorded before the score falls, or the cluster would begin an ordinary demotion and
   // never hear of it.
   const bool at_once = decision.step == Decision::Step::kPromote || decision.step == Decision::Step::kFail;
   const Result<void> begun = at_once ? take_step(decision) : Result<void>();
-  // The holders store the record of a promotion while this node prepares for it.
-  const bool announces = decision.report.state == State::kPromoting && !at_once;
+  // The holders store the record of a promotion while this node prepares for it. That writes wait is told
+  // first too, because storing a record may take long.
+  const bool announces =
+      (decision.report.state == State::kPromoting || decision.report.obstacle == Obstacle::kWritesWait) &&
+      !at_once;
   Result<void> told = announces ? tell(decision.report, decision.score) : Result<void>();
   Result<void> applied = apply(decision);
+  memory_.apply_error = error_of(applied);
   if (!announces) told = tell(decision.report, decision.score);
   const auto done =
       told.and_then([&] { return at_once ? begun : take_step(decision); }).and_then([&] { return applied; });
@@ -410,7 +432,7 @@ void Keeper::run() {
   hurry_until_ = clock_now() + kHurryFor;
   std::string last_error;
   for (;;) {
-    instance_.show_progress();
+    if (!blind_) instance_.show_progress();
     const auto decision = round();
     const std::string error = decision ? "" : decision.error().message;
     if (std::exchange(last_error, error) != error && !error.empty()) log(error);
@@ -426,19 +448,18 @@ Result<void> publish_stopped(Instance& instance, ClusterLink& link, const Layout
   if (!life) return fail(life.error());
   Report report{.life = *life};
   if (layout != nullptr) {
-    // A copy that cannot be read may still be the newest, so it counts as that of an unknown database.
     const DataFacts data =
         inspect(*layout)
-            .value_or(Inspection{{.kind = DataFacts::Kind::kDatabase, .system = "unknown"}, {}})
+            .value_or(Inspection{{.kind = DataFacts::Kind::kDatabase, .system = kUnknownSystem}, {}})
             .facts;
     report.system = data.kind == DataFacts::Kind::kDatabase ? data.system : "";
     report.record = data.record;
     report.directory = layout->data;
     report.kept = kept_directories(*layout);
   }
-  return (view->score.empty() ? Result<void>() : link.set_score(std::nullopt)).and_then([&] {
-    return view->published == report ? Result<void>() : link.publish(report);
-  });
+  return (view->score.empty() ? Result<void>() : link.set_score(std::nullopt))
+      .and_then([&] { return view->published == report ? Result<void>() : link.publish(report); })
+      .and_then([&] { return view->pulse ? link.set_pulse(std::nullopt) : Result<void>(); });
 }
 
 }  // namespace systole::agents::postgresql

@@ -20,6 +20,9 @@ class Keeper {
   Result<Decision> run_until(Time deadline, const std::function<bool(const Decision&)>& is_enough);
   [[noreturn]] void run();
   void leave_start_to_keeper() { starts_ = false; }
+  // The last round has reached the daemon, but could not find out the state of this node's copy.
+  bool is_blind() const { return blind_; }
+  Result<void> begin_attempt();  // Of a promotion.
 
   // Records the promotion that the last round has offered. The next rounds carry it out.
   Result<void> record_promotion(const Record& record);
@@ -53,9 +56,10 @@ class Keeper {
   Inspection data_;
   ServerFacts server_;
   std::optional<Report> told_;
+  bool blind_ = false;
 
-  bool own_process_ = false;  // Otherwise it runs within an action.
-  std::string start_error_;
+  bool own_process_ = false;                          // Otherwise it runs within an action.
+  std::string start_error_;                           // Or why the data directory cannot be read.
   std::optional<std::pair<Time, Position>> waiting_;  // Since when a recovery has slept in which segment.
   std::optional<std::uint64_t> replay_began_;         // Where a promotion found the replay.
   bool starts_ = true, was_at_end_ = false;

@@ -18,6 +18,7 @@ struct Cib {
   unsigned majority_writes = 0;
   std::set<std::string> gone;
   std::map<std::string, Report> reports;
+  std::map<std::string, Pulse> pulses;
 };
 
 struct Node {
@@ -38,6 +39,12 @@ struct Node {
   std::optional<Awaited> proven;
   std::string source;
   Memory memory;
+
+  Disk disk = Disk::kWrites;  // While it is sick, the keeper and PostgreSQL stand still.
+  Time sick_since{};
+  std::optional<Record> journaled;  // The CIB's record at that time.
+  SentryMemory sentry;
+  std::optional<Life> attempt;
 };
 
 class Model {
@@ -56,12 +63,22 @@ class Model {
       if (one_in(8)) fence(any());
       step(any(), true);
     }
+    for (Node& node : nodes_) node.disk = Disk::kWrites;
     for (Node& node : nodes_) node.partition != 0 ? move(node, 1) : power_on(node, 1);
     for (int i = 0; i < 600; ++i) step(any(), false);
     const auto primary = std::ranges::find(nodes_, Phase::kPrimary, &Node::phase);
     ASSERT_NE(primary, nodes_.end());
     EXPECT_EQ(primary->record.value_or(Record{}).holders.size(), nodes_.size());
     expect_all_rows(*primary);
+  }
+  // One disk of a whole cluster falls sick for good, and the first promotion afterwards fails.
+  void run_with_sick_disk(Disk disk) {
+    for (int i = 0; i < 200; ++i) step(any(), false);
+    spoil(any(), disk);
+    fails_promotion_ = true;
+    const std::size_t before = acknowledged();
+    for (int i = 0; i < 600; ++i) step(any(), false);
+    EXPECT_GT(acknowledged(), before + 10);
   }
   std::size_t acknowledged() const { return acknowledged_.size(); }
 
@@ -87,9 +104,21 @@ class Model {
     EXPECT_TRUE(std::ranges::includes(node.rows, acknowledged_)) << node.name << " lacks acknowledged rows";
   }
 
+  void change_members(const Node& node) {
+    for (Node& other : nodes_)
+      if (together(node, other)) other.attempt.reset();
+  }
+  void spoil(Node& node, Disk disk) const {
+    node.disk = disk;
+    node.sick_since = now_;
+    node.journaled = node.cib.record;
+  }
+
   // Where a majority is not needed, either CIB may win a merge.
   void move(Node& node, int partition) {
+    change_members(node);
     node.partition = partition;
+    change_members(node);
     Cib merged = node.cib;
     for (const Node& other : nodes_)
       if (together(node, other) &&
@@ -102,6 +131,7 @@ class Model {
     node.promoted = false;
     node.phase = Phase::kDown;
     node.memory = {};
+    node.sentry = {};
     node.life.number = static_cast<std::uint64_t>(to_ms((now_ += Milliseconds(1)).time_since_epoch()));
   }
   void power_on(Node& node, int partition) {
@@ -111,13 +141,17 @@ class Model {
   }
   void power_off(Node& node) {
     stop(node);
+    change_members(node);
     node.partition = 0;
+    if (is_sick(std::exchange(node.disk, Disk::kWrites)) && !needs_durable_cib({.by_majority = by_majority_}))
+      node.cib.record = node.journaled;
   }
 
   void fault(Node& node) {
     const int partition = static_cast<int>(1 + random_() % 2);
     if (node.partition == 0) return power_on(node, partition);
-    switch (random_() % 6) {
+    if (is_sick(node.disk) && one_in(2)) return spoil(node, Disk::kWrites);
+    switch (random_() % 8) {
       case 0:
         return power_off(node);
       case 1:
@@ -131,7 +165,13 @@ class Model {
       case 4:
         node.memory = {};
         return;
+      case 5:
+        return spoil(node, one_in(2) ? Disk::kHangs : Disk::kFails);
+      case 6:
+        fails_promotion_ = true;
+        return;
       default:
+        change_members(node);
         ++node.life.incarnation;  // Its daemon restarts.
     }
   }
@@ -160,7 +200,7 @@ class Model {
     if (one_in(2)) primary.rows.push_back(++last_row_);
     bool confirmed = !primary.awaited.blocked;
     for (Node& replica : nodes_) {
-      if (streams(replica, primary) && (!faulty || !one_in(3))) {
+      if (streams(replica, primary) && !is_sick(replica.disk) && (!faulty || !one_in(3))) {
         EXPECT_TRUE(std::ranges::includes(primary.rows, replica.rows)) << "two histories were taken for one";
         take_over_data(replica, primary);
       }
@@ -173,7 +213,8 @@ class Model {
   }
 
   Situation situation(const Node& node) {
-    Situation at{.cluster = {.self = node.name,
+    Situation at{.policy = {.disk_timeout = Seconds(20)},
+                 .cluster = {.self = node.name,
                              .record = node.cib.record,
                              .by_majority = by_majority_,
                              .has_majority = by_majority_ && has_majority(node),
@@ -187,7 +228,9 @@ class Model {
                             .proven = node.proven},
                  .promoted = node.promoted,
                  .life = node.life,
-                 .now = now_};
+                 .now = now_,
+                 .attempt = node.attempt};
+    at.disk = node.disk == Disk::kHangs ? DiskFacts{.waiting = now_ - node.sick_since} : DiskFacts{node.disk};
     if (node.has_data) at.data = {DataFacts::Kind::kDatabase, "db", node.record};
     for (const Node& other : nodes_) {
       if (&other == &node) continue;
@@ -198,6 +241,9 @@ class Model {
       if (const auto report = node.cib.reports.find(other.name);
           report != node.cib.reports.end() && report->second.life.incarnation == peer.incarnation)
         peer.report = report->second;
+      if (const auto pulse = node.cib.pulses.find(other.name);
+          pulse != node.cib.pulses.end() && pulse->second.incarnation == peer.incarnation)
+        peer.pulse = pulse->second;
       if (streams(other, node)) at.server.senders[other.name] = {true, other.rows.size(), other.rows.size()};
       if (streams(node, other)) at.server.streams_timeline = node.timeline;
     }
@@ -224,9 +270,34 @@ class Model {
            });
   }
 
+  void watch(Node& node) {
+    Situation at = situation(node);
+    at.cluster.unix_time = static_cast<std::uint64_t>(now_.time_since_epoch() / Seconds(1));
+    SentryFacts facts;
+    for (const auto& [name, peer] : at.cluster.peers)
+      if (peer.report && peer.report->promotable) facts.successor = name;
+    const SentryDecision decision = decide(at, facts, node.sentry);
+    if (decision.end_life) ++node.life.number;
+    change_cib(node, [&](Cib& cib) { cib.pulses[node.name] = decision.pulse; });
+    if (!decision.failure) return;
+    EXPECT_TRUE(is_sick(node.disk));
+    expect_all_rows(named(facts.successor));
+    stop(node);
+    change_cib(node,
+               [&](Cib& cib) { cib.reports[node.name] = {.life = node.life, .system = kUnknownSystem}; });
+  }
+
+  void promote(Node& node, const Record& record, bool faulty) {
+    node.attempt = node.attempt.value_or(node.life);
+    if (std::exchange(fails_promotion_, false)) return stop(node);
+    node.promoted = write(node, record, faulty);
+  }
+
   void step(Node& node, bool faulty) {
     now_ += Milliseconds(200);
     if (node.partition == 0) return;
+    watch(node);
+    if (is_sick(node.disk)) return;
     if (node.phase == Phase::kPrimary) serve(node, faulty);
     const Decision decision = decide(situation(node), node.memory);
     if (decision.awaited && std::exchange(node.awaited, *decision.awaited) != *decision.awaited)
@@ -238,7 +309,7 @@ class Model {
     EXPECT_FALSE(decision.disown);
     if (decision.checkpoint) node.proven = node.awaited;
     change_cib(node, [&](Cib& cib) { cib.reports[node.name] = decision.report; });
-    if (decision.promotion && may_promote(node)) node.promoted = write(node, *decision.promotion, faulty);
+    if (decision.promotion && may_promote(node)) promote(node, *decision.promotion, faulty);
     if (node.promoted && decision.score == Decision::kNever) stop(node);
     if (node.partition != 0) take(node, decision.step, primary);
   }
@@ -266,6 +337,7 @@ class Model {
   bool by_majority_;
   std::vector<Node> nodes_;
   Time now_{Seconds(1)};
+  bool fails_promotion_ = false;  // The next one.
   int last_row_ = 0;
   unsigned writes_ = 0;
   std::vector<int> acknowledged_;
@@ -287,6 +359,14 @@ TEST(PostgresModel, TwoNodesThatEachHaveQuorumAloneLoseNoRow) { try_seeds(2, fal
 TEST(PostgresModel, ThreeNodesThatEachHaveQuorumAloneLoseNoRow) { try_seeds(3, false); }
 TEST(PostgresModel, ThreeNodesWithAMajorityLoseNoRow) { try_seeds(3, true); }
 TEST(PostgresModel, FiveNodesWithAMajorityLoseNoRow) { try_seeds(5, true); }
+
+TEST(PostgresModel, WritesReturnWhileOneDiskStaysSick) {
+  for (unsigned seed = 1; seed <= 36; ++seed) {
+    SCOPED_TRACE(seed);
+    Model(seed, seed % 3 == 0 ? 2 : 3, seed % 3 == 1)
+        .run_with_sick_disk(seed % 2 == 0 ? Disk::kHangs : Disk::kFails);
+  }
+}
 
 }  // namespace
 }  // namespace systole::agents::postgresql::model

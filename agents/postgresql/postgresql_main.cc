@@ -3,6 +3,7 @@
 
 int main(int argc, char** argv) {
   using namespace systole::agents;
-  if (argc == 2 && std::string_view(argv[1]) == "keep") return postgresql::keep();
+  if (const auto process = postgresql::process_started_by(argc == 2 ? argv[1] : ""))
+    return postgresql::run_in_background(*process);
   return run_agent(postgresql::postgresql_agent(), {argv + 1, argv + argc});
 }

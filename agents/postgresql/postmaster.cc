@@ -20,7 +20,10 @@ bool belongs_to(const Layout& layout, pid_t pid) {
   const AsRoot root;
   std::error_code error;
   const Path process = fmt::format("/proc/{}", pid);
-  if (!equivalent(process / "cwd", layout.data, error)) return false;
+  // A file system that has shut itself down may refuse even to describe the directory.
+  if (!equivalent(process / "cwd", layout.data, error) &&
+      (error != std::errc::io_error || read_symlink(process / "cwd", error) != layout.data))
+    return false;
   const auto name = read_text(process / "comm");
   return name == "postgres\n" || name == "postmaster\n";
 }

@@ -35,12 +35,13 @@ class Leader {
     const bool announced = ready || is_announced();
     if (!ready && announced && !at_.cluster.left_alone) decision_.step = Decision::Step::kPromote;
     const std::set<std::string> unheard = standing_.unheard();
-    may_write_ = announced && unheard.empty() && (at_.cluster.has_majority || !at_.cluster.by_majority);
+    may_write_ =
+        announced && !sick_ && unheard.empty() && (at_.cluster.has_majority || !at_.cluster.by_majority);
 
     for (const auto& [node, peer] : at_.cluster.peers) watch(node, ready);
     choose_slots();
     for (const auto& [node, life] : std::map(next_.holders))
-      if (node != at_.cluster.self) judge_holder(node, life);
+      if (node != at_.cluster.self) judge_holder(node, life, ready);
     if (ready) {
       for (const auto& [node, peer] : at_.cluster.peers) judge_candidate(node);
       describe();
@@ -99,7 +100,7 @@ class Leader {
   void watch(const std::string& node, bool ready) {
     Memory::Watch& watch = memory_.watches.try_emplace(node, Memory::Watch{0, at_.now}).first->second;
     const ServerFacts::Sender* sender = streaming(node);
-    if (!ready ||
+    if (!ready || sick_ ||
         (sender != nullptr && (sender->flushed > watch.flushed || sender->flushed >= server_.position.lsn)))
       watch = {sender != nullptr ? sender->flushed : 0, at_.now};
   }
@@ -111,24 +112,28 @@ class Leader {
 
   // Commits wait for a holder until a record without it is stored, which is one round after it is removed
   // here.
-  void judge_holder(const std::string& node, Life life) {
+  void judge_holder(const std::string& node, Life life, bool ready) {
     const bool async = at_.policy.mode == Mode::kAsync;
     const bool too_far = async && lag_of(node) > at_.policy.max_lag;
     const bool ended = standing_.has_ended(node, life);
     if (mutation("stale-unrecorded") && stalled_for(node) > Seconds(1)) return;
     if (!async || too_far) awaited_.nodes.insert(node);
     memory_.joins.erase(node);
-    const bool troubled = too_far || stalled_for(node) > at_.policy.replica_timeout;
+    // A promotion waits until the holders have stored its record, which one whose disk hangs cannot do.
+    const Disk disk = standing_.pulse_of(node).disk;
+    const bool cannot_store = disk == Disk::kFails || (disk == Disk::kHangs && !ready);
+    // A primary whose own disk is sick needs every holder, because one of them is to take over.
+    const bool troubled =
+        !sick_ && (too_far || cannot_store || stalled_for(node) > at_.policy.replica_timeout);
     const auto peer = at_.cluster.peers.find(node);
     const bool absent = peer == at_.cluster.peers.end() || !peer->second.incarnation;
-    if (may_write_ && (ended || (at_.cluster.has_majority && (troubled || absent)))) {
-      next_.holders.erase(node);
-      return;
-    }
-    if (troubled) report_.dismissed[node] = life;
+    const bool leaves = may_write_ && (ended || (at_.cluster.has_majority && (troubled || absent)));
+    if (leaves) next_.holders.erase(node);
+    if (troubled && !leaves) report_.dismissed[node] = life;
     if (awaited_.nodes.contains(node) && (troubled || (absent && stalled_for(node) > kNoticeableWait))) {
       report_.obstacle = Obstacle::kWritesWait;
       report_.nodes.insert(node);
+      if (leaves) report_.detail = memory_.apply_error;
     }
   }
 
@@ -140,8 +145,9 @@ class Leader {
         report->obstacle != Obstacle::kOtherDatabase &&
         (holder == next_.holders.end() || holder->second != report->life))
       decision_.checkpoint |= !server_.rewindable;
-    const bool fit = may_write_ && !is_listed(node) && report != nullptr &&
-                     report->state == State::kStreaming && report->system == newest_.system &&
+    const bool fit = may_write_ && !is_listed(node) && !is_sick(standing_.pulse_of(node).disk) &&
+                     report != nullptr && report->state == State::kStreaming &&
+                     report->system == newest_.system && !standing_.has_ended(node, report->life) &&
                      streaming(node) != nullptr && stalled_for(node) <= at_.policy.replica_timeout;
     if (fit && at_.policy.mode == Mode::kAsync) {
       if (lag_of(node) <= at_.policy.max_lag / 2) next_.holders[node] = report->life;
@@ -183,14 +189,18 @@ class Leader {
     next_.holders[at_.cluster.self] = at_.life;
     if (ready) next_.timeline = std::max(next_.timeline, server_.position.timeline);
     if (next_ == stored_ && at_.cluster.record == stored_) return;
-    ++next_.version.serial;
-    if (ready) next_.floor = least(&ServerFacts::Sender::replayed).value_or(next_.floor);
     // Commits wait for those in the stored record. So an addition goes there first, and a removal last.
     const auto stays = [&](const auto& holder) { return next_.holders.contains(holder.first); };
-    if (std::ranges::all_of(stored_.holders, stays) && std::ranges::all_of(newest_.holders, stays))
-      decision_.store = next_;
-    else
-      std::erase_if(next_.holders, [&](const auto& holder) { return !is_listed(holder.first); });
+    const bool removes =
+        !std::ranges::all_of(stored_.holders, stays) || !std::ranges::all_of(newest_.holders, stays);
+    if (removes) std::erase_if(next_.holders, [&](const auto& holder) { return !is_listed(holder.first); });
+    // A write that was not confirmed is repeated as it was, so that it adds nothing to the configuration's
+    // history.
+    if (next_ != newest_) {
+      ++next_.version.serial;
+      if (ready) next_.floor = least(&ServerFacts::Sender::replayed).value_or(next_.floor);
+    }
+    if (!removes) decision_.store = next_;
     decision_.write = next_;
   }
 
@@ -230,6 +240,7 @@ class Leader {
   Report& report_;
   Record next_;
   Awaited awaited_;
+  bool sick_ = is_sick(at_.disk.state());
   bool may_write_ = false;
 };
 

@@ -69,7 +69,9 @@ class Follower {
     }
     if (new_primary) memory_.query_error.reset();
     const bool moved = std::exchange(memory_.stuck_at, at_.server.position).lsn != at_.server.position.lsn;
-    if (new_primary || moved || streams() || at_.server.position.lsn == 0 || !memory_.stuck_since)
+    // A primary whose disk is sick sends nothing, which is no fault of this copy.
+    const bool excused = is_sick(standing_.pulse_of(record_.primary).disk);
+    if (new_primary || excused || moved || streams() || at_.server.position.lsn == 0 || !memory_.stuck_since)
       memory_.stuck_since = at_.now;
   }
 
@@ -143,7 +145,8 @@ class Follower {
     // Until the primary has stored a record without this node, its copy may be needed.
     const bool released =
         !standing_.is_holder() && primary_.record && !primary_.record->holders.contains(at_.cluster.self);
-    if (released && primary_is_ready && !at_.cluster.left_alone && at_.now >= memory_.repair_after) {
+    if (released && primary_is_ready && !is_sick(at_.disk.state()) && !at_.cluster.left_alone &&
+        at_.now >= memory_.repair_after) {
       decision_.step = step;
       memory_.replayed = 0;  // It is no holder, and the primary admits it only when it has caught up.
       report_.state = step == Decision::Step::kRewind ? State::kRewinding : State::kCopying;

@@ -216,34 +216,38 @@ std::vector<AgentParameter> described_parameters() {
                            .summary = summary,
                            .description = text}};
   };
-  return {one("replication", "sync", "sync, strict or async",
-              "With sync, commits wait for the replicas, and the primary goes on alone once it has recorded "
-              "that they may not be promoted. With strict, commits wait until there is a replica again. With "
-              "async, they do not wait, and a failover can lose up to max_lag."),
-          one("max_lag", "16MB", "How far an asynchronous replica may be behind",
-              "A replica that lacks more WAL than this is not promoted. Only with replication=async."),
-          one("replica_timeout", "5s", "How long commits wait for a replica",
-              "The primary goes on without a replica that confirms nothing for this long."),
-          one("wal_limit", "", "WAL that is kept for an absent replica",
-              "A size such as 20GB. A replica that needs more gets a new copy. Default: a tenth of the file "
-              "system."),
-          one("replication_user", "replicator", "Role with which replicas log in",
-              "It needs REPLICATION, and access to the database postgres. Its password belongs in the "
-              "owner's .pgpass."),
-          one("replication_hosts", "", "This node's addresses for the replicas",
-              "Separated by commas or blanks. Give each node its own with a rule. Default: its addresses in "
-              "corosync.conf."),
-          one("data_directory", "", "Data directory",
-              "Default: that of the only PostgreSQL that is set up on the node."),
-          one("config_file", "", "postgresql.conf",
-              "Default: the one in /etc/postgresql on Debian, or else in the data directory."),
-          one("bin_directory", "", "Directory of PostgreSQL's programs",
-              "Default: those that belong to the data directory."),
-          one("log_file", "", "Where the server's output goes",
-              "Default: the usual file in /var/log/postgresql on Debian, or else the data directory's name "
-              "with .log added."),
-          one("user", "postgres", "Owner of the database",
-              "It must be able to log in as a superuser of the same name through the socket.")};
+  return {
+      one("replication", "sync", "sync, strict or async",
+          "With sync, commits wait for the replicas, and the primary goes on alone once it has recorded "
+          "that they may not be promoted. With strict, commits wait until there is a replica again. With "
+          "async, they do not wait, and a failover can lose up to max_lag."),
+      one("max_lag", "16MB", "How far an asynchronous replica may be behind",
+          "A replica that lacks more WAL than this is not promoted. Only with replication=async."),
+      one("replica_timeout", "5s", "How long commits wait for a replica",
+          "The primary goes on without a replica that confirms nothing for this long."),
+      one("disk_timeout", "60s", "How long the primary's disk may hang",
+          "After this time a replica that is in sync takes over, and the primary's node is fenced if "
+          "PostgreSQL cannot be stopped. Only time in which that replica could write counts. At least 20s."),
+      one("wal_limit", "", "WAL that is kept for an absent replica",
+          "A size such as 20GB. A replica that needs more gets a new copy. Default: a tenth of the file "
+          "system."),
+      one("replication_user", "replicator", "Role with which replicas log in",
+          "It needs REPLICATION, and access to the database postgres. Its password belongs in the "
+          "owner's .pgpass."),
+      one("replication_hosts", "", "This node's addresses for the replicas",
+          "Separated by commas or blanks. Give each node its own with a rule. Default: its addresses in "
+          "corosync.conf."),
+      one("data_directory", "", "Data directory",
+          "Default: that of the only PostgreSQL that is set up on the node."),
+      one("config_file", "", "postgresql.conf",
+          "Default: the one in /etc/postgresql on Debian, or else in the data directory."),
+      one("bin_directory", "", "Directory of PostgreSQL's programs",
+          "Default: those that belong to the data directory."),
+      one("log_file", "", "Where the server's output goes",
+          "Default: the usual file in /var/log/postgresql on Debian, or else the data directory's name "
+          "with .log added."),
+      one("user", "postgres", "Owner of the database",
+          "It must be able to log in as a superuser of the same name through the socket.")};
 }
 
 Result<Parameters> read_parameters() {
@@ -263,6 +267,11 @@ Result<Parameters> read_parameters() {
   if (!timeout || *timeout < Seconds(1) || *timeout > std::chrono::hours(1))
     return fail(Errc::kInvalidArgument, "the parameter replica_timeout: '{}' is no time from 1s to 1h",
                 parameter("replica_timeout"));
+  // When the disks of all nodes stall, the replicas need over 10 s to say so.
+  const auto disk_timeout = cib::parse_duration(parameter("disk_timeout", "60s"));
+  if (!disk_timeout || *disk_timeout < 2 * DiskFacts::kHangsAfter || *disk_timeout > std::chrono::hours(24))
+    return fail(Errc::kInvalidArgument, "the parameter disk_timeout: '{}' is no time from 20s to 24h",
+                parameter("disk_timeout"));
   for (const char* name : {"data_directory", "config_file", "bin_directory", "log_file"})
     if (!parameter(name, "/").starts_with('/'))
       return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is not an absolute path", name,
@@ -271,7 +280,7 @@ Result<Parameters> read_parameters() {
     if (const std::string name(each.text.name);
         parameter(name.c_str()).find_first_of("\t\r\n") != std::string::npos)
       return fail(Errc::kInvalidArgument, "the parameter {} has a tab or a line break", name);
-  read.policy = {*named, *max_lag, *timeout};
+  read.policy = {*named, *max_lag, *timeout, *disk_timeout};
   read.wal_limit = *wal_limit;
   return read;
 }

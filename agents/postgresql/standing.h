@@ -21,12 +21,14 @@ struct Standing {
   const Report* primary = nullptr;  // Of another node that is the primary under that record.
 
   const Report* report_of(const std::string& node) const;  // Null if there is none.
+  Pulse pulse_of(const std::string& node) const;           // An empty one if there is none.
   bool has_the_database() const;
   bool is_holder() const;
   bool is_in_sync() const;  // The record names its present life, so no later one can lack it.
   // The most that this replica has replayed in the record's term. A copy with less may be a restored backup.
   std::uint64_t replayed_before(const Memory& memory) const;
   bool has_ended(const std::string& node, Life life) const;
+  bool has_seen_all_records() const;
   // The holders that could have a later record. Empty: the record is the last that was written.
   std::set<std::string> unheard() const;
   // A record that begins an era, with this node as its only holder.

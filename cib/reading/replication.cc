@@ -10,10 +10,11 @@ namespace {
 
 constexpr std::array kStates{"stopped",   "recovering", "waiting",   "connecting", "streaming",
                              "rewinding", "copying",    "promoting", "primary"};
-constexpr std::array kObstacles{"none",        "no-database",         "stale",          "unheard",
-                                "diverged",    "different-databases", "other-database", "no-answer",
-                                "unrecorded",  "no-connection",       "repair-failed",  "no-rewind",
-                                "writes-wait", "no-replica"};
+constexpr std::array kObstacles{
+    "none",           "no-database", "stale",      "unheard",       "diverged",      "different-databases",
+    "other-database", "no-answer",   "unrecorded", "no-connection", "repair-failed", "no-rewind",
+    "writes-wait",    "no-replica",  "disk-hangs", "disk-fails",    "outdated"};
+constexpr std::array kDisks{"unproven", "writes", "hangs", "fails"};
 constexpr std::array kModes{"sync", "strict", "async"};
 
 }  // namespace
@@ -24,6 +25,7 @@ using named_words::Is, named_words::from_words, named_words::words_of;
 static const auto& names_of(State /*tag*/) { return kStates; }
 static const auto& names_of(Obstacle /*tag*/) { return kObstacles; }
 static const auto& names_of(Mode /*tag*/) { return kModes; }
+static const auto& names_of(Disk /*tag*/) { return kDisks; }
 
 static auto parts_of(Is<Position> auto& v) { return std::tie(v.timeline, v.lsn); }
 static auto parts_of(Is<Life> auto& v) { return std::tie(v.incarnation, v.number); }
@@ -64,11 +66,21 @@ static void each_field(Is<Report> auto& v, const auto& visit) {
   visit("rewindable", v.rewindable);
 }
 
+static void each_field(Is<Pulse> auto& v, const auto& visit) {
+  visit("incarnation", v.incarnation);
+  visit("time", v.time);
+  visit("disk", v.disk);
+  visit("detail", v.detail);
+  visit("outdated", v.outdated);
+  visit("given-up", v.given_up);
+}
+
 const char* name_of(State state) { return kStates.at(static_cast<std::size_t>(state)); }
 const char* name_of(Obstacle obstacle) { return kObstacles.at(static_cast<std::size_t>(obstacle)); }
 const char* name_of(Mode mode) { return kModes.at(static_cast<std::size_t>(mode)); }
 
 std::string Record::text() const { return words_of(*this); }
+std::string Pulse::text() const { return words_of(*this); }
 std::string Report::text() const { return words_of(*this); }
 
 std::optional<Record> Record::from(std::string_view text) {
@@ -77,14 +89,18 @@ std::optional<Record> Record::from(std::string_view text) {
                                                                                         : std::nullopt;
 }
 std::optional<Report> Report::from(std::string_view text) { return from_words<Report>(text); }
+std::optional<Pulse> Pulse::from(std::string_view text) { return from_words<Pulse>(text); }
 
 Replication read(const Document& document, const std::string& resource) {
   Replication found;
   found.record = Record::from(
       pair_in_sets(document.section("crm_config"), record_property(resource)).attribute("value").value());
-  for (const pugi::xml_node state : all_node_states(document))
+  for (const pugi::xml_node state : all_node_states(document)) {
     if (auto report = Report::from(transient_value(state, report_attribute(resource))))
       found.reports.emplace(state.attribute("uname").value(), std::move(*report));
+    if (auto pulse = Pulse::from(transient_value(state, pulse_attribute(resource))))
+      found.pulses.emplace(state.attribute("uname").value(), std::move(*pulse));
+  }
   return found;
 }
 

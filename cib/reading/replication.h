@@ -1,5 +1,5 @@
 // What the agent ocf:systole:PostgreSQL keeps in the CIB: one record of the copies that may be promoted, and
-// a report from each node. docs/design/postgresql.md explains both. Pure.
+// a report and a pulse from each node. docs/design/postgresql.md explains them. Pure.
 #pragma once
 
 #include <compare>
@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/time.h"
 #include "cib/document.h"
 
 namespace systole::cib::replication {
@@ -20,6 +21,7 @@ inline constexpr const char* kRecordSet = "systole-replication";  // The id of a
 
 inline std::string record_property(const std::string& resource) { return resource + "-record"; }
 inline std::string report_attribute(const std::string& resource) { return resource + "-report"; }  // Private.
+inline std::string pulse_attribute(const std::string& resource) { return resource + "-pulse"; }    // Private.
 // A person sets this transient attribute to "true" on the node whose copy is to be promoted.
 inline std::string choice_attribute(const std::string& resource) { return resource + "-chosen"; }
 
@@ -87,8 +89,14 @@ enum class Obstacle : std::uint8_t {
   kRepairFailed,  // A rewind or a copy has failed, and is tried again: `detail`.
   kNoRewind,      // It streams, but would need a whole copy in place of a rewind: `detail`.
   // On the primary:
-  kWritesWait,  // For `nodes`, which do not answer and may still think that they can be promoted.
-  kNoReplica,   // Writes wait for any replica, because of replication=strict.
+  // Writes wait for `nodes`, which do not answer. They may still think that they can be promoted, or else
+  // `detail` says why no record without them is stored.
+  kWritesWait,
+  kNoReplica,  // Writes wait for any replica, because of replication=strict.
+  // Readers derive these from the pulse. No report has them, because release 0.3.0 could not read it.
+  kDiskHangs,
+  kDiskFails,
+  kOutdated,
 };
 
 enum class Mode : std::uint8_t { kSync, kStrict, kAsync };
@@ -132,6 +140,30 @@ struct Report {
   static std::optional<Report> from(std::string_view text);
 };
 
+enum class Disk : std::uint8_t {
+  kUnproven,  // It is full, or has not been tested.
+  kWrites,
+  kHangs,
+  kFails,
+};
+inline bool is_sick(Disk disk) { return disk == Disk::kHangs || disk == Disk::kFails; }
+
+// What an active instance tells without needing its disk. The agent of release 0.3.0 has none.
+struct Pulse {
+  static constexpr Seconds kEvery{5}, kOldAfter{30};
+
+  std::uint64_t incarnation = 0;  // Of the node's daemon.
+  std::uint64_t time = 0;         // Unix time.
+  Disk disk = Disk::kUnproven;
+  std::string detail = {};  // Of a sick disk.
+  bool outdated = false;    // The node's report has not been confirmed lately.
+  Life given_up = {};       // This life has ended, whatever the report says.
+
+  bool operator==(const Pulse&) const = default;
+  std::string text() const;
+  static std::optional<Pulse> from(std::string_view text);
+};
+
 const char* name_of(State state);        // "streaming"
 const char* name_of(Obstacle obstacle);  // "no-database"
 const char* name_of(Mode mode);          // As in the parameter `replication`.
@@ -140,6 +172,11 @@ const char* name_of(Mode mode);          // As in the parameter `replication`.
 struct Replication {
   std::optional<Record> record;
   std::map<std::string, Report> reports;  // By node.
+  std::map<std::string, Pulse> pulses;
+
+  bool has_same_reports(const Replication& other) const {
+    return reports == other.reports && pulses == other.pulses;
+  }
 };
 Replication read(const Document& document, const std::string& resource);
 

@@ -98,7 +98,7 @@ class PaperAgent {
   // A start would not cure it.
   static bool is_stuck(const DatabaseCopy& copy) {
     using enum cib::replication::Obstacle;
-    return copy.obstacle() == kOtherDatabase || copy.obstacle() == kNoAnswer ||
+    return copy.is_sick() || copy.obstacle() == kOtherDatabase || copy.obstacle() == kNoAnswer ||
            copy.obstacle() == kNoConnection || copy.obstacle() == kRepairFailed;
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <utility>
 
 #include "cib/reading/resources.h"
 
@@ -31,8 +32,27 @@ bool is_newer(const replication::Report& report, const std::optional<replication
          (!known || (known->system == report.system && known->version < report.record->version));
 }
 
+// A report says what the agent last saw. The pulse says whether that still holds.
+void correct_by_pulse(DatabaseCopy& copy, replication::Report& report, const replication::Pulse& pulse,
+                      LocalTime now) {
+  using enum replication::Obstacle;
+  if (pulse.incarnation < report.life.incarnation ||
+      (!copy.runs && report.state == replication::State::kStopped))
+    return;
+  const bool old = std::cmp_less(pulse.time, epoch_seconds(now) - replication::Pulse::kOldAfter.count());
+  copy.outdated = old || pulse.outdated;
+  if (pulse.given_up == report.life) report.promotable = false;
+  if (!copy.outdated && !is_sick(pulse.disk)) return;
+  report.obstacle = old || !is_sick(pulse.disk)               ? kOutdated
+                    : pulse.disk == replication::Disk::kHangs ? kDiskHangs
+                                                              : kDiskFails;
+  report.detail = old ? "" : pulse.detail;
+  report.promotable = false;
+  if (copy.outdated) report.replicas.clear();
+}
+
 ReplicatedDatabase read_database(const cib::Document& document, const Service& service,
-                                 const std::set<std::string>& online) {
+                                 const std::set<std::string>& online, LocalTime now) {
   replication::Replication read = replication::read(document, service.id);
   std::erase_if(read.reports, [&](const auto& each) { return !online.contains(each.first); });
   ReplicatedDatabase database{service.id, read.record};
@@ -40,8 +60,10 @@ ReplicatedDatabase read_database(const cib::Document& document, const Service& s
 
   std::map<std::string, DatabaseCopy> copies;
   for (const std::string& node : service.nodes) copies[node].runs = true;
-  for (const auto& [node, report] : read.reports) {
+  for (auto& [node, report] : read.reports) {
     if (report.directory.empty()) continue;  // A probe has found no installation there.
+    if (const auto pulse = read.pulses.find(node); pulse != read.pulses.end())
+      correct_by_pulse(copies[node], report, pulse->second, now);
     copies[node].report = report;
     if (is_newer(report, database.record)) database.record = report.record;
     if (node != database.primary) continue;
@@ -76,13 +98,17 @@ std::vector<Service> services_without(const cib::Document& document, const std::
 
 }  // namespace
 
+bool DatabaseCopy::is_sick() const {
+  return obstacle() == replication::Obstacle::kDiskHangs || obstacle() == replication::Obstacle::kDiskFails;
+}
+
 bool DatabaseCopy::has_progress() const {
   using enum replication::State;
   return is(kRecovering) || is(kRewinding) || is(kCopying) || is(kPromoting);
 }
 
 const char* DatabaseCopy::state_name() const {
-  if (report) return replication::name_of(report->state);
+  if (report && !outdated) return replication::name_of(report->state);
   return online ? "unknown" : "offline";
 }
 
@@ -112,7 +138,7 @@ bool ReplicatedDatabase::writes_wait() const {
 
 bool ReplicatedDatabase::takes_writes() const {
   const DatabaseCopy* copy = find(primary);
-  return copy != nullptr && copy->is(replication::State::kPrimary) && !writes_wait() &&
+  return copy != nullptr && copy->is(replication::State::kPrimary) && !writes_wait() && !copy->is_sick() &&
          copy->obstacle() != replication::Obstacle::kNoAnswer;
 }
 
@@ -123,7 +149,7 @@ ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTim
   ReplicatedDatabases databases;
   for (const Service& service : services_of(document, now))
     if (std::ranges::count(ids, service.id) > 0)
-      databases.push_back(read_database(document, service, online));
+      databases.push_back(read_database(document, service, online, now));
   return databases;
 }
 

@@ -19,8 +19,10 @@ struct DatabaseCopy {
   bool holder = false;  // The record names it.
   std::optional<cib::replication::Report> report = {};  // Never of a node that is not online.
   std::optional<std::uint64_t> lag = {};                // Bytes, as the primary sees it.
+  bool outdated = false;  // The report's state may no longer be true. Its obstacle says why.
 
-  bool is(cib::replication::State state) const { return report && report->state == state; }
+  bool is_sick() const;  // Its disk hangs or fails.
+  bool is(cib::replication::State state) const { return report && !outdated && report->state == state; }
   cib::replication::Obstacle obstacle() const {
     return report ? report->obstacle : cib::replication::Obstacle::kNone;
   }

@@ -80,6 +80,12 @@ std::string obstacle_of(const Report& report) {
       return "holds back writes for " + nodes;
     case Obstacle::kNoReplica:
       return "holds back writes until it has a replica";
+    case Obstacle::kDiskHangs:
+      return "has a disk that hangs";
+    case Obstacle::kDiskFails:
+      return "cannot write to its disk";
+    case Obstacle::kOutdated:
+      return "has stopped reporting its state";
   }
   return "";
 }

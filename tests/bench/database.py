@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
 """./dev bench postgresql: how long a client cannot write to PostgreSQL, and how many acknowledged rows it loses.
 
-Each run has a new primary and replica, and strikes the primary once. docs/benchmarks.md describes the method.
+Each run has a new primary and replica, and one fault. docs/benchmarks.md describes the method.
 
-products  systole     ocf:systole:PostgreSQL on Systole
-          patroni     Debian's Patroni in synchronous mode, with etcd on a third node
-          paf         Debian's PAF on Pacemaker, with asynchronous replication
-faults    power       the node loses power, and its BMC reads it as off
-          hang        all processes of the node stand still
-          postmaster  PostgreSQL's main process is killed
-          switchover  the administrator moves the primary
+products  systole       ocf:systole:PostgreSQL on Systole
+          patroni       Debian's Patroni in synchronous mode, with etcd on a third node
+          paf           Debian's PAF on Pacemaker, with asynchronous replication
+faults    power         the node loses power, and its BMC reads it as off
+          hang          all processes of the node stand still
+          postmaster    PostgreSQL's main process is killed
+          switchover    the administrator moves the primary
+          primary-disk  the primary's disk turns read-only
+          replica-disk  the replica's disk turns read-only; the figure is the longest pause of writes
 
 The exit status is 1 if a run failed or a target is missed.
 """
@@ -27,12 +29,13 @@ TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
 
 from database_products import OURS, PACKAGE, PAF, PATRONI, PRODUCTS, Database  # noqa: E402
-from database_runs import FAULTS, Run, Trial, run_together  # noqa: E402
+from database_runs import FAULTS, PRIMARY_DISK, REPLICA_DISK, Run, Trial, run_together  # noqa: E402
 from lab import packages  # noqa: E402
 from lab.client import LabError, binaries, end_orderly  # noqa: E402
 from pair import NODES  # noqa: E402
 from power_lab import install_devices  # noqa: E402
 
+REPLICA_TIMEOUT = 5  # Seconds. It is the agent's default.
 Results = dict[tuple[str, Database], list[Run]]  # By the fault and the product.
 
 
@@ -102,11 +105,14 @@ def table(results: Results, options: argparse.Namespace) -> list[str]:
 def targets(results: Results) -> dict[str, bool]:
     """Those that the results can decide."""
     medians = {key: statistics.median(run.seconds for run in runs) for key, runs in results.items()}
-    wanted = [(f"{fault}: Systole is shortest", fault, 1.0, (PATRONI, PAF)) for fault in FAULTS]
+    wanted = [(f"{fault}: Systole is shortest", fault, 1.0, (PATRONI, PAF)) for fault in FAULTS if fault != REPLICA_DISK]
     wanted += [("power: at most a tenth of Patroni's time", "power", 0.1, (PATRONI,)),
-               ("switchover: at most half of the better peer's time", "switchover", 0.5, (PATRONI, PAF))]
+               *((f"{fault}: at most half of the better peer's time", fault, 0.5, (PATRONI, PAF))
+                 for fault in ("switchover", PRIMARY_DISK))]
     met = {text: medians[fault, OURS] <= share * min(medians[fault, peer] for peer in peers)
            for text, fault, share, peers in wanted if all((fault, product) in medians for product in (OURS, *peers))}
+    if pauses := [run.seconds for run in results.get((REPLICA_DISK, OURS), [])]:
+        met[f"{REPLICA_DISK}: writes pause for at most replica_timeout plus 2 s"] = max(pauses) <= REPLICA_TIMEOUT + 2
     if ours := [run for (_, product), runs in results.items() if product is OURS for run in runs]:
         met["Systole loses no row"] = not any(run.lost for run in ours)
     return met

@@ -2,6 +2,7 @@
 import abc
 import json
 import subprocess
+from typing import Any
 
 from lab import packages, products
 from lab.client import Lab, LabError
@@ -37,9 +38,9 @@ class Database(products.Product, abc.ABC):
     period: int  # Seconds between two of its checks of the primary.
     replication = "sync"  # The replica's sync_state.
 
-    def new_lab(self, name: str) -> Lab:
+    def new_lab(self, name: str, **description: Any) -> Lab:
         """A lab in which nothing runs yet."""
-        return self.up(2, name, provider="ring", **LAB)
+        return self.up(2, name, provider="ring", **LAB, **description)
 
     def set_up(self, lab: Lab, primary: str) -> None:
         """Returns when the other node could take over."""
@@ -126,8 +127,8 @@ class Patroni(Database):
     """etcd runs on n3."""
     name, period, package_sets = "Patroni", 10, ("patroni",)
 
-    def new_lab(self, name: str) -> Lab:
-        return self.up(3, name, provider="ring", nets=LAB["nets"], start=False, daemon=["sh", "/srv/start"])
+    def new_lab(self, name: str, **description: Any) -> Lab:
+        return self.up(3, name, provider="ring", nets=LAB["nets"], start=False, daemon=["sh", "/srv/start"], **description)
 
     def _start(self, lab: Lab, primary: str) -> None:
         etcd = f"{lab.address('n3', SERVICE_NET)}:2379"

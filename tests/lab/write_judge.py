@@ -12,6 +12,8 @@ class Offence(enum.Enum):
     STALE = "a stale replica acknowledged writes"
     NO_SERVICE = "writes did not resume during a single fault"
     UNSETTLED = "the replicas do not all stream"
+    FALSE_HEALTH = "health or the status contradicts what the clients saw"
+    HARM = "a stall that would have passed cost a node or the primary"
 
 
 @dataclasses.dataclass(frozen=True)

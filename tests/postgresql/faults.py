@@ -30,6 +30,12 @@ class Fault(enum.Enum):
     STANDBY = "standby"
     MOVE = "move away"
     STOP = "stop of the resource"
+    HANG = "hanging disk"
+    EIO = "disk that returns EIO"
+    READ_ONLY = "read-only disk"
+
+
+SICKNESS = {Fault.HANG: "hang", Fault.EIO: "eio", Fault.READ_ONLY: "readonly"}
 
 
 def is_postmaster(argv: list[str]) -> bool:
@@ -53,6 +59,7 @@ class Faults:
         """Returns what ends the fault. A fault may find nothing to hit, because another has come first."""
         others = [other for other in self.site.nodes if other != node]
         inflict: Callable[[], Mend | None] = {
+            **dict.fromkeys(SICKNESS, lambda: self._spoil_disk(node, fault)),
             Fault.POWER: lambda: self._cut_power([node]),
             Fault.BLACKOUT: lambda: self._cut_power([node, *others]),
             Fault.FREEZE: lambda: self._freeze(node),
@@ -119,6 +126,22 @@ class Faults:
         for node in nodes:
             self.site.power_off(node)
         return lambda: self._power_on(nodes)
+
+    def _spoil_disk(self, node: str, fault: Fault) -> Mend | None:
+        """As its administrator would, it repairs a failed disk by a reboot, and cleans up after a start that has failed."""
+        try:
+            self.lab.spoil_disk(node, SICKNESS[fault])
+        except LabError as error:  # The node is off, or its disk has failed already.
+            self.note(str(error))
+            return None
+        self.undoing.append(("resource", "cleanup", "db-clone"))
+
+        def repair() -> None:
+            if fault is Fault.HANG:
+                self.lab.thaw_disk(node)
+            elif node not in self.powerless:
+                self._cut_power([node])()
+        return repair
 
     def _freeze(self, node: str) -> Mend:
         self.lab.freeze(node)

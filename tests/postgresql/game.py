@@ -6,13 +6,14 @@ import pathlib
 import shutil
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from lab import write_judge as judge
 from lab.client import LabError
 from lab.write_judge import Offence, Violation
 
+from . import health
 from .faults import Faults
 from .plan import Plan
 from .site import Site
@@ -61,6 +62,14 @@ class Game:
             self.violations.append(Violation(Offence.NO_SERVICE, f"none by {' or '.join(nodes)} within {PATIENCE} s {what}"))
             self.note(f"no writes are acknowledged {what}\n{self.site.state()}")
         return served
+
+    @contextlib.contextmanager
+    def judging_health(self, nodes: list[str]) -> Iterator[None]:
+        """Meanwhile, these nodes must say of the database what the clients see."""
+        with health.asking(self.site, nodes) as answers:
+            yield
+        self.note(f"health has answered {len(answers)} times")
+        self.violations += health.contradictions(answers, list(self.clients.writes))
 
     def recover(self) -> str | None:
         """Ends all faults, and judges the round so far. Returns the primary if the next story can begin."""

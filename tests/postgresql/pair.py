@@ -25,9 +25,9 @@ class Pair:
 
     @classmethod
     @contextlib.contextmanager
-    def up(cls, installation: Installation, **description: Any) -> Iterator["Pair"]:
+    def up(cls, installation: Installation, size: int = 2, token: int = 1500, **description: Any) -> Iterator["Pair"]:
         """The daemons run, and have no resources yet."""
-        with Site.up(f"pg-hardships-{os.getpid()}", 2, installation, token=1500, provider="ring", **description) as site:
+        with Site.up(f"pg-hardships-{os.getpid()}", size, installation, token=token, provider="ring", **description) as site:
             yield cls(site)
 
     def other(self, node: str) -> str:

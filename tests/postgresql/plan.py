@@ -23,10 +23,14 @@ class Story(enum.Enum):
     COPY = "copy"
     OUTRUN = "outrun"
     STALE = "stale"
+    SICK = "sick"
+    STALL = "stall"
 
 
 STORIES_IN_A_ROUND = 3
-_WEIGHTS = {Story.SINGLE: 3, Story.OVERLAP: 3, Story.PROMOTION: 3, Story.REWIND: 2, Story.COPY: 2, Story.STALE: 2}
+DISK_TIMEOUT = 20  # Seconds. It is the least that the agent accepts.
+_WEIGHTS = {Story.SINGLE: 3, Story.OVERLAP: 3, Story.PROMOTION: 3, Story.REWIND: 2, Story.COPY: 2, Story.STALE: 2,
+            Story.SICK: 4, Story.STALL: 2}
 _SHAPES = (Shape.TWO, Shape.THREE, Shape.TWO_EAGER, Shape.THREE, Shape.TWO_ARBITRATOR)
 
 
@@ -39,7 +43,8 @@ class Plan:
     stories: tuple[Story, ...]
 
     def parameters(self) -> dict[str, str]:
-        return ({"replication": "strict"} if self.strict else {}) | ({"wal_limit": "8MB"} if Story.OUTRUN in self.stories else {})
+        return ({"disk_timeout": f"{DISK_TIMEOUT}s"} | ({"replication": "strict"} if self.strict else {})
+                | ({"wal_limit": "8MB"} if Story.OUTRUN in self.stories else {}))
 
     def title(self) -> str:
         return (f"seed {self.seed} ({self.shape.value}, PostgreSQL {self.installation.version}{', strict' * self.strict}: "

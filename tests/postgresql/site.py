@@ -117,6 +117,10 @@ class Site:
     def primaries(self) -> list[str]:
         return [node for node in self.nodes if self.query(node, "select pg_is_in_recovery()") == [["f"]]]
 
+    def postmasters(self) -> dict[str, Rows | None]:
+        """When each node's server was started."""
+        return {node: self.query(node, "select pg_postmaster_start_time()") for node in self.nodes}
+
     def streaming_primary(self) -> str | None:
         """The node that has the address, if it is a primary from which all other nodes stream, and for which they confirm."""
         answer = self.query(ADDRESS, f"select {NODE_NAME}, host(client_addr) from pg_stat_replication "
@@ -150,6 +154,7 @@ class Site:
     def state(self) -> str:
         """For a person who looks for the cause of a failure."""
         commands = (("crm_mon", "-1", "--inactive", "--show-node-attributes", "--failcounts"),
-                    ("attrd_updater", "-Q", "-A", "-n", "db-report"), ("crm_attribute", "-G", "-n", "db-record"))
+                    ("attrd_updater", "-Q", "-A", "-n", "db-report"), ("attrd_updater", "-Q", "-A", "-n", "db-pulse"),
+                    ("crm_attribute", "-G", "-n", "db-record"))
         return "".join(f"---- {node}\n" + "".join(self.run(node, *command, seconds=3) or f"{command[0]} has no answer\n"
                                                   for command in commands) for node in self.nodes)

@@ -3,16 +3,16 @@ import random
 import time
 
 from lab.client import LabError
-from lab.write_judge import stale_writers
+from lab.write_judge import Offence, Violation, stale_writers
 
-from .faults import Fault, Mend, is_postmaster
+from .faults import SICKNESS, Fault, Mend, is_postmaster
 from .game import Game
-from .plan import Shape, Story
+from .plan import DISK_TIMEOUT, Shape, Story
 from .work import Lookout, Work
 
-ON_ONE_NODE = [fault for fault in Fault if fault not in (Fault.BLACKOUT, Fault.STOP)]
+ON_ONE_NODE = [fault for fault in Fault if fault not in (Fault.BLACKOUT, Fault.STOP, *SICKNESS)]
 HANDOVERS = (Fault.MOVE, Fault.STANDBY, Fault.SHUTDOWN)
-AMBUSHES = (*[Fault.POWER] * 4, *[Fault.BLACKOUT, Fault.KEEPER] * 2, *ON_ONE_NODE)
+AMBUSHES = (*[Fault.POWER] * 4, *[Fault.BLACKOUT, Fault.KEEPER] * 2, *ON_ONE_NODE, *SICKNESS)
 SUDDEN = (Fault.POWER, Fault.BLACKOUT, Fault.FREEZE)  # The others take a command, by whose end the work may be over.
 WATCH = 20  # Seconds for which a stale replica with quorum is watched. A daemon that is alone holds changes for up to 15.
 
@@ -27,7 +27,7 @@ class Teller:
         self.game.note(f"== {story.value}")
         {Story.SINGLE: self.single, Story.OVERLAP: self.overlap, Story.BLACKOUT: self.blackout, Story.FULL_STOP: self.full_stop,
          Story.PROMOTION: self.promotion, Story.REWIND: self.rewind, Story.COPY: self.copy, Story.OUTRUN: self.outrun,
-         Story.STALE: self.stale}[story]()
+         Story.STALE: self.stale, Story.SICK: self.sick, Story.STALL: self.stall}[story]()
 
     def single(self) -> None:
         """Writes must resume while one fault lasts."""
@@ -46,6 +46,31 @@ class Teller:
         if shape is Shape.TWO_EAGER and fault is Fault.ISOLATION:
             return False  # The nodes fence each other in turn.
         return fault is not Fault.UNPLUGGED or shape not in (Shape.TWO, Shape.TWO_EAGER)  # The unplugged node may fence first.
+
+    def sick(self) -> None:
+        """Writes must resume while one disk stays sick."""
+        fault, node = self.dice.choice(list(SICKNESS)), self.dice.choice([self.primary, self.replica])
+        self._strike(fault, node)
+        with self.game.judging_health(healthy := [each for each in self.site.nodes if each != node]):
+            if self._can_serve(fault, node):
+                self.game.expect_service(healthy, f"with a {fault.value} ({node})")
+            else:
+                self.game.pause(20)
+            self._pause(8)
+
+    def stall(self) -> None:
+        """One disk hangs for less than the limit, or all hang for longer and return one by one. Nothing may be stopped."""
+        nodes = self.dice.sample(self.site.nodes, self.dice.choice([1, len(self.site.nodes)]))
+        before = self.site.postmasters()
+        mends = [self._strike(Fault.HANG, node) for node in nodes]
+        with self.game.judging_health(self.site.nodes):
+            self.game.pause(DISK_TIMEOUT * (0.5 if len(nodes) == 1 else 2))
+            for mend in mends:
+                mend()
+                self._pause(5)
+            self.game.expect_service([self.primary], "after the stall")
+        if (after := self.site.postmasters()) != before:
+            self.game.violations.append(Violation(Offence.HARM, f"the servers had started at {before}, and now at {after}"))
 
     def overlap(self) -> None:
         """Faults begin and end in any order."""

@@ -10,9 +10,10 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import Suite, expect, main  # noqa: E402
-from lab.write_judge import Offence  # noqa: E402
+from lab.write_judge import Offence, Write  # noqa: E402
 from postgresql.faults import Fault  # noqa: E402
 from postgresql.game import Game  # noqa: E402
+from postgresql.health import Answer, contradictions  # noqa: E402
 from postgresql.plan import Shape, Story, draw  # noqa: E402
 from postgresql.site import ADDRESS, Site  # noqa: E402
 
@@ -22,6 +23,16 @@ def plans(suite: Suite) -> None:
         drawn = [draw(seed) for seed in range(100)]
         expect(len({(plan.shape, plan.installation.version) for plan in drawn}) == 2 * len(Shape), "a version is missing")
         expect(len({(plan.shape, story) for plan in drawn for story in plan.stories}) == len(Shape) * len(Story), "one is missing")
+
+
+def false_health(suite: Suite) -> None:
+    with suite.step("health and the status may lag behind the clients for 15 s, and no longer"):
+        writes = [Write(second, second, second, "n1") for second in range(100)]
+        for moment, passes, writable, wrong in ((50, True, True, False), (50, False, True, False), (50, False, False, True),
+                                                (110, True, True, False), (110, False, False, False), (120, True, False, True),
+                                                (120, False, True, True), (120, False, False, False)):
+            answer = Answer("n1", moment, moment + 1, passes, writable)
+            expect(bool(contradictions([answer], writes)) == wrong, f"{answer}")
 
 
 def promoted_by_hand(suite: Suite) -> None:
@@ -78,4 +89,4 @@ def promoted_by_hand(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("judge", plans, promoted_by_hand)
+    main("judge", plans, false_health, promoted_by_hand)

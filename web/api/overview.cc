@@ -344,7 +344,7 @@ pengine::ReplicatedDatabases visible_databases(const Sight& sight, LocalTime now
     if (!sight.restricted()) return false;
     const auto whole = cib::replication::read(sight.whole(), database.id);
     const auto readable = cib::replication::read(sight.readable(), database.id);
-    return sight.hides(database.id) || readable.reports != whole.reports;
+    return sight.hides(database.id) || !readable.has_same_reports(whole);
   });
   return databases;
 }

@@ -158,8 +158,8 @@ cli::Findings Sight::shown(cli::Findings findings) const {
     std::erase_if(finding.fixes, [this](const cli::Fix& fix) { return hides(fix.object); });
     if (from_cib && finding.kind != cli::Finding::Kind::kUnclean) {
       // The findings of a replicated database quote its agent's reports.
-      const bool quotes = cib::replication::read(whole(), finding.object).reports !=
-                          cib::replication::read(readable(), finding.object).reports;
+      const bool quotes = !cib::replication::read(whole(), finding.object)
+                               .has_same_reports(cib::replication::read(readable(), finding.object));
       const auto reveals = [&](const std::string& text) { return quotes || is_revealing(text); };
       if (reveals(finding.text) && finding.grade != cli::Finding::Grade::kWrong) continue;
       if (reveals(finding.text)) finding.text = without_cause(finding);

@@ -1,0 +1,90 @@
+#include "agents/postgresql/sentry.h"
+
+#include <syslog.h>
+
+#include "agents/postgresql/child.h"
+#include "agents/postgresql/cluster_link.h"
+
+namespace systole::agents::postgresql {
+namespace {
+
+class Sentry {
+ public:
+  Sentry(Instance& instance, const Policy& policy)
+      : instance_(instance), policy_(policy), link_(instance.resource()) {}
+
+  void run() {
+    constexpr Milliseconds kCalmPause{500}, kAlertPause{100};
+    std::string last_error;
+    while (instance_.role() != Instance::Role::kStopped) {
+      instance_.show_progress();
+      const Result<void> done = round();
+      const std::string error = done ? "" : done.error().message;
+      if (std::exchange(last_error, error) != error && !error.empty()) log(error);
+      // The primary's commits wait until a replica has answered its request to leave.
+      pause_for(instance_.disk().is_late() && instance_.role() == Instance::Role::kReplica ? kAlertPause
+                                                                                           : kCalmPause);
+    }
+  }
+
+ private:
+  void log(const std::string& text) const {
+    ::syslog(LOG_DAEMON | LOG_WARNING, "%s: %s", instance_.resource().c_str(), text.c_str());
+  }
+
+  Result<void> round() {
+    const auto view = link_.read();
+    if (!view) return fail(view.error());
+    const Report own = view->published.value_or(Report{});
+    const Situation situation{
+        .policy = policy_,
+        .cluster = view->facts,
+        .data = {.system = own.system, .record = own.record},
+        .promoted = instance_.role() == Instance::Role::kPrimary,
+        .life = instance_.present_life(view->incarnation).value_or(Life{view->incarnation, 0}),
+        .now = clock_now(),
+        .disk = instance_.disk()};
+    const bool in_trouble =
+        situation.promoted && (situation.disk.is_late() || is_sick(situation.disk.state()));
+    const SentryDecision decision =
+        decide(situation, {instance_.progress(), in_trouble ? link_.successor() : ""}, memory_);
+    // The life ends before the pulse says so, and the cluster hears of a failure before the score falls.
+    return (decision.end_life ? instance_.end_life() : Result<void>())
+        .and_then([&] { return decision.failure ? resign(*decision.failure, *view) : Result<void>(); })
+        .and_then([&] {
+          return decision.withdraw && view->score != score_value(Decision::kNever)
+                     ? link_.set_score(Decision::kNever)
+                     : Result<void>();
+        })
+        .and_then([&] { return publish(decision.pulse, view->pulse.value_or(Pulse{})); });
+  }
+
+  Result<void> resign(const std::string& reason, const ClusterView& view) {
+    if (instance_.failure()) return {};
+    log(reason);
+    return instance_.set_failure(reason).and_then([&] { return link_.report_failure(view.facts.self); });
+  }
+
+  Result<void> publish(const Pulse& pulse, Pulse last) {
+    if (pulse.disk != last.disk && (is_sick(pulse.disk) || is_sick(last.disk)))
+      log(pulse.disk == Disk::kHangs   ? "the database's disk hangs: " + pulse.detail
+          : pulse.disk == Disk::kFails ? "the database's disk fails: " + pulse.detail
+                                       : "the database's disk no longer hangs or fails");
+    last.time = pulse.time;
+    if (last == pulse && clock_now() - published_at_ < Pulse::kEvery) return {};
+    published_at_ = clock_now();
+    return link_.set_pulse(pulse);
+  }
+
+  Instance& instance_;
+  Policy policy_;
+  ClusterLink link_;
+  SentryMemory memory_;
+  Time published_at_{};
+};
+
+}  // namespace
+
+void run_sentry(Instance& instance, const Policy& policy) { Sentry(instance, policy).run(); }
+
+}  // namespace systole::agents::postgresql

@@ -1,0 +1,77 @@
+"""Compares what health and the status say of the database with what the clients see."""
+import concurrent.futures
+import contextlib
+import dataclasses
+import itertools
+import json
+import subprocess
+import threading
+import time
+from collections.abc import Iterator
+
+from lab.client import LabError
+from lab.write_judge import Offence, Violation, Write, longest_gap
+
+from .site import Site
+
+LAG = 15  # Seconds by which they may be behind.
+
+
+@dataclasses.dataclass(frozen=True)
+class Answer:
+    node: str
+    asked: float
+    answered: float
+    passes: bool  # Health finds nothing wrong with the database. A finding about a node's disk does not count.
+    writable: bool
+
+
+def complaints(site: Site, node: str) -> str:
+    """What health finds wrong with the database."""
+    found = json.loads(site.lab.exec(node, "crm", "cluster", "health", "--output-as=json").stdout)["findings"]
+    return "\n".join(each["text"] for each in found if each["grade"] == "wrong" and each.get("object") in ("db", "db-clone"))
+
+
+def ask(site: Site, node: str) -> Answer | None:
+    """None if the node is off, or its daemon does not answer."""
+    asked = time.monotonic()
+    with contextlib.suppress(LabError, subprocess.TimeoutExpired, json.JSONDecodeError):
+        passes = not complaints(site, node)
+        [database] = json.loads(site.lab.exec(node, "crm", "status", "json", check=True).stdout)["replication"]
+        return Answer(node, asked, time.monotonic(), passes, database["writable"])
+    return None
+
+
+@contextlib.contextmanager
+def asking(site: Site, nodes: list[str]) -> Iterator[list[Answer]]:
+    """The nodes are asked in turn, and the list grows, until the context ends."""
+    answers, ended = list[Answer](), threading.Event()
+
+    def keep_asking() -> None:
+        for node in itertools.cycle(nodes):
+            answers.extend(filter(None, [ask(site, node)]))
+            if ended.wait(2):
+                return
+
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        asker = pool.submit(keep_asking)
+        try:
+            yield answers
+        finally:
+            ended.set()
+        asker.result()
+    if not answers:
+        raise LabError(f"health has never answered on {' or '.join(nodes)}")
+
+
+def contradictions(answers: list[Answer], writes: list[Write]) -> list[Violation]:
+    """The first one, if there is any."""
+    for answer in answers:
+        # A client that was turned away needs a moment to find that writes have returned.
+        begin, end = answer.asked - LAG, answer.answered + 2
+        around = [write for write in writes if begin <= write.acknowledged <= end]
+        if not around and (answer.passes or answer.writable):
+            return [Violation(Offence.FALSE_HEALTH, f"nothing was acknowledged for {LAG} s before {answer}")]
+        if not answer.writable and longest_gap(around, begin, end) < 2 and len({write.timeline for write in around}) == 1:
+            return [Violation(Offence.FALSE_HEALTH, f"writes were acknowledged for {LAG} s before {answer}")]
+    return []
