@@ -151,7 +151,7 @@ SickMembers::Parts Node::State::sickness_parts() {
           .membership = *parts.membership,
           .replica = replica,
           .journal = *parts.journal,
-          .executor_silent = [] { return false; },
+          .executor_silent = [this] { return executor.is_silent(); },
           .has_joined = [this] { return !shutdown.left() && joining.has_reported(); },
           .local_now = [this] { return parts.local_now(); }};
 }
