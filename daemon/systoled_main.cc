@@ -292,7 +292,9 @@ void Daemon::start_node() {
   parts.ring_host.digest = setup_.digest;
   parts.ring_host.configured = [this](const membership::ClusterConfig& config) {
     log_.set_level(level_of(config));
-    membership::record_quorum_owner(*files_, paths_.state, setup_.self, config, log_);
+    services_->archiver().run(
+        [this, config] { membership::record_quorum_owner(*files_, paths_.state, setup_.self, config, log_); },
+        [] {});
     carriers_.note_addresses();
     if (device_) device_->renew_certificates(config);
   };

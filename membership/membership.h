@@ -52,6 +52,7 @@ struct Quorum {
   // The sequence of the last view that became quorate by the device's vote after a partition had had it that
   // none of its members had been in: what was known of absent nodes before is void. 0: none.
   std::uint64_t overtaken = 0;
+  NodeId tie_breaker{};  // Half of the votes would have quorum with this node. Zero: none, or not known.
   bool operator==(const Quorum&) const = default;
 };
 

@@ -79,10 +79,9 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   const cib::Document& document = *in_.document;
   append(findings_, sick_node_findings(status));
   // Free space is no reason to call a disk good that takes no writes.
-  for (const pengine::NodeStatus& node : status.nodes)
-    if (node.name == info_.local_node && node.sickness.disk != cib::Sickness::Disk::kWorks)
-      std::erase_if(findings_,
-                    [](const Finding& each) { return each.area == "disk" && each.grade == Grade::kGood; });
+  if (has_sick_disk(status, info_.local_node))
+    std::erase_if(findings_,
+                  [](const Finding& each) { return each.area == "disk" && each.grade == Grade::kGood; });
   if (info_.partial_view) {
     findings_.push_back({Grade::kNote, "access",
                          "your ACLs hide part of the cluster, so it was not checked whether all nodes can be "
@@ -197,8 +196,9 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   const pengine::ClusterStatus status = pengine::cluster_status(document, local_time(input.now));
   input.status = &status;
   if (auto events = session.fence_history()) input.fencing = std::move(*events);
-  if (auto versions = session.history(1); versions && !versions->empty())
-    input.last_change = versions->front();
+  if (!has_sick_disk(status, input.info.local_node))
+    if (auto versions = session.history(1); versions && !versions->empty())
+      input.last_change = versions->front();
   if (auto dropped = session.dropped_changes({})) input.dropped = std::move(*dropped);
   if (auto notices = read_notices(session)) input.notices = std::move(*notices);
   input.clock_synchronised = clock_synchronised();

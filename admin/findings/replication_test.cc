@@ -349,6 +349,18 @@ TEST_F(Replicated, WithoutFencingOnlyAPlainMajorityGoesOn) {
   EXPECT_THAT(primary_if({"n1 dies"}), IsEmpty());
 }
 
+TEST_F(Replicated, WhatIfPromisesNoPromotionThatTooFewDisksCouldRecord) {
+  add_third_node();
+  EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3}), ElementsAre("n2"));
+  pugi::xml_node state = document_.section("status").find_child_by_attribute("uname", "n3");
+  state.remove_child("transient_attributes");
+  const std::string sick = R"(<transient_attributes id="t"><instance_attributes id="i">)"
+                           R"(<nvpair id="s" name="#sick" value="format=1 disk=hangs"/>)"
+                           R"(</instance_attributes></transient_attributes>)";
+  state.append_buffer(sick.data(), sick.size());
+  EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3}), IsEmpty());
+}
+
 TEST_F(Replicated, WhatIfSaysThatAStrictPrimaryWaitsWithoutAReplica) {
   constexpr auto kStrict = cib::replication::Mode::kStrict;
   agent_.report("n1", {.state = State::kPrimary, .mode = kStrict}, "1010");

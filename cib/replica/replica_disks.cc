@@ -43,6 +43,7 @@ Replica::State::Count Replica::State::count(const Version& version) const {
   Count count;
   for (const NodeLife& member : view.members) {
     count.votes_possible += votes_of(member.node);
+    count.has_tie_breaker |= member.node == quorum.tie_breaker;
     const auto found = disks.find(member.node);
     const Disk& disk = found == disks.end() ? unheard : found->second;
     if (disk.journaled && *disk.journaled >= version) {
@@ -54,6 +55,7 @@ Replica::State::Count Replica::State::count(const Version& version) const {
     const bool refuses = disk.failing && disk.refused >= version;
     if (refuses || sick_disks.hanging.contains(member.node)) {
       ++count.sick;
+      count.has_tie_breaker &= member.node != quorum.tie_breaker;
       count.votes_sick += votes_of(member.node);
     }
     if (refuses) {
@@ -70,7 +72,10 @@ Replica::State::Count Replica::State::count(const Version& version) const {
 // stored. Where they would not, the sick ones could restart and form a majority that lacks the change.
 bool Replica::State::can_do_without_sick(const Count& counted) const {
   if (!sick_disks.dispensable || mutation("sick-disk-awaited")) return false;
-  const bool keep_quorum = quorum.quorate && quorum.votes >= quorum.threshold + counted.votes_sick;
+  const unsigned needed = counted.has_tie_breaker
+                              ? std::min(quorum.threshold, (quorum.expected_votes + 1) / 2)
+                              : quorum.threshold;
+  const bool keep_quorum = quorum.quorate && quorum.votes >= needed + counted.votes_sick;
   return counted.sick < view.members.size() && (keep_quorum || sick_disks.ignores_quorum);
 }
 

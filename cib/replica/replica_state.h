@@ -80,6 +80,7 @@ struct Replica::State {
     bool own = false;
     std::size_t sick = 0;  // Members whose disks refuse it, or lack it and hang.
     std::uint64_t votes_sick = 0;
+    bool has_tie_breaker = false;  // Among the other members.
     std::string reasons;
   };
   Count count(const Version& version) const;

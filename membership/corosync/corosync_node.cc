@@ -5,6 +5,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstring>
+#include <future>
 
 #include "base/lifetime.h"
 #include "membership/corosync/corosync_changes.h"
@@ -12,6 +13,8 @@
 #include "membership/corosync/corosync_map.h"
 #include "membership/corosync/cpg_group.h"
 #include "membership/corosync/shutdown_veto.h"
+#include "membership/quorum/quorum.h"
+#include "membership/totem/reserve.h"
 
 namespace systole::membership {
 namespace {
@@ -53,6 +56,7 @@ struct CorosyncNode::State : GroupOutput {
   std::map<NodeId, QuorumDeviceVote> read_device();
   void tick();
   void offer_space();
+  void finish_write(bool wait);
 
   // GroupOutput
   bool send(ByteView frame) override;
@@ -73,8 +77,7 @@ struct CorosyncNode::State : GroupOutput {
   bool running = false;
   bool connected = false;
   bool said_waiting = false;
-  bool misfit = false;        // Corosync was last seen with another cluster's file.
-  bool disk_refuses = false;  // Said already.
+  bool misfit = false;  // Corosync was last seen with another cluster's file.
   bool congested = false;
   bool space_wanted = false;
   bool rejoin_posted = false;
@@ -95,6 +98,15 @@ struct CorosyncNode::State : GroupOutput {
   cpg_name name{};
   boost::asio::posix::stream_descriptor cpg_socket, quorum_socket, map_socket;
   ShutdownVeto veto;
+  // Sequences are stored ahead on another thread, so that a disk that hangs seldom holds this one up.
+  std::future<void> writing;
+  std::function<void()> after_write;
+  Reserve reserve{parts.state, parts.runtime->clock(), parts.log,
+                  [this](std::function<void()> work, std::function<void()> then) {
+                    writing = std::async(std::launch::async, std::move(work));
+                    after_write = std::move(then);
+                  },
+                  [] {}};
   Lifetime alive;
 };
 
@@ -321,6 +333,10 @@ void CorosyncNode::State::read_quorum() {
     q.waiting_for_all = q.wait_for_all && !quorate && map.waiting_for_all();
     q.last_man_standing = (info.flags & VOTEQUORUM_INFO_LAST_MAN_STANDING) != 0;
     q.auto_tie_breaker = (info.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER) != 0;
+    if (q.auto_tie_breaker && q.votes == q.expected_votes && !q.last_man_standing) {
+      const auto ids = node_ids(parts.config);
+      q.tie_breaker = tie_breaker_of(parts.config.quorum, {ids.begin(), ids.end()});
+    }
     q.allow_downscale = (info.flags & VOTEQUORUM_INFO_ALLOW_DOWNSCALE) != 0;
     if ((info.flags & VOTEQUORUM_INFO_QDEVICE_REGISTERED) != 0) q.device_votes = info.qdevice_votes;
     q.device_casts = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
@@ -366,6 +382,7 @@ std::vector<RingStatus::Link> CorosyncNode::State::read_links() {
 
 void CorosyncNode::State::tick() {
   if (!running) return;
+  finish_write(false);
   if (!connected) {
     connect();
   } else {
@@ -402,10 +419,15 @@ bool CorosyncNode::State::send(ByteView frame) {
 }
 
 bool CorosyncNode::State::store_sequence(std::uint64_t sequence) {
-  const auto stored = parts.state.use(sequence);
-  if (!stored && !disk_refuses) parts.log.error("{}", stored.error().message);
-  disk_refuses = !stored;
-  return !disk_refuses;
+  finish_write(false);
+  while (reserve.ask(sequence) == Stored::kSoon) finish_write(true);
+  return reserve.ask(sequence) == Stored::kYes;
+}
+
+void CorosyncNode::State::finish_write(bool wait) {
+  if (!writing.valid() || (!wait && writing.wait_for(Seconds(0)) != std::future_status::ready)) return;
+  writing.get();
+  std::exchange(after_write, nullptr)();
 }
 
 // Not within the call that found it necessary.
@@ -562,6 +584,8 @@ bool CorosyncNode::has_room(std::size_t size) {
 }
 
 // Events stay with Corosync, whose flow control then holds the senders.
+void CorosyncNode::set_lead(Lead lead) { state_->reserve.set_lead(lead); }
+
 void CorosyncNode::set_congested(bool congested) {
   State& s = *state_;
   if (std::exchange(s.congested, congested) && !congested && s.connected) s.watch(s.cpg_socket, true);

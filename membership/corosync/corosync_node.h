@@ -43,6 +43,7 @@ class CorosyncNode : public Membership {
   void prepared(std::uint64_t id, Result<void> ready, std::shared_ptr<const ClusterConfig> config) override;
   bool has_room(std::size_t size) override;
   void set_congested(bool congested) override;
+  void set_lead(Lead lead) override;
 
   struct State;
 

@@ -213,8 +213,8 @@ TEST(RingStateTest, EveryLifeIsGreaterAndNoRingSequenceComesAgain) {
   FixedClock clock;
   auto first = RingState::begin_life(files, clock, "/state", kOne, Logger()).value();
   EXPECT_EQ(raw(first.self().incarnation), 5000U);
-  ASSERT_TRUE(first.use(first.ring_sequence() + 3));
-  ASSERT_TRUE(first.use(1000));
+  ASSERT_TRUE(first.keep(first.ring_sequence() + 3));
+  ASSERT_TRUE(first.keep(1000));
   clock.ms = 10;  // The clock went back.
   auto second = RingState::begin_life(files, clock, "/state", kOne, Logger()).value();
   EXPECT_EQ(raw(second.self().incarnation), 5001U);
@@ -260,8 +260,8 @@ TEST(RingStateTest, ADamagedFileIsKeptAsideAndAFullDiskIsAnError) {
   files.full = false;
   auto state = RingState::begin_life(files, clock, "/state", kOne, Logger()).value();
   files.full = true;
-  EXPECT_TRUE(state.use(state.ring_sequence() + 1));  // Reserved ahead.
-  EXPECT_FALSE(state.use(state.ring_sequence() + 1000));
+  EXPECT_TRUE(state.has(state.ring_sequence() + 1));  // Reserved ahead.
+  EXPECT_FALSE(state.keep(state.ring_sequence() + 1000));
 }
 
 TEST(RingStateTest, StateOfTheLastReleaseOpensWhole) {

@@ -238,6 +238,8 @@ Quorum QuorumJudge::again() {
   q.wait_for_all = wait_for_all_;
   q.last_man_standing = config_.quorum.last_man_standing;
   q.auto_tie_breaker = config_.quorum.auto_tie_breaker;
+  if (q.auto_tie_breaker && !ties_rest_ && own_votes_ == listed_votes_ && electorates_.proposed.empty())
+    q.tie_breaker = electorates_.seated.tie_breaker;
   q.allow_downscale = config_.quorum.allow_downscale;
   q.device_votes = config_.quorum.device_votes.value_or(0);
   q.device_casts = device_casts();

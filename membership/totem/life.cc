@@ -119,11 +119,6 @@ Result<void> RingState::remember(const QuorumMemory& quorum) {
   return {};
 }
 
-Result<void> RingState::use(std::uint64_t sequence) {
-  if (sequence <= reserved_) return {};
-  return store(sequence + kReserve);
-}
-
 Result<void> RingState::keep(std::uint64_t sequence, std::uint64_t more) {
   return store(std::max(reserved_, sequence + more));
 }

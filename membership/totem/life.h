@@ -32,9 +32,7 @@ class RingState {
   std::uint64_t ring_sequence() const { return first_; }  // No earlier life used a greater one.
   // Whether no later life will use `sequence` again.
   bool has(std::uint64_t sequence) const { return sequence <= reserved_; }
-  // Makes sure that no later life will use `sequence` again.
-  Result<void> use(std::uint64_t sequence);
-  // The same, and that `more` are reserved after it.
+  // Makes sure that no later life will use `sequence` again, or the `more` after it.
   Result<void> keep(std::uint64_t sequence, std::uint64_t more = kReserve);
   // Gives up the sequences after `sequence`, of which none may have been used. The next keep() stores that.
   void release_after(std::uint64_t sequence) { reserved_ = std::min(reserved_, sequence); }

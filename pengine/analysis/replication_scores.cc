@@ -7,6 +7,7 @@
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/sickness.h"
 #include "cib/rules/properties.h"
 #include "pengine/analysis/replication_status.h"
 #include "pengine/xml.h"
@@ -30,6 +31,20 @@ std::set<std::string> awaited_holders(const cib::Document& document, const Repli
   return has_majority ? std::set<std::string>() : lost;
 }
 
+// In a plain majority, a promotion needs its record on the disks of most nodes.
+bool lacks_disks(const cib::Document& document, const Votes& votes) {
+  int sick = 0, working = 0;
+  for (const std::string& node : living_nodes(document)) {
+    const auto state =
+        cib::Sickness::from(cib::transient_value(cib::node_state(document, node), cib::kSickAttribute));
+    const auto given = votes.of_node.find(node);
+    (state.disk == cib::Sickness::Disk::kWorks ? working : sick) +=
+        given == votes.of_node.end() ? 1 : given->second;
+  }
+  return sick > 0 && votes.expected > 2 && votes.device == 0 && !votes.tie_breaker &&
+         2 * working <= votes.expected;
+}
+
 class PaperAgent {
  public:
   PaperAgent(cib::Document& document, const ReplicatedDatabase& database, cib::replication::Record record,
@@ -37,7 +52,7 @@ class PaperAgent {
       : document_(document), database_(database), record_(std::move(record)), awaited_(std::move(awaited)) {}
 
   // Returns whether the steps have started, stopped, promoted or demoted an instance.
-  bool follow(const std::vector<SimulatedStep>& steps, bool fences) {
+  bool follow(const std::vector<SimulatedStep>& steps, bool fences, bool can_record) {
     for (const SimulatedStep& step : steps)
       if (step.kind == SimulatedStep::Kind::kResource &&
           cib::without_instance(step.resource) == database_.id &&
@@ -48,7 +63,7 @@ class PaperAgent {
         set_score(copy.node, is_demoted(copy) ? kHolder : -kInfinity);
     if (!database_.primary.empty())
       follow_primary();
-    else if (fences || awaited_.empty())  // A plan that fences them promotes afterwards.
+    else if (can_record && (fences || awaited_.empty()))  // A plan that fences them promotes afterwards.
       find_newest();
     else
       refuse_promotion();
@@ -152,7 +167,7 @@ std::set<std::string> follow_replication(Situation& situation, const std::vector
     const bool fences = cib::ClusterProperties(situation.document.root(), now).flag("stonith-enabled");
     PaperAgent agent(situation.document, database, *database.record,
                      awaited_holders(situation.document, database, now, votes));
-    if (agent.follow(previous, fences))
+    if (agent.follow(previous, fences, !lacks_disks(situation.document, votes)))
       situation.assumptions.insert(
           fmt::format("a replica of {} that starts catches up; if all copies restart, the agent waits for "
                       "those that were in sync, and may then choose any of them",

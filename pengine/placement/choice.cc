@@ -101,6 +101,20 @@ class Judge {
   const Strategy strategy_;
 };
 
+// Whether a resource that must not be with this one runs on the node, or can run nowhere else.
+bool would_displace(const Board& board, ResourceId primitive, NodeId node) {
+  return std::ranges::any_of(board.links().dependents(primitive), [&](const Link* link) {
+    const Sheet& theirs = board.sheet(head_of(board.config(), link->dependent));
+    const auto is_refuge = [&](NodeId other) {
+      return other != node && board.usable(other) && theirs[other] >= 0;
+    };
+    return link->score <= -kInfinity &&
+           (any_primitive(board.config(), link->dependent,
+                          [&](ResourceId id) { return board.cluster().observed[id].on(node) != nullptr; }) ||
+            (theirs[node] >= 0 && std::ranges::none_of(board.nodes_by_name(), is_refuge)));
+  });
+}
+
 // Scores change only if the best node is sick and new to the resource, so a sickness moves nothing at rest.
 // The dependents have been heard, so a healthy node counts only if they can run there too.
 void spare_sick_nodes(const Board& board, ResourceId primitive, const Judge& judge, Sheet& sheet) {
@@ -109,9 +123,10 @@ void spare_sick_nodes(const Board& board, ResourceId primitive, const Judge& jud
   const auto nodes = board.nodes_by_name();
   if (state.migration || std::ranges::none_of(nodes, is_sick)) return;
   const auto is_spared = [&](NodeId node) { return !state.on(node) && avoids(board, primitive, node); };
-  if (!is_spared(judge.winner(nodes)) ||
-      std::ranges::none_of(nodes, [&](NodeId node) { return judge.eligible(node) && !is_sick(node); }))
-    return;
+  const auto is_open = [&](NodeId node) {
+    return judge.eligible(node) && !is_sick(node) && !would_displace(board, primitive, node);
+  };
+  if (!is_spared(judge.winner(nodes)) || std::ranges::none_of(nodes, is_open)) return;
   for (const NodeId node : nodes)
     if (is_spared(node)) sheet.ban({.kind = Term::Kind::kSick}, node);
 }

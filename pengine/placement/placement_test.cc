@@ -142,6 +142,18 @@ TEST_F(Placing, ASickNodeKeepsWhatItRunsAndGetsOnlyWhatNoHealthyNodeCanTake) {
   EXPECT_TRUE(placed().starts_with("stays=n1 new=n1 away=n1"));
 }
 
+TEST_F(Placing, AvoidingASickNodeDoesNotDriveAnotherResourceFromItsOnlyNode) {
+  attributes_["n3"].emplace_back("#sick", "format=1 disk=hangs");
+  for (const char* id : {"a", "b"}) {
+    add(primitive(id));
+    locate(id, "n1", "-INFINITY");
+  }
+  locate("b", "n3", "-INFINITY");
+  colocate("b", "a", "-INFINITY");
+  run_on("b", "n2");
+  EXPECT_EQ(placed(), "a=n3 b=n2");
+}
+
 TEST_F(Placing, ASickNodeIsPromotedOnlyIfItsAgentRatesNoHealthyCopyAsHigh) {
   add_database(-1, 100, 100);
   EXPECT_EQ(placed(), "db:0=n1 db:1=n2* db:2=n3");

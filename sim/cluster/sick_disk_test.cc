@@ -122,6 +122,20 @@ TEST_F(SickDisks, OneOfTwoThatFailsIsLeftOutAtOnceAndTheChangeOutlastsABlackout)
   EXPECT_EQ(node("n1").cib().version().epoch, epoch);
 }
 
+TEST_F(SickDisks, HalfOfTheDisksAreEnoughOnlyWithTheTieBreaker) {
+  membership::QuorumOptions quorum;
+  quorum.auto_tie_breaker = true;
+  run({.nodes = 4, .quorum = quorum});
+  set_disk("n3", DiskState::kFails);
+  for (const std::string other : {"n4", "n1"}) {
+    set_disk(other, DiskState::kFails);
+    change_on("n2");
+    EXPECT_EQ(answer_after(Seconds(1)), other != "n1");
+    set_disk(other, DiskState::kWorks);
+    pass(Seconds(10));
+  }
+}
+
 TEST_F(SickDisks, NoChangeIsAcknowledgedThatNoDiskHas) {
   run({.nodes = 2, .home = "n1", .properties = {{"no-quorum-policy", "ignore"}}});
   for (const char* name : {"n1", "n2"}) set_disk(name, DiskState::kFails);

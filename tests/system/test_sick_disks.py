@@ -2,7 +2,7 @@
 """One of two nodes has a disk that hangs, and later one that is read-only."""
 import os
 
-from harness import FENCING, Cluster, expect, main, own_ring, wait_for
+from harness import FENCING, Cluster, expect, main, wait_for
 
 # What agents write during a recovery.
 WRITES = {"pgsql and PAF": "crm_attribute -l forever -N n1 -n db-data-status -v DISCONNECT",
@@ -21,7 +21,6 @@ def expect_named(cluster, cause):
         expect(f"SICK: n1, because {cause}" in status and "Online: [ n1 n2 ]" in status, status)
 
 
-@own_ring("a restart beside a sick node")
 def one_of_two(suite):
     if os.geteuid() != 0:
         suite.skip("sick disks", "it needs root, for the nodes' file systems")

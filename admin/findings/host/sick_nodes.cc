@@ -20,4 +20,9 @@ Findings sick_node_findings(const pengine::ClusterStatus& status) {
   return findings;
 }
 
+bool has_sick_disk(const pengine::ClusterStatus& status, const std::string& node) {
+  const auto found = std::ranges::find(status.nodes, node, &pengine::NodeStatus::name);
+  return found != status.nodes.end() && found->sickness.disk != cib::Sickness::Disk::kWorks;
+}
+
 }  // namespace systole::cli

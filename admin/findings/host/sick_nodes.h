@@ -7,5 +7,6 @@
 namespace systole::cli {
 
 Findings sick_node_findings(const pengine::ClusterStatus& status);
+bool has_sick_disk(const pengine::ClusterStatus& status, const std::string& node);
 
 }  // namespace systole::cli
