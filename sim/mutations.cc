@@ -117,6 +117,8 @@ constexpr Mutation kMutations[] = {
      "", false, Profile::kPast},
     {"blank-cib-wins", "the empty CIB of wiped nodes can outrank the one that people made", Arena::kCluster,
      "", false, Profile::kPast},
+    {"sick-disk-awaited", "a change needs the disk of a sick member, although the others have quorum",
+     Arena::kCluster, "", false, Profile::kSick},
     {"outage-unreported", "health passes while a service that has not failed can run nowhere",
      Arena::kCluster, "", true},
     {"old-failure-is-outage", "health fails for a service that has recovered", Arena::kCluster, "", true},
@@ -139,7 +141,9 @@ bool try_mutation(const Mutation& mutation, unsigned jobs) {
   std::string by;
   for (const auto& [checker, count] : result.by_checker())
     by += fmt::format("{}{} ({})", by.empty() ? "" : ", ", checker, count);
-  const char* story = mutation.profile == Profile::kPast ? "past" : mutation.scenario;
+  const char* story = mutation.profile == Profile::kPast   ? "past"
+                      : mutation.profile == Profile::kSick ? "sick"
+                                                           : mutation.scenario;
   std::printf("%-6s %-31s in %zu of %llu seeds%s%s: %s\n", result.failures.empty() ? "MISSED" : "caught",
               mutation.name, result.failures.size(), static_cast<unsigned long long>(result.seeds),
               *story == 0 ? "" : " of ", story, by.empty() ? mutation.says : by.c_str());

@@ -83,6 +83,7 @@ std::unique_ptr<Cluster> Run::start(std::uint64_t seed, const SeedOptions& optio
   shape.quorum = workload_.quorum;
   shape.newcomer = workload_.newcomer;
   shape.remotes = workload_.remotes;
+  shape.has_helpers = workload_.sick;
   shape.wait_for_consensus = seed % 3 != 2;
   shape.double_checks = seed % 16 == 1;
   if (adjust) adjust(shape);

@@ -188,8 +188,9 @@ void add_options(CLI::App& app, Arguments& a) {
          "quorum device in every cluster; stacks: mixed, with a database, file server or virtual machines; "
          "remote: mixed, with remote nodes, a guest node or a bundle; past: hosts are reused, wiped, "
          "restored, "
-         "cloned, added and removed")
-      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections", "stacks", "remote", "past"}))
+         "cloned, added and removed; sick: disks hang or fail, and executors are stuck")
+      ->check(CLI::IsMember(
+          {"mixed", "dense", "long", "device", "elections", "stacks", "remote", "past", "sick"}))
       ->capture_default_str();
   std::vector<std::string> names;
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
@@ -229,6 +230,7 @@ int main(int argc, char** argv) {
                  : a.profile == "stacks"    ? Profile::kStacks
                  : a.profile == "remote"    ? Profile::kRemote
                  : a.profile == "past"      ? Profile::kPast
+                 : a.profile == "sick"      ? Profile::kSick
                                             : Profile::kMixed;
   if (a.health) judge_health(seed);
   if (a.ring) a.campaign.arena = Arena::kRing;

@@ -28,6 +28,7 @@ enum class Profile {
   kStacks,     // As kMixed, and every cluster of 2 to 8 nodes has one of the shapes below.
   kRemote,     // As kMixed, with 2 to 5 members, and remote nodes, a guest node or a bundle with a primitive.
   kPast,       // Several chapters, in which disks, nodes and names change (past/story.h).
+  kSick,       // 2 to 4 nodes whose disks hang or fail, or whose executors are stuck.
 };
 
 // Configurations that people run (stacks.cc).
@@ -42,6 +43,8 @@ struct Fault {
   std::string kind;  // A name of faults.h.
   Duration when{};
   std::uint64_t draw = 0;  // Decides the details: which node, how long.
+  unsigned node = 0;       // The id of the node that it strikes, unless the draw decides that.
+  Duration lasts{};        // Of a sickness.
 };
 
 // What to leave out: indexes into the parts as drawn.
@@ -65,6 +68,7 @@ struct Workload {
   bool newcomer = false;  // An administrator adds the last node while the others run.
   bool votes_vary() const { return elects() || newcomer; }
   bool two_feeds = false;  // Each node has power by two devices, of one level.
+  bool sick = false;       // Profile::kSick
   Outlets outlets;
   RemoteShape remotes;
   std::string cib;          // The initial document.

@@ -156,6 +156,7 @@ class Plan:
                 Job("sim-remote", [*campaign, "--profile", "remote", "--seeds", str(seeds // 4)]),
                 Job("sim-past", [*campaign, "--profile", "past", "--seeds", str(seeds // 4)]),
                 Job("sim-health", [program, "--health", "--seeds", str(seeds // 6)]),
+                Job("sim-sick", [program, "--profile", "sick", "--health", "--seeds", str(seeds // 6)]),
                 Job("sim-restless", [*campaign, "--scenario", "never-rests", "--seeds", "1"]),
                 Job("sim-large", [program, "--seed", LARGE_SEED]),
                 *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS),

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/checks/check_sickness.h"
+
 namespace systole::sim {
 namespace {
 
@@ -62,7 +64,7 @@ constexpr CheckerName kNames[] = {
     {"S22 live migration", "a virtual machine that is only ever moved is booted once"},
     {"S23 invariants", "after every event, the state of each node passes its own check_invariants()"},
     {"S24 needless harm",
-     "a lone fault well within the patience has nothing fenced, stopped or demoted (brief-faults)"},
+     "nothing is fenced, stopped or demoted for a lone brief fault (brief-faults) or a sick disk (sick)"},
     {"N no-quorum-policy", "nothing starts without quorum, and what runs stops where the policy says so"},
     {"S15 fencing storm",
      "a minority shoots no more nodes in 10 s than it has members, a majority none of its members but where "
@@ -97,11 +99,17 @@ constexpr CheckerName kNames[] = {
     {"L15 notifications",
      "an instance that is active through another's start, stop, promotion or demotion is told afterwards, "
      "within 90 s"},
+    {"L16 sickness known", "every member knows a sickness, its cause and its end within 15 s (sick)"},
+    {"L17 changes go on",
+     "a change is acknowledged as if the sick members were off: in 3 s, or 75 s into a hang (sick)"},
+    {"L18 healthy node admitted", "a sick disk does not keep a healthy node out of the ring (sick)"},
+    {"L19 stuck executor", "a stuck executor leaves no service unmonitored for more than 75 s (sick)"},
     {"H1 no false pass",
      "health fails for a service that is down beyond its timeouts, or after a failed attempt (--health)"},
     {"H2 no false alarm", "a minute after all is well, health fails only for what is still true (--health)"},
     {"H3 alerts",
      "each lasting outage has one alert at its beginning, and each incident one at its end (--health)"},
+    {"H4 sick nodes", "health and its alerts name the sick members, and no others (sick, --health)"},
     {"P1 committed configuration",
      "no node gives up what people have committed, and each chapter ends with all of it (past)"},
     {"P2 foreign resource", "no resource of another cluster starts on a node (past)"},
@@ -190,6 +198,10 @@ Checkers::Checkers(Cluster& cluster, const Workload& workload) : bench_{cluster,
   checkers_.push_back(check_harm(bench_));
   checkers_.push_back(check_stacks(bench_));
   checkers_.push_back(check_notifications(bench_));
+  if (workload.sick) {
+    checkers_.push_back(check_sickness(bench_));
+    checkers_.push_back(check_sick_changes(bench_));
+  }
   checkers_.push_back(std::move(promises));
   checkers_.push_back(std::move(rest));
   for (auto& checker : checkers_) cluster.observe(checker.get());

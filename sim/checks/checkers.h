@@ -30,6 +30,8 @@ struct Bench {
   // By node and resource: when a DC last told the node to stop or demote it, since it came up there.
   std::map<std::pair<std::string, std::string>, Time> told_to_stop;
   std::set<NodeId> await_fencing;  // They have asked for one, and have not heard how it ended.
+  // Profile::kSick: since when each node's view and quorum have stood, with all members in a whole network.
+  std::map<NodeId, Time> steady_since = {};
   void violated(const char* checker, const std::string& what);
   World& world() { return cluster.world(); }
   ClusterWorld& real() { return cluster.real(); }

@@ -103,9 +103,11 @@ bool Liveness::is_well(const Cluster::Machine& dc) {
   if (ails > 0 || in_maintenance(dc)) return false;
   return std::ranges::all_of(dc.view.members, [&](const NodeLife& life) {
     const Cluster::Machine& m = *bench_.cluster.machine(life.node);
+    // Where sickness is judged, a sick disk excuses nothing while its node is in the ring.
+    const bool disk_ails = m.disk.faults.takes_no_write() && !(bench_.workload.sick && m.in_ring());
     return m.alive() && m.life == life && m.view == dc.view && !m.host->paused() &&
-           m.host->write_takes == Duration{} && m.disk.faults.fails + m.disk.faults.slow == 0 &&
-           !m.disk.faults.read_only;
+           m.host->write_takes == Duration{} && m.disk.faults.fails + m.disk.faults.slow == 0 && !disk_ails &&
+           !m.executor_stuck();
   });
 }
 

@@ -224,6 +224,7 @@ Cluster::Machine* Cluster::dc() {
 
 void Cluster::boot(Machine& m) {
   if (m.node || m.awaited || !real_.powered(m.name)) return;
+  if (m.disk.faults.hangs) return boot_after(m, Seconds(1));  // A start waits for its first write.
   disturb();
   if (!m.host->up()) m.host->boot();
   const Ports ports = m.host->ports();
@@ -302,17 +303,19 @@ void Cluster::make_device(Machine& m, const membership::ClusterConfig& config, c
       [attach](const membership::ClusterConfig& next, const auto& made) { made(attach(next)); });
 }
 
+void Cluster::end_itself(Machine& m, const std::string& why) {
+  world_.after(Duration::zero(), [this, &m, life = m.life, why] {
+    if (!m.alive() || m.life != life) return;
+    world_.trace(fmt::format("{} ends itself: {}", m.name, why));
+    crash_daemon(m);
+    boot_after(m, kRestart);
+  });
+}
+
 // The daemon ends itself when its main loop hangs.
 void Cluster::make_watch(Machine& m, const Logger& log) {
   m.watch = std::make_unique<LoopWatch>(*m.host->ring_ports().timers, *m.host->ports().timers, log,
-                                        [this, &m, life = m.life](const std::string& why) {
-                                          world_.after(Duration::zero(), [this, &m, life, why] {
-                                            if (!m.alive() || m.life != life) return;
-                                            world_.trace(fmt::format("{} ends itself: {}", m.name, why));
-                                            crash_daemon(m);
-                                            boot_after(m, kRestart);
-                                          });
-                                        });
+                                        [this, &m](const std::string& why) { end_itself(m, why); });
   m.watch->start();
 }
 
@@ -324,6 +327,11 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
   m.quorum = {};
   m.processes = make_processes(real_, m.name, ports);
   ports.processes = m.processes.get();
+  if (shape_.has_helpers) {
+    m.helper = std::make_unique<SimHelper>(*m.processes, *ports.timers, world_.logger(m.name),
+                                           [this, &m] { end_itself(m, "its executor is stuck"); });
+    ports.processes = &m.helper->watched();
+  }
   m.journal = std::make_unique<SimJournal>(m.disk, *ports.timers, *ports.random);
   m.scheduler = std::make_unique<SimScheduler>(
       *ports.timers, SeededRandom(world_.random().next()), shape_.double_checks,
@@ -375,6 +383,7 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
     });
   };
   m.node = std::make_unique<controller::Node>(std::move(parts));
+  if (m.helper) m.node->executor().watch_helper([&m] { return m.helper->watched().is_silent(); });
   m.node->on_remote_request([&m](const controller::RemoteAddress& from, const std::string& pair,
                                  const controller::RemoteAnswer& answer) {
     const std::size_t equals = pair.find('=');
@@ -399,6 +408,7 @@ void Cluster::stop_life(Machine& m) {
   m.ring.reset();
   m.scheduler.reset();
   m.journal.reset();
+  m.helper.reset();
   m.processes.reset();
   m.disk.power_lost = false;
   if (was_alive) tell([&](Observer& o) { o.on_end(m); });

@@ -15,6 +15,7 @@
 #include "sim/cluster/quorum_device.h"
 #include "sim/cluster/remote_hosts.h"
 #include "sim/cluster/ring_files.h"
+#include "sim/cluster/sim_helper.h"
 #include "sim/cluster/sim_journal.h"
 #include "sim/cluster/watched_ring.h"
 #include "sim/world/world.h"
@@ -42,6 +43,7 @@ struct ClusterShape {
   unsigned unlisted = 0;  // So many hosts follow the last node. They run no daemon, but can be fenced.
   bool boots = true;      // False: the caller prepares the disks, and starts the daemons.
   bool labels_quorum_state = false;  // As systoled does. It matters only where disks or names change.
+  bool has_helpers = false;          // Programs run through a process helper, which can get stuck.
 };
 
 // By the document.
@@ -59,6 +61,7 @@ class Cluster {
     std::vector<std::string> addresses;
     membership::Levels levels;  // Of the program on its disk: its next life's.
     std::unique_ptr<Processes> processes;
+    std::unique_ptr<SimHelper> helper;  // Null without ClusterShape::has_helpers.
     std::unique_ptr<cib::Journal> journal;
     std::unique_ptr<controller::SchedulerPort> scheduler;
     std::unique_ptr<WatchedRing> ring;
@@ -73,6 +76,12 @@ class Cluster {
     bool awaited = false;   // Not yet in the cluster, or kept down: boot() does nothing.
     bool seen_all = false;  // In this life it has been in a view of all nodes.
     membership::Quorum quorum;
+    Time condition_since{};  // When a sickness last began or ended.
+    bool executor_stuck() const { return helper && helper->is_stuck(); }
+    bool sick() const { return disk.faults.takes_no_write() || executor_stuck(); }
+    bool in_ring() const {
+      return alive() && ring->status().state == membership::RingStatus::State::kOperational;
+    }
     bool alive() const { return node != nullptr; }
     bool member() const { return alive() && !view.members.empty(); }
     // Out of the ring for good, while its daemon still gives power back to others: it hears of nobody any
@@ -148,6 +157,7 @@ class Cluster {
   void make_node(Machine& m, const Ports& ports, membership::RingState state);
   void make_device(Machine& m, const membership::ClusterConfig& config, const Logger& log);
   void make_watch(Machine& m, const Logger& log);
+  void end_itself(Machine& m, const std::string& why);
   WatchedRing::Observer watch(Machine& m);
   void set_attribute(const std::string& node, const std::string& name, const std::string& value);
   void look_for_quiet();

@@ -35,7 +35,7 @@ Result<cib::Journal::Loaded> SimJournal::load() {
 
 // The life ends: a sync that runs has got somewhere.
 SimJournal::~SimJournal() {
-  if (in_sync_ > 0 && !disk_.faults.full) {
+  if (in_sync_ > 0 && !disk_.faults.full && !disk_.faults.hangs) {
     const std::uint64_t got = random_.below(in_sync_ + 1);
     for (std::uint64_t i = 0; i < got; ++i) disk_.entries.push_back(waiting_[i].entry);
   }
@@ -50,17 +50,37 @@ void SimJournal::append(cib::JournalEntry entry, std::function<void(Result<void>
   if (in_sync_ == 0) sync();
 }
 
+void SimJournal::write(std::function<void()> work) {
+  if (!disk_.faults.hangs && held_.empty()) return work();
+  held_.push_back(std::move(work));
+  if (held_.size() == 1) release_held();
+}
+
+void SimJournal::release_held() {
+  if (disk_.faults.hangs) return (void)timers_.after(kThawLook, [this] { release_held(); });
+  for (; !held_.empty(); held_.pop_front()) held_.front()();
+}
+
 void SimJournal::store(Records records, std::function<void(Result<void>)> done) {
-  if (!disk_.records) return done({});
-  if (disk_.faults.full) return done(fail(Errc::kIo, "the disk is full"));
-  for (auto& [key, text] : records) (*disk_.records)[key] = std::move(text);
-  done({});
+  write([this, records = std::move(records), done = std::move(done)] {
+    if (!disk_.records) return done({});
+    if (disk_.faults.full) return done(fail(Errc::kIo, "the disk is full"));
+    for (const auto& [key, text] : records) (*disk_.records)[key] = text;
+    done({});
+  });
+}
+
+void SimJournal::note_unsaved_majority(RingId view) {
+  write([this, view] {
+    if (!disk_.faults.read_only) disk_.unsaved_majority = view;
+  });
 }
 
 void SimJournal::probe(const std::function<void(const Result<void>&)>& done) {
-  if (disk_.faults.hangs) return (void)timers_.after(kThawLook, [this, done] { probe(done); });
-  if (disk_.faults.read_only) return done(fail(Errc::kIo, "the simulated disk is read-only"));
-  done({});
+  write([this, done] {
+    if (disk_.faults.read_only) return done(fail(Errc::kIo, "the simulated disk is read-only"));
+    done({});
+  });
 }
 
 void SimJournal::sync() {
@@ -72,11 +92,10 @@ void SimJournal::sync() {
   const Duration most = chance(faults.slow) ? Duration(Seconds(2)) : faults.most;
   const auto span = static_cast<std::uint64_t>(std::max<std::int64_t>(1, (most - faults.least).count()));
   timers_.after(faults.least + Duration(static_cast<std::int64_t>(random_.below(span))),
-                [this] { synced(); });
+                [this] { write([this] { synced(); }); });
 }
 
 void SimJournal::synced() {
-  if (disk_.faults.hangs) return (void)timers_.after(kThawLook, [this] { synced(); });
   const bool failed =
       disk_.faults.full ||
       (disk_.faults.fails > 0 && static_cast<double>(random_.below(1'000'000)) < disk_.faults.fails * 1e6);
@@ -102,6 +121,7 @@ void SimJournal::synced() {
 }
 
 Result<std::vector<cib::JournalEntry>> SimJournal::history(std::size_t most) {
+  if (disk_.faults.unreadable) return fail(Errc::kIo, "the simulated disk cannot be read");
   std::vector<cib::JournalEntry> newest;
   for (auto it = disk_.entries.rbegin(); it != disk_.entries.rend() && newest.size() < most; ++it)
     if (it->note != cib::kMajorityNote) newest.push_back(*it);

@@ -14,10 +14,12 @@ struct DiskFaults {
   Duration least{std::chrono::microseconds(100)}, most{Milliseconds(3)};
   double slow = 0;   // A sync that takes up to 2 s.
   double fails = 0;  // A sync that ends with an I/O error; the entries are not there.
-  bool full = false;       // No entry is taken.
-  bool read_only = false;  // Nor is the unsaved majority. Only together with `full`.
-  bool hangs = false;      // No write ends.
+  bool full = false;        // No entry is taken.
+  bool read_only = false;   // Nor is the unsaved majority. Only together with `full`.
+  bool unreadable = false;  // The history cannot be read.
+  bool hangs = false;       // No write ends.
   unsigned lies = 0;  // So many of the last entries are gone when power is lost.
+  bool takes_no_write() const { return read_only || hangs; }
 };
 
 // The platter: outlives the node's lives.
@@ -42,9 +44,7 @@ class SimJournal : public cib::Journal {
   void append(cib::JournalEntry entry, std::function<void(Result<void>)> done) override;
   Result<std::vector<cib::JournalEntry>> history(std::size_t most) override;
   void store(Records records, std::function<void(Result<void>)> done) override;
-  void note_unsaved_majority(RingId view) override {
-    if (!disk_.faults.read_only) disk_.unsaved_majority = view;
-  }
+  void note_unsaved_majority(RingId view) override;
   void probe(const std::function<void(const Result<void>&)>& done) override;
 
  private:
@@ -53,6 +53,8 @@ class SimJournal : public cib::Journal {
     std::function<void(Result<void>)> done;
     bool refused = false;
   };
+  void write(std::function<void()> work);  // At once, or in its turn when the disk no longer hangs.
+  void release_held();
   void sync();
   void synced();
 
@@ -60,6 +62,7 @@ class SimJournal : public cib::Journal {
   Timers& timers_;
   Random& random_;
   std::deque<Waiting> waiting_;
+  std::deque<std::function<void()>> held_;
   bool gap_ = false;
   std::size_t in_sync_ = 0;  // How many of `waiting_` the running sync covers.
 };

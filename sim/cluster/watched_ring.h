@@ -132,7 +132,10 @@ class WatchedRing : public membership::Membership {
     ++sent_;
     ring_->prepared(id, std::move(ready), std::move(config));
   }
-  void set_lead(membership::Lead lead) override { ring_->set_lead(lead); }
+  void set_lead(membership::Lead lead) override {
+    world_.wake();  // The write takes ring time.
+    ring_->set_lead(lead);
+  }
   void set_congested(bool congested) override { ring_->set_congested(congested); }
   bool has_room(std::size_t size) override { return ring_->has_room(size); }
   std::uint64_t sent() const { return sent_; }

@@ -53,6 +53,10 @@ constexpr FaultKind kKinds[] = {
     {"disk-full", 2, "a disk is full; one in four takes no write at all", &Injector::disk_full},
     {"disk-lies", 1, "a disk says that it has written what the next power loss will take",
      &Injector::disk_lies},
+    {"disk-hangs", 0, "no write to a disk ends", &Injector::disk_hangs},
+    {"disk-read-only", 0, "a disk refuses every write", &Injector::disk_read_only},
+    {"disk-dies", 0, "a disk refuses every write, and its journal cannot be read", &Injector::disk_dies},
+    {"executor-sticks", 0, "a process helper starts, kills and reports nothing", &Injector::executor_sticks},
     {"disk-good", 4, "all disks work", &Injector::disk_good},
     {"agents-bad", 3, "starts, stops, promotions and monitors fail, services die", &Injector::agents_bad},
     {"agents-hang", 1, "agents hang, before or after they did what they were asked", &Injector::agents_hang},
@@ -293,6 +297,7 @@ Shape draw_which_shape(SeededRandom& random, Profile profile) {
 }
 
 Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
+  if (profile == Profile::kSick) return draw_sick_workload(seed, drop);
   SeededRandom shapes(seed ^ 0x736861706573ULL);
   const Shape shape = draw_which_shape(shapes, profile);
   Workload w = draw_cluster(seed, 0, drop, {.shape = shape, .remote = profile == Profile::kRemote});

@@ -68,7 +68,8 @@ void Injector::schedule() {
 
 void Injector::inject(const Fault& fault) {
   SeededRandom random(fault.draw);
-  Machine& m = any(random);
+  Machine& m = fault.node == 0 ? any(random) : *cluster_.machine(NodeId{fault.node});
+  lasts_ = fault.lasts;
   if (administration_.allows && !administration_.allows(fault, m)) return;
   cluster_.disturb();
   world_.trace(fmt::format("FAULT {} ({})", fault.kind, m.name));

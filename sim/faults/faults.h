@@ -25,6 +25,7 @@ struct FaultKind {
 std::span<const FaultKind> fault_kinds();
 const FaultKind& fault_kind(const std::string& name);
 void draw_faults(SeededRandom& random, Workload& workload, Profile profile);
+Workload draw_sick_workload(std::uint64_t seed, const Drop& drop);          // sick_stories.cc
 void draw_quorum(SeededRandom& random, membership::QuorumOptions& quorum);  // Options with which nodes elect.
 
 class Injector : public Cluster::Observer {
@@ -79,6 +80,10 @@ class Injector : public Cluster::Observer {
   void disk_full(Cluster::Machine&, SeededRandom&);
   void disk_lies(Cluster::Machine&, SeededRandom&);
   void disk_good(Cluster::Machine&, SeededRandom&);
+  void disk_hangs(Cluster::Machine&, SeededRandom&);  // These four: sick_faults.cc.
+  void disk_read_only(Cluster::Machine&, SeededRandom&);
+  void disk_dies(Cluster::Machine&, SeededRandom&);
+  void executor_sticks(Cluster::Machine&, SeededRandom&);
   void agents_bad(Cluster::Machine&, SeededRandom&);
   void agents_hang(Cluster::Machine&, SeededRandom&);
   void agents_lie(Cluster::Machine&, SeededRandom&);
@@ -176,6 +181,7 @@ class Injector : public Cluster::Observer {
     };
   }
   std::string add_broken(Cluster::Machine& m, const std::string& agent);  // Returns the resource's id.
+  void sicken_disk(Cluster::Machine& m, const DiskFaults& faults);
   void clean_up_blocked();
   void readmit(Cluster::Machine& dc);
   std::vector<std::string> to_clean_up(const Cluster::Machine& dc) const;
@@ -206,6 +212,7 @@ class Injector : public Cluster::Observer {
   unsigned flapping_ = 0;                                    // A calm ends flapping and crash loops.
   unsigned lossy_ = 0;                                       // Likewise, of a network that loses datagrams.
   Time frozen_until_{};
+  Duration lasts_{};                            // Of the fault that is being brought about.
   std::map<std::string, Time> next_reconnect_;  // By remote node: the earliest time for its next cleanup.
   bool put_right_ =
       false;  // Faults have stopped: the administrator still has to end maintenance and grant tickets.

@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "cib/reading/resources.h"
+#include "sim/checks/check_sickness.h"
 #include "sim/checks/liveness.h"
 
 namespace systole::sim {
@@ -58,7 +59,7 @@ class HealthTruth : public Liveness {
     HealthAlert alert;
     Time begun, whole;  // The second is whole_ at that time.
     bool ended = false;
-    bool stored = true;  // False: its sender's disk was full, so a restart may have lost it.
+    bool stored = true;  // False: its sender's disk was full or hung, so a restart may have lost it.
     Time told = {};      // When its last alert was sent, and by whom.
     std::string sender = {};
   };
@@ -76,6 +77,7 @@ class HealthTruth : public Liveness {
         [this, &m](cli::Findings& findings) {
           if (distortion_.of_findings) distortion_.of_findings(findings);
           evaluated(m, findings);
+          judge_sickness(m, findings);
         },
         [this, &m](const HealthAlert& alert) {
           if (!distortion_.loses || !distortion_.loses(alert)) alerted(m, alert);
@@ -119,6 +121,8 @@ class HealthTruth : public Liveness {
   void follow_services();
   void look(const Machine& dc) override;
   void evaluated(const Machine& m, const cli::Findings& findings);
+  void follow_sickness();
+  void judge_sickness(const Machine& m, const cli::Findings& findings);
   void alerted(const Machine& m, const HealthAlert& alert);
   bool is_true_at_rest(const cli::Finding& finding) const;
   std::set<std::string> judge_at_rest();
@@ -133,7 +137,8 @@ class HealthTruth : public Liveness {
   std::set<std::pair<std::string, std::string>>
       unrecovered_;  // Services with the node where an action failed.
   std::set<std::pair<std::string, std::string>>
-      seen_;      // Services with a node whose daemon has run their agent.
+      seen_;  // Services with a node whose daemon has run their agent.
+  std::map<std::pair<NodeId, NodeId>, Time> judged_;  // By member and node: its condition_since at that time.
   Time whole_{};  // When all nodes had last been in one view for kAnnouncing.
   Time acted_{};  // When an action other than a monitor last ended.
   Time upset_{};  // When a view last changed, a daemon ended or failures were erased.
@@ -153,6 +158,7 @@ bool HealthTruth::is_wanted(const Workload::Service& service) {
 // An outage that agents hide cannot be known.
 void HealthTruth::follow_services() {
   bench_.world().after(kLook, [this] { follow_services(); });
+  if (bench_.workload.sick) follow_sickness();
   const AgentFaults& agents = bench_.real().agents;
   const Machine* dc = quorate_dc();
   if (dc != nullptr && dc->view.members.size() == bench_.cluster.machines().size() &&
@@ -166,6 +172,32 @@ void HealthTruth::follow_services() {
       outages_.try_emplace(name_of(service), Outage{now()});
     else
       outages_.erase(name_of(service));
+  }
+}
+
+// Each member is asked as soon as it must know of a change.
+void HealthTruth::follow_sickness() {
+  for (const auto& m : bench_.cluster.machines())
+    for (const auto& node : bench_.cluster.machines())
+      if (must_know_condition(bench_, *m, *node) &&
+          std::exchange(judged_[{m->id, node->id}], node->condition_since) != node->condition_since)
+        lives_.at(m->name)->evaluate();
+}
+
+void HealthTruth::judge_sickness(const Machine& m, const cli::Findings& findings) {
+  for (const auto& node : bench_.cluster.machines()) {
+    if (!must_know_condition(bench_, m, *node)) continue;
+    const bool is_named = std::ranges::any_of(findings, [&](const cli::Finding& each) {
+      return is_wrong(each) && each.kind == Kind::kNodeSick && each.object == node->name;
+    });
+    const bool is_announced = std::ranges::any_of(incidents_ | std::views::values, [&](const Incident& each) {
+      return !each.ended && each.alert.kind == "node-sick" && each.alert.object == node->name;
+    });
+    if (is_named != node->sick())
+      bench_.violated("H4 sick nodes", fmt::format("health on {} wrongly takes {} for {}", m.name, node->name,
+                                                   is_named ? "sick" : "well"));
+    else if (is_named && !is_announced && m.quorum.quorate && now() - upset_ > kAnnouncing)
+      bench_.violated("H4 sick nodes", fmt::format("no alert has told that {} is sick", node->name));
   }
 }
 
@@ -227,8 +259,8 @@ void HealthTruth::alerted(const Machine& m, const HealthAlert& alert) {
   const auto violated = [&](std::string_view how) {
     bench_.violated("H3 alerts", fmt::format("{} sends {}: {}", m.name, how, what));
   };
-  const auto [known, is_new] =
-      incidents_.try_emplace(alert.id, Incident{alert, now(), whole_, false, !m.disk.faults.full});
+  const auto [known, is_new] = incidents_.try_emplace(
+      alert.id, Incident{alert, now(), whole_, false, !m.disk.faults.full && !m.disk.faults.hangs});
   Incident& incident = known->second;
   if (is_new && !alert.begins) violated("an end without a beginning");
   if (!is_new && (alert.begins || incident.ended)) {

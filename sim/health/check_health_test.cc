@@ -31,6 +31,21 @@ TEST(HealthCheckers, AFindingThatStaysIsNoticed) {
   EXPECT_PRED_FORMAT2(testing::IsSubstring, "H2", violation_with({.of_findings = invent}));
 }
 
+TEST(HealthCheckers, ASickNodeThatIsNotReportedIsNoticed) {
+  const auto checker_with = [](const Distortion& distortion) {
+    SeedOptions options;
+    options.profile = Profile::kSick;
+    judge_health(options, distortion);
+    return run_seed(1, options).checker();
+  };
+  const auto hide = [](cli::Findings& findings) {
+    std::erase_if(findings, [](const Finding& each) { return each.kind == Finding::Kind::kNodeSick; });
+  };
+  EXPECT_EQ(checker_with({}), "");
+  EXPECT_EQ(checker_with({.of_findings = hide}), "H4 sick nodes");
+  EXPECT_EQ(checker_with({.loses = [](const HealthAlert&) { return true; }}), "H4 sick nodes");
+}
+
 TEST(HealthCheckers, AMissingEndIsNoticed) {
   const auto ends = [](const HealthAlert& alert) { return !alert.begins; };
   EXPECT_PRED_FORMAT2(testing::IsSubstring, "H3", violation_with({.loses = ends}));

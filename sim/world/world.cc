@@ -170,6 +170,11 @@ struct Host::Life {
 Host::Host(World& world, std::size_t index, std::string name, std::vector<std::string> addresses)
     : world_(world), index_(index), name_(std::move(name)), addresses_(std::move(addresses)) {
   files_.waits = [this] {
+    if (world_.runs_on_ == this && world_.now_ < disk_returns) {
+      world_.trace(fmt::format("WORLD a loop of {} waits for its disk", name_));
+      world_.wake();
+      stand(world_.running_, disk_returns - world_.now_);
+    }
     if (write_takes == Duration{} || world_.runs_on_ != this) return;
     stand(world_.running_, world_.random_.between(Duration::zero(), write_takes));
   };

@@ -108,6 +108,7 @@ class Host {
   void write_aside(std::function<void()> work, std::function<void()> then);
   Duration write_takes{};  // At most, each.
   bool writes_hang = false;  // Those of write_aside().
+  Time disk_returns{};       // A loop that writes by itself stands still until then.
   // After so many more events of this host (1 or more) `then` runs, once, as an event of the world: every
   // place where code waits for something lies between two events.
   void after_events(std::uint64_t count, std::function<void()> then);
