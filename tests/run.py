@@ -182,6 +182,7 @@ class Plan:
             self.add(rounds.name, [rounds, past, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs())
         if "chaos" in parts:
             self.add("chaos", [Job("chaos", campaign, results.of_script),
+                               Job("chaos-sick", [*campaign, "--sick"], results.of_script),
                                Job("chaos-past", [*campaign, "--past"], results.of_script)], self.programs(), at_once=1)
 
     def postgresql(self) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contact import LEAVING, STAYING_OUT
 from health import Health
 from patience import IN_FLIGHT, broken
-from plan import ACTION_TIMEOUT, KILLS, Command, Fault
+from plan import ACTION_TIMEOUT, KILLS, MONITOR_TIMEOUT, Command, Fault
 from records import ADDRESS, DB, RESOURCES, STORE, Record, What
 from spans import deadline
 from truth import Truth
@@ -83,6 +83,8 @@ class Causes:
             if blow.fault is Fault.RESTART:
                 end = min(blow.end, self._expiry(blow.begin, LEAVING))
                 yield Cause(blow.begin, end, end, (blow.node,))
+            elif blow.fault is Fault.STUCK_EXECUTOR and (timed_out := blow.begin + MONITOR_TIMEOUT - 1) < blow.end:
+                yield Cause(timed_out, blow.end, self._expiry(blow.end, OWED), (blow.node,))
 
     def _of_quorum(self) -> Iterator[Cause]:
         return (Cause(span.begin, span.end, span.end + ORDERED, ()) for span in self.contact.without_quorum())

@@ -92,10 +92,12 @@ class Administrator:
         self._note(What.SETTLED if answer.succeeded else What.ABANDONED, setting)
 
     def _change(self, via: int) -> None:
-        name = f"change-{next(self.numbers)}"
+        def record(answer: Answer) -> None:
+            what = What.ACKNOWLEDGED if answer.succeeded else What.REFUSED
+            self.machines.journal.note(answer.node, what, name, f"{time.time() - began:.2f}")
+        name, began = f"change-{next(self.numbers)}", time.time()
         self.run(["cibadmin", "--create", "--scope", "constraints", "--xml-text",
-                  f'<rsc_location id="{name}" rsc="{TOPS[CACHE]}" node="n1" score="0"/>'], via,
-                 lambda answer: answer.succeeded and self.machines.journal.note(answer.node, What.ACKNOWLEDGED, name))
+                  f'<rsc_location id="{name}" rsc="{TOPS[CACHE]}" node="n1" score="0"/>'], via, record)
 
     def _insist(self, setting: Setting, via: int, tries: int = 5) -> None:
         def then(answer: Answer) -> None:

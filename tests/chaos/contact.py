@@ -5,7 +5,7 @@ In doubt a member counts as absent. Every absence ends a fixed time after a star
 import math
 
 from patience import IN_FLIGHT, losses
-from plan import BOOT, KILLS, SILENCE_LIMIT, SILENCES, Fault
+from plan import BOOT, KILLS, SEPARATIONS, SILENCE_LIMIT, Fault
 from records import Record, What
 from shapes import Shape
 from spans import POWERLESS, Span, blows, first
@@ -65,7 +65,7 @@ class Contact:
     def _separated(self, patient: bool) -> list[Span]:
         return [Span(loss.since if patient else blow.begin, min(blow.end + self.joining, loss.decided),
                      tuple(filter(None, (blow.node, blow.detail))))
-                for loss in self.losses if (blow := loss.blow).fault in SILENCES]
+                for loss in self.losses if (blow := loss.blow).fault in SEPARATIONS]
 
     def has_majority(self, node: str, now: float) -> bool:
         """Of two members, each needs the other for that."""

@@ -3,7 +3,8 @@ import dataclasses
 import random
 from collections.abc import Callable
 
-from plan import BOOT, BRIEF, HALF_TIME, MIXED, SECONDS, SILENCES, Anchor, Command, Fault, Plan, Step, Target, Trigger, tolerated
+from plan import (BOOT, BRIEF, HALF_TIME, MIXED, SECONDS, SICKNESSES, SILENCES, Anchor, Command, Fault, Plan, Step, Target, Trigger,
+                  tolerated)
 from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
@@ -98,7 +99,7 @@ def inside_fencing(dice: Dice, at: float) -> list[Step]:
     return [dice.step(at, Fault.SLOW_DEVICE), dice.loss(at + 0.2), dice.step(at, blow, target, trigger=Trigger(What.ORDERED))]
 
 
-KINDS: dict[str, Episode] = {fault.value: plain(fault) for fault in Fault} | {
+KINDS: dict[str, Episode] = {fault.value: plain(fault) for fault in Fault if fault not in SICKNESSES} | {
     Fault.SERVICE.value: killed_service,
     Fault.FULL_DISK.value: full_disk,
     **{fault.value: broken_agent(fault) for fault in (Fault.FAILING_AGENT, Fault.HANGING_AGENT)},

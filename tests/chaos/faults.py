@@ -8,6 +8,7 @@ from collections.abc import Callable
 
 from judge import awaited
 from lab import files, process
+from lab.client import LabError
 from lab.products import Manager
 from machines import Machines
 from plan import FAILOVER, TOKEN, Fault, Plan, Step, tolerated
@@ -15,7 +16,8 @@ from products import victims
 from records import DB, What
 
 Mend = Callable[[], object]
-HELD = (Fault.POWER, Fault.HANG, Fault.CRASH_LOOP)  # The other nodes must take the services over.
+HELD = (Fault.POWER, Fault.HANG, Fault.CRASH_LOOP, Fault.DEAD_COROSYNC)  # The other nodes must take the services over.
+SPOILED = {Fault.HANGING_DISK: "hang", Fault.FAILING_DISK: "eio", Fault.READ_ONLY_DISK: "readonly"}  # As the lab calls them.
 NAME_LENGTH = 15  # Of a process, as the kernel keeps it.
 
 
@@ -33,6 +35,8 @@ class Faults:
     def strike(self, step: Step, node: str) -> None:
         inflict = {Fault.POWER: self._cut_power, Fault.HANG: self._freeze, Fault.CRASH_LOOP: self._crash_loop,
                    Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_service,
+                   Fault.STUCK_EXECUTOR: self._suspend, Fault.SLEEPING_COROSYNC: self._suspend,
+                   Fault.DEAD_COROSYNC: self._kill_corosync, **dict.fromkeys(SPOILED, self._spoil_disk),
                    **dict.fromkeys((Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.LINK), self._cut),
                    **dict.fromkeys(victims(self.product), lambda step, node: self._kill(step.act, node)),
                    **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
@@ -100,14 +104,45 @@ class Faults:
         cut = self.lab.cut(node, peer, self.plan.link if step.act is Fault.LINK else None, step.act is Fault.ONE_WAY)
         return self._lasting(step, node, lambda: self.lab.heal(cut), peer or "")
 
-    def _kill(self, fault: Fault, node: str) -> None:
-        """A process that one of them has forked, and that still has its name, is spared."""
-        wanted = {name[:NAME_LENGTH] for name in victims(self.product)[fault]}
+    def _find(self, programs: tuple[str, ...], node: str) -> list[int]:
+        """A process that one of them has forked, and that still has its name, is left out."""
+        wanted = {name[:NAME_LENGTH] for name in programs}
         names = {pid: name for pid in self.machines.processes(node) if (name := process.name(pid)) in wanted}
-        found = [pid for pid, name in names.items() if (stat := process.stat_fields(pid)) and names.get(int(stat[1])) != name]
-        if found and self.truth.awake(node):
+        return [pid for pid, name in names.items() if (stat := process.stat_fields(pid)) and names.get(int(stat[1])) != name]
+
+    def _kill(self, fault: Fault, node: str) -> None:
+        if (found := self._find(victims(self.product)[fault], node)) and self.truth.awake(node):
             self.machines.journal.note(node, What.STRUCK, fault.value)
             process.send(found, signal.SIGKILL)
+
+    def _signal(self, programs: tuple[str, ...], node: str, number: int) -> None:
+        if not (found := self._find(programs, node)):
+            raise LabError(f"{node} does not run {' or '.join(programs)}")
+        process.send(found, number)
+
+    def _suspend(self, step: Step, node: str) -> Mend:
+        programs = self.product.executor if step.act is Fault.STUCK_EXECUTOR else ("corosync",)
+        self._signal(programs, node, signal.SIGSTOP)
+        return self._lasting(step, node, lambda: process.send(self._find(programs, node), signal.SIGCONT))
+
+    def _until_reboot(self, step: Step, node: str) -> Mend:
+        """The administrator ends the fault with the power switch, unless the node has been fenced."""
+        def reboot() -> None:
+            if self.machines.first_processes.get(node) == boot:
+                self.strike(Step(0, Fault.POWER, seconds=1), node)
+        boot = self.machines.first_processes.get(node)
+        return self._lasting(step, node, reboot)
+
+    def _kill_corosync(self, step: Step, node: str) -> Mend:
+        mend = self._until_reboot(step, node)
+        self._signal(("corosync",), node, signal.SIGKILL)
+        return mend
+
+    def _spoil_disk(self, step: Step, node: str) -> Mend:
+        self.lab.spoil_disk(node, SPOILED[step.act])
+        if step.act is Fault.HANGING_DISK:
+            return self._lasting(step, node, lambda: self.lab.thaw_disk(node))
+        return self._until_reboot(step, node)
 
     def _crash_loop(self, step: Step, node: str) -> Mend:
         """As the only kind of fault it also kills the node's database each time, so that the group must move."""

@@ -1,7 +1,7 @@
 """Which nodes a cluster had no reason to fence.
 
-One fault pays for one fencing, and only for a bounded time. A fault that the cluster must sit out, a full disk, a lost link of two,
-a killed service and an agent that fails in anything but a stop pay for none.
+One fault pays for one fencing, and only for a bounded time. A fault that the cluster must sit out, a full or sick disk, a lost link
+of two, a killed service and an agent that fails in anything but a stop pay for none.
 """
 import itertools
 

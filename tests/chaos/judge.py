@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Iterator
 
 import memory
+import sickness
 import truthfulness
 from causes import Causes, interruptions
 from contact import LEAVING, Contact
@@ -12,7 +13,7 @@ from health import Health
 from plan import ACTION_TIMEOUT, KILLS, MONITOR_INTERVAL, TOKEN, Fault
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from shapes import Shape
-from spans import deadline
+from spans import blows, deadline
 from truth import Truth
 
 
@@ -20,6 +21,7 @@ class Offence(enum.Enum):
     TWO_COPIES = "two copies"
     TWO_PRIMARIES = "two primaries"
     LOST_CHANGE = "lost change"
+    REFUSED_CHANGE = "refused change"
     LEFT_DOWN = "left down"
     UNMANAGED = "unmanaged"
     HEALTHY_FENCED = "healthy node fenced"
@@ -192,7 +194,9 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
     After a crash a daemon may stay out of the cluster. If it is stopped then, it exits with 1, because its services still run.
     A daemon that runs an action has joined, and the one after a boot has no crash behind it.
     In its first second a daemon may not handle SIGTERM yet, and is then ended by it.
+    A daemon ends on purpose when it gives up a stuck executor.
     """
+    given_up = {(blow.node, blow.end) for blow in blows(evidence.records) if blow.fault is Fault.STUCK_EXECUTOR}
     launched: dict[str, float] = {}
     killed: set[str] = set()
     booted: set[str] = set()
@@ -212,6 +216,8 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
         elif record.what in (What.OFF, What.FENCED):
             booted.add(node)
         elif record.what is What.STRUCK and Fault(record.subject) in KILLS:
+            killed.add(node)
+        elif record.what is What.EXITED and record.subject == "1" and (node, record.time) in given_up:
             killed.add(node)
         elif record.what is What.STRUCK and record.subject == Fault.RESTART.value:
             stopped.add(node)
@@ -251,6 +257,14 @@ def lies(evidence: Evidence) -> Iterator[Violation]:
         yield from (Violation(Offence.FALSE_VERDICT, *lie) for lie in check(shape, records))
     for check in truthfulness.ALERTS if any(record.what is What.WELL for record in records) else ():
         yield from (Violation(Offence.WRONG_ALERT, *lie) for lie in check(shape, records))
+
+
+def sick_members(evidence: Evidence) -> Iterator[Violation]:
+    contact = Contact(evidence.shape, evidence.records)
+    for offence, check in ((Offence.FALSE_VERDICT, sickness.wrong_diagnoses), (Offence.WRONG_ALERT, sickness.unalerted),
+                           (Offence.REFUSED_CHANGE, sickness.refused_changes), (Offence.LEFT_DOWN, sickness.kept_out),
+                           (Offence.UNMANAGED, sickness.stuck_executors)):
+        yield from (Violation(offence, *each) for each in check(contact))
 
 
 def troubled_past(evidence: Evidence) -> Iterator[Violation]:
@@ -295,7 +309,7 @@ def fencings(evidence: Evidence) -> int:
 
 
 CHECKS = (doubles, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes, lost_changes, lies,
-          troubled_past)
+          sick_members, troubled_past)
 UNFINISHED_CHECKS = (doubles, crashes, troubled_past)  # What a round that has broken off can still prove.
 
 
@@ -303,5 +317,5 @@ def judge(evidence: Evidence, finished: bool = True) -> Verdict:
     assert not finished or any(record.what is What.CLOSED for record in evidence.records), "the round has no end"
     checks = CHECKS if finished else UNFINISHED_CHECKS
     violations = sorted((each for check in checks for each in check(evidence)), key=lambda each: each.time)
-    blows = sum(record.what is What.STRUCK for record in evidence.records)
-    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence), blows)
+    struck = sum(record.what is What.STRUCK for record in evidence.records)
+    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence), struck)

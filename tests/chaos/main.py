@@ -17,6 +17,7 @@ import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw, fits  # noqa: E402
 from draw_past import EVENTS, draw_with_past, first_shapes  # noqa: E402
+from draw_sickness import STORIES, draw_with_sickness, shapes_for  # noqa: E402
 from judge import Outcome  # noqa: E402
 from lab import campaigns  # noqa: E402
 from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
@@ -25,7 +26,7 @@ from products import lacks  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 
 ROUNDS = 20
-ANY = "any"  # The value of --past that leaves the events to the seed.
+ANY = "any"  # The value of --past and --sick that leaves the choice to the seed.
 
 
 def parse() -> argparse.Namespace:
@@ -36,6 +37,8 @@ def parse() -> argparse.Namespace:
     add("--kind", choices=kinds, metavar="K", help=f"these faults in every round: {', '.join(kinds)}")
     add("--past", nargs="?", const=ANY, choices=[ANY, *EVENTS], metavar="EVENT",
         help=f"give every cluster a past of two events; or only this event, and no faults without --kind: {', '.join(EVENTS)}")
+    add("--sick", nargs="?", const=ANY, choices=[ANY, *STORIES], metavar="STORY",
+        help=f"draw a sickness for every round instead of the other faults; or only this one: {', '.join(STORIES)}")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)
@@ -47,10 +50,18 @@ def parse() -> argparse.Namespace:
         events = EVENTS if options.past == ANY else [options.past]
         if not any(options.shape in (None, shape.name) for event in events for shape in first_shapes(event, options.kind)):
             arguments.error("this past does not fit the shape or the kind of faults")
+    if options.sick and (options.past or options.peer or options.kind):
+        arguments.error("--sick cannot be combined with --past, --peer or --kind")
+    if options.sick and options.shape:
+        fitting = {shape.name for story in STORIES if options.sick in (ANY, story) for shape in shapes_for(story)}
+        if options.shape not in fitting:
+            arguments.error(f"this sickness needs one of the shapes {', '.join(sorted(fitting))}")
     return options
 
 
 def plan_of(seed: int, options: argparse.Namespace) -> Plan:
+    if options.sick:
+        return draw_with_sickness(seed, SHAPES.get(options.shape), None if options.sick == ANY else options.sick)
     if options.past:
         return draw_with_past(seed, SHAPES.get(options.shape), options.kind, None if options.past == ANY else options.past)
     return draw(seed, SHAPES.get(options.shape), options.kind)
@@ -68,6 +79,8 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
         chosen = f" --shape {options.shape}" if options.shape else ""
         if options.past:
             chosen += f" --past {options.past}" + f" --kind {options.kind}" * bool(options.kind)
+        elif options.sick:
+            chosen += f" --sick {options.sick}"
         elif result.plan != draw(result.plan.seed, SHAPES.get(options.shape)):
             chosen += f" --kind {result.plan.kind}"
         lines.append(f"replay: ./dev test chaos --seed {result.plan.seed}{chosen}{'' if ours else ' --peer'}")

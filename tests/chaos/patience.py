@@ -6,7 +6,7 @@ around that time. The times that the test's machine stood still count toward a f
 import dataclasses
 import math
 
-from plan import ACTION_TIMEOUT, KILLS, SILENCES, TOKEN, Fault, tolerated
+from plan import ACTION_TIMEOUT, KILLS, SEPARATIONS, TOKEN, Fault, tolerated
 from records import STORE, Record, What
 from shapes import Shape
 from spans import POWERLESS, Blow, blows, first, stalled
@@ -15,7 +15,7 @@ RESTART_WAIT = 5  # Seconds that a crashed daemon gets to come back: docs/refere
 RESTART_DELAY = 1  # Seconds after which node/unit starts it.
 CRASH_LOOP = 3  # So many crashes of one node get it fenced.
 IN_FLIGHT = 2  # Seconds from a reason for an action until its agent runs, and from the agent's end until all know the result.
-SHAKING = (*SILENCES, *KILLS, Fault.POWER, Fault.RESTART)  # What touches the membership.
+SHAKING = (*SEPARATIONS, *KILLS, Fault.POWER, Fault.RESTART)  # What touches the membership.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,7 +100,9 @@ def _timed_out(hang: Blow, records: list[Record]) -> float:
 
 def _patient_until(shape: Shape, blow: Blow, others: list[Blow], records: list[Record]) -> float:
     """From when the fault may cost a node. That is never, if the cluster must sit it out."""
-    if blow.fault in SILENCES:
+    if blow.fault is Fault.DEAD_COROSYNC:
+        return blow.begin
+    if blow.fault in SEPARATIONS:
         limit = blow.begin + tolerated(shape)
         until = min(blow.end, limit)
         limit -= stalled(records, blow.begin - TOKEN, blow.begin) + stalled(records, until, until + TOKEN)
@@ -131,5 +133,5 @@ def _decided(shape: Shape, blow: Blow, records: list[Record]) -> float:
 def losses(shape: Shape, records: list[Record]) -> list[Loss]:
     every = blows(records)
     found = [Loss(blow, _patient_until(shape, blow, every, records), _victims(shape, blow), _decided(shape, blow, records))
-             for blow in every if blow.fault in (*SILENCES, *KILLS)]
+             for blow in every if blow.fault in (*SEPARATIONS, *KILLS)]
     return [loss for loss in found if loss.since < math.inf]

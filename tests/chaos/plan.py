@@ -15,6 +15,7 @@ SILENCE_LIMIT = 2.2 * TOKEN  # With the default `consensus`.
 MONITOR_INTERVAL = 3
 MONITOR_TIMEOUT = 8
 ACTION_TIMEOUT = 12
+GIVING_UP = 15  # Seconds after an action's timeout at which a daemon with a stuck executor ends.
 FAILOVER = 90  # Seconds in which the services must return while a fault is held.
 BOOT = 5  # From "power on" to the start of the daemons. Corosync must not be back sooner: docs/guide/providers.md.
 WELL_WITHIN = 0.75  # Of a limit. The rest is left for the token's rotation and for a busy machine.
@@ -48,10 +49,20 @@ class Fault(enum.Enum):
     HANGING_AGENT = "hanging-agent"
     SLOW_DEVICE = "slow-device"
     FAILING_DEVICE = "failing-device"
+    HANGING_DISK = "hanging-disk"
+    FAILING_DISK = "failing-disk"
+    READ_ONLY_DISK = "read-only-disk"
+    STUCK_EXECUTOR = "stuck-executor"
+    DEAD_COROSYNC = "dead-corosync"
+    SLEEPING_COROSYNC = "sleeping-corosync"
 
 
 SILENCES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
 KILLS = (Fault.CRASH, Fault.CONTROLLER, Fault.EXECUTOR)
+SICK_DISKS = (Fault.HANGING_DISK, Fault.FAILING_DISK, Fault.READ_ONLY_DISK)
+OF_COROSYNC = (Fault.DEAD_COROSYNC, Fault.SLEEPING_COROSYNC)
+SICKNESSES = (*SICK_DISKS, Fault.STUCK_EXECUTOR, *OF_COROSYNC)  # Only draw_sickness.py draws them.
+SEPARATIONS = (*SILENCES, *OF_COROSYNC)  # The other nodes do not hear the node.
 
 
 class Command(enum.Enum):
@@ -128,6 +139,9 @@ class Plan:
     link: int  # The one that link cuts affect. Two different ones could add up to a whole cut.
     steps: tuple[Step, ...]
     past: Past | None = None  # `shape` is the one that the cluster has after it.
+
+    def has(self, faults: tuple[Fault, ...]) -> bool:
+        return any(step.act in faults for step in self.steps)
 
     @property
     def hosts(self) -> Shape:

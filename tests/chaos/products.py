@@ -27,7 +27,7 @@ def victims(product: Manager) -> dict[Fault, tuple[str, ...]]:
 
 
 @contextlib.contextmanager
-def lab_for(product: Manager, name: str, shape: Shape) -> Iterator[Lab]:
+def lab_for(product: Manager, name: str, shape: Shape, spoils_disks: bool) -> Iterator[Lab]:
     """Its nodes are on, and their daemons have not started. Corosync would lengthen the token for each further node.
 
     On a smaller disk, health would always fail for lack of space.
@@ -38,8 +38,9 @@ def lab_for(product: Manager, name: str, shape: Shape) -> Iterator[Lab]:
     else:
         unit += ["env", f"SYSTOLE_FENCE_DIR={HERE}"]
         daemon = [*unit, f"{LAB_BIN}/systoled"]
+    disks = {"losing_disks": 200} if spoils_disks else {"state_size": "100m"}
     with (product.up(shape.size, name, mode="root", nets=shape.links, token=TOKEN * 1000, two_node=shape.two_node,
-                     options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), state_size="100m", start=False,
+                     options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), **disks, start=False,
                      boot_delay=0, provider=shape.provider, daemon=daemon, remote_daemon=[*unit, product.remote_daemon()]) as lab,
           with_arbitrator(lab) if shape.arbitrator else contextlib.nullcontext()):
         product.prepare(lab)

@@ -41,6 +41,7 @@ class What(enum.Enum):
     # From the test, about a command or a change.
     COMMANDED = "commanded"
     ACKNOWLEDGED = "acknowledged"
+    REFUSED = "refused"  # A change has failed or timed out. The detail is the seconds that it took.
     # From the test, about a command that asks for a stop. The node and the detail are the node and the resource that it names.
     ASKED = "asked"
     SETTLED = "settled"  # A standby, ban or stop has been undone, or the command that sets a parameter has ended.
@@ -76,7 +77,7 @@ class What(enum.Enum):
 STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
                 What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED, What.SET_ASIDE, What.RESUMED,
-                What.DISMISSED, What.COMMITTED, What.SHOWN)
+                What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED)
 
 
 @dataclasses.dataclass(frozen=True)

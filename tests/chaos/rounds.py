@@ -16,7 +16,7 @@ from machines import Machines
 from memory import WHOLE
 from monitoring import Monitoring
 from past import Chronicle
-from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
+from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, SICKNESSES, Anchor, Fault, Plan, Step
 from products import HERE, device
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
@@ -106,6 +106,8 @@ class Round:
             self.chronicle.play(self._configuration())
         if self.plan.kind == MIXED:
             self._play_between(0, SECONDS)
+        elif self.plan.has(SICKNESSES):
+            self._play_between(0, max(step.at + step.seconds for step in self.plan.steps) + QUIET)
         elif self.plan.steps:
             self._play_between(0, HALF_TIME)
             self.machines.run_until(lambda: not self.truth.lacking(), HALF_TIME)

@@ -3,7 +3,7 @@ import dataclasses
 import math
 from collections.abc import Iterable
 
-from plan import KILLS, Fault
+from plan import GIVING_UP, KILLS, SICKNESSES, Fault
 from records import Record, What
 
 POWERLESS = (What.OFF, What.FENCED)
@@ -37,7 +37,10 @@ def first(records: list[Record], node: str, whats: tuple[What, ...], after: floa
 
 
 def blows(records: list[Record]) -> list[Blow]:
-    """A kill is over at once, a restart when the daemon has ended, and a hang at the latest when the power goes."""
+    """A kill is over at once, a restart when the daemon has ended, and a hang or a sickness at the latest when the power goes.
+
+    If a daemon gives its stuck executor up, that counts as a crash of the executor.
+    """
     mends = [each for each in records if each.what is What.MENDED]
     found = []
     for struck in (each for each in records if each.what is What.STRUCK):
@@ -51,8 +54,11 @@ def blows(records: list[Record]) -> list[Blow]:
             end = begin
         elif fault is Fault.RESTART:
             end = first(records, node, (What.EXITED, What.HALTED, *POWERLESS), begin)
-        elif fault is Fault.HANG:
+        elif fault in (Fault.HANG, *SICKNESSES):
             end = min(end, first(records, node, POWERLESS, begin))
+        if fault is Fault.STUCK_EXECUTOR and begin + GIVING_UP <= (exited := first(records, node, (What.EXITED,), begin)) < end:
+            end = exited
+            found.append(Blow(Fault.EXECUTOR, node, "", end, end))
         found.append(Blow(fault, node, struck.detail, begin, end))
     return found
 

@@ -17,6 +17,7 @@ import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw  # noqa: E402
 from draw_past import CALM, EVENTS, draw_with_past  # noqa: E402
+from draw_sickness import STORIES, draw_with_sickness  # noqa: E402
 from events import Disk  # noqa: E402
 from faults import Faults  # noqa: E402
 from harness import Suite, expect, main  # noqa: E402
@@ -28,7 +29,7 @@ from lab.products import PEER, SYSTOLE  # noqa: E402
 from machines import Machines  # noqa: E402
 from main import confirmations, failures  # noqa: E402
 from patience import losses  # noqa: E402
-from plan import BRIEF, FAILOVER, KILLS, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
+from plan import BRIEF, FAILOVER, KILLS, MIXED, OF_COROSYNC, SECONDS, SICKNESSES, TOKEN, Command, Fault, Step  # noqa: E402
 from records import Record, What  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 from stalls import StallWatch  # noqa: E402
@@ -616,13 +617,69 @@ def figures(suite: Suite) -> None:
         expect(list(table.lines(pairs))[-1].endswith(": isolation crash restart."), list(table.lines(pairs)))
 
 
+def sick(fault: str, end: float = 85, node: str = "n2") -> str:
+    """From second 1 on, with its alert."""
+    return f"{lasting(fault, 1, end, node)}; 12 n1 alerted begin of-{node} node-sick {node}"
+
+
+def sick_disks(suite: Suite) -> None:
+    failed, hangs, refused, false = sick("read-only-disk"), sick("hanging-disk"), Offence.REFUSED_CHANGE, Offence.FALSE_VERDICT
+    change, late = "30 n1 refused change-1 0.1", "80 n1 refused change-1 20"
+    for shape in ("two", "two-arbitrator", "three"):
+        check(suite, f"one failed disk of {shape} holds a change up", refused, f"{failed}; {change}", shape=shape)
+        check(suite, "two do", None, f"{failed}; {sick('failing-disk', node='n1')}; {change}", shape=shape)
+    check(suite, "one does while another node is off", None, f"{failed}; 25 n3 off; {change}")
+    check(suite, "a hanging disk of three does", refused, f"{hangs}; 30 n1 refused change-1 20")
+    check(suite, "one of two does for a minute", None, f"{hangs}; 70 n1 refused change-1 20", shape="two")
+    check(suite, "it does for longer", refused, f"{hangs}; {late}", shape="two")
+    check(suite, "the other disk has hung too at first", None, f"{hangs}; {sick('hanging-disk', 40, 'n1')}; {late}", shape="two")
+    check(suite, "health passes soon after a disk began to hang", None, f"{hangs}; 15 n1 passed 0.1")
+    check(suite, "it passes later", false, f"{hangs}; 17 n1 passed 0.1")
+    check(suite, "it fails only for something else", false, f"{hangs}; 17 n1 failed 0.1 disk-full:n2 | full")
+    check(suite, "it names the node", None, f"{hangs}; 17 n1 failed 0.1 node-sick:n2 | sick")
+    check(suite, "it names a healthy one too", false, f"{hangs}; 17 n1 failed 0.1 node-sick:n2 node-sick:n3 | sick")
+    check(suite, "it names the node soon after the end", None, f"{sick('hanging-disk', 30)}; 44 n1 failed 0.1 node-sick:n2 | sick")
+    check(suite, "it does later", false, f"{sick('hanging-disk', 30)}; 46 n1 failed 0.1 node-sick:n2 | sick")
+    check(suite, "no alert tells of a sick disk", Offence.WRONG_ALERT, lasting("hanging-disk", 1, 30))
+    well = "96 - well; 97 n1 passed 0.1; 97 n2 passed 0.1"
+    check(suite, "its alert has no end", Offence.WRONG_ALERT, f"{failed}; {well}", shape="two")
+    check(suite, "no disk could store that alert", None, f"{failed}; {sick('failing-disk', node='n1')}; {well}", shape="two")
+    check(suite, "a node is fenced for its disk", Offence.HEALTHY_FENCED, f"{failed}; 40 n2 fenced n1")
+    restart = "30 n3 struck crash; 31 n3 launched"
+    check(suite, "a healthy node does not return beside a sick one", Offence.LEFT_DOWN, f"{hangs}; {restart}")
+    check(suite, "it does", None, f"{hangs}; {restart}; 35 n3 monitored cache")
+
+
+def sick_programs(suite: Suite) -> None:
+    stuck = sick("stuck-executor", node="n1")
+    replaced = f"{stuck}; 30 n1 exited 1; 31 n1 launched"
+    check(suite, "an executor stays stuck", Offence.UNMANAGED, stuck)
+    check(suite, "its daemon gives it up", None, replaced)
+    check(suite, "it does so too early", Offence.CRASHED, f"{lasting('stuck-executor', 1, 12)}; 10 n2 exited 1")
+    check(suite, "it aborts instead", Offence.CRASHED, f"{stuck}; 30 n1 exited 134")
+    hidden = "2 n1 ended db; 25 n2 failed 0.1 node-sick:n1 | sick"
+    check(suite, "health names the executor that hides an outage", None, f"{replaced}; {hidden}")
+    check(suite, "it names only a disk, which hides nothing", Offence.FALSE_VERDICT, f"{sick('hanging-disk', node='n1')}; {hidden}")
+    for fault in OF_COROSYNC:
+        story = lasting(fault.value, 1, 16)
+        check(suite, f"a node with a {fault.value} is fenced", None, f"{story}; 12 n2 fenced n1", shape="three-corosync")
+        check(suite, "another one is", Offence.HEALTHY_FENCED, f"{story}; 18 n3 fenced n2", shape="three-corosync")
+    with suite.step("a sleeping Corosync, or an executor that outlasts a monitor, excuses stops on its node; a disk excuses none"):
+        for story, excused in ((lasting("sleeping-corosync", 1, 16), ["n2"]), (lasting("stuck-executor", 1, 16), ["n2"]),
+                               (lasting("stuck-executor", 11, 16), []), (sick("failing-disk"), [])):
+            for node in ("n1", "n2"):
+                found = verdict(f"{story}; 18 {node} draining cache", "three-corosync")
+                expect(found.offences == [Offence.NEEDLESS_STOP] * (node not in excused), (story, found))
+
+
 def plans(suite: Suite) -> None:
     with suite.step("a seed always gives the same plan, and any 100 seeds in a row have every kind of fault"):
         drawn = [draw(seed) for seed in range(1000, 1100)]
         expect(drawn == [draw(seed) for seed in range(1000, 1100)], "the plans differ")
         expect({plan.kind for plan in drawn} == {*KINDS, BRIEF, MIXED}, "a kind is missing")
         expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
-        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command}, "a fault or a command is missing")
+        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command} - {*SICKNESSES},
+               "a fault or a command is missing")
         expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
     with suite.step("the faults of every sixth plan excuse nothing, except a crash on a remote node, and many outlast the token"):
         brief = [plan for plan in drawn if plan.kind == BRIEF]
@@ -633,6 +690,12 @@ def plans(suite: Suite) -> None:
                 found = [loss.blow.fault for loss in losses(plan.shape, [*map(Record.parse, story.split("; "))])]
                 expect(found == [step.act for step in steps if step.act in KILLS and node not in plan.shape.members], plan)
         expect(len(brief) == 17 and sum(step.seconds > TOKEN for plan in brief for step in plan.steps) >= len(brief), brief)
+    with suite.step("seeds in a row have every sickness, and those of Corosync only where it runs"):
+        sick_plans = [draw_with_sickness(seed) for seed in range(len(STORIES))]
+        expect(sick_plans == [draw_with_sickness(seed) for seed in range(len(STORIES))], "the plans differ")
+        expect({step.act for plan in sick_plans for step in plan.steps} >= {*SICKNESSES}, "a sickness is missing")
+        sick_plans += [draw_with_sickness(seed, shape) for seed in range(50) for shape in (None, SHAPES["two"])]
+        expect(all(plan.shape.provider == "corosync" for plan in sick_plans if plan.has(OF_COROSYNC)), "a shape has no Corosync")
     with suite.step("a cluster with one link loses no link, which would count as harmless"):
         drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
         expect(all(plan.shape.links > 1 for plan in drawn for step in plan.steps if step.act is Fault.LINK), "it does")
@@ -645,4 +708,5 @@ def plans(suite: Suite) -> None:
 
 if __name__ == "__main__":
     main("chaos-judge", doubles, services, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts, alerts,
-         configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, needs_programs=False)
+         configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, sick_disks, sick_programs,
+         needs_programs=False)

@@ -4,14 +4,16 @@ import dataclasses
 import math
 from collections.abc import Iterator
 
-from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Fault
+from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, SICK_DISKS, Fault
 from records import ADDRESS, CACHE, DB, STORE, TWIN, Record, What
 from shapes import Shape
+from spans import blows
 from truth import Truth
 
 Lies = Iterator[tuple[float, str]]
 SERVICES = (DB, STORE, CACHE)
 OUTAGE_KINDS = ("not-running", "no-primary", "blocked")
+SICK = "node-sick"
 BLIND_KINDS = ("no-quorum", "no-dc")  # The node cannot know how the services are, and says so.
 UNKNOWN_KINDS = (*BLIND_KINDS, "no-membership", "not-synchronised", "unclean")
 SLACK = 3  # Seconds between one step of a recovery and the next, on a busy machine.
@@ -22,7 +24,7 @@ ALERTING = 15  # Seconds from when health must fail until the alert must have be
 LONG_OUTAGE = NOTICING + 2 * ACTION_TIMEOUT + ANNOUNCING  # Seconds after which nothing that the cluster does excuses its silence.
 UPSETS = (What.STRUCK, What.MENDED, What.SABOTAGED, What.OFF, What.FENCED, What.LAUNCHED, What.EXITED, What.THAWED)
 # No node loses sight of a service by these.
-HARMLESS = tuple(each.value for each in (Fault.LINK, Fault.FULL_DISK, Fault.SLOW_DEVICE, Fault.FAILING_DEVICE))
+HARMLESS = tuple(each.value for each in (Fault.LINK, Fault.FULL_DISK, *SICK_DISKS, Fault.SLOW_DEVICE, Fault.FAILING_DEVICE))
 
 
 @dataclasses.dataclass
@@ -31,6 +33,7 @@ class Outage:
     begin: float
     end: float = math.inf
     withheld: float = -math.inf  # When it was last seen to be stopped on purpose.
+    unwatched: str = ""  # The node on which it ended while the executor there was stuck.
 
 
 def service_of(resource: str) -> str:
@@ -39,13 +42,15 @@ def service_of(resource: str) -> str:
 
 def outages(shape: Shape, records: list[Record]) -> list[Outage]:
     truth, found = Truth(shape.nodes), []
+    stuck = [blow for blow in blows(records) if blow.fault is Fault.STUCK_EXECUTOR]
     ongoing: dict[str, Outage] = {}
     for record in records:
         truth.apply(record)
         down = truth.unserved()
         for service in SERVICES:
             if service in down and service not in ongoing:
-                ongoing[service] = Outage(service, record.time)
+                unwatched = any(blow.node == record.node and blow.begin <= record.time < blow.end for blow in stuck)
+                ongoing[service] = Outage(service, record.time, unwatched=record.node * unwatched)
                 found.append(ongoing[service])
             elif service not in down and service in ongoing:
                 ongoing.pop(service).end = record.time
@@ -111,7 +116,7 @@ def answers(records: list[Record]) -> list[Record]:
 
 
 def tells_of(outage: Outage, kind: str, subject: str) -> bool:
-    return kind in OUTAGE_KINDS and service_of(subject) == outage.service
+    return (kind in OUTAGE_KINDS and service_of(subject) == outage.service) or (kind, subject) == (SICK, outage.unwatched)
 
 
 def false_passes(shape: Shape, records: list[Record]) -> Lies:
@@ -187,9 +192,16 @@ def lost_with_its_sender(incident: Incident, records: list[Record]) -> bool:
     return False
 
 
+def stored_nowhere(incident: Incident, records: list[Record]) -> bool:
+    """It began when the disks of all nodes had failed, which only their reboot repairs."""
+    failed = {blow.node for blow in blows(records) if blow.fault in (Fault.FAILING_DISK, Fault.READ_ONLY_DISK)
+              and blow.begin <= incident.first("begin") <= blow.end}
+    return bool(failed) and failed >= {each.node for each in records if each.what is What.SERVING}
+
+
 def open_incidents(records: list[Record]) -> list[Incident]:
     return [each for each in incidents(records) if not each.alerts["end"] and not lost_with_its_sender(each, records)
-            and not only_of_twins([f"{each.kind}:{each.subject}"], records)]
+            and not stored_nowhere(each, records) and not only_of_twins([f"{each.kind}:{each.subject}"], records)]
 
 
 def upset_between(records: list[Record], begin: float, end: float) -> bool:
