@@ -18,7 +18,7 @@ def power_loss_and_pause(suite):
         cluster = Cluster(lab)
         with suite.step("three nodes with default timers; the device reads the running nodes as on"):
             cluster.wait_online(*lab.names)
-            cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)),
+            cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)), "property stonith-action=off",
                          f"primitive vip ocf:systole:IPaddr2 params ip={VIP}", "location here vip 100: n3")
             cluster.wait_running("vip", "n3")
             cluster.idle("n1")
@@ -40,6 +40,10 @@ def power_loss_and_pause(suite):
             deadline(time.time() - dead, 1.5, "the address was back after")
             expect(switched_off(lab) == ["n3"], f"switched off: {switched_off(lab)}")
             wait_for(lambda: "Node n3 is silent and reads as off" in lab.log("n1"), 5, "the early reading in n1's log")
+        with suite.step("health does not take the fenced node for a running one"):
+            health = cluster.crm("n1", "cluster", "health", check=False).stdout
+            expect("WRONG  nodes    n3" in health and "running and reachable" not in health, health)
+            expect("running nodes" not in health, health)
 
 
 if __name__ == "__main__":
