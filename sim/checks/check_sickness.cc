@@ -109,7 +109,14 @@ class SickNodes : public Checker {
 }  // namespace
 
 bool must_know_condition(Bench& bench, const Machine& member, const Machine& node) {
-  return bench.workload.sick && member.alive() && std::ranges::count(member.view.members, node.life) > 0 &&
+  // A new daemon without quorum has no DC for `dc-deadtime`, and is no member of a cluster until then.
+  constexpr Seconds kJoined{20 + 5};
+  const bool awaits_dc =
+      !member.quorum.quorate && std::ranges::any_of(member.view.members, [&](const NodeLife& life) {
+        return bench.world().now() - bench.cluster.machine(life.node)->born < kJoined;
+      });
+  return !awaits_dc && bench.workload.sick && member.alive() &&
+         std::ranges::count(member.view.members, node.life) > 0 &&
          bench.world().now() - std::max(bench.steady_since[member.id], node.condition_since) >=
              kSicknessKnown;
 }

@@ -69,6 +69,7 @@ class HealthTruth : public Liveness {
   static constexpr Seconds kLook{1}, kRecovery{60}, kAnnouncing{30};
   // A failure counts from when all members must know it, and until the shortest failure-timeout.
   static constexpr Seconds kKnown{3}, kRemembered{15};
+  static constexpr Seconds kDeviceTimeout{20};  // Of the start of a fencing device.
 
   Time now() const { return bench_.world().now(); }
   void monitor(Machine& m) {
@@ -139,9 +140,11 @@ class HealthTruth : public Liveness {
   std::set<std::pair<std::string, std::string>>
       seen_;  // Services with a node whose daemon has run their agent.
   std::map<std::pair<NodeId, NodeId>, Time> judged_;  // By member and node: its condition_since at that time.
-  Time whole_{};  // When all nodes had last been in one view for kAnnouncing.
-  Time acted_{};  // When an action other than a monitor last ended.
-  Time upset_{};  // When a view last changed, a daemon ended or failures were erased.
+  std::map<NodeId, Time> executed_;                   // When each executor was last seen not to be stuck.
+  bool devices_timed_out_ = false;  // One was stuck for so long that no device could start there.
+  Time whole_{};                    // When all nodes had last been in one view for kAnnouncing.
+  Time acted_{};                    // When an action other than a monitor last ended.
+  Time upset_{};                    // When a view last changed, a daemon ended or failures were erased.
 };
 
 // By every daemon's configuration. Whatever needs a ticket is left out while that is not granted.
@@ -177,6 +180,10 @@ void HealthTruth::follow_services() {
 
 // Each member is asked as soon as it must know of a change.
 void HealthTruth::follow_sickness() {
+  devices_timed_out_ |= std::ranges::any_of(bench_.cluster.machines(), [&](const auto& m) {
+    if (!m->executor_stuck()) executed_[m->id] = now();
+    return now() - executed_[m->id] >= kDeviceTimeout;
+  });
   for (const auto& m : bench_.cluster.machines())
     for (const auto& node : bench_.cluster.machines())
       if (must_know_condition(bench_, *m, *node) &&
@@ -319,6 +326,8 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
       return std::ranges::any_of(machines, [&](const auto& m) {
         return m->node->config().totem.config_version != machines[0]->node->config().totem.config_version;
       });
+    case Kind::kDeviceFailed:  // It stays until a cleanup.
+      return devices_timed_out_;
     case Kind::kBlocked:
     case Kind::kDroppedChange:
     case Kind::kFencingFailed:

@@ -36,7 +36,7 @@ TEST(HealthCheckers, ASickNodeThatIsNotReportedIsNoticed) {
     SeedOptions options;
     options.profile = Profile::kSick;
     judge_health(options, distortion);
-    return run_seed(1, options).checker();
+    return run_seed(840061424, options).checker();  // One of three disks fails for 88 s.
   };
   const auto hide = [](cli::Findings& findings) {
     std::erase_if(findings, [](const Finding& each) { return each.kind == Finding::Kind::kNodeSick; });
