@@ -25,13 +25,13 @@ def changes(dice: Dice, seconds: int) -> list[Step]:
 
 
 def one_disk(fault: Fault) -> Story:
-    """Over Corosync a sick node leaves when another one restarts, so none does."""
+    """Corosync itself ends or hangs if it cannot store a new membership, so over it only a daemon restarts."""
     def story(dice: Dice) -> list[Step]:
         sick = dice.target()
         seconds = dice.random.choice([SNAPSHOT, LONG_HANG, LONG_HANG]) if fault is Fault.HANGING_DISK else UNTIL_REBOOT
-        events = [dice.move(KNOWN, dice.random.choice([DB, STORE])), dice.step(KNOWN, Fault.SERVICE, HOLDERS[DB], DB)]
-        if dice.shape.provider != "corosync":
-            events += [dice.step(KNOWN, each, dice.beside(sick)) for each in (Fault.RESTART, Fault.CRASH, Fault.POWER)]
+        restarts = [Fault.CRASH] if dice.shape.provider == "corosync" else [Fault.RESTART, Fault.CRASH, Fault.POWER]
+        events = [dice.move(KNOWN, dice.random.choice([DB, STORE])), dice.step(KNOWN, Fault.SERVICE, HOLDERS[DB], DB),
+                  *(dice.step(KNOWN, each, dice.beside(sick)) for each in restarts)]
         return [lasting(dice, fault, sick, seconds), dice.random.choice(events), *changes(dice, seconds)]
     return story
 
