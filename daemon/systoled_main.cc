@@ -497,7 +497,9 @@ int start(const std::string& helper_program, const std::string& user) {
   if (auto room = ipc::make_room(paths.socket()); !room) return complain(room.error());
   auto files = daemon_files(paths);
   auto setup = wait_for_setup(*files, paths);
-  if (!setup && setup.error().code == Errc::kUnavailable && EarlySignals::asked_to_stop()) return 0;
+  if (!setup && setup.error().code == Errc::kUnavailable && EarlySignals::asked_to_stop() &&
+      files->list(paths.started()).value_or(std::vector<std::string>()).empty())
+    return 0;
   if (!setup) return complain(setup.error());
   const auto identity = choose_identity(user, host_accounts());
   if (!identity) return complain(identity.error());

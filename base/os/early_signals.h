@@ -1,7 +1,9 @@
 // Signals that reach a daemon before its event loop handles them. They are kept, so that a daemon that is
-// stopped during its start ends in order. They are not blocked: a second request to stop still ends a start
-// that hangs.
+// stopped during its start ends in order. A start that hangs is ended by SIGALRM ten seconds
+// later, or by a second request to stop.
 #pragma once
+
+#include <unistd.h>
 
 #include <atomic>
 #include <csignal>
@@ -15,7 +17,10 @@ class EarlySignals {
   static void keep(std::initializer_list<int> signals) {
     for (const int signal : signals) {
       struct sigaction action{};
-      action.sa_handler = [](int number) { (number == SIGHUP ? reload_ : stop_) = true; };
+      action.sa_handler = [](int number) {
+        (number == SIGHUP ? reload_ : stop_) = true;
+        if (number != SIGHUP) ::alarm(10);
+      };
       action.sa_flags = signal == SIGHUP ? SA_RESTART : static_cast<int>(SA_RESTART | SA_RESETHAND);
       ::sigaction(signal, &action, nullptr);
     }
@@ -25,6 +30,7 @@ class EarlySignals {
 
   // Call this once the event loop's own handlers are installed.
   static void deliver() {
+    ::alarm(0);
     if (stop_ || reload_) std::raise(stop_ ? SIGTERM : SIGHUP);
   }
 
