@@ -162,6 +162,19 @@ TEST_F(OwnStopTest, StopsWhatTheConfigurationDoesNotHave) {
   EXPECT_FALSE(runner_.anything_active());
 }
 
+TEST_F(OwnStopTest, StopsGuestsAndBundlesWithoutTheirConnections) {
+  const std::string bundle =
+      R"(<bundle id="store"><podman image="i" replicas="2"/><network control-port="3122"/>
+      <primitive id="inner" class="ocf" provider="pacemaker" type="Dummy"/></bundle>)";
+  document_.section("resources").append_buffer(bundle.data(), bundle.size());
+  set_meta("web", "remote-node", "guest");
+  for (const StopGoal goal : {StopGoal::kNoQuorumPolicy, StopGoal::kLeave}) {
+    for (const char* container : {"web", "store-podman-1"}) ask(container, "start");
+    stop(goal);
+    EXPECT_THAT(runner_.services(), testing::IsEmpty());
+  }
+}
+
 TEST_F(OwnStopTest, AppliesEachNoQuorumPolicy) {
   const std::pair<const char*, const char*> rows[] = {
       {"stop", kInOrder},

@@ -296,6 +296,24 @@ def the_first_corosync_wakes(suite):
     with suite.laboratory(3, token=3000) as lab:
         cluster = Cluster(lab)
         cluster.wait_online(*lab.names)
+        cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)).replace("params ", "params pcmk_delay_base=60s "),
+                     "primitive app ocf:pacemaker:Dummy", "location there app 100: n2")
+        cluster.wait_running("app", "n2")
+        with suite.step("n1's Corosync wakes before n1 is fenced, and n1 is the DC again: n2 keeps its resource"):
+            signal_corosync(lab, "n1", "STOP")
+            cluster.wait("n2", lambda v: "n1" not in v.online, 40, "a view without n1")
+            wait_for(lambda: "this node gives up quorum" in lab.log("n1"), 40, "n1's doubt")
+            signal_corosync(lab, "n1", "CONT")
+            cluster.wait("n2", lambda v: v.online == lab.names and v.quorate, 60, "all nodes, with quorum")
+            cluster.idle("n1")
+            expect("stop of app" not in lab.log("n2"), "n2 has stopped its resource")
+            expect(not lab.events(), lab.events())
+
+
+def silence_without_fencing(suite):
+    with suite.laboratory(3, token=3000) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online(*lab.names)
         cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:pacemaker:Dummy", "location there app 100: n2",
                      "primitive own ocf:pacemaker:Dummy", "location here own 100: n1")
         cluster.wait_running("app", "n2")
@@ -483,6 +501,6 @@ if __name__ == "__main__":
                  test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away, test_bad_input.people,
                  test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match, nodes_come_and_go, figures,
                  waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs, corosync_hangs,
-                 every_corosync_is_silent, the_first_corosync_wakes, corosync_dies, a_lone_corosync_dies,
-                 corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
+                 every_corosync_is_silent, the_first_corosync_wakes, silence_without_fencing, corosync_dies,
+                 a_lone_corosync_dies, corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)
     main("over-corosync", *(SCENARIOS if shutil.which("corosync", path="/usr/sbin:/usr/bin") else (absent,)))
