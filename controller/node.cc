@@ -250,6 +250,12 @@ void Node::State::doubt_crash(NodeLife life, Time until) {
 void Node::State::on_quorum(const membership::Quorum& judged) {
   const bool was_quorate = std::exchange(quorum, majority.confirm(judged, parts.config)).quorate;
   if (quorum.quorate != was_quorate) log_quorum(log, quorum);
+  // The delivery of any message ends this node's doubt of a silent ring, and an idle node would send none.
+  if (was_quorate && !quorum.quorate && ring_stalled) {
+    wire::Message message;
+    message.mutable_recheck();
+    (void)send(message);  // A full queue only makes the doubt last longer.
+  }
   provider.on_membership(parts.config.provider, quorum);
   joining.note_quorum(quorum.quorate);
   watchdog.on_quorum(quorum);

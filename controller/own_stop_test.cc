@@ -238,8 +238,10 @@ TEST_F(OwnStopTest, ANodeThatCountsAsFencedWaitsForNoOrderlyStop) {
 
 TEST(ProviderWatch, CorosyncIsLostIfItIsGoneOrIfItIsSilentWithoutFencing) {
   const std::tuple<ProviderWatch::Sight, Seconds, const char*> rows[] = {
-      {{.outside_group = true}, Seconds(2), "lost back"},
-      {{.outside_group = true}, Seconds(1), ""},
+      {{.outside_group = true, .fencing = false}, Seconds(2), "lost back"},
+      {{.outside_group = true, .fencing = false}, Seconds(1), ""},
+      {{.outside_group = true}, Seconds(15), "lost back"},
+      {{.outside_group = true}, Seconds(14), ""},
       {{.fencing = false}, Seconds(100), ""},
       {{.silent = true}, Seconds(100), ""},
       {{.silent = true, .fencing = false}, Seconds(100), "lost back"},

@@ -16,7 +16,10 @@ void ProviderWatch::look(Duration passed) {
   // With fencing that is needless, because the others fence this node before they take its services over.
   if (!sight.outside_group && (!sight.silent || sight.fencing)) return note_presence();
   missing_ += passed;
-  const Duration patience = sight.outside_group ? kPatience : kPatience + sight.vote_wait;
+  // With fencing no other node relies on this stop, so a Corosync that is being restarted gets more time.
+  constexpr Duration kRestart = Seconds(15);
+  const Duration patience =
+      sight.fencing ? kRestart : kPatience + (sight.outside_group ? Duration{} : sight.vote_wait);
   if (missing_ >= patience && !std::exchange(lost_, true)) effects_.lost();
 }
 
