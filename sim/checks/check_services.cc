@@ -113,6 +113,10 @@ class Services : public Checker {
         if (refused_.contains({node, then}) && (!there.alive() || there.node->status().dc.empty())) continue;
         // What is blocked holds the copy on its own node and no other, also when that copy has died.
         if (refused_.contains({node, then}) && !up.promoted && dead_.contains({node, up.service})) continue;
+        // The copy on its own node has died, and no monitor had found that when this stop was ordered.
+        if (const auto own = dead_.find({node, up.service});
+            !up.promoted && own != dead_.end() && own->second > asked)
+          continue;
         bench_.violated("S10 order", fmt::format("{} is {} on {} while {} {} on {}", up.service,
                                                  up.promoted ? "demoted" : "stopped", event.node, then,
                                                  order.then.promoted ? "is promoted" : "runs", node));

@@ -14,10 +14,11 @@ class SickChanges : public Checker {
   explicit SickChanges(Bench& bench) : Checker(bench) { look(); }
 
   // With an arbitrator, a node that lacks a change can have quorum alone, as if it had been off. What is
-  // changed there may outrank it.
+  // changed there, also just before it gets the vote, may outrank it.
   void on_change(Machine& m, const cib::Change& change) override {
+    if (change.configuration) changed_alone_[m.id] = m.view.members.size() == 1 && change.op != nullptr;
     if (bench_.cluster.device() != nullptr && m.quorum.quorate && m.view.members.size() == 1 &&
-        change.configuration && change.op != nullptr)
+        changed_alone_[m.id])
       std::erase_if(promised_, [&](const std::string& name) { return !has(m, name); });
   }
   void on_end(Machine& m) override {
@@ -137,6 +138,7 @@ class SickChanges : public Checker {
 
   std::map<std::string, Asked> open_;
   std::set<std::string> promised_;
+  std::map<NodeId, bool> changed_alone_;  // Whether the node made its last change of the configuration alone.
   unsigned count_ = 0;
   Time next_{};
 };

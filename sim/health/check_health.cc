@@ -343,17 +343,21 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
 std::set<std::string> HealthTruth::judge_at_rest() {
   const auto answers = std::make_shared<std::map<std::string, cli::Findings>>();
   for (const auto& [name, life] : lives_)
-    life->evaluate([answers, name](const cli::Findings& findings) { (*answers)[name] = findings; });
+    life->evaluate([this, answers, name](const cli::Findings& findings) {
+      (*answers)[name] = findings;
+      // Now, because a ban may still be lifted while the other answers are awaited.
+      for (const cli::Finding& each : findings | std::views::filter(is_wrong))
+        if (!is_true_at_rest(each))
+          bench_.violated("H2 no false alarm",
+                          fmt::format("{} on {}: {}", each.kind_name(), name, each.text));
+    });
   bench_.world().run_for(kRecovery);
   if (answers->size() < lives_.size())
     bench_.violated("H2 no false alarm", "health gives no answer on a node");
   std::set<std::string> topics;
   for (const auto& [name, findings] : *answers)
-    for (const cli::Finding& each : findings | std::views::filter(is_wrong)) {
+    for (const cli::Finding& each : findings | std::views::filter(is_wrong))
       topics.insert(topic(each.kind_name(), each.object));
-      if (!is_true_at_rest(each))
-        bench_.violated("H2 no false alarm", fmt::format("{} on {}: {}", each.kind_name(), name, each.text));
-    }
   return topics;
 }
 
