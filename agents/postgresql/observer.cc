@@ -220,10 +220,20 @@ Result<bool> Observer::await(const Awaited& awaited, Settings settings) {
   for (const std::string& name : unsafe_) settings[name] = "on";
   auto changed = configure(layout_, settings);
   if (!changed) return changed;
-  if (!*changed && (wanted == standby_names_ || !postmaster_.ready)) return postmaster_.ready;
+  if (!*changed && !postmaster_.ready) return false;
+  if (!*changed && wanted == standby_names_) return release_commits(awaited).map([] { return true; });
   proving_ = proven_ = std::nullopt;
   if (postmaster_.listening) reload(postmaster_);
   return false;
+}
+
+// Commits that waited for a replica that has left go on only when a remaining one next answers, which without
+// new WAL takes up to 10 s. A transaction that only takes an id writes a little WAL, and does not wait for
+// replicas itself.
+Result<void> Observer::release_commits(const Awaited& in_force) {
+  const std::size_t count = in_force.nodes.size();
+  if (std::exchange(awaited_count_, count) <= count || count == 0) return {};
+  return query("SELECT pg_current_xact_id() WHERE NOT pg_is_in_recovery();").map([](const Rows&) {});
 }
 
 Result<void> Observer::set_source(const std::string& connection, const std::string& slot) {

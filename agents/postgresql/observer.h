@@ -39,6 +39,7 @@ class Observer {
   Result<Position> ask_position();  // Of a replica. Its LSN is read after its timeline.
   Result<void> find_timeline(ServerFacts& facts, std::uint32_t timeline);
   void read_wal_directory(ServerFacts& facts, const Control& control);
+  Result<void> release_commits(const Awaited& in_force);
   void follow_checkpoint();
 
   const Layout& layout_;
@@ -49,6 +50,7 @@ class Observer {
 
   std::vector<std::string> unsafe_;             // Settings that must be on, and are not.
   std::string source_;                          // The connection that was last set.
+  std::size_t awaited_count_ = 0;               // When a setting was last found in force.
   std::string standby_names_;                   // As the server has it.
   std::map<std::string, std::uint64_t> slots_;  // The agent's, by name. 0: it is over the limit.
   std::optional<std::map<std::string, unsigned>> paused_for_;  // Control::least, while its replay is paused.
