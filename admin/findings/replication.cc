@@ -144,7 +144,7 @@ class ReplicationJudge {
 
   void judge_copy(const Copy& copy) {
     if (is_faulty(copy))
-      add(copy.runs ? Grade::kWrong : Grade::kNote, Kind::kReplication,
+      add(copy.runs || copy.is_sick() ? Grade::kWrong : Grade::kNote, Kind::kReplication,
           fmt::format("{} on {} {}", id_, copy.node, obstacle_text(copy)), remedy_for(copy));
     else if (copy.runs && (copy.is(State::kCopying) || copy.is(State::kRewinding)))
       add(Grade::kNote, Kind::kReplication, fmt::format("{} on {} {}", id_, copy.node, activity_text(copy)),

@@ -130,7 +130,8 @@ class Leader {
     const bool leaves = may_write_ && (ended || (at_.cluster.has_majority && (troubled || absent)));
     if (leaves) next_.holders.erase(node);
     if (troubled && !leaves) report_.dismissed[node] = life;
-    if (awaited_.nodes.contains(node) && (troubled || (absent && stalled_for(node) > kNoticeableWait))) {
+    if (awaited_.nodes.contains(node) &&
+        (troubled || is_sick(disk) || (absent && stalled_for(node) > kNoticeableWait))) {
       report_.obstacle = Obstacle::kWritesWait;
       report_.nodes.insert(node);
       if (leaves) report_.detail = memory_.apply_error;
