@@ -19,9 +19,10 @@ class Release(NamedTuple):
     commit: str
     version: str
     variable: str  # Of the environment.
+    agents: tuple[str, ...] = ()  # Those that tests need, and that the target `node` lacks.
 
 
-PREVIOUS = Release("7153e374", "0.3.0", "SYSTOLE_OLD_BIN")
+PREVIOUS = Release("7153e374", "0.3.0", "SYSTOLE_OLD_BIN", ("PostgreSQL",))
 OLDER = Release("893dac9d", "0.2.0", "SYSTOLE_OLDER_BIN")
 _PARTS = {"bin": files.LAB_BIN, "resource.d": files.LAB_AGENTS}  # Of a build directory, and where a node has them.
 _CHOICE, _INSTALL = "/srv/previous-release", "/srv/install-release"
@@ -48,7 +49,8 @@ def _build(release: Release, target: str) -> None:
         raise LabError(f"release {release.version} is built from commit {release.commit}, which this checkout lacks: run  git fetch"
                        f" --unshallow, or set {release.variable}. {archive.stderr.decode(errors='replace').strip()}")
     subprocess.run(["tar", "-x", "-C", source], input=archive.stdout, check=True)
-    built = subprocess.run(["./dev", "build", "release", "node", "systole-remote", "systole-qnetd"], cwd=source, text=True,
+    targets = ["node", "systole-remote", "systole-qnetd", *(f"agent_{name}" for name in release.agents)]
+    built = subprocess.run(["./dev", "build", "release", *targets], cwd=source, text=True,
                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     if built.returncode != 0:
         raise LabError(f"release {release.version} cannot be built in {source}:\n{built.stdout[-3000:]}")
@@ -66,7 +68,8 @@ def programs(release: Release = PREVIOUS) -> str:
     os.makedirs(os.path.dirname(target), exist_ok=True)
     with open(f"{target}.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.exists(f"{target}/bin/systole-qnetd"):
+        needed = ["bin/systole-qnetd", *(f"resource.d/systole/{name}" for name in release.agents)]
+        if not all(os.path.exists(f"{target}/{path}") for path in needed):
             shutil.rmtree(target, ignore_errors=True)
             _build(release, target)
     return f"{target}/bin"
