@@ -119,7 +119,7 @@ class ReplicationJudge {
       case Obstacle::kOutdated:
         return fmt::format(
             "the monitor restarts the agent's processes, unless the resource is in maintenance. If this "
-            "lasts, see the log of {}, and check its clock",
+            "lasts, see the log of {}",
             copy.node);
       default:
         if (copy.is(State::kStopped))

@@ -103,24 +103,23 @@ class Replicated : public testing::Test {
 
 TEST_F(Replicated, ASickDiskOverridesWhatItsNodeHasReported) {
   using cib::replication::Disk;
-  agent_.pulse("n1", {.time = 1'800'000'000, .disk = Disk::kHangs, .detail = "/srv/pg"});
+  agent_.pulse("n1", {.disk = Disk::kHangs, .detail = "/srv/pg"});
   EXPECT_THAT(finding(), HasSubstr("does not take writes: n1 has a disk that hangs (/srv/pg)"));
   EXPECT_THAT(status(), HasSubstr("a failover to n2 is possible"));
-  agent_.pulse("n1", {.time = 1'800'000'000, .disk = Disk::kUnproven});
+  agent_.pulse("n1", {.disk = Disk::kHangs, .flushes = true});
+  EXPECT_THAT(finding(), HasSubstr("db on n1 has a disk that hangs"));
+  agent_.pulse("n1", {.disk = Disk::kUnproven});
   EXPECT_THAT(findings(), IsEmpty());
-  agent_.pulse("n2", {.time = 1'800'000'000, .disk = Disk::kFails});
+  agent_.pulse("n2", {.disk = Disk::kFails});
   EXPECT_THAT(finding(), HasSubstr("n2 cannot write to its disk"));
   EXPECT_THAT(status(), HasSubstr("no replica is ready"));
 }
 
 TEST_F(Replicated, AnOldReportIsNotShownAsTrue) {
-  using cib::replication::Pulse;
-  for (const Pulse& pulse : {Pulse{.time = 1'799'999'969}, Pulse{.time = 1'800'000'000, .outdated = true}}) {
-    agent_.pulse("n1", pulse);
-    EXPECT_THAT(status(), AllOf(HasSubstr("n1: unknown; it has stopped reporting"), Not(HasSubstr("lag"))));
-    EXPECT_THAT(status({.format = StatusFormat::kJson}), HasSubstr(R"("writable": false)"));
-    EXPECT_THAT(finding(), HasSubstr("may not take writes"));
-  }
+  agent_.pulse("n1", {.outdated = true});
+  EXPECT_THAT(status(), AllOf(HasSubstr("n1: unknown; it has stopped reporting"), Not(HasSubstr("lag"))));
+  EXPECT_THAT(status({.format = StatusFormat::kJson}), HasSubstr(R"("writable": false)"));
+  EXPECT_THAT(finding(), HasSubstr("may not take writes"));
 }
 
 TEST_F(Replicated, StatusShowsEachCopyAndXmlStaysPacemakers) {

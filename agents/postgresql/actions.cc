@@ -1,6 +1,7 @@
 // An action that changes the role ends the keeper first, so only one process acts at a time.
 #include "agents/postgresql/actions.h"
 
+#include <sys/mman.h>
 #include <syslog.h>
 
 #include "agents/postgresql/keeper.h"
@@ -204,8 +205,11 @@ class Action {
     return promoted ? kept.and_then([&] { return instance_.end_attempt(); }) : promoted;
   }
 
-  // The instance has failed, and its disk hangs. To wait for an orderly end would only delay the failover.
-  bool is_hopeless() const { return instance_.failure() && is_disk_hanging(); }
+  // The instance has failed, and its disk has hung beyond the limit. To wait for an orderly end would only
+  // delay the failover.
+  bool is_hopeless() const {
+    return instance_.failure() && instance_.disk().waiting >= parameters().policy.disk_timeout;
+  }
   Result<void> end_keeper() {
     return is_hopeless() ? instance_.end(Process::kKeeper, Seconds(1)) : instance_.end(Process::kKeeper);
   }
@@ -299,10 +303,13 @@ class Action {
   Result<void> check_running(const Layout& layout) {
     if (const auto failure = instance_.failure()) return fail(Errc::kIo, "{}", *failure);
     if (const auto kept = keep_watch(); !kept) say(kept.error().message);
-    // The sentry judges a disk that stalls, because it knows whether another node could do better.
-    if (instance_.disk().is_late()) return {};
+    if (is_left_to_sentry()) return {};
     const auto checked = check_server(layout);
-    return instance_.disk().is_late() ? Result<void>() : checked;
+    return checked || is_left_to_sentry() ? Result<void>() : checked;
+  }
+
+  bool is_left_to_sentry() {
+    return instance_.disk().is_late() && sentry_judges_stalls(link_.read().value_or(ClusterView{}).facts);
   }
 
   Result<void> check_server(const Layout& layout) {
@@ -310,7 +317,9 @@ class Action {
     if (auto usable = check_disk(); !server && !usable) return usable;
     if (!server && instance_.role() == Role::kPrimary)
       return fail(Errc::kIo, "PostgreSQL has ended; see {}", layout.log.string());
-    const bool was_stuck = instance_.runs(Process::kKeeper) && instance_.is_stuck(Process::kKeeper);
+    // A keeper that waits for the disk could not be ended.
+    const bool was_stuck = !instance_.disk().is_late() && instance_.runs(Process::kKeeper) &&
+                           instance_.is_stuck(Process::kKeeper);
     if (was_stuck)
       if (auto ended = instance_.end(Process::kKeeper); !ended) return ended;
     if (!instance_.runs(Process::kKeeper)) {
@@ -364,7 +373,12 @@ Agent postgresql_agent() {
 int run_in_background(Process process) {
   ::openlog("PostgreSQL-agent", LOG_PID, LOG_DAEMON);
   Instance instance;
-  const auto layout = instance.become(process).and_then([&] { return instance.layout(); });
+  const auto layout = instance.become(process).and_then([&] {
+    // The program's own file may be on the disk that hangs. Without the right to lock memory, the sentry
+    // still runs.
+    if (process == Process::kSentry) ::mlockall(MCL_CURRENT);
+    return instance.layout();
+  });
   const auto parameters = read_parameters();
   if (!layout || !parameters || instance.role() == Instance::Role::kStopped) return 1;
   if (process == Process::kKeeper) Keeper(instance, *layout, *parameters).run();

@@ -52,6 +52,7 @@ struct DiskFacts {
   std::string problem = {};     // The directory, and the error if there was one.
   Duration waiting{};           // For the write that is under way.
   Duration stalled{};           // The sum of the times by which writes were late.
+  Time proven{};                // When the last write began, if it has succeeded.
 
   bool is_late() const { return waiting >= kLateAfter; }
   Disk state() const { return waiting >= kHangsAfter ? Disk::kHangs : last; }
@@ -116,6 +117,7 @@ struct Memory {
   struct Watch {
     std::uint64_t flushed = 0;
     Time progressed{};
+    Time advanced{};  // Unlike `progressed`, it stands still while there is nothing to flush.
   };
   struct Join {
     Life life;
@@ -191,6 +193,10 @@ Decision decide(const Situation& situation, Memory& memory);
 // delays nothing.
 inline bool needs_durable_cib(const ClusterFacts& cluster) { return cluster.by_majority; }
 
+// Whether the monitor leaves a server on a stalling disk to the sentry, which knows if another node could do
+// better.
+bool sentry_judges_stalls(const ClusterFacts& cluster);
+
 // The rest is for the sentry, which goes on while the keeper hangs on the disk. Its Situation has no facts of
 // the server, and of the data only what was last reported.
 
@@ -202,21 +208,21 @@ struct KeeperProgress {
 struct SentryFacts {
   KeeperProgress progress = {};
   std::string successor = {};  // The node that the cluster would promote if this one were fenced.
+  Report report = {};          // This node's last one.
 };
 
 // A new sentry begins without it, which only makes its limits begin anew.
 struct SentryMemory {
   Time now{};
   Duration watched{};  // The time for which it has run. The other durations are readings of this clock.
-  struct Heard {
-    std::uint64_t time = 0;  // Pulse::time
-    Duration at{};
-  };
-  std::map<std::string, Heard> heard;
   Time reported{};
   Duration reported_at{};
   std::uint64_t flushed = 0;
   Duration excused_at{};  // Since then, this primary could not write and a replica could.
+  Time flushed_at{};
+  std::uint64_t question = 0;  // Its own.
+  std::uint64_t heard = 0;     // The primary's.
+  Time heard_at{};
   Life given_up;
 };
 

@@ -482,7 +482,7 @@ class Watching : public Deciding {
     for (; seconds > 0 && !decision.failure; --seconds) {
       at_.now += Seconds(1);
       at_.disk.waiting += Seconds(1);
-      ++pulse_.time;
+      pulse_.answer = sentry_.question;
       meanwhile();
       at_.cluster.peers["n1"].pulse = pulse_;
       decision = decide(at_, facts_, sentry_);
@@ -499,7 +499,7 @@ TEST_F(Watching, AHangIsToldSoonAndThePrimaryIsReplacedAfterItsLimit) {
   become_primary();
   EXPECT_EQ(hang(10).pulse.disk, Disk::kHangs);
   EXPECT_TRUE(hang(3).pulse.outdated);
-  EXPECT_FALSE(hang(46).withdraw);
+  EXPECT_FALSE(hang(47).withdraw);
   EXPECT_TRUE(hang(1).failure);
 }
 
@@ -510,13 +510,13 @@ TEST_F(Watching, OnlyTimeInWhichTheReplicaCouldWriteCounts) {
   EXPECT_FALSE(hang(120).failure);
   pulse_.disk = Disk::kWrites;
   at_.now += Seconds(100);  // Nor does a pause of the machine.
-  EXPECT_FALSE(hang(60).failure);
+  EXPECT_FALSE(hang(61).failure);
   EXPECT_TRUE(hang(1).failure);
 }
 
 TEST_F(Watching, APrimaryWhoseWritesFailDoesNotWaitForThatLimit) {
   become_primary();
-  EXPECT_TRUE(hang(2, [&] { at_.disk = {Disk::kFails}; }).failure);
+  EXPECT_TRUE(hang(3, [&] { at_.disk = {Disk::kFails}; }).failure);
 }
 
 TEST_F(Watching, APrimaryStaysUnlessItsReplacementWouldHelp) {
@@ -529,7 +529,13 @@ TEST_F(Watching, APrimaryStaysUnlessItsReplacementWouldHelp) {
       {"maintenance", [&] { at_.cluster.left_alone = true; }},
       {"the cluster would promote nobody", [&] { facts_.successor.clear(); }},
       {"the replica's disk is full", [&] { pulse_.disk = Disk::kUnproven; }},
-      {"the replica's pulse stands still", [&] { pulse_.time = 7; }},
+      {"the replica's disk has just begun to hang", [&] { pulse_.answer = 7; }},
+      {"an asynchronous replica lags",
+       [&] {
+         at_.policy.mode = Mode::kAsync;
+         facts_.progress.reported = at_.now;
+         facts_.report.replicas["n1"].lag = 1;
+       }},
       {"the replica's report is outdated", [&] { pulse_.outdated = true; }},
       {"the replica has given up its place", [&] { pulse_.given_up = peer().life; }},
       {"the replica is not ready", [&] { peer().promotable = false; }}};
@@ -538,6 +544,29 @@ TEST_F(Watching, APrimaryStaysUnlessItsReplacementWouldHelp) {
     std::tie(at_, pulse_, facts_, sentry_) = before;
     EXPECT_FALSE(hang(200, make_true).withdraw) << reason;
   }
+}
+
+TEST_F(Watching, AnAsynchronousReplicaWithAllWalReplacesThePrimary) {
+  become_primary();
+  at_.policy.mode = Mode::kAsync;
+  facts_.report.replicas["n1"].lag = 0;
+  EXPECT_TRUE(hang(61, [&] { facts_.progress.reported = at_.now; }).failure);
+}
+
+TEST_F(Watching, AReplicaAnswersOnlyAfterAWriteThatBeganAfterTheQuestion) {
+  at_.disk.proven = at_.now;
+  pulse_.question = 7;
+  EXPECT_EQ(hang(3).pulse.answer, 0U);
+  at_.disk.proven = at_.now;
+  EXPECT_EQ(hang(1).pulse.answer, 7U);
+}
+
+TEST_F(Watching, TheMonitorDefersOnlyToASentryThatCouldAct) {
+  EXPECT_FALSE(sentry_judges_stalls(at_.cluster));
+  hang(1);
+  EXPECT_TRUE(sentry_judges_stalls(at_.cluster));
+  at_.cluster.remedies_sickness = false;
+  EXPECT_FALSE(sentry_judges_stalls(at_.cluster));
 }
 
 TEST_F(Watching, AReplicaGivesUpItsPlaceOnlyWhenThePrimaryAsks) {

@@ -157,21 +157,21 @@ Result<void> Instance::begin_attempt(Life life, std::uint64_t ring) {
 DiskFacts Instance::DiskTest::at(Time now) const {
   const Duration waiting = began == Time() ? Duration() : now - began;
   return {result, problem, waiting,
-          stalled + std::max<Duration>(Duration::zero(), waiting - DiskFacts::kLateAfter)};
+          stalled + std::max<Duration>(Duration::zero(), waiting - DiskFacts::kLateAfter), proven};
 }
 
 Result<void> Instance::note(const DiskTest& test) {
-  return write("disk",
-               fmt::format("{}\n{}\n{}\n{}\n{}", ::getpid(), static_cast<unsigned>(test.result),
-                           test.began.time_since_epoch().count(), test.stalled.count(), test.problem));
+  return write("disk", fmt::format("{}\n{}\n{}\n{}\n{}\n{}", ::getpid(), static_cast<unsigned>(test.result),
+                                   test.began.time_since_epoch().count(), test.stalled.count(),
+                                   test.proven.time_since_epoch().count(), test.problem));
 }
 
 std::optional<Instance::DiskTest> Instance::disk_test() const {
   auto lines = split(read("disk").value_or(""), "\n");
-  if (lines.size() < 4 || pid_of(Process::kTester) != leading_number<pid_t>(lines[0])) return std::nullopt;
-  lines.resize(5);
-  return DiskTest{static_cast<Disk>(leading_number<unsigned>(lines[1])), lines[4], Time(ticks_from(lines[2])),
-                  ticks_from(lines[3])};
+  if (lines.size() < 5 || pid_of(Process::kTester) != leading_number<pid_t>(lines[0])) return std::nullopt;
+  lines.resize(6);
+  return DiskTest{static_cast<Disk>(leading_number<unsigned>(lines[1])), lines[5], Time(ticks_from(lines[2])),
+                  ticks_from(lines[3]), Time(ticks_from(lines[4]))};
 }
 
 DiskFacts Instance::disk() const { return disk_test().value_or(DiskTest{}).at(clock_now()); }

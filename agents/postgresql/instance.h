@@ -65,6 +65,7 @@ class Instance {
     std::string problem = {};
     Time began{};        // The write that is under way, if there is one.
     Duration stalled{};  // Before that write.
+    Time proven{};
 
     DiskFacts at(Time now) const;
   };

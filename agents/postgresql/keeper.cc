@@ -459,7 +459,10 @@ Result<void> publish_stopped(Instance& instance, ClusterLink& link, const Layout
   }
   return (view->score.empty() ? Result<void>() : link.set_score(std::nullopt))
       .and_then([&] { return view->published == report ? Result<void>() : link.publish(report); })
-      .and_then([&] { return view->pulse ? link.set_pulse(std::nullopt) : Result<void>(); });
+      .and_then([&] {
+        return view->pulse && !instance.runs(Process::kSentry) ? link.set_pulse(std::nullopt)
+                                                               : Result<void>();
+      });
 }
 
 }  // namespace systole::agents::postgresql

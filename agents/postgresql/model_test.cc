@@ -272,7 +272,7 @@ class Model {
 
   void watch(Node& node) {
     Situation at = situation(node);
-    at.cluster.unix_time = static_cast<std::uint64_t>(now_.time_since_epoch() / Seconds(1));
+    if (!is_sick(node.disk)) at.disk.proven = now_;
     SentryFacts facts;
     for (const auto& [name, peer] : at.cluster.peers)
       if (peer.report && peer.report->promotable) facts.successor = name;

@@ -100,9 +100,10 @@ class Leader {
   void watch(const std::string& node, bool ready) {
     Memory::Watch& watch = memory_.watches.try_emplace(node, Memory::Watch{0, at_.now}).first->second;
     const ServerFacts::Sender* sender = streaming(node);
+    if (sender != nullptr && sender->flushed > watch.flushed) watch.advanced = at_.now;
     if (!ready || sick_ ||
         (sender != nullptr && (sender->flushed > watch.flushed || sender->flushed >= server_.position.lsn)))
-      watch = {sender != nullptr ? sender->flushed : 0, at_.now};
+      watch = {sender != nullptr ? sender->flushed : 0, at_.now, watch.advanced};
   }
 
   Duration stalled_for(const std::string& node) const {
@@ -130,8 +131,9 @@ class Leader {
     const bool leaves = may_write_ && (ended || (at_.cluster.has_majority && (troubled || absent)));
     if (leaves) next_.holders.erase(node);
     if (troubled && !leaves) report_.dismissed[node] = life;
+    const bool stands_still = is_sick(disk) && at_.now - memory_.watches.at(node).advanced > kNoticeableWait;
     if (awaited_.nodes.contains(node) &&
-        (troubled || is_sick(disk) || (absent && stalled_for(node) > kNoticeableWait))) {
+        (troubled || stands_still || (absent && stalled_for(node) > kNoticeableWait))) {
       report_.obstacle = Obstacle::kWritesWait;
       report_.nodes.insert(node);
       if (leaves) report_.detail = memory_.apply_error;

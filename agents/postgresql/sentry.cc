@@ -1,5 +1,7 @@
 #include "agents/postgresql/sentry.h"
 
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <syslog.h>
 
 #include "agents/postgresql/child.h"
@@ -28,8 +30,14 @@ class Sentry {
   }
 
  private:
+  // syslog() would wait for a journal that hangs on the same disk.
   void log(const std::string& text) const {
-    ::syslog(LOG_DAEMON | LOG_WARNING, "%s: %s", instance_.resource().c_str(), text.c_str());
+    const std::string line = fmt::format("<{}>PostgreSQL-agent[{}]: {}: {}", LOG_DAEMON | LOG_WARNING,
+                                         ::getpid(), instance_.resource(), text);
+    const sockaddr_un address{AF_UNIX, "/dev/log"};
+    const Fd socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    ::sendto(socket.get(), line.data(), line.size(), MSG_DONTWAIT,
+             reinterpret_cast<const sockaddr*>(&address), sizeof address);
   }
 
   Result<void> round() {
@@ -47,7 +55,7 @@ class Sentry {
     const bool in_trouble =
         situation.promoted && (situation.disk.is_late() || is_sick(situation.disk.state()));
     const SentryDecision decision =
-        decide(situation, {instance_.progress(), in_trouble ? link_.successor() : ""}, memory_);
+        decide(situation, {instance_.progress(), in_trouble ? link_.successor() : "", own}, memory_);
     // The life ends before the pulse says so, and the cluster hears of a failure before the score falls.
     return (decision.end_life ? instance_.end_life() : Result<void>())
         .and_then([&] { return decision.failure ? resign(*decision.failure, *view) : Result<void>(); })
@@ -65,22 +73,20 @@ class Sentry {
     return instance_.set_failure(reason).and_then([&] { return link_.report_failure(view.facts.self); });
   }
 
-  Result<void> publish(const Pulse& pulse, Pulse last) {
+  Result<void> publish(const Pulse& pulse, const Pulse& last) {
     if (pulse.disk != last.disk && (is_sick(pulse.disk) || is_sick(last.disk)))
       log(pulse.disk == Disk::kHangs   ? "the database's disk hangs: " + pulse.detail
           : pulse.disk == Disk::kFails ? "the database's disk fails: " + pulse.detail
                                        : "the database's disk no longer hangs or fails");
-    last.time = pulse.time;
-    if (last == pulse && clock_now() - published_at_ < Pulse::kEvery) return {};
-    published_at_ = clock_now();
-    return link_.set_pulse(pulse);
+    // A regular beat would raise the CIB's version, and a CIB that a person has saved and edited would be
+    // refused as old.
+    return last == pulse ? Result<void>() : link_.set_pulse(pulse);
   }
 
   Instance& instance_;
   Policy policy_;
   ClusterLink link_;
   SentryMemory memory_;
-  Time published_at_{};
 };
 
 }  // namespace

@@ -10,38 +10,39 @@ namespace systole::agents::postgresql {
 namespace {
 
 constexpr Seconds kOutdatedAfter{12};  // A keeper's call to the daemon may take 10 s.
-// If the disks of all nodes fail together, the replicas have said so by then.
-constexpr Seconds kFailingFor{2};
+constexpr Seconds kFailingFor{2};      // More than one test write has failed by then.
+constexpr Seconds kFlushesFor{3};      // After the WAL was last seen to advance.
 // After a longer gap between two rounds, the machine was paused or the daemon was away. That time does not
 // count.
 constexpr Seconds kLongestRound{2};
 
-void hear_peers(const ClusterFacts& cluster, SentryMemory& memory) {
-  for (const auto& [node, peer] : cluster.peers)
-    if (SentryMemory::Heard& heard = memory.heard[node]; peer.pulse && peer.pulse->time != heard.time)
-      heard = {peer.pulse->time, memory.watched};
+// An asynchronous holder may lack acknowledged transactions, which a primary that stays would not lose.
+bool has_all_wal(const std::string& node, const Report& own, const Pulse& own_pulse) {
+  const auto replica = own.replicas.find(node);
+  return !own_pulse.outdated && own.obstacle == Obstacle::kNone && replica != own.replicas.end() &&
+         replica->second.lag == 0;
 }
 
-// The replica that the cluster would promote is in sync, and has lately said that it can write.
-bool has_successor(const Standing& standing, const SentryFacts& facts, const SentryMemory& memory) {
+// The replica that the cluster would promote is in sync, and says that it can write.
+bool has_successor(const Standing& standing, const SentryFacts& facts, const Pulse& own_pulse) {
   const std::string& node = facts.successor;
   const Report* report = standing.report_of(node);
   const Pulse pulse = standing.pulse_of(node);
   if (report == nullptr || !standing.record || !standing.record->holders.contains(node)) return false;
   return report->promotable && !standing.has_ended(node, standing.record->holders.at(node)) &&
          pulse.disk == Disk::kWrites && !pulse.outdated &&
-         memory.watched - memory.heard.at(node).at < 2 * Pulse::kEvery;
+         (standing.at.policy.mode != Mode::kAsync || has_all_wal(node, facts.report, own_pulse));
 }
 
 std::optional<std::string> reason_to_resign(const Standing& standing, const SentryFacts& facts,
-                                            SentryMemory& memory) {
+                                            const Pulse& own_pulse, SentryMemory& memory) {
   const Situation& at = standing.at;
   const bool fails = at.disk.last == Disk::kFails;
   // A server on a hanging disk may be impossible to stop, and then only fencing lets the replica take over.
   const bool hangs = at.disk.is_late() && at.cluster.fences;
-  const bool has_flushed = std::exchange(memory.flushed, facts.progress.flushed) != facts.progress.flushed;
+  const bool has_flushed = memory.flushed_at == at.now;
   if (!at.promoted || at.cluster.left_alone || !at.cluster.remedies_sickness ||
-      !(fails || (hangs && !has_flushed)) || !has_successor(standing, facts, memory)) {
+      !(fails || (hangs && !has_flushed)) || !has_successor(standing, facts, own_pulse)) {
     memory.excused_at = memory.watched;
     return std::nullopt;
   }
@@ -55,14 +56,30 @@ std::optional<std::string> reason_to_resign(const Standing& standing, const Sent
   return std::nullopt;
 }
 
+std::uint64_t answer_to_primary(const Standing& standing, SentryMemory& memory) {
+  const std::uint64_t question = standing.record ? standing.pulse_of(standing.record->primary).question : 0;
+  if (std::exchange(memory.heard, question) != question) memory.heard_at = standing.at.now;
+  return standing.at.disk.proven >= memory.heard_at ? question : 0;
+}
+
 }  // namespace
+
+// It cannot if the remedy is off, or if a replica has the agent of release 0.3.0.
+bool sentry_judges_stalls(const ClusterFacts& cluster) {
+  return cluster.remedies_sickness && std::ranges::none_of(cluster.peers, [](const auto& peer) {
+           return peer.second.report && peer.second.report->promotable && !peer.second.pulse;
+         });
+}
 
 SentryDecision decide(const Situation& situation, const SentryFacts& facts, SentryMemory& memory) {
   const Standing standing(situation);
   const DiskFacts& disk = situation.disk;
   if (const Duration gap = situation.now - std::exchange(memory.now, situation.now); gap <= kLongestRound)
     memory.watched += gap;
-  hear_peers(situation.cluster, memory);
+  else
+    memory.question = 0;
+  if (std::exchange(memory.flushed, facts.progress.flushed) != facts.progress.flushed)
+    memory.flushed_at = situation.now;
   if (std::exchange(memory.reported, facts.progress.reported) != facts.progress.reported)
     memory.reported_at = memory.watched;
 
@@ -70,7 +87,6 @@ SentryDecision decide(const Situation& situation, const SentryFacts& facts, Sent
   Pulse& pulse = decision.pulse;
   pulse = {
       .incarnation = situation.life.incarnation,
-      .time = situation.cluster.unix_time,
       .disk = disk.state(),
       .detail = is_sick(disk.state()) ? disk.problem : "",
       .outdated = facts.progress.reported != Time() && memory.watched - memory.reported_at >= kOutdatedAfter};
@@ -81,7 +97,17 @@ SentryDecision decide(const Situation& situation, const SentryFacts& facts, Sent
       memory.given_up = asked->second;
   pulse.given_up = memory.given_up;
   decision.end_life = memory.given_up == situation.life;
-  decision.failure = reason_to_resign(standing, facts, memory);
+  pulse.flushes = pulse.disk == Disk::kHangs && situation.now - memory.flushed_at < kFlushesFor;
+  pulse.answer = answer_to_primary(standing, memory);
+  // The successor's disk may have begun to hang a moment ago, or its sentry may be dead. So it must prove
+  // that it can write now.
+  if (const auto reason = reason_to_resign(standing, facts, pulse, memory); !reason)
+    memory.question = 0;
+  else if (memory.question == 0)
+    memory.question = static_cast<std::uint64_t>(to_ms(situation.now.time_since_epoch()));
+  else if (standing.pulse_of(facts.successor).answer == memory.question)
+    decision.failure = reason;
+  pulse.question = memory.question;
   decision.withdraw = decision.failure || (!situation.promoted && (decision.end_life || is_sick(pulse.disk)));
   return decision;
 }

@@ -42,6 +42,7 @@ void run_tester(Instance& instance, const Layout& layout) {
     if (std::error_code error; found.result != Disk::kFails && is_symlink(layout.data / "pg_wal", error))
       if (const Path wal = canonical(layout.data / "pg_wal", error); !error && !test(wal)) return;
     found.stalled = noted.at(clock_now()).stalled;
+    if (found.result == Disk::kWrites) found.proven = noted.began;
     noted = found;
     if (!instance.note(noted)) return;
   }

@@ -68,11 +68,13 @@ static void each_field(Is<Report> auto& v, const auto& visit) {
 
 static void each_field(Is<Pulse> auto& v, const auto& visit) {
   visit("incarnation", v.incarnation);
-  visit("time", v.time);
   visit("disk", v.disk);
   visit("detail", v.detail);
   visit("outdated", v.outdated);
   visit("given-up", v.given_up);
+  visit("flushes", v.flushes);
+  visit("question", v.question);
+  visit("answer", v.answer);
 }
 
 const char* name_of(State state) { return kStates.at(static_cast<std::size_t>(state)); }

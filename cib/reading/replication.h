@@ -11,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/time.h"
 #include "cib/document.h"
 
 namespace systole::cib::replication {
@@ -150,14 +149,15 @@ inline bool is_sick(Disk disk) { return disk == Disk::kHangs || disk == Disk::kF
 
 // What an active instance tells without needing its disk. The agent of release 0.3.0 has none.
 struct Pulse {
-  static constexpr Seconds kEvery{5}, kOldAfter{30};
-
   std::uint64_t incarnation = 0;  // Of the node's daemon.
-  std::uint64_t time = 0;         // Unix time.
   Disk disk = Disk::kUnproven;
   std::string detail = {};  // Of a sick disk.
   bool outdated = false;    // The node's report has not been confirmed lately.
   Life given_up = {};       // This life has ended, whatever the report says.
+  bool flushes = false;     // This primary's WAL advances although a disk hangs.
+  // Before a primary gives up its role, it asks with a new number. A replica repeats that after its next test
+  // write.
+  std::uint64_t question = 0, answer = 0;
 
   bool operator==(const Pulse&) const = default;
   std::string text() const;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <utility>
 
 #include "cib/reading/resources.h"
 
@@ -33,26 +32,23 @@ bool is_newer(const replication::Report& report, const std::optional<replication
 }
 
 // A report says what the agent last saw. The pulse says whether that still holds.
-void correct_by_pulse(DatabaseCopy& copy, replication::Report& report, const replication::Pulse& pulse,
-                      LocalTime now) {
+void correct_by_pulse(DatabaseCopy& copy, replication::Report& report, const replication::Pulse& pulse) {
   using enum replication::Obstacle;
-  if (pulse.incarnation < report.life.incarnation ||
-      (!copy.runs && report.state == replication::State::kStopped))
-    return;
-  const bool old = std::cmp_less(pulse.time, epoch_seconds(now) - replication::Pulse::kOldAfter.count());
-  copy.outdated = old || pulse.outdated;
+  if (pulse.incarnation < report.life.incarnation) return;
+  copy.outdated = pulse.outdated && report.state != replication::State::kStopped;
+  copy.flushes = pulse.flushes && report.obstacle == kNone;
   if (pulse.given_up == report.life) report.promotable = false;
   if (!copy.outdated && !is_sick(pulse.disk)) return;
-  report.obstacle = old || !is_sick(pulse.disk)               ? kOutdated
+  report.obstacle = !is_sick(pulse.disk)                      ? kOutdated
                     : pulse.disk == replication::Disk::kHangs ? kDiskHangs
                                                               : kDiskFails;
-  report.detail = old ? "" : pulse.detail;
+  report.detail = pulse.detail;
   report.promotable = false;
   if (copy.outdated) report.replicas.clear();
 }
 
 ReplicatedDatabase read_database(const cib::Document& document, const Service& service,
-                                 const std::set<std::string>& online, LocalTime now) {
+                                 const std::set<std::string>& online) {
   replication::Replication read = replication::read(document, service.id);
   std::erase_if(read.reports, [&](const auto& each) { return !online.contains(each.first); });
   ReplicatedDatabase database{service.id, read.record};
@@ -63,7 +59,7 @@ ReplicatedDatabase read_database(const cib::Document& document, const Service& s
   for (auto& [node, report] : read.reports) {
     if (report.directory.empty()) continue;  // A probe has found no installation there.
     if (const auto pulse = read.pulses.find(node); pulse != read.pulses.end())
-      correct_by_pulse(copies[node], report, pulse->second, now);
+      correct_by_pulse(copies[node], report, pulse->second);
     copies[node].report = report;
     if (is_newer(report, database.record)) database.record = report.record;
     if (node != database.primary) continue;
@@ -138,8 +134,8 @@ bool ReplicatedDatabase::writes_wait() const {
 
 bool ReplicatedDatabase::takes_writes() const {
   const DatabaseCopy* copy = find(primary);
-  return copy != nullptr && copy->is(replication::State::kPrimary) && !writes_wait() && !copy->is_sick() &&
-         copy->obstacle() != replication::Obstacle::kNoAnswer;
+  return copy != nullptr && copy->is(replication::State::kPrimary) && !writes_wait() &&
+         (!copy->is_sick() || copy->flushes) && copy->obstacle() != replication::Obstacle::kNoAnswer;
 }
 
 ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now) {
@@ -149,7 +145,7 @@ ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTim
   ReplicatedDatabases databases;
   for (const Service& service : services_of(document, now))
     if (std::ranges::count(ids, service.id) > 0)
-      databases.push_back(read_database(document, service, online, now));
+      databases.push_back(read_database(document, service, online));
   return databases;
 }
 

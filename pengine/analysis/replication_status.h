@@ -20,6 +20,7 @@ struct DatabaseCopy {
   std::optional<cib::replication::Report> report = {};  // Never of a node that is not online.
   std::optional<std::uint64_t> lag = {};                // Bytes, as the primary sees it.
   bool outdated = false;  // The report's state may no longer be true. Its obstacle says why.
+  bool flushes = false;   // It commits, although one of its disks hangs.
 
   bool is_sick() const;  // Its disk hangs or fails.
   bool is(cib::replication::State state) const { return report && !outdated && report->state == state; }

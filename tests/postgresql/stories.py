@@ -64,7 +64,7 @@ class Teller:
         before = self.site.postmasters()
         mends = [self._strike(Fault.HANG, node) for node in nodes]
         with self.game.judging_health(self.site.nodes):
-            self.game.pause(DISK_TIMEOUT * (0.5 if len(nodes) == 1 else 2))
+            self.game.pause(DISK_TIMEOUT - 3 if len(nodes) == 1 else 2 * DISK_TIMEOUT)
             for mend in mends:
                 mend()
                 self._pause(5)

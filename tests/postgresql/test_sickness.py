@@ -13,7 +13,7 @@ sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 from harness import expect, main, wait_for  # noqa: E402
 from lab import files, previous_release, write_judge  # noqa: E402
 from postgresql import health  # noqa: E402
-from postgresql.faults import Fault, is_keeper  # noqa: E402
+from postgresql.faults import Fault  # noqa: E402
 from postgresql.installation import HOME, Installation  # noqa: E402
 from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
 
@@ -144,7 +144,8 @@ def separate_disks(suite):
                    echo 'if [ "$(uname -n)" = n1 ]; then {mount}; {bind}; fi' >>/run/lab/mounts""")
         ward.begin(**SHORT)
         with suite.step("only the disk of the primary's data hangs, and health names it"):
-            with ward.unharmed(), ward.hanging("n3"):
+            with ward.unharmed(), ward.truthful("n2"), ward.hanging("n3"):
+                time.sleep(17)
                 ward.await_complaint("n2", f"n1 has a disk that hangs ({ward.data})")
         with suite.step("the disk of its WAL hangs; health names it, and the replica takes over"), ward.truthful("n2"):
             ward.lab.spoil_disk("n1", "hang")
@@ -165,8 +166,9 @@ def hanging_replica(suite):
     with new_ward(options={"quorum.wait_for_all": "0"}) as ward:
         ward.begin()
         with ward.unharmed(), ward.truthful("n1"), ward.hanging("n2"):
-            with suite.step("the replica's disk hangs, and the primary goes on"):
+            with suite.step("the replica's disk hangs, and the primary goes on without waiting for the cluster's minute"):
                 ward.await_writes("n1")
+                expect((gap := write_judge.longest_gap(ward.clients.writes)) < 30, f"writes paused for {gap:.0f} s")
             with suite.step("health names that disk, and the monitors leave the replica alone"):
                 ward.await_complaint("n1", "n2 has a disk that hangs")
                 time.sleep(50)
@@ -277,15 +279,17 @@ def idle_primary(suite):
 def old_reports(suite):
     with new_ward() as ward:
         ward.begin()
-        for what, wanted in (("its keeper", is_keeper), ("all its processes", lambda argv: argv[0].endswith("/PostgreSQL"))):
-            with suite.step(f"an agent that has lost {what} is shown as unknown, until a monitor runs"), ward.unharmed():
-                ward.shell("n1", "crm -w resource maintenance db-clone on")
-                victims = [str(pid) for pid, argv in ward.site.processes("n2").items() if wanted(argv)]
-                ward.lab.exec("n2", "kill", "-KILL", *victims, check=True)
-                ward.wait(lambda: "n2: unknown" in ward.shell("n1", "crm status"), "the status")
-                ward.await_complaint("n1", "n2 has stopped reporting")
-                ward.shell("n1", "crm -w resource maintenance db-clone off")
-                ward.wait(lambda: not health.complaints(ward.site, "n1"), "health")
+        with suite.step("a copy whose keeper was killed is shown as unknown, until a monitor runs"), ward.unharmed():
+            ward.shell("n1", "crm -w resource maintenance db-clone on")
+            ward.faults.strike(Fault.KEEPER, "n2")
+            ward.wait(lambda: "n2: unknown" in ward.shell("n1", "crm status"), "the status")
+            ward.await_complaint("n1", "n2 has stopped reporting")
+            ward.shell("n1", "crm -w resource maintenance db-clone off")
+            ward.wait(lambda: not health.complaints(ward.site, "n1"), "health")
+        with suite.step("the agent of an idle database leaves the CIB alone, so one that was saved can be put back"):
+            ward.clients.close()
+            put_back = "cibadmin -Q >/tmp/saved && sleep 12 && cibadmin --replace -x /tmp/saved"
+            ward.wait(lambda: ward.site.run("n1", "sh", "-c", put_back, seconds=30) is not None, "a replacement")
         with suite.step("a stop leaves no process of the agent"):
             ward.shell("n1", "crm -w resource stop db-clone")
             left = [argv for node in ward.site.nodes for argv in ward.site.processes(node).values() if "PostgreSQL" in argv[0]]
