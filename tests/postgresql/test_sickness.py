@@ -288,7 +288,8 @@ def old_reports(suite):
             ward.wait(lambda: not health.complaints(ward.site, "n1"), "health")
         with suite.step("the agent of an idle database leaves the CIB alone, so one that was saved can be put back"):
             ward.clients.close()
-            put_back = "cibadmin -Q >/tmp/saved && sleep 12 && cibadmin --replace -x /tmp/saved"
+            ward.sql("n1", "alter system set autovacuum = off", "select pg_reload_conf()")  # New WAL changes the report.
+            put_back = "cibadmin -Q >/tmp/saved && sleep 8 && cibadmin --replace -x /tmp/saved"
             ward.wait(lambda: ward.site.run("n1", "sh", "-c", put_back, seconds=30) is not None, "a replacement")
         with suite.step("a stop leaves no process of the agent"):
             ward.shell("n1", "crm -w resource stop db-clone")
