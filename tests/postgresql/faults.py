@@ -46,6 +46,10 @@ def is_keeper(argv: list[str]) -> bool:
     return argv[0].endswith("PostgreSQL") and argv[1:2] == ["keep"]
 
 
+def is_sentry(argv: list[str]) -> bool:
+    return argv[0].endswith("PostgreSQL") and argv[1:2] == ["watch"]
+
+
 class Faults:
     def __init__(self, site: Site, note: Callable[[str], None]) -> None:
         self.site, self.lab, self.note = site, site.lab, note

@@ -30,7 +30,7 @@ class Story(enum.Enum):
 STORIES_IN_A_ROUND = 3
 DISK_TIMEOUT = 20  # Seconds. It is the least that the agent accepts.
 _WEIGHTS = {Story.SINGLE: 3, Story.OVERLAP: 3, Story.PROMOTION: 3, Story.REWIND: 2, Story.COPY: 2, Story.STALE: 2,
-            Story.SICK: 4, Story.STALL: 2}
+            Story.SICK: 4}
 _SHAPES = (Shape.TWO, Shape.THREE, Shape.TWO_EAGER, Shape.THREE, Shape.TWO_ARBITRATOR)
 
 

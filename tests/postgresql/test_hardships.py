@@ -10,7 +10,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import expect, main  # noqa: E402
-from postgresql.faults import Fault, is_keeper  # noqa: E402
+from postgresql.faults import Fault, is_keeper, is_sentry  # noqa: E402
 from postgresql.installation import HOME, HOSTS_VERSION, LOGS, Installation  # noqa: E402
 from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
 
@@ -25,6 +25,11 @@ BALLAST = "create table {} as select repeat('x', 1000) from generate_series(1, {
 
 def maintenance(pair, word):
     pair.shell("n1", f"crm -w resource maintenance db-clone {word}")
+
+
+def process(site, node, wanted):
+    """The oldest, because a child has its parent's command line until it runs its own program."""
+    return min(pid for pid, argv in site.processes(node).items() if wanted(argv))
 
 
 def expect_refusal(pair, node, cause):
@@ -139,7 +144,7 @@ def restored_backups(suite):
             # The keeper sees the directory half removed, and looks again only when the server runs.
             pair.shell("n2", f"{CTL} stop; rm {data}/global/pg_control")
             pair.wait_report("n2", "obstacle", "other-database")
-            [keeper] = [pid for pid, argv in site.processes("n2").items() if is_keeper(argv)]
+            keeper = process(site, "n2", is_keeper)
             pair.shell("n2", f"kill -STOP {keeper}; {put_back}; {CTL} start; kill -CONT {keeper}")
             maintenance(pair, "off")
             pair.wait_whole("n1")
@@ -184,7 +189,7 @@ def recent_backups(suite):
             pair.wait_whole("n1")
             maintenance(pair, "on")
             pair.shell("n1", f"sleep 2; {CTL} stop")
-            [keeper] = [pid for pid, argv in site.processes("n2").items() if is_keeper(argv)]
+            keeper = process(site, "n2", is_keeper)
             if sees_stop:
                 pair.shell("n2", f"{CTL} stop")
                 pair.wait(lambda: "n2: stopped" in pair.shell("n2", "crm_mon -1"), "the report of the stop")
@@ -205,7 +210,7 @@ def recent_backups(suite):
             pair.shell("n2", f"{CTL} stop")
             pair.wait(lambda: "n2: stopped, not in sync" in pair.shell("n2", "crm status"), "its removal from the record")
             pair.shell("n1", f"{CTL} stop; crm node standby n1")
-            [keeper] = [pid for pid, argv in site.processes("n2").items() if is_keeper(argv)]
+            keeper = process(site, "n2", is_keeper)
             pair.shell("n2", f"kill -KILL {keeper}; rm -r {data}; mv {data}.backup {data}; {CTL} start")
             maintenance(pair, "off")
             pair.wait_report("n2", "obstacle", "stale")
@@ -302,14 +307,14 @@ def asynchronous(suite):
             site.power_on("n2")
             pair.wait_whole("n2")
         with suite.step("beyond max_lag, commits wait for a replica that cannot hear that it is behind"):
-            [keeper] = [pid for pid, argv in site.processes("n1").items() if is_keeper(argv)]
-            pair.shell("n1", f"kill -STOP {keeper}")
+            listeners = f"{process(site, 'n1', is_keeper)} {process(site, 'n1', is_sentry)}"
+            pair.shell("n1", f"kill -STOP {listeners}")
             reconnect = pair.faults.strike(Fault.PORT, "n2")
             pair.sql("n2", "set synchronous_commit = local", BALLAST.format("more", 4))
             pair.wait_report("n2", "obstacle", "writes-wait")
             pair.wait(lambda: site.query("n2", "show synchronous_standby_names") != [[""]], "the setting")
             expect(site.query("n2", "create table waits ()") is None, "it was acknowledged")
-            pair.shell("n1", f"kill -CONT {keeper}")
+            pair.shell("n1", f"kill -CONT {listeners}")
             pair.write("n2")
             reconnect()
             pair.wait_whole("n2")
