@@ -103,7 +103,10 @@ std::set<std::string> Standing::unheard() const {
     return nodes;
   for (const auto& [node, life] : record->holders) {
     const Report* report = report_of(node);
-    if (node != at.cluster.self && (report == nullptr || report->system != record->system || !report->record))
+    // A keeper that stands still cannot replace an older report, which a merge of CIBs may have brought back.
+    const Pulse pulse = pulse_of(node);
+    if (node != at.cluster.self && (report == nullptr || pulse.outdated || is_sick(pulse.disk) ||
+                                    report->system != record->system || !report->record))
       nodes.insert(node);
   }
   return nodes;

@@ -110,6 +110,16 @@ TEST_F(Deciding, AHolderThatHasLostItsDataVouchesForNothing) {
   EXPECT_EQ(after().report.obstacle, Obstacle::kUnheard);
 }
 
+TEST_F(Deciding, AHolderThatCannotRenewItsReportVouchesForNothing) {
+  restart();
+  peer().state = State::kWaiting;
+  EXPECT_TRUE(after().promotion);
+  for (const Pulse& pulse : {Pulse{.disk = Disk::kHangs}, Pulse{.outdated = true}}) {
+    at_.cluster.peers["n1"].pulse = pulse;
+    EXPECT_EQ(after().report.obstacle, Obstacle::kUnheard);
+  }
+}
+
 TEST_F(Deciding, ARecordInADataDirectoryOutlastsAnOlderCib) {
   leave_record();
   at_.cluster.record = record_;
