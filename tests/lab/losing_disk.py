@@ -51,11 +51,20 @@ class LosingDisk:
             os.mkdir(f"{self.directory}/{folder}")
             kernel.mount(f"{self.root}/{folder}", f"{self.directory}/{folder}", None, kernel.MS_BIND)
 
-    def lose_power(self) -> None:
-        """The node's processes must have ended. Afterwards the folders hold what its next boot finds."""
+    def _shut_down(self) -> None:
         root = os.open(self.root, os.O_RDONLY)
         fcntl.ioctl(root, _EXT4_IOC_SHUTDOWN, struct.pack("I", _WITHOUT_FLUSHING))
         os.close(root)
+
+    def fail_hanging_writes(self) -> None:
+        """A process that waits for a frozen disk does not end. A thaw alone would let its write outlast the power loss."""
+        if self.sickness.hangs():
+            self._shut_down()
+            self.sickness.thaw()
+
+    def lose_power(self) -> None:
+        """The node's processes must have ended. Afterwards the folders hold what its next boot finds."""
+        self._shut_down()
         for path in (*(f"{self.directory}/{folder}" for folder in self.folders), self.root):
             kernel.detach(path)
             os.rmdir(path)  # This also removes the copies of the mount that the other nodes got when they booted.

@@ -168,7 +168,7 @@ class NamespaceMachine(Machine):
         process.send([self.pid], signal.SIGKILL)  # The kernel kills the rest of the namespace before it lets it go.
         process.send(pids, signal.SIGCONT)
         if self.losing_disk:
-            self.losing_disk.sickness.thaw()  # A process that waits for a frozen disk does not end.
+            self.losing_disk.fail_hanging_writes()
         self._await_end(self.pids)
         if self.losing_disk:
             self.losing_disk.lose_power()

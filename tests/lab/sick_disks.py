@@ -55,6 +55,9 @@ class Sickness:
             self.thaw()
             raise OSError(f"{self.root} cannot be frozen; see the warden's log")
 
+    def hangs(self) -> bool:
+        return self._freezer is not None
+
     def thaw(self) -> None:
         if self._freezer:
             self._freezer.communicate()
