@@ -234,7 +234,9 @@ class Action {
     // It no longer takes writes, so the demotion has succeeded whether or not it starts as a replica.
     Keeper keeper(instance_, layout, parameters());
     keeper.leave_start_to_keeper();
-    if (const auto told = keeper.run_until(after(80), [](const Decision&) { return true; }); !told)
+    // Without Corosync nobody can be told, and the address is stopped only after this demotion.
+    const Time until = std::min(after(80), clock_now() + Seconds(5));
+    if (const auto told = keeper.run_until(until, [](const Decision&) { return true; }); !told)
       say(told.error().message);
     if (const auto kept = instance_.start(Process::kKeeper); !kept) say(kept.error().message);
     return {};
