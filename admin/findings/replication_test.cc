@@ -358,6 +358,7 @@ TEST_F(Replicated, WhatIfPromisesNoPromotionThatTooFewDisksCouldRecord) {
                            R"(</instance_attributes></transient_attributes>)";
   state.append_buffer(sick.data(), sick.size());
   EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3}), IsEmpty());
+  EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3, .without_majority = true}), ElementsAre("n2"));
 }
 
 TEST_F(Replicated, WhatIfSaysThatAStrictPrimaryWaitsWithoutAReplica) {

@@ -55,6 +55,7 @@ pengine::Votes votes_in(const ipc::Status& status) {
                        .tie_breaker = status.auto_tie_breaker()};
   for (const ipc::Status::Member& node : status.nodes())
     votes.of_node[node.name()] = static_cast<int>(node.votes());
+  votes.without_majority = status.has_engine() || status.last_man_standing() || status.allow_downscale();
   return votes;
 }
 

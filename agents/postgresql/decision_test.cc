@@ -475,6 +475,15 @@ TEST_F(Deciding, APromotionDoesNotWaitForAHolderWhoseDiskHangs) {
   EXPECT_EQ(after().step, Step::kPromote);
 }
 
+TEST_F(Deciding, AHolderWhoseDiskHangsIsDismissedInAnIdleDatabaseToo) {
+  become_primary();
+  at_.server.senders["n1"].flushed = at_.server.position.lsn;
+  after();
+  EXPECT_TRUE(after(Seconds(10)).report.dismissed.empty());
+  at_.cluster.peers["n1"].pulse = Pulse{.disk = Disk::kHangs};
+  EXPECT_TRUE(after().report.dismissed.contains("n1"));
+}
+
 TEST_F(Deciding, AReplicaStaysInSyncWithAPrimaryWhoseDiskHangs) {
   at_.cluster.peers["n1"].pulse = Pulse{.disk = Disk::kHangs};
   after();

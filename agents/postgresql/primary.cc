@@ -122,7 +122,10 @@ class Leader {
     memory_.joins.erase(node);
     // A promotion waits until the holders have stored its record, which one whose disk hangs cannot do.
     const Disk disk = standing_.pulse_of(node).disk;
-    const bool cannot_store = disk == Disk::kFails || (disk == Disk::kHangs && !ready);
+    // In an idle database it never falls behind, but a restarted primary would have to wait for it.
+    const bool stands_long =
+        !at_.disk.is_late() && at_.now - memory_.watches.at(node).advanced > at_.policy.replica_timeout;
+    const bool cannot_store = disk == Disk::kFails || (disk == Disk::kHangs && (!ready || stands_long));
     // A primary whose own disk is sick needs every holder, because one of them is to take over.
     const bool troubled =
         !sick_ && (too_far || cannot_store || stalled_for(node) > at_.policy.replica_timeout);

@@ -15,6 +15,11 @@
 namespace systole::pengine {
 namespace {
 
+bool is_plain_majority(const cib::Document& document, LocalTime now, const Votes& votes) {
+  return votes.device == 0 && !votes.tie_breaker && !votes.without_majority &&
+         cib::ClusterProperties(document.root(), now).text("no-quorum-policy") != "ignore";
+}
+
 // The holders that are lost and not fenced. The agent goes on without them only in a plain majority, because
 // they might otherwise have quorum too.
 std::set<std::string> awaited_holders(const cib::Document& document, const ReplicatedDatabase& database,
@@ -26,13 +31,12 @@ std::set<std::string> awaited_holders(const cib::Document& document, const Repli
         std::string_view(state.attribute("expected").value()) != "down")
       lost.insert(copy.node);
   const bool has_majority = document.root().attribute("have-quorum").as_bool() &&
-                            living_nodes(document).size() > 1 && votes.device == 0 && !votes.tie_breaker &&
-                            cib::ClusterProperties(document.root(), now).text("no-quorum-policy") != "ignore";
+                            living_nodes(document).size() > 1 && is_plain_majority(document, now, votes);
   return has_majority ? std::set<std::string>() : lost;
 }
 
 // In a plain majority, a promotion needs its record on the disks of most nodes.
-bool lacks_disks(const cib::Document& document, const Votes& votes) {
+bool lacks_disks(const cib::Document& document, LocalTime now, const Votes& votes) {
   int sick = 0, working = 0;
   for (const std::string& node : living_nodes(document)) {
     const auto state =
@@ -41,7 +45,7 @@ bool lacks_disks(const cib::Document& document, const Votes& votes) {
     (state.disk == cib::Sickness::Disk::kWorks ? working : sick) +=
         given == votes.of_node.end() ? 1 : given->second;
   }
-  return sick > 0 && votes.expected > 2 && votes.device == 0 && !votes.tie_breaker &&
+  return sick > 0 && votes.expected > 2 && is_plain_majority(document, now, votes) &&
          2 * working <= votes.expected;
 }
 
@@ -167,7 +171,7 @@ std::set<std::string> follow_replication(Situation& situation, const std::vector
     const bool fences = cib::ClusterProperties(situation.document.root(), now).flag("stonith-enabled");
     PaperAgent agent(situation.document, database, *database.record,
                      awaited_holders(situation.document, database, now, votes));
-    if (agent.follow(previous, fences, !lacks_disks(situation.document, votes)))
+    if (agent.follow(previous, fences, !lacks_disks(situation.document, now, votes)))
       situation.assumptions.insert(
           fmt::format("a replica of {} that starts catches up; if all copies restart, the agent waits for "
                       "those that were in sync, and may then choose any of them",

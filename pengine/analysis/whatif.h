@@ -26,6 +26,8 @@ struct Votes {
   std::map<std::string, int> of_node = {};  // Others have one vote.
   int device = 0;                           // Of a quorum device that votes now.
   bool tie_breaker = false;                 // auto_tie_breaker
+  bool without_majority =
+      false;  // A minority of the daemons can have quorum: over Corosync, or by an election.
 };
 
 std::vector<std::string> vote_assumptions(const Votes& votes);

@@ -11,6 +11,7 @@ inline pengine::Votes votes_of(const ClusterInfo& info) {
   for (const ClusterInfo::Node& node : info.nodes) votes.of_node[node.name] = static_cast<int>(node.votes);
   votes.device = info.device_casts ? static_cast<int>(info.device_votes) : 0;
   votes.tie_breaker = info.auto_tie_breaker;
+  votes.without_majority = info.engine || info.last_man_standing || info.allow_downscale;
   return votes;
 }
 
