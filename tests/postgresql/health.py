@@ -4,7 +4,6 @@ import contextlib
 import dataclasses
 import itertools
 import json
-import subprocess
 import threading
 import time
 from collections.abc import Iterator
@@ -33,9 +32,9 @@ def complaints(site: Site, node: str) -> str:
 
 
 def ask(site: Site, node: str) -> Answer | None:
-    """None if the node is off, or its daemon does not answer."""
+    """None if the node is off, or has no daemon. A command that hangs fails the round."""
     asked = time.monotonic()
-    with contextlib.suppress(LabError, subprocess.TimeoutExpired, json.JSONDecodeError):
+    with contextlib.suppress(LabError, json.JSONDecodeError):
         passes = not complaints(site, node)
         [database] = json.loads(site.lab.exec(node, "crm", "status", "json", check=True).stdout)["replication"]
         return Answer(node, asked, time.monotonic(), passes, database["writable"])

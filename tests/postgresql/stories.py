@@ -50,6 +50,7 @@ class Teller:
     def sick(self) -> None:
         """Writes must resume while one disk stays sick."""
         fault, node = self.dice.choice(list(SICKNESS)), self.dice.choice([self.primary, self.replica])
+        started = self.site.query(self.primary, "select pg_postmaster_start_time()")
         self._strike(fault, node)
         with self.game.judging_health(healthy := [each for each in self.site.nodes if each != node]):
             if self._can_serve(fault, node):
@@ -57,6 +58,8 @@ class Teller:
             else:
                 self.game.pause(20)
             self._pause(8)
+        if node != self.primary and self.site.query(self.primary, "select pg_postmaster_start_time()") != started:
+            self.game.violations.append(Violation(Offence.HARM, f"the healthy primary was stopped for the disk of {node}"))
 
     def stall(self) -> None:
         """One disk hangs for less than the limit, or all hang for longer and return one by one. Nothing may be stopped."""
