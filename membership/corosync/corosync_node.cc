@@ -583,9 +583,9 @@ bool CorosyncNode::has_room(std::size_t size) {
   return false;
 }
 
-// Events stay with Corosync, whose flow control then holds the senders.
 void CorosyncNode::set_lead(Lead lead) { state_->reserve.set_lead(lead); }
 
+// Events stay with Corosync, whose flow control then holds the senders.
 void CorosyncNode::set_congested(bool congested) {
   State& s = *state_;
   if (std::exchange(s.congested, congested) && !congested && s.connected) s.watch(s.cpg_socket, true);
