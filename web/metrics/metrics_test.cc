@@ -34,6 +34,7 @@ TEST(Metrics, OfTheCib) {
       <expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location></constraints>
     </configuration><status><node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member">
       <transient_attributes id="1"><instance_attributes id="s"><nvpair id="s1" name="fail-count-p#start_0" value="INFINITY"/>
+      <nvpair id="s3" name="#sick" value="format=1 disk=hangs"/>
       <nvpair id="s2" name="fail-count-p#monitor_5000" value="2"/></instance_attributes></transient_attributes>
     </node_state></status></cib>)");
   ASSERT_TRUE(document);
@@ -43,6 +44,8 @@ TEST(Metrics, OfTheCib) {
       out,
       {"ha_cluster_pacemaker_config_last_change 1772323205",
        R"(ha_cluster_pacemaker_nodes{node="n1",status="online",type="member"} 1)",
+       R"(systole_node_sick{cause="disk-hangs",node="n1"} 1)",
+       R"(systole_node_sick{cause="disk-fails",node="n1"} 0)",
        R"(ha_cluster_pacemaker_fail_count{node="n1",resource="p"} +Inf)",
        R"(ha_cluster_pacemaker_migration_threshold{node="n1",resource="p"} 3)",
        R"(ha_cluster_pacemaker_node_attributes{name="api_token",node="n1",value="******"} 1)",
