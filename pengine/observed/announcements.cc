@@ -29,6 +29,10 @@ Announcement::Progress progress_of(const Announcement& change, const cib::Docume
   if (fenced && (change.task == Task::kStop || change.task == Task::kDemote))
     return Announcement::Progress::kDone;
   const pugi::xml_node last = last_one_time_entry(state, change.instance);
+  // A promotion takes the place of the start before it.
+  if (change.task == Task::kStart && has_value(last, "operation", "promote") &&
+      !has_value(last, "transition-key", change.after))
+    return Announcement::Progress::kDone;
   if (!has_value(last, "operation", task_name(change.task))) return Announcement::Progress::kNotDone;
   if (has_value(last, "op-status", "-1")) return Announcement::Progress::kUnderWay;
   const bool done = has_value(last, "op-status", "0") && has_value(last, "rc-code", "0") &&
