@@ -1,6 +1,7 @@
 #include "base/os/log_writer.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <spdlog/details/log_msg_buffer.h>
 #include <spdlog/details/os.h>
@@ -132,7 +133,8 @@ struct LogWriter::State {
   bool takes_fields = false;
   std::mutex mutex;
   std::condition_variable wake;
-  enum class Mode { kDirect, kQueue, kEnded } mode = Mode::kDirect;
+  // kUnlessBlocked: as kDirect while standard error takes a line at once, and as kQueue from then on.
+  enum class Mode { kDirect, kUnlessBlocked, kQueue, kEnded } mode = Mode::kDirect;
   std::deque<spdlog::details::log_msg_buffer> lines;
   std::size_t missing = 0;  // Lines for which there was no room, or that could not be written.
   std::atomic<std::uint64_t> taken{0}, written{0};
@@ -181,7 +183,9 @@ void LogWriter::State::write(const Line& line) {
 
 void LogWriter::State::take(const Line& line) {
   std::unique_lock lock(mutex);
-  if (mode == Mode::kDirect) {
+  if (pollfd errors{STDERR_FILENO, POLLOUT, 0}; mode == Mode::kUnlessBlocked && ::poll(&errors, 1, 0) != 1)
+    mode = Mode::kQueue;
+  if (mode == Mode::kDirect || mode == Mode::kUnlessBlocked) {
     lock.unlock();
     return write(line);
   }
@@ -232,7 +236,7 @@ LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
     states_.back()->takes_fields = true;
     return;
   }
-  if (targets.standard_error) add(std::make_shared<StandardErrorSink>(), State::Mode::kQueue);
+  if (targets.standard_error) add(std::make_shared<StandardErrorSink>(), State::Mode::kUnlessBlocked);
   if (targets.syslog) {
     add(std::make_shared<spdlog::sinks::syslog_sink_mt>(program_invocation_short_name, LOG_PID, LOG_DAEMON,
                                                         false),

@@ -31,8 +31,9 @@ class LogWriter {
   LogWriter& operator=(const LogWriter&) = delete;
 
   Logger::SubjectSink sink() const;
-  // Once, when the process may have threads. Until then lines are written at once to the file, and wait for
-  // the other targets. If this is never called, the first target gets them when the writer ends.
+  // Once, when the process may have threads. Until then lines are written at once to the file, and to
+  // standard error unless that is blocked. They wait for the other targets. If this is never called, the
+  // first target gets them when the writer ends.
   void start();
 
   struct State;  // Of one target.

@@ -115,14 +115,10 @@ TEST_F(LogWriterTest, EachTargetHasAllLines) {
   EXPECT_EQ(content(path()), text);
 }
 
-TEST_F(LogWriterTest, StandardErrorIsNotWrittenBeforeTheStartButAfterOneThatFailed) {
+TEST_F(LogWriterTest, StandardErrorIsWrittenAtOnceBeforeTheStart) {
   ::testing::internal::CaptureStderr();
-  {
-    const LogWriter writer({"", true, false, ""}, "n1");
-    Logger(writer.sink(), "test").notice("before");
-    EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
-    ::testing::internal::CaptureStderr();
-  }
+  const LogWriter writer({"", true, false, ""}, "n1");
+  Logger(writer.sink(), "test").notice("before");
   EXPECT_NE(::testing::internal::GetCapturedStderr().find("[test] notice: before\n"), std::string::npos);
 }
 
