@@ -69,7 +69,8 @@ def full_disks(suite):
             cluster.wait_running("web", "n1")
         with suite.step("with room again, the files are written and the health check passes"):
             for node in lab.names:
-                lab.exec(node, "sh", "-c", f"rm -f {' '.join(FILLERS)}; mount -o remount,nr_inodes=10000 /var/lib/systole", check=True)
+                command = f"rm -f {' '.join(FILLERS)}; mount -o remount,nr_inodes=10000 /var/lib/systole"
+                lab.exec(node, "sh", "-c", command, check=True)
             wait_for_health(lab, lambda result: result.returncode == 0, "a good health check")
             epoch = lab.exec("n1", "cibadmin", "-Q").stdout.split(' epoch="')[1].split('"')[0]
             expect(f' epoch="{epoch}"' in lab.exec("n1", "cat", "/var/lib/pacemaker/cib/cib.xml").stdout, "cib.xml is outdated")

@@ -121,7 +121,7 @@ class LocalHost final : public Host {
   }
   Result<std::vector<std::string>> members_with_device_vote() override {
     return named(context_.cluster()
-                     .and_then([](const auto& session) { return session->info(); })
+                     .and_then([](const auto& session) { return session->info(true); })
                      .map([](const cli::ClusterInfo& info) {
                        std::vector<std::string> names;
                        for (const cli::ClusterInfo::Node& node : info.nodes)
