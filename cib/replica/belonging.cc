@@ -69,7 +69,12 @@ void Belonging::join(ClusterIdentity identity, bool is_running) {
 }
 
 void Belonging::note_change(const Op& op) {
-  if (!identity_.counts && is_by_person(op)) set({identity_.id, true, site_.label});
+  if ((identity_.counts && !quorum_lasts_.pending()) || !is_by_person(op)) return;
+  if (!identity_.counts)
+    set({identity_.id, true, site_.label});
+  else if (identity_.was_stored_under(site_.label))
+    // The start is over, so no cib.xml is loaded over this change when another node arrives.
+    quorum_lasts_.start({}, [this] { run(); });
 }
 
 void Belonging::on_support(Support support) {

@@ -453,6 +453,20 @@ TEST_F(HostsWithAPast, AnEditedFileIsLoadedOnlyWhenTheWholeClusterStarts) {
   expect_on({1, 2, 3}, "mall ", 1);
 }
 
+TEST_F(HostsWithAPast, AnEditedFileIsNotLoadedOverAChangeThatWasMadeWithQuorumSince) {
+  found({1, 2}, "production", "shop");
+  std::string edited = record_export({1, 2});
+  edited.replace(edited.find("shop"), 4, "mall");
+  put_export({1, 2}, edited);
+  restart({1, 2});
+  form({1});
+  replica(1).set_quorum({.quorate = true});
+  replica(1).on_quorum(false);
+  add(1, "later");
+  form({1, 2});
+  expect_on({1, 2}, "shop later ", 2);
+}
+
 TEST_F(HostsWithAPast, ANodeThatIsDeletedFromEachFileIsGoneAndNoBackupBringsItBack) {
   found({1, 2, 3}, "production", "shop");
   const std::string backup = replica(1).document().serialize();
