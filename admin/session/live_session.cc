@@ -67,7 +67,7 @@ class LiveSession : public Session {
 
   Place place() const override { return Place::kLive; }
   std::string name() const override { return "live"; }
-  void set_timeout(Duration timeout) override { usual_timeout_ = timeout; }
+  void set_timeout(Duration timeout) override { chosen_timeout_ = timeout; }
 
   Result<std::string> cib(cib::Op op, bool dry_run) override {
     if (op.kind == cib::Op::Kind::kQuery || dry_run || cib::is_for_status(op))
@@ -86,7 +86,7 @@ class LiveSession : public Session {
     // A remark for the journal. A connection has one name for all its requests, so it needs its own.
     if (const std::string remark = std::exchange(op.client, {}); !remark.empty()) {
       LiveSession remarked(paths_, client_name_ + ' ' + remark, who_);
-      remarked.set_timeout(usual_timeout_);
+      remarked.chosen_timeout_ = chosen_timeout_;
       return remarked.send(std::move(op), dry_run);
     }
     // What the daemon does not do on its main loop is done here.
@@ -103,6 +103,7 @@ class LiveSession : public Session {
     if (!decoded) return decoded;
     op.xml = std::move(*decoded);
     if (op.kind == cib::Op::Kind::kReplace && op.section.empty()) keep_feature_set(op.xml);
+    const bool is_change = op.kind != cib::Op::Kind::kQuery && !dry_run;
     Request request;
     ipc::CibRequest& body = *request.mutable_cib();
     body.set_kind(wire_kind(op.kind));
@@ -114,7 +115,8 @@ class LiveSession : public Session {
     body.set_no_children(op.no_children);
     body.set_node_path(op.node_path);
     body.set_dry_run(dry_run);
-    auto response = call(std::move(request));
+    auto response =
+        call(std::move(request), chosen_timeout_.value_or(is_change ? kChangeTimeout : kUsualTimeout));
     if (!response) return fail(response.error());
     if (response->acceptance() == Response::WITHOUT_QUORUM) warn_without_quorum();
     for (const std::string& kept : response->items())
@@ -491,7 +493,9 @@ class LiveSession : public Session {
                 who_.user);
   }
 
-  Result<Response> call(Request request) { return call(std::move(request), usual_timeout_); }
+  Result<Response> call(Request request) {
+    return call(std::move(request), chosen_timeout_.value_or(kUsualTimeout));
+  }
 
   Result<Response> call(Request request, Duration timeout, const ipc::Patience& patience = {}) {
     // The daemon keeps a fence agent's attribute through the fencing, and names the agent whose call it
@@ -558,7 +562,9 @@ class LiveSession : public Session {
   ipc::Identity who_;
   FindAgent find_agent_;
   bool user_judged_ = false;
-  Duration usual_timeout_ = Seconds(30);
+  static constexpr Seconds kUsualTimeout{30};
+  static constexpr Seconds kChangeTimeout{120};  // A change can wait for a hanging disk for over a minute.
+  std::optional<Duration> chosen_timeout_;
   std::string last_patch_;
   std::optional<Time> last_without_quorum_;
   std::optional<ipc::Client> client_, events_;
