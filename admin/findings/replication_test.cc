@@ -152,6 +152,23 @@ TEST_F(Replicated, AReadyReplicaIsNoFailoverIfTheClusterWouldNotPromoteIt) {
             pengine::Failover::kPrevented);
 }
 
+TEST_F(Replicated, ATakeoverIsExaminedForWhatItWouldLeaveBehind) {
+  const auto after = [&](const char* change) {
+    configure(change);
+    settle();
+    return pengine::replicated_databases(document_, now_, {.expected = 2, .two_node = true}).at(0);
+  };
+  const auto usual = after("primitive other Dummy\nlocation pinned other -inf: n2");
+  EXPECT_TRUE(usual.fences_failed_stop);
+  EXPECT_FALSE(usual.strands_dependent);
+  EXPECT_TRUE(after("colocation chain inf: other ip").strands_dependent);
+  EXPECT_FALSE(after("primitive other Dummy meta target-role=Stopped").strands_dependent);
+  EXPECT_TRUE(after("location banned ip -inf: n2").strands_dependent);
+  const auto blocking = after("primitive db ocf:systole:PostgreSQL op stop on-fail=block");
+  EXPECT_EQ(blocking.successor, "n2");
+  EXPECT_FALSE(blocking.fences_failed_stop);
+}
+
 TEST_F(Replicated, TheReportOfALostNodeIsNotBelieved) {
   pengine::inject_node(document_, "n2", false, false);
   EXPECT_THAT(status(), AllOf(HasSubstr("because no replica is ready"), HasSubstr("n2: offline")));

@@ -153,7 +153,6 @@ Result<ClusterView> ClusterLink::read() {
   const cib::ClusterProperties properties(document.root(), now);
   read_quorum(status, properties.text("no-quorum-policy"), view.facts);
   view.facts.remedies_sickness = cib::parse_boolean(properties.text("sick-node-remedy")).value_or(true);
-  view.facts.fences = properties.flag("stonith-enabled");
   votes_ = votes_in(status);
   for (const ipc::Status::Member& node : status.nodes()) {
     const auto report = found.reports.find(node.name());
@@ -182,12 +181,14 @@ Result<ClusterView> ClusterLink::read() {
   return view;
 }
 
-std::string ClusterLink::successor() {
+Successor ClusterLink::successor() {
   if (!successor_ && document_)
     for (const auto& database :
          pengine::replicated_databases(*document_, local_time(std::chrono::system_clock::now()), votes_))
-      if (database.id == resource_) successor_ = database.successor;
-  return successor_.value_or("");
+      if (database.id == resource_)
+        successor_ =
+            Successor{database.strands_dependent ? "" : database.successor, database.fences_failed_stop};
+  return successor_.value_or(Successor());
 }
 
 Result<void> ClusterLink::set_attribute(const std::string& name, const std::optional<std::string>& value,

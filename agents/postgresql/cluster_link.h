@@ -33,8 +33,7 @@ class ClusterLink {
   // kUnsupported: this node is no member.
   Result<ClusterView> read();
   bool wait_for_change(Duration limit);
-  // The node that would be promoted if the primary's were fenced, or nothing. Call it directly after read().
-  std::string successor();
+  Successor successor();  // Of the primary. Call it directly after read().
 
   Result<void> publish(const Report& report);
   Result<void> set_pulse(const std::optional<Pulse>& pulse);
@@ -56,8 +55,8 @@ class ClusterLink {
   std::optional<cib::Document> document_;  // Nothing: it has changed.
   std::uint64_t ring_ = 0;                 // In which it was read.
   pengine::Votes votes_;
-  std::optional<std::string> successor_;  // For that document.
-  Time rest_until_{};                     // Reading a large CIB at each change would keep a processor busy.
+  std::optional<Successor> successor_;  // For that document.
+  Time rest_until_{};                   // Reading a large CIB at each change would keep a processor busy.
 };
 
 std::string score_value(int score);

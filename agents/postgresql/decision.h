@@ -41,7 +41,6 @@ struct ClusterFacts {
   bool chosen = false;                // A person has chosen this node's copy.
   std::uint64_t unix_time = 0;
   bool remedies_sickness = true;  // The property sick-node-remedy.
-  bool fences = true;             // The property stonith-enabled.
 };
 
 // What the test writes to the database's disk have shown.
@@ -205,10 +204,16 @@ struct KeeperProgress {
   std::uint64_t flushed = 0;  // The end of the WAL that it last saw a primary flush.
 };
 
+// Who would take over from this node, with all that runs with the database.
+struct Successor {
+  std::string node = {};  // Empty: nobody.
+  bool fences = true;     // This node would be fenced if its server could not be stopped.
+};
+
 struct SentryFacts {
   KeeperProgress progress = {};
-  std::string successor = {};  // The node that the cluster would promote if this one were fenced.
-  Report report = {};          // This node's last one.
+  Successor successor = {};
+  Report report = {};  // This node's last one.
 };
 
 // A new sentry begins without it, which only makes its limits begin anew.

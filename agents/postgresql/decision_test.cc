@@ -510,7 +510,7 @@ class Watching : public Deciding {
   }
 
   Pulse pulse_{.disk = Disk::kWrites};
-  SentryFacts facts_{{.reported = at_.now}, "n1"};
+  SentryFacts facts_{{.reported = at_.now}, {"n1"}};
   SentryMemory sentry_{.now = at_.now};
 };
 
@@ -544,9 +544,9 @@ TEST_F(Watching, APrimaryStaysUnlessItsReplacementWouldHelp) {
       {"its disk is only full", [&] { at_.disk = {Disk::kUnproven}; }},
       {"its WAL advances", [&] { ++facts_.progress.flushed; }},
       {"the remedy is off", [&] { at_.cluster.remedies_sickness = false; }},
-      {"there is no fencing", [&] { at_.cluster.fences = false; }},
+      {"there is no fencing", [&] { facts_.successor.fences = false; }},
       {"maintenance", [&] { at_.cluster.left_alone = true; }},
-      {"the cluster would promote nobody", [&] { facts_.successor.clear(); }},
+      {"the cluster would promote nobody", [&] { facts_.successor.node.clear(); }},
       {"the replica's disk is full", [&] { pulse_.disk = Disk::kUnproven; }},
       {"the replica's disk has just begun to hang", [&] { pulse_.answer = 7; }},
       {"an asynchronous replica lags",

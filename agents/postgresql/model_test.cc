@@ -275,13 +275,13 @@ class Model {
     if (!is_sick(node.disk)) at.disk.proven = now_;
     SentryFacts facts;
     for (const auto& [name, peer] : at.cluster.peers)
-      if (peer.report && peer.report->promotable) facts.successor = name;
+      if (peer.report && peer.report->promotable) facts.successor.node = name;
     const SentryDecision decision = decide(at, facts, node.sentry);
     if (decision.end_life) ++node.life.number;
     change_cib(node, [&](Cib& cib) { cib.pulses[node.name] = decision.pulse; });
     if (!decision.failure) return;
     EXPECT_TRUE(is_sick(node.disk));
-    expect_all_rows(named(facts.successor));
+    expect_all_rows(named(facts.successor.node));
     stop(node);
     change_cib(node,
                [&](Cib& cib) { cib.reports[node.name] = {.life = node.life, .system = kUnknownSystem}; });

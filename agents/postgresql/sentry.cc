@@ -55,7 +55,7 @@ class Sentry {
     const bool in_trouble =
         situation.promoted && (situation.disk.is_late() || is_sick(situation.disk.state()));
     const SentryDecision decision =
-        decide(situation, {instance_.progress(), in_trouble ? link_.successor() : "", own}, memory_);
+        decide(situation, {instance_.progress(), in_trouble ? link_.successor() : Successor(), own}, memory_);
     // The life ends before the pulse says so, and the cluster hears of a failure before the score falls.
     return (decision.end_life ? instance_.end_life() : Result<void>())
         .and_then([&] { return decision.failure ? resign(*decision.failure, *view) : Result<void>(); })

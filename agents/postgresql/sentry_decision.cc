@@ -25,7 +25,7 @@ bool has_all_wal(const std::string& node, const Report& own, const Pulse& own_pu
 
 // The replica that the cluster would promote is in sync, and says that it can write.
 bool has_successor(const Standing& standing, const SentryFacts& facts, const Pulse& own_pulse) {
-  const std::string& node = facts.successor;
+  const std::string& node = facts.successor.node;
   const Report* report = standing.report_of(node);
   const Pulse pulse = standing.pulse_of(node);
   if (report == nullptr || !standing.record || !standing.record->holders.contains(node)) return false;
@@ -39,7 +39,7 @@ std::optional<std::string> reason_to_resign(const Standing& standing, const Sent
   const Situation& at = standing.at;
   const bool fails = at.disk.last == Disk::kFails;
   // A server on a hanging disk may be impossible to stop, and then only fencing lets the replica take over.
-  const bool hangs = at.disk.is_late() && at.cluster.fences;
+  const bool hangs = at.disk.is_late() && facts.successor.fences;
   const bool has_flushed = memory.flushed_at == at.now;
   if (!at.promoted || at.cluster.left_alone || !at.cluster.remedies_sickness ||
       !(fails || (hangs && !has_flushed)) || !has_successor(standing, facts, own_pulse)) {
@@ -49,10 +49,10 @@ std::optional<std::string> reason_to_resign(const Standing& standing, const Sent
   const Duration counted = memory.watched - memory.excused_at;
   if (fails && counted >= kFailingFor)
     return fmt::format("the primary cannot write to its disk ({}), and {} can take over", at.disk.problem,
-                       facts.successor);
+                       facts.successor.node);
   if (std::min(counted, at.disk.waiting) >= at.policy.disk_timeout)
     return fmt::format("the primary's disk has not completed a write for {} s ({}), and {} can take over",
-                       at.disk.waiting / Seconds(1), at.disk.problem, facts.successor);
+                       at.disk.waiting / Seconds(1), at.disk.problem, facts.successor.node);
   return std::nullopt;
 }
 
@@ -105,7 +105,7 @@ SentryDecision decide(const Situation& situation, const SentryFacts& facts, Sent
     memory.question = 0;
   else if (memory.question == 0)
     memory.question = static_cast<std::uint64_t>(to_ms(situation.now.time_since_epoch()));
-  else if (standing.pulse_of(facts.successor).answer == memory.question)
+  else if (standing.pulse_of(facts.successor.node).answer == memory.question)
     decision.failure = reason;
   pulse.question = memory.question;
   decision.withdraw = decision.failure || (!situation.promoted && (decision.end_life || is_sick(pulse.disk)));

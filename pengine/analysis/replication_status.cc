@@ -5,6 +5,8 @@
 #include <map>
 
 #include "cib/reading/resources.h"
+#include "pengine/config/operations.h"
+#include "pengine/observed/attribution.h"
 
 namespace systole::pengine {
 namespace {
@@ -92,6 +94,34 @@ std::vector<Service> services_without(const cib::Document& document, const std::
   return services_of(situation.document, now);
 }
 
+// The outermost resources that are colocated with `top`, directly or through each other.
+std::vector<engine::ResourceId> dependents_of(const engine::Configuration& config, engine::ResourceId top) {
+  std::vector<engine::ResourceId> found = {top};
+  for (std::size_t next = 0; next < found.size(); ++next)
+    for (const engine::Colocation& each : config.colocations)
+      if (each.score > 0 && config[each.primary].top == found[next] &&
+          each.primary_role != Role::kUnpromoted &&
+          std::ranges::count(found, config[each.dependent].top) == 0)
+        found.push_back(config[each.dependent].top);
+  return found;
+}
+
+void examine_takeover(const cib::Document& document, LocalTime now, const std::vector<Service>& after,
+                      ReplicatedDatabase& database) {
+  const engine::Configuration config = engine::read_configuration(document, now);
+  const engine::ResourceId id = engine::configured_owner(config, database.id);
+  if (!id) return;
+  database.fences_failed_stop =
+      engine::on_fail(config, {id, config.find_node(database.primary), "stop"}) == engine::OnFail::kFence;
+  const auto dependents = dependents_of(config, config[id].top);
+  database.strands_dependent = std::ranges::any_of(services_of(document, now), [&](const Service& service) {
+    const auto then = std::ranges::find(after, service.id, &Service::id);
+    if (service.nodes.empty() || then == after.end() || !then->nodes.empty()) return false;
+    const engine::ResourceId stopped = engine::configured_owner(config, service.id);
+    return stopped && std::ranges::count(dependents, config[stopped].top) > 0;
+  });
+}
+
 }  // namespace
 
 bool DatabaseCopy::is_sick() const {
@@ -168,6 +198,7 @@ ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTim
       if (is_ready(copy) && service != after->second.end() && service->promoted == std::vector{copy.node})
         database.successor = copy.node;
     database.failover = database.successor.empty() ? Failover::kPrevented : Failover::kPossible;
+    if (!database.successor.empty()) examine_takeover(document, now, after->second, database);
   }
   return databases;
 }

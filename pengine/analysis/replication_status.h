@@ -48,7 +48,9 @@ struct ReplicatedDatabase {
   std::vector<DatabaseCopy> copies = {};                // By the name of the node.
   std::string primary = {};                             // The node that the cluster has promoted.
   Failover failover = Failover::kUnknown;
-  std::string successor = {};  // Of Failover::kPossible.
+  std::string successor = {};       // Of Failover::kPossible, like the next two.
+  bool strands_dependent = false;   // A resource that runs with the database could not follow it there.
+  bool fences_failed_stop = false;  // If the primary cannot be stopped, its node is fenced.
 
   const DatabaseCopy* find(std::string_view node) const;
   std::optional<cib::replication::Mode> mode() const;  // The primary's, or else that of any that runs.
