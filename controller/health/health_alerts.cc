@@ -1,6 +1,8 @@
 #include "controller/health/health_alerts.h"
 
 #include "base/codec.h"
+#include "cib/reading/nodes.h"
+#include "cib/reading/sickness.h"
 #include "controller/fencing/member_poll.h"
 #include "controller/records/properties.h"
 
@@ -44,7 +46,9 @@ HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, 
   node.on_view([this](const membership::View&) { on_view(); });
   node.on_change([this](const cib::Change& change) {
     if (cluster_.pacer.active()) cluster_.pacer.hurry(ports_.clock->now());
-    if (change.configuration && (host_.pacer.active() || has_alerts(node_.cib().document())))
+    const bool greeting_is_outdated = host_.pacer.active() && greeted_ && greeted_->able != is_able();
+    if (greeting_is_outdated ||
+        (change.configuration && (host_.pacer.active() || has_alerts(node_.cib().document()))))
       review_timer_.start(Duration::zero(), [this] { review(); });
   });
   node.on_shared([this](NodeId sender, ByteView message) {
@@ -103,8 +107,15 @@ void HealthAlerts::review() {
   dispatch();
 }
 
+// With a silent executor, a check neither runs nor fails.
+bool HealthAlerts::is_able() const {
+  const pugi::xml_node state = cib::node_state(node_.cib().document(), node_.name());
+  return host_.failure.empty() && cluster_.failure.empty() &&
+         !cib::Sickness::from(cib::transient_value(state, cib::kSickAttribute)).executor_silent;
+}
+
 void HealthAlerts::greet() {
-  const Standing standing{host_.failure.empty() && cluster_.failure.empty(), announcer_ && with_quorum_};
+  const Standing standing{is_able(), announcer_ && with_quorum_};
   if (greeted_ == standing) return;
   load();
   Writer body;

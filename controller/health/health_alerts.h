@@ -55,6 +55,7 @@ class HealthAlerts {
   void on_message(NodeId sender, Message kind, ByteView body);
   void on_greeting(NodeId sender, ByteView body);
   void review();
+  bool is_able() const;
   void greet();
   void tend_ledger();
 

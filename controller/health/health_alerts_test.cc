@@ -2,7 +2,9 @@
 
 #include <gmock/gmock.h>
 
+#include "cib/reading/sickness.h"
 #include "controller/health/trial.h"
+#include "controller/records/attributes.h"
 #include "controller/testing/cluster_fixture.h"
 
 namespace systole::controller::health {
@@ -343,6 +345,20 @@ TEST_F(HealthAlertsTest, ACheckThatFailsIsAnnouncedEndsNothingAndIsTakenOver) {
   EXPECT_THAT(news(), UnorderedElementsAre("end daemon-warning n1", "end daemon-warning n2",
                                            "end daemon-warning n3"));
   for (const auto& [name, life] : lives) EXPECT_THAT(life->health.warnings(), IsEmpty());
+}
+
+TEST_F(HealthAlertsTest, AnAnnouncerWhoseExecutorIsSilentIsReplaced) {
+  begin();
+  Node& announcer = cluster->node("n3");
+  auto op = attribute_op(announcer.cib().document(), announcer.config(), "n3", cib::kSickAttribute,
+                         cib::Sickness{.executor_silent = true}.text(), false);
+  ASSERT_TRUE(op);
+  announcer.cib().submit(std::move(*op), [](const Result<cib::Applied>&) {});
+  pass(1);
+  down = {"db"};
+  pass(20);
+  ASSERT_THAT(news(), ElementsAre("begin not-running db"));
+  EXPECT_EQ(received.back()["from"], "n2");
 }
 
 TEST_F(HealthAlertsTest, SlowChecksTakeAFifthOfTheTimeHoweverOftenTheCibChanges) {
