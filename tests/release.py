@@ -30,8 +30,8 @@ DRAW_SEEDS = ("chaos", "chaos-past", "chaos-sick", "postgresql")
 # Guests see this machine's root, which another job's apt would change under them. They also share build/packages and a kernel.
 HAS_GUESTS = r"(^|/)(vmlab|debian-root)$|qemu-system"
 # These parts and jobs share packages, measure times, or run several labs themselves.
-ALONE = ("portable-*", "chaos", "chaos-past", "chaos-sick", "postgresql", "postgresql-stale-unrecorded", "postgresql-old-record-trusted",
-         "fencing-test_patience", "fencing-test_two_node_bench", "clients-test_remote_load")
+ALONE = ("portable-*", "chaos", "chaos-past", "chaos-sick", "postgresql", "postgresql-stale-unrecorded",
+         "postgresql-old-record-trusted", "fencing-test_patience", "fencing-test_two_node_bench", "clients-test_remote_load")
 # These jobs compute more than they wait, so each takes a whole core of the shared lane.
 COMPUTING = ("conformance-*", "browser-*", "web-*", "chaos-few", "clients-test_command_lines", "clients-test_crm*",
              "clients-test_pcs", "replicas-*")
