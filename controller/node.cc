@@ -578,9 +578,10 @@ void Node::cleanup(const Cleanup& what, std::function<void(Result<void>)> done) 
   }
 }
 
-Result<void> Node::declare_failed(const std::string& resource) {
+Result<void> Node::declare_failed(const std::string& resource, const std::string& reason) {
   if (!state_->replica.synced()) return fail(Errc::kUnavailable, "the cluster is just forming: try again");
-  return state_->runner.declare_failed(resource, "Declared failed with crm_resource --fail");
+  return state_->runner.declare_failed(resource,
+                                       reason.empty() ? "Declared failed with crm_resource --fail" : reason);
 }
 
 void Node::recheck() {

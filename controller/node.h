@@ -124,7 +124,7 @@ class Node {
     cleanup(Cleanup{resource, node, false, {}, {}}, std::move(done));
   }
   // Runner::declare_failed().
-  Result<void> declare_failed(const std::string& resource);
+  Result<void> declare_failed(const std::string& resource, const std::string& reason);
   // corosync.conf is read again on all members, or a new cluster key taken, while the ring runs:
   // ring_changes.h.
   void reload_ring(RingChanges::Done done);

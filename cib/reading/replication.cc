@@ -31,6 +31,7 @@ static auto parts_of(Is<Position> auto& v) { return std::tie(v.timeline, v.lsn);
 static auto parts_of(Is<Life> auto& v) { return std::tie(v.incarnation, v.number); }
 static auto parts_of(Is<Record::Version> auto& v) { return std::tie(v.era, v.term, v.serial); }
 static auto parts_of(Is<Report::Replica> auto& v) { return std::tie(v.lag, v.kept_from, v.connected); }
+static auto parts_of(Is<Record::Debt> auto& v) { return std::tie(v.from.timeline, v.from.lsn, v.timeline); }
 
 static void each_field(Is<Record> auto& v, const auto& visit) {
   visit("version", v.version);
@@ -40,6 +41,7 @@ static void each_field(Is<Record> auto& v, const auto& visit) {
   visit("timeline", v.timeline);
   visit("floor", v.floor);
   visit("holders", v.holders);
+  visit("debts", v.debts);
 }
 
 static void each_field(Is<Report> auto& v, const auto& visit) {
@@ -64,6 +66,36 @@ static void each_field(Is<Report> auto& v, const auto& visit) {
   visit("forks", v.forks);
   visit("oldest-wal", v.oldest_wal);
   visit("rewindable", v.rewindable);
+  visit("level", v.level);
+  visit("old-name", v.old_name);
+  visit("by-hand", v.by_hand);
+  visit("dormant", v.dormant);
+  visit("gone-back", v.gone_back);
+  visit("disputes", v.disputes);
+  visit("disk-full", v.disk_full);
+  visit("bad-parameter", v.bad_parameter);
+  visit("taken-back", v.taken_back);
+  visit("checked", v.checks.done);
+  visit("login-error", v.checks.login_error);
+  visit("refused-reload", v.checks.refused_reload);
+  visit("refused-start", v.checks.refused_start);
+  visit("unloaded-file", v.checks.unloaded_file);
+  visit("pending-restart", v.checks.pending_restart);
+  visit("settings", v.checks.settings);
+  visit("left-slots", v.checks.left_slots);
+  visit("feeds-back", v.checks.feeds_back);
+  visit("failover-slots", v.checks.failover_slots);
+  visit("archive-error", v.checks.archive_error);
+  visit("backlog", v.backlog.files);
+  visit("backlog-first", v.backlog.first);
+  visit("backlog-directory", v.backlog.directory);
+  visit("backlog-error", v.backlog.error);
+  visit("collected", v.backlog.collected);
+  visit("unreplayed", v.unreplayed);
+  visit("impostors", v.impostors);
+  visit("archived", v.archived);
+  visit("owed", v.owed);
+  visit("holes", v.holes);
 }
 
 static void each_field(Is<Pulse> auto& v, const auto& visit) {

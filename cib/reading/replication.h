@@ -23,6 +23,8 @@ inline std::string report_attribute(const std::string& resource) { return resour
 inline std::string pulse_attribute(const std::string& resource) { return resource + "-pulse"; }    // Private.
 // A person sets this transient attribute to "true" on the node whose copy is to be promoted.
 inline std::string choice_attribute(const std::string& resource) { return resource + "-chosen"; }
+// A person sets this transient attribute to "true" on the primary's node to dismiss the archive's holes.
+inline std::string dismissal_attribute(const std::string& resource) { return resource + "-dismiss-holes"; }
 
 // A place in the write-ahead log (WAL).
 struct Position {
@@ -52,6 +54,14 @@ struct Record {
   std::uint64_t floor = 0;                         // Every holder's WAL reaches at least this far.
   // The nodes that have every acknowledged transaction, the primary included. Only they may be promoted.
   std::map<std::string, Life> holders;
+
+  // WAL that a former primary may not have archived. The agent of release 0.3.0 drops these.
+  struct Debt {
+    Position from;               // The start of the first such segment.
+    std::uint32_t timeline = 0;  // They reach to the end of this timeline.
+    bool operator==(const Debt&) const = default;
+  };
+  std::map<std::string, Debt> debts;
 
   bool operator==(const Record&) const = default;
   std::string text() const;
@@ -89,7 +99,7 @@ enum class Obstacle : std::uint8_t {
   kNoRewind,      // It streams, but would need a whole copy in place of a rewind: `detail`.
   // On the primary:
   // Writes wait for `nodes`, which do not answer. They may still think that they can be promoted, or else
-  // `detail` says why no record without them is stored.
+  // `detail` says why no record without them is stored. Without `nodes`, only `detail` tells the cause.
   kWritesWait,
   kNoReplica,  // Writes wait for any replica, because of replication=strict.
   // Readers derive these from the pulse. No report has them, because release 0.3.0 could not read it.
@@ -99,6 +109,41 @@ enum class Obstacle : std::uint8_t {
 };
 
 enum class Mode : std::uint8_t { kSync, kStrict, kAsync };
+
+// What the agent finds when it examines a running server through a new login, every few seconds.
+struct Checks {
+  bool done = false;           // The server has been examined since its start. Otherwise all else is empty.
+  std::string login_error;     // The agent cannot open a new session, which a promotion needs.
+  std::string refused_reload;  // An error in the configuration, for which PostgreSQL rejects every reload.
+  std::string refused_start;   // Another error or an unsuitable setting, for which the next start would fail.
+  std::string unloaded_file;   // It has changed since PostgreSQL last read it.
+  std::set<std::string> pending_restart;  // Settings whose new value needs a restart.
+  // A checksum of each configured setting that should be the same on all nodes, and one for "pg_hba.conf".
+  std::map<std::string, std::string> settings;
+
+  // Of a replica: slots that are not the agent's, that nobody uses, and that keep dead rows.
+  std::set<std::string> left_slots;
+  bool feeds_back = false;  // hot_standby_feedback is on, so those slots hold back vacuum on the primary.
+  // The logical slots with the option `failover` that a primary has, or that a replica has synchronized.
+  std::set<std::string> failover_slots;
+
+  // Of a primary: why its archiver fails or stands still. It is told until the archiver has caught up.
+  std::string archive_error;
+
+  bool operator==(const Checks&) const = default;
+};
+
+// WAL that this node has written as a primary, and that PostgreSQL had not archived when it stopped.
+struct Backlog {
+  unsigned files = 0;     // That the agent has yet to archive.
+  std::string first;      // The name of the oldest.
+  std::string directory;  // Where they are kept.
+  std::string error;      // Of the last attempt.
+  // Up to the end of this timeline, all that the node had not archived has gone into the backlog.
+  std::uint32_t collected = 0;
+
+  bool operator==(const Backlog&) const = default;
+};
 
 struct Report {
   State state = State::kStopped;
@@ -118,7 +163,26 @@ struct Report {
   std::string directory;    // The data directory.
   unsigned kept = 0;        // Directories named DIRECTORY.kept-* that hold what a repair has put aside.
 
-  // Only a primary tells the rest.
+  // The agent of release 0.3.0 tells none of this group.
+  unsigned level = 0;     // 1 since release 0.4.0.
+  bool old_name = false;  // This replica still streams under the name that release 0.3.0 gave it.
+  bool by_hand = false;   // A person has started this replica, so it is not in sync during the maintenance.
+  // PostgreSQL was shut down cleanly as a primary, and stays stopped until some node is promoted. The state
+  // is kWaiting.
+  bool dormant = false;
+  // This copy has less WAL than it had before, as after a restore. Without a primary, the obstacle is kStale.
+  bool gone_back = false;
+  // This copy has acknowledged transactions that the primary lacks, and waits for a person. The obstacle is
+  // kRepairFailed.
+  bool disputes = false;
+  bool disk_full = false;
+  std::string bad_parameter;         // Why the resource's changed parameters have not taken effect.
+  std::set<std::string> taken_back;  // Settings of ALTER SYSTEM that the agent has undone within an hour.
+  Checks checks;
+  Backlog backlog;
+
+  // Only a primary tells the rest. Since level 1, other copies also tell `hosts` and `port` while there is
+  // no primary.
   struct Replica {
     std::uint64_t lag = 0;        // Bytes of WAL that it has not written to its disk.
     std::uint64_t kept_from = 0;  // The primary keeps WAL for it from here on. 0: it keeps none.
@@ -132,6 +196,14 @@ struct Report {
   std::vector<Position> forks;   // Where each of its latest former timelines ended.
   std::uint64_t oldest_wal = 0;  // It has no WAL before this.
   bool rewindable = false;       // It has made a checkpoint on its timeline, which pg_rewind needs.
+  // Since level 1:
+  std::map<std::string, std::uint64_t> unreplayed;  // Bytes that each replica has written but not replayed.
+  // By node, the address of another server that streams under that node's name.
+  std::map<std::string, std::string> impostors;
+  Position archived;  // The first segment that may not be in the archive. Zero: it archives nothing.
+  // By former primary, the segments that the archive may lack, as "FIRST to LAST". Those in `owed` wait for
+  // that node. It no longer has those in `holes`, or has been removed.
+  std::map<std::string, std::string> owed, holes;
 
   bool is_primary() const { return state == State::kPrimary || state == State::kPromoting; }
   bool operator==(const Report&) const = default;

@@ -72,7 +72,7 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
   if (const ipc::ControlRequest& control = request.control();
       control.kind() == ipc::ControlRequest::FAIL_RESOURCE) {
     if (control.node() != node.name()) return respond({});
-    const Response outcome = response_of(node.declare_failed(control.resource()));
+    const Response outcome = response_of(node.declare_failed(control.resource(), control.reason()));
     // After the failure has been submitted, so that whoever then waits for the cluster waits for its
     // recovery.
     ports.timers->post([respond, outcome] { respond(outcome); });
