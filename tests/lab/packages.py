@@ -24,6 +24,7 @@ SETS = {
     "galera": (["mariadb-server", "mariadb-server-core", "mariadb-client", "mariadb-client-core", "galera-4", "rsync", "lsof"],
                ("lib",)),
     **{f"postgresql-{version}": ([f"postgresql-{version}", f"postgresql-client-{version}"], ("lib",)) for version in (15, 17)},
+    "pgbackrest": (["pgbackrest"], ("lib",)),
     "paf": (["resource-agents-paf"], ()),  # Installed, it would bring Pacemaker.
     "patroni": (["patroni", "python3-etcd", "etcd-server"], ("python3-",)),  # Installed, etcd would listen on this host.
     "firewalld": (["firewalld", "python3-firewall"], ("python3-", "gir1.2-", "dbus")),  # Installed, it would filter on this host.

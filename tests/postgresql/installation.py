@@ -9,6 +9,8 @@ import threading
 from lab import packages, releases
 from lab.client import Lab
 
+from .archiver import Archiver
+
 RELEASES = {15: releases.BOOKWORM, 17: releases.TRIXIE}
 HOSTS_VERSION = 17 if releases.of_host() == releases.TRIXIE else 15
 HOME, LOGS = "/var/lib/postgresql", "/var/log/postgresql"
@@ -27,6 +29,7 @@ class Installation:
     debian: bool = True  # The agent finds Debian's layout by itself. In the other, postgresql.conf is in the data directory.
     segment: int = 16  # Megabytes in a file of the WAL.
     settings: str = "shared_buffers = 16MB\n"  # Further lines of postgresql.conf.
+    archiver: Archiver | None = None  # With one, the WAL is archived, and backups.py can be used.
 
     @property
     def bin(self) -> str:
@@ -45,9 +48,12 @@ class Installation:
         return {} if self.debian else {"data_directory": self.data, "bin_directory": self.bin, "log_file": f"{LOGS}/server.log"}
 
     def layers(self) -> list[str]:
-        if os.path.exists(f"{self.bin}/postgres"):
-            return []
-        return [packages.unpacked(f"postgresql-{self.version}", RELEASES[self.version])]
+        found = []
+        if not os.path.exists(f"{self.bin}/postgres"):
+            found.append(packages.unpacked(f"postgresql-{self.version}", RELEASES[self.version]))
+        if self.archiver is Archiver.PGBACKREST:  # It knows no PostgreSQL that is newer than its own release of Debian.
+            found.append(packages.unpacked("pgbackrest", RELEASES[self.version] if self.version > HOSTS_VERSION else None))
+        return found
 
     def mounts(self) -> str:
         """A script for each boot. The keeper's log is kept apart from the data, so that a power loss leaves it whole."""
@@ -71,6 +77,8 @@ class Installation:
                 self._configure(lab, node)
             lab.exec(node, "sh", "-ec", f"chown -R postgres: /srv/postgresql /srv/etc {LOGS}"
                      + "; sync --file-system /srv" * bool(lab.lab["losing_disks"]), check=True)
+        if self.archiver:
+            self.archiver.install(lab, self.data, self.stored_data)
 
     def _copy_template(self, lab: Lab) -> None:
         """The first lab of a process runs initdb, and later ones copy its result."""
@@ -102,6 +110,7 @@ class Installation:
                          f"external_pid_file = '/var/run/postgresql/{self.version}-main.pid'\nport = 5432\n"
                          f"unix_socket_directories = '/var/run/postgresql'\ncluster_name = '{self.version}/main'\n"
                          "include_dir = 'conf.d'\n")
+        settings += self.archiver.settings() if self.archiver else ""
         lab.write(node, f"{directory}/postgresql.conf", settings + self.settings)
         lab.write(node, f"{directory}/pg_ident.conf", "")
         lab.write(node, f"{directory}/pg_hba.conf", f"local all postgres peer\nhost all postgres {lab.address('host')}/32 trust\n"
