@@ -191,8 +191,9 @@ class Plan:
         mutant = self.build("postgresql-mutant", "release", ["postgresql-mutant"], background=False)
         jobs = [*(job for path in scripts_in("postgresql") for job in jobs_of(path, "postgresql-")),
                 *(Job(f"postgresql-{name}", [*campaign, "--mutant", name, "--first", "1"], results.of_script)
-                  for name in ("stale-unrecorded", "old-record-trusted")),
-                Job("postgresql", campaign, results.of_script, 2 * 3600)]
+                  for name in ("stale-unrecorded", "old-record-trusted", "archive-forgotten", "identity-in-data")),
+                Job("postgresql", campaign, results.of_script, 2 * 3600),
+                Job("postgresql-administrator", [*campaign, "--administrator"], results.of_script, 2 * 3600)]
         self.add("postgresql", jobs, mutant, at_once=1)
 
     def portable(self) -> None:

@@ -14,6 +14,12 @@ class Offence(enum.Enum):
     UNSETTLED = "the replicas do not all stream"
     FALSE_HEALTH = "health or the status contradicts what the clients saw"
     HARM = "a stall that would have passed cost a node or the primary"
+    HOLE = "a backup cannot be recovered to the end of the archive"
+    UNDONE = "rows are back that a restore has given up"
+    IMPOSTOR = "a copy of the database has taken a member's place"
+    BLOAT = "vacuum keeps dead rows although health passes"
+    UNHEALTHY = "health still fails after its advice was followed"
+    SETTING = "a changed setting is not in force, or has cost a restart"
 
 
 @dataclasses.dataclass(frozen=True)

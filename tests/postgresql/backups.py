@@ -16,6 +16,7 @@ import json
 import os
 import re
 import shlex
+import subprocess
 
 from lab import files
 from lab.client import LabError
@@ -26,6 +27,7 @@ from .installation import HOME, LOGS
 from .site import Site
 
 PATIENCE = 90
+BASE_BACKUP = "pg_basebackup --checkpoint=fast --no-sync --no-manifest -U replicator"
 TRIAL = f"{HOME}/trial"  # Where rows() restores.
 _TRIAL_SETTINGS = "port = 5439\nlisten_addresses = ''\nhot_standby = off\nfsync = off\nshared_buffers = 8MB\n"
 
@@ -44,9 +46,13 @@ class Backups:
 
     def as_owner(self, node: str, script: str) -> str:
         """In the owner's home, with PostgreSQL's programs in the PATH. Raises LabError if it fails."""
-        return self.site.lab.exec(node, "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "sh", "-ec",
-                                  f"export HOME={HOME} PATH={self.site.installation.bin}:$PATH; cd; {script}",
-                                  check=True, timeout=2 * PATIENCE).stdout
+        return self.site.lab.exec(node, *self._owners_shell(node, script), check=True, timeout=2 * PATIENCE).stdout
+
+    def _owners_shell(self, node: str, script: str) -> list[str]:
+        """A machine outside the cluster has no home for the owner, and so no .pgpass."""
+        login = f"HOME={HOME}" if node in self.site.nodes else f"HOME={TOP} PGPASSWORD=secret"
+        return ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "sh", "-ec",
+                f"export {login} PATH={self.site.installation.bin}:$PATH; cd; {script}"]
 
     # The archive ------------------------------------------------------------------------------------------
 
@@ -90,8 +96,15 @@ class Backups:
             said = self.as_owner(node, f"{PGBACKREST} --type=full backup >&2; {PGBACKREST} --output=json info")
             return Backup(json.loads(said)[0]["backup"][-1]["label"], True)
         directory = f"{TOP}/base-{next(self._numbers)}"
-        self.as_owner(node, f"pg_basebackup --checkpoint=fast --no-sync --no-manifest -h {node} -U replicator -D {directory}")
+        self.as_owner(node, f"{BASE_BACKUP} -h {node} -D {directory}")
         return Backup(directory, False)
+
+    def begin(self, node: str, tool: Archiver) -> subprocess.Popen[bytes]:
+        """Starts a backup that takes a few seconds, and that nobody will restore. Lab.end_of() ends it."""
+        script = (f"{PGBACKREST} --type=full backup" if tool is Archiver.PGBACKREST
+                  else f"{BASE_BACKUP} --max-rate=8M -h {node} -D {TOP}/base-{next(self._numbers)}")
+        return self.site.lab.spawn(node, *self._owners_shell(node, script), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                                   stderr=subprocess.DEVNULL)
 
     def restore(self, backup: Backup, node: str, directory: str, until: str | None = None) -> None:
         """Replaces the directory's content. A server that is started there recovers from the archive, and becomes a primary.

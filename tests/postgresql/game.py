@@ -14,8 +14,11 @@ from lab.client import LabError
 from lab.write_judge import Offence, Violation
 
 from . import health
+from .archiver import FOLDER
+from .backups import Backups
 from .faults import Faults
 from .plan import Plan
+from .rollbacks import Rollback, owed, undone
 from .site import Site
 from .work import Work
 
@@ -30,6 +33,7 @@ class Game:
         self.violations: list[Violation] = []
         self.hits: collections.Counter[Work] = collections.Counter()  # The sudden faults that struck during such work.
         self.faults, self.clients = Faults(site, self.note), site.writer().start()
+        self.rollbacks: list[Rollback] = []
         self.tended = 0.0
 
     def close(self) -> None:
@@ -83,7 +87,7 @@ class Game:
                         and self.site.streaming_primary())
 
         def ready() -> str | None:
-            return self.site.ready_primary() if whole() and self._idle() else None
+            return self.site.ready_primary() if whole() and self.idle() else None
 
         primary = self.wait(ready, every=0.4)
         if not primary and not whole():
@@ -94,7 +98,7 @@ class Game:
         self.note(f"{len(self.clients.writes)} rows are acknowledged, and the primary is {primary}")
         return None if self.violations else primary
 
-    def _idle(self) -> bool:
+    def idle(self) -> bool:
         """So that a story's first fault is the only one. A killed daemon, for one, may still be fenced."""
         return (self.site.run("n1", "crm_resource", "--wait", "--timeout=1s") is not None
                 and self.site.cluster.view("n1").online == self.site.nodes)
@@ -103,13 +107,14 @@ class Game:
         """A replica gets so many seconds to replay what it has received."""
         self.clients.check()
         writes, rows = list(self.clients.writes), {}
+        wanted = owed(writes, self.rollbacks)
 
         def complete() -> bool:
             rows.update({node: numbers for node in nodes if (numbers := self.site.store.rows(node)) is not None})
-            return len(rows) == len(nodes) and not judge.missing_rows(writes, rows)
+            return len(rows) == len(nodes) and not judge.missing_rows(wanted, rows)
 
         self.wait(complete, seconds, every=0.2)
-        self.violations += judge.missing_rows(writes, rows) + judge.two_writers(writes)
+        self.violations += judge.missing_rows(wanted, rows) + undone(writes, self.rollbacks, rows) + judge.two_writers(writes)
         self.violations += [Violation(Offence.UNSETTLED, f"{node} does not return its rows") for node in nodes if node not in rows]
 
     def keep_logs(self, folder: pathlib.Path) -> None:
@@ -123,6 +128,11 @@ class Game:
         shutil.copy(f"{lab.directory}/events.jsonl", folder)
         (folder / "state").write_text(self.site.state())
         data = self.site.installation.data
+        if self.site.installation.archiver:
+            stored = pathlib.Path(lab.shared(FOLDER))
+            (folder / "archive").write_text("\n".join([*sorted(Backups(self.site).archived()), ""]))
+            for path in stored.glob("*.log"):
+                shutil.copy(path, folder)
         for node in self.site.nodes:
             (folder / node).mkdir()
             for path in pathlib.Path(lab.disk(node, "/var/log")).rglob("*.log"):
@@ -130,5 +140,6 @@ class Game:
             with contextlib.suppress(OSError):
                 shutil.copytree(lab.disk(node, "/var/lib/pacemaker/pengine"), folder / node / "pengine")
             (folder / node / "files").write_text(self.site.run(node, "sh", "-c", (
-                f"exec 2>&1; ps -ef; ls -ld {data}*; cd {data}; ls -l . pg_wal; {self.site.installation.bin}/pg_controldata .; "
+                f"exec 2>&1; ps -ef; ls -ld {data}*; ls -l {data}.unarchived; cd {data}; ls -l . pg_wal pg_wal/archive_status; "
+                f"{self.site.installation.bin}/pg_controldata .; "
                 "tail -n 50 systole.record postgresql.auto.conf pg_wal/*.history; true")) or "")

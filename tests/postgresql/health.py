@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import itertools
 import json
+import re
 import threading
 import time
 from collections.abc import Iterator
@@ -25,10 +26,27 @@ class Answer:
     writable: bool
 
 
+def _wrong(site: Site, node: str) -> list[dict[str, str]]:
+    found = json.loads(site.lab.exec(node, "crm", "cluster", "health", "--output-as=json").stdout)["findings"]
+    return [each for each in found if each["grade"] == "wrong" and each.get("object") in ("db", "db-clone")]
+
+
 def complaints(site: Site, node: str) -> str:
     """What health finds wrong with the database."""
-    found = json.loads(site.lab.exec(node, "crm", "cluster", "health", "--output-as=json").stdout)["findings"]
-    return "\n".join(each["text"] for each in found if each["grade"] == "wrong" and each.get("object") in ("db", "db-clone"))
+    return "\n".join(each["text"] for each in _wrong(site, node))
+
+
+def advice(site: Site, node: str) -> str | None:
+    """The complaints with their remedies. None if the node is off, or has no daemon."""
+    with contextlib.suppress(LabError, json.JSONDecodeError):
+        return "\n".join(f"{each['text']}. Remedy: {each.get('remedy', '')}" for each in _wrong(site, node))
+    return None
+
+
+def advised_node(text: str, attribute: str) -> str | None:
+    """The node on which advice() says to set this attribute, unless it leaves the choice to the reader."""
+    nodes = set(re.findall(rf"crm node status-attr (\S+) set {attribute} true", text))
+    return nodes.pop() if len(nodes) == 1 and "NODE" not in nodes else None
 
 
 def ask(site: Site, node: str) -> Answer | None:

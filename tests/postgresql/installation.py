@@ -62,10 +62,11 @@ class Installation:
                 + f"mount --bind {LOGS}/keeper.log {self.data}.log\n")
 
     def install(self, lab: Lab) -> None:
-        for node in lab.names:
+        for node in (*lab.names, *lab.remotes):  # Copies of the database may run on machines outside the cluster.
             for name, line in _ACCOUNT.items():
                 with open(f"{lab.directory}/nodes/{node}/{name}", "r+", encoding="utf-8", errors="replace") as file:
                     file.write("" if "\npostgres:" in file.read() else line)
+        for node in lab.names:
             for path in ("/srv/etc", LOGS, self.stored_data):
                 os.makedirs(lab.disk(node, path), mode=0o700 if path == self.stored_data else 0o755)
             lab.write(node, "/srv/postgresql/.pgpass", "*:*:*:replicator:secret\n", 0o600)

@@ -8,6 +8,7 @@ import os
 import pathlib
 import random
 import sys
+import time
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0] = str(TESTS)
@@ -15,14 +16,23 @@ sys.path[0] = str(TESTS)
 from lab import campaigns, files  # noqa: E402
 from lab.client import binaries  # noqa: E402
 from lab.write_judge import Offence, Violation  # noqa: E402
+from postgresql.administrator import Administrator  # noqa: E402
+from postgresql.copies import WITH_OUTSIDE  # noqa: E402
 from postgresql.game import Game  # noqa: E402
-from postgresql.plan import Plan, Shape, Story, draw  # noqa: E402
+from postgresql.plan import Plan, Shape, Story, Task, draw, draw_with_administrator  # noqa: E402
 from postgresql.site import Site  # noqa: E402
 from postgresql.stories import Teller  # noqa: E402
+from postgresql.tasks import TaskTeller  # noqa: E402
 from postgresql.work import Work  # noqa: E402
 
-ROUNDS, MUTANT_ROUNDS = 100, 10
-MUTATIONS = ("stale-unrecorded", "old-record-trusted")
+ROUNDS, ADMINISTRATOR_ROUNDS, MUTANT_ROUNDS = 100, 60, 10
+STORIES: dict[str, Story | Task] = {story.value: story for story in (*Story, *Task)}
+# The story that shows each mistake, and the offences that count as finding it.
+MUTATIONS: dict[str, tuple[Story | Task, set[Offence]]] = {
+    "stale-unrecorded": (Story.STALE, {Offence.LOST}),
+    "old-record-trusted": (Story.STALE, {Offence.LOST}),
+    "archive-forgotten": (Task.BACKLOG, {Offence.HOLE}),
+    "identity-in-data": (Task.RESTORE_TEST, {Offence.LOST, Offence.IMPOSTOR})}
 LOGS = TESTS.parent / "build" / "postgresql"
 
 
@@ -33,16 +43,21 @@ class Result:
     violations: list[Violation] = dataclasses.field(default_factory=list)
     problem: str = ""
     rows: int = 0
+    seconds: float = 0
     hits: collections.Counter[Work] = dataclasses.field(default_factory=collections.Counter)
     logs: pathlib.Path | None = None
 
 
 def parse() -> argparse.Namespace:
-    arguments = campaigns.parser("postgresql", __doc__, f"{ROUNDS}, or {MUTANT_ROUNDS} with --mutant", jobs_per_core=3)
-    add, stories = arguments.add_argument, [story.value for story in Story]
-    add("--story", choices=stories, metavar="X", help=f"only this story in each round: {', '.join(stories)}")
+    rounds = f"{ROUNDS}, or {ADMINISTRATOR_ROUNDS} with --administrator, or {MUTANT_ROUNDS} with --mutant"
+    arguments = campaigns.parser("postgresql", __doc__, rounds, jobs_per_core=3)
+    add = arguments.add_argument
+    add("--administrator", action="store_true", help="archive the WAL, and draw an administrator's work among the faults")
+    add("--story", choices=STORIES, metavar="X",
+        help=f"only this story in each round: {', '.join(story.value for story in Story)}; "
+             f"these imply --administrator: {', '.join(task.value for task in Task)}")
     add("--mutant", choices=MUTATIONS, metavar="M",
-        help=f"play the story `stale` with this mistake in the agent, and pass if a round finds lost rows: {', '.join(MUTATIONS)}")
+        help=f"put this mistake into the agent, play the story that shows it, and pass if a round finds it: {', '.join(MUTATIONS)}")
     options = campaigns.parse(arguments)
     if options.mutant and options.story:
         arguments.error("--mutant cannot be combined with --story")
@@ -54,33 +69,60 @@ def parse() -> argparse.Namespace:
 
 
 def plans_of(options: argparse.Namespace) -> list[Plan]:
-    story = Story.STALE if options.mutant else options.story and Story(options.story)
+    story = MUTATIONS[options.mutant][0] if options.mutant else STORIES.get(options.story)
+    if options.administrator or isinstance(story, Task):
+        seeds = campaigns.seeds(options, MUTANT_ROUNDS if options.mutant else ADMINISTRATOR_ROUNDS)
+        return [draw_with_administrator(seed, story) for seed in seeds]
     return [draw(seed, story) for seed in campaigns.seeds(options, MUTANT_ROUNDS if options.mutant else ROUNDS)]
 
 
 def go_through(game: Game) -> None:
-    game.site.configure(**game.plan.parameters())
     for number, story in enumerate(game.plan.stories):
         if not (primary := game.recover()):
             return
+        assert isinstance(story, Story)
         Teller(game, primary, random.Random(f"{game.plan.seed}.{number}")).tell(story)
     if game.recover():
         game.clients.close()
         game.judge_writes(game.site.nodes)
 
 
+def go_through_with(administrator: Administrator) -> None:
+    game = administrator.game
+    if not (primary := game.recover()):
+        return
+    administrator.take_office(primary)
+    for number, (story, chores) in enumerate(zip(game.plan.stories, game.plan.chores)):
+        dice = random.Random(f"{game.plan.seed}.{number}")
+        administrator.prepare(story, chores, primary, dice)
+        if isinstance(story, Task):
+            TaskTeller(administrator, primary, dice).perform(story)
+        else:
+            Teller(game, primary, dice).tell(story)
+        if not (primary := administrator.recover()):
+            return
+    game.clients.close()
+    game.judge_writes(game.site.nodes)
+    administrator.judge_archive(primary)
+
+
 def play(plan: Plan, options: argparse.Namespace, driver: campaigns.Driver) -> Result:
-    result = Result(plan)
+    result, began = Result(plan), time.monotonic()
     quorum = {"quorum.wait_for_all": "0"} if plan.shape is Shape.TWO_EAGER else {}
     try:
         with (Site.up(f"postgresql-{os.getpid()}-{plan.seed}", 3 if plan.shape is Shape.THREE else 2, plan.installation,
                       plan.shape is Shape.TWO_ARBITRATOR, options.agent, losing_disks=2048, token=1500, options=quorum,
-                      provider="ring") as site,
+                      provider="ring", **(WITH_OUTSIDE if plan.chores else {})) as site,
               contextlib.closing(Game(site, plan, driver.interrupted)) as game):
             result.violations, result.hits = game.violations, game.hits
             files.write(site.lab.shared("mutation"), options.mutant or "")
             try:
-                go_through(game)
+                site.configure(**plan.parameters())
+                if plan.chores:
+                    with contextlib.closing(Administrator(game)) as administrator:
+                        go_through_with(administrator)
+                else:
+                    go_through(game)
                 result.passed = not game.violations
             finally:
                 result.rows = len(game.clients.writes)
@@ -89,15 +131,17 @@ def play(plan: Plan, options: argparse.Namespace, driver: campaigns.Driver) -> R
                     game.keep_logs(result.logs)
     except campaigns.BREAKDOWNS as error:
         result.passed, result.problem = False, f"the round could not be played: {error}"
+    result.seconds = time.monotonic() - began
     return result
 
 
 def describe(result: Result, options: argparse.Namespace) -> list[str]:
     word = "ok" if result.passed else "seen" if options.mutant and result.violations else "FAIL"
-    lines = [f"{word:4} {result.plan.title()}: {result.rows} rows", result.problem]
+    lines = [f"{word:4} {result.plan.title()}: {result.rows} rows in {result.seconds:.0f} s", result.problem]
     lines += [f"{each.offence.value}: {each.text}" for each in result.violations]
     if not result.passed:
         chosen = f" --mutant {options.mutant}" if options.mutant else f" --story {options.story}" if options.story else ""
+        chosen += " --administrator" * options.administrator
         lines.append(f"replay: ./dev test postgresql --seed {result.plan.seed}{chosen}")
     return [*lines, f"logs: {result.logs}" if result.logs else ""]
 
@@ -107,8 +151,9 @@ def main(options: argparse.Namespace) -> int:
     results = driver.run(plans_of(options), options.jobs, lambda plan: play(plan, options, driver),
                          lambda result: describe(result, options))
     if options.mutant:
-        caught = sum(any(each.offence is Offence.LOST for each in result.violations) for result in results)
-        found = f"with {options.mutant}, {caught} of {len(results)} rounds find lost rows"
+        _, signs = MUTATIONS[options.mutant]
+        caught = sum(any(each.offence in signs for each in result.violations) for result in results)
+        found = f"with {options.mutant}, {caught} of {len(results)} rounds find the mistake"
         if caught:
             print(f"ok   {found}")
         return campaigns.conclude(1, []) if caught else campaigns.conclude(0, [found])
@@ -117,7 +162,7 @@ def main(options: argparse.Namespace) -> int:
           + ", a ".join(f"{work.value}: {hits[work]}" for work in Work))
     failed = [result.plan.title() for result in results if not result.passed]
     missed = [f"no fault has struck during a {work.value}" for work in Work
-              if not hits[work] and len(results) >= ROUNDS and not options.story]
+              if not hits[work] and len(results) >= ROUNDS and not (options.story or options.administrator)]
     return campaigns.conclude(len(results) - len(failed), failed + missed)
 
 

@@ -11,10 +11,12 @@ sys.path[:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import Suite, expect, main  # noqa: E402
 from lab.write_judge import Offence, Write  # noqa: E402
+from postgresql.archiver import Archiver  # noqa: E402
 from postgresql.faults import Fault  # noqa: E402
 from postgresql.game import Game  # noqa: E402
-from postgresql.health import Answer, contradictions  # noqa: E402
-from postgresql.plan import Shape, Story, draw  # noqa: E402
+from postgresql.health import Answer, advised_node, contradictions  # noqa: E402
+from postgresql.plan import Chore, Shape, Story, Task, draw, draw_with_administrator  # noqa: E402
+from postgresql.rollbacks import Rollback, archive_faults, owed, undone  # noqa: E402
 from postgresql.site import ADDRESS, Site  # noqa: E402
 
 
@@ -23,6 +25,40 @@ def plans(suite: Suite) -> None:
         drawn = [draw(seed) for seed in range(100)]
         expect(len({(plan.shape, plan.installation.version) for plan in drawn}) == 2 * len(Shape), "a version is missing")
         expect(len({(plan.shape, story) for plan in drawn for story in plan.stories}) == len(Shape) * len(Story), "one is missing")
+    with suite.step("a seed without an administrator has the stories that it had before there was one"):
+        expect((title := draw(17).title()) == "seed 17 (two-eager, PostgreSQL 17: rewind, sick, stall)", title)
+    with suite.step("60 seeds with an administrator have each task and each archiver with each version, and each chore"):
+        for first in (0, 10**6):
+            drawn = [draw_with_administrator(first + seed) for seed in range(60)]
+            pairs = {(plan.installation.version, each) for plan in drawn for each in (*plan.stories, plan.installation.archiver)}
+            expect(not (missing := {(version, each) for version in (15, 17) for each in (*Task, *Archiver)} - pairs), f"{missing}")
+            expect({chore for plan in drawn for chores in plan.chores for chore in chores} == set(Chore), "a chore is missing")
+
+
+def restores(suite: Suite) -> None:
+    writes = [Write(second, second, second + 0.5, "n1") for second in range(30)]
+    rollback, kept = Rollback(earliest=10.2, latest=11.2, stopped=19.2), {*range(10), *range(20, 30)}
+    with suite.step("a restore gives up the rows from its point in time to the stop, and no others"):
+        expect(owed(writes, []) == writes, "rows are excused without a restore")
+        expect({write.number for write in owed(writes, [rollback])} == kept, f"{owed(writes, [rollback])}")
+        both = {write.number for write in owed(writes, [rollback, Rollback(5, 5, 24.7)])}
+        expect(both == {*range(5), *range(25, 30)}, f"a second restore to an earlier point leaves {both}")
+    with suite.step("a row that was under way at that point or at the stop may be there, and one in between may not"):
+        for number in range(10, 20):
+            found = [each.offence for each in undone(writes, [rollback], {"n1": kept, "n2": kept | {number}})]
+            expect(found == ([] if number in (10, 11, 19) else [Offence.UNDONE]), f"row {number} gives {found}")
+    with suite.step("a recovery that ends early, or that follows the timeline that was given up, shows a fault of the archive"):
+        expect(not archive_faults(writes, [rollback], kept), "a whole archive is refused")
+        for rollbacks, rows in (([], set(range(29))), ([rollback], set(range(10))), ([rollback], set(range(30)))):
+            expect({each.offence for each in archive_faults(writes, rollbacks, rows)} == {Offence.HOLE}, f"{rows} passes")
+
+
+def advice(suite: Suite) -> None:
+    with suite.step("the administrator follows a command only if health names one node for it"):
+        command = "crm node status-attr {} set db-chosen true. "
+        for nodes, wanted in ((["n2"], "n2"), (["n2", "n2"], "n2"), (["n1", "n2"], None), (["NODE"], None), ([], None)):
+            text = "choose a copy: " + "".join(map(command.format, nodes))
+            expect(advised_node(text, "db-chosen") == wanted and not advised_node(text, "db-dismiss-holes"), text)
 
 
 def false_health(suite: Suite) -> None:
@@ -89,4 +125,4 @@ def promoted_by_hand(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("judge", plans, false_health, promoted_by_hand)
+    main("judge", plans, restores, advice, false_health, promoted_by_hand)
