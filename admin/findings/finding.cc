@@ -31,6 +31,8 @@ const char* Finding::kind_name() const {
                                      "no-takeover",
                                      "writes-wait",
                                      "replication",
+                                     "archive",
+                                     "upkeep",
                                      "crash-loop",
                                      "kept-off",
                                      "stuck-action",

@@ -69,6 +69,8 @@ struct Finding {
     kNoTakeover,
     kWritesWait,
     kReplication,
+    kArchive,
+    kUpkeep,
     kCrashLoop,
     kKeptOff,
     kStuckAction,

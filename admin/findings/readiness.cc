@@ -109,7 +109,8 @@ Findings absence_findings(const cib::Document& document, LocalTime now, const pe
 
 bool passes_by_itself(const Finding& objection) {
   using enum Finding::Kind;
-  return objection.kind == kBusy || objection.kind == kReplication || objection.kind == kNoTakeover ||
+  return objection.kind == kBusy || objection.kind == kReplication || objection.kind == kArchive ||
+         objection.kind == kNoTakeover ||
          (objection.grade == Finding::Grade::kNote &&
           (objection.kind == kNotRunning || objection.kind == kNoPrimary));
 }

@@ -6,7 +6,10 @@
 #include <set>
 #include <tuple>
 
+#include "admin/findings/database_archive.h"
+#include "admin/findings/database_upkeep.h"
 #include "base/shell_quoted.h"
+#include "cib/reading/resources.h"
 #include "report/format/output.h"
 #include "report/status/replication_words.h"
 
@@ -22,7 +25,8 @@ class ReplicationJudge {
     const auto outage = std::ranges::find(review.outages, id_, &pengine::Outage::id);
     const auto lone = std::ranges::find(review.lone_primaries, id_, &pengine::LonePrimary::id);
     if (outage != review.outages.end()) {
-      if (outage->state == pengine::Outage::State::kNoScore) explain_outage();
+      if (!explain_gone_back(*outage, review.reasons) && outage->state == pengine::Outage::State::kNoScore)
+        explain_outage();
     } else if (const Copy* primary = database_.find(database_.primary); primary != nullptr && wants_primary) {
       judge_primary(*primary);
     }
@@ -31,6 +35,8 @@ class ReplicationJudge {
       if (!told_.contains(copy.node)) judge_copy(copy);
       if (copy.report) note_leftovers(copy, *copy.report);
     }
+    append(findings_, archive_findings(database_));
+    append(findings_, upkeep_findings(database_, told_faults_));
   }
 
  private:
@@ -63,6 +69,18 @@ class ReplicationJudge {
   std::string choice(const std::string& node) const {
     return fmt::format("crm node status-attr {} set {} true", shell_quoted(node),
                        shell_quoted(cib::replication::choice_attribute(id_)));
+  }
+
+  std::string dispute_remedy(const Copy& copy) const {
+    const std::string primary = database_.primary.empty() ? "PRIMARY" : database_.primary;
+    return fmt::format(
+        "the agent leaves it untouched until you decide. To go on without those transactions, confirm the "
+        "primary: {0}. The data directory on {1} is then kept aside, and replaced by a copy. To go on with "
+        "the "
+        "data of {1} instead, and without what was written on {2} since, put {2} in standby (crm node "
+        "standby "
+        "{3}), and then choose {1}: {4}",
+        choice(primary), copy.node, primary, shell_quoted(primary), choice(copy.node));
   }
 
   std::string other_database_remedy(const Copy& copy) const {
@@ -108,6 +126,7 @@ class ReplicationJudge {
             "and ~/.pgpass on {}. It tries again by itself",
             copy.node);
       case Obstacle::kRepairFailed:
+        if (report_of(copy).disputes) return dispute_remedy(copy);
         return fmt::format("correct that cause on {}. The agent tries again by itself", copy.node);
       case Obstacle::kDiskHangs:
       case Obstacle::kDiskFails:
@@ -124,6 +143,7 @@ class ReplicationJudge {
       default:
         if (copy.is(State::kStopped))
           return "wait: the cluster starts it, unless it is unmanaged or in maintenance";
+        if (report_of(copy).by_hand) return "end the maintenance, and the agent restarts it";
         return copy.report
                    ? "wait: the agent does this by itself, and crm status shows its progress"
                    : fmt::format("wait for the next monitor; if that does not help, see the log of {}",
@@ -136,10 +156,20 @@ class ReplicationJudge {
     const Copy* known = database_.find(node);
     const Copy copy = known != nullptr ? *known : Copy{node};
     told_.insert(node);
+    if (copy.runs && !is_faulty(copy) && node != database_.primary && tell_promotion_faults(copy, words))
+      return;
     words.add(copy.online && !copy.runs
                   ? fmt::format("{} does not run on {}", id_, node)
                   : fmt::format("{} {}", node, is_faulty(copy) ? obstacle_text(copy) : activity_text(copy)),
               remedy_for(copy));
+  }
+
+  bool tell_promotion_faults(const Copy& copy, Words& words) {
+    const ServerFaults faults = promotion_faults(copy);
+    for (const ServerFault& fault : faults)
+      words.add(fmt::format("{} {}", copy.node, fault.text), fault.remedy);
+    told_faults_.insert(copy.node);
+    return !faults.empty();
   }
 
   void judge_copy(const Copy& copy) {
@@ -165,19 +195,33 @@ class ReplicationJudge {
 
   // -- Without a primary
 
-  // The copy that would lose least. Null if none is usable, or if the end of one is not known yet.
+  static bool is_usable(const Copy& copy) {
+    return copy.report && !copy.report->system.empty() && copy.obstacle() != Obstacle::kOtherDatabase;
+  }
+
+  // The present copy with the most WAL, even a stopped one, if that is more than `copy` has.
+  const Copy* ahead_of(const Copy& copy) const {
+    const Copy* newest = &copy;
+    for (const Copy& other : database_.copies)
+      if (is_usable(other) && report_of(other).system == report_of(copy).system &&
+          report_of(other).position > report_of(*newest).position)
+        newest = &other;
+    return newest == &copy ? nullptr : newest;
+  }
+
+  // The copy that would lose least. Null if none is usable, if the end of one is not known yet, or if it has
+  // gone back behind another.
   const Copy* best_present() const {
     const Copy* best = nullptr;
     const auto rank = [](const Copy& copy) {
       return std::tuple(copy.holder && copy.obstacle() != Obstacle::kStale, report_of(copy).position);
     };
     for (const Copy& copy : database_.copies) {
-      const Report report = report_of(copy);
-      if (!copy.runs || report.system.empty() || report.obstacle == Obstacle::kOtherDatabase) continue;
-      if (report.position.timeline == 0) return nullptr;
+      if (!copy.runs || !is_usable(copy)) continue;
+      if (report_of(copy).position.timeline == 0) return nullptr;
       if (best == nullptr || rank(copy) > rank(*best)) best = &copy;
     }
-    return best;
+    return best != nullptr && report_of(*best).gone_back && ahead_of(*best) != nullptr ? nullptr : best;
   }
 
   std::vector<const Copy*> blocked_by(Obstacle obstacle) const {
@@ -229,11 +273,12 @@ class ReplicationJudge {
   }
 
   // They wait only for each other, as when a data directory was restored from a backup.
-  bool explain_deadlock(Words& words) const {
+  bool explain_deadlock(Words& words, const Copy* told = nullptr) const {
     const Copy* best = best_present();
     if (best == nullptr) return false;
     for (const Copy& copy : database_.copies)
-      if (waits(copy)) words.causes.push_back(fmt::format("{} {}", copy.node, obstacle_text(copy)));
+      if (waits(copy) && &copy != told)
+        words.causes.push_back(fmt::format("{} {}", copy.node, obstacle_text(copy)));
     if (words.causes.empty()) return false;
     words.remedies.push_back(fmt::format(
         "no node is known to have every acknowledged transaction. If you have newer data, stop {} and put "
@@ -254,6 +299,46 @@ class ReplicationJudge {
                             "if they were acknowledged; the agent keeps those copies aside"
                           : "The other databases are left alone; move their data directories away, and those "
                             "nodes take a copy"));
+    return true;
+  }
+
+  std::string ban_text(const std::string& node, const pengine::Reasons& reasons) const {
+    for (const pengine::Reason& each : reasons.records)
+      if (each.promotion && each.cause == pengine::Cause::kLocation && each.score < 0 && each.node == node &&
+          cib::without_instance(each.resource) == id_)
+        return fmt::format("constraint {} forbids a promotion there", each.id);
+    return "the cluster does not promote it";
+  }
+
+  // A copy has gone back, and something holds back the one that has more WAL. Returns whether that is so.
+  bool explain_gone_back(const pengine::Outage& outage, const pengine::Reasons& reasons) {
+    using enum pengine::Outage::State;
+    const auto behind = std::ranges::find_if(database_.copies, [this](const Copy& copy) {
+      return copy.runs && report_of(copy).gone_back && ahead_of(copy) != nullptr;
+    });
+    if (behind == database_.copies.end() || (outage.state != kNoScore && outage.state != kImpossible))
+      return false;
+    const Copy& ahead = *ahead_of(*behind);
+    Words held;
+    bool needs_person = true;
+    if (ahead.promotable()) {
+      held.add(
+          ban_text(ahead.node, reasons),
+          fmt::format("let the cluster promote {} (crm explain {} says what forbids it, and crm resource "
+                      "clear {} removes the constraints of a move)",
+                      ahead.node, shell_quoted(id_), shell_quoted(database_.clone)));
+    } else if (!waits(ahead)) {
+      tell(ahead.node, held);
+      needs_person = !ahead.runs || is_faulty(ahead);
+    } else if (const std::set<std::string> nodes = awaited(); !nodes.empty()) {
+      needs_person = explain_wait(nodes, held);
+    } else if (!explain_deadlock(held, &*behind)) {
+      return false;
+    }
+    held.causes = {
+        fmt::format("{} has less WAL than it had before, as after a restore; {} has more WAL, but {}",
+                    behind->node, ahead.node, fmt::join(held.causes, "; "))};
+    reword(Kind::kNoPrimary, id_ + " has no primary", held, needs_person);
     return true;
   }
 
@@ -295,12 +380,21 @@ class ReplicationJudge {
       for (const Copy& copy : database_.copies)
         if (&copy != &primary) tell(copy.node, words);
       if (words.causes.empty()) words.add("there is none", "start one");
-      words.remedies.push_back(fmt::format(
-          "to accept writes that only {} has: crm resource param {} set replication sync, which restarts it",
-          primary.node, shell_quoted(id_)));
+      words.remedies.push_back(
+          fmt::format("to accept writes that only {} has: crm resource param {} set replication sync",
+                      primary.node, shell_quoted(id_)));
       return add(Kind::kWritesWait,
                  fmt::format("writes to {} wait for a replica, because of replication=strict", id_), words);
     }
+    if (const Report report = report_of(primary); report.nodes.empty())
+      words.add(
+          fmt::format("{} {}", primary.node, obstacle_text(primary)),
+          primary.checks().refused_reload.empty()
+              ? fmt::format("correct that cause, and see PostgreSQL's log on {}. The commits then go on "
+                            "by themselves",
+                            primary.node)
+              : "");
+    if (!primary.checks().refused_reload.empty()) tell_promotion_faults(primary, words);
     for (const std::string& node : report_of(primary).nodes) {
       const Copy* copy = database_.find(node);
       told_.insert(node);
@@ -372,7 +466,8 @@ class ReplicationJudge {
   const pengine::ReplicatedDatabase& database_;
   const std::string& id_;
   Findings& findings_;
-  std::set<std::string> told_;  // The nodes whose state is in a finding already.
+  std::set<std::string> told_;         // The nodes whose state is in a finding already.
+  std::set<std::string> told_faults_;  // Those whose promotion_faults() are.
 };
 
 }  // namespace

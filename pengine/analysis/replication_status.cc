@@ -46,7 +46,25 @@ void correct_by_pulse(DatabaseCopy& copy, replication::Report& report, const rep
                                                               : kDiskFails;
   report.detail = pulse.detail;
   report.promotable = false;
-  if (copy.outdated) report.replicas.clear();
+  if (!copy.outdated) return;
+  report.replicas.clear();
+  report.impostors.clear();
+  report.checks = {};
+}
+
+void take_lags(const replication::Report& primary, std::map<std::string, DatabaseCopy>& copies) {
+  for (const auto& [name, replica] : primary.replicas) {
+    copies[name].lag = replica.lag;
+    if (primary.level == 0 || !replica.connected) continue;
+    const auto unreplayed = primary.unreplayed.find(name);
+    copies[name].replay_lag = unreplayed == primary.unreplayed.end() ? 0 : unreplayed->second;
+  }
+}
+
+std::string outermost_id(const cib::Document& document, const std::string& id) {
+  pugi::xml_node top = cib::find_resource(document, id);
+  while (cib::is_resource(top.parent())) top = top.parent();
+  return top.attribute("id").value();
 }
 
 ReplicatedDatabase read_database(const cib::Document& document, const Service& service,
@@ -55,23 +73,22 @@ ReplicatedDatabase read_database(const cib::Document& document, const Service& s
   std::erase_if(read.reports, [&](const auto& each) { return !online.contains(each.first); });
   ReplicatedDatabase database{service.id, read.record};
   if (!service.promoted.empty()) database.primary = service.promoted.front();
+  database.clone = outermost_id(document, service.id);
 
   std::map<std::string, DatabaseCopy> copies;
   for (const std::string& node : service.nodes) copies[node].runs = true;
-  for (auto& [node, report] : read.reports) {
+  for (const auto& [node, report] : read.reports) {
     if (report.directory.empty()) continue;  // A probe has found no installation there.
-    if (const auto pulse = read.pulses.find(node); pulse != read.pulses.end())
-      correct_by_pulse(copies[node], report, pulse->second);
-    copies[node].report = report;
+    const auto pulse = read.pulses.find(node);
+    copies[node].take(report, pulse == read.pulses.end() ? std::nullopt : std::optional(pulse->second));
     if (is_newer(report, database.record)) database.record = report.record;
-    if (node != database.primary) continue;
-    for (const auto& [name, replica] : report.replicas) copies[name].lag = replica.lag;
+    if (const auto& taken = copies[node].report; taken && node == database.primary) take_lags(*taken, copies);
   }
   if (database.record)
     for (const auto& [node, life] : database.record->holders) copies[node].holder = true;
   for (auto& [node, copy] : copies) {
     copy.node = node;
-    if (copy.obstacle() == replication::Obstacle::kOtherDatabase) copy.lag.reset();
+    if (copy.obstacle() == replication::Obstacle::kOtherDatabase) copy.lag = copy.replay_lag = std::nullopt;
     copy.online = copy.runs || online.contains(node);
     database.copies.push_back(std::move(copy));
   }
@@ -124,6 +141,25 @@ void examine_takeover(const cib::Document& document, LocalTime now, const std::v
 
 }  // namespace
 
+void DatabaseCopy::take(replication::Report told, const std::optional<replication::Pulse>& pulse) {
+  if (pulse) correct_by_pulse(*this, told, *pulse);
+  report = std::move(told);
+}
+
+const replication::Checks& DatabaseCopy::checks() const {
+  static const replication::Checks kNone;
+  return report ? report->checks : kNone;
+}
+
+bool DatabaseCopy::writes_wait() const {
+  return obstacle() == replication::Obstacle::kWritesWait || obstacle() == replication::Obstacle::kNoReplica;
+}
+
+bool DatabaseCopy::takes_writes() const {
+  return is(replication::State::kPrimary) && !writes_wait() && (!is_sick() || flushes) &&
+         obstacle() != replication::Obstacle::kNoAnswer;
+}
+
 bool DatabaseCopy::is_sick() const {
   return obstacle() == replication::Obstacle::kDiskHangs || obstacle() == replication::Obstacle::kDiskFails;
 }
@@ -157,15 +193,13 @@ std::optional<replication::Mode> ReplicatedDatabase::mode() const {
 }
 
 bool ReplicatedDatabase::writes_wait() const {
-  using enum replication::Obstacle;
   const DatabaseCopy* copy = find(primary);
-  return copy != nullptr && (copy->obstacle() == kWritesWait || copy->obstacle() == kNoReplica);
+  return copy != nullptr && copy->writes_wait();
 }
 
 bool ReplicatedDatabase::takes_writes() const {
   const DatabaseCopy* copy = find(primary);
-  return copy != nullptr && copy->is(replication::State::kPrimary) && !writes_wait() &&
-         (!copy->is_sick() || copy->flushes) && copy->obstacle() != replication::Obstacle::kNoAnswer;
+  return copy != nullptr && copy->takes_writes();
 }
 
 ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now) {

@@ -21,7 +21,14 @@ struct DatabaseCopy {
   std::optional<std::uint64_t> lag = {};                // Bytes, as the primary sees it.
   bool outdated = false;  // The report's state may no longer be true. Its obstacle says why.
   bool flushes = false;   // It commits, although one of its disks hangs.
+  std::optional<std::uint64_t> replay_lag = {};  // Bytes that it has written and not replayed.
 
+  // The report counts only as far as the pulse confirms it.
+  void take(cib::replication::Report told, const std::optional<cib::replication::Pulse>& pulse);
+
+  const cib::replication::Checks& checks() const;  // Empty without a report, or with an outdated one.
+  bool writes_wait() const;                        // Of a primary, like the next.
+  bool takes_writes() const;
   bool is_sick() const;  // Its disk hangs or fails.
   bool is(cib::replication::State state) const { return report && !outdated && report->state == state; }
   cib::replication::Obstacle obstacle() const {
@@ -51,10 +58,11 @@ struct ReplicatedDatabase {
   std::string successor = {};       // Of Failover::kPossible, like the next two.
   bool strands_dependent = false;   // A resource that runs with the database could not follow it there.
   bool fences_failed_stop = false;  // If the primary cannot be stopped, its node is fenced.
+  std::string clone = {};           // The outermost resource that holds it.
 
   const DatabaseCopy* find(std::string_view node) const;
   std::optional<cib::replication::Mode> mode() const;  // The primary's, or else that of any that runs.
-  bool writes_wait() const;                            // The primary has no replica's answer to a commit.
+  bool writes_wait() const;                            // The primary cannot finish a commit.
   bool takes_writes() const;
 };
 using ReplicatedDatabases = std::vector<ReplicatedDatabase>;

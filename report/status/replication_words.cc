@@ -55,7 +55,8 @@ std::string obstacle_of(const Report& report) {
     case Obstacle::kNoDatabase:
       return "has no database, and neither has any other node";
     case Obstacle::kStale:
-      return nodes.empty() ? "has less WAL than it had before" : "may lack transactions that are on " + nodes;
+      if (report.gone_back || nodes.empty()) return "has less WAL than it had before, as after a restore";
+      return "may lack transactions that are on " + nodes;
     case Obstacle::kUnheard:
       return fmt::format("waits for {}, which may have newer data", nodes);
     case Obstacle::kDiverged:
@@ -73,11 +74,12 @@ std::string obstacle_of(const Report& report) {
     case Obstacle::kNoConnection:
       return "cannot replicate from the primary";
     case Obstacle::kRepairFailed:
-      return "could not be rewound or copied";
+      return report.disputes ? "has acknowledged transactions that the primary lacks"
+                             : "could not be rewound or copied";
     case Obstacle::kNoRewind:
       return "would need a whole copy in place of a rewind";
     case Obstacle::kWritesWait:
-      return "holds back writes for " + nodes;
+      return nodes.empty() ? "cannot finish commits" : "holds back writes for " + nodes;
     case Obstacle::kNoReplica:
       return "holds back writes until it has a replica";
     case Obstacle::kDiskHangs:
@@ -99,8 +101,13 @@ void add_copy(pugi::xml_node parent, const pengine::DatabaseCopy& copy) {
   set(element, "obstacle", name_of(copy.obstacle()));
   set(element, "reason", obstacle_text(copy));
   if (copy.lag) set(element, "lag_bytes", static_cast<std::int64_t>(*copy.lag));
+  if (copy.replay_lag) set(element, "replay_lag_bytes", static_cast<std::int64_t>(*copy.replay_lag));
   if (!copy.report) return;
   set(element, "kept_count", static_cast<std::int64_t>(copy.report->kept));
+  set(element, "dormant", copy.report->dormant);
+  set(element, "gone_back", copy.report->gone_back);
+  set(element, "unarchived_count", static_cast<std::int64_t>(copy.report->backlog.files));
+  set(element, "pending_restart", !copy.checks().pending_restart.empty());
   if (!copy.has_progress()) return;
   set(element, "done_bytes", static_cast<std::int64_t>(copy.report->done));
   if (copy.report->total > 0) set(element, "total_bytes", static_cast<std::int64_t>(copy.report->total));
@@ -110,6 +117,8 @@ void add_copy(pugi::xml_node parent, const pengine::DatabaseCopy& copy) {
 
 std::string activity_text(const pengine::DatabaseCopy& copy) {
   if (!copy.report) return copy.online ? "has not reported its state" : "is offline";
+  if (copy.report->dormant) return "stays shut down until a node is promoted";
+  if (copy.report->by_hand) return "was started by hand, and is not in sync";
   return activity_of(copy.report->state) + progress_remark(copy);
 }
 
@@ -143,7 +152,15 @@ std::string copy_summary(const pengine::ReplicatedDatabase& database, const peng
     text += fmt::format(", {}{}", copy.holder ? "" : "not ", async ? "within max_lag" : "in sync");
   }
   if (copy.lag) text += ", lag " + bytes_text(static_cast<double>(*copy.lag));
-  if (const unsigned kept = copy.report ? copy.report->kept : 0; kept > 0)
+  if (const std::uint64_t bytes = copy.replay_lag.value_or(0); bytes > 0)
+    text += ", replay lag " + bytes_text(static_cast<double>(bytes));
+  if (!copy.report) return text;
+  if (copy.report->dormant) text += ", dormant";
+  if (copy.report->gone_back) text += ", gone back";
+  if (!copy.checks().pending_restart.empty()) text += ", restart pending";
+  if (const unsigned files = copy.report->backlog.files; files > 0)
+    text += fmt::format(", {} unarchived {}", files, files == 1 ? "file" : "files");
+  if (const unsigned kept = copy.report->kept; kept > 0)
     text += fmt::format(", {} kept {}", kept, kept == 1 ? "directory" : "directories");
   return text;
 }
