@@ -9,6 +9,15 @@
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {
+namespace {
+
+bool is_primary_after(const pengine::Decision& decision, const pengine::ReplicatedDatabase& database) {
+  return !decision.blocked && decision.action != "Stop" &&
+         cib::without_instance(decision.resource) == database.id &&
+         (decision.next_role.empty() ? decision.role : decision.next_role) == "Promoted";
+}
+
+}  // namespace
 
 std::vector<std::string> awaiting_promotion_scores(const cib::Document& document, WallTime now) {
   const auto planned =
@@ -26,22 +35,39 @@ std::vector<std::string> awaiting_promotion_scores(const cib::Document& document
   return ids;
 }
 
+std::vector<std::string> switchover_remarks(const cib::Document& document,
+                                            const std::vector<ForecastStep>& steps, WallTime now) {
+  std::vector<std::string> remarks;
+  for (const pengine::ReplicatedDatabase& database :
+       pengine::replicated_databases(document, local_time(now))) {
+    const std::string last =
+        database.primary.empty() && database.record ? database.record->primary : database.primary;
+    for (const ForecastStep& step : steps) {
+      const pengine::Decision& decision = step.decision;
+      const std::string& node = decision.to.empty() ? decision.from : decision.to;
+      if (is_primary_after(decision, database) && !last.empty() && node != last)
+        remarks.push_back(
+            fmt::format("The primary of {} moves to {}. Unlogged tables are emptied on the new primary.",
+                        database.id, node));
+    }
+  }
+  return remarks;
+}
+
 std::vector<std::string> primary_doubts(const cib::Document& document, const std::vector<ForecastStep>& steps,
                                         WallTime now) {
-  std::vector<std::string> doubts;
+  std::vector<std::string> doubts = switchover_remarks(document, steps, now);
   for (const pengine::ReplicatedDatabase& database :
        pengine::replicated_databases(document, local_time(now))) {
     const auto starts_primary = [&](const ForecastStep& step) {
       const pengine::Decision& decision = step.decision;
-      const std::string& role = decision.next_role.empty() ? decision.role : decision.next_role;
-      return !decision.blocked && cib::without_instance(decision.resource) == database.id &&
-             role == "Promoted" &&
+      return is_primary_after(decision, database) &&
              (decision.action == "Restart" || decision.action == "Recover" || decision.role == "Stopped");
     };
     if (std::ranges::any_of(steps, starts_primary))
       doubts.push_back(
-          fmt::format("After its start, the agent of {} chooses the primary anew, and may choose another "
-                      "node that is in sync.",
+          fmt::format("After its start, the agent of {} chooses the primary anew. After a clean stop that is "
+                      "normally the last primary, but it may be another node that is in sync.",
                       database.id));
   }
   return doubts;

@@ -14,8 +14,11 @@ namespace systole::crm {
 // instances a promotion score.
 std::vector<std::string> awaiting_promotion_scores(const cib::Document& document, WallTime now);
 
-// A sentence for each replicated database whose primary the steps start or restart. Its agent chooses anew
-// then.
+// A sentence for each replicated database whose primary the steps move to another node.
+std::vector<std::string> switchover_remarks(const cib::Document& document,
+                                            const std::vector<ForecastStep>& steps, WallTime now);
+
+// Those, and a sentence for each one whose primary the steps start or restart. Its agent chooses anew then.
 std::vector<std::string> primary_doubts(const cib::Document& document, const std::vector<ForecastStep>& steps,
                                         WallTime now);
 

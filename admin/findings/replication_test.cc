@@ -330,6 +330,177 @@ TEST_F(Replicated, WhatOnlyAPersonCanDecideIsWrongAtOnce) {
   }
 }
 
+TEST_F(Replicated, ASettingThatWouldBreakAPromotionOrAStartIsWrong) {
+  const auto with = [&](MadeUpDatabase::Report report) {
+    report.state = State::kPrimary;
+    agent_.report("n1", report, "1010");
+    return finding();
+  };
+  EXPECT_THAT(
+      with({.checks = {.login_error = "no password"}}),
+      HasSubstr("wrong upkeep: db on n1 refuses the agent's login, so a promotion could not succeed"));
+  EXPECT_THAT(with({.checks = {.refused_reload = "typo\x1b"}}),
+              AllOf(HasSubstr("wrong upkeep: db on n1 refuses every reload"), HasSubstr("(typo\\x1b)"),
+                    HasSubstr("pg_reload_conf()")));
+  EXPECT_THAT(with({.checks = {.refused_start = "why"}}),
+              HasSubstr("wrong upkeep: db on n1 would fail at its next start (why)"));
+  EXPECT_THAT(with({.bad_parameter = "why"}),
+              AllOf(HasSubstr("wrong"), HasSubstr("crm resource param db set")));
+  EXPECT_THAT(with({.disk_full = true}), HasSubstr("wrong upkeep: db on n1 has a full disk"));
+  EXPECT_THAT(
+      with({.impostors = {{"n2", "192.0.2.9"}}}),
+      HasSubstr("wrong upkeep: db on n1 sends WAL to another server, at 192.0.2.9, under the name of n2"));
+  with({.checks = {.refused_start = "why"}});
+  agent_.pulse("n1", {.outdated = true});
+  EXPECT_THAT(finding(), HasSubstr("may not take writes")) << "outdated checks do not count";
+}
+
+TEST_F(Replicated, AReplicaThatCannotBePromotedSaysWhyOnce) {
+  agent_.report("n2", {.state = State::kStreaming, .checks = {.refused_reload = "typo"}});
+  EXPECT_THAT(finding(), AllOf(HasSubstr("wrong no-takeover"), HasSubstr("n2 refuses every reload"),
+                               Not(HasSubstr("wait:"))));
+  EXPECT_THAT(primary_if({"db fails on n2", "n1 standby"}), IsEmpty());
+}
+
+TEST_F(Replicated, CommitsThatWaitForNoNodeNameTheirCause) {
+  MadeUpDatabase::Report report{.state = State::kPrimary, .obstacle = Obstacle::kWritesWait, .detail = "why"};
+  agent_.report("n1", report, "1010");
+  EXPECT_THAT(finding(), HasSubstr("wrong writes-wait: writes to db wait: n1 cannot finish commits (why)"));
+  EXPECT_THAT(status({.format = StatusFormat::kJson}), HasSubstr(R"("writable": false)"));
+  report.checks.refused_reload = "typo";
+  agent_.report("n1", report, "1010");
+  EXPECT_THAT(finding(),
+              AllOf(HasSubstr("(why); n1 refuses every reload"), HasSubstr("Remedy: correct that on n1")));
+}
+
+TEST_F(Replicated, WalThatTheArchiveLacksIsWrong) {
+  agent_.report("n1", {.state = State::kPrimary, .checks = {.archive_error = "why"}}, "1010");
+  EXPECT_THAT(finding(), HasSubstr("wrong archive: db on n1 does not archive its WAL (why)"));
+  agent_.report("n1", {.state = State::kPrimary, .holes = {{"n2", "A to C"}}}, "1010");
+  EXPECT_THAT(finding(), AllOf(HasSubstr("wrong archive: the WAL archive of db has a hole: A to C"),
+                               HasSubstr("new base backup"), HasSubstr("n1 set db-dismiss-holes true")));
+  agent_.report("n1", {.state = State::kPrimary, .owed = {{"n3", "A to C"}}}, "1010");
+  EXPECT_THAT(finding(),
+              AllOf(HasSubstr("may lack A to C"), HasSubstr("bring n3 back"), HasSubstr("dismiss")));
+  configure("node n3 attributes standby=on");
+  pengine::inject_node(document_, "n3", true, true);
+  settle();
+  agent_.report("n3",
+                {.backlog = {.files = 3, .first = "A", .directory = "/srv/pg.unarchived", .error = "why"}});
+  EXPECT_THAT(finding(),
+              AllOf(HasSubstr("wrong archive: db on n3 has yet to archive 3 WAL files"),
+                    HasSubstr("with A (why). The archive may lack A to C"), HasSubstr("pg.unarchived")));
+  EXPECT_THAT(status(), HasSubstr("n3: stopped, not in sync, 3 unarchived files"));
+}
+
+TEST_F(Replicated, ALeftSlotIsWrongIfItHoldsBackVacuum) {
+  MadeUpDatabase::Report report{
+      .state = State::kStreaming, .promotable = true, .checks = {.left_slots = {"cdc"}}};
+  agent_.report("n2", report, "1000");
+  EXPECT_THAT(finding(), HasSubstr("note upkeep: db on n2 has the unused replication slot cdc"));
+  report.checks.feeds_back = true;
+  agent_.report("n2", report, "1000");
+  EXPECT_THAT(finding(), AllOf(HasSubstr("wrong upkeep"), HasSubstr("holds back vacuum"),
+                               HasSubstr("on n2: SELECT pg_drop_replication_slot('cdc')")));
+}
+
+TEST_F(Replicated, WhatAnAdministratorHasLeftUnfinishedIsANote) {
+  using Checks = cib::replication::Checks;
+  const auto with = [&](const Checks& primary, const Checks& replica) {
+    agent_.report("n1", {.state = State::kPrimary, .checks = primary}, "1010");
+    agent_.report("n2", {.state = State::kStreaming, .promotable = true, .checks = replica}, "1000");
+    return finding();
+  };
+  EXPECT_EQ(
+      with({.pending_restart = {"port"}}, {.pending_restart = {"port"}}),
+      "note upkeep: db on n1, n2 needs a restart for port. Remedy: crm resource restart db-clone --rolling");
+  EXPECT_THAT(status(), HasSubstr("n1: primary, restart pending"));
+  EXPECT_THAT(
+      with({.unloaded_file = "/etc/a.conf"}, {}),
+      AllOf(HasSubstr("note upkeep: db on n1 has not read /etc/a.conf"), HasSubstr("systemctl reload")));
+  const Checks tuned{.done = true, .settings = {{"pg_hba.conf", "1"}, {"port", "2"}, {"work_mem", "3"}}};
+  EXPECT_THAT(
+      with(tuned, {.done = true, .settings = {{"pg_hba.conf", "4"}, {"port", "2"}}}),
+      HasSubstr("note upkeep: the configuration of db differs between n1 and n2: pg_hba.conf, work_mem."));
+  EXPECT_EQ(with(tuned, tuned), "0 findings");
+  EXPECT_EQ(with(tuned, {}), "0 findings");
+  EXPECT_THAT(with({.done = true, .failover_slots = {"a", "b"}}, {.done = true, .failover_slots = {"a"}}),
+              HasSubstr("note upkeep: db on n2 has not synchronized the failover slot b,"));
+  agent_.report("n1", {.state = State::kPrimary, .taken_back = {"primary_conninfo"}}, "1010");
+  EXPECT_THAT(finding(), HasSubstr("note upkeep: db on n1 has undone ALTER SYSTEM for primary_conninfo"));
+}
+
+TEST_F(Replicated, StatusShowsTheReplayLagAndADormantCopy) {
+  agent_.report("n1",
+                {.state = State::kPrimary,
+                 .level = 1,
+                 .replicas = {{"n2", {0, 1, true}}},
+                 .unreplayed = {{"n2", 2048}}},
+                "1010");
+  EXPECT_THAT(status(), HasSubstr("n2: streaming, in sync, lag 0 B, replay lag 2.0 KiB\n"));
+  EXPECT_THAT(status({.format = StatusFormat::kJson}), HasSubstr(R"("replay_lag_bytes": 2048)"));
+  demote();
+  configure("clone db-clone db meta promotable=true target-role=Unpromoted");
+  agent_.report("n1", {.state = State::kWaiting, .dormant = true});
+  EXPECT_THAT(status(), HasSubstr("n1: waiting, in sync, dormant"));
+  EXPECT_THAT(findings(), IsEmpty());
+}
+
+TEST_F(Replicated, ADisputeNamesBothWaysOut) {
+  leave_primary_alone({.state = State::kWaiting, .obstacle = Obstacle::kRepairFailed, .disputes = true});
+  EXPECT_THAT(finding(), AllOf(HasSubstr("n2 has acknowledged transactions that the primary lacks"),
+                               HasSubstr("n1 set db-chosen true"), HasSubstr("crm node standby n1"),
+                               HasSubstr("n2 set db-chosen true"), Not(HasSubstr("tries again"))));
+}
+
+TEST_F(Replicated, ACopyThatHasGoneBackIsNotOfferedWhileAnotherHasMore) {
+  demote();
+  agent_.report(
+      "n1", {.state = State::kWaiting, .position = {1, 5}, .obstacle = Obstacle::kStale, .gone_back = true});
+  const auto says = [](const char* words) {
+    return AllOf(
+        HasSubstr("wrong no-primary: db has no primary: n1 has less WAL than it had before, as after a "
+                  "restore; n2 has more WAL, but "),
+        HasSubstr(words), Not(HasSubstr("n1 set db-chosen")));
+  };
+  agent_.report(
+      "n2", {.state = State::kWaiting, .position = {1, 9}, .obstacle = Obstacle::kUnheard, .nodes = {"n1"}});
+  EXPECT_THAT(finding(), says("n2 set db-chosen"));
+  configure("location never db-clone role=Promoted -inf: n2");
+  agent_.report("n2", {.state = State::kWaiting, .position = {1, 9}, .promotable = true}, "1000");
+  EXPECT_THAT(finding(), says("constraint never"));
+  configure("node n2 attributes standby=on");
+  settle();
+  agent_.report("n2", {.position = {1, 9}});
+  EXPECT_THAT(finding(), says("db does not run on n2"));
+  agent_.report("n2", {.position = {1, 3}});
+  EXPECT_THAT(finding(), HasSubstr("n1 set db-chosen"));
+}
+
+TEST_F(Replicated, APreviewOfASwitchoverWarnsOfUnloggedTables) {
+  const cib::Document before = document_.clone();
+  for (const auto& [change, moves] :
+       {std::pair("location there db-clone role=Promoted inf: n2", true),
+        {"node n1 attributes standby=on", true},
+        {"node n2 attributes standby=on", false},
+        {"clone db-clone db meta promotable=true target-role=Stopped", false}}) {
+    document_ = before.clone();
+    configure(change);
+    const std::string preview = crm::preview_text(before, document_, now_, false);
+    EXPECT_EQ(preview.find("moves to n2. Unlogged tables are emptied") != std::string::npos, moves)
+        << preview;
+  }
+}
+
+TEST_F(Replicated, WhatIfPromotesNoCopyThatIsBehindAStoppedOne) {
+  configure("clone db-clone db meta promotable=true target-role=Stopped");
+  settle();
+  agent_.report("n1", {.position = {1, 9}});
+  agent_.report("n2", {.position = {1, 5}});
+  EXPECT_THAT(primary_if({"db-clone starts"}), ElementsAre("n1"));
+  EXPECT_THAT(primary_if({"n1 standby", "db-clone starts"}), IsEmpty());
+}
+
 TEST_F(Replicated, WhatIfFollowsTheAgentsScores) {
   EXPECT_THAT(primary_if({"n1 dies"}), ElementsAre("n2"));
   EXPECT_THAT(primary_if({"db fails"}), ElementsAre("n2")) << "a primary that has died loses its score";

@@ -82,7 +82,8 @@ class PaperAgent {
     record_.holders = {{database_.primary, {}}};
     for (const std::string& node : awaited_) record_.holders.try_emplace(node);
     for (const DatabaseCopy& copy : database_.copies) {
-      if (changed_.contains(copy.node) && copy.runs && !is_stuck(copy))
+      if (changed_.contains(copy.node) && copy.runs && !is_stuck(copy) &&
+          (copy.node == database_.primary || !has_bad_settings(copy)))
         set_score(copy.node, copy.node == database_.primary ? kPrimary : kHolder);
       if (has_score(copy)) record_.holders.try_emplace(copy.node);
     }
@@ -98,12 +99,24 @@ class PaperAgent {
       if (has_score(copy)) return;
       if (!copy.holder) continue;
       if (!copy.online || (copy.report && copy.report->system != record_.system) ||
-          copy.obstacle() == kNoAnswer || copy.obstacle() == kStale)
+          copy.obstacle() == kNoAnswer || copy.obstacle() == kStale ||
+          (copy.report && copy.report->gone_back))
         return;
       if (copy.runs && (newest.empty() || copy.node == record_.primary)) newest = copy.node;
     }
+    if (const DatabaseCopy* copy = database_.find(newest); copy != nullptr && is_behind_stopped(*copy))
+      return;
     // If none runs yet, the plan that starts them shows the promotion too.
     set_score(newest.empty() ? record_.primary : newest, kNewest);
+  }
+
+  // It could fetch the missing WAL only from a node that runs.
+  bool is_behind_stopped(const DatabaseCopy& copy) const {
+    return copy.report && copy.report->position.lsn > 0 &&
+           std::ranges::any_of(database_.copies, [&](const DatabaseCopy& other) {
+             return !other.runs && other.is(cib::replication::State::kStopped) &&
+                    other.report->system == record_.system && other.report->position > copy.report->position;
+           });
   }
 
   void refuse_promotion() {
@@ -119,6 +132,13 @@ class PaperAgent {
     using enum cib::replication::Obstacle;
     return copy.is_sick() || copy.obstacle() == kOtherDatabase || copy.obstacle() == kNoAnswer ||
            copy.obstacle() == kNoConnection || copy.obstacle() == kRepairFailed;
+  }
+
+  // As a replica it would not start, or would get no score.
+  static bool has_bad_settings(const DatabaseCopy& copy) {
+    const cib::replication::Checks& checks = copy.checks();
+    return !checks.login_error.empty() || !checks.refused_reload.empty() || !checks.refused_start.empty() ||
+           (copy.report && !copy.report->bad_parameter.empty());
   }
 
   static pugi::xml_node pair_in(pugi::xml_node owner, const std::string& name) {
@@ -174,7 +194,7 @@ std::set<std::string> follow_replication(Situation& situation, const std::vector
     if (agent.follow(previous, fences, !lacks_disks(situation.document, now, votes)))
       situation.assumptions.insert(
           fmt::format("a replica of {} that starts catches up; if all copies restart, the agent waits for "
-                      "those that were in sync, and may then choose any of them",
+                      "those that were in sync, and then normally chooses the last primary",
                       database.id));
   }
   return followed;
