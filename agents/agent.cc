@@ -32,11 +32,8 @@ std::string parameter_xml(const AgentParameter& one) {
 }
 
 void print_usage(const Agent& agent) {
-  fmt::print("usage: {} start|stop|monitor|status|{}validate-all|meta-data [NAME=VALUE]...\n\n{}\n\n",
-             agent.name,
-             agent.reloads    ? "reload-agent|"
-             : agent.promotes ? "promote|demote|"
-                              : "",
+  fmt::print("usage: {} start|stop|monitor|status|{}{}validate-all|meta-data [NAME=VALUE]...\n\n{}\n\n",
+             agent.name, agent.reloads ? "reload-agent|" : "", agent.promotes ? "promote|demote|" : "",
              agent.description);
   for (const AgentParameter& one : agent.parameters)
     fmt::print("  {:20}{}\n", one.text.name, one.text.summary);

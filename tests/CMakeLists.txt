@@ -13,11 +13,13 @@ if(NOT SYSTOLE_FUZZ)
   endif()
 endif()
 
-# The PostgreSQL agent with its known mistakes. Only its decisions are compiled again, and they replace the library's.
+# The PostgreSQL agent with its known mistakes. Its sources are compiled again, and they replace the libraries'.
 if(TARGET agent_PostgreSQL AND NOT SYSTOLE_FUZZ)
-  get_target_property(decisions postgresql_decision SOURCES)
-  list(TRANSFORM decisions PREPEND ../agents/postgresql/)
-  program(postgresql-mutant SOURCES postgresql/mutation.cc ../agents/postgresql/postgresql_main.cc ${decisions}
+  get_target_property(sources postgresql_decision SOURCES)
+  get_target_property(effects postgresql_agent SOURCES)
+  list(APPEND sources ${effects})
+  list(TRANSFORM sources PREPEND ../agents/postgresql/)
+  program(postgresql-mutant SOURCES postgresql/mutation.cc ../agents/postgresql/postgresql_main.cc ${sources}
     USES postgresql_agent)
   compile_together(postgresql-mutant)
   target_compile_definitions(postgresql-mutant PRIVATE SYSTOLE_MUTATIONS=)

@@ -4,8 +4,10 @@
 #include <sys/mman.h>
 #include <syslog.h>
 
+#include "agents/postgresql/archiver.h"
 #include "agents/postgresql/keeper.h"
 #include "agents/postgresql/sentry.h"
+#include "agents/postgresql/stopped.h"
 #include "agents/postgresql/tester.h"
 #include "base/text.h"
 
@@ -47,25 +49,31 @@ Result<void> check_clone() {
   return {};
 }
 
+std::string why_not_promoted(const Report& report) {
+  const std::string& silence =
+      report.obstacle == Obstacle::kNoAnswer ? report.detail : report.checks.login_error;
+  return silence.empty() ? "it is not certain that this copy is the newest; see crm cluster health"
+                         : "the agent cannot query PostgreSQL: " + silence;
+}
+
 class Action {
  public:
   Ocf run(std::string_view name) {
     if (name == "monitor") return monitor();
-    if (name == "stop") return stop();
     if (name == "validate-all") return validate();
+    const auto lock = instance_.lock_keeper(timeout_ / 10);  // So that the sentry starts no keeper meanwhile.
+    if (name == "stop") return stop();
     if (name == "start") return start();
     const auto layout = instance_.layout();
     if (!layout) return refuse(layout.error());
     if (instance_.role() == Role::kStopped) return Ocf::kNotRunning;
+    if (name == "reload") return outcome(reload_parameters());
     return outcome(name == "promote" ? promote(*layout) : demote(*layout));
   }
 
  private:
   // The moment at which this share of the action's timeout has passed.
   Time after(int percent) const { return began_ + timeout_ * percent / 100; }
-  static Parameters parameters() {
-    return read_parameters().value_or(Parameters{.replication_user = "replicator"});
-  }
 
   Ocf validate() const {
     if (const auto read = read_parameters(); !read) return refuse(read.error());
@@ -73,6 +81,17 @@ class Action {
     const auto checked = find_layout().and_then(
         [&](const Layout& layout) { return check_installation(layout, 2, after(90)); });
     return checked ? Ocf::kSuccess : refuse(checked.error());
+  }
+
+  // The processes of release 0.3.0, which outlive an upgrade, do not read the stored values.
+  Result<void> reload_parameters() {
+    const bool are_old = !instance_.has_parameters();
+    if (auto taken = instance_.take_parameters(); !taken || !are_old || !instance_.has_parameters())
+      return taken;
+    return instance_.end(Process::kSentry)
+        .and_then([&] { return instance_.end(Process::kKeeper); })
+        .and_then([&] { return keep_watch(); })
+        .and_then([&] { return keep(Process::kKeeper); });
   }
 
   Result<ClusterView> read_cluster(Time deadline) {
@@ -145,13 +164,13 @@ class Action {
     }
   }
 
-  // It does not wait for a recovery, unless PostgreSQL has failed in its last one.
+  // It does not wait for a recovery, unless PostgreSQL has died in its last one.
   Result<void> run_as_replica(const Layout& layout) {
-    const bool suspect = instance_.is_suspect() && !instance_.is_unchecked();
+    const bool suspect = instance_.deaths() > 1 && !instance_.is_unchecked();
     const auto settled = [&](const Decision& decision) {
       return !suspect || decision.report.state != State::kRecovering;
     };
-    Keeper keeper(instance_, layout, parameters());
+    Keeper keeper(instance_, layout);
     if (instance_.is_unchecked()) keeper.leave_start_to_keeper();
     const auto decision = keeper.run_until(after(70), settled);
     if (const auto failure = instance_.failure()) return fail(Errc::kIo, "{}", *failure);
@@ -176,27 +195,28 @@ class Action {
   Result<void> promote(const Layout& layout) {
     if (auto ended = instance_.end(Process::kKeeper); !ended) return ended;
     const auto promoted = [&]() -> Result<void> {
-      Keeper keeper(instance_, layout, parameters());
+      Keeper keeper(instance_, layout);
+      if (instance_.is_unchecked()) keeper.leave_start_to_keeper();
       while (instance_.role() != Role::kPrimary) {
         if (const auto begun = keeper.begin_attempt(); !begun) say(begun.error().message);
         const auto decision = keeper.run_until(after(50), [](const Decision& each) {
           return each.promotion ||
                  (each.report.state != State::kRecovering && each.report.obstacle != Obstacle::kNone) ||
-                 each.source;
+                 each.source || !each.report.checks.login_error.empty();
         });
         if (!decision) return fail(decision.error());
         if (auto usable = check_disk(); !usable) return usable;
-        if (!decision->promotion)
-          return fail(Errc::kDenied,
-                      "it is not certain that this copy is the newest; see crm cluster health");
-        if (auto recorded = keeper.record_promotion(*decision->promotion);
+        if (!decision->promotion) return fail(Errc::kDenied, "{}", why_not_promoted(decision->report));
+        if (auto recorded = keeper.record_promotion(*decision->promotion, decision->report.dormant);
             !recorded && clock_now() >= after(50))
           return recorded;
         if (instance_.role() != Role::kPrimary) pause_for(Milliseconds(200));
       }
       // From here on the promotion cannot be taken back, and the keeper finishes it if it takes long.
-      const auto decision = keeper.run_until(
-          after(70), [](const Decision& each) { return each.report.state != State::kPromoting; });
+      const auto decision = keeper.run_until(after(70), [&](const Decision& each) {
+        return each.report.state != State::kPromoting ||
+               (each.step == Decision::Step::kResume && instance_.is_unchecked());
+      });
       if (decision && !decision->report.is_primary())
         return fail(Errc::kIo, "{}", instance_.failure().value_or("another node has been promoted"));
       return decision && decision->report.state == State::kPrimary ? drop_options(layout) : Result<void>();
@@ -208,7 +228,7 @@ class Action {
   // The instance has failed, and its disk has hung beyond the limit. To wait for an orderly end would only
   // delay the failover.
   bool is_hopeless() const {
-    return instance_.failure() && instance_.disk().waiting >= parameters().policy.disk_timeout;
+    return instance_.failure() && instance_.disk().waiting >= instance_.parameters().policy.disk_timeout;
   }
   Result<void> end_keeper() {
     return is_hopeless() ? instance_.end(Process::kKeeper, Seconds(1)) : instance_.end(Process::kKeeper);
@@ -217,9 +237,9 @@ class Action {
   // A copy that the cluster has never run stays as it was.
   Result<void> shut_down(const Layout& layout) {
     return stop_postmaster(layout, is_hopeless() ? Duration() : after(60) - clock_now()).map([&] {
-      if (is_disk_hanging()) return;
-      if (const auto marked = stored_record(layout) ? make_replica(layout) : Result<void>(); !marked)
-        say(marked.error().message);
+      if (is_disk_hanging() || !stored_record(layout)) return;
+      for (const Result<void>& done : {make_replica(layout), begin_archiving(instance_, layout)})
+        if (!done) say(done.error().message);
     });
   }
 
@@ -231,8 +251,8 @@ class Action {
       return instance_.set_role(Role::kReplica);
     });
     if (!stopped || is_hopeless()) return stopped;
-    // It no longer takes writes, so the demotion has succeeded whether or not it starts as a replica.
-    Keeper keeper(instance_, layout, parameters());
+    // It no longer takes writes, so the demotion has succeeded whether or not it later starts as a replica.
+    Keeper keeper(instance_, layout);
     keeper.leave_start_to_keeper();
     // Without Corosync nobody can be told, and the address is stopped only after this demotion.
     const Time until = std::min(after(80), clock_now() + Seconds(5));
@@ -270,9 +290,19 @@ class Action {
            view->published.value_or(Report{}).state == State::kRewinding;
   }
 
+  // After a boot, the instance may stay stopped for long, as in standby.
+  void resume_archiving(const Layout& layout) {
+    const auto view = link_.read();
+    if (!view || view->facts.left_alone || instance_.other_user(layout) ||
+        stored_mark(layout).resource != instance_.resource())
+      return;
+    if (const auto begun = begin_archiving(instance_, layout); !begun) say(begun.error().message);
+  }
+
   // A server that runs already, for example since the boot, is taken over in the role that it has.
   Ocf probe(const Result<Layout>& layout) {
     if (!layout || !find_postmaster(*layout) || instance_.other_user(*layout)) {
+      if (layout) resume_archiving(*layout);
       if (layout || layout.error().code == Errc::kNotFound)
         tell_stopped(layout ? &*layout : nullptr, std::min(after(50), clock_now() + Seconds(2)));
       return Ocf::kNotRunning;
@@ -315,9 +345,10 @@ class Action {
   }
 
   Result<void> check_server(const Layout& layout) {
+    const bool is_yet_to_start = instance_.resumes();  // First, because the keeper may be starting it.
     const auto server = find_postmaster(layout);
     if (auto usable = check_disk(); !server && !usable) return usable;
-    if (!server && instance_.role() == Role::kPrimary)
+    if (!server && instance_.role() == Role::kPrimary && !is_yet_to_start)
       return fail(Errc::kIo, "PostgreSQL has ended; see {}", layout.log.string());
     // A keeper that waits for the disk could not be ended.
     const bool was_stuck = !instance_.disk().is_late() && instance_.runs(Process::kKeeper) &&
@@ -326,7 +357,8 @@ class Action {
       if (auto ended = instance_.end(Process::kKeeper); !ended) return ended;
     if (!instance_.runs(Process::kKeeper)) {
       // The scheduler needs the promotion score with the result of a probe.
-      Keeper keeper(instance_, layout, parameters());
+      Keeper keeper(instance_, layout);
+      if (instance_.is_unchecked() && !stored_record(layout)) keeper.examine_first(after(50));
       if (const auto decision = keeper.run_until({}, [](const Decision&) { return true; }); !decision) {
         // A primary may still serve its clients, and health shows that its report is outdated.
         if (was_stuck && keeper.is_blind() && instance_.role() == Role::kReplica)
@@ -367,6 +399,7 @@ Agent postgresql_agent() {
               "acknowledged transaction is promoted. A former primary is rewound, and an empty node gets its "
               "copy.",
           .parameters = described_parameters(),
+          .reloads = true,
           .act = [](std::string_view name) { return Action().run(name); },
           .promotes = true,
           .timeout = 20};  // Long work is the keeper's.
@@ -381,13 +414,11 @@ int run_in_background(Process process) {
     if (process == Process::kSentry) ::mlockall(MCL_CURRENT);
     return instance.layout();
   });
-  const auto parameters = read_parameters();
-  if (!layout || !parameters || instance.role() == Instance::Role::kStopped) return 1;
-  if (process == Process::kKeeper) Keeper(instance, *layout, *parameters).run();
-  if (process == Process::kSentry)
-    run_sentry(instance, parameters->policy);
-  else
-    run_tester(instance, *layout);
+  if (!layout || (process != Process::kArchiver && instance.role() == Instance::Role::kStopped)) return 1;
+  if (process == Process::kKeeper) Keeper(instance, *layout).run();
+  if (process == Process::kSentry) run_sentry(instance);
+  if (process == Process::kTester) run_tester(instance, *layout);
+  if (process == Process::kArchiver) run_archiver(instance, *layout);
   return 0;
 }
 

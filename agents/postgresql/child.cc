@@ -37,6 +37,7 @@ namespace {
   // A stop finds a server by its name and directory, so it has both before it leaves the agent's process
   // group.
   if (server) ::prctl(PR_SET_NAME, "postgres");
+  if (call.own_group) ::setpgid(0, 0);
   if (::setresgid(owner.gid, owner.gid, owner.gid) == 0 &&
       ::setresuid(owner.uid, owner.uid, owner.uid) == 0 && ::chdir(call.directory.c_str()) == 0 &&
       (server ? ::setsid() > 0 : ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0))
@@ -64,11 +65,23 @@ Result<std::unique_ptr<Child>> Child::start(const Owner& owner, const Call& call
   const pid_t pid = output.open() ? ::fork() : -1;
   if (pid < 0) return fail(Errc::kIo, "cannot run {}: {}", call.words.front(), std::strerror(errno));
   if (pid == 0) become(owner, call, input.open() ? input.get() : output.get(), output.get());
-  return std::make_unique<Child>(pid, std::move(ours));
+  return std::make_unique<Child>(pid, std::move(ours), call.own_group);
+}
+
+Result<std::unique_ptr<Child>> Child::fork(const std::function<std::string()>& work) {
+  std::array<int, 2> ends = {-1, -1};
+  const pid_t pid = ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? ::fork() : -1;
+  Fd ours(ends[0]), theirs(ends[1]);
+  if (pid < 0) return fail(Errc::kIo, "cannot make a process: {}", std::strerror(errno));
+  if (pid > 0) return std::make_unique<Child>(pid, std::move(ours));
+  Child parent(0, std::move(theirs));
+  parent.send(work() + "\n");
+  ::_exit(0);  // The destructors would end the parent's children.
 }
 
 Child::~Child() {
   if (!channel_.open() || exit_code()) return;
+  if (own_group_) ::kill(-pid_, SIGKILL);
   ::kill(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
 }

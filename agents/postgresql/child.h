@@ -1,6 +1,7 @@
 // One of PostgreSQL's programs, run as the owner while the agent goes on.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,9 +24,13 @@ class Child {
     // With a log, it is a server: it writes there, has a session of its own and outlives the agent.
     Path log = {};
     Path directory = "/";
+    bool own_group = false;  // It outlives the agent's process group, and is killed with its children.
   };
   static Result<std::unique_ptr<Child>> start(const Owner& owner, const Call& call);
-  Child(pid_t pid, Fd channel) : pid_(pid), channel_(std::move(channel)) {}
+  // Runs a function in a copy of this process. What it returns is the child's only line.
+  static Result<std::unique_ptr<Child>> fork(const std::function<std::string()>& work);
+  Child(pid_t pid, Fd channel, bool own_group = false)
+      : pid_(pid), channel_(std::move(channel)), own_group_(own_group) {}
   ~Child();  // Kills it, unless it is a server.
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
@@ -43,6 +48,7 @@ class Child {
  private:
   pid_t pid_;
   Fd channel_;
+  bool own_group_;
   std::string unread_;
   bool closed_ = false;
   std::optional<int> code_;

@@ -71,12 +71,6 @@ std::size_t ClusterView::copies() const {
       std::max<std::ptrdiff_t>(2, 1 + std::ranges::count_if(facts.peers, has_one)));
 }
 
-std::vector<std::string> ClusterView::nodes() const {
-  std::vector<std::string> all = {facts.self};
-  for (const auto& [node, peer] : facts.peers) all.push_back(node);
-  return all;
-}
-
 Result<ipc::Response> ClusterLink::call(ipc::Request request) {
   if (!client_) {
     const AsRoot root;
@@ -153,6 +147,8 @@ Result<ClusterView> ClusterLink::read() {
   const cib::ClusterProperties properties(document.root(), now);
   read_quorum(status, properties.text("no-quorum-policy"), view.facts);
   view.facts.remedies_sickness = cib::parse_boolean(properties.text("sick-node-remedy")).value_or(true);
+  view.facts.holes_dismissed =
+      cib::is_true(transient_value(document, self, cib::replication::dismissal_attribute(resource_)));
   votes_ = votes_in(status);
   for (const ipc::Status::Member& node : status.nodes()) {
     const auto report = found.reports.find(node.name());
@@ -223,11 +219,16 @@ Result<void> ClusterLink::unchoose(const std::string& node) {
   return set_attribute(cib::replication::choice_attribute(resource_), std::nullopt, false, node);
 }
 
-Result<void> ClusterLink::report_failure(const std::string& node) {
+Result<void> ClusterLink::end_dismissal() {
+  return set_attribute(cib::replication::dismissal_attribute(resource_), std::nullopt, false);
+}
+
+Result<void> ClusterLink::report_failure(const std::string& node, const std::string& reason) {
   ipc::Request request;
   request.mutable_control()->set_kind(ipc::ControlRequest::FAIL_RESOURCE);
   request.mutable_control()->set_resource(resource_);
   request.mutable_control()->set_node(node);
+  request.mutable_control()->set_reason(reason);
   return call(request).map([](const ipc::Response&) {});
 }
 

@@ -21,7 +21,6 @@ struct ClusterView {
   std::string score;                   // Its promotion score; empty: it has none.
   std::optional<Pulse> pulse;          // This node's.
 
-  std::vector<std::string> nodes() const;
   std::size_t copies() const;  // The nodes that have the database, and at least two.
 };
 
@@ -39,7 +38,8 @@ class ClusterLink {
   Result<void> set_pulse(const std::optional<Pulse>& pulse);
   Result<void> set_score(std::optional<int> score);
   Result<void> unchoose(const std::string& node);
-  Result<void> report_failure(const std::string& node);
+  Result<void> end_dismissal();
+  Result<void> report_failure(const std::string& node, const std::string& reason);
   // It succeeds only if every quorum that trusts the CIB will have the record.
   Result<void> write(const Record& record, const ClusterView& view);
 

@@ -15,14 +15,14 @@ std::optional<Path> included_by(std::string_view line) {
   return line.substr(first, line.rfind('\'') - first);
 }
 
-bool collect(const Path& file, unsigned depth, std::set<std::string>& names) {
+bool collect(const Path& file, unsigned depth, NamedSettings& names) {
   if (depth > kDeepest) return false;
   const std::string text = read_text(file).value_or("");
   for (const std::string_view line : split<std::string_view>(text, "\n")) {
     const auto words = split<std::string_view>(line, " \t\r='");
     if (words.empty() || words.front().starts_with('#')) continue;
     const std::string name = lower_case(words.front());
-    names.insert(name);
+    names[name] = file;
     if (!name.starts_with("include")) continue;
     const auto included = included_by(line);
     if (!included) return false;
@@ -37,8 +37,8 @@ bool collect(const Path& file, unsigned depth, std::set<std::string>& names) {
 
 }  // namespace
 
-std::optional<std::set<std::string>> settings_named_in(const std::vector<Path>& files) {
-  std::set<std::string> names;
+std::optional<NamedSettings> settings_named_in(const std::vector<Path>& files) {
+  NamedSettings names;
   for (const Path& file : files)
     if (!collect(file, 0, names)) return std::nullopt;
   return names;

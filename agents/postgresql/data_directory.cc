@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "agents/postgresql/child.h"
-#include "base/sha256.h"
+#include "agents/postgresql/own_settings.h"
+#include "agents/postgresql/wal_reader.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -22,12 +23,6 @@ Path history_file(const Layout& layout, std::uint32_t timeline) {
 std::string identity_of(const Path& directory) {
   struct stat status{};
   return ::stat(directory.c_str(), &status) == 0 ? std::to_string(status.st_ino) : "none";
-}
-
-std::string setting_line(const std::string& name, const std::string& value) {
-  std::string line = name + " = '";
-  for (const char c : value) line.append(c == '\'' || c == '\\' ? 2 : 1, c);
-  return line + "'\n";
 }
 
 }  // namespace
@@ -49,18 +44,22 @@ Result<Control> read_control(const Layout& layout, const Path& directory) {
       .system = std::string(fields["Database system identifier"]),
       .clean = fields["Database cluster state"].starts_with("shut down"),
       .unfinished = is_there(directory / "backup_label") || lsn("Backup start location") != 0,
+      .was_primary = !fields["Database cluster state"].ends_with("in recovery") &&
+                     fields["Database cluster state"] != "in archive recovery",
       .needed = std::max(
           Position{timeline("Latest checkpoint's TimeLineID"), lsn("Latest checkpoint location") + 1},
           Position{timeline("Min recovery ending loc's timeline"), lsn("Minimum recovery ending location")}),
+      .checkpoint = lsn("Latest checkpoint location"),
       .redo = lsn("Latest checkpoint's REDO location"),
-      .segment_size = leading_number<std::uint64_t>(fields["Bytes per WAL segment"])};
+      .segment_size = leading_number<std::uint64_t>(fields["Bytes per WAL segment"]),
+      .page_size = leading_number<std::uint64_t>(fields["WAL block size"])};
   for (const auto& [setting, field] : {std::pair{"max_connections", "max_connections setting"},
                                        {"max_worker_processes", "max_worker_processes setting"},
                                        {"max_wal_senders", "max_wal_senders setting"},
                                        {"max_prepared_transactions", "max_prepared_xacts setting"},
                                        {"max_locks_per_transaction", "max_locks_per_xact setting"}})
     control.least[setting] = leading_number<unsigned>(fields[field]);
-  if (control.system.empty() || control.segment_size == 0)
+  if (control.system.empty() || control.segment_size == 0 || control.page_size == 0)
     return fail(Errc::kCorrupt, "pg_controldata says nothing of {}", directory.string());
   return control;
 }
@@ -68,12 +67,7 @@ Result<Control> read_control(const Layout& layout, const Path& directory) {
 Result<Inspection> inspect(const Layout& layout) {
   std::error_code error;
   // A stop ends with make_replica(), perhaps just after a person has emptied the directory.
-  const auto is_from_stop = [&](const std::string& name) {
-    return name == "standby.signal" ||
-           (name == "postgresql.auto.conf" &&
-            read_text(layout.data / name) ==
-                setting_line("synchronous_standby_names", standby_names({.blocked = true})));
-  };
+  const auto is_from_stop = [&](const std::string& name) { return is_left_by_stop(layout, name); };
   if (const auto names = names_in(layout.data); std::ranges::all_of(names, is_from_stop))
     for (const std::string& name : names)
       if (auto erased = erase(layout.data / name); !erased) return fail(erased.error());
@@ -85,9 +79,46 @@ Result<Inspection> inspect(const Layout& layout) {
   const auto control = read_control(layout, layout.data);
   if (!control) return fail(control.error());
   const bool damaged = unfinished_rewind(layout).has_value();
-  return Inspection{{damaged ? DataFacts::Kind::kDamaged : DataFacts::Kind::kDatabase, control->system,
-                     damaged ? std::nullopt : stored_record(layout), control->clean, control->unfinished},
+  return Inspection{{.kind = damaged ? DataFacts::Kind::kDamaged : DataFacts::Kind::kDatabase,
+                     .system = control->system,
+                     .record = damaged ? std::nullopt : stored_record(layout),
+                     .clean = control->clean,
+                     .unfinished = control->unfinished,
+                     .disowned = has_void_record(layout),
+                     .was_primary = control->was_primary,
+                     .segment_size = control->segment_size},
                     *control};
+}
+
+// A replica replays the newest timeline that continues its own, and each segment from the newest file.
+DataFacts::Wal read_wal(const Layout& layout, const Control& control) {
+  DataFacts::Wal wal{.newest_timeline = newest_timeline(layout)};
+  std::uint32_t timeline = std::max(wal.newest_timeline, control.needed.timeline);
+  while (!leads_to(control.needed, forks_of(layout, timeline), timeline)) --timeline;
+  wal.forks = forks_of(layout, timeline);
+  const auto file_of = [&](std::uint64_t lsn) {
+    const auto named = [&](std::uint32_t each) {
+      return layout.data / "pg_wal" / segment_name({each, lsn}, control.segment_size);
+    };
+    Path path = named(timeline);
+    for (auto fork = wal.forks.rbegin(); fork != wal.forks.rend() && !is_there(path); ++fork)
+      if (lsn - (lsn % control.segment_size) <= fork->lsn) path = named(fork->timeline);
+    return path;
+  };
+  const auto end =
+      end_of_wal([&](std::uint64_t lsn,
+                     std::size_t size) { return read_part(file_of(lsn), lsn % control.segment_size, size); },
+                 {control.segment_size, control.page_size}, control.checkpoint);
+  wal.end = {timeline, std::max(end.value_or(0), control.needed.lsn)};
+  // It may have fetched the history of a timeline, and none of its WAL.
+  const Path last = file_of(wal.end.lsn - 1).filename();
+  const std::uint32_t written = segment_start(last.string(), control.segment_size).value_or(wal.end).timeline;
+  while (!wal.forks.empty() && wal.end.timeline > control.needed.timeline &&
+         (wal.end.lsn <= wal.forks.back().lsn || written < wal.end.timeline)) {
+    wal.end.timeline = wal.forks.back().timeline;
+    wal.forks.pop_back();
+  }
+  return wal;
 }
 
 std::optional<Record> stored_record(const Layout& layout) {
@@ -101,6 +132,14 @@ Result<void> store_record(const Layout& layout, const Record& record) {
 
 Result<void> void_record(const Layout& layout) { return write_text(record_file(layout), kVoid); }
 bool has_void_record(const Layout& layout) { return read_text(record_file(layout)) == kVoid; }
+
+Mark stored_mark(const Layout& layout) {
+  return Mark::from(read_text(beside(layout.data, ".reached")).value_or("")).value_or(Mark{});
+}
+
+Result<void> store_mark(const Layout& layout, const Mark& mark) {
+  return overwrite_text(beside(layout.data, ".reached"), mark.text());
+}
 
 unsigned kept_directories(const Layout& layout) {
   const std::string prefix = layout.data.filename().string() + ".kept-";
@@ -119,50 +158,6 @@ std::optional<Path> unfinished_rewind(const Layout& layout) {
   const auto lines = split(read_text(rewind_mark(layout)).value_or(""), "\n");
   if (lines.size() != 2 || lines[0] != identity_of(layout.data)) return std::nullopt;
   return lines[1];
-}
-
-Result<bool> configure(const Layout& layout, const Settings& settings) {
-  const Path path = layout.data / "postgresql.auto.conf";
-  const auto old = read_text(path);
-  if (!old && is_there(path)) return fail(Errc::kIo, "cannot read {}", path.string());
-  Settings missing = settings;
-  std::string text;
-  for (const std::string& line : split(old.value_or(""), "\n")) {
-    const auto words = split(line, " \t=");
-    const auto ours = words.empty() ? settings.end() : settings.find(lower_case(words.front()));
-    if (ours == settings.end())
-      text += line + "\n";
-    else if (missing.erase(ours->first) > 0)
-      text += setting_line(ours->first, ours->second);
-  }
-  for (const auto& [name, value] : missing) text += setting_line(name, value);
-  if (text == old) return false;
-  return write_text(path, text).map([] { return true; });
-}
-
-Result<void> make_replica(const Layout& layout) {
-  if (!is_replica(layout))
-    if (auto written = write_text(layout.data / "standby.signal", ""); !written) return written;
-  return configure(layout, {{"synchronous_standby_names", standby_names({.blocked = true})}}).map([](bool) {
-  });
-}
-
-std::string replica_name(const std::string& node) {
-  constexpr std::size_t kLongest = 40, kDigits = 8;
-  std::string name = node.substr(0, kLongest);
-  for (char& c : name)
-    if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) c = c >= 'A' && c <= 'Z' ? ascii_lower(c) : '_';
-  Sha256 sum;
-  sum.add(node);
-  return "systole_" + name + (name == node ? "" : "_" + hex(sum.finish()).substr(0, kDigits));
-}
-
-std::string standby_names(const Awaited& awaited) {
-  if (awaited.blocked) return "no_replica_is_in_sync";
-  std::vector<std::string> names;
-  names.reserve(awaited.nodes.size());
-  for (const std::string& node : awaited.nodes) names.push_back(replica_name(node));
-  return names.empty() ? "" : fmt::format("FIRST {} ({})", names.size(), fmt::join(names, ", "));
 }
 
 Forks forks_of(const Layout& layout, std::uint32_t timeline) {

@@ -11,10 +11,10 @@ namespace systole::agents::postgresql {
 // From pg_controldata.
 struct Control {
   std::string system;
-  bool clean = false, unfinished = false;
+  bool clean = false, unfinished = false, was_primary = false;
   Position needed;  // A history that does not include this is not the copy's. A replica's shutdown sets it to
                     // the end of its replay.
-  std::uint64_t redo = 0, segment_size = 16 << 20;
+  std::uint64_t checkpoint = 0, redo = 0, segment_size = 16 << 20, page_size = 8192;
   std::map<std::string, unsigned> least;  // A replica runs only if these settings are at least the primary's.
 };
 Result<Control> read_control(const Layout& layout, const Path& directory);
@@ -25,10 +25,13 @@ struct Inspection {
 };
 // An error means that it is not known what the directory holds.
 Result<Inspection> inspect(const Layout& layout);
+DataFacts::Wal read_wal(const Layout& layout, const Control& control);
 std::optional<Record> stored_record(const Layout& layout);
 Result<void> store_record(const Layout& layout, const Record& record);
 Result<void> void_record(const Layout& layout);
 bool has_void_record(const Layout& layout);
+Mark stored_mark(const Layout& layout);  // An empty one if there is none.
+Result<void> store_mark(const Layout& layout, const Mark& mark);
 unsigned kept_directories(const Layout& layout);
 
 // While this mark is set, the directory counts as damaged. It does not pass to a directory that takes its
@@ -37,16 +40,7 @@ Result<void> mark_rewinding(const Layout& layout, const Path& kept);
 Result<void> unmark_rewinding(const Layout& layout);
 std::optional<Path> unfinished_rewind(const Layout& layout);  // Its `kept`, if the mark is set.
 
-// Sets these in postgresql.auto.conf, and leaves its other lines. Returns whether that has changed anything.
-using Settings = std::map<std::string, std::string>;
-Result<bool> configure(const Layout& layout, const Settings& settings);
-// Whoever starts the server next gets a replica.
-Result<void> make_replica(const Layout& layout);
 inline bool is_replica(const Layout& layout) { return is_there(layout.data / "standby.signal"); }
-
-// A node's name as that of a replica and of its slot, which allow only a few characters.
-std::string replica_name(const std::string& node);
-std::string standby_names(const Awaited& awaited);  // The value of synchronous_standby_names.
 
 Forks forks_of(const Layout& layout, std::uint32_t timeline);
 std::uint32_t newest_timeline(const Layout& layout);

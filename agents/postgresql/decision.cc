@@ -30,11 +30,117 @@ bool is_long_silent(const Situation& at, const Memory& memory) {
 }
 
 // A person has stopped this replica and may replace its data, or has done so between two rounds.
-bool may_have_other_data(const Standing& standing, const Memory& memory) {
+bool may_have_other_data(const Standing& standing) {
   const ServerFacts& server = standing.at.server;
   if (server.phase == ServerFacts::Phase::kDown) return standing.at.cluster.left_alone;
-  return server.phase == ServerFacts::Phase::kReplica && server.replayed_all &&
-         server.position.lsn < standing.replayed_before(memory);
+  return standing.has_gone_back() ||
+         (server.phase == ServerFacts::Phase::kReplica && server.starter == ServerFacts::Starter::kPerson);
+}
+
+// A replica takes no connections until it knows which transactions were open, which it cannot if one of them
+// had many subtransactions. It can be promoted all the same, and its files tell where its WAL ends.
+Situation with_mute_replica(Situation at, Memory& memory) {
+  const DataFacts::Wal& wal = at.data.wal;
+  const bool alone = at.server.starts_alone && !at.data.unfinished && wal.end.timeline != 0;
+  const bool at_end = at.server.sleeps && at.server.position.lsn + at.data.segment_size >= wal.end.lsn;
+  memory.is_mute = alone && (at_end || memory.is_mute);
+  if (memory.is_mute)
+    at.server = {.phase = ServerFacts::Phase::kReplica,
+                 .position = wal.end,
+                 .forks = wal.forks,
+                 .newest_timeline = wal.newest_timeline,
+                 .replayed_all = true,
+                 .needs_restart = at.server.needs_restart,
+                 .starter = at.server.starter};
+  return at;
+}
+
+bool is_marked(const DataFacts& data, const Mark& mark) {
+  return data.kind == DataFacts::Kind::kDatabase && mark.system == data.system;
+}
+
+// Positions of different eras cannot be compared.
+std::uint64_t marked_lsn(const DataFacts& data, const Mark& mark) {
+  const bool counts = is_marked(data, mark) && (!data.record || data.record->version.era == mark.version.era);
+  return counts ? mark.position.lsn : 0;
+}
+
+bool is_behind_mark(const DataFacts& data, const Mark& mark, Position end) {
+  return (is_marked(data, mark) && data.record && data.record->version < mark.version) ||
+         (end.timeline != 0 && end.lsn < marked_lsn(data, mark));
+}
+
+// The mark follows the stored record. After a clean shutdown, all WAL in the files is on the disk.
+Mark present_mark(const Standing& standing) {
+  const DataFacts& data = standing.at.data;
+  Mark mark = standing.at.mark;
+  if (!data.record || data.record->system != data.system || standing.has_gone_back()) return mark;
+  if (mark.system != data.system || mark.version.era != data.record->version.era)
+    mark = {.system = data.system, .resource = mark.resource};
+  mark.version = data.record->version;
+  if (data.clean && !data.unfinished && standing.at.server.phase == ServerFacts::Phase::kDown)
+    mark.position.lsn = std::max(mark.position.lsn, data.wal.end.lsn);
+  return mark;
+}
+
+// What every report has, whatever the role.
+Decision describe_copy(const Standing& standing) {
+  const Situation& at = standing.at;
+  Decision decision{.mark = present_mark(standing)};
+  Report& report = decision.report;
+  report = {.life = at.life,
+            .level = kLevel,
+            .gone_back = standing.has_gone_back(),
+            .disk_full = at.data.full,
+            .backlog = at.data.backlog};
+  if (at.data.kind == DataFacts::Kind::kUnreadable) report.system = kUnknownSystem;
+  if (at.data.kind != DataFacts::Kind::kDatabase) return decision;
+  report.system = at.data.system;
+  // If it has lost a record that no other node has, its report must not suggest that there is no later one.
+  if (!report.gone_back || (standing.record && standing.record->version >= at.mark.version))
+    report.record = at.data.record;
+  return decision;
+}
+
+// A copy whose server cannot tell its position may still have the most WAL, which the others must know.
+void tell_position_from_files(const Standing& standing, Report& report) {
+  if (standing.at.data.kind == DataFacts::Kind::kDatabase && report.position.timeline == 0)
+    report.position = standing.at.data.wal.end;
+}
+
+void describe_server(const Situation& at, Memory& memory, Report& report) {
+  constexpr std::chrono::hours kToldFor{1};
+  for (const std::string& name : at.server.taken_back) memory.taken_back[name] = at.now;
+  for (const auto& [name, time] : memory.taken_back)
+    if (at.now - time < kToldFor) report.taken_back.insert(name);
+  report.checks = at.server.checks;
+  const bool is_replica = !at.promoted && at.server.phase == ServerFacts::Phase::kReplica;
+  report.old_name = is_replica && at.server.starter == ServerFacts::Starter::kOldAgent;
+  report.by_hand = is_replica && at.server.starter == ServerFacts::Starter::kPerson;
+}
+
+// A promotion needs a new session, and commits go on only after a reload. A working primary must not be
+// stopped for a replica that lacks either. Without a primary, one that refuses reloads at least serves reads.
+void limit_score(const Standing& standing, Decision& decision) {
+  const Situation& at = standing.at;
+  const Checks& checks = at.server.checks;
+  if (!checks.refused_reload.empty()) decision.score = std::min(decision.score, Decision::kSecond);
+  // With a sick disk it keeps its life, so it can be promoted as soon as its disk is back.
+  if (is_sick(at.disk.state()) || !checks.login_error.empty() ||
+      (!checks.refused_reload.empty() && standing.primary != nullptr)) {
+    decision.score = Decision::kNever;
+    decision.promotion.reset();
+  }
+}
+
+// A promotion needs the end of the replay on the promoted node. An election needs it on every restarted
+// holder, and a new primary's commits need it on every holder.
+bool blocks_promotion(const Standing& standing) {
+  const Situation& at = standing.at;
+  if (!at.server.replay_blocked || at.cluster.left_alone || !standing.record) return false;
+  if (at.promoted) return true;
+  if (!standing.is_holder()) return false;
+  return standing.primary != nullptr ? at.mark.term != standing.record->version.term : !standing.is_in_sync();
 }
 
 // No limit counts the time in which this node's own disk has stood still.
@@ -74,8 +180,28 @@ bool Standing::is_in_sync() const {
   return record && is_holder() && record->holders.at(at.cluster.self) == at.life;
 }
 
-std::uint64_t Standing::replayed_before(const Memory& memory) const {
-  return record && is_same_term(*record, memory.streamed_under) ? memory.replayed : 0;
+Position Standing::wal_end() const {
+  using enum ServerFacts::Phase;
+  if (at.server.phase == kDown) return at.data.wal.end;
+  const bool knows = at.server.phase == kPrimary || (at.server.phase == kReplica && at.server.replayed_all);
+  return knows ? at.server.position : Position{};
+}
+
+std::uint64_t Standing::reached_before() const { return marked_lsn(at.data, at.mark); }
+bool Standing::has_gone_back() const { return is_behind_mark(at.data, at.mark, wal_end()); }
+
+// Any other copy needs a new timeline, because some node or the archive may have more of its present one.
+bool Standing::can_resume() const {
+  const DataFacts& data = at.data;
+  if (at.server.phase != ServerFacts::Phase::kDown || !data.clean || data.disowned ||
+      !has_own_wal(data, at.mark))
+    return false;
+  if (!has_the_database())
+    return !at.cluster.chosen || std::ranges::none_of(at.cluster.peers, [&](const auto& peer) {
+      return peer.second.report && peer.second.report->system == data.system;
+    });
+  return record->primary == at.cluster.self && record->timeline == data.wal.end.timeline &&
+         (is_in_sync() || (!at.cluster.chosen && data.record && is_same_term(*data.record, *record)));
 }
 
 bool Standing::has_ended(const std::string& node, Life life) const {
@@ -113,13 +239,33 @@ std::set<std::string> Standing::unheard() const {
 }
 
 Record Standing::new_era(std::uint32_t timeline) const {
-  return {.version = {std::max(at.cluster.unix_time, record ? record->version.era + 1 : 0), 1, 0},
+  const std::uint64_t last = std::max(at.mark.version.era, record ? record->version.era : 0);
+  return {.version = {std::max(at.cluster.unix_time, last + 1), 1, 0},
           .system = at.data.system,
           .primary = at.cluster.self,
           .first_timeline = timeline,
           .timeline = timeline,
-          .floor = at.server.position.lsn,
-          .holders = {{at.cluster.self, at.life}}};
+          .floor = wal_end().lsn,
+          .holders = {{at.cluster.self, at.life}},
+          .debts = has_the_database() ? record->debts : std::map<std::string, Record::Debt>()};
+}
+
+bool has_own_wal(const DataFacts& data, const Mark& mark) {
+  return data.kind == DataFacts::Kind::kDatabase && data.was_primary && !data.unfinished &&
+         data.wal.end.timeline != 0 && !is_behind_mark(data, mark, data.wal.end);
+}
+
+// A new term may have begun before the end of the WAL that was never acknowledged in the old one.
+void advance_mark(const Record& record, Position position, Position archived, Mark& mark) {
+  if (mark.system != record.system || mark.version.era != record.version.era) return;
+  if (mark.term == record.version.term)
+    position.lsn = std::max(position.lsn, mark.position.lsn);
+  else
+    mark.confirmed = 0;
+  mark.term = record.version.term;
+  mark.author = record.primary;
+  mark.position = position;
+  mark.archived = archived;
 }
 
 bool keep_running(const Standing& standing, const Memory& memory, Decision& decision) {
@@ -129,7 +275,9 @@ bool keep_running(const Standing& standing, const Memory& memory, Decision& deci
     case ServerFacts::Phase::kDown:
       report.state = at.cluster.left_alone || memory.has_run ? State::kStopped : State::kRecovering;
       if (!at.cluster.left_alone)
-        decision.step = memory.has_run ? Decision::Step::kFail : Decision::Step::kStart;
+        decision.step = memory.has_run            ? Decision::Step::kFail
+                        : at.deaths < kMostDeaths ? Decision::Step::kStart
+                                                  : Decision::Step::kGiveUp;
       return false;
     case ServerFacts::Phase::kStarting:
       report.state = State::kRecovering;
@@ -144,7 +292,9 @@ bool keep_running(const Standing& standing, const Memory& memory, Decision& deci
     case ServerFacts::Phase::kReplica:
       break;
   }
-  if (at.server.needs_restart && !at.cluster.left_alone) {
+  // Only a server that the agent has started has its identity outside the data directory.
+  if ((at.server.needs_restart || at.server.starter != ServerFacts::Starter::kAgent) &&
+      !at.cluster.left_alone) {
     report.state = State::kRecovering;
     decision.step = Decision::Step::kRestart;
     return false;
@@ -156,62 +306,69 @@ bool keep_running(const Standing& standing, const Memory& memory, Decision& deci
 
 void offer_takeover(const Standing& standing, const Memory& memory, Decision& decision) {
   const Situation& at = standing.at;
-  if (!standing.record || !standing.is_in_sync() || !standing.has_the_database() || at.data.disowned) return;
+  if (!standing.record || !standing.is_in_sync() || !standing.has_the_database() || at.data.disowned ||
+      standing.has_gone_back())
+    return;
   const bool runs = at.server.phase == ServerFacts::Phase::kReplica;
   // A demoted primary keeps its score while it starts again, so that the cluster may promote it once more.
   const bool soon =
       decision.report.state == State::kRecovering &&
       (at.data.clean || (memory.report.promotable && at.server.phase == ServerFacts::Phase::kSilent));
-  const bool complete = at.server.position.lsn >= standing.replayed_before(memory) &&
+  const bool complete = at.server.position.lsn >= standing.reached_before() &&
                         (!at.server.replayed_all || at.server.position.lsn >= standing.record->floor);
   if (runs ? complete : soon) decision.score = Decision::kInSync;
 }
 
-Decision decide(const Situation& situation, Memory& memory) {
+Decision decide_while_stopped(const Situation& situation) {
   const Standing standing(situation);
-  const DataFacts& data = situation.data;
-  Decision decision;
+  Decision decision = describe_copy(standing);
+  tell_position_from_files(standing, decision.report);
+  return decision;
+}
+
+Decision decide(const Situation& situation, Memory& memory) {
+  using enum ServerFacts::Phase;
+  const Situation at = with_mute_replica(situation, memory);
+  const Standing standing(at);
+  Decision decision = describe_copy(standing);
   Report& report = decision.report;
-  report = {.state = State::kWaiting, .life = situation.life, .mode = situation.policy.mode};
-  if (data.kind == DataFacts::Kind::kDatabase) {
-    report.system = data.system;
-    report.record = data.record;
-  }
+  report.state = State::kWaiting;
+  report.mode = at.policy.mode;
+  describe_server(at, memory, report);
+  memory.has_run = (memory.has_run || at.server.phase != kDown) && !at.cluster.left_alone;
   // A primary starts anew after the crash of a backend, and takes no connections meanwhile.
   const bool silent =
-      situation.server.phase == ServerFacts::Phase::kSilent ||
-      (situation.server.phase == ServerFacts::Phase::kStarting && memory.report.state == State::kPrimary);
-  memory.silent_since = silent ? std::optional(memory.silent_since.value_or(situation.now)) : std::nullopt;
+      at.server.phase == kSilent || (at.server.phase == kStarting && memory.report.state == State::kPrimary);
+  memory.silent_since = held_since(silent, memory.silent_since, at.now);
 
-  discount_stall(situation, memory);
-  const bool unreadable = data.kind == DataFacts::Kind::kUnreadable;
-  if (unreadable) report.system = kUnknownSystem;
-  if (unreadable && !memory.failed && !situation.cluster.left_alone) decision.step = Decision::Step::kFail;
+  discount_stall(at, memory);
+  const bool unreadable = at.data.kind == DataFacts::Kind::kUnreadable;
+  if (unreadable && !memory.failed && !at.cluster.left_alone) decision.step = Decision::Step::kFail;
 
   if (memory.failed || unreadable)
     report.state = State::kStopped;
-  else if (situation.promoted)
+  else if (at.promoted)
     lead(standing, memory, decision);
   else if (standing.primary != nullptr)
     follow(standing, memory, decision);
   else
     elect(standing, memory, decision);
 
-  if (!situation.promoted && standing.is_in_sync() && may_have_other_data(standing, memory))
+  if (!at.promoted && standing.is_in_sync() && may_have_other_data(standing))
     decision.step = Decision::Step::kNewLife;
+  if (!at.promoted) limit_score(standing, decision);
+  decision.end_queries = blocks_promotion(standing);
+  decision.recheck = at.cluster.left_alone && at.server.phase == kDown;
+  decision.recovered = at.deaths > 0 && at.server.phase != kDown &&
+                       (standing.wal_end().timeline != 0 || at.server.streams_timeline != 0);
 
-  // It keeps its life, so it can be promoted as soon as its disk is back.
-  if (!situation.promoted && is_sick(situation.disk.state())) {
-    decision.score = Decision::kNever;
-    decision.promotion.reset();
-  }
-
-  if (is_long_silent(situation, memory)) {
+  if (is_long_silent(at, memory)) {
     report.obstacle = Obstacle::kNoAnswer;
-    report.detail =
-        situation.server.problem.empty() ? "it is starting or stopping" : situation.server.problem;
+    report.detail = at.server.problem.empty() ? "it is starting or stopping" : at.server.problem;
   }
-  report.promotable = !situation.promoted && decision.score != Decision::kNever;
+  if (standing.primary == nullptr && (report.state == State::kStopped || report.state == State::kWaiting))
+    tell_position_from_files(standing, report);
+  report.promotable = !at.promoted && decision.score != Decision::kNever;
   memory.report = report;
   return decision;
 }

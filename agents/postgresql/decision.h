@@ -7,12 +7,14 @@
 #include <string>
 #include <vector>
 
+#include "agents/postgresql/mark.h"
 #include "agents/postgresql/wal.h"
 #include "base/time.h"
 #include "cib/reading/replication.h"
 
 namespace systole::agents::postgresql {
 
+using cib::replication::Backlog, cib::replication::Checks;
 using cib::replication::Disk, cib::replication::Pulse, cib::replication::Life, cib::replication::Mode,
     cib::replication::Obstacle, cib::replication::Record, cib::replication::Report, cib::replication::State;
 
@@ -41,7 +43,16 @@ struct ClusterFacts {
   bool chosen = false;                // A person has chosen this node's copy.
   std::uint64_t unix_time = 0;
   bool remedies_sickness = true;  // The property sick-node-remedy.
+  bool holes_dismissed = false;   // A person has asked this node to forget what the archive lacks.
 };
+
+inline constexpr unsigned kLevel = 1;  // See Report::level.
+
+// Every backup that was made under release 0.3.0 has the name that this release gave the node. So that name
+// counts only while the node itself is known to use it.
+inline bool uses_old_name(const ClusterFacts::Peer& peer) {
+  return peer.report && (peer.report->level == 0 || peer.report->old_name);
+}
 
 // What the test writes to the database's disk have shown.
 struct DiskFacts {
@@ -68,9 +79,21 @@ struct DataFacts {
   Kind kind = Kind::kEmpty;
   std::string system;
   std::optional<Record> record;
-  bool clean = false;       // It was shut down in order, so its start takes no time.
-  bool unfinished = false;  // It comes from a rewind or a copy, and was not consistent yet.
-  bool disowned = false;    // See Decision::disown.
+  bool clean = false;        // It was shut down in order, so its start takes no time.
+  bool unfinished = false;   // It comes from a rewind or a copy, and was not consistent yet.
+  bool disowned = false;     // See Decision::disown.
+  bool was_primary = false;  // It has last run as a primary, or is a backup of one.
+  bool full = false;         // Its disk, or that of its WAL.
+  std::uint64_t segment_size = 16 << 20;
+
+  // What the files of its WAL show. They are read only while no server answers.
+  struct Wal {
+    Position end;
+    Forks forks;                        // Of that timeline.
+    std::uint32_t newest_timeline = 0;  // Among its history files.
+  };
+  Wal wal = {};
+  Backlog backlog = {};
 };
 // A copy that cannot be read may still be the newest, so it is reported as that of this database.
 inline constexpr const char* kUnknownSystem = "unknown";
@@ -94,13 +117,30 @@ struct ServerFacts {
 
   std::uint64_t received = 0;
   bool replayed_all = false;
-  // It was not started by the agent, or replays no more because the primary allows more connections or locks.
+  // No start has checked its settings, or it replays no more because the primary allows more connections or
+  // locks.
   bool needs_restart = false;
   std::uint32_t streams_timeline = 0;  // 0: it does not stream.
+  bool replay_blocked = false;         // By a session.
+  // A replica that takes no connections yet, and has no source. It sleeps if it needs WAL that it lacks.
+  bool starts_alone = false, sleeps = false;
 
+  enum class Starter : std::uint8_t { kAgent, kOldAgent, kPerson };
+  Starter starter = Starter::kAgent;
+  Checks checks = {};
+  std::set<std::string> taken_back = {};      // See Report::taken_back. These are new since the last round.
+  std::set<std::string> pinning_slots = {};   // The nodes whose slot keeps dead rows.
+  std::set<std::string> failover_slots = {};  // Of a replica: those that it has from its time as a primary.
+
+  // Only a primary has the rest, apart from `slots` and `oldest_wal`.
+  std::uint64_t durable = 0;  // All WAL up to here would be replayed after a power loss.
+  Position archived = {};     // See Report::archived.
+  std::optional<Awaited> in_force = {};
+  std::uint64_t waiting_commit = 0;  // The oldest transaction that waits for a replica. 0: none does.
   struct Sender {
     bool streams = false;  // It has caught up.
     std::uint64_t flushed = 0, replayed = 0;
+    std::string address = {};
   };
   std::map<std::string, Sender> senders;       // By node.
   std::map<std::string, std::uint64_t> slots;  // By node, from where each keeps WAL. 0: it is over the limit.
@@ -110,8 +150,8 @@ struct ServerFacts {
   std::optional<Awaited> proven;  // It is in force, and a whole checkpoint has run since.
 };
 
-// What the keeper has seen and tried. A new keeper begins without it. That costs time, and it may not
-// recognise a backup that a person has restored.
+// What the keeper has seen and tried. A new keeper begins without it, which only costs time. What safety
+// needs is in the record and in the mark.
 struct Memory {
   struct Watch {
     std::uint64_t flushed = 0;
@@ -124,20 +164,23 @@ struct Memory {
   };
   std::map<std::string, Watch> watches;
   std::map<std::string, Join> joins;
-  Report report;               // The last one.
-  Position reached;            // By this primary.
-  Record streamed_under;       // The record under which this replica has last streamed.
-  std::uint64_t replayed = 0;  // The most that it has replayed while it streamed in that record's term.
+  Report report;                           // The last one.
+  bool has_run = false;                    // PostgreSQL has run since it was last stopped on purpose.
+  bool is_mute = false;                    // This replica has replayed all its WAL, and takes no connections.
+  bool catches_up = false;                 // It streams from another replica, while there is no primary.
+  std::optional<Time> unapplied_since;     // This primary has another Awaited in force than it should.
+  std::pair<std::uint64_t, Time> waiting;  // ServerFacts::waiting_commit, and when it was first seen.
+  std::map<std::string, Time> denied_since;  // A node says that it does not stream, but its name does.
+  std::map<std::string, Time> taken_back;
   std::optional<Time> silent_since;
   std::optional<Time> yields_since;  // To a newer holder, while there is no primary.
   std::optional<Time> stuck_since;   // A replica has neither streamed nor replayed anything since.
   Position stuck_at;
-  std::uint32_t stuck_timeline = 0;  // The primary's.
-  Duration disk_stalled{};           // DiskFacts::stalled in the last round.
+  Record::Version stuck_term;  // The primary's, without the serial number.
+  Duration disk_stalled{};     // DiskFacts::stalled in the last round.
 
   // The keeper sets these.
   std::string apply_error;  // Why the last decision was not carried out.
-  bool has_run = false;     // PostgreSQL has run since it was last stopped on purpose.
   bool failed = false;      // The cluster has been told of a failure.
   // The newest attempts to log in on the primary: nothing before the first, and an empty text for success.
   std::optional<std::string> replication_error, query_error;
@@ -145,6 +188,8 @@ struct Memory {
   std::string repair_error;
   Time repair_after{};
 };
+
+inline constexpr unsigned kMostDeaths = 3;  // See Decision::Step::kGiveUp.
 
 struct Situation {
   Policy policy;
@@ -158,12 +203,28 @@ struct Situation {
   // The life in which a promotion of this node began that has not succeeded. Nothing if the members have
   // changed since.
   std::optional<Life> attempt = {};
+  Mark mark = {};
+  bool resumes = false;  // This node was promoted while it was dormant, and its server is yet to be started.
+  unsigned deaths = 0;   // So many times in a row, PostgreSQL has ended before it had finished its recovery.
 };
 
 struct Decision {
-  enum class Step : std::uint8_t { kNone, kStart, kRestart, kRewind, kCopy, kPromote, kNewLife, kFail };
-  static constexpr int kNever = -1'000'000, kSecond = 400, kRestarted = 500, kInSync = 1000,
+  enum class Step : std::uint8_t {
+    kNone,
+    kStart,   // As a replica.
+    kResume,  // A start as a primary, on the same timeline.
+    kRestart,
+    kRewind,
+    kCopy,
+    kPromote,
+    kNewLife,
+    kFail,
+    kGiveUp,  // A failure without another start, because PostgreSQL keeps dying.
+  };
+  static constexpr int kNever = -1'000'000, kSecond = 400, kRestarted = 500, kInSync = 1000, kDormant = 1005,
                        kIsPrimary = 1010;
+  // The name and the slot with which a replica streams.
+  enum class Identity : std::uint8_t { kOwn, kOld, kNone };
 
   Step step = Step::kNone;
   Report report;
@@ -177,15 +238,25 @@ struct Decision {
       slots;                     // All that shall exist, and how far they may advance.
   std::optional<Record> store;   // Only into the data directory.
   std::optional<Record> write;   // Into the CIB, and when that is confirmed, into the data directory.
-  std::optional<Report> source;  // The primary, which `follow` and the repairs use.
+  std::optional<Report> source;  // The node that `follow` and the repairs use.
+  Identity identity = Identity::kOwn;
   bool follow = false, unfollow = false;
   // Void the record in the data directory: its history is no longer the one that the record describes.
   bool disown = false;
   bool checkpoint = false;
+  bool end_queries = false;
+  std::set<std::string> drop_slots;  // Failover slots, by name.
+  bool end_dismissal = false;
+  bool recovered = false;  // Situation::deaths begins anew.
+  bool recheck = false;    // A person may change the data directory, so the next start checks its settings.
+  Mark mark;               // It replaces Situation::mark.
   bool test_replication = false, test_queries = false;
 };
 
 Decision decide(const Situation& situation, Memory& memory);
+Decision decide_while_stopped(const Situation& situation);  // Only the report and the mark count.
+// The data directory is the one in which this node last ran as a primary, so it has all that is unarchived.
+bool has_own_wal(const DataFacts& data, const Mark& mark);
 
 // Whether the primary must wait until the members' disks have a record. Only a plain majority trusts the
 // CIB's record. Elsewhere the one in the primary's data directory decides, so a member whose disk is sick

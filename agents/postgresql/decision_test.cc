@@ -4,60 +4,10 @@
 
 #include <functional>
 
+#include "agents/postgresql/deciding_test.h"
+
 namespace systole::agents::postgresql {
 namespace {
-
-using Phase = ServerFacts::Phase;
-using Step = Decision::Step;
-using Nodes = std::set<std::string>;
-
-// This node is n2, a replica that is in sync with the primary n1.
-class Deciding : public testing::Test {
- protected:
-  Deciding() {
-    at_.now = Time(Seconds(1000));
-    at_.life = {2, 1};
-    at_.cluster = {.self = "n2", .record = record_, .unix_time = 5000};
-    at_.data = {DataFacts::Kind::kDatabase, "db", record_};
-    at_.server = {.phase = Phase::kReplica, .position = {3, 900}, .newest_timeline = 3, .replayed_all = true};
-    at_.cluster.peers["n1"] = {1, false,
-                               Report{.state = State::kPrimary,
-                                      .life = {1, 1},
-                                      .system = "db",
-                                      .record = record_,
-                                      .position = {3, 0},
-                                      .forks = {{1, 100}, {2, 500}},
-                                      .rewindable = true}};
-  }
-  Report& peer() { return *at_.cluster.peers["n1"].report; }  // NOLINT(bugprone-unchecked-optional-access)
-  void lose_peer(bool fenced) { at_.cluster.peers["n1"] = {.gone = fenced}; }
-  void restart() { at_.life = {20, 1}; }
-  void record(const Record& record) { at_.cluster.record = peer().record = record; }
-  void leave_record() { record({{100, 2, 1}, "db", "n1", 2, 3, 800, {{"n1", {1, 1}}}}); }
-  void become_primary() {
-    record_.primary = "n2";
-    at_.data.record = at_.cluster.record = peer().record = record_;
-    at_.promoted = true;
-    at_.server.phase = Phase::kPrimary;
-    at_.server.senders["n1"] = {true, 900, 900};
-    peer().state = State::kStreaming;
-  }
-  Decision after(Duration time = {}) {
-    at_.now += time;
-    return decide(at_, memory_);
-  }
-  // As the keeper does when a write is confirmed.
-  void confirm(const Decision& decision) { at_.data.record = at_.cluster.record = decision.write; }
-  static Nodes holders(const std::optional<Record>& record) {
-    Nodes nodes;
-    for (const auto& [node, life] : record.value_or(Record{}).holders) nodes.insert(node);
-    return nodes;
-  }
-
-  Record record_{{100, 2, 0}, "db", "n1", 2, 3, 800, {{"n1", {1, 1}}, {"n2", {2, 1}}}};
-  Situation at_;
-  Memory memory_;
-};
 
 TEST_F(Deciding, AReplicaInSyncTakesOverAtOnceOnANewTimeline) {
   at_.cluster.record =
@@ -160,6 +110,7 @@ TEST_F(Deciding, WithoutARecordOneCopyMustContainAllOthers) {
   peer().position = {3, 901};
   EXPECT_EQ(after().score, Decision::kNever);
   at_.server = {};
+  memory_ = {};
   peer().system = "other";
   EXPECT_EQ(after().report.obstacle, Obstacle::kDifferentDatabases);
   EXPECT_EQ(after().step, Step::kNone);
@@ -313,9 +264,11 @@ TEST_F(Deciding, AnAsynchronousPrimaryWaitsOnlyAtItsLimit) {
 
 TEST_F(Deciding, APrimaryWithRestoredDataTakesNoWritesUntilItIsChosen) {
   become_primary();
+  at_.server.durable = 900;
   after();
+  memory_ = {};
   at_.server.senders.clear();
-  --at_.server.position.lsn;
+  at_.server.durable = --at_.server.position.lsn;
   const Decision refuses = after();
   EXPECT_TRUE(refuses.disown && refuses.score == Decision::kNever &&
               refuses.awaited == (Awaited{.blocked = true}));
@@ -371,6 +324,7 @@ TEST_F(Deciding, ANewCopyIsNotComparedWithTheOneThatItReplaces) {
   at_.data = {};
   at_.server = {};
   EXPECT_EQ(after().step, Step::kCopy);
+  copied.mark = at_.mark;
   at_ = copied;
   EXPECT_EQ(after().step, Step::kNone);
   EXPECT_EQ(after().score, Decision::kInSync);
@@ -384,14 +338,13 @@ TEST_F(Deciding, AChosenHolderBeginsAnEraUnlessItIsInSync) {
   EXPECT_GT(after().promotion.value_or(Record{}).version.era, record_.version.era);
 }
 
-TEST_F(Deciding, WhatAReplicaHasReplayedInAnEarlierTermDoesNotCountAgainstIt) {
+TEST_F(Deciding, ARestoredReplicaThatFollowsALaterPrimaryIsJudgedByThatPrimarysWal) {
   at_.server.streams_timeline = 3;
   after();
   ++record_.version.term;
   record(record_);
   --at_.server.position.lsn;
-  EXPECT_EQ(after().score, Decision::kInSync);
-  lose_peer(true);
+  EXPECT_EQ(after().step, Step::kNewLife);
   EXPECT_EQ(after().score, Decision::kInSync);
 }
 

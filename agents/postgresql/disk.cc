@@ -25,6 +25,32 @@ Result<void> write_text(const Path& path, std::string_view text) {
   return posix_files()->write_atomic(path, as_bytes(text), 0600);
 }
 
+Result<void> overwrite_text(const Path& path, std::string text) {
+  constexpr std::size_t kSector = 512;
+  text.resize((text.size() / kSector + 1) * kSector - 1, ' ');
+  text += '\n';
+  if (std::error_code error; file_size(path, error) != text.size()) return write_text(path, text);
+  const Fd file(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
+  if (file.open() && ::pwrite(file.get(), text.data(), text.size(), 0) == std::ssize(text) &&
+      ::fdatasync(file.get()) == 0)
+    return {};
+  return fail(Errc::kIo, "cannot write {}: {}", path.string(), std::strerror(errno));
+}
+
+std::string read_part(const Path& path, std::uint64_t offset, std::size_t size) {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  std::string part(size, '\0');
+  part.resize(static_cast<std::size_t>(
+      std::max<ssize_t>(0, ::pread(file.get(), part.data(), size, static_cast<off_t>(offset)))));
+  return part;
+}
+
+bool is_full(const Path& path) {
+  constexpr std::uintmax_t kLeastRoom = 16 << 20;
+  std::error_code error;
+  return space(path, error).available < kLeastRoom;
+}
+
 bool is_there(const Path& path) {
   std::error_code error;
   return exists(symlink_status(path, error));

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <csignal>
@@ -9,7 +10,6 @@
 
 #include "agents/postgresql/child.h"
 #include "base/text.h"
-#include "cib/reading/resources.h"
 
 namespace systole::agents::postgresql {
 namespace {
@@ -19,16 +19,11 @@ constexpr Seconds kStuckAfter{30};
 constexpr std::string_view kPrefix = "PostgreSQL-";
 
 // By Process. The name is also that of its lock.
-constexpr std::array kProcessNames{"keeper", "sentry", "tester"},
-    kProcessArguments{"keep", "watch", "test-disk"};
+constexpr std::array kProcessNames{"keeper", "sentry", "tester", "archiver"},
+    kProcessArguments{"keep", "watch", "test-disk", "archive"};
 
 const char* process_name(Process process) { return kProcessNames.at(static_cast<std::size_t>(process)); }
 Duration ticks_from(const std::string& text) { return Duration(leading_number<Duration::rep>(text)); }
-
-std::string instance_name() {
-  const char* name = std::getenv("OCF_RESOURCE_INSTANCE");
-  return cib::configured_id(name != nullptr ? name : "default");
-}
 
 struct flock whole_file() {
   struct flock lock{};
@@ -46,7 +41,7 @@ std::optional<Process> process_started_by(std::string_view argument) {
 }
 
 Instance::Instance()
-    : resource_(instance_name()), directory_(Path(state_directory()) / (std::string(kPrefix) + resource_)) {}
+    : resource_(resource_name()), directory_(Path(state_directory()) / (std::string(kPrefix) + resource_)) {}
 
 std::optional<std::string> Instance::read(const char* name) const {
   const AsRoot root;
@@ -67,6 +62,8 @@ Instance::Role Instance::role() const {
 }
 
 Result<void> Instance::set_role(Role role) {
+  if (role != Role::kPrimary)
+    if (auto ended = set_resumes(false); !ended) return ended;
   if (role == Role::kStopped)
     return write("role", std::nullopt).and_then([&] { return write("failure", std::nullopt); });
   return write("role", role == Role::kPrimary ? "primary" : "replica");
@@ -89,7 +86,7 @@ Result<void> Instance::begin(const Layout& layout, Role role) {
                fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", owner.name,
                            owner.home.empty() ? "/" : owner.home, owner.uid, owner.gid, layout.bin.string(),
                            layout.data.string(), layout.config.string(), layout.log.string()))
-      .and_then([&] { return set_wal_end(std::nullopt); })
+      .and_then([&] { return take_parameters(); })
       .and_then([&] { return end_life(); })
       .and_then([&] { return set_role(role); });
 }
@@ -126,21 +123,35 @@ std::optional<std::string> Instance::other_user(const Layout& layout) const {
   return std::nullopt;
 }
 
-Result<void> Instance::set_suspect(bool suspect) {
-  return write("suspect", suspect ? std::optional<std::string>("") : std::nullopt);
+unsigned Instance::deaths() const { return leading_number<unsigned>(read("deaths").value_or("")); }
+
+Result<void> Instance::set_deaths(unsigned deaths) {
+  return write("deaths", deaths != 0 ? std::optional(std::to_string(deaths)) : std::nullopt);
 }
 
-std::optional<Instance::WalEnd> Instance::wal_end() const {
-  const auto words = split(read("wal-end").value_or(""));
-  if (words.size() != 3) return std::nullopt;
-  return WalEnd{{leading_number<std::uint32_t>(words[0]), leading_number<std::uint64_t>(words[1])},
-                leading_number<std::uint64_t>(words[2])};
+Result<void> Instance::set_resumes(bool resumes) {
+  return write("resumes", resumes ? std::optional<std::string>("") : std::nullopt);
 }
 
-Result<void> Instance::set_wal_end(const std::optional<WalEnd>& end) {
-  return write("wal-end",
-               end ? std::optional(fmt::format("{} {} {}", end->end.timeline, end->end.lsn, end->segment))
-                   : std::nullopt);
+Parameters Instance::parameters() const {
+  use_values(read("parameters").value_or(""));
+  return read_parameters().value_or(Parameters());
+}
+
+Result<void> Instance::take_parameters() {
+  if (const auto given = read_parameters(); !given) return write("bad-parameter", given.error().message);
+  return write("parameters", reloadable_values()).and_then([&] {
+    return write("bad-parameter", std::nullopt);
+  });
+}
+
+std::optional<Fd> Instance::lock_keeper(Duration patience) const {
+  const AsRoot root;
+  Fd directory(::open(directory_.c_str(), O_RDONLY | O_CLOEXEC));
+  for (const Time deadline = clock_now() + patience; ::flock(directory.get(), LOCK_EX | LOCK_NB) != 0;
+       pause_for(Milliseconds(5)))
+    if (!directory.open() || clock_now() >= deadline) return std::nullopt;
+  return directory;
 }
 
 std::optional<Life> Instance::attempt(std::uint64_t incarnation, std::uint64_t ring) const {

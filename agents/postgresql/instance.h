@@ -9,8 +9,9 @@
 
 namespace systole::agents::postgresql {
 
-// These run beside PostgreSQL while the instance is active.
-enum class Process : std::uint8_t { kKeeper, kSentry, kTester };
+// These run beside PostgreSQL while the instance is active. The archiver runs while there is a backlog, also
+// after a stop.
+enum class Process : std::uint8_t { kKeeper, kSentry, kTester, kArchiver };
 std::optional<Process> process_started_by(std::string_view argument);
 
 class Instance {
@@ -42,17 +43,22 @@ class Instance {
 
   std::optional<std::string> failure() const { return read("failure"); }
   Result<void> set_failure(const std::string& reason) { return write("failure", reason); }
-  // PostgreSQL has ended before it ever answered. This outlasts a stop.
-  bool is_suspect() const { return read("suspect").has_value(); }
-  Result<void> set_suspect(bool suspect);
+  unsigned deaths() const;  // See Situation::deaths. This outlasts a stop.
+  Result<void> set_deaths(unsigned deaths);
+  bool resumes() const { return read("resumes").has_value(); }  // See Situation::resumes.
+  Result<void> set_resumes(bool resumes);
 
-  // Where the WAL of a replica ends that takes no connections, and in which segment it then waits.
-  struct WalEnd {
-    Position end;
-    std::uint64_t segment = 0;
-  };
-  std::optional<WalEnd> wal_end() const;
-  Result<void> set_wal_end(const std::optional<WalEnd>& end);
+  // Those of the start or the last reload. If the environment's are invalid, a reload keeps the former ones.
+  Parameters parameters() const;
+  bool has_parameters() const { return read("parameters").has_value(); }  // Not after a start by 0.3.0.
+  Result<void> take_parameters();
+  std::string bad_parameter() const { return read("bad-parameter").value_or(""); }
+
+  std::string archive_error() const { return read("archive-error").value_or(""); }
+  Result<void> set_archive_error(const std::string& error) { return write("archive-error", error); }
+
+  // An action holds this lock while it has ended the keeper. Nothing: another process has it.
+  std::optional<Fd> lock_keeper(Duration patience) const;
 
   // See Situation::attempt. It outlasts a stop, and the first attempt among the same members counts.
   std::optional<Life> attempt(std::uint64_t incarnation, std::uint64_t ring) const;

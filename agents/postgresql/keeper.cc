@@ -6,6 +6,8 @@
 
 #include <fstream>
 
+#include "agents/postgresql/archiver.h"
+#include "agents/postgresql/backlog.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -17,7 +19,8 @@ constexpr Seconds kHurryFor{2}, kFiguresEvery{3}, kTestEvery{3}, kRetestQueriesE
 constexpr Seconds kCheckLimit{25}, kStartLimit{10}, kStopPatience{20};
 
 Report without_figures(Report report) {
-  report.done = report.total = report.oldest_wal = report.position.lsn = 0;
+  report.done = report.total = report.oldest_wal = report.archived.lsn = 0;
+  report.unreplayed.clear();
   for (auto& [node, replica] : report.replicas)
     replica = {0, replica.kept_from != 0 ? 1U : 0U, replica.connected};
   return report;
@@ -25,11 +28,19 @@ Report without_figures(Report report) {
 
 std::string summary(const Report& report) {
   std::string text = name_of(report.state);
+  if (report.dormant) text += ", stays stopped until a node is promoted";
+  if (report.gone_back) text += ", has less WAL than it had before";
   if (report.promotable) text += ", may be promoted";
   if (report.obstacle != Obstacle::kNone)
     text += fmt::format("; obstacle: {} {} {}", name_of(report.obstacle), fmt::join(report.nodes, " "),
                         report.detail);
   for (const auto& [node, life] : report.dismissed) text += fmt::format("; {} does not keep up", node);
+  const Checks& checks = report.checks;
+  for (const std::string& fault :
+       {checks.login_error, checks.refused_reload, checks.refused_start, report.bad_parameter})
+    if (!fault.empty()) text += "; " + fault;
+  if (!report.taken_back.empty())
+    text += fmt::format("; the agent has put back {}", fmt::join(report.taken_back, ", "));
   return std::string(trimmed(text));
 }
 
@@ -37,12 +48,18 @@ std::string error_of(const Result<void>& result) { return result ? "" : result.e
 
 }  // namespace
 
-Keeper::Keeper(Instance& instance, const Layout& layout, Parameters parameters)
+Keeper::Keeper(Instance& instance, const Layout& layout)
     : instance_(instance),
       layout_(layout),
-      parameters_(std::move(parameters)),
+      parameters_(instance.parameters()),
       link_(instance.resource()),
-      observer_(layout, parameters_.replication_user) {}
+      observer_(layout, parameters_),
+      steward_(layout, observer_),
+      examiner_(layout),
+      mark_(stored_mark(layout)),
+      stored_mark_(mark_) {
+  mark_.resource = instance.resource();
+}
 
 void Keeper::log(const std::string& text) const {
   constexpr std::uintmax_t kLargest = 10 << 20;
@@ -57,53 +74,82 @@ void Keeper::log(const std::string& text) const {
       instance_.resource(), text);
 }
 
+// While a server runs, its directory stays what it is. A person who has started a server may have replaced
+// the directory since the last round.
+Result<void> Keeper::gather_data(Life life) {
+  const auto postmaster = find_postmaster(layout_);
+  std::error_code error;
+  const auto occasion = postmaster ? std::pair(postmaster->pid, std::filesystem::file_time_type())
+                                   : std::pair(0, last_write_time(layout_.data / "global/pg_control", error));
+  const bool is_database = data_.facts.kind == DataFacts::Kind::kDatabase;
+  if (inspected_ == occasion &&
+      (postmaster ? !(data_.facts.unfinished && has_answered_) : is_database && !view_.facts.left_alone)) {
+    if (is_database) data_.facts.record = stored_record(layout_);
+    data_.facts.disowned = !data_.facts.record && has_void_record(layout_);
+    return {};
+  }
+  if (const auto finished = finish_exchange(layout_); !finished) {
+    const Report stuck{.state = State::kWaiting,
+                       .life = life,
+                       .mode = parameters_.policy.mode,
+                       .obstacle = Obstacle::kRepairFailed,
+                       .detail = finished.error().message,
+                       .level = kLevel};
+    return tell(stuck, Decision::kNever).and_then([&] { return finished; });
+  }
+  const auto found = inspect(layout_);
+  if (!found && (postmaster || found.error().code == Errc::kTimeout)) return fail(found.error());
+  if (!found && !view_.facts.left_alone) start_error_ = found.error().message;
+  data_ = found.value_or(Inspection{{.kind = DataFacts::Kind::kUnreadable}, {}});
+  inspected_ = found ? std::optional(occasion) : std::nullopt;
+  return {};
+}
+
+void Keeper::gather_server() {
+  using enum ServerFacts::Phase;
+  const pid_t before = observer_.sight().postmaster.pid;
+  server_ = observer_.look(view_.facts, data_.control, data_.facts.record ? data_.facts.record->timeline : 0);
+  const Sight& sight = observer_.sight();
+  has_answered_ |= sight.answers;
+  if (server_.phase == kPrimary) flushed_ = server_.position.lsn;
+  server_.needs_restart |= instance_.is_unchecked();
+  server_.taken_back = steward_.taken_back();
+
+  // What an earlier keeper has found holds until the server is examined again.
+  if (!sight.runs || (before != 0 && before != sight.postmaster.pid))
+    examiner_.adopt({});
+  else if (!told_ && !examiner_.checks().done && view_.published)
+    examiner_.adopt(view_.published->checks);
+  if (own_process_) examiner_.tend({parameters_.replication_user, view_.copies()}, sight.loaded);
+  server_.checks = examiner_.checks();
+
+  DataFacts& data = data_.facts;
+  const bool has_no_voice = server_.phase == kDown || server_.phase == kSilent ||
+                            (server_.starts_alone && (server_.sleeps || memory_.is_mute));
+  if (!has_no_voice || data.kind != DataFacts::Kind::kDatabase)
+    data.wal = {};
+  else if (data.wal.end.timeline == 0 || server_.phase == kSilent)
+    data.wal = read_wal(layout_, data_.control);
+}
+
 Result<Situation> Keeper::gather() {
   auto view = link_.read();
   blind_ = view.has_value();
   if (!view) return fail(view.error());
   view_ = std::move(*view);
+  parameters_ = instance_.parameters();
   const auto life = instance_.life(view_.incarnation);
   if (!life) return fail(life.error());
-  const auto postmaster = find_postmaster(layout_);
-  const bool runs = postmaster.has_value();
-  // A person who has started this server may have replaced its directory since the last round.
-  if (runs && std::exchange(seen_server_, postmaster->pid) != postmaster->pid && !memory_.has_run)
-    inspected_ = false;
-  // While a server runs, its directory stays what it is.
-  if (!inspected_ || !runs || (data_.facts.unfinished && has_answered_)) {
-    if (const auto finished = finish_exchange(layout_); !finished) {
-      const Report stuck{.state = State::kWaiting,
-                         .life = *life,
-                         .mode = parameters_.policy.mode,
-                         .obstacle = Obstacle::kRepairFailed,
-                         .detail = finished.error().message};
-      const auto told = tell(stuck, Decision::kNever);
-      return fail(told ? finished.error() : told.error());
-    }
-    const auto found = inspect(layout_);
-    if (!found && (runs || found.error().code == Errc::kTimeout)) return fail(found.error());
-    if (!found && !view_.facts.left_alone) start_error_ = found.error().message;
-    data_ = found.value_or(Inspection{{.kind = DataFacts::Kind::kUnreadable}, {}});
-    inspected_ = found.has_value();
-  } else if (data_.facts.kind == DataFacts::Kind::kDatabase) {
-    data_.facts.record = stored_record(layout_);
+  if (auto read = gather_data(*life); !read) return fail(read.error());
+  gather_server();
+  // The facts of the data must be from after the server's end, because a clean shutdown changes them.
+  if (!observer_.sight().runs && inspected_ && inspected_->first != 0) {
+    if (auto read = gather_data(*life); !read) return fail(read.error());
+    gather_server();
   }
-  server_ =
-      observer_.look(view_.nodes(), data_.control, data_.facts.record ? data_.facts.record->timeline : 0);
-  if (runs && server_.phase == ServerFacts::Phase::kDown) inspected_ = false;
-  data_.facts.disowned = !data_.facts.record && has_void_record(layout_);
-  server_.needs_restart |= instance_.is_unchecked();
-  if (auto found = find_wal_end(); !found) return fail(found.error());
-  if (server_.phase == ServerFacts::Phase::kDown && std::exchange(limits_unchecked_, false) &&
-      !has_answered_ && memory_.has_run) {
-    log("PostgreSQL has not started as a replica; it is tried again with limits as high as before");
-    memory_.has_run = false;
-    start_error_.clear();
-  }
-  memory_.has_run =
-      (memory_.has_run || server_.phase != ServerFacts::Phase::kDown) && !view_.facts.left_alone;
-  if (server_.phase >= ServerFacts::Phase::kReplica && !std::exchange(has_answered_, true))
-    if (auto cleared = instance_.set_suspect(false); !cleared) return fail(cleared.error());
+  data_.facts.full = is_full(layout_.data) || is_full(layout_.data / "pg_wal");
+  data_.facts.backlog = read_backlog(layout_);
+  if (data_.facts.backlog.files > 0) data_.facts.backlog.error = instance_.archive_error();
   memory_.failed |= instance_.failure().has_value();  // The sentry may have reported one.
   return Situation{parameters_.policy,
                    view_.facts,
@@ -113,48 +159,24 @@ Result<Situation> Keeper::gather() {
                    *life,
                    clock_now(),
                    instance_.disk(),
-                   instance_.attempt(view_.incarnation, view_.ring)};
+                   instance_.attempt(view_.incarnation, view_.ring),
+                   mark_,
+                   instance_.resumes(),
+                   instance_.deaths()};
 }
 
-// A replica takes no connections until it knows which transactions were open, which it cannot if one of them
-// had many subtransactions. It can be promoted all the same. Only its shutdown tells where its WAL ends.
-Result<void> Keeper::find_wal_end() {
-  constexpr Seconds kMuteAfter{2};
-  if (server_.phase == ServerFacts::Phase::kDown) return {};
-  const Recovery& recovery = observer_.recovery();
-  const bool alone = server_.phase == ServerFacts::Phase::kStarting && !recovery.receives &&
-                     !data_.facts.unfinished && is_replica(layout_);
-  const auto known = instance_.wal_end();
-  if (!alone || !recovery.waits || !waiting_ || waiting_->second != recovery.segment)
-    waiting_ = {clock_now(), recovery.segment};
-  if (!alone) return known ? instance_.set_wal_end(std::nullopt) : Result<void>();
-  if (known && known->segment == recovery.segment.lsn && (recovery.waits || was_at_end_)) {
-    was_at_end_ = true;
-    server_ = {.phase = ServerFacts::Phase::kReplica,
-               .position = known->end,
-               .forks = forks_of(layout_, known->end.timeline),
-               .newest_timeline = newest_timeline(layout_),
-               .replayed_all = true};
-    return {};
-  }
-  if (!own_process_ || view_.facts.left_alone || clock_now() - waiting_->first < kMuteAfter) return {};
-  log("PostgreSQL has replayed its WAL, but takes no connections; it is restarted to find the end of that "
-      "WAL");
-  const std::uint64_t segment = recovery.segment.lsn;
-  return shut_down()
-      .and_then([&] { return read_control(layout_, layout_.data); })
-      .and_then([&](const Control& control) {
-        data_.control = control;
-        return instance_.set_wal_end(Instance::WalEnd{control.needed, segment});
-      });
+void Keeper::examine_first(Time deadline) {
+  examiner_.examine_now({parameters_.replication_user, link_.read().value_or(ClusterView{}).copies()},
+                        deadline);
 }
 
+// Whatever starts next is checked first, because a restore, a copy or a rewind may bring other settings.
 Result<void> Keeper::shut_down() {
   observer_.disconnect();
-  memory_.has_run = inspected_ = was_at_end_ = false;
-  waiting_.reset();
+  memory_.has_run = false;
+  inspected_.reset();
   server_.phase = ServerFacts::Phase::kDown;
-  return stop_postmaster(layout_, kStopPatience);
+  return stop_postmaster(layout_, kStopPatience).and_then([&] { return instance_.set_unchecked(true); });
 }
 
 void Keeper::complete(Report& report) {
@@ -168,9 +190,11 @@ void Keeper::complete(Report& report) {
     report.done = server_.position.lsn - *replay_began_;
     report.total = server_.received - *replay_began_;
   }
-  if (!report.is_primary()) return;
+  report.bad_parameter = instance_.bad_parameter();
+  // While there is no primary, another replica may take WAL from this one.
+  if (!report.is_primary() && (report.position.timeline == 0 || !observer_.sight().answers)) return;
   report.hosts = parameters_.hosts.empty() ? view_.addresses : parameters_.hosts;
-  report.port = leading_number<unsigned>(find_postmaster(layout_).value_or(Postmaster{}).port);
+  report.port = leading_number<unsigned>(observer_.sight().postmaster.port);
 }
 
 // A score falls before the report says why, and rises after it.
@@ -191,7 +215,7 @@ Result<void> Keeper::tell(Report report, int score) {
   };
   return (score == Decision::kNever ? set_score().and_then(publish) : publish().and_then(set_score)).map([&] {
     // Without this note the report counts as outdated, which is no reason to leave the round's work undone.
-    (void)instance_.note(KeeperProgress{clock_now(), memory_.reached.lsn});
+    (void)instance_.note(KeeperProgress{clock_now(), flushed_});
   });
 }
 
@@ -204,25 +228,29 @@ Result<void> Keeper::begin_attempt() {
   });
 }
 
-Result<void> Keeper::record_promotion(const Record& record) {
+Result<void> Keeper::record_promotion(const Record& record, bool resumes) {
   log("promoting, with the record " + record.text());
-  return link_.write(record, view_).and_then([&] { return store_record(layout_, record); }).and_then([&] {
-    return instance_.set_role(Instance::Role::kPrimary);
-  });
+  return link_.write(record, view_)
+      .and_then([&] { return store_record(layout_, record); })
+      .and_then([&] { return instance_.set_resumes(resumes); })
+      .and_then([&] { return instance_.set_role(Instance::Role::kPrimary); });
 }
 
 Result<void> Keeper::apply(const Decision& decision) {
   bool in_force = false;
   if (decision.awaited) {
     // A person may be restoring from an archive, with settings of their own.
-    const auto awaits =
-        observer_.await(*decision.awaited, view_.facts.left_alone ? Settings() : own_settings());
+    const auto awaits = steward_.await(
+        *decision.awaited, view_.facts.left_alone ? Settings() : lasting_settings(layout_, parameters_),
+        recycling());
     if (!awaits) return fail(awaits.error());
     in_force = *awaits;
     if (!in_force && hurry_until_ + kHurryFor < clock_now()) hurry_until_ = clock_now() + kCalm;
   }
+  if (decision.end_queries && steward_.end_queries()) log("the sessions that held up the replay are ended");
   // A slot that cannot be made must not keep commits waiting for a lost replica.
-  Result<void> slots = decision.slots ? observer_.keep_slots(*decision.slots) : Result<void>();
+  Result<void> slots = decision.slots ? steward_.keep_slots(*decision.slots) : Result<void>();
+  if (slots) slots = steward_.drop_slots(decision.drop_slots);
   if (decision.store && decision.store != data_.facts.record)
     if (auto stored = store_record(layout_, *decision.store); !stored) return stored;
   if (decision.write) {
@@ -236,17 +264,38 @@ Result<void> Keeper::apply(const Decision& decision) {
     log("this primary's history is not the recorded one, so its copy no longer counts");
     if (auto removed = void_record(layout_); !removed) return removed;
   }
-  if (decision.unfollow)
-    if (auto set = observer_.set_source("", ""); !set) return set;
-  if (decision.follow && decision.source) {
-    const std::string& self = view_.facts.self;
-    const Source source(layout_, *decision.source, parameters_.replication_user);
-    if (auto set = observer_.set_source(source.for_streaming(self), replica_name(self)); !set) return set;
-  }
+  if (auto set = apply_source(decision); !set) return set;
   if (decision.checkpoint && decision.awaited && in_force) observer_.begin_checkpoint(*decision.awaited);
+  return end_requests(decision).and_then([&] { return slots; });
+}
+
+Result<void> Keeper::apply_source(const Decision& decision) {
+  if (!decision.follow || !decision.source)
+    return decision.unfollow ? steward_.set_source("", "") : Result<void>();
+  const std::string name =
+      decision.identity == Decision::Identity::kNone
+          ? ""
+          : replica_name(view_.facts.self, decision.identity == Decision::Identity::kOld);
+  return steward_.set_source(Source(layout_, *decision.source, parameters_).for_streaming(name), name);
+}
+
+Result<void> Keeper::end_requests(const Decision& decision) {
   for (const std::string& node : decision.unchoose)
     if (auto removed = link_.unchoose(node); !removed) return removed;
-  return slots;
+  return (decision.end_dismissal ? link_.end_dismissal() : Result<void>())
+      .and_then([&] { return decision.recovered ? instance_.set_deaths(0) : Result<void>(); })
+      .and_then([&] {
+        return decision.recheck && !instance_.is_unchecked() ? instance_.set_unchecked(true) : Result<void>();
+      });
+}
+
+// A mark that cannot be stored is only older, and must not hold up the database.
+void Keeper::keep_mark(bool at_once) {
+  constexpr Milliseconds kEvery{400};
+  const bool is_due = at_once || mark_.version != stored_mark_.version || clock_now() - marked_at_ >= kEvery;
+  if (mark_ == stored_mark_ || !is_due || instance_.disk().is_late()) return;
+  marked_at_ = clock_now();
+  if (store_mark(layout_, mark_)) stored_mark_ = mark_;
 }
 
 void Keeper::test_connections(const Decision& decision) {
@@ -254,68 +303,67 @@ void Keeper::test_connections(const Decision& decision) {
   if (!decision.source || (!decision.test_replication && !decision.test_queries) ||
       clock_now() - tested_at_ < every)
     return;
-  const Source source(layout_, *decision.source, parameters_.replication_user);
+  const Source source(layout_, *decision.source, parameters_);
   if (decision.test_replication) memory_.replication_error = error_of(source.test_replication());
   if (decision.test_queries) memory_.query_error = error_of(source.test_queries());
   tested_at_ = clock_now();
 }
 
-Settings Keeper::own_settings() const {
-  std::error_code error;
-  const std::uint64_t limit = parameters_.wal_limit != 0
-                                  ? parameters_.wal_limit
-                                  : space(layout_.data / "pg_wal", error).capacity / 10;
-  // In whole gigabytes if it is large, because some file systems change their size all the time.
-  const std::uint64_t megabytes =
-      parameters_.wal_limit == 0 && limit >> 32U != 0 ? limit >> 30U << 10U : limit >> 20U;
-  return {
-      {"hot_standby", "on"},
-      {"wal_log_hints", "on"},
-      {"recovery_target_timeline", "latest"},
-      // From an archive, a diverged copy would get a history with which it cannot start.
-      {"restore_command", ""},
-      {"wal_retrieve_retry_interval", "1s"},
-      {"max_slot_wal_keep_size", fmt::format("{}MB", std::clamp<std::uint64_t>(megabytes, 1, 1U << 30U))}};
+// A recycled segment would be overwritten under its name in the backlog too.
+Settings Keeper::recycling() const {
+  return {{"wal_recycle", backlog_files(layout_).empty() ? std::nullopt : std::optional<std::string>("off")}};
 }
 
-Result<void> Keeper::start_server() {
-  Settings settings = own_settings();
-  // It follows no primary before it is known not to have diverged from it.
-  settings["primary_conninfo"] = settings["primary_slot_name"] = "";
+// A replica follows no primary before it is known not to have diverged from it.
+Result<void> Keeper::start_server(bool as_primary) {
   has_answered_ = false;
   memory_.has_run = true;
-  // Asking for the configured limits takes longer than the start itself. Those of a demoted primary are too
-  // low only if they have been lowered since its start. It then ends at once, and gather() tries again.
-  const bool was_primary = data_.facts.record && data_.facts.record->primary == view_.facts.self;
-  limits_unchecked_ = !std::exchange(has_started_, true) && own_process_ && was_primary && data_.facts.clean;
-  return (instance_.is_unchecked() ? check_installation(layout_, view_.copies(), clock_now() + kCheckLimit)
-                                   : Result<void>())
-      .or_else([&](const Error& cause) {
-        if (cause.code == Errc::kInvalidConfig) (void)instance_.set_refusal(cause.message);
-      })
-      .and_then([&] { return instance_.set_unchecked(false); })
-      .and_then([&] { return make_replica(layout_); })
-      .and_then([&] { return configure(layout_, settings); })
-      .and_then([&](bool) { return drop_foreign_histories(layout_, data_.control); })
-      .and_then([&] {
-        instance_.show_progress();
-        // Nor does the keeper wait for it then, because the next primary waits for this node's report.
-        if (limits_unchecked_) return start_postmaster(layout_, {}, clock_now());
-        return start_postmaster(layout_, raising_options(layout_, data_.control.least),
-                                clock_now() + kStartLimit);
-      })
-      .or_else([&](const Error& cause) { start_error_ = cause.message; });
+  const auto prepare_replica = [&] {
+    // The next primary then names the hole, which is better than a replica that stays down.
+    if (const auto collected = collect_backlog(layout_, data_, mark_); !collected)
+      log("the WAL that is not archived cannot be kept: " + collected.error().message);
+    return make_replica(layout_).and_then([&] { return drop_foreign_histories(layout_, data_.control); });
+  };
+  const auto prepare_primary = [&] {
+    return reopen_timeline(layout_, data_.facts.wal.end.timeline).and_then([&] {
+      return erase(layout_.data / "standby.signal");
+    });
+  };
+  const Result<void> started =
+      (instance_.is_unchecked() ? check_installation(layout_, view_.copies(), clock_now() + kCheckLimit)
+                                : Result<void>())
+          .or_else([&](const Error& cause) {
+            if (cause.code == Errc::kInvalidConfig) (void)instance_.set_refusal(cause.message);
+          })
+          .and_then([&] { return instance_.set_unchecked(false); })
+          .and_then([&] { return as_primary ? prepare_primary() : prepare_replica(); })
+          .and_then([&] { return write_auto_config(layout_, lasting_settings(layout_, parameters_)); })
+          .and_then([&] { return reset_own_config(layout_); })
+          .and_then([&] { return update_own_config(recycling()); })
+          .and_then([&](bool) {
+            instance_.show_progress();
+            return start_postmaster(
+                layout_,
+                as_primary ? std::vector<std::string>() : raising_options(layout_, data_.control.least),
+                clock_now() + kStartLimit);
+          });
+  start_error_ = error_of(started);
+  return instance_.set_resumes(false).and_then([&] { return started; });
 }
 
-Result<void> Keeper::report_failure() {
-  const std::string reason = !start_error_.empty() ? start_error_
-                             : has_answered_       ? "PostgreSQL has ended; see " + layout_.log.string()
-                                                   : "PostgreSQL has ended: " + end_of_log(layout_);
+// After a cleanup, a server that was given up gets one more try.
+Result<void> Keeper::report_failure(bool gives_up) {
+  const std::string reason =
+      gives_up ? "PostgreSQL keeps dying before it has finished its recovery: " + end_of_log(layout_)
+      : !start_error_.empty() ? start_error_
+      : has_answered_         ? "PostgreSQL has ended; see " + layout_.log.string()
+                              : "PostgreSQL has ended: " + end_of_log(layout_);
   log(reason);
   memory_.failed = true;
   return instance_.set_failure(reason)
-      .and_then([&] { return instance_.set_suspect(!has_answered_); })
-      .and_then([&] { return own_process_ ? link_.report_failure(view_.facts.self) : Result<void>(); });
+      .and_then([&] { return instance_.set_deaths(gives_up ? kMostDeaths - 1 : instance_.deaths() + 1); })
+      .and_then(
+          [&] { return own_process_ ? link_.report_failure(view_.facts.self, reason) : Result<void>(); });
 }
 
 void Keeper::repair(const Decision& decision, const Report& primary) {
@@ -335,9 +383,10 @@ void Keeper::repair(const Decision& decision, const Report& primary) {
     const auto peer = view_.facts.peers.find(from);
     return peer != view_.facts.peers.end() && peer->second.report.value_or(Report{}).is_primary();
   };
-  const Source source(layout_, primary, parameters_.replication_user);
+  const Source source(layout_, primary, parameters_);
   const auto work = [&] {
-    return shut_down().and_then([&] { return instance_.set_wal_end(std::nullopt); }).and_then([&] {
+    keep_mark(true);
+    return shut_down().and_then([&] {
       return rewinds ? source.rewind(server_.position, data_.control, progress) : source.copy(progress);
     });
   };
@@ -359,13 +408,15 @@ Result<void> Keeper::take_step(const Decision& decision) {
     case Decision::Step::kNone:
       break;
     case Decision::Step::kStart:
-      return starts_ ? start_server() : Result<void>();
+    case Decision::Step::kResume:
+      return starts_ ? start_server(decision.step == Decision::Step::kResume) : Result<void>();
     case Decision::Step::kRestart:
       return shut_down();
     case Decision::Step::kNewLife:
       return instance_.end_life();
     case Decision::Step::kFail:
-      return report_failure();
+    case Decision::Step::kGiveUp:
+      return report_failure(decision.step == Decision::Step::kGiveUp);
     case Decision::Step::kPromote:
       if (promote_sent_ || !data_.facts.record) break;
       return skip_to_timeline(layout_, data_.control, data_.facts.record->timeline)
@@ -383,13 +434,15 @@ Result<Decision> Keeper::round() {
   const auto situation = gather();
   if (!situation) return fail(situation.error());
   Decision decision = decide(*situation, memory_);
+  mark_ = decision.mark;
   const bool stores = decision.write || (decision.store && decision.store != data_.facts.record);
   if (decision.step != Decision::Step::kNone || (stores && memory_.apply_error.empty()))
     hurry_until_ = clock_now() + kHurryFor;
   // PostgreSQL promotes itself while the record is written; its commits wait until a later round has seen
   // that. A failure is recorded before the score falls, or the cluster would begin an ordinary demotion and
   // never hear of it.
-  const bool at_once = decision.step == Decision::Step::kPromote || decision.step == Decision::Step::kFail;
+  const bool at_once = decision.step == Decision::Step::kPromote || decision.step == Decision::Step::kFail ||
+                       decision.step == Decision::Step::kGiveUp;
   const Result<void> begun = at_once ? take_step(decision) : Result<void>();
   // The holders store the record of a promotion while this node prepares for it. That writes wait is told
   // first too, because storing a record may take long.
@@ -400,9 +453,15 @@ Result<Decision> Keeper::round() {
   Result<void> applied = apply(decision);
   memory_.apply_error = error_of(applied);
   if (!announces) told = tell(decision.report, decision.score);
-  const auto done =
+  // A primary must not start without the setting that makes its commits wait.
+  if (decision.step == Decision::Step::kResume && !applied) told = applied;
+  auto done =
       told.and_then([&] { return at_once ? begun : take_step(decision); }).and_then([&] { return applied; });
-  if (own_process_) test_connections(decision);
+  if (own_process_) {
+    keep_mark(false);
+    test_connections(decision);
+    if (const auto kept = keep_archiver(instance_, layout_); done && !kept) done = kept;
+  }
   if (!done) return fail(done.error());
   return decision;
 }
@@ -413,7 +472,7 @@ void Keeper::rest() {
   while (clock_now() < until && !link_.wait_for_change(std::min<Duration>(kWatch, until - clock_now())))
     if (ran && !find_postmaster(layout_)) break;
   // A server that this process has started and that has ended. The tools' ends belong to their Child.
-  if (const pid_t pid = observer_.last_pid(); pid > 0) ::waitpid(pid, nullptr, WNOHANG);
+  if (const pid_t pid = observer_.sight().postmaster.pid; pid > 0) ::waitpid(pid, nullptr, WNOHANG);
 }
 
 Result<Decision> Keeper::run_until(Time deadline, const std::function<bool(const Decision&)>& is_enough) {
@@ -439,30 +498,6 @@ void Keeper::run() {
     if (!decision) pause_for(kWatch);
     rest();
   }
-}
-
-Result<void> publish_stopped(Instance& instance, ClusterLink& link, const Layout* layout) {
-  const auto view = link.read();
-  if (!view) return fail(view.error());
-  const auto life = instance.life(view->incarnation);
-  if (!life) return fail(life.error());
-  Report report{.life = *life};
-  if (layout != nullptr) {
-    const DataFacts data =
-        inspect(*layout)
-            .value_or(Inspection{{.kind = DataFacts::Kind::kDatabase, .system = kUnknownSystem}, {}})
-            .facts;
-    report.system = data.kind == DataFacts::Kind::kDatabase ? data.system : "";
-    report.record = data.record;
-    report.directory = layout->data;
-    report.kept = kept_directories(*layout);
-  }
-  return (view->score.empty() ? Result<void>() : link.set_score(std::nullopt))
-      .and_then([&] { return view->published == report ? Result<void>() : link.publish(report); })
-      .and_then([&] {
-        return view->pulse && !instance.runs(Process::kSentry) ? link.set_pulse(std::nullopt)
-                                                               : Result<void>();
-      });
 }
 
 }  // namespace systole::agents::postgresql

@@ -29,11 +29,14 @@ struct Node {
   std::uint32_t timeline = 1;
   Forks forks;
   std::optional<Record> record;
+  bool was_primary = false, clean = false;
+  Mark mark;
   Cib cib;
 
   int partition = 0;  // 0: it is off.
   Life life;
-  bool promoted = false;
+  bool promoted = false, resumes = false;
+  bool banned = false;  // From a promotion.
   Phase phase = Phase::kDown;
   Awaited awaited;
   std::optional<Awaited> proven;
@@ -52,7 +55,7 @@ class Model {
   Model(unsigned seed, unsigned size, bool by_majority)
       : random_(seed), by_majority_(by_majority), nodes_(size) {
     for (unsigned i = 0; i < size; ++i) nodes_[i].name = "n" + std::to_string(i + 1);
-    nodes_[0].has_data = true;
+    nodes_[0].has_data = nodes_[0].was_primary = nodes_[0].clean = true;
     nodes_[0].rows = {0};
     for (Node& node : nodes_) power_on(node, 1);
   }
@@ -78,6 +81,29 @@ class Model {
     fails_promotion_ = true;
     const std::size_t before = acknowledged();
     for (int i = 0; i < 600; ++i) step(any(), false);
+    EXPECT_GT(acknowledged(), before + 10);
+  }
+  // One node's disk is put back to a snapshot, perhaps while all nodes are off. Another may not be promoted
+  // at first.
+  void run_with_snapshot() {
+    for (int i = 0; i < 200; ++i) step(any(), false);
+    Node& restored = any();
+    const Node snapshot = restored;
+    for (auto i = random_() % 30; i > 0; --i) step(any(), false);
+    const bool blackout = one_in(2);
+    for (Node& node : nodes_)
+      if (blackout || &node == &restored) power_off(node);
+    take_over_data(restored, snapshot);
+    std::tie(restored.record, restored.mark, restored.cib) =
+        std::tie(snapshot.record, snapshot.mark, snapshot.cib);
+    for (Node& node : nodes_)
+      if (node.partition == 0) power_on(node, 1);
+    Node& banned = any();
+    banned.banned = true;
+    for (int i = 0; i < 200; ++i) step(any(), false);
+    banned.banned = false;
+    const std::size_t before = acknowledged();
+    for (int i = 0; i < 400; ++i) step(any(), false);
     EXPECT_GT(acknowledged(), before + 10);
   }
   std::size_t acknowledged() const { return acknowledged_.size(); }
@@ -128,7 +154,7 @@ class Model {
     change_cib(node, [&](Cib& cib) { cib = merged; });
   }
   void stop(Node& node) {
-    node.promoted = false;
+    node.promoted = node.resumes = false;
     node.phase = Phase::kDown;
     node.memory = {};
     node.sentry = {};
@@ -157,9 +183,11 @@ class Model {
       case 1:
         return move(node, partition);
       case 2:
+        node.clean |= node.phase != Phase::kDown;
         return stop(node);
       case 3:
-        node.promoted = false;  // A demotion.
+        node.promoted = node.resumes = false;  // A demotion.
+        node.clean |= node.phase != Phase::kDown;
         node.phase = Phase::kDown;
         [[fallthrough]];
       case 4:
@@ -231,7 +259,16 @@ class Model {
                  .now = now_,
                  .attempt = node.attempt};
     at.disk = node.disk == Disk::kHangs ? DiskFacts{.waiting = now_ - node.sick_since} : DiskFacts{node.disk};
-    if (node.has_data) at.data = {DataFacts::Kind::kDatabase, "db", node.record};
+    at.mark = node.mark;
+    at.resumes = node.resumes;
+    at.server.durable = node.rows.size();
+    if (node.has_data)
+      at.data = {.kind = DataFacts::Kind::kDatabase,
+                 .system = "db",
+                 .record = node.record,
+                 .clean = node.clean,
+                 .was_primary = node.was_primary,
+                 .wal = {at.server.position, node.forks, node.timeline}};
     for (const Node& other : nodes_) {
       if (&other == &node) continue;
       ClusterFacts::Peer& peer = at.cluster.peers[other.name];
@@ -265,7 +302,7 @@ class Model {
   }
 
   bool may_promote(const Node& node) const {
-    return is_quorate(node) && std::ranges::all_of(nodes_, [&](const Node& other) {
+    return is_quorate(node) && !node.banned && std::ranges::all_of(nodes_, [&](const Node& other) {
              return together(node, other) ? !other.promoted : node.cib.gone.contains(other.name);
            });
   }
@@ -291,6 +328,7 @@ class Model {
     node.attempt = node.attempt.value_or(node.life);
     if (std::exchange(fails_promotion_, false)) return stop(node);
     node.promoted = write(node, record, faulty);
+    node.resumes = node.promoted && node.phase == Phase::kDown;
   }
 
   void step(Node& node, bool faulty) {
@@ -299,7 +337,12 @@ class Model {
     watch(node);
     if (is_sick(node.disk)) return;
     if (node.phase == Phase::kPrimary) serve(node, faulty);
-    const Decision decision = decide(situation(node), node.memory);
+    Decision decision = decide(situation(node), node.memory);
+    node.mark = decision.mark;
+    if (node.phase == Phase::kReplica) decision.report.port = 1;
+    ASSERT_FALSE(decision.report.disputes || (faulty && decision.report.gone_back)) << node.name;
+    if (decision.follow && decision.identity == Decision::Identity::kNone)
+      catch_up(node, decision.report.nodes);
     if (decision.awaited && std::exchange(node.awaited, *decision.awaited) != *decision.awaited)
       node.proven.reset();
     if (decision.store) node.record = decision.store;
@@ -314,8 +357,21 @@ class Model {
     if (node.partition != 0) take(node, decision.step, primary);
   }
 
+  void catch_up(Node& node, const std::set<std::string>& newer) {
+    for (const std::string& name : newer)
+      if (const Node& other = named(name); together(node, other) && other.phase == Phase::kReplica &&
+                                           other.timeline == node.timeline &&
+                                           other.rows.size() > node.rows.size())
+        take_over_data(node, other);
+  }
+
   void take(Node& node, Step step, const std::string& primary) {
-    if (step == Step::kStart) {
+    if (step == Step::kResume) {
+      expect_all_rows(node);
+      node.clean = node.resumes = false;
+      node.phase = Phase::kPrimary;
+    } else if (step == Step::kStart) {
+      node.clean = node.was_primary = false;
       node.phase = Phase::kReplica;
       node.awaited = {.blocked = true};
       node.source.clear();
@@ -326,10 +382,12 @@ class Model {
       node.forks.push_back({node.timeline, node.rows.size()});
       node.timeline = node.record.value_or(Record{}).timeline;
       node.phase = Phase::kPrimary;
+      node.was_primary = true;
     } else if ((step == Step::kRewind || step == Step::kCopy) && named(primary).phase == Phase::kPrimary) {
       take_over_data(node, named(primary));
       node.record = named(primary).record;
       node.phase = Phase::kDown;
+      node.clean = node.memory.has_run = false;
     }
   }
 
@@ -359,6 +417,13 @@ TEST(PostgresModel, TwoNodesThatEachHaveQuorumAloneLoseNoRow) { try_seeds(2, fal
 TEST(PostgresModel, ThreeNodesThatEachHaveQuorumAloneLoseNoRow) { try_seeds(3, false); }
 TEST(PostgresModel, ThreeNodesWithAMajorityLoseNoRow) { try_seeds(3, true); }
 TEST(PostgresModel, FiveNodesWithAMajorityLoseNoRow) { try_seeds(5, true); }
+
+TEST(PostgresModel, ARestoredSnapshotLosesNoRowWhileTheOtherNodesArePresent) {
+  for (unsigned seed = 1; seed <= 90 && !testing::Test::HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    Model(seed, seed % 3 == 0 ? 2 : 3, seed % 3 == 1).run_with_snapshot();
+  }
+}
 
 TEST(PostgresModel, WritesReturnWhileOneDiskStaysSick) {
   for (unsigned seed = 1; seed <= 36; ++seed) {

@@ -8,6 +8,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "agents/postgresql/data_directory.h"
+#include "agents/postgresql/own_settings.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -38,7 +40,9 @@ bool was_started_for(const Layout& layout, pid_t pid) {
   const Path process = fmt::format("/proc/{}", pid);
   struct stat status{};
   if (::stat(process.c_str(), &status) != 0 || status.st_uid != layout.owner.uid) return false;
-  const auto server = layout.server(), command = command_of(pid, {"\0", 1});
+  const auto command = command_of(pid, {"\0", 1});
+  auto server = layout.server({});
+  server.pop_back();  // Release 0.3.0 has given it another configuration file.
   if (std::ranges::count(command, "-C") > 0) return false;  // That only prints a setting.
   std::error_code error;
   return std::ranges::mismatch(server, command).in1 == server.end() &&
@@ -58,6 +62,39 @@ bool ends_within(const Layout& layout, pid_t pid, Duration time) {
   const Time deadline = clock_now() + time;
   while (belongs_to(layout, pid) && clock_now() < deadline) pause_for(kLook);
   return !belongs_to(layout, pid);
+}
+
+// The processes that have this word in their title.
+std::vector<pid_t> processes_titled(const Layout& layout, std::string_view word) {
+  std::vector<pid_t> found = processes_of(layout);
+  std::erase_if(found, [&](pid_t pid) { return std::ranges::count(command_of(pid, {" \0", 2}), word) == 0; });
+  return found;
+}
+
+Path orphan_note() { return Path(own_config()).replace_extension(".archiving"); }
+
+// A shutdown would wait until all WAL is archived. After SIGTERM the archiver begins no further file. If its
+// command is slow, only the archiver is killed, so that the command leaves no partial file in the archive.
+bool ends_in_order(const Layout& layout, pid_t pid, Duration patience) {
+  constexpr Milliseconds kArchiverPatience{500}, kLookAgain{100};
+  const Time deadline = clock_now() + patience;
+  const std::vector<pid_t> archivers = processes_titled(layout, "archiver");
+  for (const pid_t archiver : archivers) ::kill(archiver, SIGTERM);
+  ::kill(pid, SIGINT);
+  ::kill(pid, SIGCONT);
+  if (archivers.empty()) return ends_within(layout, pid, patience);
+  for (Duration wait = kArchiverPatience; !ends_within(layout, pid, wait); wait = kLookAgain) {
+    if (clock_now() >= deadline) return false;
+    if (!processes_titled(layout, "walsender").empty() ||
+        !read_control(layout, layout.data).value_or(Control{}).clean)
+      continue;
+    for (const pid_t archiver : processes_titled(layout, "archiver")) {
+      const AsRoot root;
+      (void)write_text(orphan_note(), std::to_string(archiver));  // Without it, a file is archived twice.
+      ::kill(archiver, SIGKILL);
+    }
+  }
+  return true;
 }
 
 // Distributions make it at boot, or in the unit that the agent replaces.
@@ -93,7 +130,7 @@ Result<void> start_postmaster(const Layout& layout, const std::vector<std::strin
   if (auto ended = stop_postmaster(layout, {}); !ended) return ended;
   if (auto erased = erase(layout.data / "postmaster.pid"); !erased) return erased;
   if (!is_there("/run/postgresql")) make_socket_directory(layout);
-  std::vector<std::string> words = layout.server();
+  std::vector<std::string> words = layout.server(own_config());
   words.insert(words.end(), options.begin(), options.end());
   const auto child = Child::start(layout.owner, {words, layout.log, layout.data});
   if (!child) return fail(child.error());
@@ -108,9 +145,7 @@ Result<void> start_postmaster(const Layout& layout, const std::vector<std::strin
 Result<void> stop_postmaster(const Layout& layout, Duration patience) {
   constexpr Seconds kImmediate{2}, kKilled{5};
   if (const auto found = find_postmaster(layout)) {
-    ::kill(found->pid, SIGINT);
-    ::kill(found->pid, SIGCONT);
-    if (!ends_within(layout, found->pid, patience)) ::kill(found->pid, SIGQUIT);
+    if (!ends_in_order(layout, found->pid, patience)) ::kill(found->pid, SIGQUIT);
     ends_within(layout, found->pid, kImmediate);
     ::waitpid(found->pid, nullptr, WNOHANG);
   }
@@ -127,7 +162,21 @@ Result<void> stop_postmaster(const Layout& layout, Duration patience) {
 void reload(const Postmaster& postmaster) { ::kill(postmaster.pid, SIGHUP); }
 
 bool has_options(const Layout& layout, const Postmaster& postmaster) {
-  return command_of(postmaster.pid, {"\0", 1}).size() > layout.server().size();
+  return command_of(postmaster.pid, {"\0", 1}).size() > layout.server({}).size();
+}
+
+bool has_own_config(const Postmaster& postmaster) {
+  return std::ranges::count(command_of(postmaster.pid, {"\0", 1}), "config_file=" + own_config().string()) >
+         0;
+}
+
+// Each process of the server leads a process group.
+bool archive_command_goes_on() {
+  const AsRoot root;
+  const auto group = leading_number<pid_t>(read_text(orphan_note()).value_or(""));
+  if (group > 1 && ::kill(-group, 0) == 0) return true;
+  (void)erase(orphan_note());
+  return false;
 }
 
 Result<void> promote_postmaster(const Layout& layout) {

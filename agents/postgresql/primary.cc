@@ -1,6 +1,7 @@
 // This node is promoted: which replicas are holders, and for which do commits wait?
 #include <algorithm>
 
+#include "agents/postgresql/archive_rules.h"
 #include "agents/postgresql/standing.h"
 #include "base/mutation.h"
 
@@ -11,6 +12,8 @@ constexpr std::uint64_t kJoiningLag =
     16 << 20;                              // Commits begin to wait for a replica that is no further behind.
 constexpr std::ptrdiff_t kMostForks = 32;  // A copy that is older than these takes a rewind or a new copy.
 constexpr Seconds kNoticeableWait{1};
+constexpr Seconds kLongWait{3};     // For a commit, and for a setting to come into force.
+constexpr Seconds kLongDenial{15};  // PostgreSQL notices within 10 s that a replica is gone.
 
 class Leader {
  public:
@@ -33,7 +36,8 @@ class Leader {
     const bool ready = server_.phase == ServerFacts::Phase::kPrimary;
     report_.state = ready ? State::kPrimary : State::kPromoting;
     const bool announced = ready || is_announced();
-    if (!ready && announced && !at_.cluster.left_alone) decision_.step = Decision::Step::kPromote;
+    if (!ready && announced && !at_.cluster.left_alone)
+      decision_.step = at_.resumes ? Decision::Step::kResume : Decision::Step::kPromote;
     const std::set<std::string> unheard = standing_.unheard();
     may_write_ =
         announced && !sick_ && unheard.empty() && (at_.cluster.has_majority || !at_.cluster.by_majority);
@@ -51,9 +55,15 @@ class Leader {
       report_.obstacle = Obstacle::kNoReplica;
     }
     decision_.awaited = awaited_;
-    if (ready) admit();
-    if (unheard.empty()) end_choices();
-    if (ready && at_.cluster.chosen && !unheard.empty())
+    if (ready) {
+      admit();
+      watch_commits();
+      note_progress();
+      decision_.end_dismissal = settle_debts(standing_, stored_, next_, report_);
+    }
+    const bool is_in_doubt = !unheard.empty() || is_disputed();
+    if (!is_in_doubt) end_choices();
+    if (ready && at_.cluster.chosen && is_in_doubt)
       decision_.write = standing_.new_era(server_.position.timeline);
     else if (may_write_)
       write(ready);
@@ -78,9 +88,57 @@ class Leader {
            });
   }
 
+  bool is_disputed() const {
+    return std::ranges::any_of(at_.cluster.peers, [&](const auto& peer) {
+      return is_of_era(standing_.report_of(peer.first), stored_) && peer.second.report->disputes;
+    });
+  }
+
+  // The node says that it does not stream. What streams under its name may then be a copy of it.
+  bool denies(const std::string& node) const {
+    const Report* report = standing_.report_of(node);
+    return report != nullptr && (report->state == State::kConnecting || report->state == State::kStopped);
+  }
+
   const ServerFacts::Sender* streaming(const std::string& node) const {
     const auto found = server_.senders.find(node);
-    return found != server_.senders.end() && found->second.streams ? &found->second : nullptr;
+    return found != server_.senders.end() && found->second.streams && !denies(node) ? &found->second
+                                                                                    : nullptr;
+  }
+
+  // What the server has in force instead of what was decided, as when it refuses reloads.
+  const Awaited* unapplied() const {
+    const bool is_long = memory_.unapplied_since && at_.now - *memory_.unapplied_since >= kLongWait;
+    return is_long && server_.in_force ? &*server_.in_force : nullptr;
+  }
+
+  void watch_commits() {
+    memory_.unapplied_since =
+        held_since(server_.in_force && server_.in_force != awaited_, memory_.unapplied_since, at_.now);
+    if (memory_.waiting.first != server_.waiting_commit) memory_.waiting = {server_.waiting_commit, at_.now};
+    if (report_.obstacle != Obstacle::kNone) return;
+    const auto is_absent = [&](const std::string& node) { return streaming(node) == nullptr; };
+    if (const Awaited* old = unapplied();
+        old != nullptr && (old->blocked || std::ranges::any_of(old->nodes, is_absent))) {
+      report_.obstacle = Obstacle::kWritesWait;
+      report_.detail = memory_.apply_error.empty()
+                           ? "PostgreSQL has not loaded the agent's synchronous_standby_names"
+                           : memory_.apply_error;
+    } else if (server_.waiting_commit != 0 && at_.now - memory_.waiting.second >= kLongWait) {
+      report_.obstacle = Obstacle::kWritesWait;
+      report_.detail = "the replicas do not confirm a commit";
+    }
+  }
+
+  // Every node that a later record can name as a holder is awaited now, or has to catch up first.
+  void note_progress() {
+    Mark& mark = decision_.mark;
+    report_.archived = first_unarchived(server_.archived, at_.data);
+    advance_mark(stored_, {server_.position.timeline, server_.durable}, report_.archived, mark);
+    std::uint64_t everywhere = awaited_.nodes.empty() ? 0 : server_.position.lsn;
+    for (const std::string& node : awaited_.nodes)
+      everywhere = std::min(everywhere, streaming(node) != nullptr ? streaming(node)->replayed : 0);
+    mark.confirmed = at_.policy.mode == Mode::kAsync ? 0 : std::max(mark.confirmed, everywhere);
   }
 
   std::uint64_t kept_from(const std::string& node) const {
@@ -126,9 +184,11 @@ class Leader {
     const bool stands_long =
         !at_.disk.is_late() && at_.now - memory_.watches.at(node).advanced > at_.policy.replica_timeout;
     const bool cannot_store = disk == Disk::kFails || (disk == Disk::kHangs && (!ready || stands_long));
+    const bool is_not_awaited =
+        !async && unapplied() != nullptr && !unapplied()->blocked && !unapplied()->nodes.contains(node);
     // A primary whose own disk is sick needs every holder, because one of them is to take over.
-    const bool troubled =
-        !sick_ && (too_far || cannot_store || stalled_for(node) > at_.policy.replica_timeout);
+    const bool troubled = !sick_ && (too_far || cannot_store || is_not_awaited ||
+                                     stalled_for(node) > at_.policy.replica_timeout);
     const auto peer = at_.cluster.peers.find(node);
     const bool absent = peer == at_.cluster.peers.end() || !peer->second.incarnation;
     const bool leaves = may_write_ && (ended || (at_.cluster.has_majority && (troubled || absent)));
@@ -232,9 +292,20 @@ class Leader {
                          server_.forks.end());
     report_.oldest_wal = server_.oldest_wal;
     report_.rewindable = server_.rewindable;
-    for (const auto& [node, peer] : at_.cluster.peers)
-      if (const bool connected = server_.senders.contains(node); connected || kept_from(node) != 0)
-        report_.replicas[node] = {lag_of(node), kept_from(node), connected};
+    for (const auto& [node, peer] : at_.cluster.peers) describe_replica(node);
+  }
+
+  void describe_replica(const std::string& node) {
+    const auto sender = server_.senders.find(node);
+    const bool connected = sender != server_.senders.end();
+    if (connected || kept_from(node) != 0)
+      report_.replicas[node] = {lag_of(node), kept_from(node), connected};
+    if (connected && sender->second.replayed != 0 && sender->second.flushed > sender->second.replayed)
+      report_.unreplayed[node] = sender->second.flushed - sender->second.replayed;
+    if (!connected || !denies(node))
+      memory_.denied_since.erase(node);
+    else if (at_.now - memory_.denied_since.try_emplace(node, at_.now).first->second >= kLongDenial)
+      report_.impostors[node] = sender->second.address;
   }
 
   const Standing& standing_;
@@ -250,14 +321,27 @@ class Leader {
   bool may_write_ = false;
 };
 
-// As after a person has restored a backup under the running cluster.
-bool has_gone_back(const ServerFacts& server, const Memory& memory) {
-  const Position now = server.position, before = memory.reached;
+// As after a person has restored a backup under the running cluster. Once a primary has taken writes in its
+// term, only such a restore gives it another timeline, or puts it into recovery again.
+bool was_restored(const Standing& standing, const Record& stored) {
+  const ServerFacts& server = standing.at.server;
+  const Mark& mark = standing.at.mark;
+  const bool has_led = mark.system == stored.system && mark.version.era == stored.version.era &&
+                       mark.term == stored.version.term && mark.author == stored.primary;
+  if (server.phase == ServerFacts::Phase::kReplica) return has_led || standing.has_gone_back();
+  if (server.phase != ServerFacts::Phase::kPrimary) return false;
   const auto is_ahead = [&](const auto& sender) {
-    return sender.second.streams && sender.second.replayed > now.lsn;
+    return sender.second.streams && sender.second.replayed > server.position.lsn;
   };
-  return (before.timeline != 0 && (now.timeline != before.timeline || now.lsn < before.lsn)) ||
+  return standing.has_gone_back() || (has_led && server.position.timeline != mark.position.timeline) ||
          std::ranges::any_of(server.senders, is_ahead);
+}
+
+// The cluster would stop this server to take it over, and the agent could not bring it back.
+bool is_unfit_for_takeover(const Standing& standing) {
+  const Checks& checks = standing.at.server.checks;
+  return !standing.record &&
+         !(checks.refused_start.empty() && checks.refused_reload.empty() && checks.login_error.empty());
 }
 
 }  // namespace
@@ -265,7 +349,8 @@ bool has_gone_back(const ServerFacts& server, const Memory& memory) {
 void lead(const Standing& standing, Memory& memory, Decision& decision) {
   const Situation& at = standing.at;
   const std::optional<Record>& stored = at.data.record;
-  if (at.server.phase == ServerFacts::Phase::kDown) {
+  const bool resumes = at.resumes && standing.can_resume();
+  if (at.server.phase == ServerFacts::Phase::kDown && !resumes) {
     decision.report.state = State::kStopped;
     if (!at.cluster.left_alone) decision.step = Decision::Step::kFail;
     return;
@@ -273,22 +358,20 @@ void lead(const Standing& standing, Memory& memory, Decision& decision) {
   const bool writable = at.server.phase == ServerFacts::Phase::kPrimary;
   const bool recorded = stored && standing.record && standing.has_the_database() &&
                         standing.record->primary == at.cluster.self &&
-                        is_same_term(*standing.record, *stored) &&
-                        !(writable && has_gone_back(at.server, memory));
+                        is_same_term(*standing.record, *stored) && !was_restored(standing, *stored);
   if (!recorded) {
     decision.report.obstacle = Obstacle::kUnrecorded;
     if (standing.has_the_database()) decision.awaited = Awaited{.blocked = true};
     decision.disown = stored && standing.has_the_database() && writable;
-    if (!stored) memory.reached = {};
+    if (is_unfit_for_takeover(standing)) decision.score = Decision::kIsPrimary;
     if (at.cluster.chosen && writable && standing.primary == nullptr && !decision.disown) {
       decision.write = standing.new_era(at.server.position.timeline);
       decision.score = Decision::kIsPrimary;
     }
     return;
   }
-  if (writable) memory.reached = at.server.position;
   decision.score = Decision::kIsPrimary;
-  if (writable || at.server.phase == ServerFacts::Phase::kReplica)
+  if (writable || resumes || at.server.phase == ServerFacts::Phase::kReplica)
     return Leader(standing, *stored, *standing.record, memory, decision).run();
   // It recovers from the crash of a backend, or does not answer. The replicas go on as they were.
   if (memory.report.state == State::kPrimary) decision.report = memory.report;

@@ -7,7 +7,9 @@
 #include <algorithm>
 #include <cstring>
 
+#include "agents/postgresql/backlog.h"
 #include "agents/postgresql/child.h"
+#include "agents/postgresql/own_settings.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -39,12 +41,13 @@ Result<void> make_directory(const Path& path) {
   return sync_to_disk(path.parent_path());
 }
 
-// The node's own configuration and certificates, where those are in the data directory.
+// The node's own configuration and certificates, where those are in the data directory, and what ALTER SYSTEM
+// has set there.
 Result<void> copy_own_files(const Path& from, const Path& to) {
   for (const std::string& name : names_in(from)) {
     const auto endings = {".conf", ".crt", ".key", ".pem", ".crl"};
     std::error_code error;
-    if (name != "postgresql.auto.conf" && std::ranges::count(endings, Path(name).extension().string()) > 0 &&
+    if (std::ranges::count(endings, Path(name).extension().string()) > 0 &&
         is_regular_file(symlink_status(from / name, error)))
       if (auto copied = copy_to(from / name, to / name); !copied) return copied;
   }
@@ -161,8 +164,6 @@ Result<void> keep_before_rewind(const Layout& layout, const Path& kept, std::uin
                                 std::uint64_t segment_size, const Source::Progress& progress) {
   if (auto made = make_directory(kept).and_then([&] { return copy_own_files(layout.data, kept); }); !made)
     return made;
-  if (const Path own = layout.data / "postgresql.auto.conf"; is_there(own))
-    if (auto copied = copy_to(own, kept / own.filename()); !copied) return copied;
   const Path wal = layout.data / "pg_wal";
   for (const std::string& name : names_in(wal)) {
     const auto start = segment_start(name, segment_size);
@@ -219,20 +220,24 @@ Result<void> finish_exchange(const Layout& layout) {
 
 // The primary notices within 10 s that a replica is gone, and so frees its slot. Keepalives do that for the
 // tools.
-Source::Source(const Layout& layout, const Report& primary, const std::string& user)
+Source::Source(const Layout& layout, const Report& primary, const Parameters& parameters)
     : layout_(layout),
       primary_(primary),
       connection_(fmt::format("host={} port={} user={} connect_timeout=2 keepalives_idle=5 "
                               "keepalives_interval=2 keepalives_count=5",
                               connection_value(fmt::to_string(fmt::join(primary.hosts, ","))), primary.port,
-                              connection_value(user))) {}
+                              connection_value(parameters.replication_user))) {
+  for (const auto& [name, value] : parameters.tls)
+    connection_ += fmt::format(" {}={}", name, connection_value(value));
+}
 
-std::string Source::for_streaming(const std::string& self) const {
-  // The timeline makes the value change at each promotion, so that a dead connection to the same node is
-  // given up.
+std::string Source::for_streaming(const std::string& name) const {
+  // The term makes the value change at each promotion, so that a dead connection to the same node is given
+  // up. The database is for the synchronization of failover slots.
   return fmt::format(
-      "{} application_name={} fallback_application_name=timeline_{} options='-c wal_sender_timeout=10s'",
-      connection_, replica_name(self), primary_.position.timeline);
+      "{} dbname=postgres{} fallback_application_name=term_{} options='-c wal_sender_timeout=10s'",
+      connection_, name.empty() ? "" : " application_name=" + name,
+      primary_.record.value_or(Record{}).version.term);
 }
 
 Result<std::vector<std::string>> Source::ask(const char* database, const char* statement) const {
@@ -270,10 +275,11 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
 
   const Path kept = beside(layout_.data, kept_suffix(layout_, "-wal"));
   const std::uint64_t fork = divergence(forks_of(layout_, end.timeline), end, primary_.forks);
-  if (auto ready =
-          keep_before_rewind(layout_, kept, fork, end.lsn, control.segment_size, progress).and_then([&] {
-            return mark_rewinding(layout_, kept);
-          });
+  if (auto ready = keep_before_rewind(layout_, kept, fork, end.lsn, control.segment_size, progress)
+                       .and_then([&] {
+                         return separate_backlog(layout_, primary_.oldest_wal, [&] { progress(0, 0); });
+                       })
+                       .and_then([&] { return mark_rewinding(layout_, kept); });
       !ready)  // Nothing has changed yet, and a part of the WAL must not fill the disk.
     return unmark_rewinding(layout_).and_then([&] { return erase(kept); }).and_then([&] { return ready; });
   // The rewind would replace the server's own logs with the primary's.
@@ -288,6 +294,7 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
   return run_long(layout_.owner, words, goes_on)
       .and_then([&] { return erase_brought(layout_, places); })
       .and_then([&] { return copy_own_files(kept, layout_.data); })
+      .and_then([&] { return leave_archiving_to_source(layout_); })
       .and_then([&] { return make_replica(layout_); })
       .and_then([&] { return unmark_rewinding(layout_); });
 }

@@ -12,9 +12,10 @@ namespace systole::agents::postgresql {
 // The primary, as a replica reaches it.
 class Source {
  public:
-  Source(const Layout& layout, const Report& primary, const std::string& user);
+  Source(const Layout& layout, const Report& primary, const Parameters& parameters);
 
-  std::string for_streaming(const std::string& self) const;  // The value of primary_conninfo.
+  // The value of primary_conninfo. The replica's name may be empty.
+  std::string for_streaming(const std::string& name) const;
   Result<void> test_replication() const;
   Result<void> test_queries() const;
 

@@ -23,6 +23,7 @@ class Follower {
   void run() {
     if (at_.cluster.chosen) decision_.unchoose.insert(at_.cluster.self);
     decision_.source = primary_;
+    decision_.identity = identity();
     if (const auto asked = primary_.dismissed.find(at_.cluster.self);
         asked != primary_.dismissed.end() && asked->second == at_.life) {
       report_.state = memory_.report.state;
@@ -30,6 +31,7 @@ class Follower {
       return;
     }
     memory_.yields_since.reset();
+    memory_.catches_up = false;
     watch_progress();
     const bool is_ours = at_.data.kind != DataFacts::Kind::kOtherFiles && at_.data.system == record_.system;
     if (at_.data.kind == DataFacts::Kind::kEmpty || (is_ours && at_.data.kind == DataFacts::Kind::kDamaged))
@@ -53,6 +55,14 @@ class Follower {
   }
 
  private:
+  // A server that a person has started reads only the data directory, and every backup would copy its name
+  // from there.
+  Decision::Identity identity() const {
+    if (at_.server.starter == ServerFacts::Starter::kPerson) return Decision::Identity::kNone;
+    return primary_.level == 0 || at_.server.starter == ServerFacts::Starter::kOldAgent
+               ? Decision::Identity::kOld
+               : Decision::Identity::kOwn;
+  }
   bool is_same_era() const { return at_.data.record && at_.data.record->version.era == record_.version.era; }
   bool streams() const { return is_same_era() && at_.server.streams_timeline == primary_.position.timeline; }
   bool is_stuck_for(Duration time) const {
@@ -60,7 +70,8 @@ class Follower {
   }
 
   void watch_progress() {
-    const bool new_primary = std::exchange(memory_.stuck_timeline, record_.timeline) != record_.timeline;
+    const Record::Version term{record_.version.era, record_.version.term};
+    const bool new_primary = std::exchange(memory_.stuck_term, term) != term;
     if (new_primary || (at_.server.phase == ServerFacts::Phase::kReplica && streams())) {
       memory_.rewind_spent = memory_.copy_spent = false;
       memory_.replication_error.reset();
@@ -88,6 +99,7 @@ class Follower {
       decision_.store = record_;
       return connect(State::kConnecting);
     }
+    if (has_what_the_primary_has_lost()) return dispute();
     // If it went on without the present primary, what it has alone may have been acknowledged.
     const Record own = at_.data.record.value_or(Record{});
     const bool went_on = own.primary == at_.cluster.self && !own.holders.contains(record_.primary);
@@ -95,10 +107,30 @@ class Follower {
                                                               : Decision::Step::kCopy);
   }
 
+  // The primary's history has left this copy's at a place that the primary itself had passed before. So it
+  // was promoted after a restore, while no node that could have shown that was present.
+  bool has_what_the_primary_has_lost() const {
+    const Mark& mark = at_.mark;
+    const std::uint64_t parted = divergence(at_.server.forks, at_.server.position, primary_.forks);
+    if (!is_same_era() || mark.version.era != record_.version.era || parted == 0) return false;
+    if (mark.author == at_.cluster.self) return parted < mark.confirmed;
+    return mark.author == record_.primary && mark.term + 1 == record_.version.term &&
+           mark.position.timeline == at_.server.position.timeline &&
+           mark.position.timeline != primary_.position.timeline;
+  }
+
+  void dispute() {
+    decision_.score = Decision::kNever;
+    if (standing_.is_in_sync()) decision_.step = Decision::Step::kNewLife;
+    report_.disputes = true;
+    report_.obstacle = Obstacle::kRepairFailed;
+    report_.detail = "it has transactions that the primary has lost, and is left as it is";
+  }
+
   void stream() {
     report_.state = State::kStreaming;
-    memory_.replayed = std::max(standing_.replayed_before(memory_), at_.server.position.lsn);
-    memory_.streamed_under = record_;
+    advance_mark(record_, {primary_.position.timeline, at_.server.position.lsn}, primary_.archived,
+                 decision_.mark);
     decision_.store = record_;
     decision_.follow = true;
     decision_.test_queries = memory_.query_error != "";
@@ -106,10 +138,16 @@ class Follower {
       report_.obstacle = Obstacle::kNoRewind;
       report_.detail = memory_.query_error.value_or("");
     }
-    // It keeps WAL for the other replicas too, in case it becomes their primary.
+    // PostgreSQL cannot synchronize a failover slot while the former primary has its own of that name.
+    if (!at_.cluster.left_alone)
+      std::ranges::set_intersection(at_.server.failover_slots, primary_.checks.failover_slots,
+                                    std::inserter(decision_.drop_slots, decision_.drop_slots.end()));
+    // It keeps WAL for the other replicas too, in case it becomes their primary. A slot from its own time as
+    // the primary may also keep dead rows, there and on the new primary. That one is made anew.
     auto& slots = decision_.slots.emplace();
     for (const auto& [node, replica] : primary_.replicas)
-      if (node != at_.cluster.self && replica.kept_from != 0) slots[node] = replica.kept_from;
+      if (node != at_.cluster.self && replica.kept_from != 0 && !at_.server.pinning_slots.contains(node))
+        slots[node] = replica.kept_from;
   }
 
   void connect(State state) {
@@ -148,7 +186,8 @@ class Follower {
     if (released && primary_is_ready && !is_sick(at_.disk.state()) && !at_.cluster.left_alone &&
         at_.now >= memory_.repair_after) {
       decision_.step = step;
-      memory_.replayed = 0;  // It is no holder, and the primary admits it only when it has caught up.
+      // It is no holder, and the primary admits it only when it has caught up.
+      decision_.mark = {.resource = at_.mark.resource};
       report_.state = step == Decision::Step::kRewind ? State::kRewinding : State::kCopying;
     }
   }

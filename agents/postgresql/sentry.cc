@@ -2,6 +2,7 @@
 
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <syslog.h>
 
 #include "agents/postgresql/child.h"
@@ -12,8 +13,7 @@ namespace {
 
 class Sentry {
  public:
-  Sentry(Instance& instance, const Policy& policy)
-      : instance_(instance), policy_(policy), link_(instance.resource()) {}
+  explicit Sentry(Instance& instance) : instance_(instance), link_(instance.resource()) {}
 
   void run() {
     constexpr Milliseconds kCalmPause{500}, kAlertPause{100};
@@ -45,7 +45,7 @@ class Sentry {
     if (!view) return fail(view.error());
     const Report own = view->published.value_or(Report{});
     const Situation situation{
-        .policy = policy_,
+        .policy = instance_.parameters().policy,
         .cluster = view->facts,
         .data = {.system = own.system, .record = own.record},
         .promoted = instance_.role() == Instance::Role::kPrimary,
@@ -64,13 +64,25 @@ class Sentry {
                      ? link_.set_score(Decision::kNever)
                      : Result<void>();
         })
-        .and_then([&] { return publish(decision.pulse, view->pulse.value_or(Pulse{})); });
+        .and_then([&] { return publish(decision.pulse, view->pulse.value_or(Pulse{})); })
+        .and_then(
+            [&] { return view->facts.left_alone && !situation.disk.is_late() ? revive() : Result<void>(); });
+  }
+
+  // In a maintenance, no monitor does this.
+  Result<void> revive() {
+    const auto lock = instance_.lock_keeper({});
+    if (!lock || instance_.runs(Process::kKeeper) || instance_.role() == Instance::Role::kStopped) return {};
+    while (::waitpid(-1, nullptr, WNOHANG) > 0) continue;
+    log("the keeper has ended, and is started again");
+    return instance_.start(Process::kKeeper);
   }
 
   Result<void> resign(const std::string& reason, const ClusterView& view) {
     if (instance_.failure()) return {};
     log(reason);
-    return instance_.set_failure(reason).and_then([&] { return link_.report_failure(view.facts.self); });
+    return instance_.set_failure(reason).and_then(
+        [&] { return link_.report_failure(view.facts.self, reason); });
   }
 
   Result<void> publish(const Pulse& pulse, const Pulse& last) {
@@ -84,13 +96,12 @@ class Sentry {
   }
 
   Instance& instance_;
-  Policy policy_;
   ClusterLink link_;
   SentryMemory memory_;
 };
 
 }  // namespace
 
-void run_sentry(Instance& instance, const Policy& policy) { Sentry(instance, policy).run(); }
+void run_sentry(Instance& instance) { Sentry(instance).run(); }
 
 }  // namespace systole::agents::postgresql

@@ -7,6 +7,6 @@
 namespace systole::agents::postgresql {
 
 // It returns when the instance is stopped.
-void run_sentry(Instance& instance, const Policy& policy);
+void run_sentry(Instance& instance);
 
 }  // namespace systole::agents::postgresql

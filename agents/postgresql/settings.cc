@@ -10,28 +10,15 @@
 #include "agents/postgresql/child.h"
 #include "agents/postgresql/config_files.h"
 #include "agents/postgresql/data_directory.h"
+#include "agents/postgresql/own_settings.h"
 #include "base/text.h"
-#include "cib/document/values.h"
+#include "cib/reading/resources.h"
 
 namespace systole::agents::postgresql {
 namespace {
 
 constexpr Seconds kToolLimit{15};
 constexpr unsigned kOldestVersion = 14;
-
-Result<std::uint64_t> size_parameter(const char* name, std::uint64_t otherwise) {
-  const std::string text = parameter(name);
-  if (text.empty()) return otherwise;
-  std::uint64_t factor = 1;
-  for (const std::string_view unit : {"kB", "MB", "GB", "TB"}) {
-    factor <<= 10U;
-    const auto number =
-        text.ends_with(unit) ? number_from<std::uint32_t>(text.substr(0, text.size() - 2)) : std::nullopt;
-    if (number && *number > 0 && *number < (1U << 20U)) return *number * factor;
-  }
-  return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is no size, such as 512kB, 16MB or 20GB", name,
-              text);
-}
 
 std::vector<Path> paths_like(const char* pattern) {
   glob_t found{};
@@ -77,6 +64,19 @@ void ask_for_data_directory(Layout& layout) {
   if (said && !said->empty()) layout.data = said->back();
 }
 
+// A restored copy in a second instance has the record too, but not the mark. Release 0.3.0 left no mark.
+void prefer_known(std::vector<Layout>& layouts) {
+  const auto narrow = [&](const auto& is_known) {
+    if (std::ranges::count_if(layouts, is_known) == 1) std::erase_if(layouts, std::not_fn(is_known));
+  };
+  narrow([](Layout each) {
+    std::error_code error;
+    each.data = weakly_canonical(each.data, error);
+    return stored_mark(each).resource == resource_name();
+  });
+  narrow([](const Layout& each) { return stored_record(each) && stored_mark(each).resource.empty(); });
+}
+
 Result<Layout> choose_layout(const Layout& given) {
   std::vector<Layout> layouts = usual_layouts();
   std::erase_if(layouts, [&](const Layout& each) {
@@ -88,6 +88,7 @@ Result<Layout> choose_layout(const Layout& given) {
     ask_for_data_directory(each);
   }
   std::erase_if(layouts, [&](const Layout& each) { return !given.data.empty() && each.data != given.data; });
+  prefer_known(layouts);
   if (layouts.size() == 1) return layouts.front();
   std::vector<std::string> places;
   places.reserve(layouts.size());
@@ -190,7 +191,7 @@ std::vector<Demand> demands(std::size_t nodes) {
 }
 
 Result<std::unique_ptr<Child>> ask_for(const Layout& layout, const char* setting) {
-  std::vector<std::string> words = layout.server();
+  std::vector<std::string> words = layout.server(layout.config);
   words.insert(words.end(), {"-C", setting});
   return Child::start(layout.owner, {words});
 }
@@ -207,86 +208,13 @@ Result<std::string> answer_of(const Result<std::unique_ptr<Child>>& asked, Time 
 
 }  // namespace
 
-std::vector<AgentParameter> described_parameters() {
-  const auto one = [](std::string_view name, std::string_view otherwise, std::string_view summary,
-                      std::string_view text) {
-    return AgentParameter{{.name = name,
-                           .type = "string",
-                           .default_value = otherwise,
-                           .summary = summary,
-                           .description = text}};
-  };
-  return {
-      one("replication", "sync", "sync, strict or async",
-          "With sync, commits wait for the replicas, and the primary goes on alone once it has recorded "
-          "that they may not be promoted. With strict, commits wait until there is a replica again. With "
-          "async, they do not wait, and a failover can lose up to max_lag."),
-      one("max_lag", "16MB", "How far an asynchronous replica may be behind",
-          "A replica that lacks more WAL than this is not promoted. Only with replication=async."),
-      one("replica_timeout", "5s", "How long commits wait for a replica",
-          "The primary goes on without a replica that confirms nothing for this long."),
-      one("disk_timeout", "60s", "How long the primary's disk may hang",
-          "After this time a replica that is in sync takes over, and the primary's node is fenced if "
-          "PostgreSQL cannot be stopped. Only time in which that replica could write counts. At least 20s."),
-      one("wal_limit", "", "WAL that is kept for an absent replica",
-          "A size such as 20GB. A replica that needs more gets a new copy. Default: a tenth of the file "
-          "system."),
-      one("replication_user", "replicator", "Role with which replicas log in",
-          "It needs REPLICATION, and access to the database postgres. Its password belongs in the "
-          "owner's .pgpass."),
-      one("replication_hosts", "", "This node's addresses for the replicas",
-          "Separated by commas or blanks. Give each node its own with a rule. Default: its addresses in "
-          "corosync.conf."),
-      one("data_directory", "", "Data directory",
-          "Default: that of the only PostgreSQL that is set up on the node."),
-      one("config_file", "", "postgresql.conf",
-          "Default: the one in /etc/postgresql on Debian, or else in the data directory."),
-      one("bin_directory", "", "Directory of PostgreSQL's programs",
-          "Default: those that belong to the data directory."),
-      one("log_file", "", "Where the server's output goes",
-          "Default: the usual file in /var/log/postgresql on Debian, or else the data directory's name "
-          "with .log added."),
-      one("user", "postgres", "Owner of the database",
-          "It must be able to log in as a superuser of the same name through the socket.")};
+std::vector<std::string> Layout::server(const Path& config_file) const {
+  return {tool("postgres"), "-D", data, "-c", "config_file=" + config_file.string()};
 }
 
-Result<Parameters> read_parameters() {
-  Parameters read{.replication_user = parameter("replication_user", "replicator"),
-                  .hosts = split(parameter("replication_hosts"), ", ")};
-  const std::string mode = parameter("replication", "sync");
-  const auto modes = {Mode::kSync, Mode::kStrict, Mode::kAsync};
-  const auto* named = std::ranges::find_if(modes, [&](Mode each) { return mode == name_of(each); });
-  if (named == modes.end())
-    return fail(Errc::kInvalidArgument, "the parameter replication: '{}' is not sync, strict or async", mode);
-  if (*named != Mode::kAsync && !parameter("max_lag").empty())
-    return fail(Errc::kInvalidArgument, "the parameter max_lag has an effect only with replication=async");
-  const auto max_lag = size_parameter("max_lag", read.policy.max_lag),
-             wal_limit = size_parameter("wal_limit", 0);
-  if (!max_lag || !wal_limit) return fail(max_lag ? wal_limit.error() : max_lag.error());
-  const auto timeout = cib::parse_duration(parameter("replica_timeout", "5s"));
-  if (!timeout || *timeout < Seconds(1) || *timeout > std::chrono::hours(1))
-    return fail(Errc::kInvalidArgument, "the parameter replica_timeout: '{}' is no time from 1s to 1h",
-                parameter("replica_timeout"));
-  // When the disks of all nodes stall, the replicas need over 10 s to say so.
-  const auto disk_timeout = cib::parse_duration(parameter("disk_timeout", "60s"));
-  if (!disk_timeout || *disk_timeout < 2 * DiskFacts::kHangsAfter || *disk_timeout > std::chrono::hours(24))
-    return fail(Errc::kInvalidArgument, "the parameter disk_timeout: '{}' is no time from 20s to 24h",
-                parameter("disk_timeout"));
-  for (const char* name : {"data_directory", "config_file", "bin_directory", "log_file"})
-    if (!parameter(name, "/").starts_with('/'))
-      return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is not an absolute path", name,
-                  parameter(name));
-  for (const AgentParameter& each : described_parameters())
-    if (const std::string name(each.text.name);
-        parameter(name.c_str()).find_first_of("\t\r\n") != std::string::npos)
-      return fail(Errc::kInvalidArgument, "the parameter {} has a tab or a line break", name);
-  read.policy = {*named, *max_lag, *timeout, *disk_timeout};
-  read.wal_limit = *wal_limit;
-  return read;
-}
-
-std::vector<std::string> Layout::server() const {
-  return {tool("postgres"), "-D", data, "-c", "config_file=" + config.string()};
+std::string resource_name() {
+  const char* name = std::getenv("OCF_RESOURCE_INSTANCE");
+  return cib::configured_id(name != nullptr ? name : "default");
 }
 
 Result<Layout> find_layout() {
@@ -309,9 +237,17 @@ Result<std::string> configured_value(const Layout& layout, const char* setting) 
 }
 
 std::vector<std::string> raising_options(const Layout& layout, const std::map<std::string, unsigned>& least) {
+  // A question takes longer than the start itself, so none is asked about a default that is high enough.
+  const std::map<std::string, unsigned> defaults = {{"max_connections", 100},
+                                                    {"max_worker_processes", 8},
+                                                    {"max_wal_senders", 10},
+                                                    {"max_prepared_transactions", 0},
+                                                    {"max_locks_per_transaction", 64}};
+  const auto named = settings_named_in({layout.config, layout.auto_config()});
   std::map<std::string, Result<std::unique_ptr<Child>>> asked;
   for (const auto& [setting, value] : least)
-    if (value > 0) asked.emplace(setting, ask_for(layout, setting.c_str()));
+    if (value > (named && !named->contains(setting) ? defaults.at(setting) : 0))
+      asked.emplace(setting, ask_for(layout, setting.c_str()));
   std::vector<std::string> options;
   for (const auto& [setting, child] : asked)
     if (const auto value = answer_of(child, clock_now() + kToolLimit);
@@ -346,11 +282,15 @@ Result<void> check_installation(const Layout& layout, std::size_t nodes, Time de
   }
   // Each question starts a server program, which takes long on a slow machine.
   std::vector<Demand> all = demands(nodes);
-  if (const auto named = settings_named_in({layout.config, layout.data / "postgresql.auto.conf"}))
-    std::erase_if(all, [&](const Demand& demand) {
-      return !named->contains(demand.setting) && demand.unless_named != nullptr &&
-             demand.is_met(demand.unless_named);
-    });
+  const auto named = settings_named_in({layout.config, layout.auto_config()});
+  const auto file_of = [&](const Demand& demand) {
+    return named && named->contains(demand.setting) ? named->at(demand.setting) : layout.config;
+  };
+  std::erase_if(all, [&](const Demand& demand) {
+    if (file_of(demand) == layout.auto_config()) return is_cleared_by_agent(demand.setting);
+    return named && !named->contains(demand.setting) && demand.unless_named != nullptr &&
+           demand.is_met(demand.unless_named);
+  });
   std::vector<Result<std::unique_ptr<Child>>> asked;
   asked.reserve(all.size());
   for (const Demand& demand : all) asked.push_back(ask_for(present, demand.setting));
@@ -359,7 +299,7 @@ Result<void> check_installation(const Layout& layout, std::size_t nodes, Time de
     if (!value) return fail(value.error());
     if (!all[i].is_met(*value))
       return fail(Errc::kInvalidConfig, "{} is '{}' in {}: {}", all[i].setting, *value,
-                  layout.config.string(), all[i].reason);
+                  file_of(all[i]).string(), all[i].reason);
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// The agent's parameters, and where PostgreSQL is on this node.
+// Where PostgreSQL is on this node, and whether its configuration suits the agent.
 #pragma once
 
 #include <string>
@@ -8,25 +8,20 @@
 #include "agents/postgresql/decision.h"
 #include "agents/postgresql/disk.h"
 #include "agents/postgresql/owner.h"
+#include "agents/postgresql/parameters.h"
 
 namespace systole::agents::postgresql {
-
-struct Parameters {
-  Policy policy;
-  std::string replication_user;
-  std::vector<std::string> hosts;  // Empty: the node's addresses in corosync.conf.
-  std::uint64_t wal_limit = 0;     // 0: a tenth of the file system.
-};
-Result<Parameters> read_parameters();  // kInvalidArgument
-std::vector<AgentParameter> described_parameters();
 
 struct Layout {
   Owner owner;
   Path bin, data, config, log;
 
   std::string tool(const char* name) const { return bin / name; }
-  std::vector<std::string> server() const;  // The command that starts it.
+  Path auto_config() const { return data / "postgresql.auto.conf"; }
+  // The command that runs the server with this configuration file.
+  std::vector<std::string> server(const Path& config_file) const;
 };
+std::string resource_name();  // By OCF_RESOURCE_INSTANCE.
 // From the parameters, or else from what is installed. The process acts as the owner afterwards.
 // kNotFound: PostgreSQL is not installed. kInvalidConfig: it is, but the layout is not clear.
 Result<Layout> find_layout();

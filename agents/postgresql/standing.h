@@ -13,6 +13,11 @@ inline bool is_of_term(const Report* report, const Record& record) {
   return report != nullptr && report->record && is_same_term(*report->record, record);
 }
 
+inline bool is_of_era(const Report* report, const Record& record) {
+  return report != nullptr && report->system == record.system && report->record &&
+         report->record->version.era == record.version.era;
+}
+
 struct Standing {
   explicit Standing(const Situation& situation);
 
@@ -25,8 +30,12 @@ struct Standing {
   bool has_the_database() const;
   bool is_holder() const;
   bool is_in_sync() const;  // The record names its present life, so no later one can lack it.
-  // The most that this replica has replayed in the record's term. A copy with less may be a restored backup.
-  std::uint64_t replayed_before(const Memory& memory) const;
+  // The end of this copy's WAL. Its timeline is 0 if that is not known now.
+  Position wal_end() const;
+  std::uint64_t reached_before() const;  // By its mark.
+  bool has_gone_back() const;            // It has less than its mark says, as after a restore.
+  // It was shut down cleanly as the last primary, and could go on where it was, with its unlogged tables.
+  bool can_resume() const;
   bool has_ended(const std::string& node, Life life) const;
   bool has_seen_all_records() const;
   // The holders that could have a later record. Empty: the record is the last that was written.
@@ -40,10 +49,18 @@ void lead(const Standing& standing, Memory& memory, Decision& decision);    // T
 void follow(const Standing& standing, Memory& memory, Decision& decision);  // Another node is the primary.
 void elect(const Standing& standing, Memory& memory, Decision& decision);   // None is.
 
+// Notes in the mark that this copy has this much of the WAL of the record's primary.
+void advance_mark(const Record& record, Position position, Position archived, Mark& mark);
+
 // Starts PostgreSQL, or reports that it has ended. Returns whether it answers queries as a replica.
 bool keep_running(const Standing& standing, const Memory& memory, Decision& decision);
 // The score of a holder that is in sync.
 void offer_takeover(const Standing& standing, const Memory& memory, Decision& decision);
+
+// Since when a condition has held without a break, or nothing if it does not hold now.
+inline std::optional<Time> held_since(bool holds, std::optional<Time> before, Time now) {
+  return holds ? std::optional(before.value_or(now)) : std::nullopt;
+}
 
 // How long PostgreSQL may fail to answer before that is reported.
 inline constexpr Seconds kLongSilence{5};

@@ -13,12 +13,11 @@ namespace {
 // same file system. It is overwritten in place, so that the flush does not wait for the data of other files.
 void test_disk_of(const Path& directory, Instance::DiskTest& test) {
   constexpr std::string_view kText = "The cluster's agent writes this file to test the disk.\n";
-  constexpr std::uintmax_t kLeastRoom = 16 << 20;  // A promotion needs a new segment of the WAL.
   const Path path = beside(directory, ".disk-test");
   const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
   if (file.open() && ::pwrite(file.get(), kText.data(), kText.size(), 0) >= 0 &&
       ::fdatasync(file.get()) == 0) {
-    if (std::error_code error; space(path, error).available < kLeastRoom) test.result = Disk::kUnproven;
+    if (is_full(path)) test.result = Disk::kUnproven;  // A promotion needs a new segment of the WAL.
     return;
   }
   // Other errors, such as a lack of space or of rights, do not show that PostgreSQL cannot write.

@@ -35,6 +35,33 @@ std::optional<Position> segment_start(std::string_view name, std::uint64_t segme
   return Position{*timeline, (std::uint64_t{*high} << 32U) + *number * segment_size};
 }
 
+std::string segment_name(Position start, std::uint64_t segment_size) {
+  return fmt::format("{:08X}{:08X}{:08X}", start.timeline, start.lsn >> 32U,
+                     (start.lsn & 0xFFFF'FFFFU) / segment_size);
+}
+
+std::optional<WalFile> wal_file(std::string_view name, std::uint64_t segment_size) {
+  const std::string_view stem = name.substr(0, name.find('.'));
+  if (const auto timeline = hexadecimal(stem); timeline && name.substr(stem.size()) == ".history")
+    return WalFile{WalFile::Kind::kHistory, {*timeline, 0}};
+  const auto start = segment_start(stem, segment_size);
+  if (!start || (stem != name && !name.ends_with(".partial") && !name.ends_with(".backup")))
+    return std::nullopt;
+  return WalFile{stem == name ? WalFile::Kind::kSegment : WalFile::Kind::kOther, *start};
+}
+
+Position first_pending(const std::vector<std::string>& statuses, Position begin, std::uint64_t segment_size) {
+  std::optional<Position> ready;
+  Position next{begin.timeline, begin.lsn - (begin.lsn % segment_size)};
+  for (const std::string_view status : statuses) {
+    const auto start = segment_start(status.substr(0, status.rfind('.')), segment_size);
+    if (!start || start->timeline != begin.timeline) continue;
+    if (status.ends_with(".ready")) ready = std::min(ready.value_or(*start), *start);
+    if (status.ends_with(".done")) next.lsn = std::max(next.lsn, start->lsn + segment_size);
+  }
+  return ready.value_or(next);
+}
+
 std::string history_name(std::uint32_t timeline) { return fmt::format("{:08X}.history", timeline); }
 
 Forks parse_history(std::string_view text) {

@@ -21,6 +21,19 @@ std::string lsn_text(std::uint64_t lsn);
 // Where the segment with this file name begins. Nothing for any other file.
 std::optional<Position> segment_start(std::string_view name, std::uint64_t segment_size);
 
+std::string segment_name(Position start, std::uint64_t segment_size);
+
+// A file that PostgreSQL archives.
+struct WalFile {
+  enum class Kind : std::uint8_t { kSegment, kHistory, kOther };  // Others are partial segments and labels.
+  Kind kind = Kind::kSegment;
+  Position start;  // A history has only the timeline.
+};
+std::optional<WalFile> wal_file(std::string_view name, std::uint64_t segment_size);
+
+// The first segment from `begin` on that a primary has not archived, by the names in its archive_status.
+Position first_pending(const std::vector<std::string>& statuses, Position begin, std::uint64_t segment_size);
+
 std::string history_name(std::uint32_t timeline);  // "00000002.history"
 Forks parse_history(std::string_view text);
 

@@ -1,0 +1,112 @@
+#include "agents/postgresql/archive_rules.h"
+
+#include <algorithm>
+
+#include "agents/postgresql/standing.h"
+#include "base/mutation.h"
+#include "cib/reading/named_words.h"
+
+namespace systole::agents::postgresql {
+namespace {
+
+enum class Payment : std::uint8_t { kAwaited, kUnderWay, kPaid, kImpossible };
+
+// A node collects its backlog before it starts as a replica, so one that has come further has no more to pay.
+Payment payment_of(const Report* debtor, const Record::Debt& debt) {
+  if (debtor == nullptr || debtor->level == 0) return Payment::kAwaited;
+  if (debtor->backlog.files > 0) return Payment::kUnderWay;
+  if (debtor->backlog.collected >= debt.timeline) return Payment::kPaid;
+  const bool has_gone_on = debtor->state == State::kStreaming || debtor->state == State::kCopying ||
+                           debtor->state == State::kPrimary;
+  return has_gone_on ? Payment::kImpossible : Payment::kAwaited;
+}
+
+// Empty if there is none. The next timeline begins with a copy of the segment in which this one has ended.
+std::string segments_of(const Record::Debt& debt, const Forks& forks, std::uint64_t size) {
+  const auto fork = std::ranges::find(forks, debt.timeline, &Position::timeline);
+  const std::uint64_t end = fork == forks.end() ? 0 : fork->lsn - (fork->lsn % size);
+  if (end <= debt.from.lsn) return "";
+  return segment_name(debt.from, size) + " to " + segment_name({debt.timeline, end - size}, size);
+}
+
+const Report* primary_of(const std::string& system, const ClusterFacts& cluster, const Report& own) {
+  const auto leads = [&](const Report& report) {
+    return report.state == State::kPrimary && report.system == system && report.record;
+  };
+  for (const auto& [node, peer] : cluster.peers)
+    if (peer.report && leads(*peer.report)) return &*peer.report;
+  return leads(own) ? &own : nullptr;
+}
+
+}  // namespace
+
+void add_debt(const Mark& mark, Record& promotion) {
+  if (mark.system != promotion.system || mark.archived.timeline == 0 || mutation("archive-forgotten")) return;
+  Record::Debt& debt = promotion.debts.try_emplace(mark.author, Record::Debt{mark.archived}).first->second;
+  debt.from = std::min(debt.from, mark.archived);
+  debt.timeline = std::max(debt.timeline, mark.position.timeline);
+}
+
+bool settle_debts(const Standing& standing, const Record& stored, Record& next, Report& report) {
+  const Situation& at = standing.at;
+  for (const auto& [node, debt] : std::map(next.debts)) {
+    const bool is_own = node == at.cluster.self;
+    const Payment payment = is_own || at.cluster.peers.contains(node)
+                                ? payment_of(is_own ? &report : standing.report_of(node), debt)
+                                : Payment::kImpossible;
+    const std::string segments = segments_of(debt, at.server.forks, at.data.segment_size);
+    if (segments.empty() || payment == Payment::kPaid ||
+        (at.cluster.holes_dismissed && payment != Payment::kUnderWay))
+      next.debts.erase(node);
+    else
+      (payment == Payment::kImpossible ? report.holes : report.owed)[node] = segments;
+  }
+  return at.cluster.holes_dismissed && next.debts == stored.debts;
+}
+
+Position first_unarchived(Position by_server, const DataFacts& data) {
+  const auto file = wal_file(data.backlog.first, data.segment_size);
+  return file && file->kind == WalFile::Kind::kSegment ? std::min(by_server, file->start) : by_server;
+}
+
+Verdict decide(std::string_view name, const Origin& origin, const ClusterFacts& cluster, const Report& own) {
+  const auto file = wal_file(name, origin.segment_size);
+  if (!file) return Verdict::kWait;
+  if (mutation("archive-forgotten")) return Verdict::kDiscard;
+  const std::uint32_t timeline = file->start.timeline;
+  const Report* primary = primary_of(origin.system, cluster, own);
+  if (primary == nullptr || !primary->record) {
+    // PostgreSQL itself would have archived this, if its shutdown had waited.
+    const bool is_last = cluster.record && cluster.record->system == origin.system &&
+                         cluster.record->primary == cluster.self &&
+                         cluster.record->timeline == origin.collected;
+    return is_last && origin.clean && timeline == origin.collected ? Verdict::kArchive : Verdict::kWait;
+  }
+  // In another era, a timeline with the same number can have other content.
+  if (origin.era != primary->record->version.era && timeline >= primary->record->first_timeline)
+    return Verdict::kDiscard;
+  // A report has only the latest forks.
+  const Forks& forks = primary->forks;
+  if (timeline == primary->position.timeline || (!forks.empty() && timeline < forks.front().timeline))
+    return Verdict::kArchive;
+  const Position needed{timeline,
+                        file->start.lsn + (file->kind == WalFile::Kind::kSegment ? origin.segment_size : 0)};
+  return leads_to(needed, forks, primary->position.timeline) ? Verdict::kArchive : Verdict::kDiscard;
+}
+
+// It is static, because named_words.h would not find it in an unnamed namespace.
+static void each_field(cib::named_words::Is<Origin> auto& v, const auto& visit) {
+  visit("system", v.system);
+  visit("era", v.era);
+  visit("segment-size", v.segment_size);
+  visit("collected", v.collected);
+  visit("clean", v.clean);
+}
+
+std::string Origin::text() const { return cib::named_words::words_of(*this); }
+std::optional<Origin> Origin::from(std::string_view text) {
+  auto origin = cib::named_words::from_words<Origin>(text);
+  return origin && origin->segment_size != 0 ? origin : std::nullopt;
+}
+
+}  // namespace systole::agents::postgresql

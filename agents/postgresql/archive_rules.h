@@ -1,0 +1,42 @@
+// What a former primary owes to the WAL archive, and which of its files may go there. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "agents/postgresql/decision.h"
+
+namespace systole::agents::postgresql {
+
+struct Standing;
+
+// Notes in the record of a promotion what the last primary had not archived when this copy last heard of it.
+void add_debt(const Mark& mark, Record& promotion);
+// Removes from `next` the debts that are paid or dismissed, and tells the others in the report. Returns
+// whether a person's dismissal has taken effect.
+bool settle_debts(const Standing& standing, const Record& stored, Record& next, Report& report);
+// The earlier of what PostgreSQL's archiver and the agent's have yet to archive.
+Position first_unarchived(Position by_server, const DataFacts& data);
+
+// Where the files of a backlog come from.
+struct Origin {
+  std::string system;
+  std::uint64_t era = 0;
+  std::uint64_t segment_size = 0;
+  std::uint32_t collected = 0;  // See Backlog::collected.
+  bool clean = false;           // That timeline has ended with a clean shutdown.
+
+  bool operator==(const Origin&) const = default;
+  std::string text() const;
+  static std::optional<Origin> from(std::string_view text);
+};
+
+enum class Verdict : std::uint8_t {
+  kWait,  // It is not known yet whether the cluster's history includes it.
+  kArchive,
+  kDiscard,  // The cluster's history has left it behind. A repair keeps such WAL aside.
+};
+// For one file of this node's backlog. `own` is this node's report.
+Verdict decide(std::string_view file, const Origin& origin, const ClusterFacts& cluster, const Report& own);
+
+}  // namespace systole::agents::postgresql

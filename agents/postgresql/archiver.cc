@@ -1,0 +1,170 @@
+#include "agents/postgresql/archiver.h"
+
+#include <syslog.h>
+
+#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/cluster_link.h"
+#include "agents/postgresql/postmaster.h"
+#include "agents/postgresql/stopped.h"
+
+namespace systole::agents::postgresql {
+namespace {
+
+constexpr Seconds kSlow{10}, kLongestCommand{300}, kLongestAbsence{30}, kLinger{3};
+constexpr Seconds kFirstPause{1}, kLongestPause{10};  // After a failure.
+
+// As PostgreSQL fills them in.
+std::string with_file(std::string_view command, const Path& path, const std::string& name) {
+  std::string text;
+  for (std::size_t i = 0; i < command.size(); ++i) {
+    const std::string_view pair = command.substr(i, 2);
+    const bool is_escape = pair == "%p" || pair == "%f" || pair == "%%";
+    text += pair == "%p" ? path.string() : pair == "%f" ? name : std::string(1, command[i]);
+    i += is_escape ? 1 : 0;
+  }
+  return text;
+}
+
+bool have_same_content(const Path& a, const Path& b) {
+  constexpr std::size_t kBlock = 1 << 20;
+  for (std::uint64_t offset = 0;; offset += kBlock) {
+    const std::string part = read_part(a, offset, kBlock);
+    if (part != read_part(b, offset, kBlock)) return false;
+    if (part.empty()) return offset > 0;
+  }
+}
+
+class Archiver {
+ public:
+  Archiver(Instance& instance, const Layout& layout)
+      : instance_(instance), layout_(layout), link_(instance.resource()) {}
+
+  void run() {
+    const Time began = clock_now();
+    while (archive_command_goes_on() && clock_now() - began < kLongestAbsence) pause_for(Milliseconds(100));
+    Duration pause = kFirstPause;
+    // It stays a moment after its work, because a stop may just be reporting the backlog as it was.
+    for (Time worked = clock_now();
+         clock_now() - worked < kLinger && clock_now() - heard_ < kLongestAbsence;) {
+      const Result<void> done = pass();
+      note(done ? "" : done.error().message);
+      if (!backlog_files(layout_).empty()) worked = clock_now() + pause;
+      pause_for(done ? Milliseconds(200) : pause);
+      pause = done ? kFirstPause : std::min<Duration>(2 * pause, kLongestPause);
+    }
+  }
+
+ private:
+  // A file that fails does not hold up the later ones, unless they fail too.
+  Result<void> pass() {
+    constexpr unsigned kMostFailures = 3;
+    Result<void> first_failure;
+    unsigned failures = 0;
+    for (const std::string& name : backlog_files(layout_)) {
+      const auto view = link_.read();
+      if (!view) return {};
+      heard_ = clock_now();
+      const Origin origin = backlog_origin(layout_);
+      const Verdict verdict = decide(name, origin, view->facts, view->published.value_or(Report{}));
+      if (verdict == Verdict::kWait || (verdict == Verdict::kArchive && failures >= kMostFailures)) continue;
+      const Result<void> done =
+          (verdict == Verdict::kArchive ? archive(name, origin) : Result<void>()).and_then([&] {
+            return drop_from_backlog(layout_, name);
+          });
+      heard_ = clock_now();
+      if (!done && failures++ == 0) first_failure = done;
+      if (done)
+        log(verdict == Verdict::kArchive
+                ? name + " is archived"
+                : name + " is not archived, because it is not in the primary's history");
+    }
+    return first_failure;
+  }
+
+  Result<std::string> setting(const char* name) const {
+    Layout present = layout_;
+    if (!is_there(layout_.data)) present.data = layout_.config.parent_path();
+    return configured_value(present, name);
+  }
+
+  Result<void> archive(const std::string& name, const Origin& origin) {
+    const Path file = backlog_directory(layout_) / name;
+    if (is_overwritten(file, origin.segment_size))
+      return fail(Errc::kCorrupt, "{} has been overwritten; remove it, and take a new base backup", name);
+    const auto command = setting("archive_command");
+    if (!command) return fail(command.error());
+    if (command->empty())
+      return fail(Errc::kInvalidConfig,
+                  "archive_command is not set, and the agent cannot use an archive_library");
+    const Result<void> done = run_command("archive_command", *command, file, name);
+    if (done || is_in_archive(file)) return {};
+    return fail(Errc::kIo, "archive_command has failed for {}: {}", name, done.error().message);
+  }
+
+  // PostgreSQL may have archived the file just before it ended, and many commands refuse a second time.
+  bool is_in_archive(const Path& file) {
+    const std::string command = setting("restore_command").value_or("");
+    const Path fetched = backlog_directory(layout_) / "fetched";
+    const bool is_same = !command.empty() && erase(fetched) &&
+                         run_command("restore_command", command, fetched, file.filename()) &&
+                         have_same_content(file, fetched);
+    (void)erase(fetched);
+    return is_same;
+  }
+
+  // One that hangs is given up as soon as a person has corrected the setting.
+  Result<void> run_command(const char* name_of_setting, const std::string& command, const Path& path,
+                           const std::string& name) {
+    const auto child =
+        Child::start(layout_.owner, {.words = {"/bin/sh", "-c", with_file(command, path, name)},
+                                     .directory = is_there(layout_.data) ? layout_.data : "/",
+                                     .own_group = true});
+    if (!child) return fail(child.error());
+    (*child)->end_input();
+    std::vector<std::string> said;
+    const Time began = clock_now();
+    // Its output may stay open after its end, in a process that it leaves behind.
+    for (Time look = began + kSlow; !(*child)->exit_code(); pause_for(Milliseconds(5))) {
+      while (auto line = (*child)->line({})) said.push_back(std::move(*line));
+      if (clock_now() < look) continue;
+      look += kSlow;
+      note(fmt::format("{} has been running for over {} s for {}", name_of_setting, kSlow.count(), name));
+      if (clock_now() - began > kLongestCommand || setting(name_of_setting).value_or(command) != command)
+        return fail(Errc::kTimeout, "it has not ended");
+    }
+    while (auto line = (*child)->line({})) said.push_back(std::move(*line));
+    const int code = (*child)->exit_code().value_or(0);
+    if (code == 0) return {};
+    return fail(Errc::kIo, "{}", said.empty() ? fmt::format("exit status {}", code) : last_words(said));
+  }
+
+  // While the instance is active, its keeper publishes this.
+  void note(const std::string& error) {
+    if (error != instance_.archive_error() && instance_.set_archive_error(error) && !error.empty())
+      log(error);
+    Backlog backlog = read_backlog(layout_);
+    backlog.error = error;
+    if (instance_.role() == Instance::Role::kStopped)
+      (void)publish_backlog(link_, backlog);  // It is repeated.
+  }
+
+  void log(const std::string& text) const {
+    ::syslog(LOG_DAEMON | LOG_NOTICE, "%s: %s", instance_.resource().c_str(), text.c_str());
+  }
+
+  Instance& instance_;
+  const Layout& layout_;
+  ClusterLink link_;
+  Time heard_ = clock_now();  // From the daemon.
+};
+
+}  // namespace
+
+void run_archiver(Instance& instance, const Layout& layout) { Archiver(instance, layout).run(); }
+
+Result<void> keep_archiver(Instance& instance, const Layout& layout) {
+  if (backlog_files(layout).empty() || instance.runs(Process::kArchiver)) return {};
+  return instance.start(Process::kArchiver);
+}
+
+}  // namespace systole::agents::postgresql

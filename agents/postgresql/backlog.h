@@ -1,0 +1,30 @@
+// The backlog: WAL that PostgreSQL had not archived when it stopped as a primary. A replica would recycle it,
+// and a rewind or a copy would remove it, so the files get second names in DATA.unarchived.
+#pragma once
+
+#include <functional>
+
+#include "agents/postgresql/archive_rules.h"
+#include "agents/postgresql/data_directory.h"
+
+namespace systole::agents::postgresql {
+
+inline Path backlog_directory(const Layout& layout) { return beside(layout.data, ".unarchived"); }
+std::vector<std::string> backlog_files(const Layout& layout);  // The oldest first.
+Origin backlog_origin(const Layout& layout);
+Backlog read_backlog(const Layout& layout);  // Without the error.
+
+bool has_ready_files(const Layout& layout);  // PostgreSQL has noted files that are yet to be archived.
+// No server may be running. PostgreSQL takes the files for archived afterwards.
+Result<void> collect_backlog(const Layout& layout, const Inspection& data, const Mark& mark);
+Result<void> reopen_timeline(const Layout& layout, std::uint32_t timeline);  // This node writes more of it.
+// A server that recycles a segment overwrites it under its second name too.
+bool is_overwritten(const Path& file, std::uint64_t segment_size);
+Result<void> drop_from_backlog(const Layout& layout, const std::string& name);
+
+// A rewind overwrites in place the files that its source has too, which are those from `oldest` on.
+Result<void> separate_backlog(const Layout& layout, std::uint64_t oldest, const std::function<void()>& tick);
+// It also brings the source's notes of what is yet to be archived.
+Result<void> leave_archiving_to_source(const Layout& layout);
+
+}  // namespace systole::agents::postgresql

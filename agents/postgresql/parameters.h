@@ -1,0 +1,27 @@
+// The agent's parameters, apart from those that say where PostgreSQL is.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "agents/agent.h"
+#include "agents/postgresql/decision.h"
+
+namespace systole::agents::postgresql {
+
+struct Parameters {
+  Policy policy;
+  std::string replication_user = "replicator";
+  std::vector<std::string> hosts;          // Empty: the node's addresses in corosync.conf.
+  std::uint64_t wal_limit = 0;             // 0: a tenth of the file system.
+  std::map<std::string, std::string> tls;  // By libpq's names.
+};
+Result<Parameters> read_parameters();  // kInvalidArgument
+std::vector<AgentParameter> described_parameters();
+
+// The agent's processes outlive a reload, so they take these values from a file.
+std::string reloadable_values();
+void use_values(std::string_view text);  // From now on, read_parameters() gives them.
+
+}  // namespace systole::agents::postgresql

@@ -1,0 +1,170 @@
+// Identities, settings that are not in force, slots and the archive.
+#include "agents/postgresql/archive_rules.h"
+#include "agents/postgresql/deciding_test.h"
+
+namespace systole::agents::postgresql {
+namespace {
+
+using Identity = Decision::Identity;
+using Starter = ServerFacts::Starter;
+
+TEST_F(Deciding, OnlyAReplicaThatTheAgentHasStartedGetsTheMembersName) {
+  EXPECT_EQ(after().identity, Identity::kOwn);
+  peer().level = 0;
+  EXPECT_EQ(after().identity, Identity::kOld);
+  EXPECT_TRUE(uses_old_name(at_.cluster.peers["n1"]));
+  at_.server.starter = Starter::kPerson;
+  at_.cluster.left_alone = true;
+  EXPECT_EQ(after().step, Step::kNewLife);
+  restart();
+  const Decision by_hand = after();
+  EXPECT_TRUE(by_hand.follow && by_hand.identity == Identity::kNone && by_hand.report.by_hand);
+  at_.server.starter = Starter::kOldAgent;
+  EXPECT_TRUE(after().report.old_name);
+  at_.cluster.left_alone = false;
+  EXPECT_EQ(after().step, Step::kRestart);
+}
+
+TEST_F(Deciding, AHolderThatSaysItDoesNotStreamIsDismissedWhoeverConfirmsInItsName) {
+  become_primary();
+  at_.server.senders["n1"].address = "192.0.2.9";
+  after();
+  peer().state = State::kConnecting;
+  after();
+  const Report report = after(Seconds(15)).report;
+  EXPECT_TRUE(report.dismissed.contains("n1"));
+  EXPECT_EQ(report.impostors, (std::map<std::string, std::string>{{"n1", "192.0.2.9"}}));
+}
+
+TEST_F(Deciding, WritesAreSaidToWaitByWhatIsInForce) {
+  record_.holders.erase("n1");
+  become_primary();
+  at_.server.senders.clear();
+  at_.server.in_force = Awaited{{"n1"}};
+  EXPECT_EQ(after().report.obstacle, Obstacle::kNone);
+  EXPECT_EQ(after(Seconds(3)).report.obstacle, Obstacle::kWritesWait);
+  at_.server.in_force = Awaited{};
+  at_.server.waiting_commit = 7;
+  EXPECT_EQ(after().report.obstacle, Obstacle::kNone);
+  at_.server.waiting_commit = 8;
+  EXPECT_EQ(after(Seconds(3)).report.obstacle, Obstacle::kNone);
+  EXPECT_EQ(after(Seconds(3)).report.obstacle, Obstacle::kWritesWait);
+}
+
+TEST_F(Deciding, AHolderForWhichCommitsDoNotWaitIsDismissed) {
+  become_primary();
+  at_.server.in_force = Awaited{};
+  after();
+  EXPECT_TRUE(after(Seconds(3)).report.dismissed.contains("n1"));
+}
+
+TEST_F(Deciding, AWorkingPrimaryIsNotStoppedForAReplicaThatCouldNotServe) {
+  at_.server.checks.refused_reload = "syntax error";
+  EXPECT_EQ(after().score, Decision::kNever);
+  lose_peer(true);
+  EXPECT_EQ(after().score, Decision::kSecond);
+  at_.server.checks.login_error = "no password supplied";
+  EXPECT_FALSE(after().promotion);
+}
+
+TEST_F(Deciding, ARunningServerThatCouldNotBeStartedAgainIsNotTakenOver) {
+  become_primary();
+  at_.cluster.record = at_.data.record = peer().record = std::nullopt;
+  EXPECT_EQ(after().score, Decision::kNever);
+  at_.server.checks.refused_start = "listen_addresses is 'localhost'";
+  EXPECT_EQ(after().score, Decision::kIsPrimary);
+}
+
+TEST_F(Deciding, QueriesAreEndedOnlyIfTheyHoldUpAPromotion) {
+  at_.server.streams_timeline = 3;
+  after();
+  at_.server.replay_blocked = true;
+  at_.server.replayed_all = false;
+  EXPECT_FALSE(after().end_queries);
+  lose_peer(true);
+  at_.data.record = at_.cluster.record = after().promotion;
+  at_.promoted = true;
+  EXPECT_TRUE(after().end_queries);
+}
+
+TEST_F(Deciding, AFormerPrimaryDropsItsSlotsThatKeepDeadRowsAndThoseThatHaveMoved) {
+  at_.server.streams_timeline = 3;
+  peer().replicas = {{"n3", {0, 700, true}}, {"n4", {0, 700, true}}};
+  peer().checks.failover_slots = {"moved"};
+  at_.server.pinning_slots = {"n3"};
+  at_.server.failover_slots = {"moved", "only_here"};
+  const Decision decision = after();
+  EXPECT_EQ(decision.slots, (std::map<std::string, std::uint64_t>{{"n4", 700}}));
+  EXPECT_EQ(decision.drop_slots, Nodes{"moved"});
+}
+
+// This node is promoted on timeline 4. The former primary had not archived two whole segments.
+class Owing : public Deciding {
+ protected:
+  Owing() {
+    at_.data.segment_size = 256;
+    at_.server.streams_timeline = 3;
+    peer().archived = {3, 256};
+    after();
+    const auto former = at_.cluster.peers["n1"];
+    lose_peer(true);
+    at_.data.record = at_.cluster.record = after().promotion;
+    at_.cluster.peers["n1"] = former;
+    peer().state = State::kStopped;
+    at_.promoted = true;
+    at_.server = {.phase = Phase::kPrimary, .position = {4, 950}, .forks = {{3, 900}}};
+  }
+  bool is_forgotten() {
+    const Decision decision = after();
+    return decision.write && decision.write->debts.empty();
+  }
+  const std::map<std::string, std::string> segments_ = {
+      {"n1", "000000030000000000000001 to 000000030000000000000002"}};
+};
+
+TEST_F(Owing, ADebtLastsUntilTheFormerPrimaryHasArchivedAll) {
+  EXPECT_EQ(after().report.owed, segments_);
+  peer().backlog = {.files = 1, .collected = 3};
+  at_.cluster.holes_dismissed = true;
+  EXPECT_FALSE(is_forgotten());
+  at_.cluster.holes_dismissed = false;
+  peer().backlog.files = 0;
+  EXPECT_TRUE(is_forgotten());
+}
+
+TEST_F(Owing, AWipedFormerPrimaryLeavesAHoleUntilItIsDismissed) {
+  peer().state = State::kCopying;
+  EXPECT_EQ(after().report.holes, segments_);
+  at_.cluster.holes_dismissed = true;
+  const Decision forgets = after();
+  EXPECT_FALSE(forgets.end_dismissal);
+  confirm(forgets);
+  const Decision decision = after();
+  EXPECT_TRUE(decision.end_dismissal && decision.report.holes.empty());
+}
+
+TEST_F(Deciding, OnlyWalOfThePrimarysHistoryIsArchived) {
+  Origin origin{"db", 100, 256, 2};
+  const auto verdict = [&](const char* name) { return decide(name, origin, at_.cluster, {}); };
+  EXPECT_EQ(verdict("000000020000000000000000"), Verdict::kArchive);
+  EXPECT_EQ(verdict("000000020000000000000001"), Verdict::kDiscard);  // Timeline 3 begins within it.
+  EXPECT_EQ(verdict("000000020000000000000001.partial"), Verdict::kArchive);
+  EXPECT_EQ(verdict("00000002.history"), Verdict::kArchive);
+  EXPECT_EQ(verdict("00000004.history"), Verdict::kDiscard);
+  origin.era = 99;
+  EXPECT_EQ(verdict("000000020000000000000000"), Verdict::kDiscard);
+  EXPECT_EQ(verdict("00000001.history"), Verdict::kArchive);
+}
+
+TEST_F(Deciding, WithoutAPrimaryOnlyTheCleanlyStoppedLastOneArchives) {
+  shut_down_cleanly();
+  Origin origin{"db", 100, 256, 3};
+  EXPECT_EQ(decide("000000030000000000000002", origin, at_.cluster, {}), Verdict::kWait);
+  origin.clean = true;
+  EXPECT_EQ(
+      decide("000000030000000000000002", Origin::from(origin.text()).value_or(Origin{}), at_.cluster, {}),
+      Verdict::kArchive);
+}
+
+}  // namespace
+}  // namespace systole::agents::postgresql
