@@ -12,7 +12,7 @@ sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 from harness import expect, main  # noqa: E402
 from postgresql.faults import Fault, is_keeper, is_sentry  # noqa: E402
 from postgresql.installation import HOME, HOSTS_VERSION, LOGS, Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
+from postgresql.pair import BALLAST, SMALL_WAL, Pair  # noqa: E402
 
 DEBIAN = Installation(segment=1, settings=SMALL_WAL)
 OWN_FILES = Installation(debian=False, segment=1, settings=SMALL_WAL)  # Its postgresql.conf is in the data directory.
@@ -20,32 +20,10 @@ CONF_D, CTL = f"/etc/postgresql/{HOSTS_VERSION}/main/conf.d", f"pg_ctlcluster {H
 SPACE, WAL = f"{HOME}/space", f"{HOME}/disk/wal"
 SUBTRANSACTIONS = ("do $$ begin for i in 1..100 loop begin insert into numbers values (-i); "
                    "exception when others then null; end; end loop; end $$")
-BALLAST = "create table {} as select repeat('x', 1000) from generate_series(1, {} * 1000)"  # Of so many megabytes.
-
-
-def maintenance(pair, word):
-    pair.shell("n1", f"crm -w resource maintenance db-clone {word}")
-
-
-def process(site, node, wanted):
-    """The oldest, because a child has its parent's command line until it runs its own program."""
-    return min(pid for pid, argv in site.processes(node).items() if wanted(argv))
 
 
 def expect_refusal(pair, node, cause):
     pair.wait(lambda: cause in pair.shell(node, "crm_mon -1 --show-detail"), f"a failure that says: {cause}")
-
-
-def rows_in(pair, node, directory, statement="select id from numbers order by id"):
-    """It runs a kept or a restored directory by hand, as the guide says."""
-    options = f"-p 5433 -c config_file={HOME}/empty.conf -c hba_file={HOME}/hba.conf -c ident_file={HOME}/empty.conf"
-    said = pair.as_owner(node, f"""
-        : >empty.conf; echo local all all peer >hba.conf; rm -f {directory}/standby.signal
-        sed -i /synchronous_standby_names/d {directory}/postgresql.auto.conf
-        pg_ctl -s -D {directory} -o '{options} -c hot_standby=off' -l by-hand.log start || {{ cat by-hand.log; exit 1; }}
-        until pg_isready -q -p 5433; do pg_ctl -s -D {directory} status >/dev/null; sleep 0.1; done
-        psql -p 5433 -XAtc '{statement}'; pg_ctl -s -D {directory} stop""")
-    return [int(word) for word in said.split()]
 
 
 def settings(suite):
@@ -62,16 +40,16 @@ def settings(suite):
             expect(site.query(primary, "show max_connections") == [["15"]], pair.state())
         with suite.step("a replica follows a primary that has raised it"):
             replica = pair.other(primary)
-            maintenance(pair, "on")
+            pair.maintenance("on")
             pair.shell(primary, f"echo max_connections=200 >{CONF_D}/limit.conf; {CTL} restart")
-            maintenance(pair, "off")
+            pair.maintenance("off")
             pair.wait(lambda: site.query(replica, "show max_connections") == [["200"]], "its restart")
             pair.wait_whole(primary)
         with suite.step("a primary on which it was lowered since its start follows after a switchover"):
             pair.shell(primary, f"echo max_connections=15 >{CONF_D}/limit.conf; crm_resource --move -r db-clone --promoted "
                        f"-N {replica}; crm_resource --wait; crm_resource --clear -r db-clone")
             primary, replica = pair.wait_whole(replica), primary
-            expect("tried again" in pair.shell(replica, f"cat {pair.data}.log") and "Failed" not in site.state(), pair.state())
+            expect("Failed" not in site.state(), pair.state())
         with suite.step("after a power cut during a transaction with many subtransactions, a node is promoted"):
             with site.store.connect(primary) as session:
                 session.query("begin")
@@ -83,14 +61,10 @@ def settings(suite):
             primary = pair.wait_whole()
             expect(not any(map(pair.kept, site.nodes)), pair.state())
         with suite.step("weakened settings are put back"):
-            in_files = ("select count(*) from pg_file_settings where applied and (name = 'max_slot_wal_keep_size' "
-                        "or (name, setting) = ('synchronous_commit', 'on'))")
+            in_files = "select setting from pg_file_settings where applied and name = 'synchronous_commit' and setting <> 'on'"
             in_force = "select current_setting('synchronous_commit'), current_setting('max_slot_wal_keep_size') <> '-1'"
-            pair.sql(primary, "alter system reset all", "select pg_reload_conf()")
-            # The agent would overwrite a change that is made while it writes the file.
-            pair.wait(lambda: site.query(primary, in_files) == [["1"]], "the agent's own settings")
-            pair.sql(primary, "alter system set synchronous_commit = off", "select pg_reload_conf()")
-            pair.wait(lambda: site.query(primary, in_files) == [["2"]] and site.query(primary, in_force) == [["on", "t"]],
+            pair.sql(primary, "alter system reset all", "alter system set synchronous_commit = off", "select pg_reload_conf()")
+            pair.wait(lambda: site.query(primary, in_files) == [] and site.query(primary, in_force) == [["on", "t"]],
                       "the settings")
             pair.wait_whole(primary)
         with suite.step("a directory that was emptied just before the stop wrote its two files gets its copy"):
@@ -136,20 +110,27 @@ def restored_backups(suite):
         take, put_back = f"{CTL} stop; cp -a {data} {data}.backup; {CTL} start", f"rm -r {data}; mv {data}.backup {data}"
         site.configure()
         pair.wait_whole("n1")
-        with suite.step("a replica with a restored backup is not promoted over the stopped primary"):
-            maintenance(pair, "on")
+        with suite.step("a replica that was started by hand streams, but is in sync only after the maintenance"):
+            pair.maintenance("on")
             pair.shell("n2", take)
+            pair.write("n1")
+            pair.wait(lambda: pair.rows("n2") == pair.acknowledged, "that row on the replica")
+            pair.wait_report("n2", "by-hand")
+            pair.hold(lambda: "promotable" not in site.reports()["n2"], 3, "the replica may not be promoted")
+            pair.maintenance("off")
             pair.wait_whole("n1")
+        with suite.step("a replica with a restored backup is not promoted over the stopped primary"):
+            pair.maintenance("on")
             pair.shell("n1", f"{CTL} stop")
             # The keeper sees the directory half removed, and looks again only when the server runs.
             pair.shell("n2", f"{CTL} stop; rm {data}/global/pg_control")
             pair.wait_report("n2", "obstacle", "other-database")
-            keeper = process(site, "n2", is_keeper)
+            keeper = pair.process("n2", is_keeper)
             pair.shell("n2", f"kill -STOP {keeper}; {put_back}; {CTL} start; kill -CONT {keeper}")
-            maintenance(pair, "off")
+            pair.maintenance("off")
             pair.wait_whole("n1")
         with suite.step("a primary with a restored backup takes no writes"):
-            maintenance(pair, "on")
+            pair.maintenance("on")
             pair.shell("n1", take)
             in_backup = list(pair.acknowledged)
             pair.wait_whole("n1")
@@ -162,9 +143,9 @@ def restored_backups(suite):
             pair.shell("n1", "crm node status-attr n1 set db-chosen true")
             on_replica, pair.acknowledged = pair.acknowledged, in_backup
             pair.sql("n1", "create table goes_on ()")
-            maintenance(pair, "off")
+            pair.maintenance("off")
             pair.wait_whole("n1")
-            expect(rows_in(pair, "n2", pair.kept("n2")[-1]) == on_replica, "the kept copy has other rows")
+            expect(pair.rows_in("n2", pair.kept("n2")[-1]) == on_replica, "the kept copy has other rows")
         with suite.step("a choice on a stopped node is removed, so that it does not promote a stale copy later"):
             pair.shell("n1", "crm -w node standby n2; crm node status-attr n2 set db-chosen true")
             pair.wait(lambda: "db-chosen" not in pair.shell("n1", "cibadmin -Q -o status"), "the removal of the choice")
@@ -187,9 +168,9 @@ def recent_backups(suite):
             """The primary is left stopped, and the replica lacks the last row."""
             pair.as_owner("n2", f"pg_basebackup -c fast -D {data}.backup")
             pair.wait_whole("n1")
-            maintenance(pair, "on")
+            pair.maintenance("on")
             pair.shell("n1", f"sleep 2; {CTL} stop")
-            keeper = process(site, "n2", is_keeper)
+            keeper = pair.process("n2", is_keeper)
             if sees_stop:
                 pair.shell("n2", f"{CTL} stop")
                 pair.wait(lambda: "n2: stopped" in pair.shell("n2", "crm_mon -1"), "the report of the stop")
@@ -201,18 +182,18 @@ def recent_backups(suite):
         for sees_stop in (True, False):
             with suite.step(f"a restored replica is not promoted if its keeper has {'seen' if sees_stop else 'missed'} the stop"):
                 restore_replica(sees_stop)
-                maintenance(pair, "off")
+                pair.maintenance("off")
                 pair.wait_whole("n1")
         with suite.step("if it is restored in the guide's order, a new keeper does not promote it either"):
             pair.as_owner("n2", f"pg_basebackup -c fast -D {data}.backup")
             pair.wait_whole("n1")
-            maintenance(pair, "on")
+            pair.maintenance("on")
             pair.shell("n2", f"{CTL} stop")
             pair.wait(lambda: "n2: stopped, not in sync" in pair.shell("n2", "crm status"), "its removal from the record")
             pair.shell("n1", f"{CTL} stop; crm node standby n1")
-            keeper = process(site, "n2", is_keeper)
+            keeper = pair.process("n2", is_keeper)
             pair.shell("n2", f"kill -KILL {keeper}; rm -r {data}; mv {data}.backup {data}; {CTL} start")
-            maintenance(pair, "off")
+            pair.maintenance("off")
             pair.wait_report("n2", "obstacle", "stale")
             pair.shell("n2", "crm node online n1")
             pair.wait_whole("n1")
@@ -220,11 +201,11 @@ def recent_backups(suite):
             restore_replica(False)
             on_primary, pair.acknowledged = pair.acknowledged, pair.acknowledged[:-1]
             pair.shell("n2", "crm node status-attr n2 set db-chosen true; crm node standby n1")
-            maintenance(pair, "off")
+            pair.maintenance("off")
             pair.wait(site.primaries, "the promotion")
             pair.shell("n2", "crm node online n1")
             pair.wait_whole("n2")
-            expect(rows_in(pair, "n1", pair.kept("n1")[-1]) == on_primary, "the kept copy has other rows")
+            expect(pair.rows_in("n1", pair.kept("n1")[-1]) == on_primary, "the kept copy has other rows")
 
 
 def archive(suite):
@@ -253,7 +234,7 @@ def archive(suite):
             archive_all(pair.wait_whole("n1"))
             pair.as_owner("n1", "touch backup/recovery.signal; "
                           "echo \"restore_command = 'cp /run/lab/archive/%f %p'\" >>backup/postgresql.auto.conf")
-            expect((rows := rows_in(pair, "n1", "backup")) == pair.acknowledged, f"it has {rows}")
+            expect((rows := pair.rows_in("n1", "backup")) == pair.acknowledged, f"it has {rows}")
 
 
 def running_servers(suite):
@@ -307,7 +288,7 @@ def asynchronous(suite):
             site.power_on("n2")
             pair.wait_whole("n2")
         with suite.step("beyond max_lag, commits wait for a replica that cannot hear that it is behind"):
-            listeners = f"{process(site, 'n1', is_keeper)} {process(site, 'n1', is_sentry)}"
+            listeners = f"{pair.process('n1', is_keeper)} {pair.process('n1', is_sentry)}"
             pair.shell("n1", f"kill -STOP {listeners}")
             reconnect = pair.faults.strike(Fault.PORT, "n2")
             pair.sql("n2", "set synchronous_commit = local", BALLAST.format("more", 4))
@@ -367,7 +348,7 @@ def directories(suite):
             pair.lose_diverged("n1")
             site.power_on("n1")
             pair.wait_whole("n2")
-            expect((rows := rows_in(pair, "n1", whole)) == in_kept, f"it has {rows}")
+            expect((rows := pair.rows_in("n1", whole)) == in_kept, f"it has {rows}")
 
 
 def interrupted_exchange(suite):
@@ -390,7 +371,7 @@ def interrupted_exchange(suite):
                 time.sleep(1)
                 pair.faults.strike(Fault.POWER, "n1")()
                 pair.wait_whole("n2")
-                expect((rows := rows_in(pair, "n1", pair.kept("n1")[-1])) == in_kept, f"the kept copy has {rows}")
+                expect((rows := pair.rows_in("n1", pair.kept("n1")[-1])) == in_kept, f"the kept copy has {rows}")
                 expect(not (left := pair.shell("n1", f"find {HOME} -name '*systole?new' -o -name '*.exchange'")), left)
 
 

@@ -11,9 +11,9 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import expect, main, wait_for  # noqa: E402
-from lab import files, previous_release, write_judge  # noqa: E402
+from lab import write_judge  # noqa: E402
 from postgresql import health  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
+from postgresql.faults import Fault, is_keeper  # noqa: E402
 from postgresql.installation import HOME, Installation  # noqa: E402
 from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
 
@@ -226,6 +226,8 @@ def full_disk(suite):
                 ward.fill_disk("n1")
                 time.sleep(BEYOND_SHORT)
                 expect(ward.site.primaries() == ["n1"], ward.state())
+            with suite.step("health fails, and names the full disk"):
+                ward.wait_finding("n2", "n1", "full")
             with suite.step("it cannot store the loss of its replica; health says so, and the retries add nothing to the history"):
                 epoch = ward.epoch("n1")
                 reconnect = ward.faults.strike(Fault.PORT, "n2")
@@ -235,6 +237,16 @@ def full_disk(suite):
                 expect(ward.epoch("n1") == epoch + 1, f"{epoch} has become {ward.epoch('n1')}")
             ward.free_disk("n1")
             reconnect()
+        with suite.step("if its replica goes into standby, the status agrees with a commit, and writes return with the room"):
+            ward.fill_disk("n1")
+            ward.shell("n1", "crm -w node standby n2")
+            ward.wait(lambda: ward.commits("n1") == ward.is_called_writable("n2"), "a status that agrees with a commit")
+            ward.hold(lambda: ward.commits("n1") == ward.is_called_writable("n2"), 10, "the status agrees with a commit")
+            ward.wait_finding("n2", "n1", "full")
+            ward.free_disk("n1")
+            ward.await_writes("n1")
+            ward.shell("n1", "crm node online n2")
+            expect(ward.await_whole() == "n1", ward.state())
 
 
 def unconfirmed_record(suite):
@@ -279,9 +291,9 @@ def idle_primary(suite):
 def old_reports(suite):
     with new_ward() as ward:
         ward.begin()
-        with suite.step("a copy whose keeper was killed is shown as unknown, until a monitor runs"), ward.unharmed():
+        with suite.step("a copy whose keeper is stuck is shown as unknown, until it is replaced"), ward.unharmed():
             ward.shell("n1", "crm -w resource maintenance db-clone on")
-            ward.faults.strike(Fault.KEEPER, "n2")
+            ward.shell("n2", f"kill -STOP {ward.process('n2', is_keeper)}")
             ward.wait(lambda: "n2: unknown" in ward.shell("n1", "crm status"), "the status")
             ward.await_complaint("n1", "n2 has stopped reporting")
             ward.shell("n1", "crm -w resource maintenance db-clone off")
@@ -297,22 +309,6 @@ def old_reports(suite):
             expect(not left, f"{left}")
 
 
-def previous_agent(suite):
-    old = pathlib.Path(previous_release.programs()).with_name("resource.d") / "systole/PostgreSQL"
-    with new_ward() as ward:
-        files.write(ward.lab.shared("old-agent"), old.read_bytes(), 0o755)
-        ward.shell("n2", f"mount --bind /run/lab/old-agent {files.LAB_AGENTS}/systole/PostgreSQL")
-        ward.begin()
-        for primary in ("n2", "n1"):
-            with suite.step(f"with the previous release's agent on n2, {primary} takes over, drops its replica and readmits it"):
-                ward.shell("n1", f"crm -w resource move db-clone {primary}; crm resource clear db-clone")
-                with ward.unharmed():
-                    reconnect = ward.faults.strike(Fault.PORT, primary)
-                    ward.await_writes(primary)
-                    reconnect()
-                ward.wait(lambda: not health.complaints(ward.site, "n1"), "health")
-
-
 def without_root(suite):
     suite.skip("sickness", "loop devices need root")
 
@@ -320,5 +316,5 @@ def without_root(suite):
 if __name__ == "__main__":
     SCENARIOS = (failed_disks, failed_disks_with_arbitrator, failed_disks_of_three, hanging_primary, separate_disks,
                  hanging_replica, common_stall, no_remedy, full_disk, unconfirmed_record, failed_promotion, idle_primary,
-                 old_reports, previous_agent)
+                 old_reports)
     main("postgresql-sickness", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

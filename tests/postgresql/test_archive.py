@@ -1,0 +1,250 @@
+#!/usr/bin/env python3
+"""The WAL archive has no holes, although archive_command is slow, fails or hangs while the primary changes."""
+import os
+import pathlib
+import re
+import sys
+
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
+
+from harness import expect, main  # noqa: E402
+from lab import files  # noqa: E402
+from postgresql.archiver import FOLDER, TOP, Archiver  # noqa: E402
+from postgresql.backups import Backups  # noqa: E402
+from postgresql.faults import Fault  # noqa: E402
+from postgresql.installation import Installation  # noqa: E402
+from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
+
+SEGMENT = 1 << 20
+FAIL, HANG = "echo 'the archive is out of reach' >&2; exit 1", f"while [ -s {TOP}/gate ]; do sleep 0.2; done"
+
+
+class Archiving(Pair):
+    def begin(self, **parameters):
+        super().begin(**parameters)
+        self.backups = Backups(self.site)
+        self.backup = self.backups.take("n1")
+
+    def hinder(self, node, script):
+        """The node runs this before it archives a file, until backups.mend()."""
+        self.backups.flush(node)
+        files.write(self.lab.shared(f"{FOLDER}/gate"), f'if [ "$(uname -n)" = {node} ]; then {script}; fi\n')
+
+    def fill_segments(self, primary, count):
+        """Each gets a row. Returns their names."""
+        names = set()
+        for _ in range(count):
+            self.write(primary)
+            names.add(self.backups.switch(primary))
+        return names
+
+    def wait_archived(self, names):
+        self.wait(lambda: names <= self.backups.archived(), f"{min(names)} to {max(names)} in the archive")
+
+    def expect_complete(self, primary):
+        self.wait_healthy(primary)
+        self.backups.flush(primary)
+        rows = self.backups.rows(self.backup, primary)
+        expect(rows == set(self.acknowledged), f"a restore has {sorted(rows)}, and not {self.acknowledged}")
+
+    def expect_nothing_past_the_fork(self, primary):
+        history = self.shell(primary, f"cat {self.data}/pg_wal/{self.timeline(primary):08X}.history")
+        timeline, high, low = re.findall(r"^(\d+)\t(\w+)/(\w+)", history, re.M)[-1]
+        fork = f"{int(timeline):08X}{int(high, 16):08X}{int(low, 16) // SEGMENT:08X}"
+        past = [name for name in self.backups.archived() if len(name) == len(fork) and name[:8] == fork[:8] and name >= fork]
+        expect(not past, f"the fork is in {fork}, and the archive has {past}")
+
+    def lose_with_segments_of_its_own(self, primary):
+        """It loses power with whole segments that the replica has not got."""
+        reconnect = self.faults.strike(Fault.PORT, primary)
+        for number in (-1, -2, -3):
+            self.sql(primary, "set synchronous_commit = local", f"insert into numbers values ({number})", "select pg_switch_wal()")
+        self.site.power_off(primary)
+        reconnect()
+        self.wait_primary(self.other(primary))
+
+
+def up(archiver=Archiver.PLAIN, **description):
+    return Archiving.up(Installation(segment=1, settings=SMALL_WAL, archiver=archiver), **description)
+
+
+def planned_changes(suite):
+    with up() as pair:
+        pair.begin()
+        backups = pair.backups
+        with suite.step("a slow archive does not hold up a switchover, and health fails until the former primary has caught up"):
+            pair.hinder("n1", "sleep 2")
+            owed = pair.fill_segments("n1", 25)
+            pair.switch_over("n2")
+            pair.wait_finding("n2", "archive", "n1")
+            expect(len(owed - backups.archived()) >= 10, "the switchover has waited for the archive")
+            backups.mend()
+            pair.wait_healthy()
+            expect(owed <= backups.archived(), f"health passes without {sorted(owed - backups.archived())}")
+            pair.expect_complete("n2")
+        with suite.step("health fails while the primary's archive_command fails"):
+            pair.hinder("n2", FAIL)
+            owed = pair.fill_segments("n2", 3)
+            pair.wait_finding("n1", "archive", "n2")
+        with suite.step("what it owes after a switchover outlasts its checkpoints and its restart, and arrives after the repair"):
+            pair.switch_over("n1")
+            for _ in range(3):
+                pair.fill_segments("n1", 4)
+                pair.sql("n1", "checkpoint")
+                pair.sql("n2", "checkpoint")
+            pair.shell("n1", "crm -w node standby n2; crm node online n2")
+            pair.wait_whole("n1")
+            pair.wait_finding("n1", "archive", "n2")
+            backups.mend()
+            pair.wait_archived(owed)
+            pair.expect_complete("n1")
+        with suite.step("a hanging archive_command holds up no standby, and the node archives the rest while it is in standby"):
+            pair.hinder("n1", HANG)
+            owed = pair.fill_segments("n1", 3)
+            pair.shell("n2", "timeout 10 crm -w node standby n1")
+            pair.wait_primary("n2")
+            pair.wait_finding("n2", "archive", "n1")
+            backups.mend()
+            pair.wait_archived(owed)
+            pair.shell("n2", "crm node online n1")
+            pair.wait_whole("n2")
+            pair.expect_complete("n2")
+        with suite.step("a primary that is stopped and promoted again archives what it had left"):
+            pair.hinder("n2", FAIL)
+            owed = pair.fill_segments("n2", 3)
+            pair.shell("n2", "crm -w resource restart db-clone")
+            primary = pair.wait_whole()
+            pair.wait_finding("n2", "archive")
+            backups.mend()
+            pair.wait_archived(owed)
+            pair.expect_complete(primary)
+            expect(not any(map(pair.kept, pair.site.nodes)) and "Failed" not in pair.site.state(), pair.state())
+
+
+def repairs(suite):
+    with up(losing_disks=512) as pair:
+        site = pair.site
+        pair.begin(wal_limit="8MB")
+        with suite.step("the primary loses power with unarchived segments, and health says so while it is away"):
+            pair.hinder("n1", FAIL)
+            owed = pair.fill_segments("n1", 3)
+            pair.lose_with_segments_of_its_own("n1")
+            pair.wait_finding("n2", "archive", "n1")
+        with suite.step("it is rewound although its archive still fails, and loses power again"):
+            site.power_on("n1")
+            pair.wait_whole("n2")
+            expect([name[-4:] for name in pair.kept("n1")] == ["-wal"], pair.state())
+            pair.faults.strike(Fault.POWER, "n1")()
+            pair.wait_whole("n2")
+            pair.wait_finding("n2", "archive", "n1")
+        with suite.step("after the repair it archives what it owes, and nothing past the fork"):
+            pair.backups.mend()
+            pair.wait_archived(owed)
+            pair.expect_complete("n2")
+            pair.expect_nothing_past_the_fork("n2")
+        with suite.step("nothing past the fork is archived either if the archive works when the former primary returns"):
+            pair.hinder("n2", FAIL)
+            pair.fill_segments("n2", 3)
+            pair.lose_with_segments_of_its_own("n2")
+            pair.backups.mend()
+            site.power_on("n2")
+            pair.wait_whole("n1")
+            pair.expect_complete("n1")
+            pair.expect_nothing_past_the_fork("n1")
+        with suite.step("unarchived segments outlast a new copy, and the removal of what it has put aside"):
+            pair.hinder("n1", FAIL)
+            owed = pair.fill_segments("n1", 3)
+            pair.switch_over("n2")
+            pair.outrun("n1")
+            pair.shell("n1", "crm node online n1")
+            pair.wait_whole("n2")
+            expect(not pair.kept("n1")[-1].endswith("-wal"), f"it has no new copy\n{pair.state()}")
+            pair.shell("n1", f"rm -r {pair.data}.kept-*")
+            pair.backups.mend()
+            pair.wait_archived(owed)
+            pair.expect_complete("n2")
+
+
+def holes(suite):
+    with up() as pair:
+        site = pair.site
+        pair.begin()
+        with suite.step("a former primary returns with an empty data directory, and health names the hole"):
+            pair.hinder("n1", FAIL)
+            gone = pair.fill_segments("n1", 3)
+            site.power_off("n1")
+            pair.wait_primary("n2")
+            pair.faults.empty("n1")
+            pair.backups.mend()
+            site.power_on("n1")
+            pair.wait_whole("n2")
+            finding = pair.wait_finding("n1", "archive", "base backup", "db-dismiss-holes")
+            first, last = re.findall("[0-9A-F]{24}", finding)[:2]
+            expect(first <= min(gone) and max(gone) <= last, f"{sorted(gone)} are missing: {finding}")
+        with suite.step("the finding outlasts a switchover and a restart"):
+            pair.switch_over("n1")
+            pair.shell("n1", "crm -w resource restart db-clone")
+            primary = pair.wait_whole()
+            pair.wait_finding("n2", "archive", "base backup", first)
+        with suite.step("once it is dismissed it stays away, and a new backup recovers every row"):
+            pair.backup = pair.backups.take(primary)
+            pair.shell(primary, f"crm node status-attr {primary} set db-dismiss-holes true")
+            pair.wait_healthy()
+            pair.switch_over(pair.other(primary))
+            pair.expect_complete(pair.other(primary))
+        with suite.step("that dismissal does not cover the next hole"):
+            primary, successor = pair.other(primary), primary
+            pair.switch_over(successor)
+            pair.hinder(successor, FAIL)
+            pair.fill_segments(successor, 2)
+            site.power_off(successor)
+            pair.wait_primary(primary)
+            pair.faults.empty(successor)
+            site.power_on(successor)
+            pair.wait_whole(primary)
+            pair.wait_finding(primary, "archive", "base backup", "db-dismiss-holes")
+
+
+def with_pgbackrest(suite, asynchronous=False):
+    with up(Archiver.PGBACKREST) as pair:
+        path = pathlib.Path(pair.lab.shared(f"{FOLDER}/pgbackrest.conf"))
+        path.write_text(path.read_text().replace("[global]\n", f"[global]\narchive-async={'y' if asynchronous else 'n'}\n"))
+        pair.begin()
+        with suite.step(f"a former primary archives through pgBackRest{' with archive-async' * asynchronous} after a switchover"):
+            pair.hinder("n1", FAIL)
+            owed = pair.fill_segments("n1", 3)
+            pair.switch_over("n2")
+            pair.backups.mend()
+            pair.wait_archived(owed)
+            pair.expect_complete("n2")
+        with suite.step("it does so in standby"):
+            pair.hinder("n2", FAIL)
+            owed = pair.fill_segments("n2", 3)
+            pair.shell("n1", "crm -w node standby n2")
+            pair.backups.mend()
+            pair.wait_archived(owed)
+            pair.shell("n1", "crm node online n2")
+            pair.expect_complete(pair.wait_whole("n1"))
+        with suite.step("it does so after a power loss and a rewind, and archives nothing past the fork"):
+            pair.hinder("n1", FAIL)
+            owed = pair.fill_segments("n1", 3)
+            pair.lose_with_segments_of_its_own("n1")
+            pair.backups.mend()
+            pair.site.power_on("n1")
+            pair.wait_archived(owed)
+            pair.expect_complete(pair.wait_whole("n2"))
+            pair.expect_nothing_past_the_fork("n2")
+
+
+def with_asynchronous_pgbackrest(suite):
+    with_pgbackrest(suite, asynchronous=True)
+
+
+def without_root(suite):
+    suite.skip("archive", "PostgreSQL's own account needs root")
+
+
+if __name__ == "__main__":
+    SCENARIOS = (planned_changes, repairs, holes, with_pgbackrest, with_asynchronous_pgbackrest)
+    main("postgresql-archive", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))
