@@ -29,6 +29,16 @@ def failover_and_return(suite: Suite) -> None:
             site.configure()
             expect(site.wait_ready() == "n1", "n2 is the primary")
             await_writes("n1")
+        with suite.step("an unlogged table outlasts a restart of the resource"):
+            expect(site.query("n1", "create unlogged table sessions as select 1") == [], "it cannot be made")
+            site.cluster.crm("n1", "-w", "resource", "restart", "db-clone")
+            expect(site.wait_ready() == "n1" and site.query("n1", "table sessions") == [["1"]], site.state())
+        with suite.step("a changed parameter takes effect, and restarts no server"):
+            before = site.postmasters()
+            site.cluster.crm("n1", "-w", "resource", "param", "db", "set", "wal_limit", "3GB")
+            wait_for(lambda: site.query("n1", "show max_slot_wal_keep_size") == [["3GB"]], PATIENCE, "the limit", last=site.state)
+            expect(site.wait_ready() == "n1" and site.postmasters() == before, site.state())
+            await_writes("n1")
         with suite.step("the primary loses power, and the replica takes writes"):
             site.power_off("n1")
             await_writes("n2")
@@ -48,11 +58,12 @@ def failover_and_return(suite: Suite) -> None:
             def servers() -> dict[int, list[str]]:
                 return {pid: words for pid, words in site.processes("n2").items()
                         if words[0].endswith("/postgres") and "-C" not in words}
-            primary, command = min(servers().items())
-            config = next(word for word in command if word.startswith("config_file=")).partition("=")[2]
+            config = f"/etc/postgresql/{site.installation.version}/main/postgresql.conf"
+            site.cluster.crm("n1", "-w", "resource", "demote", "db-clone")
             site.lab.exec("n2", "sh", "-ec", f"mkfifo {config}.slow; echo \"include '{config}.slow'\" >>{config}", check=True)
-            site.cluster.crm("n1", "resource", "demote", "db-clone")
-            wait_for(lambda: servers().keys() - {primary} and primary not in servers(), PATIENCE, "the start as a replica")
+            site.cluster.crm("n1", "resource", "move", "db-clone", "n1")
+            site.cluster.crm("n1", "resource", "promote", "db-clone")
+            wait_for(servers, PATIENCE, "the start as a replica")
             site.cluster.crm("n1", "-w", "resource", "stop", "db-clone")
             expect(not servers(), f"after the stop: {servers()}")
         with suite.step("if an action is killed before a stop could find its keeper, the keeper ends by itself"):
