@@ -9,11 +9,21 @@ void collect_copies(Exposition& out, const pengine::ReplicatedDatabases& databas
   Metric& holder = out.gauge("systole_replication_holder", "1 if the record names the node as in sync.");
   Metric& lag =
       out.gauge("systole_replication_lag_bytes", "The WAL that the replica has not written to its disk.");
+  Metric& replay_lag = out.gauge("systole_replication_replay_lag_bytes",
+                                 "The WAL that the replica has written but not replayed.");
   Metric& done = out.gauge("systole_replication_progress_bytes",
                            "The part of a recovery, rewind, copy or promotion that is done.");
   Metric& total = out.gauge("systole_replication_progress_expected_bytes", "The expected size of that work.");
   Metric& kept = out.gauge("systole_replication_kept_directories",
                            "The directories with data that a repair has put aside.");
+  Metric& pending = out.gauge("systole_replication_pending_restart",
+                              "1 if a changed setting needs a restart of the server.");
+  Metric& dormant = out.gauge("systole_replication_dormant",
+                              "1 if a former primary stays shut down until a node is promoted.");
+  Metric& gone_back =
+      out.gauge("systole_replication_gone_back", "1 if the copy has less WAL than it had before.");
+  Metric& unarchived = out.gauge("systole_replication_unarchived_files",
+                                 "The WAL files that a former primary has yet to archive.");
   for (const pengine::ReplicatedDatabase& database : databases) {
     for (const pengine::DatabaseCopy& copy : database.copies) {
       const Metric::Labels labels{{"node", copy.node}, {"resource", database.id}};
@@ -24,7 +34,12 @@ void collect_copies(Exposition& out, const pengine::ReplicatedDatabases& databas
                1);
       holder.add_flag(labels, copy.holder);
       if (copy.lag) lag.add(labels, static_cast<double>(*copy.lag));
+      if (copy.replay_lag) replay_lag.add(labels, static_cast<double>(*copy.replay_lag));
       if (!copy.report) continue;
+      pending.add_flag(labels, !copy.checks().pending_restart.empty());
+      dormant.add_flag(labels, copy.report->dormant);
+      gone_back.add_flag(labels, copy.report->gone_back);
+      unarchived.add(labels, copy.report->backlog.files);
       kept.add(labels, copy.report->kept);
       if (!copy.has_progress()) continue;
       done.add(labels, static_cast<double>(copy.report->done));

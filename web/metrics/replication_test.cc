@@ -26,7 +26,9 @@ class ReplicationShown : public ApiTest {
                            .detail = "hunter22 is wrong",
                            .done = 5,
                            .total = 20,
-                           .kept = 1});
+                           .kept = 1,
+                           .checks = {.pending_restart = {"port"}},
+                           .backlog = {.files = 4}});
   }
 
   std::string metrics() {
@@ -48,6 +50,8 @@ TEST_F(ReplicationShown, InTheOverviewAndTheMetrics) {
        {R"(failover_possible{resource="db"} 1)", R"(writable{resource="db"} 1)",
         R"(lag_bytes{node="node2",resource="db"} 2048)", R"(holder{node="node3",resource="db"} 0)",
         R"(copy_info{node="node3",obstacle="repair-failed",resource="db",state="copying"} 1)",
+        R"(pending_restart{node="node3",resource="db"} 1)",
+        R"(unarchived_files{node="node3",resource="db"} 4)",
         R"(progress_bytes{node="node3",resource="db"} 5)",
         R"(kept_directories{node="node3",resource="db"} 1)"})
     EXPECT_THAT(text, testing::HasSubstr(fmt::format("\nsystole_replication_{}\n", line)));

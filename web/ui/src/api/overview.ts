@@ -113,7 +113,12 @@ export interface DatabaseCopy {
   holder: boolean;
   reason: string;
   lag_bytes?: number;
+  replay_lag_bytes?: number;
   kept_count?: number;
+  dormant?: boolean;
+  gone_back?: boolean;
+  pending_restart?: boolean;
+  unarchived_count?: number;
   done_bytes?: number;
   total_bytes?: number;
 }

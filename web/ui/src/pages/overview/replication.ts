@@ -14,8 +14,24 @@ function progress({ done_bytes: done = 0, total_bytes: total = 0 }: DatabaseCopy
   return done > 0 ? `${bytes(done)} so far` : "";
 }
 
+function remarks({ reason, dormant, gone_back, pending_restart, unarchived_count: files }: DatabaseCopy): string {
+  return [
+    reason && `It ${reason}.`,
+    dormant && "It stays shut down until a node is promoted.",
+    gone_back && !reason && "It has less WAL than it had before.",
+    pending_restart && "A changed setting needs a restart.",
+    files && `It has yet to archive ${files} WAL ${files === 1 ? "file" : "files"}.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
 function state(copy: DatabaseCopy): Child {
-  return [stateBadge(copy.state), " ", muted(progress(copy)), detail(copy.reason && `It ${copy.reason}.`)];
+  return [stateBadge(copy.state), " ", muted(progress(copy)), detail(remarks(copy))];
+}
+
+function lag(size: number | undefined): string {
+  return size === undefined ? "–" : bytes(size);
 }
 
 function verdict({ failover, successor }: Database): HTMLElement {
@@ -41,7 +57,8 @@ function database(each: Database): HTMLElement {
       { title: "Node", cell: ({ node }) => node },
       { title: "State", kind: "wide", cell: state },
       { title: mode === "async" ? "Within max_lag" : "In sync", cell: ({ holder }) => (holder ? "Yes" : "No") },
-      { title: "Lag", kind: "number", cell: ({ lag_bytes: lag }) => (lag === undefined ? "–" : bytes(lag)) },
+      { title: "Lag", kind: "number", cell: ({ lag_bytes }) => lag(lag_bytes) },
+      { title: "Replay lag", kind: "number", cell: ({ replay_lag_bytes }) => lag(replay_lag_bytes) },
       { title: "Kept directories", kind: "number", cell: ({ kept_count: kept }) => kept ?? "–" },
     ]),
   );
