@@ -10,6 +10,7 @@
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/replication_status.h"
 
 namespace systole::crm::drill {
 namespace {
@@ -157,6 +158,7 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
 
   Prediction prediction{*node, {}, *notice, !outcome->doubts.places && !outcome->doubts.delay};
   const pengine::FencingPaths paths(document, now);
+  const pengine::ReplicatedDatabases databases = pengine::replicated_databases(document, now);
   const auto waiting = pengine::waiting_databases(*outcome->end, now, cli::votes_of(cluster.info));
   for (const pengine::ServiceOutcome& each : outcome->services) {
     if (paths.is_device(each.id) || each.before.empty()) continue;
@@ -170,8 +172,11 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
       return fail(Errc::kInvalidConfig, "{} would {}; see: crm whatif '{}'", each.id,
                   each.after.empty() ? "stop" : "have no primary", event);
     using enum pengine::ServiceOutcome::Fate;
-    prediction.services.push_back({each.id, roll::is_interrupted(each),
-                                   each.fate != kUntouched && each.fate != kFewer, after,
+    // A database's commits wait for a lost replica until that is fenced.
+    const bool may_pause =
+        each.fate != kUntouched &&
+        (each.fate != kFewer || std::ranges::count(databases, each.id, &pengine::ReplicatedDatabase::id) > 0);
+    prediction.services.push_back({each.id, roll::is_interrupted(each), may_pause, after,
                                    *notice + recovery_time(document, *outcome, each.id)});
   }
   // A service that may stop explains a dead end, unless the cluster would never come to rest.

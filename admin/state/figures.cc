@@ -22,6 +22,7 @@ constexpr std::array kCauseWordings = std::to_array<CauseWording>({
     {"dependency", "stopped for the recovery of another resource", "stopped for the recovery of {1}"},
     {"attribute", "a node attribute changed", "node attribute {1} changed"},
     {"found-stopped", "found stopped", ""},
+    {"no-writes", "took no writes on {0}", "took no writes on {0} ({1})"},
     {"stopped", "stopped by its target-role", ""},
     {"move", "moved from {0}", "moved from {0} by {1}"},
     {"standby", "a node was put in standby", "{1} was put in standby"},

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/reading/replication.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
 
@@ -48,6 +49,9 @@ class Catalog::Reader {
     item.kind = !clone ? name : item.needs_promotion ? "promotable" : "clone";
     if (!catalog_.index_.emplace(item.id, catalog_.items_.size()).second) return;
     catalog_.items_.push_back(item);
+    if (name == "primitive" && item.needs_promotion &&
+        cib::agent_name(document_, element) == cib::replication::kAgent)
+      catalog_.databases_.insert(item.id);
     if (!outer.id.empty()) {
       catalog_.items_[catalog_.index_.at(outer.id)].members.push_back(item.id);
       join(item.id, outer.id);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,8 @@ class Catalog {
   explicit Catalog(const cib::Document& document);
 
   const std::vector<Item>& items() const { return items_; }  // Each container before its members.
+  // The primitives of ocf:systole:PostgreSQL in promotable clones.
+  const std::set<std::string>& databases() const { return databases_; }
   const Item* find(const std::string& id) const;
   // The primitive or bundle that an <lrm_resource> is an instance of: "web" for "web:1". Null if none.
   const Item* owner_of(const std::string& history_id) const;
@@ -37,6 +40,7 @@ class Catalog {
   class Reader;
   std::vector<Item> items_;
   std::map<std::string, std::size_t> index_;
+  std::set<std::string> databases_;
 };
 
 }  // namespace systole::controller::availability

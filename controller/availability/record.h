@@ -30,6 +30,7 @@ constexpr const char* kNodeLost = "node-lost";
 constexpr const char* kDependency = "dependency";
 constexpr const char* kAttribute = "attribute";
 constexpr const char* kFoundStopped = "found-stopped";
+constexpr const char* kNoWrites = "no-writes";
 constexpr const char* kStopped = "stopped";
 constexpr const char* kMove = "move";
 constexpr const char* kStandby = "standby";

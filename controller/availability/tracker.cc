@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "controller/availability/database_writes.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
@@ -91,7 +92,10 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
   pugi::xml_document xml;
   xml.load_buffer(change.op->xml.data(), change.op->xml.size());
   const pugi::xml_node holder = xml.child("status") ? xml.child("status") : xml;
-  if (client == clients::kAttributes) return on_attributes(holder, now);
+  if (client == clients::kAttributes) {
+    on_reports(*change.op, now);
+    return on_attributes(holder, now);
+  }
   // A remote node's history may be replaced alone.
   if (client == clients::kJoin && holder.child("lrm")) return read_node(id_of(holder.child("lrm")), now);
   for (const pugi::xml_node state : holder.children("node_state")) {
@@ -128,6 +132,14 @@ void Tracker::on_attributes(pugi::xml_node change, std::int64_t now) {
     episode_.note(now, Trigger::kAttribute, causes::kAttribute, name);
   }
   if (name == "maintenance" || !settings_.nodes_in_maintenance.empty()) check_settings(now);
+}
+
+// A deletion names its attribute only in its XPath.
+void Tracker::on_reports(const cib::Op& op, std::int64_t now) {
+  for (const std::string& id : catalog_.databases())
+    if (const Item* item = catalog_.find(id);
+        item != nullptr && (concerns_writes(op.xml, id) || concerns_writes(op.xpath, id)))
+      report(*item, now);
 }
 
 void Tracker::on_operations(pugi::xml_node node_state, std::int64_t now) {
@@ -357,9 +369,8 @@ Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
     const bool running = counts(item, instance, Phase::kRunning);
     if (running && !settings_.nodes_in_maintenance.contains(place.first)) {
       // While it runs twice, as in a live migration, it stays where it was.
-      const std::string node = name_of(place.first);
-      if (!up || (primitive.reported && primitive.reported->node == node))
-        up = Entry{.state = State::kUp, .node = node};
+      if (!up || (primitive.reported && primitive.reported->node == name_of(place.first)))
+        up = judge_running(item, primitive, place.first);
     } else if (running || counts(item, instance, Phase::kLeft)) {
       unknown = unmonitored;
     } else if (!unknown && counts(item, instance, Phase::kLost)) {
@@ -373,6 +384,21 @@ Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
     }
   }
   return up ? *up : unknown ? *unknown : judge_down(item, primitive);
+}
+
+// A replicated database is up only while its primary takes writes.
+Entry Tracker::judge_running(const Item& item, const Primitive& primitive, NodeId node) const {
+  using enum DatabaseWrites::State;
+  Entry entry{.state = State::kUp, .node = name_of(node)};
+  if (!catalog_.databases().contains(item.id)) return entry;
+  const DatabaseWrites writes = database_writes(state_of(inputs_.document(), node), item.id);
+  const bool was_up = primitive.reported && primitive.reported->state == State::kUp;
+  if (writes.state == kTaken || (writes.state == kNoServer && was_up)) return entry;
+  // The outage that has led to this promotion goes on, so a switchover remains a planned one.
+  if (primitive.reason) return *primitive.reason;
+  if (writes.state != kRefused) return {.state = State::kUnknown, .cause = causes::kNotProbed};
+  return {
+      .state = State::kUnplanned, .cause = causes::kNoWrites, .node = entry.node, .detail = writes.reason};
 }
 
 Entry Tracker::judge_down(const Item& item, const Primitive& primitive) const {

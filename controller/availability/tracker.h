@@ -2,8 +2,9 @@
 // down, and why. Every member runs one, so that any of them can take over the recording. Pure: times are
 // milliseconds of a monotonic clock.
 //
-// A status change costs what parsing it costs. A configuration change only marks the catalog as outdated;
-// update_catalog() then reads the configuration once for all such changes.
+// A status change costs what parsing it costs; one that concerns a replicated database also parses its
+// primary's report. A configuration change only marks the catalog as outdated; update_catalog() then reads
+// the configuration once for all such changes.
 #pragma once
 
 #include <functional>
@@ -61,6 +62,7 @@ class Tracker {
   void on_operations(pugi::xml_node node_state, std::int64_t now);
   void on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::int64_t now);
   void on_attributes(pugi::xml_node change, std::int64_t now);
+  void on_reports(const cib::Op& op, std::int64_t now);
   void read_node(NodeId node, std::int64_t now);
   void on_departure(NodeId node, std::int64_t now, std::int64_t last_alive);
   void on_fenced(NodeId node, std::int64_t now);
@@ -75,6 +77,7 @@ class Tracker {
   Entry explain_stop(const Place& place, std::int64_t now);
   Settings read_settings() const;
   Entry judge(const Item& item, const Primitive& primitive) const;
+  Entry judge_running(const Item& item, const Primitive& primitive, NodeId node) const;
   Entry judge_down(const Item& item, const Primitive& primitive) const;
   void report(const Item& item, std::int64_t at);
   void report_all(std::int64_t at);

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cib/reading/replication.h"
 #include "controller/availability/entry_writer.h"
 #include "controller/records/node_states.h"
 
@@ -315,6 +316,55 @@ TEST_F(AvailabilityTracker, AnAttributeThatDrivesAResourceAwayIsUnplannedAndARul
   now += 10'000;
   run(2, "a", "stop");
   EXPECT_EQ(story("a"), "2 up n1, 13 unplanned attribute n1, 16 up n2, 27 planned scheduler n2");
+}
+
+class DatabaseAvailability : public AvailabilityTracker {
+ protected:
+  using Report = cib::replication::Report;
+  using Copy = cib::replication::State;
+
+  DatabaseAvailability() {
+    begin(R"(<master id="m"><primitive id="db" class="ocf" provider="systole" type="PostgreSQL"/></master>)");
+    for (const unsigned node : {1U, 2U}) run(node, "db", "start");
+  }
+  // Each takes a second.
+  void publish(unsigned node, const char* name, const std::string& value) {
+    now += 1000;
+    pugi::xml_document change;
+    append_attribute(state_in(change, node), std::to_string(node), name, value, true);
+    modify("status", cib::to_xml(change.first_child()), clients::kAttributes);
+  }
+  void report(unsigned node, const Report& report) { publish(node, "db-report", report.text()); }
+};
+
+TEST_F(DatabaseAvailability, APrimaryThatTakesNoWritesIsDown) {
+  run(1, "db", "promote");
+  EXPECT_EQ(story("db"), "6 up n1") << "there is no report yet";
+  report(1, {.state = Copy::kPrimary});
+  report(2, {.state = Copy::kRecovering});
+  report(1, {.state = Copy::kPrimary, .obstacle = cib::replication::Obstacle::kWritesWait});
+  report(1, {.state = Copy::kPrimary});
+  publish(1, "db-pulse", cib::replication::Pulse{.disk = cib::replication::Disk::kHangs}.text());
+  publish(1, "db-pulse", cib::replication::Pulse{}.text());
+  publish(1, "db-pulse", cib::replication::Pulse{.outdated = true}.text());
+  EXPECT_EQ(story("db"),
+            "6 up n1, 9 unplanned no-writes n1, 10 up n1, 11 unplanned no-writes n1, 12 up n1, 13 unknown "
+            "not-probed");
+  EXPECT_EQ(story("m"), story("db"));
+}
+
+TEST_F(DatabaseAvailability, ASwitchoverLastsUntilWritesAreTakenAndRemainsPlanned) {
+  report(1, {.state = Copy::kWaiting});
+  run(1, "db", "promote");
+  report(1, {.state = Copy::kPrimary});
+  attribute(1, "standby", "on");
+  report(1, {.state = Copy::kStopped});
+  run(1, "db", "demote");
+  report(2, {.state = Copy::kPromoting});
+  run(2, "db", "promote");
+  report(2, {.state = Copy::kPrimary, .obstacle = cib::replication::Obstacle::kNoReplica});
+  report(2, {.state = Copy::kPrimary});
+  EXPECT_EQ(story("db"), "8 up n1, 10 planned standby n1, 16 up n2");
 }
 
 TEST_F(AvailabilityTracker, ANewWatcherReadsTheSameStatesFromTheHistory) {

@@ -10,7 +10,6 @@
 #include "cli/crm/commands/node_files.h"
 #include "cli/fencing/check_report.h"
 #include "cli/fencing/fire.h"
-#include "pengine/analysis/replication_status.h"
 #include "report/status/cluster_view_parts.h"
 
 namespace systole::crm::drill {
@@ -31,7 +30,6 @@ class Run {
       return fail(struck.error());
     if (struck_ms_ == 0) return outcome_;
     await_recovery();
-    note_waiting_writes();
     if (const auto record = read_record())
       outcome_.services = compare(trial_, prediction_, *record, struck_ms_);
     else
@@ -179,25 +177,6 @@ class Run {
     return {};
   }
 
-  // The availability record counts a primary as up while its commits wait.
-  void note_waiting_writes() {
-    constexpr Seconds kGrace{15};
-    Words waiting;
-    await(kGrace, [&] {
-      waiting.clear();
-      const auto document = session_.document();
-      if (!document) return false;
-      for (const auto& database :
-           pengine::replicated_databases(*document, local_time(shell_.context().now())))
-        if (const auto forecast = std::ranges::find(prediction_.services, database.id, &Forecast::service);
-            forecast != prediction_.services.end() && !forecast->nodes.empty() && !database.takes_writes())
-          waiting.push_back(database.id);
-      return waiting.empty();
-    });
-    for (const std::string& id : waiting)
-      outcome_.faults.push_back(
-          fmt::format("{} still took no writes {} s after the recovery", id, kGrace.count()));
-  }
   void note_failed_actions() {
     const auto document = session_.document();
     if (!document) return;
