@@ -155,7 +155,8 @@ pugi::xml_node moved_whole(pugi::xml_node resource);
 Result<std::string> only_place(const pengine::ClusterStatus& status, const std::string& resource);
 std::string ban_id(const std::string& resource, const std::string& node);
 // Adds a ban that replaces no other, and returns its id.
-std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration);
+std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration,
+                          bool promoted = false);
 
 // A tag stands for the resources in it.
 Words without_tags(const Configuration& configuration, const Words& ids);
@@ -165,6 +166,8 @@ std::optional<std::string> find_running(Workspace& workspace, const Words& resou
 Notes check_inactive(Workspace& workspace, const Words& resources, bool force);
 // An error while a lost node is not fenced: what a restart stops could not start again.
 Result<void> check_restart(const cib::Document& live);
+// For a change that must be made although the daemon may be restarting or merging just now.
+Result<void> with_retries(const std::function<Result<void>()>& attempt);
 // Why the cluster would neither stop nor start the resource or a part of it; nothing if it manages all.
 std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id);
 // "PT1H30M", "P1D", "P1M", "30min", "2h". kParse.

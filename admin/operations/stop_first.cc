@@ -3,8 +3,10 @@
 #include "admin/operations/operations.h"
 #include "admin/session/host.h"
 #include "admin/state/running.h"
+#include "base/shell_quoted.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/replication_status.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {
@@ -96,7 +98,20 @@ Result<void> await(cli::Session& session, const StatusCheck& check, Duration lim
   return fail(Errc::kTimeout, "the cluster is still busy after {} s", to_ms(limit) / 1000);
 }
 
-// The daemon may be restarting or merging just now, and a restart must give the roles back all the same.
+void mention_rolling(const std::string& id, LocalTime now, Change& change) {
+  for (const pengine::ReplicatedDatabase& database : pengine::replicated_databases(change.copy.base, now))
+    if ((database.id == id || database.clone == id) &&
+        std::ranges::count_if(database.copies, &pengine::DatabaseCopy::runs) > 1)
+      change.notes.push_back(
+          {Note::Severity::kWarning, Note::Kind::kConsequence, id,
+           fmt::format(
+               "This stops all servers of {} together. To restart one at a time, with only a switchover "
+               "for clients, use: crm resource restart {} --rolling",
+               database.id, shell_quoted(database.clone))});
+}
+
+}  // namespace
+
 Result<void> with_retries(const std::function<Result<void>()>& attempt) {
   constexpr int kAttempts = 120;
   for (int made = 1;; ++made) {
@@ -107,8 +122,6 @@ Result<void> with_retries(const std::function<Result<void>()>& attempt) {
     cli::sleep_for(Milliseconds(500));
   }
 }
-
-}  // namespace
 
 std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id) {
   const auto* state = cli::find_status(status.resources, id);
@@ -145,6 +158,7 @@ Result<void> add(Workspace& workspace, const StopFirst& request, Change& change)
     const pugi::xml_node unchanged = Configuration(change.copy.base.root()).find_resource(id);
     if (!request.deletes && is_stopped(main_source(role_attribute(unchanged))))
       return fail(Errc::kInvalidConfig, "resource {} is being stopped or restarted already", id);
+    if (!request.deletes && request.node.empty()) mention_rolling(id, now, change);
     rest.serving[id] = serving_parts(status.resources, id);
     if (by_ban) {
       rest.node = request.node;

@@ -2,9 +2,11 @@
 
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
+#include "admin/changes/primaries.h"
 #include "admin/findings/services.h"
 #include "admin/operations/expectation.h"
 #include "admin/state/votes.h"
+#include "pengine/analysis/replication_status.h"
 #include "report/format/output.h"
 
 namespace systole::crm {
@@ -36,6 +38,19 @@ bool consents(Shell& shell, const WorkingCopy& copy, const std::vector<Order>& o
   }
   return harms.empty() || shell.confirm(cli::printable(join(harms, ", ")) + ". Make the change") ||
          shell.error("nothing was changed");
+}
+
+Words remarks_on_switchovers(Shell& shell, const Change& change) {
+  const WallTime now = shell.context().now();
+  if (!has_status(change.copy.base) ||
+      pengine::replicated_databases(change.copy.base, local_time(now)).empty())
+    return {};
+  const auto info = shell.cluster_info();
+  if (!info || info->partial_view) return {};
+  const cib::Document after = expect_orders(change.copy.mine.clone(), change.orders, *info, now).document;
+  std::vector<ForecastStep> steps = forecast(change.copy.base, after, now);
+  std::erase_if(steps, [](const ForecastStep& step) { return !step.caused; });
+  return switchover_remarks(after, steps, now);
 }
 
 bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep) {

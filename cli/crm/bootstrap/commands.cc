@@ -4,7 +4,6 @@
 
 #include <array>
 #include <cerrno>
-#include <csignal>
 #include <cstring>
 
 #include "admin/findings/host/remote_keys.h"
@@ -14,46 +13,11 @@
 #include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/bootstrap/ssh.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/signal_trap.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::crm::bootstrap {
 namespace {
-
-volatile std::sig_atomic_t signal_arrived = 0;
-
-// While it exists, signals that would end the process halfway through a change only set a flag.
-class SignalTrap {
- public:
-  SignalTrap() {
-    signal_arrived = 0;
-    for (auto& [number, previous] : saved_) {
-      ::sigaction(number, nullptr, &previous);
-      if (previous.sa_handler == SIG_IGN) continue;  // As under nohup.
-      struct sigaction action {};
-      action.sa_handler = number == SIGPIPE ? SIG_IGN : +[](int) { signal_arrived = 1; };
-      // No SA_RESTART for a prompt's read() to end; the tools' other calls retry by themselves.
-      ::sigaction(number, &action, nullptr);
-    }
-  }
-  SignalTrap(const SignalTrap&) = delete;
-  SignalTrap& operator=(const SignalTrap&) = delete;
-  ~SignalTrap() {
-    for (const auto& [number, previous] : saved_) ::sigaction(number, &previous, nullptr);
-  }
-
-  static bool take() {
-    const bool arrived = signal_arrived != 0;
-    if (arrived) signal_arrived = 0;
-    return arrived;
-  }
-
- private:
-  struct Saved {
-    int number;
-    struct sigaction previous;
-  };
-  std::array<Saved, 4> saved_{{{SIGINT, {}}, {SIGTERM, {}}, {SIGHUP, {}}, {SIGPIPE, {}}}};
-};
 
 class ShellEnvironment final : public Environment {
  public:

@@ -12,6 +12,7 @@
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/operations.h"
+#include "cli/crm/commands/rolling_restart.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
 #include "cli/crm/support/tools.h"
@@ -55,6 +56,8 @@ bool await_restart(Shell& shell, const Words& ids, bool running) {
 }
 
 bool run_restart(Shell& shell, const Invocation& call) {
+  if (Words others = call.args; std::erase(others, "--rolling") > 0)
+    return others.size() == 1 ? run_rolling_restart(shell, others.front()) : shell.usage(call);
   if (call.args.empty()) return shell.usage(call);
   auto stop = shell.fresh_document().and_then(
       [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
@@ -63,6 +66,7 @@ bool run_restart(Shell& shell, const Invocation& call) {
     return shell.error(possible.error().message + "; crm -F restarts it all the same");
   const AfterStop rest = std::get<AfterStop>(std::exchange(stop->orders, {}).front());
   const std::string names = join(call.args, " ");
+  if (!shell.report(std::exchange(stop->notes, {}))) return false;
   shell.info(fmt::format("ordering {} to stop", names));
   if (!shell.carry_out(*stop)) return false;
   // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
@@ -248,9 +252,14 @@ constexpr Command kCommands[] = {
      .run = run_set_meta<kTargetRole, kStopped>,
      .args = {Arg::kResource}},
     {.name = "restart",
-     .usage = "<rsc> [<rsc>...]",
+     .usage = "<rsc> [<rsc>...] | <clone> --rolling",
      .brief = "stop, wait, start",
-     .help = "What depends on it is stopped and started too. While a lost node is not fenced, this needs -F.",
+     .help =
+         "What depends on it is stopped and started too. While a lost node is not fenced, this needs -F.\n\n"
+         "--rolling is for a clone of ocf:systole:PostgreSQL. It restarts one replica after the other, and "
+         "then switches over, which empties unlogged tables. It shows its plan first, and stops nothing if "
+         "a server's settings are wrong or a replica could not take over.\n\n"
+         "  restart db-clone --rolling",
      .run = run_restart,
      .args = {Arg::kResource}},
     {.name = "promote",

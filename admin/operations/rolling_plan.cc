@@ -1,0 +1,134 @@
+#include "admin/operations/rolling_plan.h"
+
+#include <fmt/ranges.h>
+
+#include "admin/findings/database_upkeep.h"
+#include "admin/findings/services.h"
+#include "admin/operations/operations.h"
+#include "base/shell_quoted.h"
+#include "report/format/output.h"
+#include "report/status/replication_words.h"
+
+namespace systole::crm {
+namespace {
+
+Result<void> check_servers(const pengine::ReplicatedDatabase& database) {
+  if (database.primary.empty()) return fail(Errc::kInvalidConfig, "{} has no primary", database.id);
+  if (const std::string fault = server_fault(database); !fault.empty())
+    return fail(Errc::kInvalidConfig, "{}", fault);
+  if (std::ranges::count_if(database.copies, &pengine::DatabaseCopy::runs) < 2)
+    return fail(Errc::kInvalidConfig, "no replica of {} could take over, because none runs", database.id);
+  for (const pengine::DatabaseCopy& copy : database.copies) {
+    if (!copy.runs) continue;
+    if (copy.report && copy.report->level == 0)
+      return fail(Errc::kInvalidConfig, "the agent on {} is too old to check the settings of {}", copy.node,
+                  database.id);
+    if (const std::string why = unreadiness(database, copy.node); !why.empty())
+      return fail(Errc::kInvalidConfig,
+                  "the primary of {} must take writes, and every replica must be able to take over, but {}",
+                  database.id, why);
+  }
+  return {};
+}
+
+// Lets the cluster come to rest, and returns the node that is promoted then.
+std::string primary_at_rest(pengine::Situation& situation, const RollingPlan& plan, LocalTime now,
+                            const pengine::Votes& votes) {
+  pengine::settle(situation, now, votes);
+  const auto database = database_to_roll(situation.document, plan.database, now);
+  return database ? database->primary : "";
+}
+
+Result<void> predict_switchover(const cib::Document& live, LocalTime now, const pengine::Votes& votes,
+                                RollingPlan& plan) {
+  pengine::Situation situation{live.clone()};
+  const std::string ban =
+      add_spare_ban(plan.clone, plan.primary, Configuration(situation.document.root()), true);
+  const cli::Findings harms = cli::side_effect_findings(live, situation.document, now, votes);
+  plan.successor = primary_at_rest(situation, plan, now, votes);
+  if (std::ranges::count(plan.replicas, plan.successor) == 0)
+    return fail(
+        Errc::kInvalidConfig,
+        "no replica of {} could take over, because the cluster would promote none; see: crm explain {}",
+        plan.database, shell_quoted(plan.database));
+  if (!harms.empty())
+    return fail(Errc::kInvalidConfig, "{} cannot switch over to {}: {}", plan.database, plan.successor,
+                harms.front().text);
+  Configuration configuration(situation.document.root());
+  configuration.section("constraints").remove_child(configuration.find(ban));
+  plan.returns = primary_at_rest(situation, plan, now, votes) == plan.primary;
+  return {};
+}
+
+}  // namespace
+
+std::string RollingPlan::text() const {
+  Words steps;
+  for (const std::string& node : replicas)
+    steps.push_back(fmt::format("Restart the replica on {}, and wait until it is in sync.", node));
+  steps.push_back(
+      fmt::format("Switch over from {0} to {1}, which restarts {0} as a replica.", primary, successor));
+  if (returns)
+    steps.push_back(
+        fmt::format("Let the cluster switch back, because its configuration prefers {}.", primary));
+  steps.emplace_back("Restart once more each replica that still has a pending restart.");
+  std::string lines = fmt::format("The rolling restart of {} has these steps:\n", clone);
+  for (std::size_t i = 0; i < steps.size(); ++i) lines += fmt::format("  {}. {}\n", i + 1, steps[i]);
+  lines +=
+      "The switchover ends all sessions on the primary. Unlogged tables are emptied on the new primary.\n";
+  if (writes_wait) lines += "Writes wait while the only replica restarts, because of replication=strict.\n";
+  return cli::printable_lines(lines);
+}
+
+Result<pengine::ReplicatedDatabase> database_to_roll(const cib::Document& live, const std::string& resource,
+                                                     LocalTime now) {
+  pengine::ReplicatedDatabases found = pengine::replicated_databases(live, now);
+  std::erase_if(found, [&](const auto& each) { return each.id != resource && each.clone != resource; });
+  if (found.size() == 1) return std::move(found.front());
+  return fail(Errc::kUnsupported, "a rolling restart needs a promotable clone with one {}, and {} is not one",
+              cib::replication::kAgent, resource);
+}
+
+Result<RollingPlan> plan_rolling_restart(const cib::Document& live, const std::string& resource,
+                                         LocalTime now, const pengine::Votes& votes) {
+  const Configuration configuration(live.root());
+  if (!configuration.find_resource(resource))
+    return fail(Errc::kNotFound, "{}", configuration.missing("resource", resource));
+  const auto database = database_to_roll(live, resource, now);
+  if (!database) return fail(database.error());
+  if (const auto why = why_left_alone(pengine::cluster_status(live, now), database->clone))
+    return fail(Errc::kInvalidConfig, "resource {} {}", database->clone, *why);
+  RollingPlan plan{.database = database->id, .clone = database->clone, .primary = database->primary};
+  for (const pengine::DatabaseCopy& copy : database->copies)
+    if (copy.runs && copy.node != plan.primary) plan.replicas.push_back(copy.node);
+  plan.writes_wait = database->mode() == cib::replication::Mode::kStrict && plan.replicas.size() == 1;
+  return check_restart(live)
+      .and_then([&] { return check_servers(*database); })
+      .and_then([&] { return predict_switchover(live, now, votes, plan); })
+      .map([&] { return plan; });
+}
+
+std::string server_fault(const pengine::ReplicatedDatabase& database) {
+  for (const pengine::DatabaseCopy& copy : database.copies)
+    for (const cli::ServerFaults& faults : {cli::promotion_faults(copy), cli::start_faults(database, copy)})
+      if (copy.runs && !faults.empty())
+        return cli::printable(fmt::format("{} on {} {}. Remedy: {}", database.id, copy.node,
+                                          faults.front().text, faults.front().remedy));
+  return "";
+}
+
+std::string unreadiness(const pengine::ReplicatedDatabase& database, const std::string& node) {
+  const pengine::DatabaseCopy* copy = database.find(node);
+  if (copy == nullptr || !copy->runs)
+    return cli::printable(fmt::format("{} does not run on {}", database.id, node));
+  const bool works = node == database.primary ? copy->takes_writes()
+                                              : copy->is(cib::replication::State::kStreaming) &&
+                                                    copy->holder && copy->promotable();
+  if (works)
+    return copy->checks().done ? ""
+                               : cli::printable("the agent has not checked the server on " + node + " yet");
+  const std::string obstacle = cli::obstacle_text(*copy);
+  return cli::printable(fmt::format("{} {}", node, obstacle.empty() ? cli::activity_text(*copy) : obstacle));
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,20 @@
+// Carries out a rolling restart. It moves each server with a ban, which it removes however that step ends.
+#pragma once
+
+#include <functional>
+
+#include "admin/operations/rolling_plan.h"
+#include "admin/session/session.h"
+
+namespace systole::crm {
+
+struct RollingPorts {
+  std::function<LocalTime()> now;
+  std::function<void(const std::string&)> tell;  // Gets a sentence on each step.
+  std::function<bool(Duration)> pause;           // False: a person has asked it to stop.
+};
+
+// It succeeds only if every server is ready in the end, and none has a pending restart.
+Result<void> restart_rolling(cli::Session& session, const RollingPlan& plan, const RollingPorts& ports);
+
+}  // namespace systole::crm

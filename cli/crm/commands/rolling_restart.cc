@@ -1,0 +1,50 @@
+#include "cli/crm/commands/rolling_restart.h"
+
+#include "admin/changes/forecast.h"
+#include "admin/operations/rolling_restart.h"
+#include "admin/session/host.h"
+#include "cli/crm/support/signal_trap.h"
+#include "report/status/cluster_votes.h"
+
+namespace systole::crm {
+namespace {
+
+Result<RollingPlan> plan_from_cluster(Shell& shell, const std::string& resource) {
+  const auto info = shell.cluster_info();
+  if (!info) return fail(Errc::kUnsupported, "a rolling restart needs a running cluster");
+  if (info->partial_view) return fail(Errc::kDenied, "{}", kCannotPredict);
+  return shell.fresh_document().and_then([&](const cib::Document& live) {
+    return plan_rolling_restart(live, resource, local_time(shell.context().now()), cli::votes_of(*info));
+  });
+}
+
+// The agent needs a moment to check a configuration file that has just been changed or corrected.
+Result<RollingPlan> plan_after_checks(Shell& shell, const std::string& resource) {
+  constexpr Seconds kChecksLag{3};
+  auto plan = plan_from_cluster(shell, resource);
+  if (!plan && plan.error().code != Errc::kInvalidConfig) return plan;
+  cli::sleep_for(kChecksLag);
+  return plan_from_cluster(shell, resource);
+}
+
+}  // namespace
+
+bool run_rolling_restart(Shell& shell, const std::string& resource) {
+  const auto plan = plan_after_checks(shell, resource);
+  if (!plan) return shell.error("nothing was restarted: " + plan.error().message);
+  shell.out(plan->text());
+  if (shell.can_ask() && !shell.confirm("Begin")) return shell.error("nothing was restarted");
+  const SignalTrap trap;
+  const RollingPorts ports{.now = [&] { return local_time(shell.context().now()); },
+                           .tell = [&](const std::string& sentence) { shell.info(sentence); },
+                           .pause =
+                               [&](Duration time) {
+                                 shell.context().console->flush();
+                                 cli::sleep_for(time);
+                                 return !SignalTrap::take();
+                               }};
+  const auto done = restart_rolling(**shell.session(), *plan, ports);
+  return done || shell.error("the rolling restart is incomplete: " + done.error().message);
+}
+
+}  // namespace systole::crm
