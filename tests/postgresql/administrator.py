@@ -23,7 +23,7 @@ from .site import ADDRESS
 
 GRACE = 25  # Seconds for which health may pass while a commit or vacuum fails. The agent examines a server every 10 s.
 _REPORT = "select pg_sleep(3600) from reports"
-_PARAMETERS = (("replica_timeout", "4s"), ("replica_timeout", "6s"), ("max_lag", "32MB"), ("replication_sslmode", "disable"))
+_PARAMETERS = (("replica_timeout", "4s"), ("replica_timeout", "6s"), ("replication_sslmode", "disable"))
 # A slot can hold back the vacuum of ordinary tables, or only that of catalogs such as pg_largeobject.
 _CHAFF = "insert into chaff values (1); delete from chaff; select lo_unlink(lo_from_bytea(0, 'chaff'))"
 _CHAFF_SIZE = "select pg_relation_size('chaff') + pg_relation_size('pg_largeobject')"
@@ -185,6 +185,8 @@ class Administrator:
 
     def recover(self) -> str | None:
         """As Game.recover(). The cluster must become whole before the administrator does anything that health advises."""
+        if any(each.offence is Offence.UNSETTLED for each in self.game.violations):
+            return None  # The story has waited in vain already.
         self.game.faults.mend_all()
         self.with_faults.close()
         if not (primary := self.game.recover()):
@@ -238,9 +240,9 @@ class Administrator:
                 self._drop_slots(node, "|".join(names))
         if self.may_dismiss and (node := health.advised_node(advice, "db-dismiss-holes")):
             self.may_dismiss = False
-            self.crm(primary, "node", "status-attr", node, "set", "db-dismiss-holes", "true")
             self.usable, self.marks = [], []
             self.back_up(primary, primary)
+            self.crm(primary, "node", "status-attr", node, "set", "db-dismiss-holes", "true")
 
     def _drop_slots(self, node: str, pattern: str) -> None:
         for [name, _] in self.site.query(node, "select slot_name, pg_drop_replication_slot(slot_name) from pg_replication_slots "

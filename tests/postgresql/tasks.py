@@ -46,9 +46,9 @@ class TaskTeller(Teller):
             self.game.wait(lambda: set(self.site.primaries()) & set(self.replicas), every=0.3)
         mend()
 
-    def _expect_complaint(self, word: str, what: str) -> None:
-        """Health fails on some node, and its cause has this word."""
-        if not self.game.wait(lambda: any(word in (health.advice(self.site, node) or "") for node in self.site.primaries()),
+    def _expect_complaint(self, words: str, what: str) -> None:
+        """Health fails with these words."""
+        if not self.game.wait(lambda: any(words in (health.advice(self.site, node) or "") for node in self.site.primaries()),
                               GRACE, every=1):
             self.administrator.offend(Offence.FALSE_HEALTH, f"for {GRACE} s, health has not told of {what}")
 
@@ -166,7 +166,7 @@ class TaskTeller(Teller):
         for node in (primary, *self.site.nodes):  # The former primary now recycles its old segments.
             self.site.query(node, "checkpoint")
         if not seconds:
-            self._expect_complaint("archiv", "the failing archive")
+            self._expect_complaint("archive", "the failing archive")
 
     # Snapshots --------------------------------------------------------------------------------------------
 
@@ -237,7 +237,7 @@ class TaskTeller(Teller):
         self.game.note(f"{node}: its configuration gets the line {line}")
         self.administrator.configure(**{node: line})
         if self.dice.random() < 0.6:
-            self._expect_complaint(node, f"the mistake in the configuration of {node}")
+            self._expect_complaint("refuses every reload", f"the mistake in the configuration of {node}")
         victim = self.dice.choice([self.primary, self.replica])
         mend = self._strike(self.dice.choice([Fault.STANDBY, Fault.POWER]), victim)
         since = time.monotonic() + 4  # The fault has taken effect by then.
@@ -257,7 +257,7 @@ class TaskTeller(Teller):
         """Parameters and settings change without a restart. Then one that needs it is put in force by a rolling restart."""
         administrator, before = self.administrator, self.site.postmasters()
         if self.dice.random() < 0.5:
-            self._crm("resource", "param", "db", "set", "replica_timeout", "soon")
+            self._crm("--force", "resource", "param", "db", "set", "replica_timeout", "soon")
             self._expect_complaint("replica_timeout", "the mistyped parameter")
             self._crm("resource", "param", "db", "set", "replica_timeout", "5s")
         administrator.change_parameter(self.primary, self.dice)
