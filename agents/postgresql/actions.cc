@@ -173,16 +173,18 @@ class Action {
     Keeper keeper(instance_, layout);
     if (instance_.is_unchecked()) keeper.leave_start_to_keeper();
     const auto decision = keeper.run_until(after(70), settled);
-    if (const auto failure = instance_.failure()) return fail(Errc::kIo, "{}", *failure);
+    if (const auto failure = instance_.failure()) {
+      // The cluster starts it again only after a cleanup, which deserves one more try.
+      if (instance_.deaths() >= kMostDeaths) (void)instance_.set_deaths(kMostDeaths - 1);
+      return fail(Errc::kIo, "{}", *failure);
+    }
     if (!decision && decision.error().code != Errc::kUnavailable) return fail(decision.error());
     return instance_.start(Process::kKeeper);
   }
 
-  // A replica cannot run with lower limits than its last primary had. Only a start as a primary puts those in
-  // force.
-  Result<void> drop_options(const Layout& layout) const {
-    const auto server = find_postmaster(layout);
-    if (!server || !has_options(layout, *server) || clock_now() > after(30)) return {};
+  // See Decision::lowers_limits. If time is short, the report shows a pending restart instead.
+  Result<void> restart_without_options(const Layout& layout) const {
+    if (clock_now() > after(30)) return {};
     return stop_postmaster(layout, timeout_ / 4)
         .and_then([&] { return start_postmaster(layout, {}, after(70)); })
         .map([&] {
@@ -219,7 +221,7 @@ class Action {
       });
       if (decision && !decision->report.is_primary())
         return fail(Errc::kIo, "{}", instance_.failure().value_or("another node has been promoted"));
-      return decision && decision->report.state == State::kPrimary ? drop_options(layout) : Result<void>();
+      return decision && decision->lowers_limits ? restart_without_options(layout) : Result<void>();
     }();
     const auto kept = instance_.start(Process::kKeeper);
     return promoted ? kept.and_then([&] { return instance_.end_attempt(); }) : promoted;

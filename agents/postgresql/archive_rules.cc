@@ -9,6 +9,15 @@
 namespace systole::agents::postgresql {
 namespace {
 
+// A hole stays among the record's debts under a key that is no node's name. So nothing that its node archives
+// later can pay it.
+constexpr std::string_view kHole = "hole of ";
+
+void merge(const Record::Debt& debt, const std::string& key, Record& record) {
+  Record::Debt& sum = record.debts.try_emplace(key, debt).first->second;
+  sum = {std::min(sum.from, debt.from), std::max(sum.timeline, debt.timeline)};
+}
+
 enum class Payment : std::uint8_t { kAwaited, kUnderWay, kPaid, kImpossible };
 
 // A node collects its backlog before it starts as a replica, so one that has come further has no more to pay.
@@ -42,9 +51,7 @@ const Report* primary_of(const std::string& system, const ClusterFacts& cluster,
 
 void add_debt(const Mark& mark, Record& promotion) {
   if (mark.system != promotion.system || mark.archived.timeline == 0 || mutation("archive-forgotten")) return;
-  Record::Debt& debt = promotion.debts.try_emplace(mark.author, Record::Debt{mark.archived}).first->second;
-  debt.from = std::min(debt.from, mark.archived);
-  debt.timeline = std::max(debt.timeline, mark.position.timeline);
+  merge({mark.archived, mark.position.timeline}, mark.author, promotion);
 }
 
 bool settle_debts(const Standing& standing, const Record& stored, Record& next, Report& report) {
@@ -55,11 +62,19 @@ bool settle_debts(const Standing& standing, const Record& stored, Record& next, 
                                 ? payment_of(is_own ? &report : standing.report_of(node), debt)
                                 : Payment::kImpossible;
     const std::string segments = segments_of(debt, at.server.forks, at.data.segment_size);
+    const bool is_hole = node.starts_with(kHole);
     if (segments.empty() || payment == Payment::kPaid ||
-        (at.cluster.holes_dismissed && payment != Payment::kUnderWay))
+        (at.cluster.holes_dismissed && payment != Payment::kUnderWay)) {
       next.debts.erase(node);
-    else
-      (payment == Payment::kImpossible ? report.holes : report.owed)[node] = segments;
+    } else if (payment != Payment::kImpossible) {
+      report.owed[node] = segments;
+    } else if (is_hole) {
+      report.holes[node.substr(kHole.size())] = segments;
+    } else {
+      report.holes[node] = segments;
+      next.debts.erase(node);
+      merge(debt, std::string(kHole) + node, next);
+    }
   }
   return at.cluster.holes_dismissed && next.debts == stored.debts;
 }
@@ -82,16 +97,41 @@ Verdict decide(std::string_view name, const Origin& origin, const ClusterFacts& 
                          cluster.record->timeline == origin.collected;
     return is_last && origin.clean && timeline == origin.collected ? Verdict::kArchive : Verdict::kWait;
   }
+  // Until this node follows that primary, a person may still choose its own copy instead. If it is the
+  // primary itself, a person may have confirmed it on the same timeline.
+  const bool has_given_way = own.state == State::kStreaming || own.state == State::kRewinding ||
+                             own.state == State::kCopying ||
+                             (primary == &own && timeline != own.position.timeline);
+  const Verdict foreign = has_given_way ? Verdict::kDiscard : Verdict::kWait;
   // In another era, a timeline with the same number can have other content.
   if (origin.era != primary->record->version.era && timeline >= primary->record->first_timeline)
-    return Verdict::kDiscard;
+    return foreign;
   // A report has only the latest forks.
   const Forks& forks = primary->forks;
   if (timeline == primary->position.timeline || (!forks.empty() && timeline < forks.front().timeline))
     return Verdict::kArchive;
   const Position needed{timeline,
                         file->start.lsn + (file->kind == WalFile::Kind::kSegment ? origin.segment_size : 0)};
-  return leads_to(needed, forks, primary->position.timeline) ? Verdict::kArchive : Verdict::kDiscard;
+  return leads_to(needed, forks, primary->position.timeline) ? Verdict::kArchive : foreign;
+}
+
+// A power loss can take back a segment's status. So one that has none is unarchived, and one that the mark
+// knows to be archived is not archived twice, which many commands refuse.
+std::vector<std::string> unarchived_files(std::vector<std::string> names,
+                                          const std::set<std::string>& statuses, const DataFacts& data,
+                                          const Mark& mark) {
+  const Position archived = mark.system == data.system ? mark.archived : Position{};
+  const bool wrote = has_own_wal(data, mark) && archived.timeline != 0;
+  std::erase_if(names, [&](const std::string& name) {
+    const auto start = segment_start(name, data.segment_size);
+    const bool is_ready = statuses.contains(name + ".ready");
+    if (!start) return !is_ready;
+    if (start->timeline == archived.timeline && start->lsn < archived.lsn) return true;
+    const bool is_complete =
+        start->timeline == data.wal.end.timeline && start->lsn + data.segment_size <= data.wal.end.lsn;
+    return !is_ready && !(wrote && is_complete && !statuses.contains(name + ".done"));
+  });
+  return names;
 }
 
 // It is static, because named_words.h would not find it in an unnamed namespace.

@@ -18,6 +18,12 @@ bool settle_debts(const Standing& standing, const Record& stored, Record& next, 
 // The earlier of what PostgreSQL's archiver and the agent's have yet to archive.
 Position first_unarchived(Position by_server, const DataFacts& data);
 
+// Those of the `names` in a stopped server's pg_wal that go into the backlog. `statuses` are in
+// archive_status.
+std::vector<std::string> unarchived_files(std::vector<std::string> names,
+                                          const std::set<std::string>& statuses, const DataFacts& data,
+                                          const Mark& mark);
+
 // Where the files of a backlog come from.
 struct Origin {
   std::string system;

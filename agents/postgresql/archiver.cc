@@ -89,8 +89,10 @@ class Archiver {
 
   Result<void> archive(const std::string& name, const Origin& origin) {
     const Path file = backlog_directory(layout_) / name;
-    if (is_overwritten(file, origin.segment_size))
+    if (is_overwritten(file, origin.segment_size)) {
+      (void)reopen_timeline(layout_, 1);  // So that the primary names the hole.
       return fail(Errc::kCorrupt, "{} has been overwritten; remove it, and take a new base backup", name);
+    }
     const auto command = setting("archive_command");
     if (!command) return fail(command.error());
     if (command->empty())

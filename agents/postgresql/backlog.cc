@@ -67,25 +67,6 @@ Result<void> add_to_backlog(const Layout& layout, const std::string& name) {
   return make_empty_file(beside(statuses_in(backlog_directory(layout)) / name, kReady));
 }
 
-// A power loss can take back a segment's status. So one that has none is unarchived, and one that the mark
-// knows to be archived is not archived twice, which many commands refuse.
-std::vector<std::string> unarchived_files(const Layout& layout, const DataFacts& data, const Mark& mark) {
-  const Path wal = layout.data / "pg_wal";
-  const Position archived = mark.system == data.system ? mark.archived : Position{};
-  const bool wrote = has_own_wal(data, mark) && archived.timeline != 0;
-  std::vector<std::string> names = names_in(wal);
-  std::erase_if(names, [&](const std::string& name) {
-    const auto start = segment_start(name, data.segment_size);
-    const bool is_ready = is_there(beside(statuses_in(wal) / name, kReady));
-    if (!start) return !is_ready;
-    if (start->timeline == archived.timeline && start->lsn < archived.lsn) return true;
-    return !is_ready && !(wrote && start->timeline == data.wal.end.timeline &&
-                          start->lsn + data.segment_size <= data.wal.end.lsn &&
-                          !is_there(statuses_in(wal) / (name + ".done")));
-  });
-  return names;
-}
-
 }  // namespace
 
 std::vector<std::string> backlog_files(const Layout& layout) {
@@ -132,7 +113,10 @@ Result<void> collect_backlog(const Layout& layout, const Inspection& data, const
     return origin == backlog_origin(layout) ? Result<void>()
                                             : overwrite_text(origin_file(layout), origin.text());
   };
-  const std::vector<std::string> names = unarchived_files(layout, facts, mark);
+  const Path wal = layout.data / "pg_wal";
+  const std::vector<std::string> statuses = names_in(statuses_in(wal));
+  const std::vector<std::string> names =
+      unarchived_files(names_in(wal), {statuses.begin(), statuses.end()}, facts, mark);
   if (!names.empty())
     if (auto stored = store(); !stored) return stored;
   for (const std::string& name : names)
@@ -175,8 +159,8 @@ Result<void> separate_backlog(const Layout& layout, std::uint64_t oldest, const 
   return {};
 }
 
-Result<void> leave_archiving_to_source(const Layout& layout) {
-  return mark_done(layout, ready_files(layout));
+Result<void> leave_archiving_to_source(const Layout& layout, const std::vector<std::string>& others) {
+  return mark_done(layout, ready_files(layout)).and_then([&] { return mark_done(layout, others); });
 }
 
 }  // namespace systole::agents::postgresql

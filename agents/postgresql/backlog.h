@@ -17,14 +17,16 @@ Backlog read_backlog(const Layout& layout);  // Without the error.
 bool has_ready_files(const Layout& layout);  // PostgreSQL has noted files that are yet to be archived.
 // No server may be running. PostgreSQL takes the files for archived afterwards.
 Result<void> collect_backlog(const Layout& layout, const Inspection& data, const Mark& mark);
-Result<void> reopen_timeline(const Layout& layout, std::uint32_t timeline);  // This node writes more of it.
+// The backlog no longer has all of that timeline, because this node writes more of it, or a file is lost.
+Result<void> reopen_timeline(const Layout& layout, std::uint32_t timeline);
 // A server that recycles a segment overwrites it under its second name too.
 bool is_overwritten(const Path& file, std::uint64_t segment_size);
 Result<void> drop_from_backlog(const Layout& layout, const std::string& name);
 
 // A rewind overwrites in place the files that its source has too, which are those from `oldest` on.
 Result<void> separate_backlog(const Layout& layout, std::uint64_t oldest, const std::function<void()>& tick);
-// It also brings the source's notes of what is yet to be archived.
-Result<void> leave_archiving_to_source(const Layout& layout);
+// It also brings the source's notes of what is yet to be archived. This takes those files, and the `others`,
+// for archived.
+Result<void> leave_archiving_to_source(const Layout& layout, const std::vector<std::string>& others);
 
 }  // namespace systole::agents::postgresql

@@ -50,7 +50,6 @@ Situation with_mute_replica(Situation at, Memory& memory) {
                  .forks = wal.forks,
                  .newest_timeline = wal.newest_timeline,
                  .replayed_all = true,
-                 .needs_restart = at.server.needs_restart,
                  .starter = at.server.starter};
   return at;
 }
@@ -293,7 +292,7 @@ bool keep_running(const Standing& standing, const Memory& memory, Decision& deci
       break;
   }
   // Only a server that the agent has started has its identity outside the data directory.
-  if ((at.server.needs_restart || at.server.starter != ServerFacts::Starter::kAgent) &&
+  if ((at.server.needs_restart || at.unchecked || at.server.starter != ServerFacts::Starter::kAgent) &&
       !at.cluster.left_alone) {
     report.state = State::kRecovering;
     decision.step = Decision::Step::kRestart;

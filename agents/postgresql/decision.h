@@ -9,6 +9,7 @@
 
 #include "agents/postgresql/mark.h"
 #include "agents/postgresql/wal.h"
+#include "base/result.h"
 #include "base/time.h"
 #include "cib/reading/replication.h"
 
@@ -117,9 +118,8 @@ struct ServerFacts {
 
   std::uint64_t received = 0;
   bool replayed_all = false;
-  // No start has checked its settings, or it replays no more because the primary allows more connections or
-  // locks.
-  bool needs_restart = false;
+  bool needs_restart = false;  // It replays no more, because the primary allows more connections or locks.
+  bool has_raised_limits = false;      // It was started with its last primary's, which are above its own.
   std::uint32_t streams_timeline = 0;  // 0: it does not stream.
   bool replay_blocked = false;         // By a session.
   // A replica that takes no connections yet, and has no source. It sleeps if it needs WAL that it lacks.
@@ -168,6 +168,7 @@ struct Memory {
   bool has_run = false;                    // PostgreSQL has run since it was last stopped on purpose.
   bool is_mute = false;                    // This replica has replayed all its WAL, and takes no connections.
   bool catches_up = false;                 // It streams from another replica, while there is no primary.
+  std::optional<Time> needed_since;        // A holder waits for the WAL of this dormant node.
   std::optional<Time> unapplied_since;     // This primary has another Awaited in force than it should.
   std::pair<std::uint64_t, Time> waiting;  // ServerFacts::waiting_commit, and when it was first seen.
   std::map<std::string, Time> denied_since;  // A node says that it does not stream, but its name does.
@@ -186,6 +187,7 @@ struct Memory {
   std::optional<std::string> replication_error, query_error;
   bool rewind_spent = false, copy_spent = false;  // Since it last streamed, or the primary changed.
   std::string repair_error;
+  unsigned failed_repairs = 0;
   Time repair_after{};
 };
 
@@ -205,7 +207,8 @@ struct Situation {
   std::optional<Life> attempt = {};
   Mark mark = {};
   bool resumes = false;  // This node was promoted while it was dormant, and its server is yet to be started.
-  unsigned deaths = 0;   // So many times in a row, PostgreSQL has ended before it had finished its recovery.
+  bool unchecked = false;  // No start has checked the present settings.
+  unsigned deaths = 0;  // So many times in a row, PostgreSQL has ended before it had finished its recovery.
 };
 
 struct Decision {
@@ -247,6 +250,9 @@ struct Decision {
   bool end_queries = false;
   std::set<std::string> drop_slots;  // Failover slots, by name.
   bool end_dismissal = false;
+  // Only a start as a primary puts lower limits in force. The action `promote` does that, before clients
+  // come.
+  bool lowers_limits = false;
   bool recovered = false;  // Situation::deaths begins anew.
   bool recheck = false;    // A person may change the data directory, so the next start checks its settings.
   Mark mark;               // It replaces Situation::mark.
@@ -254,6 +260,8 @@ struct Decision {
 };
 
 Decision decide(const Situation& situation, Memory& memory);
+// The result of a rewind or a copy. kUnsupported: it is no use to try that one again.
+void note_repair(Decision::Step step, const Result<void>& result, Time now, Memory& memory);
 Decision decide_while_stopped(const Situation& situation);  // Only the report and the mark count.
 // The data directory is the one in which this node last ran as a primary, so it has all that is unarchived.
 bool has_own_wal(const DataFacts& data, const Mark& mark);

@@ -11,6 +11,8 @@ namespace {
 constexpr Seconds kStartTogether{2};
 // A member that has not reported by then is sick, and counts as absent.
 constexpr Seconds kProbeWithin{20};
+// A dormant node that is not promoted gives up its unlogged tables after this time, if another needs its WAL.
+constexpr Seconds kDormantWhileNeeded{30};
 // If the newest holder is not promoted by then, a constraint may forbid it.
 constexpr Seconds kHeadStart{3};
 
@@ -197,6 +199,18 @@ void lie_dormant(const Standing& standing, Decision& decision) {
   if (standing.has_the_database() && standing.is_in_sync()) decision.score = Decision::kDormant;
 }
 
+// Only a running server can send its WAL.
+bool is_needed_awake(const Standing& standing, Memory& memory) {
+  const Situation& at = standing.at;
+  const auto waits_for_wal = [&](const std::string&, const Report* other) {
+    return other != nullptr && other->obstacle == Obstacle::kUnheard &&
+           other->nodes.contains(at.cluster.self) && other->position < standing.wal_end();
+  };
+  memory.needed_since =
+      held_since(!peers_where(standing, waits_for_wal).empty(), memory.needed_since, at.now);
+  return memory.needed_since && at.now - *memory.needed_since >= kDormantWhileNeeded;
+}
+
 // Returns whether this node can stand for election.
 bool run_as_replica(const Standing& standing, Memory& memory, Decision& decision) {
   const Situation& at = standing.at;
@@ -231,7 +245,8 @@ void elect(const Standing& standing, Memory& memory, Decision& decision) {
   Report& report = decision.report;
   memory.stuck_since.reset();
   if (!may_start(standing, report)) return;
-  if (standing.can_resume() && !memory.has_run && !at.cluster.left_alone && at.deaths < kMostDeaths)
+  if (standing.can_resume() && !memory.has_run && !at.cluster.left_alone && at.deaths < kMostDeaths &&
+      !is_needed_awake(standing, memory))
     lie_dormant(standing, decision);
   else if (!run_as_replica(standing, memory, decision))
     return;

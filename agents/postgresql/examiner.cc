@@ -28,7 +28,7 @@ SELECT 'pending', lower(name) FROM pg_settings WHERE pending_restart;
 SELECT DISTINCT ON (lower(name)) 'setting', lower(name), left(encode(sha256(textsend(setting)), 'hex'), 6)
   FROM pg_file_settings WHERE name IS NOT NULL ORDER BY lower(name), seqno DESC;
 SELECT 'hba', format('%s in %s line %s', error, current_setting('hba_file'), line_number)
-  FROM pg_hba_file_rules WHERE error IS NOT NULL LIMIT 1;
+  FROM pg_hba_file_rules WHERE error NOT LIKE '%cannot match because%' LIMIT 1;
 SELECT 'setting', 'pg_hba.conf', left(encode(sha256(textsend(coalesce(string_agg(
     ROW(type, database, user_name, address, netmask, auth_method, options)::text, ' '), ''))), 'hex'), 6)
   FROM pg_hba_file_rules WHERE user_name IS DISTINCT FROM ARRAY[:'user'::text];

@@ -70,6 +70,10 @@ TEST_F(Deciding, NothingIsRewoundToAPrimaryThatHasLostWhatItHadSent) {
   peer().forks.push_back({3, 850});
   const Decision decision = after();
   EXPECT_TRUE(decision.report.disputes && decision.step == Step::kNone);
+  record({{100, 4, 1}, "db", "n1", 2, 4, 800, {{"n1", {1, 2}}}});  // Another node may have led in between.
+  const Mark mark = at_.mark;
+  EXPECT_EQ(after().step, Step::kCopy);
+  at_.mark = mark;
   record({{200, 1, 0}, "db", "n1", 4, 4, 800, {{"n1", {1, 2}}}});  // A person has confirmed it.
   EXPECT_EQ(after().step, Step::kCopy);
 }
@@ -123,6 +127,15 @@ TEST_F(Deciding, ACleanlyStoppedPrimaryStaysStoppedAndGoesOnWithItsTimeline) {
   EXPECT_EQ(after().step, Step::kFail);
 }
 
+TEST_F(Deciding, ADormantNodeThatIsNotPromotedStartsForAHolderThatNeedsItsWal) {
+  shut_down_cleanly();
+  peer().position.lsn = 850;
+  peer().obstacle = Obstacle::kUnheard;
+  peer().nodes = {"n2"};
+  EXPECT_EQ(after().step, Step::kNone);
+  EXPECT_EQ(after(Seconds(30)).step, Step::kStart);
+}
+
 TEST_F(Deciding, ItNeedsANewTimelineIfAnybodyMayHaveMoreOfTheOldOne) {
   shut_down_cleanly();
   restart();
@@ -147,6 +160,19 @@ TEST_F(Deciding, TheFirstStartKeepsTheTimelineAndAReplicaOnItCanFollow) {
   at_.cluster.record = at_.data.record = peer().record = std::nullopt;
   const Record first = after().promotion.value_or(Record{});
   EXPECT_EQ(std::pair(first.timeline, first.first_timeline), std::pair(3U, 4U));
+}
+
+TEST_F(Deciding, ARewoundCopyThatNeverGetsTheWalToBecomeConsistentIsReplaced) {
+  leave_record();
+  at_.data.unfinished = true;
+  const ServerFacts waits{.phase = Phase::kStarting, .position = {3, 512}}, tries{.phase = Phase::kStarting};
+  at_.server = waits;
+  after();
+  memory_.replication_error = "";
+  at_.server = tries;
+  EXPECT_EQ(after(Seconds(60)).step, Step::kNone);
+  at_.server = waits;
+  EXPECT_EQ(after().step, Step::kCopy);
 }
 
 TEST_F(Deciding, AServerThatKeepsDyingIsGivenUpAndALongRecoveryIsNot) {

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 #include <csignal>
 #include <cstring>
@@ -242,6 +243,10 @@ Result<void> Instance::start(Process process) {
   std::error_code error;
   std::string program = std::filesystem::read_symlink("/proc/self/exe", error),
               action = kProcessArguments.at(static_cast<std::size_t>(process));
+  // An upgrade has replaced the file of a process that has run since before it.
+  if (constexpr std::string_view kGone = " (deleted)"; program.ends_with(kGone))
+    program.resize(program.size() - kGone.size());
+  create_directories(directory_, error);
   const std::array<char*, 3> words = {program.data(), action.data(), nullptr};
   std::array<int, 2> ends = {-1, -1};
   const pid_t pid = ::pipe2(ends.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
@@ -256,11 +261,16 @@ Result<void> Instance::start(Process process) {
       ::execv(program.c_str(), words.data());
     ::_exit(127);
   }
+  started_.push_back(pid);
   to_action.reset();
   pollfd answer{.fd = from_child.get(), .events = POLLIN, .revents = 0};
   if (::poll(&answer, 1, static_cast<int>(to_ms(kBeginWithin))) == 1 && runs(process)) return {};
   ::kill(pid, SIGKILL);
   return fail(Errc::kIo, "the agent's {} does not start", process_name(process));
+}
+
+void Instance::reap() {
+  std::erase_if(started_, [](pid_t pid) { return ::waitpid(pid, nullptr, WNOHANG) != 0; });
 }
 
 Result<void> Instance::end(Process process, Duration limit) {

@@ -86,6 +86,7 @@ class Instance {
   bool runs(Process process) const { return pid_of(process).has_value(); }
   bool is_stuck(Process process) const;
   Result<void> start(Process process);
+  void reap();  // The processes that this one has started, and that have ended.
   Result<void> end(Process process, Duration limit = Seconds(10));  // With the tools that it runs.
   // In that process. The first fails if there is another, or if the one that started it has ended.
   Result<void> become(Process process);
@@ -99,6 +100,7 @@ class Instance {
   std::string resource_;
   Path directory_;
   Fd lock_;
+  std::vector<pid_t> started_;
 };
 
 }  // namespace systole::agents::postgresql

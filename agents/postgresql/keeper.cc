@@ -112,8 +112,12 @@ void Keeper::gather_server() {
   const Sight& sight = observer_.sight();
   has_answered_ |= sight.answers;
   if (server_.phase == kPrimary) flushed_ = server_.position.lsn;
-  server_.needs_restart |= instance_.is_unchecked();
+  // The keeper of release 0.3.0 may have removed its name and slot for the moment.
+  if (sight.runs && !sight.has_own_config && !instance_.has_parameters())
+    server_.starter = ServerFacts::Starter::kOldAgent;
   server_.taken_back = steward_.taken_back();
+  if (!told_ && view_.published)
+    server_.taken_back.insert(view_.published->taken_back.begin(), view_.published->taken_back.end());
 
   // What an earlier keeper has found holds until the server is examined again.
   if (!sight.runs || (before != 0 && before != sight.postmaster.pid))
@@ -162,6 +166,7 @@ Result<Situation> Keeper::gather() {
                    instance_.attempt(view_.incarnation, view_.ring),
                    mark_,
                    instance_.resumes(),
+                   instance_.is_unchecked(),
                    instance_.deaths()};
 }
 
@@ -337,8 +342,8 @@ Result<void> Keeper::start_server(bool as_primary) {
           })
           .and_then([&] { return instance_.set_unchecked(false); })
           .and_then([&] { return as_primary ? prepare_primary() : prepare_replica(); })
-          .and_then([&] { return write_auto_config(layout_, lasting_settings(layout_, parameters_)); })
-          .and_then([&] { return reset_own_config(layout_); })
+          .and_then([&] { return steward_.settle(lasting_settings(layout_, parameters_)); })
+          .and_then([&](const Settings&) { return reset_own_config(layout_); })
           .and_then([&] { return update_own_config(recycling()); })
           .and_then([&](bool) {
             instance_.show_progress();
@@ -351,7 +356,6 @@ Result<void> Keeper::start_server(bool as_primary) {
   return instance_.set_resumes(false).and_then([&] { return started; });
 }
 
-// After a cleanup, a server that was given up gets one more try.
 Result<void> Keeper::report_failure(bool gives_up) {
   const std::string reason =
       gives_up ? "PostgreSQL keeps dying before it has finished its recovery: " + end_of_log(layout_)
@@ -361,7 +365,7 @@ Result<void> Keeper::report_failure(bool gives_up) {
   log(reason);
   memory_.failed = true;
   return instance_.set_failure(reason)
-      .and_then([&] { return instance_.set_deaths(gives_up ? kMostDeaths - 1 : instance_.deaths() + 1); })
+      .and_then([&] { return instance_.set_deaths(instance_.deaths() + 1); })
       .and_then(
           [&] { return own_process_ ? link_.report_failure(view_.facts.self, reason) : Result<void>(); });
 }
@@ -394,13 +398,7 @@ void Keeper::repair(const Decision& decision, const Report& primary) {
   const Result<void> done = source.test_replication().and_then(work);
   log(fmt::format("the {} from {} {}", rewinds ? "rewind" : "copy", from,
                   done ? "is complete" : "has failed: " + done.error().message));
-  const bool impossible = !done && done.error().code == Errc::kUnsupported;
-  (rewinds ? memory_.rewind_spent : memory_.copy_spent) = done || impossible;
-  memory_.stuck_since.reset();
-  memory_.replication_error.reset();
-  memory_.repair_error = impossible ? "" : error_of(done);
-  failed_repairs_ = memory_.repair_error.empty() ? 0 : std::min(failed_repairs_ + 1, 6U);
-  memory_.repair_after = clock_now() + Seconds((1U << failed_repairs_) - 1);
+  note_repair(decision.step, done, clock_now(), memory_);
 }
 
 Result<void> Keeper::take_step(const Decision& decision) {
@@ -471,6 +469,7 @@ void Keeper::rest() {
   const bool ran = server_.phase != ServerFacts::Phase::kDown;
   while (clock_now() < until && !link_.wait_for_change(std::min<Duration>(kWatch, until - clock_now())))
     if (ran && !find_postmaster(layout_)) break;
+  instance_.reap();
   // A server that this process has started and that has ended. The tools' ends belong to their Child.
   if (const pid_t pid = observer_.sight().postmaster.pid; pid > 0) ::waitpid(pid, nullptr, WNOHANG);
 }

@@ -75,7 +75,6 @@ class Keeper {
   std::string start_error_;                    // Or why the data directory cannot be read.
   std::optional<std::uint64_t> replay_began_;  // Where a promotion found the replay.
   bool starts_ = true, has_answered_ = false, promote_sent_ = false;
-  unsigned failed_repairs_ = 0;
   Time published_at_{}, tested_at_{}, marked_at_{}, hurry_until_{};
 };
 

@@ -72,7 +72,8 @@ ServerFacts Observer::look(const ClusterFacts& cluster, const Control& control, 
             .has_own_config = found && has_own_config(*found),
             .names = replica_names(cluster)};
   if (!found) return {};
-  ServerFacts facts{.starter = sight_.has_own_config ? kAgent : kPerson};
+  ServerFacts facts{.has_raised_limits = sight_.has_own_config && has_options(layout_, *found),
+                    .starter = sight_.has_own_config ? kAgent : kPerson};
   if (!found->ready) {
     const Recovery recovery = recovery_of(layout_, control.segment_size);
     facts.phase = ServerFacts::Phase::kStarting;

@@ -56,6 +56,7 @@ class Leader {
     }
     decision_.awaited = awaited_;
     if (ready) {
+      decision_.lowers_limits = server_.has_raised_limits;
       admit();
       watch_commits();
       note_progress();
@@ -330,8 +331,12 @@ bool was_restored(const Standing& standing, const Record& stored) {
                        mark.term == stored.version.term && mark.author == stored.primary;
   if (server.phase == ServerFacts::Phase::kReplica) return has_led || standing.has_gone_back();
   if (server.phase != ServerFacts::Phase::kPrimary) return false;
+  // A replica that has replayed a switch is at the end of that segment, before the primary has flushed all of
+  // it.
+  const std::uint64_t size = standing.at.data.segment_size,
+                      reach = (server.position.lsn + size - 1) / size * size;
   const auto is_ahead = [&](const auto& sender) {
-    return sender.second.streams && sender.second.replayed > server.position.lsn;
+    return sender.second.streams && sender.second.replayed > reach;
   };
   return standing.has_gone_back() || (has_led && server.position.timeline != mark.position.timeline) ||
          std::ranges::any_of(server.senders, is_ahead);

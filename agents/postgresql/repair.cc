@@ -174,6 +174,33 @@ Result<void> keep_before_rewind(const Layout& layout, const Path& kept, std::uin
   return {};
 }
 
+// pg_rewind removes the segments that its source no longer has, although the rewound copy replays from the
+// last common checkpoint. So those before the fork get second names meanwhile, where a copy would clear them.
+Path common_wal(const Layout& layout) {
+  const Path wal = link_target(layout.data / "pg_wal");
+  return beside(wal.empty() ? layout.data : wal, kFresh);
+}
+
+Result<void> hold_common_wal(const Layout& layout, std::uint64_t fork, std::uint64_t segment_size) {
+  const Path wal = layout.data / "pg_wal", held = common_wal(layout);
+  return erase(held).and_then([&] { return make_directory(held); }).map([&] {
+    for (const std::string& name : names_in(wal))
+      if (const auto start = segment_start(name, segment_size); start && start->lsn + segment_size <= fork) {
+        std::error_code ignored;  // Without it, the node may need a copy.
+        create_hard_link(wal / name, held / name, ignored);
+      }
+  });
+}
+
+Result<void> put_back_common_wal(const Layout& layout) {
+  const Path wal = layout.data / "pg_wal", held = common_wal(layout);
+  std::vector<std::string> names = names_in(held);
+  std::erase_if(names, [&](const std::string& name) { return is_there(wal / name); });
+  for (const std::string& name : names)
+    if (auto moved = move_to(held / name, wal / name); !moved) return moved;
+  return leave_archiving_to_source(layout, names).and_then([&] { return erase(held); });
+}
+
 Result<void> exchange_for(const Layout& layout, const Path& fresh, const Path& wal) {
   const std::string suffix = kept_suffix(layout, "");
   const Path kept = beside(layout.data, suffix);
@@ -279,6 +306,7 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
                        .and_then([&] {
                          return separate_backlog(layout_, primary_.oldest_wal, [&] { progress(0, 0); });
                        })
+                       .and_then([&] { return hold_common_wal(layout_, fork, control.segment_size); })
                        .and_then([&] { return mark_rewinding(layout_, kept); });
       !ready)  // Nothing has changed yet, and a part of the WAL must not fill the disk.
     return unmark_rewinding(layout_).and_then([&] { return erase(kept); }).and_then([&] { return ready; });
@@ -294,7 +322,7 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
   return run_long(layout_.owner, words, goes_on)
       .and_then([&] { return erase_brought(layout_, places); })
       .and_then([&] { return copy_own_files(kept, layout_.data); })
-      .and_then([&] { return leave_archiving_to_source(layout_); })
+      .and_then([&] { return put_back_common_wal(layout_); })
       .and_then([&] { return make_replica(layout_); })
       .and_then([&] { return unmark_rewinding(layout_); });
 }

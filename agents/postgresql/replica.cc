@@ -66,7 +66,7 @@ class Follower {
   bool is_same_era() const { return at_.data.record && at_.data.record->version.era == record_.version.era; }
   bool streams() const { return is_same_era() && at_.server.streams_timeline == primary_.position.timeline; }
   bool is_stuck_for(Duration time) const {
-    return memory_.stuck_since && at_.now - *memory_.stuck_since >= time;
+    return at_.server.position.lsn != 0 && memory_.stuck_since && at_.now - *memory_.stuck_since >= time;
   }
 
   void watch_progress() {
@@ -79,6 +79,9 @@ class Follower {
       memory_.repair_after = {};
     }
     if (new_primary) memory_.query_error.reset();
+    // A server that takes no connections shows no position while it tries to stream, which may fail at once.
+    if (!new_primary && at_.server.phase == ServerFacts::Phase::kStarting && at_.server.position.lsn == 0)
+      return;
     const bool moved = std::exchange(memory_.stuck_at, at_.server.position).lsn != at_.server.position.lsn;
     // A primary whose disk is sick sends nothing, which is no fault of this copy.
     const bool excused = is_sick(standing_.pulse_of(record_.primary).disk);
@@ -103,8 +106,17 @@ class Follower {
     // If it went on without the present primary, what it has alone may have been acknowledged.
     const Record own = at_.data.record.value_or(Record{});
     const bool went_on = own.primary == at_.cluster.self && !own.holders.contains(record_.primary);
-    repair(is_same_era() && !went_on && !memory_.rewind_spent ? Decision::Step::kRewind
-                                                              : Decision::Step::kCopy);
+    repair(is_same_era() && !went_on && !has_more_than_its_author() && !memory_.rewind_spent
+               ? Decision::Step::kRewind
+               : Decision::Step::kCopy);
+  }
+
+  // This diverged replica got its WAL from the node that is the primary again. That node has lost it, unless
+  // another one was promoted in between.
+  bool has_more_than_its_author() const {
+    const Mark& mark = at_.mark;
+    return mark.author == record_.primary && mark.position.timeline == at_.server.position.timeline &&
+           mark.position.timeline != primary_.position.timeline;
   }
 
   // The primary's history has left this copy's at a place that the primary itself had passed before. So it
@@ -114,9 +126,7 @@ class Follower {
     const std::uint64_t parted = divergence(at_.server.forks, at_.server.position, primary_.forks);
     if (!is_same_era() || mark.version.era != record_.version.era || parted == 0) return false;
     if (mark.author == at_.cluster.self) return parted < mark.confirmed;
-    return mark.author == record_.primary && mark.term + 1 == record_.version.term &&
-           mark.position.timeline == at_.server.position.timeline &&
-           mark.position.timeline != primary_.position.timeline;
+    return has_more_than_its_author() && mark.term + 1 == record_.version.term;
   }
 
   void dispute() {
@@ -202,6 +212,16 @@ class Follower {
 };
 
 }  // namespace
+
+void note_repair(Decision::Step step, const Result<void>& result, Time now, Memory& memory) {
+  const bool is_spent = result || result.error().code == Errc::kUnsupported;
+  (step == Decision::Step::kRewind ? memory.rewind_spent : memory.copy_spent) = is_spent;
+  memory.stuck_since.reset();
+  memory.replication_error.reset();
+  memory.repair_error = is_spent ? "" : result.error().message;
+  memory.failed_repairs = is_spent ? 0 : std::min(memory.failed_repairs + 1, 6U);
+  memory.repair_after = now + Seconds((1U << memory.failed_repairs) - 1);
+}
 
 void follow(const Standing& standing, Memory& memory, Decision& decision) {
   if (standing.record) Follower(standing, *standing.record, memory, decision).run();

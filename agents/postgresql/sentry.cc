@@ -2,7 +2,6 @@
 
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <sys/wait.h>
 #include <syslog.h>
 
 #include "agents/postgresql/child.h"
@@ -20,6 +19,7 @@ class Sentry {
     std::string last_error;
     while (instance_.role() != Instance::Role::kStopped) {
       instance_.show_progress();
+      instance_.reap();
       const Result<void> done = round();
       const std::string error = done ? "" : done.error().message;
       if (std::exchange(last_error, error) != error && !error.empty()) log(error);
@@ -73,7 +73,6 @@ class Sentry {
   Result<void> revive() {
     const auto lock = instance_.lock_keeper({});
     if (!lock || instance_.runs(Process::kKeeper) || instance_.role() == Instance::Role::kStopped) return {};
-    while (::waitpid(-1, nullptr, WNOHANG) > 0) continue;
     log("the keeper has ended, and is started again");
     return instance_.start(Process::kKeeper);
   }

@@ -1,6 +1,7 @@
 #include "agents/postgresql/steward.h"
 
 #include "base/mutation.h"
+#include "base/text.h"
 
 namespace systole::agents::postgresql {
 
@@ -38,6 +39,25 @@ std::optional<std::string> Steward::standby_slots(const Awaited& awaited) const 
   return fmt::to_string(fmt::join(slots, ","));
 }
 
+// A person has changed a value that was right at the last look. Three settings may also be a person's from
+// before the agent's time, unless they are empty.
+Result<Settings> Steward::settle(const Settings& lasting) {
+  const auto missing = missing_in_auto_config(layout_, lasting);
+  if (!missing) return missing;
+  for (const auto& [name, value] : *missing) {
+    const bool is_changed = settled_.contains(name) && settled_.at(name) == value;
+    const bool is_foreign =
+        is_one_of(name, "restore_command recovery_end_command recovery_min_apply_delay") &&
+        missing_in_auto_config(layout_, {{name, ""}}).value_or(Settings()).contains(name);
+    if ((sight_.answers && is_changed) || is_foreign || std::ranges::count(sight_.unsafe, name) > 0)
+      taken_back_.insert(name);
+  }
+  settled_.clear();
+  if (auto altered = alter_system(*missing); !altered) return fail(altered.error());
+  if (sight_.answers) settled_ = lasting;
+  return missing;
+}
+
 Result<bool> Steward::await(const Awaited& awaited, Settings lasting, Settings own) {
   constexpr Seconds kReloadEvery{2};
   const std::string wanted = standby_names(awaited, sight_.names);
@@ -45,17 +65,12 @@ Result<bool> Steward::await(const Awaited& awaited, Settings lasting, Settings o
     std::erase_if(lasting, [](const auto& each) { return each.first.starts_with("primary_"); });
   lasting["synchronous_standby_names"] = wanted;
   for (const std::string& name : sight_.unsafe) lasting[name] = "on";
-  const auto missing = missing_in_auto_config(layout_, lasting);
-  if (!missing) return fail(missing.error());
-  for (const auto& [name, value] : *missing)
-    if (sight_.answers && ((settled_.contains(name) && settled_.at(name) == value) ||
-                           std::ranges::count(sight_.unsafe, name) > 0))
-      taken_back_.insert(name);
-  settled_.clear();
-  if (auto altered = alter_system(*missing); !altered) return fail(altered.error());
-  if (sight_.answers) settled_ = lasting;
-
+  // A server that a person has started reads only postgresql.auto.conf.
   own["synchronized_standby_slots"] = standby_slots(awaited);
+  if (sight_.synchronizes_slots)
+    lasting["synchronized_standby_slots"] = sight_.has_own_config ? std::nullopt : standby_slots(awaited);
+  const auto missing = settle(lasting);
+  if (!missing) return fail(missing.error());
   const auto updated = sight_.has_own_config ? update_own_config(own) : Result<bool>(false);
   const bool in_force =
       sight_.answers && wanted == sight_.standby_names && !missing->contains("synchronous_standby_names");

@@ -13,6 +13,8 @@ class Steward {
   // Returns whether it is in force yet. It also puts back `lasting`, and the settings that keep commits
   // durable. `own` is for the agent's own file.
   Result<bool> await(const Awaited& awaited, Settings lasting, Settings own);
+  Result<Settings> settle(
+      const Settings& lasting);  // In postgresql.auto.conf. Gives those that it has changed.
   Result<void> set_source(const std::string& connection, const std::string& slot);
   Result<void> keep_slots(const std::map<std::string, std::uint64_t>& slots);
   Result<void> drop_slots(const std::set<std::string>& names);

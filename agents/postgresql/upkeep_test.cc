@@ -134,6 +134,8 @@ TEST_F(Owing, ADebtLastsUntilTheFormerPrimaryHasArchivedAll) {
 
 TEST_F(Owing, AWipedFormerPrimaryLeavesAHoleUntilItIsDismissed) {
   peer().state = State::kCopying;
+  confirm(after());
+  peer().backlog.collected = 5;  // It has been the primary again.
   EXPECT_EQ(after().report.holes, segments_);
   at_.cluster.holes_dismissed = true;
   const Decision forgets = after();
@@ -145,7 +147,10 @@ TEST_F(Owing, AWipedFormerPrimaryLeavesAHoleUntilItIsDismissed) {
 
 TEST_F(Deciding, OnlyWalOfThePrimarysHistoryIsArchived) {
   Origin origin{"db", 100, 256, 2};
-  const auto verdict = [&](const char* name) { return decide(name, origin, at_.cluster, {}); };
+  Report own{.state = State::kWaiting};
+  const auto verdict = [&](const char* name) { return decide(name, origin, at_.cluster, own); };
+  EXPECT_EQ(verdict("000000020000000000000001"), Verdict::kWait);  // It may be chosen yet.
+  own.state = State::kRewinding;
   EXPECT_EQ(verdict("000000020000000000000000"), Verdict::kArchive);
   EXPECT_EQ(verdict("000000020000000000000001"), Verdict::kDiscard);  // Timeline 3 begins within it.
   EXPECT_EQ(verdict("000000020000000000000001.partial"), Verdict::kArchive);
@@ -154,6 +159,25 @@ TEST_F(Deciding, OnlyWalOfThePrimarysHistoryIsArchived) {
   origin.era = 99;
   EXPECT_EQ(verdict("000000020000000000000000"), Verdict::kDiscard);
   EXPECT_EQ(verdict("00000001.history"), Verdict::kArchive);
+}
+
+TEST_F(Deciding, ACompleteSegmentWithoutAStatusIsOwedUnlessTheMarkKnowsBetter) {
+  shut_down_cleanly();
+  at_.data.segment_size = 256;
+  const std::vector<std::string> names = {"000000030000000000000000", "000000030000000000000001",
+                                          "000000030000000000000002", "000000030000000000000003"};
+  EXPECT_EQ(unarchived_files(names, {names[0] + ".ready", names[1] + ".done"}, at_.data,
+                             {.system = "db", .archived = {3, 256}}),
+            std::vector{names[2]});
+}
+
+TEST_F(Deciding, AReplicaAtTheEndOfASwitchedSegmentIsNotAheadOfItsPrimary) {
+  become_primary();
+  at_.data.segment_size = 256;
+  at_.server.senders["n1"].replayed = 1024;
+  EXPECT_FALSE(after().disown);
+  ++at_.server.senders["n1"].replayed;
+  EXPECT_TRUE(after().disown);
 }
 
 TEST_F(Deciding, WithoutAPrimaryOnlyTheCleanlyStoppedLastOneArchives) {
