@@ -98,6 +98,7 @@ class Archiver {
     if (command->empty())
       return fail(Errc::kInvalidConfig,
                   "archive_command is not set, and the agent cannot use an archive_library");
+    if (auto marked = mark_ready(layout_, name); !marked) return marked;
     const Result<void> done = run_command("archive_command", *command, file, name);
     if (done || is_in_archive(file)) return {};
     return fail(Errc::kIo, "archive_command has failed for {}: {}", name, done.error().message);
@@ -117,10 +118,13 @@ class Archiver {
   // One that hangs is given up as soon as a person has corrected the setting.
   Result<void> run_command(const char* name_of_setting, const std::string& command, const Path& path,
                            const std::string& name) {
-    const auto child =
-        Child::start(layout_.owner, {.words = {"/bin/sh", "-c", with_file(command, path, name)},
-                                     .directory = is_there(layout_.data) ? layout_.data : "/",
-                                     .own_group = true});
+    // As under PostgreSQL, it runs in the data directory, and gets a path from there.
+    const Path directory = is_there(layout_.data) ? layout_.data : "/";
+    const auto child = Child::start(
+        layout_.owner,
+        {.words = {"/bin/sh", "-c", with_file(command, path.lexically_relative(directory), name)},
+         .directory = directory,
+         .own_group = true});
     if (!child) return fail(child.error());
     (*child)->end_input();
     std::vector<std::string> said;
@@ -137,6 +141,11 @@ class Archiver {
     while (auto line = (*child)->line({})) said.push_back(std::move(*line));
     const int code = (*child)->exit_code().value_or(0);
     if (code == 0) return {};
+    // Some tools end with a trace of their calls.
+    const auto cause = std::ranges::find_if(said, [](const std::string& line) {
+      return line.find("ERROR") != std::string::npos || line.find("ASSERT") != std::string::npos;
+    });
+    if (cause != said.end()) said = {*cause};
     return fail(Errc::kIo, "{}", said.empty() ? fmt::format("exit status {}", code) : last_words(said));
   }
 

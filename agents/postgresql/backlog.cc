@@ -13,7 +13,6 @@ namespace {
 
 constexpr std::string_view kReady = ".ready";
 
-// The backlog has this directory too, because tools such as pgBackRest look there for the next files.
 Path statuses_in(const Path& wal) { return wal / "archive_status"; }
 Path origin_file(const Layout& layout) { return backlog_directory(layout) / "origin"; }
 
@@ -62,9 +61,8 @@ Result<void> copy_whole(const Path& from, const Path& to) {
 
 Result<void> add_to_backlog(const Layout& layout, const std::string& name) {
   const Path file = layout.data / "pg_wal" / name, second = backlog_directory(layout) / name;
-  if (::link(file.c_str(), second.c_str()) != 0 && errno != EEXIST)
-    if (auto copied = copy_whole(file, second); !copied) return copied;
-  return make_empty_file(beside(statuses_in(backlog_directory(layout)) / name, kReady));
+  if (::link(file.c_str(), second.c_str()) != 0 && errno != EEXIST) return copy_whole(file, second);
+  return {};
 }
 
 }  // namespace
@@ -140,6 +138,10 @@ Result<void> reopen_timeline(const Layout& layout, std::uint32_t timeline) {
 bool is_overwritten(const Path& file, std::uint64_t segment_size) {
   const auto start = segment_start(file.filename().string(), segment_size);
   return start && address_of_page(read_part(file, 0, 64)) != start->lsn;
+}
+
+Result<void> mark_ready(const Layout& layout, const std::string& name) {
+  return make_empty_file(beside(statuses_in(backlog_directory(layout)) / name, kReady));
 }
 
 Result<void> drop_from_backlog(const Layout& layout, const std::string& name) {

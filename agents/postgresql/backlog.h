@@ -21,6 +21,8 @@ Result<void> collect_backlog(const Layout& layout, const Inspection& data, const
 Result<void> reopen_timeline(const Layout& layout, std::uint32_t timeline);
 // A server that recycles a segment overwrites it under its second name too.
 bool is_overwritten(const Path& file, std::uint64_t segment_size);
+// pgBackRest's asynchronous mode archives just the files that have this status beside them.
+Result<void> mark_ready(const Layout& layout, const std::string& name);
 Result<void> drop_from_backlog(const Layout& layout, const std::string& name);
 
 // A rewind overwrites in place the files that its source has too, which are those from `oldest` on.
