@@ -156,7 +156,7 @@ class Administrator:
         for replica in replicas:
             if not self.game.wait(lambda: begins(replica)):
                 raise LabError(f"{replica} does not run a query")
-        self.with_faults.callback(self.game.wait, lambda: all([has_ended(node) for node in replicas]), every=0.5)
+        self.with_faults.callback(lambda: self.game.wait(lambda: all([has_ended(node) for node in replicas]), every=0.5))
         self.sql(primary, f"alter table reports add column column_{next(self._numbers)} int")
 
     def create_slot(self, primary: str) -> None:
@@ -196,9 +196,11 @@ class Administrator:
         self._settle(primary)
         self._judge_settings()
         self.with_story.close()
-        if not self.game.violations and not (primary := self.game.wait(self.site.ready_primary, every=0.4)):
+        if self.game.violations:
+            return None
+        if not (primary := self.game.wait(self.site.ready_primary, every=0.4)):
             self.offend(Offence.UNSETTLED, "after the administrator has followed the advice of health")
-        return None if self.game.violations else primary
+        return primary
 
     def _settle(self, primary: str) -> None:
         """Health must come to pass, and then a commit must complete, and vacuum must remove what that has deleted."""
@@ -238,11 +240,11 @@ class Administrator:
         if names := re.findall(r"\busers_\d+", advice):
             for node in self.site.nodes:
                 self._drop_slots(node, "|".join(names))
-        if self.may_dismiss and (node := health.advised_node(advice, "db-dismiss-holes")):
+        if self.may_dismiss and (advised := health.advised_node(advice, "db-dismiss-holes")):
             self.may_dismiss = False
             self.usable, self.marks = [], []
             self.back_up(primary, primary)
-            self.crm(primary, "node", "status-attr", node, "set", "db-dismiss-holes", "true")
+            self.crm(primary, "node", "status-attr", advised, "set", "db-dismiss-holes", "true")
 
     def _drop_slots(self, node: str, pattern: str) -> None:
         for [name, _] in self.site.query(node, "select slot_name, pg_drop_replication_slot(slot_name) from pg_replication_slots "

@@ -103,7 +103,8 @@ def draw(seed: int, only: Story | None = None) -> Plan:
 def draw_with_administrator(seed: int, only: Story | Task | None = None) -> Plan:
     """It has the shape and the version that draw() gives this seed."""
     dice = random.Random(f"administrator {seed}")
-    weights = {**{story: _WEIGHTS.get(story, 1) for story in Story}, **{task: _TASK_WEIGHTS.get(task, 3) for task in Task}}
+    weights: dict[Story | Task, int] = {story: _WEIGHTS.get(story, 1) for story in Story}
+    weights.update((task, _TASK_WEIGHTS.get(task, 3)) for task in Task)
     stories = [only] if only else dice.choices(list(weights), list(weights.values()), k=STORIES_IN_A_ROUND)
     chores = [tuple(dice.sample(list(Chore), 2) if isinstance(story, Story) else dice.sample(_BESIDE_TASKS, dice.randint(0, 1)))
               for story in stories]
