@@ -208,8 +208,9 @@ def holes(suite):
 
 def with_pgbackrest(suite, asynchronous=False):
     with up(Archiver.PGBACKREST) as pair:
-        path = pathlib.Path(pair.lab.shared(f"{FOLDER}/pgbackrest.conf"))
-        path.write_text(path.read_text().replace("[global]\n", f"[global]\narchive-async={'y' if asynchronous else 'n'}\n"))
+        if asynchronous:  # It needs a spool of its own, because each restore test empties the common one.
+            with open(pair.lab.shared(f"{FOLDER}/pgbackrest.conf"), "a", encoding="utf-8") as file:
+                file.write("[global:archive-push]\narchive-async=y\nspool-path=/run/postgresql/push-spool\n")
         pair.begin()
         with suite.step(f"a former primary archives through pgBackRest{' with archive-async' * asynchronous} after a switchover"):
             pair.hinder("n1", FAIL)

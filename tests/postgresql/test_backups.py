@@ -137,6 +137,14 @@ def outside_copies(suite):
             pair.wait_primary("n2")
             site.power_on("n1")
             pair.wait_whole("n2")
+        with suite.step("health fails while another server streams under a name that a person has taken from the member"):
+            pair.switch_over("n1")
+            name = pair.value("n1", "select application_name from pg_stat_replication where sync_state <> 'async'")
+            copy(5445, "-h n2", f"primary_conninfo = 'host=n1 user=replicator application_name={name}'")
+            pair.wait_finding("n2", "name of n2", pair.lab.address("n1"))
+            pair.as_owner("n1", "pg_ctl -s -D copy-5445 stop")
+            pair.wait_whole("n1")
+            pair.wait_healthy()
 
 
 def without_root(suite):

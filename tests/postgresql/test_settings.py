@@ -93,7 +93,7 @@ def rolling_restarts(suite, size=2):
         site, traffic = pair.site, PostgreSQL(pair.lab, "traffic", patience=None)
         pair.begin()
         pair.sql("n1", "create table traffic (id bigint)")
-        for setting, value in (("max_connections", "150"), ("max_connections", "50"), ("shared_buffers", "12MB")):
+        for setting, value in (("max_connections", "150"), ("max_connections", "50"), ("wal_buffers", "1MB")):
             with suite.step(f"the status shows that {setting} = {value} needs a restart"):
                 for node in site.nodes:
                     pair.set_in_file(node, f"max_connections = 50\n{setting} = {value}")
