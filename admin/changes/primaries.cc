@@ -5,6 +5,7 @@
 
 #include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/reasons.h"
 #include "pengine/analysis/replication_status.h"
 #include "report/status/cluster_view.h"
 

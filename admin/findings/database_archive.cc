@@ -33,7 +33,7 @@ class ArchiveJudge {
               "the WAL archive of {} has a hole: {}, which {} wrote as the primary, may be missing for "
               "good. Earlier backups cannot be recovered beyond that",
               id_, segments, node),
-          "take a new base backup, and then dismiss this: " + dismissal());
+          "take a new base backup, and then dismiss this: " + dismissal(), Finding::Kind::kUpkeep);
     return std::move(findings_);
   }
 
@@ -75,9 +75,9 @@ class ArchiveJudge {
                        shell_quoted(cib::replication::dismissal_attribute(id_)));
   }
 
-  void add(const std::string& text, const std::string& remedy) {
-    findings_.push_back({Finding::Grade::kWrong, "resource", printable(text), printable(remedy),
-                         Finding::Kind::kArchive, id_});
+  // Findings of the kind kArchive can end without a person.
+  void add(const std::string& text, const std::string& remedy, Finding::Kind kind = Finding::Kind::kArchive) {
+    findings_.push_back({Finding::Grade::kWrong, "resource", printable(text), printable(remedy), kind, id_});
   }
 
   const pengine::ReplicatedDatabase& database_;

@@ -25,6 +25,7 @@ class UpkeepJudge {
       note_failover_slots(copy);
     }
     note_pending_restarts();
+    judge_archive_mode();
     note_differences();
     return std::move(findings_);
   }
@@ -70,7 +71,12 @@ class UpkeepJudge {
 
   void judge_left_slots(const Copy& copy) {
     const bool feeds_back = copy.checks().feeds_back;
-    for (const std::string& slot : copy.checks().left_slots)
+    std::vector<std::string> slots;  // The agent is about to drop those that the primary has too.
+    const Copy* primary = database_.find(database_.primary);
+    std::ranges::set_difference(copy.checks().left_slots,
+                                primary != nullptr ? primary->checks().failover_slots : Names(),
+                                std::back_inserter(slots));
+    for (const std::string& slot : slots)
       add(feeds_back ? Grade::kWrong : Grade::kNote, copy,
           {fmt::format("has the unused replication slot {}, which {}", slot,
                        feeds_back ? "holds back vacuum on the primary"
@@ -105,11 +111,27 @@ class UpkeepJudge {
           fmt::format("crm resource restart {} --rolling", shell_quoted(database_.clone)));
   }
 
+  // The agent lists this setting only while it is in force.
+  void judge_archive_mode() {
+    Names archiving, others;
+    for (const Copy& copy : database_.copies)
+      if (!copy.checks().settings.empty())
+        (copy.checks().settings.contains("archive_mode") ? archiving : others).insert(copy.node);
+    if (archiving.empty() || others.empty()) return;
+    add(Grade::kWrong,
+        fmt::format("{} has archive_mode on for {}, but not for {}, so the WAL archive gets a hole while the "
+                    "primary is there",
+                    database_.id, fmt::join(archiving, " and "), fmt::join(others, " and ")),
+        fmt::format("set it alike on every node, and run crm resource restart {} --rolling. If such a node "
+                    "has been the primary, take a new base backup",
+                    shell_quoted(database_.clone)));
+  }
+
   void note_differences() {
     const Copy* first = nullptr;
     Names nodes, differing;
     for (const Copy& copy : database_.copies) {
-      if (!copy.checks().done) continue;
+      if (copy.checks().settings.empty()) continue;  // Its files could not be read.
       if (first == nullptr) first = &copy;
       std::vector<std::pair<std::string, std::string>> unshared;
       std::ranges::set_symmetric_difference(first->checks().settings, copy.checks().settings,
@@ -122,8 +144,7 @@ class UpkeepJudge {
         fmt::format("the configuration of {} differs between {}: {}", database_.id, fmt::join(nodes, " and "),
                     fmt::join(differing, ", ")),
         "make it the same, or a failover changes it. The configuration files and ALTER SYSTEM each affect "
-        "only "
-        "one node");
+        "only one node");
   }
 
   void add(Grade grade, const std::string& text, const std::string& remedy) {

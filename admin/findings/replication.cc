@@ -73,14 +73,15 @@ class ReplicationJudge {
 
   std::string dispute_remedy(const Copy& copy) const {
     const std::string primary = database_.primary.empty() ? "PRIMARY" : database_.primary;
+    std::vector<std::string> others;
+    for (const Copy& other : database_.copies)
+      if (other.runs && &other != &copy) others.push_back(shell_quoted(other.node));
     return fmt::format(
         "the agent leaves it untouched until you decide. To go on without those transactions, confirm the "
         "primary: {0}. The data directory on {1} is then kept aside, and replaced by a copy. To go on with "
-        "the "
-        "data of {1} instead, and without what was written on {2} since, put {2} in standby (crm node "
-        "standby "
-        "{3}), and then choose {1}: {4}",
-        choice(primary), copy.node, primary, shell_quoted(primary), choice(copy.node));
+        "the data of {1} instead, and without what was written on {2} since, put all other nodes in standby "
+        "(crm node standby {3}), and then choose {1}: {4}",
+        choice(primary), copy.node, primary, fmt::join(others, " "), choice(copy.node));
   }
 
   std::string other_database_remedy(const Copy& copy) const {
@@ -221,7 +222,12 @@ class ReplicationJudge {
       if (report_of(copy).position.timeline == 0) return nullptr;
       if (best == nullptr || rank(copy) > rank(*best)) best = &copy;
     }
-    return best != nullptr && report_of(*best).gone_back && ahead_of(*best) != nullptr ? nullptr : best;
+    const Copy* ahead = best != nullptr ? ahead_of(*best) : nullptr;
+    if (ahead == nullptr) return best;
+    if (report_of(*best).gone_back) return nullptr;
+    // On one timeline, the copy with more WAL has all that the other has, whatever the record says.
+    return ahead->runs && report_of(*ahead).position.timeline == report_of(*best).position.timeline ? ahead
+                                                                                                    : best;
   }
 
   std::vector<const Copy*> blocked_by(Obstacle obstacle) const {

@@ -446,6 +446,21 @@ TEST_F(Replicated, StatusShowsTheReplayLagAndADormantCopy) {
   EXPECT_THAT(findings(), IsEmpty());
 }
 
+TEST_F(Replicated, HealthFailsIfOnlySomeNodesArchive) {
+  agent_.record({"n1", "n2"});
+  agent_.report("n1", {.state = State::kPrimary, .checks = {.done = true, .settings = {{"port", "1"}}}},
+                "1010");
+  agent_.report("n2",
+                {.state = State::kStreaming,
+                 .promotable = true,
+                 .checks = {.done = true, .settings = {{"archive_mode", "on"}, {"port", "1"}}}},
+                "1000");
+  const Findings all = findings();
+  ASSERT_FALSE(all.empty());
+  EXPECT_EQ(all.front().grade, Finding::Grade::kWrong);
+  EXPECT_THAT(all.front().text, HasSubstr("archive_mode on for n2, but not for n1"));
+}
+
 TEST_F(Replicated, ADisputeNamesBothWaysOut) {
   leave_primary_alone({.state = State::kWaiting, .obstacle = Obstacle::kRepairFailed, .disputes = true});
   EXPECT_THAT(finding(), AllOf(HasSubstr("n2 has acknowledged transactions that the primary lacks"),

@@ -78,11 +78,11 @@ class RollingRestart {
 
   Result<void> with_ban(const std::string& node, bool promoted, const Obstacle& obstacle) {
     std::string ban;
-    const Result<void> done = edit([&](Configuration configuration) {
-                                // An attempt that has had no answer may have made it.
-                                if (ban.empty() || !configuration.find(ban))
-                                  ban = add_spare_ban(plan_.clone, node, configuration, promoted);
-                              }).and_then([&] { return await(obstacle); });
+    Result<void> done = edit([&](Configuration configuration) {
+                          // An attempt that has had no answer may have made it.
+                          if (ban.empty() || !configuration.find(ban))
+                            ban = add_spare_ban(plan_.clone, node, configuration, promoted);
+                        }).and_then([&] { return await(obstacle); });
     if (ban.empty()) return done;
     const Result<void> removed = edit([&](Configuration configuration) {
       configuration.section("constraints").remove_child(configuration.find(ban));
@@ -119,7 +119,7 @@ class RollingRestart {
     Duration troubled{};
     for (Duration waited = kPause;; waited += kPause) {
       if (!ports_.pause(kPause)) return fail(Errc::kCancelled, "it was interrupted");
-      const Result<void> seen = look();
+      Result<void> seen = look();
       if (!seen && seen.error().code != Errc::kUnavailable && seen.error().code != Errc::kTimeout)
         return seen;
       const std::string awaited = seen ? obstacle() : seen.error().message;

@@ -102,7 +102,7 @@ Verdict decide(std::string_view name, const Origin& origin, const ClusterFacts& 
   const bool has_given_way = own.state == State::kStreaming || own.state == State::kRewinding ||
                              own.state == State::kCopying ||
                              (primary == &own && timeline != own.position.timeline);
-  const Verdict foreign = has_given_way ? Verdict::kDiscard : Verdict::kWait;
+  const Verdict foreign = has_given_way ? Verdict::kDiscard : Verdict::kHold;
   // In another era, a timeline with the same number can have other content.
   if (origin.era != primary->record->version.era && timeline >= primary->record->first_timeline)
     return foreign;

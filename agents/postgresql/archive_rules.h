@@ -40,6 +40,7 @@ struct Origin {
 enum class Verdict : std::uint8_t {
   kWait,  // It is not known yet whether the cluster's history includes it.
   kArchive,
+  kHold,     // It is not in the primary's history, but a person may still choose this node's.
   kDiscard,  // The cluster's history has left it behind. A repair keeps such WAL aside.
 };
 // For one file of this node's backlog. `own` is this node's report.

@@ -2,6 +2,8 @@
 
 #include <syslog.h>
 
+#include <algorithm>
+
 #include "agents/postgresql/backlog.h"
 #include "agents/postgresql/cluster_link.h"
 #include "agents/postgresql/postmaster.h"
@@ -66,7 +68,14 @@ class Archiver {
       heard_ = clock_now();
       const Origin origin = backlog_origin(layout_);
       const Verdict verdict = decide(name, origin, view->facts, view->published.value_or(Report{}));
-      if (verdict == Verdict::kWait || (verdict == Verdict::kArchive && failures >= kMostFailures)) continue;
+      if (verdict == Verdict::kHold && first_failure)
+        first_failure = fail(Errc::kConflict,
+                             "{} and later files are not in the primary's history. Do not copy them; they "
+                             "are dropped when {} runs here and follows the primary",
+                             name, instance_.resource());
+      if (verdict == Verdict::kWait || verdict == Verdict::kHold ||
+          (verdict == Verdict::kArchive && failures >= kMostFailures))
+        continue;
       const Result<void> done =
           (verdict == Verdict::kArchive ? archive(name, origin) : Result<void>()).and_then([&] {
             return drop_from_backlog(layout_, name);

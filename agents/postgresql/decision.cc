@@ -75,7 +75,7 @@ Mark present_mark(const Standing& standing) {
   Mark mark = standing.at.mark;
   if (!data.record || data.record->system != data.system || standing.has_gone_back()) return mark;
   if (mark.system != data.system || mark.version.era != data.record->version.era)
-    mark = {.system = data.system, .resource = mark.resource};
+    mark = mark.begun_anew(data.system);
   mark.version = data.record->version;
   if (data.clean && !data.unfinished && standing.at.server.phase == ServerFacts::Phase::kDown)
     mark.position.lsn = std::max(mark.position.lsn, data.wal.end.lsn);
@@ -99,6 +99,17 @@ Decision describe_copy(const Standing& standing) {
   if (!report.gone_back || (standing.record && standing.record->version >= at.mark.version))
     report.record = at.data.record;
   return decision;
+}
+
+// The record's own timeline needs no note, which spares the mark a write.
+void note_timelines(const Standing& standing, Mark& mark) {
+  const Situation& at = standing.at;
+  if (!standing.record || mark.system != standing.record->system) return;
+  std::uint32_t used = at.data.system == mark.system ? at.server.position.timeline : 0;
+  for (const auto& [node, peer] : at.cluster.peers)
+    if (peer.report && peer.report->system == mark.system)
+      used = std::max(used, peer.report->position.timeline);
+  if (used > standing.record->timeline) mark.used_timeline = std::max(mark.used_timeline, used);
 }
 
 // A copy whose server cannot tell its position may still have the most WAL, which the others must know.
@@ -334,6 +345,7 @@ Decision decide(const Situation& situation, Memory& memory) {
   report.state = State::kWaiting;
   report.mode = at.policy.mode;
   describe_server(at, memory, report);
+  note_timelines(standing, decision.mark);
   memory.has_run = (memory.has_run || at.server.phase != kDown) && !at.cluster.left_alone;
   // A primary starts anew after the crash of a backend, and takes no connections meanwhile.
   const bool silent =
@@ -365,6 +377,7 @@ Decision decide(const Situation& situation, Memory& memory) {
     report.obstacle = Obstacle::kNoAnswer;
     report.detail = at.server.problem.empty() ? "it is starting or stopping" : at.server.problem;
   }
+  if (report.obstacle == Obstacle::kUnrecorded) report.position = standing.wal_end();
   if (standing.primary == nullptr && (report.state == State::kStopped || report.state == State::kWaiting))
     tell_position_from_files(standing, report);
   report.promotable = !at.promoted && decision.score != Decision::kNever;

@@ -136,6 +136,8 @@ struct ServerFacts {
   std::uint64_t durable = 0;  // All WAL up to here would be replayed after a power loss.
   Position archived = {};     // See Report::archived.
   std::optional<Awaited> in_force = {};
+  // By node, the address of a server that streams under its name, but without its slot.
+  std::map<std::string, std::string> namesakes = {};
   std::uint64_t waiting_commit = 0;  // The oldest transaction that waits for a replica. 0: none does.
   struct Sender {
     bool streams = false;  // It has caught up.

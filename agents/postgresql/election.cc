@@ -35,6 +35,13 @@ std::set<std::string> silent_peers(const Standing& standing) {
   return peers_where(standing, [](const std::string&, const Report* other) { return other == nullptr; });
 }
 
+// The chosen copy may need a moment to start, and the promotion of another would end the choice.
+std::set<std::string> chosen_peers(const Standing& standing) {
+  return peers_where(standing, [&](const std::string& node, const Report* other) {
+    return standing.at.cluster.peers.at(node).chosen && other != nullptr && !other->system.empty();
+  });
+}
+
 // Nothing is started, and so nothing is written, until it is clear which database the cluster is to run.
 bool may_start(const Standing& standing, Report& report) {
   const Situation& at = standing.at;
@@ -251,9 +258,14 @@ void elect(const Standing& standing, Memory& memory, Decision& decision) {
   else if (!run_as_replica(standing, memory, decision))
     return;
 
-  const std::uint32_t timeline = report.dormant
-                                     ? at.data.wal.end.timeline
-                                     : std::max(at.server.newest_timeline, record ? record->timeline : 0) + 1;
+  const std::uint32_t used =
+      std::max({at.server.newest_timeline, record ? record->timeline : 0,
+                decision.mark.system == at.data.system ? decision.mark.used_timeline : 0});
+  const std::uint32_t timeline = report.dormant ? at.data.wal.end.timeline : used + 1;
+  if (!at.cluster.chosen && blame(report, Obstacle::kUnheard, chosen_peers(standing))) {
+    decision.score = Decision::kNever;
+    return;
+  }
   if (record && standing.has_the_database() && decision.score == Decision::kNever)
     decision.score = score_after_restart(standing, *record, memory, decision);
   // A chosen holder that is not in sync may be a restored backup, so the others must keep their data.

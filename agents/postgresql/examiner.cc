@@ -26,7 +26,8 @@ SELECT CASE error WHEN 'setting could not be applied' THEN 'unapplied' ELSE 'ref
   FROM pg_file_settings WHERE error NOT LIKE '%without restarting the server' ORDER BY seqno;
 SELECT 'pending', lower(name) FROM pg_settings WHERE pending_restart;
 SELECT DISTINCT ON (lower(name)) 'setting', lower(name), left(encode(sha256(textsend(setting)), 'hex'), 6)
-  FROM pg_file_settings WHERE name IS NOT NULL ORDER BY lower(name), seqno DESC;
+  FROM pg_file_settings WHERE lower(name) <> 'archive_mode' ORDER BY lower(name), seqno DESC;
+SELECT 'setting', 'archive_mode', 'on' WHERE current_setting('archive_mode') <> 'off';
 SELECT 'hba', format('%s in %s line %s', error, current_setting('hba_file'), line_number)
   FROM pg_hba_file_rules WHERE error NOT LIKE '%cannot match because%' LIMIT 1;
 SELECT 'setting', 'pg_hba.conf', left(encode(sha256(textsend(coalesce(string_agg(

@@ -68,12 +68,14 @@ TEST_F(Deciding, NothingIsRewoundToAPrimaryThatHasLostWhatItHadSent) {
   record({{100, 3, 1}, "db", "n1", 2, 4, 800, {{"n1", {1, 2}}}});
   peer().position.timeline = 4;
   peer().forks.push_back({3, 850});
+  const Mark mark = at_.mark;
   const Decision decision = after();
   EXPECT_TRUE(decision.report.disputes && decision.step == Step::kNone);
-  record({{100, 4, 1}, "db", "n1", 2, 4, 800, {{"n1", {1, 2}}}});  // Another node may have led in between.
-  const Mark mark = at_.mark;
+  record({{100, 4, 1}, "db", "n1", 2, 4, 800, {{"n1", {1, 2}}}});
+  EXPECT_TRUE(after().report.disputes);
+  at_.mark = mark;  // If it had returned only now, another node might have led in between.
   EXPECT_EQ(after().step, Step::kCopy);
-  at_.mark = mark;
+  at_.mark = decision.mark;
   record({{200, 1, 0}, "db", "n1", 4, 4, 800, {{"n1", {1, 2}}}});  // A person has confirmed it.
   EXPECT_EQ(after().step, Step::kCopy);
 }
@@ -89,7 +91,9 @@ TEST_F(Deciding, AFormerPrimaryIsRewoundOnlyAsFarAsItsReplicaHadNotConfirmed) {
   peer().state = State::kPrimary;
   peer().position.timeline = 4;
   peer().forks.push_back({3, 849});
+  const Mark mark = at_.mark;
   EXPECT_TRUE(after().report.disputes);
+  at_.mark = mark;
   peer().forks.back().lsn = 850;
   EXPECT_EQ(after().step, Step::kRewind);
 }
@@ -109,6 +113,32 @@ TEST_F(Deciding, APrimaryThatWasRestoredToTheEndOfItsArchiveWaitsForAChoice) {
   at_.server.phase = Phase::kPrimary;
   at_.server.position = {4, 950};
   EXPECT_TRUE(after().disown);
+}
+
+TEST_F(Deciding, APromotionSkipsTheTimelineOfARestoreThatWasNotChosen) {
+  peer() = {.state = State::kWaiting,
+            .life = {1, 1},
+            .system = "db",
+            .position = {4, 700},
+            .obstacle = Obstacle::kUnrecorded};
+  after();
+  memory_ = {};
+  lose_peer(true);
+  EXPECT_EQ(after().promotion.value_or(Record{}).timeline, 5U);
+}
+
+TEST_F(Deciding, AReplicaInSyncWaitsForTheCopyThatAPersonHasChosen) {
+  peer().state = State::kStopped;
+  at_.cluster.peers["n1"].chosen = true;
+  const Decision decision = after();
+  EXPECT_TRUE(decision.score == Decision::kNever && !decision.promotion);
+}
+
+TEST_F(Deciding, ARestoredBaseBackupLetsCommitsWaitBeforeItTakesConnections) {
+  become_primary();
+  at_.cluster.left_alone = at_.data.unfinished = true;
+  at_.server = {.phase = Phase::kStarting};
+  EXPECT_EQ(after().awaited, (Awaited{.blocked = true}));
 }
 
 TEST_F(Deciding, ACleanlyStoppedPrimaryStaysStoppedAndGoesOnWithItsTimeline) {

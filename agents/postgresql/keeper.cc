@@ -88,7 +88,7 @@ Result<void> Keeper::gather_data(Life life) {
     data_.facts.disowned = !data_.facts.record && has_void_record(layout_);
     return {};
   }
-  if (const auto finished = finish_exchange(layout_); !finished) {
+  if (auto finished = finish_exchange(layout_); !finished) {
     const Report stuck{.state = State::kWaiting,
                        .life = life,
                        .mode = parameters_.policy.mode,
@@ -297,7 +297,8 @@ Result<void> Keeper::end_requests(const Decision& decision) {
 // A mark that cannot be stored is only older, and must not hold up the database.
 void Keeper::keep_mark(bool at_once) {
   constexpr Milliseconds kEvery{400};
-  const bool is_due = at_once || mark_.version != stored_mark_.version || clock_now() - marked_at_ >= kEvery;
+  const bool is_due = at_once || mark_.version != stored_mark_.version ||
+                      mark_.used_timeline != stored_mark_.used_timeline || clock_now() - marked_at_ >= kEvery;
   if (mark_ == stored_mark_ || !is_due || instance_.disk().is_late()) return;
   marked_at_ = clock_now();
   if (store_mark(layout_, mark_)) stored_mark_ = mark_;
@@ -334,7 +335,7 @@ Result<void> Keeper::start_server(bool as_primary) {
       return erase(layout_.data / "standby.signal");
     });
   };
-  const Result<void> started =
+  Result<void> started =
       (instance_.is_unchecked() ? check_installation(layout_, view_.copies(), clock_now() + kCheckLimit)
                                 : Result<void>())
           .or_else([&](const Error& cause) {
@@ -468,7 +469,7 @@ void Keeper::rest() {
   const Time until = clock_now() + (clock_now() < hurry_until_ ? kHurried : kCalm);
   const bool ran = server_.phase != ServerFacts::Phase::kDown;
   while (clock_now() < until && !link_.wait_for_change(std::min<Duration>(kWatch, until - clock_now())))
-    if (ran && !find_postmaster(layout_)) break;
+    if (ran != find_postmaster(layout_).has_value()) break;
   instance_.reap();
   // A server that this process has started and that has ended. The tools' ends belong to their Child.
   if (const pid_t pid = observer_.sight().postmaster.pid; pid > 0) ::waitpid(pid, nullptr, WNOHANG);

@@ -16,8 +16,15 @@ static void each_field(cib::named_words::Is<Mark> auto& v, const auto& visit) {
   visit("confirmed", v.confirmed);
   visit("archived-timeline", v.archived.timeline);
   visit("archived-lsn", v.archived.lsn);
+  visit("used-timeline", v.used_timeline);
+  visit("disputes", v.disputes);
   visit("author", v.author);
   visit("resource", v.resource);
+}
+
+Mark Mark::begun_anew(const std::string& of_system) const {
+  return {
+      .system = of_system, .used_timeline = of_system == system ? used_timeline : 0, .resource = resource};
 }
 
 std::string Mark::text() const { return cib::named_words::words_of(*this); }

@@ -22,7 +22,15 @@ struct Mark {
   std::uint64_t confirmed = 0;
   cib::replication::Position archived;  // The author's Report::archived.
 
+  // The highest timeline that any copy was seen to have. A server that a person has restored and promoted
+  // takes the next number, and archives it, without a record.
+  std::uint32_t used_timeline = 0;
+  bool disputes = false;  // See Report::disputes. Another promotion does not end that.
+
   std::string resource;  // It tells this resource's directory from others on the host.
+
+  // For a new era or a new copy of that database.
+  Mark begun_anew(const std::string& of_system) const;
 
   bool operator==(const Mark&) const = default;
   std::string text() const;

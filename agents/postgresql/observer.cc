@@ -36,6 +36,8 @@ SELECT 'failover', slot_name FROM pg_replication_slots AS slot
 SELECT 'sender', slot_name, state, coalesce(flush_lsn, '0/0'), coalesce(replay_lsn, '0/0'),
   coalesce(host(client_addr), 'a socket')
   FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid WHERE application_name = slot_name;
+SELECT 'namesake', lower(application_name), coalesce(host(client_addr), 'a socket') FROM pg_stat_replication
+  WHERE state = 'streaming' AND pid NOT IN (SELECT active_pid FROM pg_replication_slots WHERE active AND slot_name = application_name);
 SELECT 'waiting', backend_xid FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND backend_xid IS NOT NULL
   ORDER BY age(backend_xid) DESC LIMIT 1;
 SELECT 'primary', pg_current_wal_flush_lsn(), pg_walfile_name(pg_current_wal_flush_lsn()), timeline_id, checkpoint_lsn,
@@ -125,6 +127,9 @@ void Observer::read_row(const Session::Row& row, const ClusterFacts& cluster, Se
   } else if (is("sender", 6)) {
     for (const auto& [node, name] : sight_.names)
       if (name == row[1]) facts.senders[node] = {row[2] == "streaming", lsn(3), lsn(4), row[5]};
+  } else if (is("namesake", 3)) {
+    for (const auto& [node, name] : sight_.names)
+      if (name == row[1] && node != cluster.self) facts.namesakes[node] = row[2];
   } else if (is("waiting", 2)) {
     facts.waiting_commit = leading_number<std::uint64_t>(row[1]);
   } else if (is("paused", 3)) {

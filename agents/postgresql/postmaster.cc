@@ -8,6 +8,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "agents/postgresql/config_files.h"
 #include "agents/postgresql/data_directory.h"
 #include "agents/postgresql/own_settings.h"
 #include "base/text.h"
@@ -76,14 +77,20 @@ Path orphan_note() { return Path(own_config()).replace_extension(".archiving"); 
 // A shutdown would wait until all WAL is archived. After SIGTERM the archiver begins no further file. If its
 // command is slow, only the archiver is killed, so that the command leaves no partial file in the archive.
 bool ends_in_order(const Layout& layout, pid_t pid, Duration patience) {
-  constexpr Milliseconds kArchiverPatience{500}, kLookAgain{100};
+  constexpr Milliseconds kCommandPatience{500}, kLibraryPatience{3000}, kLookAgain{100};
   const Time deadline = clock_now() + patience;
   const std::vector<pid_t> archivers = processes_titled(layout, "archiver");
-  for (const pid_t archiver : archivers) ::kill(archiver, SIGTERM);
+  // The agent cannot call an archive_library afterwards, so that gets a few seconds for the last segment.
+  const bool has_library = !archivers.empty() && settings_named_in({layout.config, layout.auto_config()})
+                                                     .value_or(NamedSettings())
+                                                     .contains("archive_library");
+  if (!has_library)
+    for (const pid_t archiver : archivers) ::kill(archiver, SIGTERM);
   ::kill(pid, SIGINT);
   ::kill(pid, SIGCONT);
   if (archivers.empty()) return ends_within(layout, pid, patience);
-  for (Duration wait = kArchiverPatience; !ends_within(layout, pid, wait); wait = kLookAgain) {
+  for (Duration wait = has_library ? kLibraryPatience : kCommandPatience; !ends_within(layout, pid, wait);
+       wait = kLookAgain) {
     if (clock_now() >= deadline) return false;
     if (!processes_titled(layout, "walsender").empty() ||
         !read_control(layout, layout.data).value_or(Control{}).clean)

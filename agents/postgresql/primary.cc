@@ -95,8 +95,10 @@ class Leader {
     });
   }
 
-  // The node says that it does not stream. What streams under its name may then be a copy of it.
+  // What confirms in this node's name may be a copy of it. A second server has that name, or the node says
+  // that it does not stream.
   bool denies(const std::string& node) const {
+    if (server_.namesakes.contains(node)) return true;
     const Report* report = standing_.report_of(node);
     return report != nullptr && (report->state == State::kConnecting || report->state == State::kStopped);
   }
@@ -294,6 +296,7 @@ class Leader {
     report_.oldest_wal = server_.oldest_wal;
     report_.rewindable = server_.rewindable;
     for (const auto& [node, peer] : at_.cluster.peers) describe_replica(node);
+    for (const auto& [node, address] : server_.namesakes) report_.impostors[node] = address;
   }
 
   void describe_replica(const std::string& node) {
@@ -330,7 +333,10 @@ bool was_restored(const Standing& standing, const Record& stored) {
   const bool has_led = mark.system == stored.system && mark.version.era == stored.version.era &&
                        mark.term == stored.version.term && mark.author == stored.primary;
   if (server.phase == ServerFacts::Phase::kReplica) return has_led || standing.has_gone_back();
-  if (server.phase != ServerFacts::Phase::kPrimary) return false;
+  // A base backup may have been taken while commits waited for nobody, so this must be known before it is
+  // ready.
+  if (server.phase != ServerFacts::Phase::kPrimary)
+    return standing.at.data.unfinished && standing.at.cluster.left_alone;
   // A replica that has replayed a switch is at the end of that segment, before the primary has flushed all of
   // it.
   const std::uint64_t size = standing.at.data.segment_size,

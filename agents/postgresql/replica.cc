@@ -125,6 +125,7 @@ class Follower {
     const Mark& mark = at_.mark;
     const std::uint64_t parted = divergence(at_.server.forks, at_.server.position, primary_.forks);
     if (!is_same_era() || mark.version.era != record_.version.era || parted == 0) return false;
+    if (mark.disputes) return true;
     if (mark.author == at_.cluster.self) return parted < mark.confirmed;
     return has_more_than_its_author() && mark.term + 1 == record_.version.term;
   }
@@ -132,7 +133,7 @@ class Follower {
   void dispute() {
     decision_.score = Decision::kNever;
     if (standing_.is_in_sync()) decision_.step = Decision::Step::kNewLife;
-    report_.disputes = true;
+    report_.disputes = decision_.mark.disputes = true;
     report_.obstacle = Obstacle::kRepairFailed;
     report_.detail = "it has transactions that the primary has lost, and is left as it is";
   }
@@ -197,7 +198,7 @@ class Follower {
         at_.now >= memory_.repair_after) {
       decision_.step = step;
       // It is no holder, and the primary admits it only when it has caught up.
-      decision_.mark = {.resource = at_.mark.resource};
+      decision_.mark = decision_.mark.begun_anew(record_.system);
       report_.state = step == Decision::Step::kRewind ? State::kRewinding : State::kCopying;
     }
   }

@@ -148,7 +148,9 @@ Result<void> check_directory(const Path& data) {
   if (std::error_code error; is_directory(data / "pg_wal", error))
     if (auto checked = check_replaceable(canonical(data / "pg_wal", error)); !checked) return checked;
   if (is_there(data / "recovery.signal"))
-    return fail(Errc::kInvalidConfig, "{} has a file recovery.signal; finish that recovery by hand first",
+    return fail(Errc::kInvalidConfig,
+                "{} has a file recovery.signal. If this copy is to become a replica, remove that file. Only "
+                "if it is to replace the database, finish that recovery by hand",
                 data.string());
   return {};
 }

@@ -1,5 +1,7 @@
 #include "agents/postgresql/steward.h"
 
+#include <algorithm>
+
 #include "base/mutation.h"
 #include "base/text.h"
 
@@ -42,7 +44,7 @@ std::optional<std::string> Steward::standby_slots(const Awaited& awaited) const 
 // A person has changed a value that was right at the last look. Three settings may also be a person's from
 // before the agent's time, unless they are empty.
 Result<Settings> Steward::settle(const Settings& lasting) {
-  const auto missing = missing_in_auto_config(layout_, lasting);
+  auto missing = missing_in_auto_config(layout_, lasting);
   if (!missing) return missing;
   for (const auto& [name, value] : *missing) {
     const bool is_changed = settled_.contains(name) && settled_.at(name) == value;
@@ -71,7 +73,7 @@ Result<bool> Steward::await(const Awaited& awaited, Settings lasting, Settings o
     lasting["synchronized_standby_slots"] = sight_.has_own_config ? std::nullopt : standby_slots(awaited);
   const auto missing = settle(lasting);
   if (!missing) return fail(missing.error());
-  const auto updated = sight_.has_own_config ? update_own_config(own) : Result<bool>(false);
+  auto updated = sight_.has_own_config ? update_own_config(own) : Result<bool>(false);
   const bool in_force =
       sight_.answers && wanted == sight_.standby_names && !missing->contains("synchronous_standby_names");
   if (!in_force) observer_.forget_proof();
@@ -93,12 +95,11 @@ Result<void> Steward::release_commits(const Awaited& in_force) {
 Result<void> Steward::set_source(const std::string& connection, const std::string& slot) {
   if (!sight_.runs) return {};
   const Settings source = {{"primary_conninfo", connection}, {"primary_slot_name", slot}};
-  const Result<void> set =
-      sight_.has_own_config && !mutation("identity-in-data")
-          ? update_own_config(source).map([&](bool changed) { reload_due_ |= changed; })
-          : missing_in_auto_config(layout_, source).and_then([&](const Settings& missing) {
-              return alter_system(missing);
-            });
+  Result<void> set = sight_.has_own_config && !mutation("identity-in-data")
+                         ? update_own_config(source).map([&](bool changed) { reload_due_ |= changed; })
+                         : missing_in_auto_config(layout_, source).and_then([&](const Settings& missing) {
+                             return alter_system(missing);
+                           });
   reload_if_due();
   return set;
 }

@@ -36,6 +36,14 @@ TEST_F(Deciding, AHolderThatSaysItDoesNotStreamIsDismissedWhoeverConfirmsInItsNa
   EXPECT_EQ(report.impostors, (std::map<std::string, std::string>{{"n1", "192.0.2.9"}}));
 }
 
+TEST_F(Deciding, AHolderWhoseNameASecondServerUsesIsDismissed) {
+  become_primary();
+  after();
+  at_.server.namesakes["n1"] = "192.0.2.9";
+  const Report report = after(Seconds(6)).report;
+  EXPECT_TRUE(report.dismissed.contains("n1") && report.impostors == at_.server.namesakes);
+}
+
 TEST_F(Deciding, WritesAreSaidToWaitByWhatIsInForce) {
   record_.holders.erase("n1");
   become_primary();
@@ -149,7 +157,7 @@ TEST_F(Deciding, OnlyWalOfThePrimarysHistoryIsArchived) {
   Origin origin{"db", 100, 256, 2};
   Report own{.state = State::kWaiting};
   const auto verdict = [&](const char* name) { return decide(name, origin, at_.cluster, own); };
-  EXPECT_EQ(verdict("000000020000000000000001"), Verdict::kWait);  // It may be chosen yet.
+  EXPECT_EQ(verdict("000000020000000000000001"), Verdict::kHold);  // It may be chosen yet.
   own.state = State::kRewinding;
   EXPECT_EQ(verdict("000000020000000000000000"), Verdict::kArchive);
   EXPECT_EQ(verdict("000000020000000000000001"), Verdict::kDiscard);  // Timeline 3 begins within it.

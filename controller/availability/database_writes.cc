@@ -16,7 +16,11 @@ DatabaseWrites database_writes(pugi::xml_node node_state, const std::string& res
                                     node_state, replication::pulse_attribute(resource))));
   if (copy.takes_writes()) return {kTaken};
   if (copy.obstacle() == replication::Obstacle::kOutdated) return {kUnknown};
-  if (copy.is(replication::State::kStopped) || copy.is(replication::State::kWaiting)) return {kNoServer};
+  // A restored primary lets commits wait until a person has chosen it. One that is being taken over does not.
+  const bool is_held =
+      copy.obstacle() == replication::Obstacle::kUnrecorded && copy.report && copy.report->gone_back;
+  if (!is_held && (copy.is(replication::State::kStopped) || copy.is(replication::State::kWaiting)))
+    return {kNoServer};
   return {kRefused,
           copy.obstacle() == replication::Obstacle::kNone ? copy.state_name() : name_of(copy.obstacle())};
 }

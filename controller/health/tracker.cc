@@ -30,6 +30,8 @@ std::map<std::string, const Finding*> present_findings(const Evaluation& evaluat
 Duration begin_after(const Finding& finding) {
   // In a node's first seconds of absence, its links still count as up, and health cannot tell the cause.
   if (!finding.host.empty() || finding.kind == "node-absent") return Tracker::kHostBeginAfter;
+  // After every switchover, the former primary of a database needs a moment to archive its last WAL.
+  if (finding.kind == "archive") return Seconds(60);
   return finding.kind == "no-quorum" ? Tracker::kNoQuorumBeginAfter : Tracker::kBeginAfter;
 }
 
