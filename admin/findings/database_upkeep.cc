@@ -23,6 +23,7 @@ class UpkeepJudge {
       judge_server(copy, *copy.report);
       judge_left_slots(copy);
       note_failover_slots(copy);
+      judge_timeline(copy);
     }
     note_pending_restarts();
     judge_archive_mode();
@@ -83,6 +84,23 @@ class UpkeepJudge {
                                   : "would hold back vacuum after a promotion of that node"),
            fmt::format("if nothing needs it any more, run this on {}: SELECT pg_drop_replication_slot({})",
                        copy.node, sql_text(slot))});
+  }
+
+  // A replica that streams tells a timeline only if it has seen one above the primary's.
+  void judge_timeline(const Copy& copy) {
+    const Copy* primary = database_.find(database_.primary);
+    if (primary == nullptr || !primary->report || !copy.report ||
+        !copy.is(cib::replication::State::kStreaming))
+      return;
+    const std::uint32_t used = copy.report->position.timeline, archived = primary->report->archived.timeline;
+    if (archived == 0 || used <= archived) return;
+    add(Grade::kWrong,
+        fmt::format("a copy of {} was promoted by hand to timeline {}, and the primary is on timeline {}. If "
+                    "that copy has archived its history, restores follow it, and lack what is written now",
+                    database_.id, used, archived),
+        fmt::format("switch over once, which gives the cluster the newest timeline: crm resource restart {} "
+                    "--rolling",
+                    shell_quoted(database_.clone)));
   }
 
   void note_failover_slots(const Copy& copy) {

@@ -119,8 +119,9 @@ class ReplicationJudge {
       case Obstacle::kUnrecorded:
         return fmt::format(
             "the cluster demotes it, unless it is unmanaged or in maintenance. Until then, what is written "
-            "there can be lost. Disable whatever else starts or promotes PostgreSQL on {}",
-            copy.node);
+            "there can be lost. If you have restored it on purpose, and no other node is the primary, choose "
+            "it: {}. Otherwise disable whatever else starts or promotes PostgreSQL on {}",
+            choice(copy.node), copy.node);
       case Obstacle::kNoConnection:
         return fmt::format(
             "check listen_addresses, pg_hba.conf and the replication role on the primary, and the network "

@@ -461,6 +461,14 @@ TEST_F(Replicated, HealthFailsIfOnlySomeNodesArchive) {
   EXPECT_THAT(all.front().text, HasSubstr("archive_mode on for n2, but not for n1"));
 }
 
+TEST_F(Replicated, HealthFailsWhileTheArchiveMayHaveANewerTimelineThanThePrimary) {
+  agent_.report("n1", {.state = State::kPrimary, .archived = {7, 0}}, "1010");
+  agent_.report("n2", {.state = State::kStreaming, .position = {8, 0}, .promotable = true}, "1000");
+  EXPECT_THAT(finding(), AllOf(HasSubstr("promoted by hand to timeline 8"), HasSubstr("--rolling")));
+  agent_.report("n1", {.state = State::kPrimary}, "1010");
+  EXPECT_THAT(findings(), IsEmpty());
+}
+
 TEST_F(Replicated, ADisputeNamesBothWaysOut) {
   leave_primary_alone({.state = State::kWaiting, .obstacle = Obstacle::kRepairFailed, .disputes = true});
   EXPECT_THAT(finding(), AllOf(HasSubstr("n2 has acknowledged transactions that the primary lacks"),

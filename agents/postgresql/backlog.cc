@@ -113,8 +113,13 @@ Result<void> collect_backlog(const Layout& layout, const Inspection& data, const
   };
   const Path wal = layout.data / "pg_wal";
   const std::vector<std::string> statuses = names_in(statuses_in(wal));
-  const std::vector<std::string> names =
+  std::vector<std::string> names =
       unarchived_files(names_in(wal), {statuses.begin(), statuses.end()}, facts, mark);
+  // A power loss can empty the label of a backup, which no recovery needs, and which the archive may have
+  // whole.
+  std::erase_if(names, [&](const std::string& name) {
+    return name.ends_with(".backup") && read_text(wal / name) == "";
+  });
   if (!names.empty())
     if (auto stored = store(); !stored) return stored;
   for (const std::string& name : names)

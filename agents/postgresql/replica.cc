@@ -140,6 +140,9 @@ class Follower {
 
   void stream() {
     report_.state = State::kStreaming;
+    // So that the others skip it, and health can say that the archive may have it.
+    if (decision_.mark.used_timeline > record_.timeline)
+      report_.position.timeline = decision_.mark.used_timeline;
     advance_mark(record_, {primary_.position.timeline, at_.server.position.lsn}, primary_.archived,
                  decision_.mark);
     decision_.store = record_;

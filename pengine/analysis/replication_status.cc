@@ -117,7 +117,7 @@ std::vector<engine::ResourceId> dependents_of(const engine::Configuration& confi
   for (std::size_t next = 0; next < found.size(); ++next)
     for (const engine::Colocation& each : config.colocations)
       if (each.score > 0 && config[each.primary].top == found[next] &&
-          each.primary_role != Role::kUnpromoted &&
+          each.primary_role != engine::Role::kUnpromoted &&
           std::ranges::count(found, config[each.dependent].top) == 0)
         found.push_back(config[each.dependent].top);
   return found;

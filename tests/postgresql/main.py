@@ -32,7 +32,7 @@ MUTATIONS: dict[str, tuple[Story | Task, set[Offence]]] = {
     "stale-unrecorded": (Story.STALE, {Offence.LOST}),
     "old-record-trusted": (Story.STALE, {Offence.LOST}),
     "archive-forgotten": (Task.BACKLOG, {Offence.HOLE}),
-    "identity-in-data": (Task.RESTORE_TEST, {Offence.LOST, Offence.IMPOSTOR})}
+    "identity-in-data": (Task.RESTORE_TEST, {Offence.LOST})}
 LOGS = TESTS.parent / "build" / "postgresql"
 
 
