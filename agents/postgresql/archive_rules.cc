@@ -79,6 +79,18 @@ bool settle_debts(const Standing& standing, const Record& stored, Record& next, 
   return at.cluster.holes_dismissed && next.debts == stored.debts;
 }
 
+std::vector<std::string> needless_files(const ServerFacts& server, std::uint64_t segment_size) {
+  if (server.checks.archive_error.empty()) return {};
+  std::vector<std::string> names = server.pending_of_former_timelines;
+  std::erase_if(names, [&](const std::string& name) {
+    const auto start = segment_start(name, segment_size);
+    return start ? leads_to({start->timeline, start->lsn + segment_size}, server.forks,
+                            server.position.timeline)
+                 : !name.ends_with(".partial");
+  });
+  return names;
+}
+
 Position first_unarchived(Position by_server, const DataFacts& data) {
   const auto file = wal_file(data.backlog.first, data.segment_size);
   return file && file->kind == WalFile::Kind::kSegment ? std::min(by_server, file->start) : by_server;
@@ -125,7 +137,8 @@ std::vector<std::string> unarchived_files(std::vector<std::string> names,
   std::erase_if(names, [&](const std::string& name) {
     const auto start = segment_start(name, data.segment_size);
     const bool is_ready = statuses.contains(name + ".ready");
-    if (!start) return !is_ready;
+    // No recovery reads a partial segment or a backup's label, and a power loss may have emptied the label.
+    if (!start) return !is_ready || !name.ends_with(".history");
     if (start->timeline == archived.timeline && start->lsn < archived.lsn) return true;
     const bool is_complete =
         start->timeline == data.wal.end.timeline && start->lsn + data.segment_size <= data.wal.end.lsn;

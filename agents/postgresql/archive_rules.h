@@ -15,6 +15,10 @@ void add_debt(const Mark& mark, Record& promotion);
 // Removes from `next` the debts that are paid or dismissed, and tells the others in the report. Returns
 // whether a person's dismissal has taken effect.
 bool settle_debts(const Standing& standing, const Record& stored, Record& next, Report& report);
+// After a promotion, PostgreSQL can try to archive the segment in which a former timeline ended. The archive
+// may have other content under that name, and the archiver then fails for ever. No recovery needs such a
+// file.
+std::vector<std::string> needless_files(const ServerFacts& server, std::uint64_t segment_size);
 // The earlier of what PostgreSQL's archiver and the agent's have yet to archive.
 Position first_unarchived(Position by_server, const DataFacts& data);
 

@@ -28,15 +28,6 @@ Result<void> make_empty_file(const Path& path) {
   return fail(Errc::kIo, "cannot make {}: {}", path.string(), std::strerror(errno));
 }
 
-Result<void> mark_done(const Layout& layout, const std::vector<std::string>& names) {
-  const Path statuses = statuses_in(layout.data / "pg_wal");
-  for (const std::string& name : names) {
-    if (auto made = make_empty_file(statuses / (name + ".done")); !made) return made;
-    ::unlink(beside(statuses / name, kReady).c_str());
-  }
-  return names.empty() ? Result<void>() : sync_to_disk(statuses);
-}
-
 // It must be on the file system of the WAL, or its files would have to be copied.
 Result<void> make_backlog_directory(const Layout& layout) {
   const Path directory = backlog_directory(layout);
@@ -66,6 +57,15 @@ Result<void> add_to_backlog(const Layout& layout, const std::string& name) {
 }
 
 }  // namespace
+
+Result<void> mark_done(const Layout& layout, const std::vector<std::string>& names) {
+  const Path statuses = statuses_in(layout.data / "pg_wal");
+  for (const std::string& name : names) {
+    if (auto made = make_empty_file(statuses / (name + ".done")); !made) return made;
+    ::unlink(beside(statuses / name, kReady).c_str());
+  }
+  return names.empty() ? Result<void>() : sync_to_disk(statuses);
+}
 
 std::vector<std::string> backlog_files(const Layout& layout) {
   std::vector<std::string> names = names_in(backlog_directory(layout));
@@ -113,13 +113,8 @@ Result<void> collect_backlog(const Layout& layout, const Inspection& data, const
   };
   const Path wal = layout.data / "pg_wal";
   const std::vector<std::string> statuses = names_in(statuses_in(wal));
-  std::vector<std::string> names =
+  const std::vector<std::string> names =
       unarchived_files(names_in(wal), {statuses.begin(), statuses.end()}, facts, mark);
-  // A power loss can empty the label of a backup, which no recovery needs, and which the archive may have
-  // whole.
-  std::erase_if(names, [&](const std::string& name) {
-    return name.ends_with(".backup") && read_text(wal / name) == "";
-  });
   if (!names.empty())
     if (auto stored = store(); !stored) return stored;
   for (const std::string& name : names)

@@ -14,6 +14,8 @@ std::vector<std::string> backlog_files(const Layout& layout);  // The oldest fir
 Origin backlog_origin(const Layout& layout);
 Backlog read_backlog(const Layout& layout);  // Without the error.
 
+// PostgreSQL takes these files of its pg_wal for archived from now on.
+Result<void> mark_done(const Layout& layout, const std::vector<std::string>& names);
 bool has_ready_files(const Layout& layout);  // PostgreSQL has noted files that are yet to be archived.
 // No server may be running. PostgreSQL takes the files for archived afterwards.
 Result<void> collect_backlog(const Layout& layout, const Inspection& data, const Mark& mark);

@@ -135,6 +135,7 @@ struct ServerFacts {
   // Only a primary has the rest, apart from `slots` and `oldest_wal`.
   std::uint64_t durable = 0;  // All WAL up to here would be replayed after a power loss.
   Position archived = {};     // See Report::archived.
+  std::vector<std::string> pending_of_former_timelines = {};  // Files that are yet to be archived.
   std::optional<Awaited> in_force = {};
   // By node, the address of a server that streams under its name, but without its slot.
   std::map<std::string, std::string> namesakes = {};
@@ -251,6 +252,7 @@ struct Decision {
   bool checkpoint = false;
   bool end_queries = false;
   std::set<std::string> drop_slots;  // Failover slots, by name.
+  std::vector<std::string> skip_archiving;  // See needless_files().
   bool end_dismissal = false;
   // Only a start as a primary puts lower limits in force. The action `promote` does that, before clients
   // come.

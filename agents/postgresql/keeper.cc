@@ -256,6 +256,8 @@ Result<void> Keeper::apply(const Decision& decision) {
   // A slot that cannot be made must not keep commits waiting for a lost replica.
   Result<void> slots = decision.slots ? steward_.keep_slots(*decision.slots) : Result<void>();
   if (slots) slots = steward_.drop_slots(decision.drop_slots);
+  for (const std::string& name : decision.skip_archiving)
+    if (mark_done(layout_, {name})) log(name + " is not archived, because no recovery needs it");
   if (decision.store && decision.store != data_.facts.record)
     if (auto stored = store_record(layout_, *decision.store); !stored) return stored;
   if (decision.write) {

@@ -227,8 +227,14 @@ void Observer::read_wal_directory(ServerFacts& facts, const Control& control) {
   if (facts.archived.timeline == 0) return;
   // PostgreSQL removes a segment only when it is archived.
   const std::uint64_t begin = std::max(oldest_wal_, facts.forks.empty() ? 0 : facts.forks.back().lsn);
-  facts.archived = first_pending(names_in(layout_.data / "pg_wal/archive_status"),
-                                 {facts.position.timeline, begin}, control.segment_size);
+  const std::vector<std::string> statuses = names_in(layout_.data / "pg_wal/archive_status");
+  facts.archived = first_pending(statuses, {facts.position.timeline, begin}, control.segment_size);
+  for (const Path status : statuses)
+    if (const auto file = status.extension() == ".ready"
+                              ? wal_file(status.stem().string(), control.segment_size)
+                              : std::nullopt;
+        file && file->start.timeline < facts.position.timeline)
+      facts.pending_of_former_timelines.push_back(status.stem());
 }
 
 // The checkpointer decides whether commits wait at all, and reads its settings only between two pieces of

@@ -60,6 +60,7 @@ class Leader {
       admit();
       watch_commits();
       note_progress();
+      decision_.skip_archiving = needless_files(server_, at_.data.segment_size);
       decision_.end_dismissal = settle_debts(standing_, stored_, next_, report_);
     }
     const bool is_in_doubt = !unheard.empty() || is_disputed();

@@ -188,6 +188,18 @@ TEST_F(Deciding, AReplicaAtTheEndOfASwitchedSegmentIsNotAheadOfItsPrimary) {
   EXPECT_TRUE(after().disown);
 }
 
+TEST_F(Deciding, AFailingArchiverIsSparedTheSegmentInWhichAFormerTimelineEnded) {
+  become_primary();
+  at_.data.segment_size = 256;
+  at_.server.forks = {{1, 100}, {2, 500}};
+  const std::vector<std::string> needless = {"000000020000000000000001", "000000020000000000000001.partial"};
+  at_.server.pending_of_former_timelines = {"00000002.history", "000000020000000000000000", needless[0],
+                                            needless[1]};
+  EXPECT_TRUE(after().skip_archiving.empty());
+  at_.server.checks.archive_error = "it fails";
+  EXPECT_EQ(after().skip_archiving, needless);
+}
+
 TEST_F(Deciding, WithoutAPrimaryOnlyTheCleanlyStoppedLastOneArchives) {
   shut_down_cleanly();
   Origin origin{"db", 100, 256, 3};
