@@ -6,8 +6,8 @@
 #include <set>
 #include <tuple>
 
-#include "admin/findings/database_archive.h"
-#include "admin/findings/database_upkeep.h"
+#include "admin/findings/database/archive.h"
+#include "admin/findings/database/upkeep.h"
 #include "base/shell_quoted.h"
 #include "cib/reading/resources.h"
 #include "report/format/output.h"

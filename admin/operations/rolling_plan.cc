@@ -2,7 +2,7 @@
 
 #include <fmt/ranges.h>
 
-#include "admin/findings/database_upkeep.h"
+#include "admin/findings/database/upkeep.h"
 #include "admin/findings/services.h"
 #include "admin/operations/operations.h"
 #include "base/shell_quoted.h"

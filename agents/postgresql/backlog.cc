@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "agents/postgresql/wal_reader.h"
+#include "agents/postgresql/decision/wal_reader.h"
 
 namespace systole::agents::postgresql {
 namespace {

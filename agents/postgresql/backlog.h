@@ -4,8 +4,8 @@
 
 #include <functional>
 
-#include "agents/postgresql/archive_rules.h"
 #include "agents/postgresql/data_directory.h"
+#include "agents/postgresql/decision/archive_rules.h"
 
 namespace systole::agents::postgresql {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 #include "base/result.h"
 #include "ipc/client.h"
 #include "pengine/analysis/whatif.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "agents/postgresql/child.h"
+#include "agents/postgresql/decision/wal_reader.h"
 #include "agents/postgresql/own_settings.h"
-#include "agents/postgresql/wal_reader.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {

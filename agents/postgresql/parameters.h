@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "agents/agent.h"
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 namespace systole::agents::postgresql {
 

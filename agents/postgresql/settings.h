@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "agents/agent.h"
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 #include "agents/postgresql/disk.h"
 #include "agents/postgresql/owner.h"
 #include "agents/postgresql/parameters.h"

@@ -281,7 +281,7 @@ def real_jobs(suite):
             "system-test_failover", "system-test_guides", "roll-test_servers", "unit", "asan-core",
             "servers-test_real_servers.packages", "storage-test_gfs2")
         for file, wanted in (("cib/document.cc", (failover, guides, unit, asan)), ("web/ui/style.css", (failover, guides, unit)),
-                             ("agents/postgresql/decision.h", (failover, guides, roll, unit, asan)),
+                             ("agents/postgresql/decision/decision.h", (failover, guides, roll, unit, asan)),
                              ("debian/control", (failover, guides, unit, packages)),
                              ("tests/lab/power.sh", (failover, guides, unit)),
                              ("tests/unknown/data", names), ("tests/web/removed.py", names), ("cib/document_test.cc", (unit, asan)),

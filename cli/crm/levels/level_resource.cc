@@ -12,7 +12,7 @@
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/operations.h"
-#include "cli/crm/commands/rolling_restart.h"
+#include "cli/crm/planned/rolling_restart.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
 #include "cli/crm/support/tools.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 namespace systole::agents::postgresql {
 

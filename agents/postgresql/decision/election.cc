@@ -1,8 +1,8 @@
 // There is no primary: may this node become it?
 #include <algorithm>
 
-#include "agents/postgresql/archive_rules.h"
-#include "agents/postgresql/standing.h"
+#include "agents/postgresql/decision/archive_rules.h"
+#include "agents/postgresql/decision/standing.h"
 
 namespace systole::agents::postgresql {
 namespace {

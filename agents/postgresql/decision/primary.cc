@@ -1,8 +1,8 @@
 // This node is promoted: which replicas are holders, and for which do commits wait?
 #include <algorithm>
 
-#include "agents/postgresql/archive_rules.h"
-#include "agents/postgresql/standing.h"
+#include "agents/postgresql/decision/archive_rules.h"
+#include "agents/postgresql/decision/standing.h"
 #include "base/mutation.h"
 
 namespace systole::agents::postgresql {

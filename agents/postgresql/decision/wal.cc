@@ -1,4 +1,4 @@
-#include "agents/postgresql/wal.h"
+#include "agents/postgresql/decision/wal.h"
 
 #include <fmt/format.h>
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "agents/postgresql/mark.h"
-#include "agents/postgresql/wal.h"
+#include "agents/postgresql/decision/mark.h"
+#include "agents/postgresql/decision/wal.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "cib/reading/replication.h"
@@ -251,7 +251,7 @@ struct Decision {
   bool disown = false;
   bool checkpoint = false;
   bool end_queries = false;
-  std::set<std::string> drop_slots;  // Failover slots, by name.
+  std::set<std::string> drop_slots;         // Failover slots, by name.
   std::vector<std::string> skip_archiving;  // See needless_files().
   bool end_dismissal = false;
   // Only a start as a primary puts lower limits in force. The action `promote` does that, before clients

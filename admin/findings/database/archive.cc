@@ -1,4 +1,4 @@
-#include "admin/findings/database_archive.h"
+#include "admin/findings/database/archive.h"
 
 #include "base/shell_quoted.h"
 #include "report/format/output.h"

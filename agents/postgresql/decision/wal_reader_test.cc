@@ -1,4 +1,4 @@
-#include "agents/postgresql/wal_reader.h"
+#include "agents/postgresql/decision/wal_reader.h"
 
 #include <gtest/gtest.h>
 

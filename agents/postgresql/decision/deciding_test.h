@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 namespace systole::agents::postgresql {
 

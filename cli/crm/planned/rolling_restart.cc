@@ -1,4 +1,4 @@
-#include "cli/crm/commands/rolling_restart.h"
+#include "cli/crm/planned/rolling_restart.h"
 
 #include "admin/changes/forecast.h"
 #include "admin/operations/rolling_restart.h"

@@ -1,4 +1,4 @@
-#include "agents/postgresql/mark.h"
+#include "agents/postgresql/decision/mark.h"
 
 #include "cib/reading/named_words.h"
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "agents/postgresql/wal.h"
+#include "agents/postgresql/decision/wal.h"
 
 namespace systole::agents::postgresql {
 

@@ -1,7 +1,7 @@
 // Restored copies, and primaries that were shut down cleanly.
 #include <functional>
 
-#include "agents/postgresql/deciding_test.h"
+#include "agents/postgresql/decision/deciding_test.h"
 
 namespace systole::agents::postgresql {
 namespace {

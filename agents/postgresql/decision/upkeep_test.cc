@@ -1,6 +1,6 @@
 // Identities, settings that are not in force, slots and the archive.
-#include "agents/postgresql/archive_rules.h"
-#include "agents/postgresql/deciding_test.h"
+#include "agents/postgresql/decision/archive_rules.h"
+#include "agents/postgresql/decision/deciding_test.h"
 
 namespace systole::agents::postgresql {
 namespace {

@@ -1,10 +1,10 @@
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 #include <gtest/gtest.h>
 
 #include <functional>
 
-#include "agents/postgresql/deciding_test.h"
+#include "agents/postgresql/decision/deciding_test.h"
 
 namespace systole::agents::postgresql {
 namespace {

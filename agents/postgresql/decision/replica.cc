@@ -1,7 +1,7 @@
 // Another node is the primary: how does this one come to stream from it?
 #include <algorithm>
 
-#include "agents/postgresql/standing.h"
+#include "agents/postgresql/decision/standing.h"
 
 namespace systole::agents::postgresql {
 namespace {

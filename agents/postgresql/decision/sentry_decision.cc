@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "agents/postgresql/standing.h"
+#include "agents/postgresql/decision/standing.h"
 
 namespace systole::agents::postgresql {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <random>
 
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 namespace systole::agents::postgresql::model {
 namespace {

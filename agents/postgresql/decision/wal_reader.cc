@@ -1,5 +1,5 @@
 // The layout has been the same since PostgreSQL 9.5. Numbers have the machine's byte order.
-#include "agents/postgresql/wal_reader.h"
+#include "agents/postgresql/decision/wal_reader.h"
 
 #include <algorithm>
 #include <boost/crc.hpp>

@@ -1,8 +1,8 @@
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 #include <algorithm>
 
-#include "agents/postgresql/standing.h"
+#include "agents/postgresql/decision/standing.h"
 #include "base/mutation.h"
 
 namespace systole::agents::postgresql {

@@ -1,8 +1,8 @@
-#include "agents/postgresql/archive_rules.h"
+#include "agents/postgresql/decision/archive_rules.h"
 
 #include <algorithm>
 
-#include "agents/postgresql/standing.h"
+#include "agents/postgresql/decision/standing.h"
 #include "base/mutation.h"
 #include "cib/reading/named_words.h"
 

@@ -1,7 +1,7 @@
 // What the parts of decide() share: which record counts, and what it says of this node. Pure.
 #pragma once
 
-#include "agents/postgresql/decision.h"
+#include "agents/postgresql/decision/decision.h"
 
 namespace systole::agents::postgresql {
 

@@ -1,4 +1,4 @@
-#include "admin/findings/database_upkeep.h"
+#include "admin/findings/database/upkeep.h"
 
 #include <fmt/ranges.h>
 
