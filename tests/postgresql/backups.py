@@ -106,18 +106,18 @@ class Backups:
         return self.site.lab.spawn(node, *self._owners_shell(node, script), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                                    stderr=subprocess.DEVNULL)
 
-    def restore(self, backup: Backup, node: str, directory: str, until: str | None = None) -> None:
+    def restore(self, backup: Backup, node: str, directory: str, until: str | None = None, action: str = "promote") -> None:
         """Replaces the directory's content. A server that is started there recovers from the archive, and becomes a primary.
 
-        It recovers to the archive's end, or to `until`, which is a time as PostgreSQL's now() gives it.
+        It recovers to the archive's end, or to `until`, which is a time as PostgreSQL's now() gives it. There it takes `action`.
         """
         if backup.by_pgbackrest:
-            target = f"--type=time --target={shlex.quote(until)} --target-action=promote" if until else ""
+            target = f"--type=time --target={shlex.quote(until)} --target-action={action}" if until else ""
             self.as_owner(node, f"mkdir -p -m 700 {directory}; "
                                 f"{PGBACKREST} --pg1-path={directory} --set={backup.name} --delta {target} restore")
             return
         lines = [f"restore_command = '{self.archiver.restore_command(directory)}'"]
-        lines += [f"recovery_target_time = '{until}'", "recovery_target_action = 'promote'"] if until else []
+        lines += [f"recovery_target_time = '{until}'", f"recovery_target_action = '{action}'"] if until else []
         self.as_owner(node, f"mkdir -p {directory}; cd {directory}; find . -mindepth 1 -delete; cp -a {backup.name}/. .; "
                             f"rm -f standby.signal; touch recovery.signal; sync --file-system .; "
                             f"printf '%s\\n' {shlex.join(lines)} >>postgresql.auto.conf")

@@ -21,8 +21,11 @@ CONFIRMERS = "select count(*) from pg_stat_replication where sync_state <> 'asyn
 def restore(pair, backups, backup, primary, until=None):
     pair.maintenance("on")
     pair.shell(primary, f"{pair.ctl} stop")
-    backups.restore(backup, primary, pair.data, until)
+    backups.restore(backup, primary, pair.data, until, "pause")
     pair.shell(primary, f"{pair.ctl} start")
+    if until:
+        pair.wait_value(primary, "select pg_get_wal_replay_pause_state()", "paused")
+        pair.sql(primary, "select pg_wal_replay_resume()")
     pair.wait_value(primary, "select pg_is_in_recovery()", "f")
     timeline = pair.timeline(primary)
     pair.shell(primary, f"crm node status-attr {primary} set db-chosen true")
@@ -61,6 +64,49 @@ def restores(suite, archiver):
             backups.flush(pair.wait_whole())
             pair.wait_healthy()
             expect((rows := backups.rows(first, "n1")) == set(pair.acknowledged), f"it has {rows} of {pair.acknowledged}")
+
+
+def mistaken_restores(suite):
+    with Pair.up(Installation(segment=1, settings=SMALL_WAL, archiver=Archiver.PGBACKREST)) as pair:
+        backups = Backups(pair.site)
+        pair.begin()
+        first = backups.take("n1")
+
+        def recover_by_hand(node):
+            pair.maintenance("on")
+            pair.shell(node, f"{pair.ctl} stop")
+            backups.restore(first, node, pair.data)
+            pair.shell(node, f"{pair.ctl} start")
+            pair.wait_value(node, "select pg_is_in_recovery()", "f")
+            pair.wait_report(node, "obstacle", "unrecorded")
+
+        def expect_whole_archive(primary):
+            backups.flush(pair.wait_whole(primary))
+            pair.wait_healthy()
+            expect((rows := backups.rows(first, "n1")) == set(pair.acknowledged), f"it has {rows} of {pair.acknowledged}")
+
+        with suite.step("a restored copy that is chosen while it is stopped is promoted, and not the replica"):
+            recover_by_hand("n1")
+            pair.shell("n1", f"{pair.ctl} stop; crm node status-attr n1 set db-chosen true")
+            pair.maintenance("off")
+            expect_whole_archive("n1")
+        with suite.step("after a restore on the replica by mistake, health fails until a switchover has passed its timeline"):
+            recover_by_hand("n2")
+            pair.shell("n2", f"{pair.ctl} stop; find {pair.data} -mindepth 1 -delete")
+            pair.maintenance("off")
+            pair.wait_finding("n1", "promoted by hand")
+            pair.wait_whole("n1")
+            pair.switch_over("n2")
+            expect_whole_archive("n2")
+        with suite.step("a restore on the primary is given up, and the replica goes on with a later timeline"):
+            recover_by_hand("n2")
+            abandoned = pair.timeline("n2")
+            pair.shell("n2", f"{pair.ctl} stop; find {pair.data} -mindepth 1 -delete")
+            pair.maintenance("off")
+            pair.wait_whole("n1")
+            expect(pair.timeline("n1") > abandoned, pair.state())
+            pair.shell("n1", "crm node status-attr n1 set db-dismiss-holes true")
+            expect_whole_archive("n1")
 
 
 def restores_with_pgbackrest(suite):
@@ -152,5 +198,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (restores_with_pgbackrest, restores_with_pg_basebackup, restore_without_archive, outside_copies)
+    SCENARIOS = (restores_with_pgbackrest, restores_with_pg_basebackup, restore_without_archive, mistaken_restores,
+                 outside_copies)
     main("postgresql-backups", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))
