@@ -302,6 +302,10 @@ TEST_F(Replicated, TheChoiceIsAHolderOrElseTheLongestCopy) {
   agent_.report(
       "n3",
       {.state = State::kWaiting, .position = {2, 9}, .obstacle = Obstacle::kStale, .nodes = {"n1", "n2"}});
+  EXPECT_THAT(finding(), HasSubstr("n3 set db-chosen"));  // On one timeline, it has all that the holder has.
+  agent_.report(
+      "n3",
+      {.state = State::kWaiting, .position = {3, 9}, .obstacle = Obstacle::kStale, .nodes = {"n1", "n2"}});
   EXPECT_THAT(finding(), AllOf(HasSubstr("may be on n1, and"), HasSubstr("n2 set db-chosen")));
   agent_.record({"n1"});
   EXPECT_THAT(finding(), HasSubstr("n3 set db-chosen"));
@@ -377,7 +381,7 @@ TEST_F(Replicated, WalThatTheArchiveLacksIsWrong) {
   agent_.report("n1", {.state = State::kPrimary, .checks = {.archive_error = "why"}}, "1010");
   EXPECT_THAT(finding(), HasSubstr("wrong archive: db on n1 does not archive its WAL (why)"));
   agent_.report("n1", {.state = State::kPrimary, .holes = {{"n2", "A to C"}}}, "1010");
-  EXPECT_THAT(finding(), AllOf(HasSubstr("wrong archive: the WAL archive of db has a hole: A to C"),
+  EXPECT_THAT(finding(), AllOf(HasSubstr("wrong upkeep: the WAL archive of db has a hole: A to C"),
                                HasSubstr("new base backup"), HasSubstr("n1 set db-dismiss-holes true")));
   agent_.report("n1", {.state = State::kPrimary, .owed = {{"n3", "A to C"}}}, "1010");
   EXPECT_THAT(finding(),

@@ -453,6 +453,8 @@ Result<Decision> Keeper::round() {
   Result<void> told = announces ? tell(decision.report, decision.score) : Result<void>();
   Result<void> applied = apply(decision);
   memory_.apply_error = error_of(applied);
+  // A promotion waits to hear of this, and a start would delay the next report.
+  if (applied && decision.store && decision.report.record) decision.report.record = decision.store;
   if (!announces) told = tell(decision.report, decision.score);
   // A primary must not start without the setting that makes its commits wait.
   if (decision.step == Decision::Step::kResume && !applied) told = applied;
