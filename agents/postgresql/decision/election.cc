@@ -223,6 +223,12 @@ bool run_as_replica(const Standing& standing, Memory& memory, Decision& decision
   const Situation& at = standing.at;
   const bool runs = keep_running(standing, memory, decision);
   offer_takeover(standing, memory, decision);
+  // A dormant node wakes when it sees the record of another's promotion, which waits until it has stored
+  // that.
+  if (decision.step == Decision::Step::kStart && standing.is_in_sync() && !standing.has_gone_back() &&
+      standing.record && standing.record->primary != at.cluster.self && at.data.record &&
+      at.data.record->version.era == standing.record->version.era)
+    decision.store = standing.record;
   if (!runs) return false;
   // A primary that was stopped may come back with older data, and would then overwrite this copy's WAL.
   const Report* former = standing.record ? standing.report_of(standing.record->primary) : nullptr;

@@ -166,6 +166,13 @@ TEST_F(Deciding, ADormantNodeThatIsNotPromotedStartsForAHolderThatNeedsItsWal) {
   EXPECT_EQ(after(Seconds(30)).step, Step::kStart);
 }
 
+TEST_F(Deciding, ADormantNodeStoresTheRecordOfAnotherPromotionBeforeItStarts) {
+  shut_down_cleanly();
+  record({{100, 3, 0}, "db", "n1", 2, 4, 800, record_.holders});
+  const Decision decision = after();
+  EXPECT_TRUE(decision.step == Step::kStart && decision.store == at_.cluster.record);
+}
+
 TEST_F(Deciding, ItNeedsANewTimelineIfAnybodyMayHaveMoreOfTheOldOne) {
   shut_down_cleanly();
   restart();
