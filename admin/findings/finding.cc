@@ -67,6 +67,10 @@ const char* Finding::kind_name() const {
                                      "lock-manager",
                                      "roll",
                                      "drill",
+                                     "bad-update",
+                                     "start-held",
+                                     "power-on",
+                                     "unknown",
                                      "busy"};
   static_assert(kNames.size() == static_cast<std::size_t>(Kind::kBusy) + 1);
   return kNames.at(static_cast<std::size_t>(kind));

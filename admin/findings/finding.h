@@ -31,6 +31,8 @@ struct Fix {
     kStopWaiting,
     kSetExpectedVotes,
     kStartWithout,
+    kResumeRoll,
+    kAbandonRoll,
     kExplain
   };
   Kind kind = Kind::kCleanup;
@@ -105,6 +107,10 @@ struct Finding {
     kLockManager,
     kRoll,
     kDrill,
+    kBadUpdate,
+    kStartHeld,
+    kPowerOn,
+    kUnknown,
     kBusy
   };
   // kHost: only the host that was asked can see it, and each host may have its own. kCluster: all members of
@@ -123,6 +129,8 @@ struct Finding {
   // `group` stands for their objects that are in it. Both may be empty.
   std::string cause = {};
   std::string group = {};
+  // The identity() of the finding that alone explains this one. Empty: this one has a cause of its own.
+  std::string follows = {};
 
   // "AREA/KIND/OBJECT". It stays the same while a problem lasts, whatever happens to the text. Findings that
   // share it are parts of one problem, such as a resource that is kept off two nodes.

@@ -27,6 +27,7 @@ struct Move {
   bool force = false;     // Even if it runs there already.
   bool promoted = false;  // Only that role.
   bool predicts = true;   // Asks the scheduler, and warns if the resource will not get there.
+  bool may_stop = false;  // Even if it then stops, and cannot start anywhere.
 };
 struct Ban {
   std::string resource;
@@ -110,6 +111,7 @@ struct SetLevels {
 // Confirms that all missing members are off, and gives this partition quorum if it has none.
 struct StartWithout {
   Words nodes;  // It may leave out those that are known to be off.
+  bool ignore_power = false;  // Even if a fencing device says that one of them is on.
 };
 
 using Operation = std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,

@@ -62,6 +62,10 @@ Json fix_json(const cli::Fix& fix) {
     case kStartWithout:
       return request(fmt::format("Start without {}", fmt::join(fix.nodes, ", ")), "start-without",
                      {{"nodes", fix.nodes}});
+    case kResumeRoll:
+      return request("Resume the roll", "resume-roll");
+    case kAbandonRoll:
+      return request("Abandon the roll", "abandon-roll");
     case kExplain:
       return {{"label", "Explain " + fix.object}, {"form", "explain"}, {"resource", fix.object}};
     case kAddDevice:
