@@ -462,12 +462,14 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   EXPECT_TRUE(has(said("quorum"), "crm cluster start-without beta gamma")) << said("quorum");
   input.info.waiting_for_all = false;
   input.info.votes = 1;
-  EXPECT_TRUE(has(said("quorum"), "corosync-quorumtool -e 1")) << said("quorum");
+  EXPECT_TRUE(has(said("quorum"), "start-without beta gamma (it asks their power switches"))
+      << said("quorum");
+  EXPECT_FALSE(has(said("quorum"), "corosync-")) << said("quorum");
   for (const bool waiting : {false, true}) {  // One of them runs: votes are not to be changed.
     input.info.waiting_for_all = waiting;
     input.info.peers[0].heard = true;
     EXPECT_TRUE(has(said("quorum"), "fix what keeps the running nodes out")) << said("quorum");
-    EXPECT_FALSE(has(said("quorum"), "corosync-")) << said("quorum");
+    EXPECT_FALSE(has(said("quorum"), "start-without")) << said("quorum");
   }
 
   input = whole;  // All nodes, and no arbitrator.

@@ -274,31 +274,28 @@ void MembershipChecks::check_quorum() {
   std::vector<std::string> absent;
   for (const auto& node : info_.nodes)
     if (!node.member) absent.push_back(plain_name(node.id));
-  if (!info_.quorate && info_.waiting_for_all) {
+  if (!info_.quorate) {
     wrong({kNoQuorum},
-          fmt::format("there is none yet: wait_for_all waits until all {} nodes have been seen",
-                      info_.nodes.size()),
-          !may_be_off ? votes_remedy()
-                      : fmt::format("start the missing nodes; if you have verified that they are off: {}",
-                                    pengine::start_without(absent)));
-    if (may_be_off && info_.votes >= info_.threshold) findings_.back().fixes = {{Fix::Kind::kStopWaiting}};
-  } else if (!info_.quorate) {
-    wrong({kNoQuorum},
-          fmt::format("this partition has no quorum: it has {} of {} votes, and needs {}", info_.votes,
-                      info_.expected_votes, info_.threshold),
+          info_.waiting_for_all
+              ? fmt::format("there is none yet: wait_for_all waits until all {} nodes have been seen",
+                            info_.nodes.size())
+              : fmt::format("this partition has no quorum: it has {} of {} votes, and needs {}", info_.votes,
+                            info_.expected_votes, info_.threshold),
           votes_remedy());
-    if (may_be_off && !absent.empty())
-      findings_.back().remedy +=
-          fmt::format("; if you have verified that they are off and will stay off: corosync-quorumtool -e {}",
-                      info_.votes);
-    if (may_be_off) findings_.back().fixes = {{.kind = Fix::Kind::kSetExpectedVotes, .votes = info_.votes}};
+    if (may_be_off && !absent.empty()) {
+      findings_.back().remedy += fmt::format(
+          "; if you have verified that they are off and will stay off: {} (it asks their power switches "
+          "first)",
+          pengine::start_without(absent));
+      findings_.back().fixes = {{.kind = Fix::Kind::kStartWithout, .nodes = absent}};
+    } else if (may_be_off) {
+      findings_.back().fixes = {{.kind = Fix::Kind::kSetExpectedVotes, .votes = info_.votes}};
+    }
   } else if (info_.votes < info_.expected_votes && info_.votes <= info_.threshold && !info_.two_node) {
     note(fmt::format("{} of {} votes, {} needed: losing one more node loses quorum", info_.votes,
                      info_.expected_votes, info_.threshold),
          votes_remedy());
   }
-  if (!info_.quorate && may_be_off && !absent.empty())
-    findings_.back().fixes.push_back({.kind = Fix::Kind::kStartWithout, .nodes = absent});
   check_device();
   if (info_.nodes.size() == 2 && !info_.two_node && !has_device() && !confs_differ())
     note("two nodes without two_node and without a device: the loss of one stops the other",

@@ -15,6 +15,8 @@ Findings planned_work_findings(const cib::Document& document, WallTime now) {
                         (roll->needs_person ? "the roll needs you: " : "a roll is under way: ") + roll->text,
                         roll->needs_person ? roll->remedy : "crm cluster roll --follow shows its progress",
                         Finding::Kind::kRoll});
+  if (const auto record = cib::roll::read(document); record && !record->halted.empty())
+    findings.back().fixes = {{Fix::Kind::kResumeRoll}, {Fix::Kind::kAbandonRoll}};
   for (const pugi::xml_node state : cib::all_node_states(document)) {
     if (leading_number<std::int64_t>(cib::transient_value(state, kDrillAttribute)) <= epoch_seconds(now))
       continue;
