@@ -9,7 +9,8 @@ namespace {
 
 // Stored as the cause, in the order of ClusterEvent::Kind.
 constexpr std::array<std::string_view, ClusterEvent::Kind_ARRAYSIZE> kClusterCauses = {
-    "node-lost", "node-left", "node-joined", "quorum-lost", "quorum-regained", "cleanup"};
+    "node-lost", "node-left",   "node-joined", "quorum-lost", "quorum-regained", "cleanup",
+    "roll-turn", "roll-halted", "roll-ended",  "drill-began", "drill-passed",    "drill-failed"};
 
 Entry cluster_entry(std::string series, ClusterEvent::Kind kind, const std::string& node,
                     const std::string& by, const std::string& resource) {
