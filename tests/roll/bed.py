@@ -88,12 +88,19 @@ class Bed(Cluster):
 
 
 @contextlib.contextmanager
-def bed(suite, count, **description):
+def systemd_layer():
+    """A layer for a lab, with the stand-in for systemd and the key with which the nodes log in to each other."""
     with tempfile.TemporaryDirectory(prefix="systole-roll-") as layer:
         for folder in ("bin", "share"):
             os.makedirs(f"{layer}/usr/{folder}")
         shutil.copy(pathlib.Path(__file__).with_name("systemctl"), f"{layer}/usr/bin")
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", f"{layer}/usr/share/lab-key"], check=True)
+        yield layer
+
+
+@contextlib.contextmanager
+def bed(suite, count, **description):
+    with systemd_layer() as layer:
         with suite.laboratory(count, token=1500, two_node=count == 2, provider="ring", layers=[layer],
                               daemon=["/usr/bin/systemctl", "boot"], **description) as lab:
             site = Bed(lab)
