@@ -28,12 +28,14 @@ struct Move {
   bool promoted = false;  // Only that role.
   bool predicts = true;   // Asks the scheduler, and warns if the resource will not get there.
   bool may_stop = false;  // Even if it then stops, and cannot start anywhere.
+  bool marked = true;     // See cib/tree/marks.h.
 };
 struct Ban {
   std::string resource;
   std::string node;  // Empty: where it runs.
   std::optional<Lifetime> lifetime;
   bool promoted = false;
+  bool marked = true;  // See cib/tree/marks.h.
 };
 struct ClearMoves {
   std::string resource, node;   // Empty: all.

@@ -29,6 +29,12 @@ class Console {
   virtual bool colour() const = 0;  // Standard output is a terminal that shows colours.
 };
 
+struct TcpPort {
+  std::string host;  // A name or an address.
+  unsigned port = 0;
+  auto operator<=>(const TcpPort&) const = default;
+};
+
 struct Context {
   std::string name;               // The tool's: "cibadmin".
   std::vector<std::string> args;  // Without the name.
@@ -38,6 +44,8 @@ struct Context {
   std::map<std::string, std::string> environment;
   std::function<WallTime()> now;
   std::function<Result<std::unique_ptr<Session>>(const SessionChoice&)> open;
+  // Connects to all at once, and answers for each within a few seconds. Null: no other host is contacted.
+  std::function<std::vector<Result<void>>(const std::vector<TcpPort>&)> try_ports;
 
   std::string variable(const std::string& key) const;  // Of the environment; empty when not set.
   Result<std::unique_ptr<Session>> session() const { return open(choice); }
