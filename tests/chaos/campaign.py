@@ -9,7 +9,7 @@ from judge import Outcome, Verdict, judge
 from lab.campaigns import BREAKDOWNS, Driver
 from lab.client import labs_directory
 from lab.products import Manager
-from plan import SICK_DISKS, TOKEN, Plan
+from plan import TOKEN, Plan
 from products import lab_for
 from rounds import Round
 from stalls import StallWatch
@@ -44,10 +44,10 @@ class Campaign(Driver):
         self.stalls = StallWatch(labs_directory())
 
     def _play(self, plan: Plan, product: Manager) -> Result:
-        name, began = f"{plan.seed}-{'past' if plan.past else product.name.lower()}", time.time()
+        name, began = f"{plan.seed}-{'past' if plan.past else 'chores' if plan.agenda else product.name.lower()}", time.time()
         verdict, problem, kept, spotless = None, "", None, False
         try:
-            with (lab_for(product, f"chaos-{os.getpid()}-{name}", plan.hosts, plan.has(SICK_DISKS)) as lab,
+            with (lab_for(product, f"chaos-{os.getpid()}-{name}", plan) as lab,
                   contextlib.closing(Round(lab, plan, product, self.interrupted)) as game):
                 try:
                     game.set_up()

@@ -3,10 +3,12 @@ import dataclasses
 import math
 from collections.abc import Iterator
 
+from chores import ROLLS, Chore, Ending
 from contact import LEAVING, STAYING_OUT
+from deeds import all_undone
 from health import Health
-from patience import IN_FLIGHT, broken
-from plan import ACTION_TIMEOUT, KILLS, MONITOR_TIMEOUT, Command, Fault
+from patience import IN_FLIGHT, SHAKING, broken
+from plan import ACTION_TIMEOUT, BY_COMMAND, KILLS, MONITOR_TIMEOUT, Command, Fault
 from records import ADDRESS, DB, RESOURCES, STORE, Record, What
 from spans import deadline
 from truth import Truth
@@ -64,7 +66,7 @@ def interruptions(nodes: list[str], records: list[Record]) -> Iterator[Interrupt
 class Causes:
     def __init__(self, health: Health) -> None:
         self.health, self.contact, self.records = health, health.contact, health.records
-        self.every = [*self._of_nodes(), *self._of_quorum(), *self._of_failures(), *self._of_commands()]
+        self.every = [*self._of_nodes(), *self._of_quorum(), *self._of_failures(), *self._of_commands(), *self._of_chores()]
 
     def _expiry(self, end: float, seconds: float) -> float:
         return deadline(end, seconds, self.health.obstacles)
@@ -117,6 +119,28 @@ class Causes:
             resources = RESOURCES if command is Command.STANDBY else GROUP if asked.detail == DB else (asked.detail,)
             only_demotion = command is Command.BAN and asked.detail == STORE
             yield Cause(asked.time, end, self._expiry(end, ORDERED), nodes, resources, only_demotion)
+
+    def _of_chores(self) -> Iterator[Cause]:
+        """A chore may stop what it names, and what it has announced. A roll empties each node once, unless it loses a node."""
+        for deed in self.contact.deeds:
+            begin, end, nodes = deed.begin, deed.undone, () if deed.node == "-" else (deed.node,)
+            if deed.chore is Chore.DRILL and deed.resource:
+                yield Cause(begin, begin, self._expiry(end, ORDERED), (), (deed.resource,), once=True)
+            elif deed.ending is Ending.REFUSED:
+                continue
+            elif deed.chore in ROLLS:
+                whole = not any(blow.fault in SHAKING and blow.detail != BY_COMMAND and blow.begin <= end
+                                for blow in self.contact.blows)
+                yield Cause(begin, end, self._expiry(end, ORDERED), nodes, once=whole)
+            elif deed.chore is Chore.STANDBY:
+                yield Cause(begin, end, self._expiry(end, ORDERED), nodes)
+            elif deed.chore is Chore.MOVE:
+                others = tuple(node for node in self.contact.shape.nodes if node != deed.node)
+                yield Cause(begin, end, self._expiry(end, ORDERED), others, GROUP)
+            if deed.stopped:
+                end = all_undone(self.contact.deeds, deed.end)
+                announced = tuple(each for service in deed.stopped for each in (GROUP if service == DB else (service,)))
+                yield Cause(begin, end, self._expiry(end, ORDERED), (), announced)
 
     def _undone(self, asked: Record, later: list[Record]) -> float:
         """When a setting was undone. A further undo counts only if the one before has failed, or a member may have missed it."""

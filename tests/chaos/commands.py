@@ -16,13 +16,19 @@ from records import CACHE, STORE, What
 PATIENCE = 20  # Seconds after which the administrator gives a command up.
 QUERY = ("cibadmin", "--query", "--scope", "configuration")
 HEALTH = ("crm", "cluster", "health", "--output-as=json", "--skip=failover")
+ROLL_STATUS = ("crm", "cluster", "roll", "--status", "--output-as=json")
 
 
 @dataclasses.dataclass(frozen=True)
 class Answer:
     node: str
-    succeeded: bool
-    output: str
+    status: int | None  # None if it could not be started.
+    output: str = ""
+    complaint: str = ""  # Its standard error.
+
+    @property
+    def succeeded(self) -> bool:
+        return self.status == 0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -114,13 +120,13 @@ class Administrator:
         if usable:
             self.run_on(usable[via % len(usable)], argv, then)
         else:
-            then(Answer("-", False, ""))
+            then(Answer("-", None))
 
-    def run_on(self, node: str, argv: Sequence[str], then: Callable[[Answer], object]) -> None:
-        output, errors, end = tempfile.TemporaryFile(), tempfile.TemporaryFile(), time.time() + PATIENCE
+    def run_on(self, node: str, argv: Sequence[str], then: Callable[[Answer], object], seconds: float = PATIENCE) -> None:
+        output, errors, end = tempfile.TemporaryFile(), tempfile.TemporaryFile(), time.time() + seconds
 
         def tell(text: str) -> None:
-            if argv[0] != "crm_mon" and argv not in (QUERY, HEALTH):
+            if argv[0] != "crm_mon" and argv not in (QUERY, HEALTH, ROLL_STATUS):
                 self.machines.journal.note(node, What.COMMANDED, argv[0], text[:200])
 
         def finish(status: int | None) -> None:
@@ -129,7 +135,7 @@ class Administrator:
                 errors.seek(0)
                 said, complaint = (file.read().decode(errors="replace") for file in (output, errors))
             tell(f"has ended with {status}. {' '.join(complaint.split())}")
-            then(Answer(node, status == 0, said))
+            then(Answer(node, status, said, complaint))
 
         def poll() -> None:
             if child.poll() is None and time.time() < end:

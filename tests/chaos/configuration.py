@@ -23,22 +23,25 @@ def _monitor(interval: float = MONITOR_INTERVAL, more: str = "") -> str:
     return f'name="monitor" interval="{round(interval * 1000)}ms" timeout="{MONITOR_TIMEOUT}s" {more}'
 
 
-def _service(name: str, recovery: float, drain: float, promotion: float = 0, *operations: str) -> str:
+def _service(name: str, recovery: float, drain: float, promotion: float = 0, *operations: str,
+             interval: float = MONITOR_INTERVAL) -> str:
     times = {"recovery": recovery, "drain": drain, "promotion": promotion}
     return _primitive(name, "ocf:chaos:Service", {key: round(seconds * TICKS) for key, seconds in times.items()},
-                      _monitor(), *operations)
+                      _monitor(interval), *operations)
 
 
 def resources(plan: Plan, device: dict[str, object]) -> str:
     """`device` has further parameters for the fence device."""
     address = _primitive(ADDRESS, "ocf:chaos:Address", {"ip": SERVICE_ADDRESS}, _monitor())
-    store = _service(STORE, 1, 1, plan.promotion, _monitor(MONITOR_INTERVAL - 1, 'role="Promoted"'))
+    interval = dict.fromkeys(TOPS, MONITOR_INTERVAL) | plan.intervals
+    db = _service(DB, plan.recovery, plan.drain, interval=interval[DB])
+    store = _service(STORE, 1, 1, plan.promotion, _monitor(MONITOR_INTERVAL - 1, 'role="Promoted"'), interval=interval[STORE])
     promotable = _pairs("meta_attributes", TOPS[STORE], {"promotable": "true", "notify": "true"})
     remote = _primitive("r1", "ocf:pacemaker:remote", {"server": "r1"}, _monitor()) if plan.shape.remote else ""
     return (_primitive("fencing", "stonith:fence_chaos", {"pcmk_host_list": " ".join(plan.hosts.nodes), **device}) + remote
-            + f'<group id="{TOPS[DB]}">{address}{_service(DB, plan.recovery, plan.drain)}</group>'
+            + f'<group id="{TOPS[DB]}">{address}{db}</group>'
             + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
-            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2)}</clone>')
+            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>')
 
 
 def health_alert(agent: str) -> str:

@@ -4,6 +4,7 @@ In doubt a member counts as absent. Every absence ends a fixed time after a star
 """
 import math
 
+from deeds import deeds
 from patience import IN_FLIGHT, losses
 from plan import BOOT, KILLS, SEPARATIONS, SILENCE_LIMIT, Fault
 from records import Record, What
@@ -20,7 +21,7 @@ class Contact:
     def __init__(self, shape: Shape, records: list[Record]) -> None:
         self.shape, self.records = shape, records
         self.joining = JOINING + DOUBT * (shape.provider == "corosync")
-        self.blows, self.losses = blows(records), losses(shape, records)
+        self.blows, self.losses, self.deeds = blows(records), losses(shape, records), deeds(records)
         # From a power loss, or from the end of a daemon that was told to stop, until the node is a member again.
         self.down = [Span(each.time, self._joined(each.node, self._booted(each)), (each.node,))
                      for each in records if each.what in POWERLESS]

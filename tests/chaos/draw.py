@@ -99,7 +99,7 @@ def inside_fencing(dice: Dice, at: float) -> list[Step]:
     return [dice.step(at, Fault.SLOW_DEVICE), dice.loss(at + 0.2), dice.step(at, blow, target, trigger=Trigger(What.ORDERED))]
 
 
-KINDS: dict[str, Episode] = {fault.value: plain(fault) for fault in Fault if fault not in SICKNESSES} | {
+KINDS: dict[str, Episode] = {fault.value: plain(fault) for fault in Fault if fault not in (*SICKNESSES, Fault.VOTELESS)} | {
     Fault.SERVICE.value: killed_service,
     Fault.FULL_DISK.value: full_disk,
     **{fault.value: broken_agent(fault) for fault in (Fault.FAILING_AGENT, Fault.HANGING_AGENT)},

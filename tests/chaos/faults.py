@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from judge import awaited
 from lab import files, process
-from lab.client import LabError
+from lab.client import HOST, LabError
 from lab.products import Manager
 from machines import Machines
 from plan import FAILOVER, TOKEN, Fault, Plan, Step, tolerated
@@ -36,7 +36,8 @@ class Faults:
         inflict = {Fault.POWER: self._cut_power, Fault.HANG: self._freeze, Fault.CRASH_LOOP: self._crash_loop,
                    Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_service,
                    Fault.STUCK_EXECUTOR: self._suspend, Fault.SLEEPING_COROSYNC: self._suspend,
-                   Fault.DEAD_COROSYNC: self._kill_corosync, **dict.fromkeys(SPOILED, self._spoil_disk),
+                   Fault.DEAD_COROSYNC: self._kill_corosync, Fault.VOTELESS: self._cut_from_arbitrator,
+                   **dict.fromkeys(SPOILED, self._spoil_disk),
                    **dict.fromkeys((Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.LINK), self._cut),
                    **dict.fromkeys(victims(self.product), lambda step, node: self._kill(step.act, node)),
                    **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
@@ -103,6 +104,10 @@ class Faults:
         peer = others[step.number % len(others)] if step.act in (Fault.CUT, Fault.ONE_WAY) else None
         cut = self.lab.cut(node, peer, self.plan.link if step.act is Fault.LINK else None, step.act is Fault.ONE_WAY)
         return self._lasting(step, node, lambda: self.lab.heal(cut), peer or "")
+
+    def _cut_from_arbitrator(self, step: Step, node: str) -> Mend:
+        cut = self.lab.cut(node, HOST)
+        return self._lasting(step, node, lambda: self.lab.heal(cut))
 
     def _find(self, programs: tuple[str, ...], node: str) -> list[int]:
         """A process that one of them has forked, and that still has its name, is left out."""

@@ -36,7 +36,8 @@ class Health:
                 found.append(Span(blow.begin, blow.begin + SILENCE_LIMIT))
         return found + [Span(loss.blow.begin, min(loss.blow.end, loss.blow.begin + SILENCE_LIMIT)) for loss in self.contact.losses]
 
-    def _until(self, end: float) -> float:
+    def until(self, end: float) -> float:
+        """By when a fencing for something that ended then must have been ordered."""
         return deadline(end, self.seconds, self.obstacles)
 
     def _harms(self) -> list[Span]:
@@ -46,10 +47,13 @@ class Health:
                         if each.node == node and each.time <= after and each.what in (What.ON, *POWERLESS)]
             return after if switched and switched[-1] in POWERLESS else first(self.records, node, POWERLESS, after)
 
-        stops = [Span(each.time, min(self._until(each.time + ACTION_TIMEOUT), off(each.node, each.time)), (each.node,))
+        stops = [Span(each.time, min(self.until(each.time + ACTION_TIMEOUT), off(each.node, each.time)), (each.node,))
                  for each in self.records if each.what is What.SABOTAGED and each.detail == "stop"]
-        return stops + [Span(loss.since, min(self._until(loss.blow.end), off(node, loss.blow.end), loss.decided), (node,))
-                        for loss in self.contact.losses for node in loss.victims]
+        chores = [Span(deed.begin, min(self.until(deed.end), first(self.records, node, POWERLESS, deed.begin)), (node,))
+                  for deed in self.contact.deeds for node in deed.fenced]
+        return stops + chores + [
+            Span(loss.since, min(self.until(loss.blow.end), off(node, loss.blow.end), loss.decided), (node,))
+            for loss in self.contact.losses for node in loss.victims]
 
     def _booting(self, node: str, now: float) -> bool:
         """That is a reason only for a while after the test's last fault, or each fencing would excuse the next."""
@@ -68,7 +72,7 @@ class Health:
         failures = [span for span in contact.absences if span not in contact.away]
         pairs = [*itertools.product(contact.away, contact.absences), *itertools.product(leaving, failures)]
         return any(node in away.nodes and away.holds(now) and other.nodes != (node,) and other.meets(away.begin, now)
-                   and now <= self._until(other.end) for away, other in pairs)
+                   and now <= self.until(other.end) for away, other in pairs)
 
     def healthy(self, node: str, now: float) -> bool:
         return not (any(node in span.nodes and span.holds(now) for span in self.harms)

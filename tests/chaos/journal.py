@@ -44,8 +44,18 @@ class Journal:
     def news(self) -> list[Record]:
         new = [*map(Record.parse, self.nodes.lines()), *(each for line in self.warden.lines() for each in _of_warden(line))]
         new, self.own = sorted(new + self.own, key=lambda record: record.time), []
-        self.records += new
-        return new
+        first = len(self.records)
+        for record in new:
+            self.records.append(Record(record.time, record.node, What.OFF) if self._is_reboot(record) else record)
+        return self.records[first:]
+
+    def _is_reboot(self, record: Record) -> bool:
+        """The stand-in for systemd reboots with the power switch. After an update, no daemon runs that could fence the node."""
+        if record.what is not What.FENCED or record.subject != record.node:
+            return False
+        last = [each.what for each in self.records
+                if each.node == record.node and each.what in (What.LAUNCHED, What.HALTED, What.UPDATED)]
+        return last[-2:] == [What.HALTED, What.UPDATED]
 
     def origin(self) -> float:
         """When the faults began, or else the first record."""

@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Iterator
 
 import memory
+import promises
 import sickness
 import truthfulness
 from causes import Causes, interruptions
@@ -32,6 +33,13 @@ class Offence(enum.Enum):
     WRONG_CONFIGURATION = "wrong configuration"
     FOREIGN_SERVICE = "foreign service"
     FENCED_AGAIN = "removed node fenced again"
+    UNANNOUNCED = "unannounced outage"
+    NEEDLESS_WARNING = "needless warning"
+    SPREAD_UPDATE = "bad update spread"
+    LOST_QUORUM = "roll lost quorum"
+    ENDED_MAINTENANCE = "maintenance ended"
+    WRONG_CONFIRMATION = "wrong confirmation"
+    FAILED_CHORE = "failed chore"
 
 
 # These fail a round even if the machine stalled.
@@ -267,6 +275,18 @@ def sick_members(evidence: Evidence) -> Iterator[Violation]:
         yield from (Violation(offence, *each) for each in check(contact))
 
 
+def broken_promises(evidence: Evidence) -> Iterator[Violation]:
+    contact = Contact(evidence.shape, evidence.records)
+    for offence, check in ((Offence.UNANNOUNCED, promises.unannounced_outages),
+                           (Offence.NEEDLESS_WARNING, promises.needless_warnings),
+                           (Offence.SPREAD_UPDATE, promises.spread_updates), (Offence.LOST_QUORUM, promises.rolls_without_quorum),
+                           (Offence.WRONG_ALERT, promises.alerts_of_good_rolls),
+                           (Offence.ENDED_MAINTENANCE, promises.ended_maintenances),
+                           (Offence.WRONG_CONFIRMATION, promises.wrong_confirmations),
+                           (Offence.FAILED_CHORE, promises.failed_chores)) if contact.deeds else ():
+        yield from (Violation(offence, *each) for each in check(contact))
+
+
 def troubled_past(evidence: Evidence) -> Iterator[Violation]:
     """After each event of the past, and at the end, the cluster must have its own configuration and nothing of another."""
     records = evidence.records
@@ -309,7 +329,7 @@ def fencings(evidence: Evidence) -> int:
 
 
 CHECKS = (doubles, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes, lost_changes, lies,
-          sick_members, troubled_past)
+          sick_members, broken_promises, troubled_past)
 UNFINISHED_CHECKS = (doubles, crashes, troubled_past)  # What a round that has broken off can still prove.
 
 

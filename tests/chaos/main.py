@@ -16,6 +16,7 @@ sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw, fits  # noqa: E402
+from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for  # noqa: E402
 from draw_past import EVENTS, draw_with_past, first_shapes  # noqa: E402
 from draw_sickness import STORIES, draw_with_sickness, shapes_for  # noqa: E402
 from judge import Outcome  # noqa: E402
@@ -26,7 +27,7 @@ from products import lacks  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 
 ROUNDS = 20
-ANY = "any"  # The value of --past and --sick that leaves the choice to the seed.
+ANY = "any"  # The value of --past, --sick and --chores that leaves the choice to the seed.
 
 
 def parse() -> argparse.Namespace:
@@ -39,6 +40,10 @@ def parse() -> argparse.Namespace:
         help=f"give every cluster a past of two events; or only this event, and no faults without --kind: {', '.join(EVENTS)}")
     add("--sick", nargs="?", const=ANY, choices=[ANY, *STORIES], metavar="STORY",
         help=f"draw a sickness for every round instead of the other faults; or only this one: {', '.join(STORIES)}")
+    add("--chores", nargs="?", const=ANY, choices=[ANY, *CHORE_STORIES], metavar="STORY",
+        help=f"draw an administrator's chores for every round, some beside faults; or only this story: {', '.join(CHORE_STORIES)}")
+    add("--mutant", choices=MUTANTS, metavar="M",
+        help=f"with --chores, switch a safeguard of the roll off, which the judge must notice: {', '.join(MUTANTS)}")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)
@@ -56,10 +61,18 @@ def parse() -> argparse.Namespace:
         fitting = {shape.name for story in STORIES if options.sick in (ANY, story) for shape in shapes_for(story)}
         if options.shape not in fitting:
             arguments.error(f"this sickness needs one of the shapes {', '.join(sorted(fitting))}")
+    if options.chores and (options.past or options.sick or options.peer or options.kind):
+        arguments.error("--chores cannot be combined with --past, --sick, --peer or --kind")
+    if options.chores and not stories_for(SHAPES.get(options.shape), None if options.chores == ANY else options.chores):
+        arguments.error("these chores do not fit the shape")
+    if options.mutant and not options.chores:
+        arguments.error("--mutant needs --chores")
     return options
 
 
 def plan_of(seed: int, options: argparse.Namespace) -> Plan:
+    if options.chores:
+        return draw_with_chores(seed, SHAPES.get(options.shape), None if options.chores == ANY else options.chores, options.mutant)
     if options.sick:
         return draw_with_sickness(seed, SHAPES.get(options.shape), None if options.sick == ANY else options.sick)
     if options.past:
@@ -81,6 +94,8 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
             chosen += f" --past {options.past}" + f" --kind {options.kind}" * bool(options.kind)
         elif options.sick:
             chosen += f" --sick {options.sick}"
+        elif options.chores:
+            chosen += f" --chores {options.chores}" + f" --mutant {options.mutant}" * bool(options.mutant)
         elif result.plan != draw(result.plan.seed, SHAPES.get(options.shape)):
             chosen += f" --kind {result.plan.kind}"
         lines.append(f"replay: ./dev test chaos --seed {result.plan.seed}{chosen}{'' if ours else ' --peer'}")

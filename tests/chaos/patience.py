@@ -62,7 +62,8 @@ def _stirs(record: Record) -> bool:
     """It may have made the DC order an action that has not begun yet. A cleanup and a refresh are followed by probes."""
     if record.what is What.COMMANDED:
         return not {"--cleanup", "--refresh"}.isdisjoint(record.detail.split())
-    return record.what in (What.BEGAN, What.SUCCEEDED, What.ASKED, What.SETTLED, What.ABANDONED, What.FENCED, What.CLEANED)
+    return record.what in (What.BEGAN, What.SUCCEEDED, What.ASKED, What.SETTLED, What.ABANDONED, What.FENCED, What.CLEANED,
+                           What.UNDERTAKEN, What.FINISHED)
 
 
 def _idle(blow: Blow, records: list[Record]) -> bool:

@@ -2,6 +2,7 @@
 import dataclasses
 import enum
 
+from chores import Task
 from events import Past
 from records import What
 from shapes import Shape
@@ -55,6 +56,7 @@ class Fault(enum.Enum):
     STUCK_EXECUTOR = "stuck-executor"
     DEAD_COROSYNC = "dead-corosync"
     SLEEPING_COROSYNC = "sleeping-corosync"
+    VOTELESS = "arbitrator-cut"  # The node does not reach the arbitrator. Only draw_chores.py draws it.
 
 
 SILENCES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
@@ -63,6 +65,7 @@ SICK_DISKS = (Fault.HANGING_DISK, Fault.FAILING_DISK, Fault.READ_ONLY_DISK)
 OF_COROSYNC = (Fault.DEAD_COROSYNC, Fault.SLEEPING_COROSYNC)
 SICKNESSES = (*SICK_DISKS, Fault.STUCK_EXECUTOR, *OF_COROSYNC)  # Only draw_sickness.py draws them.
 SEPARATIONS = (*SILENCES, *OF_COROSYNC)  # The other nodes do not hear the node.
+BY_COMMAND = "by-command"  # The detail of a RESTART that a chore has made.
 
 
 class Command(enum.Enum):
@@ -139,6 +142,9 @@ class Plan:
     link: int  # The one that link cuts affect. Two different ones could add up to a whole cut.
     steps: tuple[Step, ...]
     past: Past | None = None  # `shape` is the one that the cluster has after it.
+    # Chores in their order. A fault among them strikes `at` seconds after the chore before it has ended.
+    agenda: tuple[Task | Step, ...] = ()
+    intervals: dict[str, float] = dataclasses.field(default_factory=dict)  # Of the monitors that do not have the usual one.
 
     def has(self, faults: tuple[Fault, ...]) -> bool:
         return any(step.act in faults for step in self.steps)

@@ -1,11 +1,14 @@
 """What a round needs beyond the lab's products: their units, their equal chances, and the processes that a fault kills."""
 import contextlib
+import shlex
 from collections.abc import Iterator
 
+from lab import files
 from lab.client import Lab
 from lab.files import LAB_BIN
 from lab.products import PEER, Manager
-from plan import TOKEN, Fault
+from plan import SICK_DISKS, TOKEN, Fault, Plan
+from roll.bed import systemd_layer
 from shapes import Shape
 from test_quorum_devices import with_arbitrator
 
@@ -27,21 +30,25 @@ def victims(product: Manager) -> dict[Fault, tuple[str, ...]]:
 
 
 @contextlib.contextmanager
-def lab_for(product: Manager, name: str, shape: Shape, spoils_disks: bool) -> Iterator[Lab]:
+def lab_for(product: Manager, name: str, plan: Plan) -> Iterator[Lab]:
     """Its nodes are on, and their daemons have not started. Corosync would lengthen the token for each further node.
 
-    On a smaller disk, health would always fail for lack of space.
+    On a smaller disk, health would always fail for lack of space. Chores need ssh and the stand-in for systemd.
     """
-    unit = [f"{HERE}/unit", product.final_statuses]
+    shape, unit = plan.hosts, [f"{HERE}/unit", product.final_statuses]
     if product is PEER:
         daemon = [f"{HERE}/unit", "--corosync", product.final_statuses, "pacemakerd"]
     else:
         unit += ["env", f"SYSTOLE_FENCE_DIR={HERE}"]
         daemon = [*unit, f"{LAB_BIN}/systoled"]
-    disks = {"losing_disks": 200} if spoils_disks else {"state_size": "100m"}
-    with (product.up(shape.size, name, mode="root", nets=shape.links, token=TOKEN * 1000, two_node=shape.two_node,
+    disks = {"losing_disks": 200} if plan.has(SICK_DISKS) else {"state_size": "100m"}
+    with (systemd_layer() if plan.agenda else contextlib.nullcontext() as layer,
+          product.up(shape.size, name, mode="root", nets=shape.links, token=TOKEN * 1000, two_node=shape.two_node,
                      options={"totem.token_coefficient": "0"}, remotes=int(shape.remote), **disks, start=False,
-                     boot_delay=0, provider=shape.provider, daemon=daemon, remote_daemon=[*unit, product.remote_daemon()]) as lab,
+                     boot_delay=0, provider=shape.provider, daemon=[f"{HERE}/boot"] if layer else daemon,
+                     remote_daemon=[*unit, product.remote_daemon()], layers=[layer] if layer else []) as lab,
           with_arbitrator(lab) if shape.arbitrator else contextlib.nullcontext()):
+        if layer:
+            files.write(lab.shared("supervisor.systole.service"), f"#!/bin/sh\nexec {shlex.join(daemon)}\n", 0o755)
         product.prepare(lab)
         yield lab

@@ -63,6 +63,12 @@ class What(enum.Enum):
     DISMISSED = "dismissed"  # The administrator has closed the notice about that state.
     COMMITTED = "committed"  # What people have committed, while the cluster had quorum. See memory.py.
     SHOWN = "shown"  # The detail is the node's configuration.
+    # From the test, about a chore. The subject is its kind, and the node is the one that it names.
+    UNDERTAKEN = "undertaken"  # The detail is the resource that it names.
+    TOLD = "told"  # The detail is a line of its standard error.
+    FINISHED = "finished"  # The detail is how it has ended.
+    # From node/update. The subject is the kind of the update, and the detail the resource that it breaks.
+    UPDATED = "updated"
     # From the alert agent. The subject is "begin" or "end", and the detail the incident's id, kind and object.
     ALERTED = "alerted"
     # The phases of a round.
@@ -77,7 +83,7 @@ class What(enum.Enum):
 STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
                 What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED, What.SET_ASIDE, What.RESUMED,
-                What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED)
+                What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED, What.TOLD)
 
 
 @dataclasses.dataclass(frozen=True)

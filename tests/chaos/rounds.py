@@ -5,6 +5,7 @@ import pathlib
 import threading
 import time
 
+from caretaker import Caretaker
 from commands import QUERY, Administrator, leftovers
 from configuration import SERVICE_ADDRESS, configuration, health_alert
 from faults import Faults
@@ -104,7 +105,9 @@ class Round:
             self.monitoring.start()
         if self.chronicle:
             self.chronicle.play(self._configuration())
-        if self.plan.kind == MIXED:
+        if self.plan.agenda:
+            Caretaker(self.plan, self.machines, self.administrator, self._begin).play()
+        elif self.plan.kind == MIXED:
             self._play_between(0, SECONDS)
         elif self.plan.has(SICKNESSES):
             self._play_between(0, max(step.at + step.seconds for step in self.plan.steps) + QUIET)
@@ -211,7 +214,8 @@ class Round:
         records = [record for record in self.journal.so_far() if record.what is not What.MONITORED and record.subject != WHOLE]
         (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
         past = self.plan.past.lines() if self.plan.past else []
-        (folder / "plan").write_text("".join(f"{line}\n" for line in (self.plan.shape.name, *past, *self.plan.steps)))
+        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda)
+        (folder / "plan").write_text("".join(f"{line}\n" for line in lines))
         for node in self.plan.hosts.nodes:
             for program in {"systole", "corosync", self.product.log}:
                 if text := self.lab.log(node, program):

@@ -15,7 +15,9 @@ sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
+from chores import Chore, Task, Update  # noqa: E402
 from draw import KINDS, draw  # noqa: E402
+from draw_chores import CHORE_STORIES, draw_with_chores  # noqa: E402
 from draw_past import CALM, EVENTS, draw_with_past  # noqa: E402
 from draw_sickness import STORIES, draw_with_sickness  # noqa: E402
 from events import Disk  # noqa: E402
@@ -672,13 +674,151 @@ def sick_programs(suite: Suite) -> None:
                 expect(found.offences == [Offence.NEEDLESS_STOP] * (node not in excused), (story, found))
 
 
+def chore(name: str, begin: float, end: float, node: str = "-", told: str = "", ending: str = "done") -> str:
+    """`name` may be followed by the resource that the chore names."""
+    kind = name.split()[0]
+    return "; ".join([f"{begin} {node} undertaken {name}", *[f"{end} {node} told {kind} {told}"] * bool(told),
+                      f"{end} {node} finished {kind} {ending}"])
+
+
+def leaves(node: str, at: float, back: float) -> str:
+    return f"{at} {node} struck restart by-command; {at + 1} {node} exited 0; {at + 1} {node} halted; {back} {node} launched"
+
+
+def down(begin: float, end: float) -> str:
+    return f"{begin} n1 ended db; {end} n1 serving db"
+
+
+def offends(suite: Suite, offence: Offence, cases: list[tuple[str, bool, str]], shape: str = "three") -> None:
+    """Each case has a sentence, whether it is that offence, and its story."""
+    for sentence, guilty, story in cases:
+        with suite.step(f"{offence.value if guilty else 'no violation'}: {sentence}"):
+            found = verdict(story, shape)
+            expect((offence in found.offences) == guilty, found)
+
+
+def announcements(suite: Suite) -> None:
+    def stop(told: str = "", ending: str = "done", back: float = 40) -> str:
+        return f"{chore('cluster-stop', 20, 22, 'n2', told, ending)}; {chore('cluster-start', back, back + 1, 'n2')}"
+    outage, warning = down(21, 42), "WARNING: group will be stopped by this change"
+    moving = "21 n1 ended db; 24 n1 began db start; 34 n1 serving db; 34 n1 succeeded db start"
+    circling = "; ".join(f"{at} n1 began cache start" for at in range(21, 80, 10))
+    primary = "21 n1 serving store; 42 n1 primary store"
+    offends(suite, Offence.UNANNOUNCED, [
+        ("a service is down after a chore that said nothing", True, f"{stop()}; {outage}"),
+        ("it is down for a moment", False, f"{stop()}; {down(21, 26)}"),
+        ("it takes long to start", False, f"{stop()}; {moving}"),
+        ("agents are at work for a minute without bringing it back", True, f"{stop()}; {down(21, 80)}; {circling}"),
+        ("the machine stalled meanwhile", False, f"{stop()}; {down(21, 29)}; 22 - stalled 3"),
+        ("the chore has announced it", False, f"{stop(warning)}; {outage}"),
+        ("it has announced the loss of quorum", False, f"{stop('WARNING: n1 will lose quorum')}; {outage}"),
+        ("it has named another service", True, f"{stop('WARNING: caches will be stopped by this change')}; {outage}"),
+        ("it has only mentioned the service", True, f"{stop('WARNING: db has no monitor')}; {outage}"),
+        ("it has said so in a refusal", True, f"{stop(warning, 'refused')}; {outage}"),
+        ("the service stays down long after the chore was undone", True, f"{stop(warning)}; {down(21, 60)}"),
+        ("the primary is missing as announced", False, f"{stop('WARNING: stores will have no primary')}; {primary}"),
+        ("it is missing unannounced", True, f"{stop(warning)}; {primary}"),
+        ("a node loses power meanwhile", False, f"{stop()}; {outage}; {lasting('power-loss', 22, 25, 'n3')}"),
+        ("it does so only when the service has long been down", True, f"{stop()}; {outage}; {lasting('power-loss', 35, 36, 'n3')}"),
+        ("it had long been off when the chore began", True, f"{stop()}; {outage}; {lasting('power-loss', 1, 50, 'n3')}"),
+        ("another node hangs within the patience", True, f"{stop()}; {outage}; {lasting('hang', 21, 24, 'n3')}"),
+        ("the service was killed, and a monitor notices that", False, f"{stop()}; 21 n1 struck service-crash db; {down(21, 32)}"),
+        ("another service was killed", True, f"{stop()}; 21 n1 struck service-crash cache; {down(21, 32)}"),
+        ("a node had lost the arbitrator", True, f"{stop()}; {outage}; {lasting('arbitrator-cut', 1, 50, 'n1')}")])
+    offends(suite, Offence.NEEDLESS_WARNING, [
+        ("one chore in a whole cluster announces an outage", True, stop(warning)),
+        ("another node is in standby", False, f"{chore('standby', 5, 6, 'n1')}; {stop(warning)}"),
+        ("another node is off", False, f"{lasting('power-loss', 1, 50, 'n3')}; {stop(warning)}")])
+    ready = "maintenance-end"
+    offends(suite, Offence.HEALTHY_FENCED, [
+        ("a node is fenced after a chore that said nothing", True, f"{chore(ready, 5, 6)}; {shot(7)}"),
+        ("the chore has announced it", False, f"{chore(ready, 5, 6, told='WARNING: n2 will be fenced')}; {shot(7)}"),
+        ("it has named another node", True, f"{chore(ready, 5, 6, told='WARNING: n3 will be fenced by n2')}; {shot(7)}"),
+        ("it has asked for that fencing", False, f"{chore('fence', 5, 9, 'n2')}; {shot(7)}"),
+        ("the node is fenced once more", True, f"{chore('drill', 5, 50, 'n2')}; {shot(7)}; 9 n2 on; 14 n2 launched; {shot(40)}")])
+    restart = "{0} n1 ended db; {0}.5 n1 serving db".format
+    offends(suite, Offence.NEEDLESS_STOP, [
+        ("a roll empties a node", False, f"{chore('roll', 5, 50)}; {restart(10)}"),
+        ("it does so twice", True, f"{chore('roll', 5, 50)}; {restart(10)}; {restart(20)}"),
+        ("it empties a node that it was not given", True, f"{chore('roll', 5, 50, 'n2')}; {restart(10)}"),
+        ("a service moves", False, f"{chore('move db', 5, 6, 'n2')}; {restart(10)}"),
+        ("a move that was refused stops it", True, f"{chore('move db', 5, 6, 'n2', ending='refused')}; {restart(10)}"),
+        ("apply restarts it", True, f"{chore('apply', 5, 6)}; {restart(10)}")])
+
+
+def rolls(suite: Suite) -> None:
+    def turn(node: str, at: float, update: str = "dying db") -> str:
+        return f"{leaves(node, at, at + 4)}; {at + 2} {node} updated {update}"
+    halted, done, tried = chore("roll", 5, 60, ending="halted"), chore("roll", 5, 60), "16 n2 began db start"
+    offends(suite, Offence.SPREAD_UPDATE, [
+        ("every node gets a bad update", True, f"{halted}; {turn('n2', 10)}; {turn('n3', 20)}; {turn('n1', 30)}"),
+        ("every node gets a good one", False,
+         f"{done}; {turn('n2', 10, 'good')}; {tried}; {turn('n3', 20, 'good')}; {turn('n1', 30, 'good')}"),
+        ("two get a bad one before the service is tried there", False, f"{halted}; {turn('n2', 10)}; {turn('n3', 20)}"),
+        ("the next node leaves after it was tried", True, f"{halted}; {turn('n2', 10)}; {tried}; {turn('n3', 20)}"),
+        ("the next node leaves after the command has failed", True, f"{halted}; {turn('n2', 10, 'failing')}; {turn('n3', 20)}"),
+        ("a roll completes although the service has run on the bad node", True, f"{done}; {turn('n2', 10)}; {tried}"),
+        ("it completes, and only another service has run there", False, f"{done}; {turn('n2', 10, 'dying cache')}; {tried}"),
+        ("it completes after the update was taken back", False, f"{done}; {turn('n2', 10)}; {tried}; 30 n2 updated good")])
+    roll = f"{done}; {turn('n2', 30, 'good')}"
+    offends(suite, Offence.LOST_QUORUM, [
+        ("the remaining node lacks the arbitrator's vote", True, f"{roll}; {lasting('arbitrator-cut', 1, 70, 'n1')}"),
+        ("it has only just lost it", False, f"{roll}; {lasting('arbitrator-cut', 25, 70, 'n1')}"),
+        ("the leaving node lacks it", False, f"{roll}; {lasting('arbitrator-cut', 1, 70)}")], "two-arbitrator")
+    offends(suite, Offence.LOST_QUORUM, [
+        ("one of three nodes leaves", False, roll),
+        ("another one is stopped", True, f"{roll}; {leaves('n3', 20, 70)}"),
+        ("another one has long been off", True, f"{roll}; 1 n3 off; {lasting('power-loss', 1, 70, 'n3')}"),
+        ("a person stops another one afterwards", False, f"{roll}; {chore('cluster-stop', 32, 34, 'n3')}; {leaves('n3', 33, 70)}")])
+    alert = "33 n1 alerted begin a node-absent n2"
+    offends(suite, Offence.WRONG_ALERT, [
+        ("a faultless roll sends an alert", True, f"{roll}; {alert}"),
+        ("a roll sends one after a fault", False, f"{roll}; 31 n1 struck service-crash db; {alert}"),
+        ("it sends one after a bad update", False, f"{halted}; {turn('n2', 30, 'failing')}; {alert}")])
+    offends(suite, Offence.FAILED_CHORE, [
+        ("a roll of good updates halts", True, f"{halted}; {turn('n2', 10, 'good')}"),
+        ("it halts after a fault", False, f"{halted}; {turn('n2', 10, 'good')}; 20 n3 struck crash"),
+        ("it halts for a bad update", False, f"{halted}; {turn('n2', 10)}; 20 n2 struck service-crash db"),
+        ("it cannot be resumed when that was taken back", True,
+         f"{halted}; {turn('n2', 10)}; 20 n2 struck service-crash db; 61 n2 updated good; "
+         f"{chore('resume', 62, 63, ending='halted')}"),
+        ("a script's standby is refused", True, chore("standby", 5, 6, "n1", ending="refused"))])
+    with suite.step("the reboot after an update is no fencing, but a node's reset of itself is one"):
+        reset = Record(9, "n2", What.FENCED, "n2")
+        for story, reboots in (("1 n2 halted; 2 n2 updated good", True), ("1 n2 launched; 2 n2 updated good", False),
+                               ("1 n2 halted; 2 n2 updated good; 3 n2 launched", False)):
+            expect(Journal._is_reboot(mock.Mock(records=[*map(Record.parse, story.split("; "))]), reset) == reboots, story)
+
+
+def marks_and_confirmations(suite: Suite) -> None:
+    def kept(name: str = "maintenance", node: str = "-") -> str:
+        return f"{chore(name, 5, 6, node)}; {chore('apply', 10, 11)}; {chore('maintenance-end', 20, 21, node)}"
+    offends(suite, Offence.ENDED_MAINTENANCE, [
+        ("monitors run again after apply", True, f"{kept()}; 12 n1 monitored db"),
+        ("they do after the end of the maintenance", False, f"{kept()}; 20.5 n1 monitored db"),
+        ("a group in maintenance is monitored", True, f"{kept('maintenance db')}; 12 n1 monitored address"),
+        ("another service is", False, f"{kept('maintenance db')}; 12 n1 monitored cache"),
+        ("another node is", False, f"{kept(node='n2')}; 12 n1 monitored db")])
+
+    def without(ending: str, told: str = "") -> str:
+        return chore("start-without", 20, 21, "n2", told, ending)
+    started = "25 n2 serving address; 25 n2 serving db; 25 n2 primary store"
+    offends(suite, Offence.WRONG_CONFIRMATION, [
+        ("start-without is accepted while the missing node is on", True, without("done")),
+        ("it is refused for that", False, without("refused", "ERROR: fencing says that n1 is on")),
+        ("it is refused without a word about the power", True, without("refused", "ERROR: no")),
+        ("it starts the services while the node is off", False, f"1 n1 off; {without('done')}; {started}"),
+        ("it starts nothing", True, f"1 n1 off; {without('done')}; {chore('cluster-start', 50, 51, 'n1')}"),
+        ("it is refused while the node is off", True, f"1 n1 off; {without('refused')}")], "two")
+
+
 def plans(suite: Suite) -> None:
     with suite.step("a seed always gives the same plan, and any 100 seeds in a row have every kind of fault"):
         drawn = [draw(seed) for seed in range(1000, 1100)]
         expect(drawn == [draw(seed) for seed in range(1000, 1100)], "the plans differ")
         expect({plan.kind for plan in drawn} == {*KINDS, BRIEF, MIXED}, "a kind is missing")
         expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
-        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command} - {*SICKNESSES},
+        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command} - {*SICKNESSES, Fault.VOTELESS},
                "a fault or a command is missing")
         expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
     with suite.step("the faults of every sixth plan excuse nothing, except a crash on a remote node, and many outlast the token"):
@@ -696,6 +836,14 @@ def plans(suite: Suite) -> None:
         expect({step.act for plan in sick_plans for step in plan.steps} >= {*SICKNESSES}, "a sickness is missing")
         sick_plans += [draw_with_sickness(seed, shape) for seed in range(50) for shape in (None, SHAPES["two"])]
         expect(all(plan.shape.provider == "corosync" for plan in sick_plans if plan.has(OF_COROSYNC)), "a shape has no Corosync")
+    with suite.step("seeds in a row have every chore and every update, and a mutant changes only the options of the rolls"):
+        seeds = range(4 * len(CHORE_STORIES))
+        tasks = [item for seed in seeds for item in draw_with_chores(seed).agenda if isinstance(item, Task)]
+        expect({task.chore for task in tasks} == {*Chore} - {Chore.RESUME}, "a chore is missing")
+        expect({task.rollout.update for task in tasks if task.rollout} == {*Update}, "an update is missing")
+        expect(all(repr(draw_with_chores(seed, mutant="quorum")).replace("('--lose-quorum',)", "()") == repr(draw_with_chores(seed))
+                   for seed in seeds), "the plans differ")
+        expect("--prove 0" in str(draw_with_chores(0, story="good-roll", mutant="unproven").agenda[0]), "the mutant has no effect")
     with suite.step("a cluster with one link loses no link, which would count as harmless"):
         drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
         expect(all(plan.shape.links > 1 for plan in drawn for step in plan.steps if step.act is Fault.LINK), "it does")
@@ -709,4 +857,4 @@ def plans(suite: Suite) -> None:
 if __name__ == "__main__":
     main("chaos-judge", doubles, services, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts, alerts,
          configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, sick_disks, sick_programs,
-         needs_programs=False)
+         announcements, rolls, marks_and_confirmations, needs_programs=False)

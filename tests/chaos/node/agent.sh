@@ -19,9 +19,13 @@ meta_data() {
   echo '<action name="meta-data" timeout="5s"/></actions></resource-agent>'
 }
 
-# A file NODE.RESOURCE.ACTION makes one such action fail or hang.
+# A file NODE.RESOURCE.ACTION makes one such action fail or hang. A bad update makes every start fail.
 obey_sabotage() {
   local file how
+  if [ "$1" = start ] && has_update unstartable "$resource"; then
+    note sabotaged "$resource" start
+    exit 1
+  fi
   for file in "$here"/sabotage/{"$HOSTNAME",any}."$resource.$1"; do
     if [ -e "$file" ] && read -r how <"$file" && rm "$file"; then
       note sabotaged "$resource" "$1"

@@ -6,5 +6,11 @@ here=/run/lab/chaos
 # note WHAT [SUBJECT [DETAIL]]: a line for the judge, in a file that all nodes share. records.py reads it.
 note() { echo "$EPOCHREALTIME $HOSTNAME $*" >>$here/records; }
 
+# has_update KIND RESOURCE: whether the last update of this node does that to the service.
+has_update() {
+  local kind victim
+  [ -s /srv/update ] && read -r kind victim </srv/update && [ "$kind $victim" = "$1 $2" ]
+}
+
 # pause SECONDS: waits on a pipe that nobody writes to.
 pause() { read -r -t "$1" <>$here/silent || true; }
