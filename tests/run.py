@@ -62,6 +62,7 @@ RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated 
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
 FOREIGN_HOST = ["--past", "reused", "--seed", "843"]  # A round of the chaos test that fails on release 0.3.0.
+BAD_UPDATE = ["--chores", "dying-update", "--seed", "61"]  # Another one: that release rolls the update to both nodes.
 
 Filter = Callable[[str], bool]
 
@@ -179,10 +180,13 @@ class Plan:
         if "chaos-few" in parts:
             rounds = Job("chaos-few", [*campaign, "--seed", *FEW_ROUNDS], results.of_script)
             past = Job("chaos-few-past", [*campaign, *FOREIGN_HOST], results.of_script)
-            self.add(rounds.name, [rounds, past, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs())
+            chores = Job("chaos-few-chores", [*campaign, *BAD_UPDATE], results.of_script)
+            self.add(rounds.name, [rounds, past, chores, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs(),
+                     at_once=max(CORES, 3))  # The rounds mostly wait.
         if "chaos" in parts:
             self.add("chaos", [Job("chaos", campaign, results.of_script),
                                Job("chaos-sick", [*campaign, "--sick"], results.of_script),
+                               Job("chaos-chores", [*campaign, "--chores"], results.of_script),
                                Job("chaos-past", [*campaign, "--past"], results.of_script)], self.programs(), at_once=1)
 
     def postgresql(self) -> None:

@@ -198,7 +198,6 @@ class Caretaker:
         assert task.rollout
         ending, node = self._follow(task)
         if ending is Ending.HALTED and not task.rollout.abandons:
-            self._take_updates_back()
             ending, node = self._follow(Task(Chore.RESUME, via=task.via, rollout=Rollout()))
         if ending in (Ending.HALTED, Ending.UNKNOWN):
             self._until_done(["crm", "cluster", "roll", "--abandon"])

@@ -84,12 +84,12 @@ def voteless_stop(dice: Planner) -> Agenda:
 
 
 def routine(dice: Planner) -> Agenda:
-    """Three chores, none of which costs more than a move."""
+    """Three chores, none of which costs more than a move. A move comes first, while it is known where the group runs."""
     agenda: Agenda = [dice.fault(30)] if dice.toss() else []
-    for task in dice.random.sample([
-            dice.task(Chore.STOP, dice.node()), dice.task(Chore.RESTART, dice.node()), dice.task(Chore.STANDBY, dice.node()),
-            dice.task(Chore.MOVE, dice.other(dice.home), DB), dice.task(Chore.FENCE, dice.node()),
-            dice.random.choice([dice.task(Chore.DRILL, dice.node()), dice.task(Chore.DRILL, resource=DB)])], 3):
+    tasks = [dice.task(Chore.STOP, dice.node()), dice.task(Chore.RESTART, dice.node()), dice.task(Chore.STANDBY, dice.node()),
+             dice.task(Chore.MOVE, dice.other(dice.home), DB), dice.task(Chore.FENCE, dice.node()),
+             dice.random.choice([dice.task(Chore.DRILL, dice.node()), dice.task(Chore.DRILL, resource=DB)])]
+    for task in sorted(dice.random.sample(tasks, 3), key=lambda task: task.chore is not Chore.MOVE):
         agenda += [task, dice.task(Chore.APPLY), dice.undo(task, dice.seconds(0, 4))] if task.chore in UNDONE_BY else [task]
     return agenda
 

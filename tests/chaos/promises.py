@@ -140,9 +140,9 @@ def _truth(contact: Contact, time: float) -> Truth:
     return truth
 
 
-def _exposed(contact: Contact, time: float) -> list[str]:
+def _exposed(contact: Contact, time: float, since: float = -math.inf) -> list[str]:
     """The nodes whose update has shown that it is bad, or will show it: its command has failed, or its service was started."""
-    updates = filter(None, (_update_on(contact.records, node, time) for node in contact.shape.members))
+    updates = [each for node in contact.shape.members if (each := _update_on(contact.records, node, time)) and each.time > since]
     return [update.node for update in updates if Update(update.subject) is Update.FAILING or any(
         (each.node, each.what, each.subject, each.detail) == (update.node, What.BEGAN, update.detail, "start")
         for each in contact.records if update.time < each.time < time)]
@@ -156,7 +156,7 @@ def spread_updates(contact: Contact) -> Found:
             yield record.time, f"every node has the {record.subject} update"
     for roll in rolls(contact.deeds):
         for blow in _departures(contact, roll):
-            if (bad := [node for node in _exposed(contact, blow.begin) if node != blow.node]) and _faultless(contact, blow.begin):
+            if (bad := _exposed(contact, blow.begin, roll.begin)) and _faultless(contact, blow.begin):
                 yield blow.begin, f"the roll stopped {blow.node} before it had proven the bad update of {' and '.join(bad)}"
         if roll.ending is Ending.DONE and (bad := _exposed(contact, roll.end)):
             yield roll.end, f"the roll was complete with a bad update on {' and '.join(bad)}"
@@ -204,10 +204,13 @@ def wrong_confirmations(contact: Contact) -> Found:
 
 
 def failed_chores(contact: Contact) -> Found:
-    """Without a fault a script's command succeeds, and a roll of good updates completes. A drill's verdict depends on the load."""
+    """Without a fault a script's command succeeds, and so does a roll of good updates or with a corrected command.
+
+    A drill's verdict depends on the machine's load.
+    """
     for deed in contact.deeds:
         if deed.ending is Ending.DONE or deed.chore is Chore.DRILL or not _faultless(contact, deed.end):
             continue
         spoiled = any(_update_on(contact.records, node, deed.end) for node in contact.shape.members)
-        if deed.chore not in ROLLS or (_alone(contact, deed) and not spoiled):
+        if deed.chore is not Chore.ROLL or (_alone(contact, deed) and not spoiled):
             yield deed.end, f"'{deed}' ended as {deed.ending.value} without any fault: {' '.join(deed.told)}"

@@ -757,6 +757,8 @@ def rolls(suite: Suite) -> None:
         ("two get a bad one before the service is tried there", False, f"{halted}; {turn('n2', 10)}; {turn('n3', 20)}"),
         ("the next node leaves after it was tried", True, f"{halted}; {turn('n2', 10)}; {tried}; {turn('n3', 20)}"),
         ("the next node leaves after the command has failed", True, f"{halted}; {turn('n2', 10, 'failing')}; {turn('n3', 20)}"),
+        ("a resumed roll takes the bad nodes again", False, f"{halted}; {turn('n2', 10)}; {turn('n3', 12)}; {tried}; "
+         f"{chore('resume', 61, 80)}; {turn('n3', 62, 'good')}; {turn('n2', 70, 'good')}"),
         ("a roll completes although the service has run on the bad node", True, f"{done}; {turn('n2', 10)}; {tried}"),
         ("it completes, and only another service has run there", False, f"{done}; {turn('n2', 10, 'dying cache')}; {tried}"),
         ("it completes after the update was taken back", False, f"{done}; {turn('n2', 10)}; {tried}; 30 n2 updated good")])
@@ -779,8 +781,8 @@ def rolls(suite: Suite) -> None:
         ("a roll of good updates halts", True, f"{halted}; {turn('n2', 10, 'good')}"),
         ("it halts after a fault", False, f"{halted}; {turn('n2', 10, 'good')}; 20 n3 struck crash"),
         ("it halts for a bad update", False, f"{halted}; {turn('n2', 10)}; 20 n2 struck service-crash db"),
-        ("it cannot be resumed when that was taken back", True,
-         f"{halted}; {turn('n2', 10)}; 20 n2 struck service-crash db; 61 n2 updated good; "
+        ("it cannot be resumed with a good update", True,
+         f"{halted}; {turn('n2', 10)}; 20 n2 struck service-crash db; "
          f"{chore('resume', 62, 63, ending='halted')}"),
         ("a script's standby is refused", True, chore("standby", 5, 6, "n1", ending="refused"))])
     with suite.step("the reboot after an update is no fencing, but a node's reset of itself is one"):
@@ -847,10 +849,12 @@ def plans(suite: Suite) -> None:
     with suite.step("a cluster with one link loses no link, which would count as harmless"):
         drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
         expect(all(plan.shape.links > 1 for plan in drawn for step in plan.steps if step.act is Fault.LINK), "it does")
-    with suite.step("the seeds of the default part still have a crash inside a stop, and a full disk during a restart"):
+    with suite.step("the default part still has a crash inside a stop, a full disk during a restart, and a bad update"):
         crash, disk = draw(1044), draw(16)
         blows = [(step.act, step.trigger.what) for step in crash.steps if step.trigger]
         expect(blows == [(Fault.CRASH, What.DRAINING)] * 2 and crash.drain == 6, crash)
+        roll, = draw_with_chores(61, story="dying-update").agenda
+        expect((roll.node, roll.resource, roll.rollout.abandons) == ("-", "db", True), roll)
         expect({Fault.FULL_DISK, Fault.RESTART} <= {step.act for step in disk.steps} and disk.shape.name == "five", disk)
 
 
