@@ -341,7 +341,8 @@ void Arbiter::decide(Time now) {
     });
     if (!left || fresh(now, node)) reports.push_back(report);
   }
-  if (now < quiet_until_ && known < settings_.rules.nodes.size()) return;
+  if (known == settings_.rules.nodes.size()) all_heard_of_ = settings_.rules.nodes;
+  if (now < quiet_until_ && all_heard_of_ != settings_.rules.nodes) return;
   if (settling(now)) return;
   winner_ = choose(settings_.rules, reports, active_);
   const bool free = winner_ && has_room_for(*winner_) && free_for(*winner_);

@@ -51,7 +51,7 @@ struct Settings {
 class Arbiter {
  public:
   // `quiet_until`: an arbitrator that has just started does not know whom it voted for before; until then it
-  // votes only if it hears of all configured nodes.
+  // votes only after it has heard of all configured nodes at once.
   Arbiter(Settings settings, Time quiet_until);
 
   // The newest nodelist that was known before; also of nodes that are never here again.
@@ -140,6 +140,7 @@ class Arbiter {
 
   Settings settings_;
   Time quiet_until_;
+  std::vector<NodeId> all_heard_of_;    // The last nodelist of which every node has said what it counts.
   std::map<NodeId, NodeStatus> nodes_;  // Connected.
   std::map<NodeId, Known> known_;       // As they greeted last, also if they are not here.
   std::map<RingId, Grant> grants_;

@@ -464,6 +464,17 @@ TEST_F(Story, AnArbitratorThatHasForgottenIsQuietFirst) {
   EXPECT_EQ(told(), "2+7");
 }
 
+// A node may leave in order right after the arbitrator has started, as in a roll.
+TEST_F(Story, OnceAllHaveBeenHereItIsQuietNoLonger) {
+  arbiter_.emplace(settings_, now_ + seconds(11));
+  both(5);
+  EXPECT_EQ(told(), "1+5 2+5");
+  arbiter_->released(now_, NodeId{2}, {5, NodeId{1}});
+  arbiter_->leave(now_, NodeId{2});
+  report(1, 6, {1});
+  EXPECT_EQ(told(), "1+6");
+}
+
 TEST_F(Story, ButNotWhenAllAreHere) {
   arbiter_.emplace(settings_, now_ + seconds(11));
   both(5);
