@@ -30,6 +30,7 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   health_command_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
   health_alerts_.emplace(ports_, log_.named("alerts"), node, *alerts_,
                          std::bind_front(&HealthCommand::check, &*health_command_));
+  host_health_.emplace(*ports_.clock, std::bind_front(&HealthCommand::check, &*health_command_));
   node.on_change([this](const cib::Change& change) {
     if (change.configuration && exporter_) exporter_->export_soon();
   });
@@ -63,6 +64,7 @@ controller::Service::Host NodeServices::for_api() {
           },
       .directors = std::bind_front(&DirectorReader::read, &directors_),
       .test_alert = std::bind_front(&NodeServices::test_alert, this),
+      .host_health = std::bind_front(&HostHealth::answer, &*host_health_),
       .change_secret = std::bind_front(&controller::secrets::Exchange::change, &*secrets_)};
 }
 

@@ -15,6 +15,7 @@
 #include "daemon/archive/exporter.h"
 #include "daemon/archive/record_file.h"
 #include "daemon/director_reader.h"
+#include "daemon/host_health.h"
 #include "ipc/peer.h"
 
 namespace systole::daemon {
@@ -47,6 +48,7 @@ class NodeServices {
   std::optional<controller::Alerts> alerts_;
   std::optional<HealthCommand> health_command_;
   std::optional<controller::health::HealthAlerts> health_alerts_;
+  std::optional<HostHealth> host_health_;
   std::optional<RecordFile> record_file_;
   std::optional<controller::availability::Recorder> recorder_;
   std::optional<controller::secrets::Exchange> secrets_;

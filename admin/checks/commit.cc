@@ -5,27 +5,19 @@
 #include "admin/checks/validation.h"
 #include "admin/edit/agent_state.h"
 #include "admin/edit/merge.h"
-#include "admin/findings/services.h"
-#include "admin/state/votes.h"
 
 namespace systole::crm {
 namespace {
 
-void add_consequences(Workspace& workspace, const cib::Document& live, const cib::Document& changed,
-                      Notes& notes) {
-  if (!workspace.live()) return;
-  const auto info = workspace.cluster_info();
-  if (!has_status(live) || (info && info->partial_view)) {
-    std::erase_if(notes, [](const Note& note) {
-      return note.kind == Note::Kind::kConsequence ||
-             (note.kind == Note::Kind::kScheduler && note.severity == Note::Severity::kWarning);
-    });
-    return;
-  }
-  for (const cli::Finding& finding :
-       cli::side_effect_findings(live, changed, local_time(workspace.context().now()),
-                                 info ? cli::votes_of(*info) : pengine::Votes()))
-    notes.push_back({Note::Severity::kWarning, Note::Kind::kConsequence, finding.object, finding.text});
+// From a part of the CIB, the scheduler would predict what is not so.
+void drop_blind_predictions(Workspace& workspace, const cib::Document& live, Notes& notes) {
+  const auto is_prediction = [](const Note& note) {
+    return note.kind == Note::Kind::kConsequence ||
+           (note.kind == Note::Kind::kScheduler && note.severity == Note::Severity::kWarning);
+  };
+  if (workspace.live() && std::ranges::any_of(notes, is_prediction) &&
+      (!has_status(live) || workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view))
+    std::erase_if(notes, is_prediction);
 }
 
 }  // namespace
@@ -35,7 +27,7 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   Notes notes = judge(workspace, &live, changed, scrutiny.deep);
   if (gravest(notes) == Note::Severity::kRefusal) return notes;
   if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
-  add_consequences(workspace, live, changed, notes);
+  drop_blind_predictions(workspace, live, notes);
   // The entries that an agent deletes are added again.
   if (const Notes lost = check_record_kept(Configuration(live.root()), Configuration(changed.root()));
       !lost.empty() && !cli::run_by_agent())
@@ -73,7 +65,7 @@ Result<WorkingCopy> rebased(Workspace& workspace, const WorkingCopy& copy, Notes
 }
 
 Result<bool> commit(Workspace& workspace, WorkingCopy& copy, Scrutiny scrutiny,
-                    const std::function<bool(const Notes&)>& approve) {
+                    const std::function<bool(const Notes&, const WorkingCopy& merged)>& approve) {
   constexpr int kMostTries = 50;
   for (int tries = 0; tries < kMostTries; ++tries) {
     Notes notes;
@@ -81,7 +73,7 @@ Result<bool> commit(Workspace& workspace, WorkingCopy& copy, Scrutiny scrutiny,
     if (!merged) return fail(merged.error());
     // Reviewed once: a merge with what came meanwhile is judged by the cluster itself.
     if (tries == 0 && notes.empty()) notes = review(workspace, merged->base, merged->mine, scrutiny);
-    if (!approve(notes) || gravest(notes) == Note::Severity::kRefusal) return false;
+    if (!approve(notes, *merged) || gravest(notes) == Note::Severity::kRefusal) return false;
     cib::Op op = next_version_patch(merged->base, merged->mine);
     op.client = copy.remark;
     const auto done = op.xml.empty() ? Result<std::string>() : (*workspace.session())->cib(std::move(op));

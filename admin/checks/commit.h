@@ -12,16 +12,16 @@ struct Scrutiny {
   bool deep = false;   // As for judge().
 };
 
-// All checks of a commit: judge(), the agents' validation, and the services that it would stop.
+// All checks of a commit: judge(), and the agents' validation. Its effect on the services is for assess().
 Notes review(Workspace& workspace, const cib::Document& live, const cib::Document& changed,
              Scrutiny scrutiny);
 
 // The copy's changes on top of the present CIB. Conflicts are added to `notes`.
 Result<WorkingCopy> rebased(Workspace& workspace, const WorkingCopy& copy, Notes& notes);
 
-// `approve` is shown conflicts and the review. If it says no, the result is false and `copy` is as it was.
-// After a commit, `copy` begins anew from there.
+// `approve` is shown conflicts, the review, and the change as it would be sent. If it says no, the result is
+// false and `copy` is as it was. After a commit, `copy` begins anew from there.
 Result<bool> commit(Workspace& workspace, WorkingCopy& copy, Scrutiny scrutiny,
-                    const std::function<bool(const Notes&)>& approve);
+                    const std::function<bool(const Notes&, const WorkingCopy& merged)>& approve);
 
 }  // namespace systole::crm

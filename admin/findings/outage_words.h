@@ -6,6 +6,9 @@
 
 namespace systole::cli {
 
+// Only so many outages of one list are explained node by node, because that takes time.
+inline constexpr std::size_t kMostDetailedOutages = 100;
+
 // `what` follows the resource's id: "has no primary". `by_node`: if no node is eligible, say why of each.
 // That reads all of the scheduler's records.
 Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,

@@ -4,6 +4,7 @@
 
 #include "admin/findings/outage_words.h"
 #include "admin/findings/replication.h"
+#include "admin/state/service_states.h"
 #include "base/mutation.h"
 #include "base/shell_quoted.h"
 #include "base/unix_time.h"
@@ -14,39 +15,6 @@
 
 namespace systole::cli {
 namespace {
-
-// One configured primitive, with all its instances.
-struct ServiceState {
-  bool enabled = false, wanted = false, active = false, wants_primary = false, promoted = false;
-  std::string target_role;
-};
-using ServiceStates = std::map<std::string, ServiceState>;
-
-void add_states(const pengine::ResourceStatus& resource, bool wants_primary, ServiceStates& states) {
-  if (resource.orphaned || resource.agent.starts_with("stonith:") || resource.agent == "ocf:pacemaker:remote")
-    return;
-  const bool is_replica = resource.kind == pengine::ResourceStatus::Kind::kPrimitive;
-  for (const auto& child : resource.children) {
-    const bool is_shell = is_replica && child.agent != resource.agent;  // Its container or address.
-    add_states(child, !is_shell && (wants_primary || (resource.promotable && !resource.kept_unpromoted)),
-               states);
-  }
-  // A replica has the name of its primitive, but the node of its container.
-  if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive || !resource.children.empty()) return;
-  ServiceState& state = states[cib::configured_id(resource.id)];
-  state.enabled |= !resource.disabled;
-  state.wanted |= !resource.disabled && !resource.left_alone;
-  state.active |= !resource.nodes.empty() && !resource.on_unclean && !resource.failed;
-  state.target_role = resource.target_role;
-  state.wants_primary |= wants_primary;
-  state.promoted |= resource.role == pengine::Role::kPromoted && !resource.on_unclean;
-}
-
-ServiceStates states_of(const pengine::ClusterStatus& status) {
-  ServiceStates states;
-  for (const auto& resource : status.resources) add_states(resource, false, states);
-  return states;
-}
 
 std::optional<WallTime> moment_of(std::int64_t unix_seconds) {
   return unix_seconds > 0 ? from_epoch_seconds(unix_seconds) : std::nullopt;
@@ -136,55 +104,6 @@ Finding stuck_finding(const pengine::NamedAction& action) {
           .cause = printable("an action is stuck on " + action.node)};
 }
 
-constexpr std::size_t kMostDetailedOutages = 100;
-
-// A promotion is asked for, and will not happen.
-bool asks_in_vain(const ServiceState& state, const pengine::Plan& plan, const std::string& id) {
-  return state.wanted && state.active && state.wants_primary && !state.promoted &&
-         std::ranges::none_of(plan.decisions, [&](const pengine::Decision& step) {
-           return step.next_role == "Promoted" && !step.blocked && cib::without_instance(step.resource) == id;
-         });
-}
-
-cib::Document settled(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
-                      const std::set<std::string>& failed_devices = {}) {
-  pengine::Situation situation{.document = document.clone(), .failed_devices = failed_devices};
-  pengine::settle(situation, now, votes);
-  return std::move(situation.document);
-}
-
-// The outages that the change brings about only if the failed devices that these fencings need do not work.
-Findings doubtful_outages(const cib::Document& before, const cib::Document& after,
-                          const ServiceStates& present, const std::vector<std::string>& to_fence,
-                          LocalTime now, const pengine::Votes& votes) {
-  std::set<std::string> devices;
-  for (const std::string& node : to_fence)
-    for (const pengine::DeviceFailure& doubt : pengine::FencingPaths(after, now).doubts(node))
-      devices.insert(doubt.device);
-  if (devices.empty()) return {};
-  const auto outcome = [&](const cib::Document& document, const std::set<std::string>& failed) {
-    return states_of(pengine::cluster_status(settled(document, now, votes, failed), now));
-  };
-  ServiceStates hoped = outcome(after, {}), feared = outcome(after, devices),
-                unchanged = outcome(before, devices);
-  Findings findings;
-  for (const auto& [id, is] : present) {
-    const bool stops = is.active && unchanged[id].active && hoped[id].active && !feared[id].active;
-    const bool is_demoted =
-        is.promoted && unchanged[id].promoted && hoped[id].promoted && !feared[id].promoted;
-    if (!stops && !is_demoted) continue;
-    findings.push_back(
-        {.grade = Finding::Grade::kWrong,
-         .area = "resource",
-         .text = printable(fmt::format("{} may {} after this change: it must wait for a fencing, and device "
-                                       "{} has failed. To test the device, run: crm fencing check",
-                                       id, stops ? "stay stopped" : "have no primary", *devices.begin())),
-         .kind = stops ? Finding::Kind::kNotRunning : Finding::Kind::kNoPrimary,
-         .object = id});
-  }
-  return findings;
-}
-
 }  // namespace
 
 Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
@@ -204,39 +123,6 @@ Findings service_findings(const cib::Document& document, const pengine::ClusterS
   }
   std::ranges::transform(review.crash_loops, std::back_inserter(findings), resource_loop_finding);
   std::ranges::transform(review.stuck, std::back_inserter(findings), stuck_finding);
-  return findings;
-}
-
-Findings side_effect_findings(const cib::Document& before, const cib::Document& after, LocalTime now,
-                              const pengine::Votes& votes) {
-  const auto first = pengine::schedule_with_status(after, {.now = now, .attributes = false});
-  ServiceStates present = states_of(first.before);
-  const auto takes_down = [&](const pengine::Decision& step) {
-    const ServiceState& state = present[cib::configured_id(step.resource)];
-    return state.wanted && state.active &&
-           (step.action == "Stop" || step.action == "Demote" || step.blocked || !first.plan.fence.empty());
-  };
-  const auto lacks_primary = [&](const auto& each) {
-    return asks_in_vain(each.second, first.plan, each.first);
-  };
-  if (std::ranges::none_of(first.plan.decisions, takes_down) && std::ranges::none_of(present, lacks_primary))
-    return {};
-  const pengine::ServiceReview review = pengine::review_services(settled(after, now, votes), now);
-  Findings findings = doubtful_outages(before, after, present, first.plan.fence, now, votes);
-  if (review.outages.empty()) return findings;
-  ServiceStates without = states_of(pengine::cluster_status(settled(before, now, votes), now));
-  for (pengine::Outage outage : review.outages) {
-    const ServiceState &is = present[outage.id], &was = without[outage.id];
-    const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
-    const bool loses = is.*up && was.*up;
-    const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
-    if (!is.wanted || outage.state == pengine::Outage::State::kIgnored || (!loses && !asks)) continue;
-    outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
-    findings.push_back(outage_finding(
-        outage, review.reasons,
-        outage.of_primary ? "will have no primary after this change" : "will be stopped by this change",
-        findings.size() < kMostDetailedOutages));
-  }
   return findings;
 }
 

@@ -1,5 +1,4 @@
-// Findings about services: those that are down, those that are at risk, and those that a change would stop.
-// Pure.
+// Findings about services: those that are down, and those that are at risk. Pure.
 #pragma once
 
 #include "admin/findings/finding.h"
@@ -13,9 +12,6 @@ namespace systole::cli {
 // whose action is stuck. `now` is by the DC's clock.
 Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
                           const std::vector<FenceEvent>& fencing = {});
-// The outages that would come about through the change, although it does not ask for them.
-Findings side_effect_findings(const cib::Document& before, const cib::Document& after, LocalTime now,
-                              const pengine::Votes& votes);
 // The single failures that a service would not survive. In a large cluster, a note that they were not tried.
 Findings survival_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes);
 

@@ -18,6 +18,7 @@ struct Fence {
 };
 struct ConfirmOff {
   std::string node;
+  bool unless_on = false;  // It is refused if a fencing device says that the node is on.
 };
 
 // Cancels wait_for_all.

@@ -14,7 +14,7 @@ struct Disruption {
   const cib::Document* changed = nullptr;  // The whole CIB with the change. Null: the configuration stays.
   std::vector<Order> orders = {};          // Sent after the change.
   Words moved = {};                        // Resources that are stopped only to start them elsewhere.
-  Words leaving = {};                      // The cluster is stopped on these nodes.
+  Words leaving = {};                      // The cluster is stopped on these nodes. An empty name: this one.
   Words starting = {};                     // The cluster is started on these nodes.
   // A roll or a drill runs unattended, so it also looks at the hosts that stay when nothing would move.
   // It is not warned of itself.
@@ -45,18 +45,22 @@ struct Assessment {
   //   kPowerOn    A device says that a node which is to be confirmed as off is on.
   //   kRoll       A roll is under way, and this interferes with it.
   //   kUnknown    Something could not be looked at in time. It is always a note.
-  // A problem of a host that stays keeps the kind that health gives it.
+  // A problem of a host that stays keeps the kind that health gives it. An outage `follows` lost quorum.
   cli::Findings findings = {};
   std::vector<PowerReading> power = {};
+  // The harm that no consent covers, not even a script's: kStartHeld of a move or a restart, or kPowerOn of a
+  // confirmation with `unless_on`. It is not repeated among the findings. The request itself can lift it:
+  // Move::may_stop and StartWithout::ignore_power.
+  std::optional<cli::Finding> refusal = {};
 
   bool has_harm() const;
   const cli::Finding* first(cli::Finding::Kind kind) const;  // Of the harms; null if there is none.
 };
 
-inline constexpr Seconds kAssessmentLimit{5};
-
-// Looks at the running cluster, of which `live` is the whole CIB. It never fails and returns within about
-// kAssessmentLimit: what it could not learn is among the findings.
+// Looks at the running cluster, of which `live` is the whole CIB. It never fails, and waits only a few
+// seconds for an answer: what it could not learn is among the findings.
 Assessment assess(Workspace& workspace, const cib::Document& live, const Disruption& disruption);
+// The same, but it reads the CIB itself. For a disruption that changes no configuration.
+Assessment assess(Workspace& workspace, const Disruption& disruption);
 
 }  // namespace systole::crm

@@ -62,7 +62,7 @@ Result<void> add(Workspace& workspace, const StartWithout& request, Change& chan
   for (const std::string& name : request.nodes) {
     if (info->find(name) == nullptr)
       return fail(Errc::kInvalidConfig, "{} is not a node in corosync.conf", name);
-    if (auto added = add(workspace, ConfirmOff{name}, change); !added) return added;
+    if (auto added = add(workspace, ConfirmOff{name, !request.ignore_power}, change); !added) return added;
     change.tell(name + " is confirmed to be off");
   }
   // Only a DC records a confirmation, and without that record it would fence the nodes.

@@ -229,6 +229,7 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   } else {
     replace_moves(place, away ? ban_id(id, *node) : "cli-prefer-" + id, ends, now, change);
   }
+  if (!request.may_stop) change.moved.push_back(object_id(whole));
   if (!request.predicts || !workspace.live() || !has_status(change.copy.mine) ||
       workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
     return {};

@@ -2,8 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include "admin/changes/side_effects.h"
 #include "admin/findings/database/upkeep.h"
-#include "admin/findings/services.h"
 #include "admin/operations/operations.h"
 #include "base/shell_quoted.h"
 #include "report/format/output.h"
@@ -44,7 +44,7 @@ Result<void> predict_switchover(const cib::Document& live, LocalTime now, const 
   pengine::Situation situation{live.clone()};
   const std::string ban =
       add_spare_ban(plan.clone, plan.primary, Configuration(situation.document.root()), true);
-  const cli::Findings harms = cli::side_effect_findings(live, situation.document, now, votes);
+  const cli::Findings harms = cli::side_effects(live, situation.document, now, votes).outages;
   plan.successor = primary_at_rest(situation, plan, now, votes);
   if (std::ranges::count(plan.replicas, plan.successor) == 0)
     return fail(

@@ -67,6 +67,12 @@ Result<ipc::FenceCheck> check_fencing(Session& session, const std::string& targe
       .map([](const ipc::Response& response) { return response.fence_check(); });
 }
 
+Result<ipc::FenceCheck> read_power(Session& session, const std::string& target, Milliseconds limit) {
+  // The members have nine tenths of the request's time.
+  return session.ask_daemon(fence_request(ipc::FenceRequest::CHECK, target, limit), limit * 5 / 4)
+      .map([](const ipc::Response& response) { return response.fence_check(); });
+}
+
 Result<ipc::FenceCheck> forecast_fencing(Session& session) {
   return session.ask_daemon(fence_request(ipc::FenceRequest::FORECAST, ""), Seconds(30))
       .map([](const ipc::Response& response) { return response.fence_check(); });

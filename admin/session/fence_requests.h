@@ -19,6 +19,8 @@ Result<void> query_device(Session& session, const std::string& device, Milliseco
 Result<void> clean_fence_history(Session& session, const std::string& target);
 Result<ipc::FenceCheck> check_fencing(Session& session, const std::string& target,
                                       Milliseconds query_timeout);
+// The same for one node, but it gives up soon after `limit`.
+Result<ipc::FenceCheck> read_power(Session& session, const std::string& target, Milliseconds limit);
 // Only the forecast for each node.
 Result<ipc::FenceCheck> forecast_fencing(Session& session);
 Result<ipc::HostState> host_state(Session& session, std::uint32_t node);

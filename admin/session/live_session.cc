@@ -67,7 +67,9 @@ class LiveSession : public Session {
 
   Place place() const override { return Place::kLive; }
   std::string name() const override { return "live"; }
-  void set_timeout(Duration timeout) override { chosen_timeout_ = timeout; }
+  std::optional<Duration> set_timeout(std::optional<Duration> timeout) override {
+    return std::exchange(chosen_timeout_, timeout);
+  }
 
   Result<std::string> cib(cib::Op op, bool dry_run) override {
     if (op.kind == cib::Op::Kind::kQuery || dry_run || cib::is_for_status(op))

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -67,8 +68,8 @@ class Session {
   virtual Result<std::string> cib(cib::Op op, bool dry_run = false) = 0;
   virtual Result<cib::Document> document() = 0;  // The whole, with status.
 
-  // For requests that have no timeout of their own; by default 30 s.
-  virtual void set_timeout(Duration /*timeout*/) {}
+  // For requests that have no timeout of their own. Nothing: the default of 30 s. Returns the former value.
+  virtual std::optional<Duration> set_timeout(std::optional<Duration> /*timeout*/) { return std::nullopt; }
 
   // -- The cluster.
   virtual Result<ClusterInfo> info(bool ring = false) = 0;

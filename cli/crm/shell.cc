@@ -147,8 +147,7 @@ bool Shell::perform(const Operation& operation) {
 bool Shell::carry_out(Change& change) {
   if (refuses(change.notes)) return report(change.notes);
   const Words remarks = remarks_on_switchovers(*this, change);
-  if (change.copy.changed() && !commit_copy(*this, change.copy, options_.force, false)) return false;
-  if (!change.copy.changed() && !consents(*this, change.copy, change.orders)) return false;
+  if (!commit_change(*this, change)) return false;
   if (auto sent = send_orders(**session(), change.orders); !sent) return error(sent.error());
   tell_outcome(change.notes);
   for (const std::string& remark : remarks) info(remark);

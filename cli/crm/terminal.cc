@@ -14,6 +14,7 @@
 #include <csignal>
 #include <cstring>
 #include <cwchar>
+#include <sstream>
 
 #include "admin/session/host.h"
 
@@ -175,11 +176,34 @@ std::optional<std::string> read_answer(const std::string& prompt) {
   return std::nullopt;
 }
 
-// A shell at a prompt makes each command the leader of a process group, and a script does not. ssh and sudo
-// do so too, whoever runs them.
+struct ProcessPlace {
+  std::string name;
+  pid_t id = 0, parent = 0, session = 0;
+  pid_t foreground = 0;  // The process group in the foreground of its terminal.
+};
+
+std::optional<ProcessPlace> place_of(pid_t id) {
+  const std::string stat = cli::read_file(fmt::format("/proc/{}/stat", id)).value_or("");
+  const std::size_t open = stat.find('('), close = stat.rfind(')');
+  if (open == std::string::npos || close == std::string::npos) return std::nullopt;
+  ProcessPlace place{stat.substr(open + 1, close - open - 1), id};
+  std::istringstream fields(stat.substr(close + 1));
+  std::string unused;  // The state, the process group and the terminal.
+  fields >> unused >> place.parent >> unused >> place.session >> unused >> place.foreground;
+  return fields ? std::optional(place) : std::nullopt;
+}
+
+// A shell at a prompt makes each command the leader of a process group in the foreground, and a script does
+// not. ssh makes its command the leader of a session. sudo may give its command a terminal of its own, so
+// there it counts how sudo itself was started.
 bool is_typed_at_prompt() {
-  return ::tcgetpgrp(STDIN_FILENO) == ::getpid() && ::getsid(0) != ::getpid() &&
-         cli::read_file(fmt::format("/proc/{}/comm", ::getppid())) != "sudo\n";
+  std::optional<ProcessPlace> typed = place_of(::getpid());
+  while (typed) {
+    const std::optional<ProcessPlace> parent = place_of(typed->parent);
+    if (!parent || parent->name != "sudo") break;
+    typed = parent;
+  }
+  return typed && typed->foreground == typed->id && typed->session != typed->id;
 }
 
 void remember(Editing& editing, const std::string& line, const std::string& file) {

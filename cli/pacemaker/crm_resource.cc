@@ -98,6 +98,7 @@ Manual crm_resource_manual() {
          {"ban", 'B', T::kNothing, "", "Do not run on --node, or the present one"},
          {"clear", 'U', T::kNothing, "", "Undo --move and --ban", "un-move"},
          {"lifetime", 'u', T::kValue, "DURATION", "Only for this long, for example PT1H"},
+         {"may-stop", 0, T::kNothing, "", "With --move: even if its start has to wait for a fencing"},
          {"promoted", 0, T::kNothing, "", "Of the promoted role only", "master"},
          {"expired", 'e', T::kNothing, "", "With --clear: only what has expired"}}},
        {"Operate",

@@ -1,5 +1,7 @@
+#include "admin/operations/disruption.h"
 #include "admin/operations/operations.h"
 #include "admin/session/node_names.h"
+#include "admin/state/running.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
 
@@ -17,6 +19,24 @@ int clear(const ResourceCall& call, cib::Document document, const std::string& i
     if (!call.quiet && left.holder(crm::attr(old, "id")).empty())
       call.answer.text(fmt::format("Removing constraint: {}\n", printable(crm::attr(old, "id"))));
   return call.answer.finish();
+}
+
+// A move is refused while its start would have to wait for a fencing. At other times, this tool predicts
+// nothing.
+Result<void> check_move(crm::Workspace& workspace, const cib::Document& live, const std::string& whole,
+                        const std::vector<crm::Operation>& requests) {
+  if (!workspace.live() || crm::unfenced_nodes(live).empty() ||
+      workspace.cluster_info().value_or(ClusterInfo()).partial_view)
+    return {};
+  crm::Change change{crm::WorkingCopy::of(live.clone())};
+  for (const crm::Operation& request : requests)
+    if (auto added = std::visit([&](const auto& each) { return crm::add(workspace, each, change); }, request);
+        !added)
+      return added;
+  const auto refusal = crm::assess(workspace, live, {.changed = &change.copy.mine, .moved = {whole}}).refusal;
+  if (!refusal) return {};
+  return fail(Errc::kConflict, "{}. Nothing was moved. To move it all the same, add --may-stop",
+              refusal->text);
 }
 
 int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
@@ -47,6 +67,11 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
   if (bans && (moves || call.node.empty())) ban.node = *present;
   if (bans) requests.emplace_back(ban);
   crm::Workspace workspace(call.context, &call.session);
+  if (moves && !call.parsed.has("may-stop"))
+    if (const auto possible =
+            check_move(workspace, document, crm::object_id(crm::moved_whole(resource)), requests);
+        !possible)
+      return call.answer.fail(exit_status::kError, possible.error().message);
   const auto change = crm::commit_unreviewed(workspace, std::move(document), requests);
   if (!change) return call.answer.fail(change.error());
   if (bans && !call.quiet)

@@ -69,6 +69,8 @@ class RequestRules {
         return availability(request.availability());
       case ipc::Request::kDirector:
         return directors(request.director());
+      case ipc::Request::kHostHealth:
+        return reads_past("see the health of other hosts");
       default:
         return unclassified();
     }
@@ -304,6 +306,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kInput:
     case ipc::Request::kAvailability:
     case ipc::Request::kDirector:
+    case ipc::Request::kHostHealth:
       return true;
     default:
       return false;

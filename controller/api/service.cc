@@ -208,6 +208,8 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return directors(request.director(), reply);
     case Request::kTestAlert:
       return test_alert(request, reply);
+    case Request::kHostHealth:
+      return host_health(request, reply);
     case Request::BODY_NOT_SET:
       break;
   }

@@ -37,6 +37,7 @@ class Service {
         cleaned;
     std::function<void(const ipc::DirectorRequest&, std::function<void(const ipc::Response&)>)> directors;
     std::function<void(const ipc::TestAlertRequest&, std::function<void(const ipc::Response&)>)> test_alert;
+    std::function<void(std::function<void(const ipc::Response&)>)> host_health;
     // Sets or deletes this node's copy.
     std::function<void(const ipc::SecretRequest&, std::function<void(const Result<void>&)>)> change_secret;
   };

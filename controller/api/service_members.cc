@@ -66,6 +66,7 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     return request.director().except_node() == node.name() ? respond({})
                                                            : host.directors(request.director(), respond);
   if (request.has_test_alert() && host.test_alert) return host.test_alert(request.test_alert(), respond);
+  if (request.has_host_health() && host.host_health) return host.host_health(respond);
   if (request.control().kind() == ipc::ControlRequest::CHECK_REMOTE_KEYS ||
       request.control().kind() == ipc::ControlRequest::RENEW_CONNECTIONS)
     return share_remote_keys(request.control(), respond);
@@ -124,6 +125,19 @@ void Service::State::test_alert(const Request& request, const Reply& reply) {
     for (const MemberPoll::Answer& answer : *answers) {
       *response.add_answers() = answer.summary;
       response.mutable_tested_alerts()->MergeFrom(answer.response.tested_alerts());
+    }
+    reply(std::move(response));
+  });
+}
+
+void Service::State::host_health(const Request& request, const Reply& reply) {
+  poll.ask(request, reply.timeout() * 9 / 10, [reply](const Result<MemberPoll::Answers>& answers) {
+    if (!answers) return reply(fail(answers.error()));
+    Response response;
+    for (const MemberPoll::Answer& answer : *answers) {
+      *response.add_answers() = answer.summary;
+      for (const ipc::HostFinding& finding : answer.response.host_findings())
+        (*response.add_host_findings() = finding).set_node(answer.summary.node());
     }
     reply(std::move(response));
   });

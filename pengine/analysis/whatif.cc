@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include <fmt/ranges.h>
+
 #include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
@@ -186,9 +188,14 @@ void fail_node(Situation& s, const std::string& node, const Votes& votes) {
   follow_membership(s.document, votes);
 }
 
+int Votes::device_for(const std::set<std::string>& partition) const {
+  const auto gets_vote = [this](const std::string& node) { return !without_device.contains(node); };
+  return std::ranges::any_of(partition, gets_vote) ? device : 0;
+}
+
 void follow_membership(cib::Document& document, const Votes& votes) {
   const std::set<std::string> living = living_nodes(document);
-  int all = votes.device, present = living.empty() ? 0 : votes.device;
+  int all = votes.device, present = votes.device_for(living);
   std::map<std::int64_t, bool> lives_by_id;
   for (const pugi::xml_node node : document.section("nodes").children("node")) {
     const std::string_view type = node.attribute("type").value();
@@ -214,7 +221,11 @@ std::vector<std::string> vote_assumptions(const Votes& votes) {
   if (votes.assumed)
     assumed.emplace_back(votes.two_node ? "one vote per node; with two nodes, one alone keeps quorum"
                                         : "one vote per node");
-  if (votes.device > 0) assumed.emplace_back("the quorum device votes for the nodes that remain");
+  if (votes.device > 0 && votes.without_device.empty())
+    assumed.emplace_back("the quorum device votes for the nodes that remain");
+  else if (votes.device > 0)
+    assumed.push_back(fmt::format("the quorum device votes for the nodes that remain, but not for {} alone",
+                                  fmt::join(votes.without_device, " or ")));
   if (votes.tie_breaker) assumed.emplace_back("the node with the lowest id breaks a tie");
   return assumed;
 }

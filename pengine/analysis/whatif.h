@@ -28,6 +28,9 @@ struct Votes {
   bool tie_breaker = false;                 // auto_tie_breaker
   bool without_majority =
       false;  // A minority of the daemons can have quorum: over Corosync, or by an election.
+  std::set<std::string> without_device = {};  // Members that do not get the device's vote themselves.
+
+  int device_for(const std::set<std::string>& partition) const;  // One member that gets the vote is enough.
 };
 
 std::vector<std::string> vote_assumptions(const Votes& votes);

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
+#include "admin/changes/side_effects.h"
 #include "admin/findings/config/configuration.h"
 #include "admin/findings/services.h"
 #include "admin/operations/operations.h"
@@ -190,7 +191,7 @@ class Experiment {
 
   std::set<std::string> warned_of(const cib::Document& before, const cib::Document& after) {
     std::set<std::string> ids;
-    for (const cli::Finding& finding : cli::side_effect_findings(before, after, world_.wall(), votes()))
+    for (const cli::Finding& finding : cli::side_effects(before, after, world_.wall(), votes()).outages)
       if (finding.kind == cli::Finding::Kind::kNotRunning) ids.insert(finding.object);
     return ids;
   }

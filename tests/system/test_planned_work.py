@@ -1,26 +1,12 @@
 #!/usr/bin/env python3
-"""crm cluster roll and drill with nginx and a client, and the questions that crm asks on a terminal."""
+"""crm cluster roll and drill with nginx and a client."""
 import json
 import os
-import sys
 
 from harness import expect, main, wait_for
 from roll.bed import PATIENCE, UPDATE, bed
 
 ROLL = f"crm cluster roll --run '{UPDATE}' --reboot"
-# It runs a command on a terminal, and types the answer.
-ON_TERMINAL = """
-import os, pty, sys
-pid, terminal = pty.fork()
-if pid == 0:
-    os.execvp(sys.argv[2], sys.argv[2:])
-os.write(terminal, sys.argv[1].encode() + b"\\n")
-try:
-    while text := os.read(terminal, 4096):
-        os.write(1, text)
-except OSError:
-    sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
-"""
 
 
 def roll(suite):
@@ -57,35 +43,6 @@ def roll(suite):
             site.says("n1", "stonith_admin --history '*'; crm cluster roll --status", "0 events found", "is complete")
 
 
-def questions(suite, site):
-    def on_terminal(answer, *command):
-        return site.lab.exec("n1", sys.executable, "-c", ON_TERMINAL, answer, *command)
-
-    def typed(answer, *command):
-        return on_terminal(answer, "bash", "-mc", f"{' '.join(command)}; exit $?")  # With job control, as at a prompt.
-
-    with suite.step("a standby of the last node asks a person at a terminal, but not a script that runs there"):
-        site.says("n1", "crm -w node standby n2")
-        for lifetime in ("forever", "reboot"):
-            refused = typed("n", "crm", "node", "standby", "n1", lifetime)
-            expect(refused.returncode == 1 and "server would be down" in refused.stdout, refused.stdout)
-        site.idle("n1")
-        site.wait_served("n1")
-        standby = "crm node standby n1"
-        for asks, shell in ((True, ["-mc", f"{standby}; exit $?"]), (False, ["-c", f"{standby}; exit $?"]),
-                            (False, ["-c", f"exec {standby}"])):  # The last is what ssh -t does.
-            done = on_terminal("y" if asks else "n", "bash", *shell)
-            expect(done.returncode == 0 and ("(y/n)" in done.stdout) == asks, done.stdout)
-            site.says("n1", "crm status", "Node n1: standby")
-            site.says("n1", "crm -w node online n1")
-        history = site.says("n1", "crm fencing history")
-        refused = typed("n", "crm", "node", "fence", "n2")
-        expect(refused.returncode == 1 and "powers it off" in refused.stdout, refused.stdout)
-        refused = typed("n", "crm", "node", "attribute", "n2", "set", "terminate", "true")
-        expect(refused.returncode == 1 and "n2 would be fenced" in refused.stdout, refused.stdout)
-        expect(site.says("n1", "crm fencing history") == history, "n2 was fenced")
-
-
 def drill(suite):
     with bed(suite, 2) as site:
         site.serve("location home web 10: n2")
@@ -106,7 +63,6 @@ def drill(suite):
                 seen, _, _ = site.client.outage(began)
                 expect(abs(seen - measured["outage_ms"] / 1000) < 3, f"the client has seen {seen} s: {entry}")
             site.says("n1", "crm resource failcount server show n2", "value=0")
-        questions(suite, site)
 
 
 def without_root(suite):

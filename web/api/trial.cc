@@ -3,10 +3,10 @@
 #include "admin/changes/difference.h"
 #include "admin/changes/patch.h"
 #include "admin/changes/primaries.h"
+#include "admin/changes/side_effects.h"
 #include "admin/checks/judge.h"
 #include "admin/checks/validation.h"
 #include "admin/findings/config/configuration.h"
-#include "admin/findings/services.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/document/values.h"
@@ -267,7 +267,7 @@ crm::Notes Trial::consequences(const cib::Document& last) const {
   for (const cli::Finding& finding : sight_.shown(cli::new_configuration_findings(sight_.whole(), last, now)))
     if (finding.kind != cli::Finding::Kind::kHidden) warn(finding, finding.sentence());
   for (const cli::Finding& down :
-       cli::side_effect_findings(sight_.whole(), last, now, cli::votes_of(sight_.info())))
+       cli::side_effects(sight_.whole(), last, now, cli::votes_of(sight_.info())).outages)
     if (!sight_.hides(down.object))
       warn(down, sight_.is_revealing(down.text) ? down.object + " may be down after this change" : down.text);
   return notes;

@@ -12,6 +12,7 @@
 #include "cli/crm/bootstrap/keys/key_rotation.h"
 #include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/bootstrap/ssh.h"
+#include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/support/signal_trap.h"
 #include "ipc/systole.pb.h"
@@ -57,6 +58,20 @@ class ShellEnvironment final : public Environment {
     SignalTrap::take();  // Ctrl-C means no, and must not interrupt the undo as well.
     return fail(Errc::kCancelled, "Cancelled");
   }
+  Result<void> approve(const std::vector<std::string>& nodes, bool stops) override {
+    // These commands act on this host, whatever file or shadow the shell works on.
+    cli::Context context = shell_.context();
+    context.choice = {.user = context.choice.user};
+    Shell cluster(context);
+    const Assessment assessment =
+        warn_of(cluster, stops ? Disruption{.leaving = nodes} : Disruption{.starting = nodes});
+    if (!assessment.has_harm() || !asks || !shell_.can_ask() || shell_.confirm("Do it all the same"))
+      return {};
+    SignalTrap::take();
+    return fail(Errc::kCancelled, "nothing was changed");
+  }
+
+  bool asks = true;  // About a harm.
 
  private:
   Shell& shell_;
@@ -71,6 +86,7 @@ bool run_bootstrap(Shell& shell, const Invocation& call) {
   if (!command) return shell.error(command.error());
   command->flags.force = command->flags.force || shell.options().force;
   ShellEnvironment environment(shell);
+  environment.asks = !command->flags.force && !command->flags.yes;
   Operation op(environment, command->flags);
   const auto done = op.run([&] { return command->run(op); });
   return done ? true : shell.error(done.error());

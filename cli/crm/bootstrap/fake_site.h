@@ -143,6 +143,10 @@ class FakeSite final : public Environment {
   void info(const std::string& message) override { output += message + "\n"; }
   void warn(const std::string& message) override { output += "WARNING: " + message + "\n"; }
   Result<void> confirm(const std::string&) override { return fail(Errc::kCancelled, "Cancelled"); }
+  Result<void> approve(const std::vector<std::string>& nodes, bool stops) override {
+    output += fmt::format("checked {} of {} nodes\n", stops ? "stop" : "start", nodes.size());
+    return {};
+  }
 
   std::map<std::string, FakeMachine> machines;
   std::map<std::string, std::set<std::string>> cib_nodes;  // By cluster key.

@@ -28,6 +28,9 @@ class Environment {
   virtual void info(const std::string& message) = 0;
   virtual void warn(const std::string& message) = 0;
   virtual Result<void> confirm(const std::string& question) = 0;  // Error: declined, or nobody to ask.
+  // The check before the cluster stops or starts on these nodes, of which this one has an empty name. Error:
+  // a person has declined.
+  virtual Result<void> approve(const std::vector<std::string>& nodes, bool stops) = 0;
 };
 
 // A host that has answered.

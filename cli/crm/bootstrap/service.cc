@@ -17,6 +17,15 @@ struct Targets {
   std::optional<ConfFile> conf;  // Of the local node; empty if no nodes were named.
   std::vector<Machine*> machines;
 
+  // As Environment::approve() takes them.
+  std::vector<std::string> names(const std::vector<Machine*>& some) const {
+    std::vector<std::string> result;
+    for (const Machine* machine : some) {
+      const ConfiguredNode* node = conf ? machine->entry_in(*conf) : nullptr;
+      result.push_back(node != nullptr ? node->name : "");
+    }
+    return result;
+  }
   bool whole_cluster() const { return conf && machines.size() == conf->config().nodes.size(); }
 };
 
@@ -135,8 +144,8 @@ Result<void> start_machines(Operation& op, const Targets& targets, const std::ve
   return {};
 }
 
-// Nodes leave one by one, so those that are last lose quorum.
-Result<void> check_quorum_after_stop(Operation& op, const Targets& targets) {
+// Nodes leave one by one, so those that are last lose quorum, even if all of them are to stop.
+Result<void> check_no_suicide(Operation& op, const Targets& targets) {
   if (!targets.conf || targets.conf->over_corosync()) return {};  // Corosync keeps running, and voting.
   for (Machine* machine : targets.machines) {
     const auto daemon = machine->host->daemon();
@@ -158,14 +167,20 @@ Result<void> check_quorum_after_stop(Operation& op, const Targets& targets) {
           "With no-quorum-policy=suicide, the nodes that lose quorum during this stop would be fenced. First "
           "run: "
           "crm configure property no-quorum-policy=stop");
-    if (others_stay) op.warn("The remaining nodes will lose quorum and apply no-quorum-policy");
     return {};
   }
   return {};
 }
 
+Result<void> approve_stop(Operation& op, const Targets& targets) {
+  const auto runs = [](Machine* machine) { return machine->host->daemon().value_or(DaemonState()).running; };
+  if (targets.conf && std::ranges::none_of(targets.machines, runs)) return {};
+  return op.environment().approve(targets.names(targets.machines), true);
+}
+
 Result<void> stop_machines(Operation& op, const Targets& targets) {
-  if (auto safe = check_quorum_after_stop(op, targets); !safe) return safe;
+  if (auto safe = check_no_suicide(op, targets); !safe) return safe;
+  if (auto approved = approve_stop(op, targets); !approved) return approved;
   if (auto stopped = stop_together(op, targets.machines); !stopped) return stopped;
   for (Machine* machine : targets.machines) {
     const auto unit = machine->host->unit(kUnit);
@@ -189,6 +204,7 @@ Result<void> start_nodes(Operation& op, const NodeSelection& selection) {
   if (stopped->empty()) return {};
   for (Machine* machine : *stopped)
     if (auto fit = check_startable(op, *targets, *machine); !fit) return fit;
+  if (auto approved = op.environment().approve(targets->names(*stopped), false); !approved) return approved;
   return start_machines(op, *targets, *stopped);
 }
 

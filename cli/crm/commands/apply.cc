@@ -13,6 +13,7 @@
 #include "admin/state/directors.h"
 #include "base/text.h"
 #include "cli/crm/commit.h"
+#include "cli/crm/consent.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
 
@@ -225,6 +226,7 @@ std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyReque
 
 bool would_commit(Shell& shell, const WorkingCopy& copy, Scrutiny scrutiny) {
   if (!shell.report(review(shell, copy.base, copy.mine, scrutiny), &copy)) return false;
+  warn_of(shell, {.changed = &copy.mine}, &copy.base);
   const auto allowed = would_accept(**shell.session(), copy.base, copy.mine);
   return allowed || shell.error(allowed.error());
 }

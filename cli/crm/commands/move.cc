@@ -12,14 +12,16 @@
 namespace systole::crm {
 namespace {
 
-// RSC [NODE] [LIFETIME] [force]: a node is recognised by its name, a lifetime by its form.
-Result<Move> parse_move(const Words& args, const Configuration& configuration) {
+// RSC [NODE] [LIFETIME] [force] [--may-stop]: a node is recognised by its name, a lifetime by its form.
+Result<Move> parse_move(const Words& args, const Configuration& configuration, bool ban) {
   Move request{args[0], {}, {}, false};
   if (!configuration.find_resource(request.resource))
     return fail(Errc::kNotFound, "{}", configuration.missing("resource", request.resource));
   for (std::size_t i = 1; i < args.size(); ++i) {
     if (args[i] == "force" || args[i] == "-f") {
       request.force = true;
+    } else if (args[i] == "--may-stop" && !ban) {
+      request.may_stop = true;
     } else if (request.node.empty() && configuration.find_node(args[i])) {
       request.node = object_id(configuration.find_node(args[i]));
     } else if (auto lifetime = parse_lifetime(args[i]); lifetime && !request.lifetime) {
@@ -38,10 +40,10 @@ Result<Move> parse_move(const Words& args, const Configuration& configuration) {
 }
 
 bool move_or_ban(Shell& shell, const Invocation& call, bool ban) {
-  if (call.args.empty() || call.args.size() > 4) return shell.usage(call);
+  if (call.args.empty() || call.args.size() > 5) return shell.usage(call);
   auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
-  auto change = parse_move(call.args, Configuration(document->root())).and_then([&](const Move& move) {
+  auto change = parse_move(call.args, Configuration(document->root()), ban).and_then([&](const Move& move) {
     return prepare(shell, std::move(*document),
                    ban ? Operation(Ban{move.resource, move.node, move.lifetime}) : Operation(move));
   });

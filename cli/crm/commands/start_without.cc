@@ -1,8 +1,12 @@
 #include "cli/crm/commands/start_without.h"
 
+#include <set>
+
+#include "admin/language/xml.h"
 #include "admin/operations/expectation.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
+#include "cli/crm/consent.h"
 #include "pengine/analysis/whatif.h"
 #include "report/format/output.h"
 
@@ -20,17 +24,56 @@ bool await_info(cli::Session& session, Duration limit,
   return false;
 }
 
+std::vector<pengine::Service> services_at_rest(cib::Document document, const cli::ClusterInfo& info,
+                                               LocalTime now) {
+  pengine::Situation situation{std::move(document)};
+  pengine::settle(situation, now, cli::votes_of(info));
+  return pengine::services_of(situation.document, now);
+}
+
+// Agents such as ping set their node attribute only when they run. This deletes the location constraints that
+// read an attribute which no node has yet, and returns the attributes.
+std::set<std::string> drop_undecided_rules(cib::Document& document) {
+  std::set<std::string> known, awaited;
+  for (const char* section : {"nodes", "status"})
+    for (const pugi::xpath_node& pair : document.section(section).select_nodes(".//nvpair"))
+      known.insert(pair.node().attribute("name").value());
+  pugi::xml_node constraints = document.section("constraints");
+  for (const pugi::xml_node constraint : elements(constraints)) {
+    bool undecided = false;
+    for (const pugi::xpath_node& test : constraint.select_nodes(".//expression")) {
+      const std::string name = test.node().attribute("attribute").value();
+      if (name.starts_with('#') || known.contains(name)) continue;
+      awaited.insert(name);
+      undecided = true;
+    }
+    if (undecided) constraints.remove_child(constraint);
+  }
+  return awaited;
+}
+
+std::string place_text(const pengine::Service& service) {
+  const std::string primary =
+      service.promoted.empty() ? "" : fmt::format(", promoted on {}", fmt::join(service.promoted, ", "));
+  return fmt::format("runs on {}{}", fmt::join(service.nodes, ", "), primary);
+}
+
 std::string cold_start_text(const Change& change, const cli::ClusterInfo& info, WallTime now) {
-  pengine::Situation situation{expect_orders(change.copy.base.clone(), change.orders, info, now).document};
-  pengine::settle(situation, local_time(now), cli::votes_of(info));
+  cib::Document expected = expect_orders(change.copy.base.clone(), change.orders, info, now).document;
+  const auto services = services_at_rest(expected.clone(), info, local_time(now));
+  const std::set<std::string> awaited = drop_undecided_rules(expected);
+  const auto hoped =
+      awaited.empty() ? services : services_at_rest(std::move(expected), info, local_time(now));
   std::string text;
-  for (const pengine::Service& service : pengine::services_of(situation.document, local_time(now))) {
-    const std::string primary =
-        service.promoted.empty() ? "" : fmt::format(", promoted on {}", fmt::join(service.promoted, ", "));
-    text += cli::printable(service.nodes.empty() ? fmt::format("  {} does not start", service.id)
-                                                 : fmt::format("  {} runs on {}{}", service.id,
-                                                               fmt::join(service.nodes, ", "), primary));
-    text += '\n';
+  for (const pengine::Service& service : services) {
+    const auto later = std::ranges::find(hoped, service.id, &pengine::Service::id);
+    std::string fate = "does not start";
+    if (!service.nodes.empty())
+      fate = place_text(service);
+    else if (later != hoped.end() && !later->nodes.empty())
+      fate = fmt::format("starts if the node attribute {} allows it, which is not set yet",
+                         fmt::join(awaited, " or "));
+    text += cli::printable(fmt::format("  {} {}", service.id, fate)) + '\n';
   }
   if (text.empty()) return "The cluster has no resources.\n";
   return "Afterwards:\n" + text +
@@ -42,6 +85,7 @@ std::string cold_start_text(const Change& change, const cli::ClusterInfo& info, 
 bool run_start_without(Shell& shell, const Invocation& call) {
   StartWithout request{call.args};
   const bool dry_run = std::erase(request.nodes, "--dry-run") > 0;
+  request.ignore_power = std::erase(request.nodes, "--ignore-power") > 0;
   if (request.nodes.empty() ||
       std::ranges::any_of(request.nodes, [](const std::string& word) { return word.starts_with('-'); }))
     return shell.usage(call);
@@ -61,6 +105,8 @@ bool run_start_without(Shell& shell, const Invocation& call) {
   }
   if (!change) return shell.error(change.error());
 
+  const Disruption disruption = Disruption::of(*change);
+  if (!is_allowed(shell, disruption, warn_of(shell, disruption, &change->copy.base))) return false;
   const std::string names = cli::printable(join(request.nodes, " and "));
   shell.out(
       cold_start_text(*change, shell.cluster_info().value_or(cli::ClusterInfo()), shell.context().now()));

@@ -30,7 +30,8 @@ void on_all_processors(std::size_t n, const std::function<void(std::size_t)>& jo
 
 // What the running cluster says of votes, where there is one.
 pengine::Votes votes_of(Shell& shell, const DocumentChoice& choice) {
-  const auto info = choice.file.empty() ? shell.cluster_info() : std::nullopt;
+  if (!choice.file.empty() || !shell.live()) return {};
+  const auto info = (*shell.session())->info(true);
   return info ? cli::votes_of(*info) : pengine::Votes();
 }
 

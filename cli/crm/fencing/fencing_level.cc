@@ -3,6 +3,7 @@
 
 #include "admin/findings/fence_events.h"
 #include "admin/session/fence_requests.h"
+#include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
 #include "cli/fencing/check_report.h"
 #include "cli/fencing/fire.h"
@@ -49,6 +50,7 @@ Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& 
       "Really {} {}? Its resources will fail over, and with swapped outlets another node loses power, "
       "possibly this one",
       check.action() == "off" ? "switch off" : "reboot", node);
+  warn_of(shell, {.orders = {Fence{node}}});
   if (shell.can_ask() ? !shell.confirm(question) : !shell.options().force)
     return fail(Errc::kDenied,
                 "{} was not fenced: this test really cuts its power. To consent, run `crm -F fencing check "

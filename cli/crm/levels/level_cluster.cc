@@ -268,11 +268,13 @@ constexpr Command kCommands[] = {
      .run = bootstrap::run_bootstrap,
      .args = {Arg::kNode}},
     {.name = "start-without",
-     .usage = "[--dry-run] NODE...",
+     .usage = "[--dry-run] [--ignore-power] NODE...",
      .brief = "start the services although these nodes stay off",
      .help = "Confirms that the missing nodes are off, and gives the present ones quorum. It shows what will "
              "start, and asks.\n"
-             "If one of these nodes is running, services can run twice and destroy their data.\n\n"
+             "If one of these nodes is running, services can run twice and destroy their data. So it asks "
+             "their fencing devices, and refuses if one says that its node is on. "
+             "--ignore-power overrides that, for a host that has halted and still has power.\n\n"
              "  crm cluster start-without node2",
      .run = run_start_without,
      .args = {Arg::kNode},

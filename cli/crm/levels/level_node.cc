@@ -10,6 +10,7 @@
 #include "cib/document/nearest.h"
 #include "cib/reading/nodes.h"
 #include "cli/crm/commands/attribute_commands.h"
+#include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -159,8 +160,6 @@ bool run_fence(Shell& shell, const Invocation& call) {
   if (call.args.size() != 1) return shell.usage(call);
   const auto node = node_argument(shell, call);
   if (!node) return false;
-  if (shell.can_ask() && !shell.confirm(fmt::format("Fencing {} powers it off at once. Do it", *node)))
-    return false;
   return shell.perform(Fence{*node});
 }
 
@@ -168,8 +167,10 @@ bool run_clearstate(Shell& shell, const Invocation& call) {
   if (call.args.size() != 1) return shell.usage(call);
   const auto node = node_argument(shell, call);
   if (!node) return false;
-  if (shell.can_ask() &&
-      !shell.confirm(fmt::format("Is {} really off? Resources will be started elsewhere. Continue", *node)))
+  const auto document = shell.fresh_document();
+  if (!document) return shell.error(document.error());
+  if (!consents(shell, {.orders = {ConfirmOff{*node}}}, &*document,
+                fmt::format("Is {} really off? Resources will be started elsewhere. Continue", *node)))
     return false;
   if (!shell.options().force && !shell.can_ask())
     return shell.error(

@@ -12,6 +12,7 @@
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/operations.h"
+#include "cli/crm/commit.h"
 #include "cli/crm/planned/rolling_restart.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
@@ -62,13 +63,12 @@ bool run_restart(Shell& shell, const Invocation& call) {
   auto stop = shell.fresh_document().and_then(
       [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
   if (!stop) return shell.error(stop.error().message);
-  if (const auto possible = check_restart(stop->copy.base); !possible && !shell.options().force)
-    return shell.error(possible.error().message + "; crm -F restarts it all the same");
-  const AfterStop rest = std::get<AfterStop>(std::exchange(stop->orders, {}).front());
+  const AfterStop rest = std::get<AfterStop>(stop->orders.front());
   const std::string names = join(call.args, " ");
-  if (!shell.report(std::exchange(stop->notes, {}))) return false;
+  if (!shell.report(stop->notes) ||
+      !commit_copy(shell, stop->copy, shell.options().force, false, Disruption::of(*stop)))
+    return false;
   shell.info(fmt::format("ordering {} to stop", names));
-  if (!shell.carry_out(*stop)) return false;
   // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
   const bool waited = await_restart(shell, rest.resources, false);
   shell.info(fmt::format("ordering {} to start", names));
@@ -275,12 +275,13 @@ constexpr Command kCommands[] = {
      .run = run_set_meta<kTargetRole, kUnpromoted>,
      .args = {Arg::kResource}},
     {.name = "move",
-     .usage = "<rsc> [<node>] [<lifetime>] [force]",
+     .usage = "<rsc> [<node>] [<lifetime>] [force] [--may-stop]",
      .brief = "move it to another node",
      .help =
          "Makes a location constraint: with a node one that prefers it (cli-prefer-RSC), without one that "
          "keeps the resource\n"
-         "off the node where it runs now. It stays until `clear`, or for the lifetime (PT1H, 30min, 2h).\n\n"
+         "off the node where it runs now. It stays until `clear`, or for the lifetime (PT1H, 30min, 2h).\n"
+         "It is refused if the resource would stop and could not start again, unless you give --may-stop.\n\n"
          "  move WebIP node2\n  clear WebIP",
      .run = run_move,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},

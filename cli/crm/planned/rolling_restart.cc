@@ -3,6 +3,7 @@
 #include "admin/changes/forecast.h"
 #include "admin/operations/rolling_restart.h"
 #include "admin/session/host.h"
+#include "cli/crm/consent.h"
 #include "cli/crm/support/signal_trap.h"
 #include "report/status/cluster_votes.h"
 
@@ -33,7 +34,7 @@ bool run_rolling_restart(Shell& shell, const std::string& resource) {
   const auto plan = plan_after_checks(shell, resource);
   if (!plan) return shell.error("nothing was restarted: " + plan.error().message);
   shell.out(plan->text());
-  if (shell.can_ask() && !shell.confirm("Begin")) return shell.error("nothing was restarted");
+  if (!consents(shell, {.moved = {plan->clone}}, nullptr, "Begin")) return false;
   const SignalTrap trap;
   const RollingPorts ports{.now = [&] { return local_time(shell.context().now()); },
                            .tell = [&](const std::string& sentence) { shell.info(sentence); },

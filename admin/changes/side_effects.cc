@@ -1,0 +1,184 @@
+#include "admin/changes/side_effects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "admin/findings/outage_words.h"
+#include "admin/state/running.h"
+#include "admin/state/service_states.h"
+#include "cib/reading/resources.h"
+#include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/service_review.h"
+#include "pengine/analysis/vrrp/attributes.h"
+#include "report/format/output.h"
+
+namespace systole::cli {
+namespace {
+
+// A promotion is asked for, and will not happen.
+bool asks_in_vain(const ServiceState& state, const pengine::Plan& plan, const std::string& id) {
+  return state.wanted && state.active && state.wants_primary && !state.promoted &&
+         std::ranges::none_of(plan.decisions, [&](const pengine::Decision& step) {
+           return step.next_role == "Promoted" && !step.blocked && cib::without_instance(step.resource) == id;
+         });
+}
+
+class Comparison {
+ public:
+  Comparison(const cib::Document& before, const cib::Document& after, LocalTime now,
+             const pengine::Votes& votes, Upheaval upheaval)
+      : before_(before), after_(after), now_(now), votes_(votes), upheaval_(upheaval) {}
+
+  SideEffects run() {
+    const auto first = pengine::schedule_with_status(after_, {.now = now_, .attributes = false});
+    present_ = states_of(first.before);
+    effects_.stops_something = std::ranges::any_of(first.plan.decisions, [](const pengine::Decision& step) {
+      return !step.resource.empty() && !step.from.empty();
+    });
+    if (upheaval_ == Upheaval::kChange && is_harmless(first.plan)) return std::move(effects_);
+    if (upheaval_ != Upheaval::kChange) take_activity_from_before();
+    const pengine::Situation with = settled(after_), without = settled(before_);
+    add_held_outages(first.plan.fence, with, without);
+    add_outages(with.document, without.document);
+    add_waiting_writes(with.document, without.document);
+    for (const auto* nodes : {&with.fenced, &with.unfenced})
+      for (const std::string& node : *nodes)
+        if (!without.fenced.contains(node) && !without.unfenced.contains(node)) effects_.fenced.insert(node);
+    effects_.loses_quorum =
+        has_quorum(before_) && !has_quorum(with.document) && !pengine::living_nodes(with.document).empty();
+    return std::move(effects_);
+  }
+
+ private:
+  static bool has_quorum(const cib::Document& document) {
+    return document.root().attribute("have-quorum").as_bool();
+  }
+
+  // Most changes end here, after one run of the scheduler.
+  bool is_harmless(const pengine::Plan& plan) {
+    const auto takes_down = [&](const pengine::Decision& step) {
+      const ServiceState& state = present_[cib::configured_id(step.resource)];
+      return state.wanted && state.active &&
+             (step.action == "Stop" || step.action == "Demote" || step.blocked);
+    };
+    const auto lacks_primary = [&](const auto& each) { return asks_in_vain(each.second, plan, each.first); };
+    return plan.fence.empty() && std::ranges::none_of(plan.decisions, takes_down) &&
+           std::ranges::none_of(present_, lacks_primary);
+  }
+
+  // In the second CIB, what was stopped or ran on a lost node is no longer active.
+  void take_activity_from_before() {
+    for (const auto& [id, was] : states_in(before_)) {
+      present_[id].active = was.active;
+      present_[id].promoted = was.promoted;
+    }
+  }
+
+  ServiceStates states_in(const cib::Document& document) const {
+    return states_of(pengine::cluster_status(document, now_));
+  }
+
+  pengine::Situation settled(const cib::Document& document,
+                             const std::set<std::string>& failed_devices = {}) const {
+    pengine::Situation situation{.document = document.clone(), .failed_devices = failed_devices};
+    pengine::settle_with_vrrp(situation, now_, votes_, pengine::Delays::kEnd);
+    return situation;
+  }
+
+  const char* what_happens(bool to_primary) const {
+    switch (upheaval_) {
+      case Upheaval::kChange:
+        return to_primary ? "will have no primary after this change" : "will be stopped by this change";
+      case Upheaval::kRestart:
+        return to_primary ? "will have no primary after the restart" : "will not start again";
+      case Upheaval::kAbsence:
+        break;
+    }
+    return to_primary ? "would have no primary" : "would stop";
+  }
+
+  // The scheduler takes every fencing to succeed. That is in doubt if a device has failed, or if the node has
+  // been waiting for its fencing already. These outages come about if it does not succeed.
+  void add_held_outages(const std::vector<std::string>& to_fence, const pengine::Situation& with,
+                        const pengine::Situation& without) {
+    if (to_fence.empty()) return;
+    const pengine::FencingPaths paths(after_, now_);
+    const std::set<std::string> pending = crm::unfenced_nodes(before_);
+    std::set<std::string> devices;
+    std::string why;
+    for (const std::string& node : to_fence) {
+      for (const pengine::DeviceFailure& doubt : paths.doubts(node)) {
+        devices.insert(doubt.device);
+        why = fmt::format("it must wait for a fencing, and device {} has failed", doubt.device);
+      }
+      if (!pending.contains(node)) continue;
+      for (std::string& device : paths.devices_for(node)) devices.insert(std::move(device));
+      if (why.empty())
+        why = fmt::format("it must wait for the fencing of {}, which has not succeeded yet", node);
+    }
+    if (devices.empty()) return;
+    ServiceStates hoped = states_in(with.document), feared = states_in(settled(after_, devices).document),
+                  unchanged = states_in(settled(before_, devices).document),
+                  anyway = states_in(without.document);
+    for (const auto& [id, is] : present_) {
+      const auto is_lost = [&](bool ServiceState::* up) {
+        return is.*up && unchanged[id].*up && anyway[id].*up && hoped[id].*up && !(feared[id].*up);
+      };
+      const bool stops = is_lost(&ServiceState::active);
+      if (!stops && !is_lost(&ServiceState::promoted)) continue;
+      effects_.outages.push_back(
+          {.grade = Finding::Grade::kWrong,
+           .area = "resource",
+           .text = printable(
+               fmt::format("{} may {} after this change: {}. To test the device, run: crm fencing check", id,
+                           stops ? "stay stopped" : "have no primary", why)),
+           .kind = stops ? Finding::Kind::kNotRunning : Finding::Kind::kNoPrimary,
+           .object = id});
+    }
+  }
+
+  void add_outages(const cib::Document& with, const cib::Document& without) {
+    const pengine::ServiceReview review = pengine::review_services(with, now_);
+    if (review.outages.empty()) return;
+    ServiceStates unchanged = states_in(without);
+    for (pengine::Outage outage : review.outages) {
+      const ServiceState &is = present_[outage.id], &was = unchanged[outage.id];
+      const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
+      const bool loses = is.*up && was.*up;
+      const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
+      if (!is.wanted || outage.state == pengine::Outage::State::kIgnored || (!loses && !asks)) continue;
+      outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
+      effects_.outages.push_back(outage_finding(outage, review.reasons, what_happens(outage.of_primary),
+                                                effects_.outages.size() < kMostDetailedOutages));
+    }
+  }
+
+  void add_waiting_writes(const cib::Document& with, const cib::Document& without) {
+    const auto anyway = pengine::waiting_databases(without, now_, votes_);
+    for (const auto& [id, why] : pengine::waiting_databases(with, now_, votes_))
+      if (!anyway.contains(id) && std::ranges::count(effects_.outages, id, &Finding::object) == 0)
+        effects_.outages.push_back({.grade = Finding::Grade::kWrong,
+                                    .area = "resource",
+                                    .text = printable(why),
+                                    .kind = Finding::Kind::kWritesWait,
+                                    .object = id});
+  }
+
+  const cib::Document &before_, &after_;
+  LocalTime now_;
+  const pengine::Votes& votes_;
+  Upheaval upheaval_;
+  ServiceStates present_;  // What the change wants of each service, and what runs before it.
+  SideEffects effects_;
+};
+
+}  // namespace
+
+SideEffects side_effects(const cib::Document& before, const cib::Document& after, LocalTime now,
+                         const pengine::Votes& votes, Upheaval upheaval) {
+  return Comparison(before, after, now, votes, upheaval).run();
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,30 @@
+// What a change would bring about although it does not ask for it. Pure.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "admin/findings/finding.h"
+#include "pengine/analysis/whatif.h"
+
+namespace systole::cli {
+
+struct SideEffects {
+  Findings outages = {};  // Of the kinds kNotRunning, kNoPrimary and kWritesWait.
+  std::set<std::string> fenced = {};
+  bool loses_quorum = false;     // For the members that are left, if there are any.
+  bool stops_something = false;  // Even if that starts again elsewhere.
+};
+
+// How the cluster gets from the one CIB to the other. That decides the wording.
+enum class Upheaval : std::uint8_t {
+  kChange,   // Only the configuration or an attribute differs.
+  kRestart,  // Resources have been stopped, and may now start again.
+  kAbsence,  // Nodes are shutting down, or are lost.
+};
+
+// Both CIBs are followed until the cluster has nothing left to do, and the results are compared.
+SideEffects side_effects(const cib::Document& before, const cib::Document& after, LocalTime now,
+                         const pengine::Votes& votes, Upheaval upheaval = Upheaval::kChange);
+
+}  // namespace systole::cli

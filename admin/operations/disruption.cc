@@ -1,0 +1,347 @@
+#include "admin/operations/disruption.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "admin/changes/side_effects.h"
+#include "admin/findings/host/sick_nodes.h"
+#include "admin/findings/planned_work.h"
+#include "admin/operations/expectation.h"
+#include "admin/operations/operations.h"
+#include "admin/operations/power_readings.h"
+#include "admin/state/running.h"
+#include "admin/state/votes.h"
+#include "cib/reading/roll.h"
+#include "ipc/systole.pb.h"
+#include "report/format/output.h"
+
+namespace systole::crm {
+namespace {
+
+using HarmKind = cli::Finding::Kind;
+using HarmGrade = cli::Finding::Grade;
+
+// Shortens a session's timeout while it lives. A daemon that does not answer takes a second longer.
+class ShortTimeout {
+ public:
+  explicit ShortTimeout(cli::Session& session)
+      : session_(session), before_(session.set_timeout(Seconds(3))) {}
+  ShortTimeout(const ShortTimeout&) = delete;
+  ShortTimeout& operator=(const ShortTimeout&) = delete;
+  ~ShortTimeout() { session_.set_timeout(before_); }
+
+ private:
+  cli::Session& session_;
+  std::optional<Duration> before_;
+};
+
+cli::Finding unknown_finding(std::string_view what, std::string_view why) {
+  return {HarmGrade::kNote, "check", cli::printable(fmt::format("{} could not be checked: {}", what, why)),
+          "", HarmKind::kUnknown};
+}
+
+Assessment unknown_effect(const Error& error) {
+  return {{unknown_finding("The effect on services and quorum", error.message)}};
+}
+
+template <typename Kind>
+std::vector<Kind> orders_of(const Disruption& disruption) {
+  std::vector<Kind> found;
+  for (const Order& order : disruption.orders)
+    if (const Kind* each = std::get_if<Kind>(&order)) found.push_back(*each);
+  return found;
+}
+
+class DisruptionCheck {
+ public:
+  DisruptionCheck(cli::Session& session, const cib::Document& live, const Disruption& disruption,
+                  cli::ClusterInfo info, WallTime now)
+      : session_(session), live_(live), disruption_(disruption), info_(std::move(info)), now_(now) {
+    const std::set<std::string> members = pengine::living_nodes(live);
+    for (const std::string& name : disruption.leaving) {
+      const std::string& node = name.empty() ? info_.local_node : name;
+      if (members.contains(node)) leaving_.insert(node);
+    }
+    absent_ = leaving_;
+    for (const Fence& fence : orders_of<Fence>(disruption)) absent_.insert(fence.node);
+    const auto rests = orders_of<AfterStop>(disruption);
+    if (!rests.empty()) rest_ = rests.front();
+  }
+
+  Assessment run() && {
+    check_confirmations();
+    after_ = expected();
+    // Whoever stops the cluster on all nodes asks for every service to stop.
+    if (disruption_.leaving.size() < info_.nodes.size() || leaving_.empty()) {
+      check_effects();
+      check_fencings();
+      check_those_that_stay();
+    }
+    check_planned_work();
+    return std::move(result_);
+  }
+
+ private:
+  void add(HarmGrade grade, HarmKind kind, const std::string& object, const std::string& text,
+           const std::string& remedy = "") {
+    result_.findings.push_back(
+        {grade, "failover", cli::printable(text), cli::printable(remedy), kind, object});
+  }
+  bool restarts() const { return rest_ && !rest_->deletes; }
+  bool disturbs() const {
+    return stops_something_ || !absent_.empty() || !disruption_.moved.empty() || restarts();
+  }
+  std::string without() const { return fmt::format("{}", fmt::join(absent_, " and ")); }
+
+  // The CIB as the cluster will have it when it begins to act. After a restart, when it begins to start.
+  cib::Document expected() const {
+    std::vector<Order> orders = disruption_.orders;
+    for (const std::string& node : leaving_) orders.emplace_back(TransientAttribute{node, "shutdown", "1"});
+    const cib::Document& changed = disruption_.changed != nullptr ? *disruption_.changed : live_;
+    pengine::Situation situation{expect_orders(changed.clone(), orders, info_, now_).document};
+    if (rest_) {
+      pengine::settle(situation, local_time(now_), votes());
+      (void)rest_->apply(Configuration(situation.document.root()));
+    }
+    return std::move(situation.document);
+  }
+
+  pengine::Votes votes() const {
+    pengine::Votes votes = cli::votes_of(info_);
+    if (!info_.engine || disruption_.unattended) return votes;
+    // Corosync goes on voting when only the daemon stops. A roll may reboot the node.
+    for (const std::string& node : leaving_) {
+      votes.device += std::exchange(votes.of_node[node], 0);
+      votes.without_device.clear();
+    }
+    return votes;
+  }
+
+  void check_effects() {
+    using enum cli::Upheaval;
+    const cli::Upheaval upheaval = !absent_.empty() ? kAbsence : restarts() ? kRestart : kChange;
+    cli::SideEffects effects = cli::side_effects(live_, after_, local_time(now_), votes(), upheaval);
+    stops_something_ = effects.stops_something;
+    const std::string cause = effects.loses_quorum ? add_lost_quorum() : "";
+    for (const std::string& node : effects.fenced)
+      if (!absent_.contains(node) || leaving_.contains(node))
+        add(HarmGrade::kWrong, HarmKind::kUnclean, node, node + " will be fenced because of this");
+    if (restarts())
+      if (const auto possible = check_restart(live_); !possible)
+        result_.refusal = {HarmGrade::kWrong, "failover", possible.error().message, "", HarmKind::kStartHeld};
+    for (cli::Finding& outage : effects.outages) add_outage(std::move(outage), cause);
+  }
+
+  // Returns the finding's identity if the loss explains outages.
+  std::string add_lost_quorum() {
+    const std::string policy = cli::property(live_, "no-quorum-policy", "stop");
+    Words voteless;
+    for (const std::string& node : cli::votes_of(info_).without_device)
+      if (!absent_.contains(node)) voteless.push_back(node);
+    const std::string why =
+        info_.device_votes > 0 && !info_.device_casts ? ", because the quorum device does not vote"
+        : voteless.empty()                            ? ""
+                           : fmt::format(", because {} {} not get the quorum device's vote",
+                                         fmt::join(voteless, " and "), voteless.size() == 1 ? "does" : "do");
+    add(policy == "ignore" ? HarmGrade::kNote : HarmGrade::kWrong, HarmKind::kNoQuorum, "",
+        fmt::format("{}he remaining nodes will lose quorum{} (no-quorum-policy={})",
+                    absent_.empty() ? "T" : "Without " + without() + ", t", why, policy));
+    loses_quorum_ = true;
+    return policy == "ignore" ? "" : result_.findings.back().identity();
+  }
+
+  void add_outage(cli::Finding outage, const std::string& cause) {
+    const bool stops = outage.kind == HarmKind::kNotRunning;
+    outage.grade = HarmGrade::kWrong;
+    outage.area = "failover";
+    outage.follows = cause;
+    outage.remedy.clear();  // It is meant for an outage that has begun.
+    outage.fixes.clear();
+    if (outage.kind != HarmKind::kWritesWait)
+      outage.kind = stops ? HarmKind::kNotSurvived : HarmKind::kNoTakeover;
+    if (!absent_.empty()) outage.text = cli::printable(fmt::format("without {}, ", without())) + outage.text;
+    // Whether a replica is promoted is its agent's decision, so only a fencing makes that loss certain.
+    const bool is_held = stops || (outage.kind == HarmKind::kNoTakeover && !unfenced_nodes(after_).empty());
+    if (is_held && !result_.refusal && cli::Tolerance{disruption_.moved}.lets_stop(after_, outage.object)) {
+      outage.kind = HarmKind::kStartHeld;
+      result_.refusal = std::move(outage);
+    } else {
+      result_.findings.push_back(std::move(outage));
+    }
+  }
+
+  void check_confirmations() {
+    std::vector<ConfirmOff> nodes = orders_of<ConfirmOff>(disruption_);
+    const bool gives_quorum =
+        !orders_of<StopWaiting>(disruption_).empty() || !orders_of<ExpectVotes>(disruption_).empty();
+    if (!nodes.empty() && !info_.quorate && !gives_quorum)
+      add(HarmGrade::kNote, HarmKind::kNoQuorum, "",
+          "This partition has no quorum, so the node may be running services in another one. The "
+          "confirmation "
+          "does not give it quorum");
+    for (const cli::ClusterInfo::Node& node : info_.nodes) {
+      const bool named = std::ranges::count(nodes, node.name, &ConfirmOff::node) > 0;
+      if (node.member || (!named && !gives_quorum)) continue;
+      if (!named && !cli::is_known_off(info_, live_, node)) nodes.push_back({node.name});
+      if (cli::is_heard(info_, node))
+        add(HarmGrade::kWrong, HarmKind::kNodeAbsent, node.name,
+            node.name + " was heard on the network a moment ago, so it may not be off");
+    }
+    read_power(session_, nodes, result_);
+  }
+
+  void check_fencings() {
+    if (!disturbs() && disruption_.orders.empty()) return;
+    const std::vector<pengine::NodeStatus> nodes = node_states(after_);
+    for (const std::string& name : unfenced_nodes(after_)) {
+      // A guest needs no device: it counts as fenced once its container has stopped or its host is off.
+      const auto node = std::ranges::find(nodes, name, &pengine::NodeStatus::name);
+      if (absent_.contains(name) ||
+          (node != nodes.end() && node->kind == pengine::NodeStatus::Kind::kGuest) ||
+          cli::has_finding(result_.findings, HarmKind::kUnclean, name) || (restarts() && result_.refusal))
+        continue;
+      add(HarmGrade::kNote, HarmKind::kUnclean, name,
+          name + " is lost and not fenced yet. Steps that need it to be off will wait for that",
+          orders_of<StopWaiting>(disruption_).empty()
+              ? ""
+              : "if its fencing fails because it has no power, confirm that it is off");
+    }
+    for (const Fence& fence : orders_of<Fence>(disruption_))
+      if (const auto obstacles = pengine::FencingPaths(live_, local_time(now_))
+                                     .obstacles(fence.node, pengine::living_nodes(live_)))
+        add(HarmGrade::kNote, HarmKind::kUnfenceable, fence.node,
+            fmt::format("No fencing device is known to be able to fence {}: {}", fence.node,
+                        cib::fencing::cause_text(*obstacles)));
+  }
+
+  // Nodes whose standby this begins or ends.
+  std::set<std::string> changed_standbys(bool begins) const {
+    std::set<std::string> changed;
+    const std::vector<pengine::NodeStatus> before = node_states(live_);
+    for (const pengine::NodeStatus& node : node_states(after_)) {
+      const auto was = std::ranges::find(before, node.name, &pengine::NodeStatus::name);
+      if (was != before.end() && was->standby != begins && node.standby == begins) changed.insert(node.name);
+    }
+    return changed;
+  }
+
+  void check_those_that_stay() {
+    if (!disturbs() && !disruption_.unattended) return;
+    // Services only move while all nodes stay, so a problem of one of them is no reason to ask.
+    const HarmGrade grade = absent_.empty() && !disruption_.unattended ? HarmGrade::kNote : HarmGrade::kWrong;
+    for (cli::Finding sick : cli::sick_node_findings(pengine::cluster_status(live_, local_time(now_)))) {
+      sick.grade = grade;
+      if (!absent_.contains(sick.object)) result_.findings.push_back(std::move(sick));
+    }
+    const auto events = session_.fence_history();
+    if (!events)
+      return result_.findings.push_back(unknown_finding("Pending fencings", events.error().message));
+    for (const cli::FenceEvent& event : *events) {
+      const cli::ClusterInfo::Node* node = info_.find(event.target);
+      if (event.pending() && event.action != "on" && node != nullptr && node->member &&
+          !absent_.contains(node->name))
+        add(HarmGrade::kWrong, HarmKind::kUnclean, node->name,
+            node->name + " is about to be fenced, so it can take nothing over");
+    }
+    // A move and a fencing by hand must not wait for other hosts.
+    std::set<std::string> emptied = changed_standbys(true);
+    emptied.insert(leaving_.begin(), leaving_.end());
+    if (!emptied.empty() || disruption_.unattended) check_hosts(emptied, grade);
+  }
+
+  void check_hosts(const std::set<std::string>& emptied, HarmGrade grade) {
+    ipc::Request request;
+    request.mutable_host_health();
+    const auto response = session_.ask_daemon(request, Seconds(3));
+    if (!response) {
+      if (response.error().code != Errc::kDenied)
+        result_.findings.push_back(unknown_finding("The other hosts", response.error().message));
+      return;
+    }
+    const auto stays = [&](const std::string& node) {
+      return !emptied.contains(node) && !absent_.contains(node);
+    };
+    for (const ipc::NodeAnswer& answer : response->answers())
+      if (stays(answer.node()) && answer.state() != ipc::NodeAnswer::DONE &&
+          answer.state() != ipc::NodeAnswer::ABSENT)
+        result_.findings.push_back(unknown_finding("The host of " + answer.node(), answer.message()));
+    for (const ipc::HostFinding& found : response->host_findings()) {
+      const HarmKind kind = cli::Finding::kind_named(found.kind()).value_or(HarmKind::kOther);
+      if (found.wrong() && stays(found.node()) && !(kind == HarmKind::kNoDeviceVote && loses_quorum_))
+        add(grade, kind, found.node(),
+            fmt::format("{} stays, and its health says: {}", found.node(), found.text()), found.remedy());
+    }
+  }
+
+  void check_planned_work() {
+    if (disruption_.unattended) return;
+    for (cli::Finding work : cli::planned_work_findings(live_, now_)) {
+      const auto roll = cib::roll::read(live_);
+      const bool wakes_its_node = work.kind == HarmKind::kRoll && roll && roll->holds_standby &&
+                                  (changed_standbys(false).contains(roll->node()) ||
+                                   std::ranges::count(disruption_.starting, roll->node()) > 0);
+      const bool takes_node = !absent_.empty() || !changed_standbys(true).empty();
+      if (!wakes_its_node && !takes_node && !disturbs()) continue;
+      // A roll that has halted waits for a person to act.
+      const bool goes_on = work.grade != HarmGrade::kWrong;
+      work.grade = goes_on && (wakes_its_node || takes_node) ? HarmGrade::kWrong : HarmGrade::kNote;
+      if (wakes_its_node)
+        work.text += cli::printable(
+            fmt::format(". The roll brings {} back when it has been updated and checked", roll->node()));
+      work.fixes.clear();
+      result_.findings.push_back(std::move(work));
+    }
+  }
+
+  cli::Session& session_;
+  const cib::Document& live_;
+  const Disruption& disruption_;
+  cli::ClusterInfo info_;
+  WallTime now_;
+  std::set<std::string> leaving_;  // Members that shut down.
+  std::set<std::string> absent_;   // Those, and the nodes that are fenced on request.
+  std::optional<AfterStop> rest_;
+  cib::Document after_ = cib::Document::empty();
+  bool stops_something_ = false, loses_quorum_ = false;
+  Assessment result_;
+};
+
+}  // namespace
+
+bool Assessment::has_harm() const {
+  return std::ranges::count(findings, HarmGrade::kWrong, &cli::Finding::grade) > 0;
+}
+
+const cli::Finding* Assessment::first(cli::Finding::Kind kind) const {
+  const auto found = std::ranges::find_if(findings, [kind](const cli::Finding& each) {
+    return each.grade == HarmGrade::kWrong && each.kind == kind;
+  });
+  return found == findings.end() ? nullptr : &*found;
+}
+
+Assessment assess(Workspace& workspace, const cib::Document& live, const Disruption& disruption) {
+  if (!workspace.live()) return {};
+  cli::Session& session = **workspace.session();
+  const ShortTimeout soon(session);
+  // Only the ring tells who gets a quorum device's vote, and who is still heard.
+  auto info = session.info(!disruption.leaving.empty() || !disruption.orders.empty());
+  if (!info) return unknown_effect(info.error());
+  return DisruptionCheck(session, live, disruption, std::move(*info), workspace.context().now()).run();
+}
+
+Assessment assess(Workspace& workspace, const Disruption& disruption) {
+  if (!workspace.live()) return {};
+  cli::Session& session = **workspace.session();
+  const ShortTimeout soon(session);
+  const auto live = session.document();
+  if (live) return assess(workspace, *live, disruption);
+  // Where the daemon does not run, a start or a stop of this node alone takes nothing away.
+  const bool concerns_others =
+      !disruption.orders.empty() ||
+      std::ranges::any_of(disruption.leaving, [](const auto& node) { return !node.empty(); });
+  return live.error().code == Errc::kUnavailable && !concerns_others ? Assessment()
+                                                                     : unknown_effect(live.error());
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,20 @@
+// How the shell puts the check before a disruption to its user.
+#pragma once
+
+#include "admin/operations/disruption.h"
+#include "cli/crm/shell.h"
+
+namespace systole::crm {
+
+// Prints what the check finds. `live` is the CIB, if the caller has read it already.
+Assessment warn_of(Shell& shell, const Disruption& disruption, const cib::Document* live = nullptr);
+
+// Prints it, and asks a person at a terminal about a harm. A `question` is asked even if there is none.
+// Scripts are never asked. False: it is refused, or the person has said no, and that has been printed.
+bool consents(Shell& shell, const Disruption& disruption, const cib::Document* live = nullptr,
+              std::string_view question = "");
+
+// False: the assessment has a refusal, which has been printed with the way to override it.
+bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& assessment);
+
+}  // namespace systole::crm
