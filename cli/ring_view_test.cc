@@ -279,7 +279,7 @@ TEST(FailedResources, EachNodeHasItsNewestReason) {
   const auto findings = failed_resource_findings(view, healthy());
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_EQ(findings[0].text,
-            "svc is not running and has failed on all nodes: alpha, gamma (start: disk full); beta (start)");
+            "svc is down and has failed on all nodes: alpha, gamma (start: disk full); beta (start)");
 }
 
 TEST(FailedResources, ABlockedInstanceIsWrongAlthoughOthersRun) {

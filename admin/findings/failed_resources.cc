@@ -68,7 +68,7 @@ std::string failed_everywhere_text(const std::string& id, const FailuresByNode& 
                                    const std::vector<std::string>& members) {
   const bool everywhere =
       std::ranges::all_of(members, [&](const std::string& node) { return failures.contains(node); });
-  return fmt::format("{} is not running and has failed on {}{}", id, everywhere ? "all nodes: " : "",
+  return fmt::format("{} is down and has failed on {}{}", id, everywhere ? "all nodes: " : "",
                      failures_text(failures));
 }
 

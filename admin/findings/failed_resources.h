@@ -14,7 +14,7 @@ struct FailureWords {
 };
 using FailuresByNode = std::map<std::string, FailureWords>;
 std::string failures_text(const FailuresByNode& failures);  // "n1, n3 (start: disk full); n2 (monitor)"
-// "db is not running and has failed on all nodes: ..."
+// "db is down and has failed on all nodes: ..."
 std::string failed_everywhere_text(const std::string& id, const FailuresByNode& failures,
                                    const std::vector<std::string>& members);
 

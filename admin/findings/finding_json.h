@@ -13,7 +13,8 @@ inline OrderedJson findings_json(const Findings& findings) {
         {"kind", f.kind_name()},   {"object", f.object},
         {"text", f.text},          {"remedy", f.remedy},
         {"scope", f.scope_name()}, {"since", f.since ? OrderedJson(epoch_seconds(*f.since)) : OrderedJson()},
-        {"cause", f.cause},        {"group", f.group}};
+        {"cause", f.cause},        {"group", f.group},
+        {"follows", f.follows}};
   });
 }
 

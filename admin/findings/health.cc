@@ -4,7 +4,9 @@
 #include <array>
 #include <set>
 
+#include "admin/findings/causes/causes.h"
 #include "admin/findings/checklist.h"
+#include "admin/findings/config/alert_silences.h"
 #include "admin/findings/config/configuration.h"
 #include "admin/findings/config/idle_constraints.h"
 #include "admin/findings/config/options.h"
@@ -61,6 +63,7 @@ class Checks : Checklist {
       wrong({kDaemonWarning}, printable(warning),
             "correct the cause on this node; the next success clears this");
     add_outages();
+    trace_causes(findings_, in_.fencing);
     return std::move(findings_);
   }
 
@@ -103,6 +106,8 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, option_findings(document));
   append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
+  append(findings_, bad_silence_findings(document, local_time(in_.now)));
+  append(findings_, silenced_alert_findings(document, local_time(in_.now)));
   append(findings_, refusal_findings(document, in_.now));
   append(findings_, lacking_rights_findings(document, local_time(in_.now)));
   append(findings_, idle_constraint_findings(document, local_time(in_.now)));

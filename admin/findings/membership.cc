@@ -4,10 +4,12 @@
 #include <cstdlib>
 #include <map>
 
+#include "admin/findings/causes/causes.h"
 #include "admin/findings/checklist.h"
 #include "admin/findings/crash_loops.h"
 #include "admin/findings/fence_events.h"
 #include "admin/findings/node_identity.h"
+#include "admin/findings/planned_work.h"
 #include "admin/findings/releases.h"
 #include "admin/findings/silence.h"
 #include "admin/state/votes.h"
@@ -90,7 +92,23 @@ class MembershipChecks : Checklist {
            !state.attribute("incarnation").empty();
   }
 
+  // The roll has taken the node out of the cluster, and has yet to find it well again.
+  bool is_rolled(const ClusterInfo::Node& node) const {
+    const auto roll = in_.document == nullptr ? std::nullopt : cib::roll::read(*in_.document);
+    return roll && roll->phase == cib::roll::Phase::kAway && roll->node() == node.name &&
+           (node.member || shut_down_cleanly(node));
+  }
+  bool is_excused(const ClusterInfo::Node& node) const {
+    return is_rolled(node) && proceeding_roll(*in_.document, in_.now);
+  }
+  // After its reboot, a node's links and its connection to the arbitrator take a while.
+  void excuse_last_if_rolled(std::uint32_t id) {
+    if (const auto* node = info_.find(id); node != nullptr && is_excused(*node))
+      excuse_by_roll(findings_.back());
+  }
+
   void check_ring();
+  void add_rolled_absence(const ClusterInfo::Node& node);
   void check_nodes();
   void check_quorum();
   void check_confs();
@@ -160,6 +178,17 @@ void MembershipChecks::check_confs() {
   }
 }
 
+void MembershipChecks::add_rolled_absence(const ClusterInfo::Node& node) {
+  const bool excused = is_excused(node);
+  wrong({kNodeAbsent, node.name},
+        fmt::format(
+            "{} {}", printable(node.name),
+            excused ? "is away for its turn in the roll" : "has not returned from its turn in the roll"),
+        "see the entry on the roll");
+  findings_.back().follows = kRollIdentity;
+  if (excused) excuse_by_roll(findings_.back());
+}
+
 void MembershipChecks::check_nodes() {
   begin("nodes");
   check_confs();
@@ -193,6 +222,8 @@ void MembershipChecks::check_nodes() {
     } else if (was_just_fenced(node)) {
       wrong(absent, fmt::format("{} was fenced a moment ago", name),
             "wait until it has booted, or switch it on; crm fencing history gives the cause");
+    } else if (!node.member && fencing == nullptr && is_rolled(node)) {
+      add_rolled_absence(node);
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us && twin) {
       wrong(absent, fmt::format("{} ignores this node, because another host uses this node's id", name),
             refusal_words("twin").remedy);
@@ -232,6 +263,9 @@ void MembershipChecks::check_nodes() {
 // What brings votes back that are expected and not here.
 std::string MembershipChecks::votes_remedy() const {
   if (confs_differ()) return "first give all nodes the same corosync.conf: see the entries above";
+  if (info_.quorate && members() + 1 == info_.nodes.size() &&
+      std::ranges::any_of(info_.nodes, [this](const auto& n) { return !n.member && is_rolled(n); }))
+    return "see the entry on the roll";
   if (std::ranges::any_of(info_.nodes,
                           [this](const auto& n) { return is_heard(info_, n) && !was_just_fenced(n); }))
     return "fix what keeps the running nodes out: see their entries above";
@@ -249,6 +283,7 @@ void MembershipChecks::check_device() {
   if (!info_.device_problem.empty()) {
     wrong({kNoDeviceVote}, printable(info_.device_problem),
           "repair it: without the device this node has no quorum once the others are lost");
+    excuse_last_if_rolled(info_.local_id);
   } else if (!info_.device_casts) {
     wrong({kQuorumDevice},
           fmt::format("the quorum device does not vote (its {} votes are missing)", info_.device_votes),
@@ -257,13 +292,15 @@ void MembershipChecks::check_device() {
   if (!info_.device_casts || info_.device_is_disk) return;
   for (const auto& node : info_.nodes) {
     if (!node.member || node.device_casts) continue;
-    if (!node.local)
+    if (!node.local) {
       note(fmt::format("{} does not get the quorum device's vote, so it has no quorum on its own",
                        node_name(info_, node.id)),
            "run there: crm cluster health");
-    else if (info_.device_problem.empty())
+    } else if (info_.device_problem.empty()) {
       wrong({kNoDeviceVote}, "this node does not get the quorum device's vote, but other nodes do",
             "look at the arbitrator (systole-qnetd-tool -l there) and at this node's log");
+      excuse_last_if_rolled(node.id);
+    }
   }
 }
 
@@ -352,18 +389,22 @@ void MembershipChecks::check_links() {
     const std::string name = fmt::format("link {} to {}", link.link, node_name(info_, link.peer));
     const std::string object = fmt::format("{}:{}", plain_name(link.peer), link.link);
     const std::string addresses = fmt::format("{} -> {}", printable(link.local), printable(link.remote));
+    const auto report = [&](Grade grade, Finding::Kind kind, std::string text, const char* remedy) {
+      add(grade, {kind, object}, std::move(text), remedy);
+      for (const std::uint32_t end : {link.peer, info_.local_id}) excuse_last_if_rolled(end);
+    };
     if (!link.up) {
-      wrong({kLinkDown, object}, fmt::format("{} is down ({})", name, addresses),
-            "look at its cable, switch, address and firewall (UDP)");
+      report(Grade::kWrong, kLinkDown, fmt::format("{} is down ({})", name, addresses),
+             "look at its cable, switch, address and firewall (UDP)");
       continue;
     }
     if (link.loss >= kLossNoted)
-      add(link.loss >= kLossWrong ? Grade::kWrong : Grade::kNote, {kPoorLink, object},
-          fmt::format("{} loses {:.1f}% of its heartbeats ({})", name, 100 * link.loss, addresses),
-          "look at the network's errors and load");
+      report(link.loss >= kLossWrong ? Grade::kWrong : Grade::kNote, kPoorLink,
+             fmt::format("{} loses {:.1f}% of its heartbeats ({})", name, 100 * link.loss, addresses),
+             "look at the network's errors and load");
     if (link.latency_us > token_us() / 4)
-      wrong({kPoorLink, object}, fmt::format("{} has a latency of {} ms", name, link.latency_us / 1000),
-            "prefer another network, or raise totem.token in corosync.conf and run: crm cluster reload");
+      report(Grade::kWrong, kPoorLink, fmt::format("{} has a latency of {} ms", name, link.latency_us / 1000),
+             "prefer another network, or raise totem.token in corosync.conf and run: crm cluster reload");
     if (link.mtu != 0 && link.mtu < kSmallestPacket)
       note(fmt::format("{} carries packets of at most {} bytes", name, link.mtu),
            "look at the MTU of the interfaces on it");

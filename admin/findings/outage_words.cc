@@ -35,14 +35,14 @@ void add_objections(const pengine::Reasons& reasons, const pengine::InstancePlac
       node.reasons.push_back(reason);
     }
     if (!outage.of_primary)
-      objections.insert(fmt::format("{}: {}", verdict.node,
+      objections.insert(fmt::format("on {}, {}", verdict.node,
                                     fmt::join(report::placement_clauses(whole, instance, node), ", ")));
     instance.nodes.push_back(std::move(node));
   }
   if (!outage.of_primary || placement.to.empty()) return;
   const auto clauses = report::promotion_clauses(whole, instance);
-  objections.insert(clauses.empty() ? placement.to + ": it has no promotion score"
-                                    : fmt::format("{}: {}", placement.to, fmt::join(clauses, ", ")));
+  objections.insert(clauses.empty() ? "it has no promotion score on " + placement.to
+                                    : fmt::format("on {}, {}", placement.to, fmt::join(clauses, ", ")));
 }
 
 std::string explain_remedy(const std::string& id) {

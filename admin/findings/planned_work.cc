@@ -1,5 +1,6 @@
 #include "admin/findings/planned_work.h"
 
+#include "admin/findings/causes/causes.h"
 #include "base/local_time.h"
 #include "base/text.h"
 #include "cib/reading/nodes.h"
@@ -13,8 +14,7 @@ Findings planned_work_findings(const cib::Document& document, WallTime now) {
   if (const auto roll = roll_progress(document, now))
     findings.push_back({roll->needs_person ? Finding::Grade::kWrong : Finding::Grade::kNote, "roll",
                         (roll->needs_person ? "the roll needs you: " : "a roll is under way: ") + roll->text,
-                        roll->needs_person ? roll->remedy : "crm cluster roll --follow shows its progress",
-                        Finding::Kind::kRoll});
+                        roll->needs_person ? roll->remedy : kFollowRoll, Finding::Kind::kRoll});
   if (const auto record = cib::roll::read(document); record && !record->halted.empty())
     findings.back().fixes = {{Fix::Kind::kResumeRoll}, {Fix::Kind::kAbandonRoll}};
   for (const pugi::xml_node state : cib::all_node_states(document)) {
@@ -25,6 +25,18 @@ Findings planned_work_findings(const cib::Document& document, WallTime now) {
                         "wait until it has ended", Finding::Kind::kDrill, node});
   }
   return findings;
+}
+
+std::optional<cib::roll::Record> proceeding_roll(const cib::Document& document, WallTime now) {
+  const auto progress = roll_progress(document, now);
+  return progress && !progress->needs_person ? cib::roll::read(document) : std::nullopt;
+}
+
+void excuse_by_roll(Finding& finding) {
+  if (finding.grade != Finding::Grade::kWrong) return;
+  finding.grade = Finding::Grade::kNote;
+  finding.remedy = fmt::format("wait for the roll; {}", kFollowRoll);
+  finding.follows = kRollIdentity;
 }
 
 }  // namespace systole::cli

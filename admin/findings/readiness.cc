@@ -1,5 +1,6 @@
 #include "admin/findings/readiness.h"
 
+#include "admin/findings/causes/causes.h"
 #include "admin/findings/host/drbd.h"
 #include "base/shell_quoted.h"
 #include "cib/reading/resources.h"
@@ -44,6 +45,10 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
   std::set<std::string> awaited;
   for (const pengine::Outage& outage : pengine::review_services(document, now).outages)
     if (outage.state != pengine::Outage::State::kOnPurpose) awaited.insert(outage.id);
+  // What health excuses by a roll, the roll itself must wait for.
+  for (Finding& each : health)
+    if (each.follows == kRollIdentity && each.kind != kNotRunning && each.kind != kNoPrimary)
+      each.grade = Finding::Grade::kWrong;
   std::erase_if(health, [&](const Finding& each) {
     if (each.kind == kNotRunning || each.kind == kNoPrimary)
       return each.grade != Finding::Grade::kWrong && !awaited.contains(each.object);

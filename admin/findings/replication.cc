@@ -8,6 +8,7 @@
 
 #include "admin/findings/database/archive.h"
 #include "admin/findings/database/upkeep.h"
+#include "admin/findings/planned_work.h"
 #include "base/shell_quoted.h"
 #include "cib/reading/resources.h"
 #include "report/format/output.h"
@@ -21,16 +22,17 @@ class ReplicationJudge {
   ReplicationJudge(const pengine::ReplicatedDatabase& database, Findings& findings)
       : database_(database), id_(database.id), findings_(findings) {}
 
-  void run(const pengine::ServiceReview& review, bool wants_primary) {
+  void run(const pengine::ServiceReview& review, DatabaseSituation situation) {
     const auto outage = std::ranges::find(review.outages, id_, &pengine::Outage::id);
     const auto lone = std::ranges::find(review.lone_primaries, id_, &pengine::LonePrimary::id);
     if (outage != review.outages.end()) {
       if (!explain_gone_back(*outage, review.reasons) && outage->state == pengine::Outage::State::kNoScore)
         explain_outage();
-    } else if (const Copy* primary = database_.find(database_.primary); primary != nullptr && wants_primary) {
+    } else if (const Copy* primary = database_.find(database_.primary);
+               primary != nullptr && situation.wants_primary) {
       judge_primary(*primary);
     }
-    if (lone != review.lone_primaries.end()) explain_lone_primary(*lone);
+    if (lone != review.lone_primaries.end()) explain_lone_primary(*lone, situation.rolls);
     for (const Copy& copy : database_.copies) {
       if (!told_.contains(copy.node)) judge_copy(copy);
       if (copy.report) note_leftovers(copy, *copy.report);
@@ -423,7 +425,7 @@ class ReplicationJudge {
   }
 
   // A replica that the agent holds back is wrong at once, so that nobody takes the primary down meanwhile.
-  void explain_lone_primary(const pengine::LonePrimary& lone) {
+  void explain_lone_primary(const pengine::LonePrimary& lone, bool rolls) {
     if (database_.writes_wait()) {
       std::erase_if(findings_, [&](const Finding& each) { return is_about(each, Kind::kNoTakeover); });
       return;
@@ -442,6 +444,16 @@ class ReplicationJudge {
     reword(Kind::kNoTakeover,
            fmt::format("no replica of {} could take over from the primary on {}", id_, lone.node), words,
            true);
+    // In a roll, replicas restart and follow a new primary. That takes a while, but causes no fault.
+    const bool only_catch_up =
+        rolls && lone.failed_on.empty() && std::ranges::none_of(database_.copies, [](const Copy& copy) {
+          return is_faulty(copy) || !promotion_faults(copy).empty();
+        });
+    for (Finding& finding : findings_) {
+      if (!is_about(finding, Kind::kNoTakeover)) continue;
+      finding.follows.clear();
+      if (only_catch_up) excuse_by_roll(finding);
+    }
   }
 
   // -- Findings
@@ -480,8 +492,9 @@ class ReplicationJudge {
 }  // namespace
 
 void join_replication_findings(const pengine::ReplicatedDatabase& database,
-                               const pengine::ServiceReview& review, bool wants_primary, Findings& findings) {
-  ReplicationJudge(database, findings).run(review, wants_primary);
+                               const pengine::ServiceReview& review, DatabaseSituation situation,
+                               Findings& findings) {
+  ReplicationJudge(database, findings).run(review, situation);
 }
 
 }  // namespace systole::cli

@@ -7,9 +7,15 @@
 
 namespace systole::cli {
 
+struct DatabaseSituation {
+  bool wants_primary = false;
+  bool rolls = false;  // A node has its turn in a roll that has neither halted nor become overdue.
+};
+
 // `findings` are those of `review`. Where the agent knows more, this gives them its cause and a remedy that
 // fits it. It adds what only the agent knows, so that each fault has one finding.
 void join_replication_findings(const pengine::ReplicatedDatabase& database,
-                               const pengine::ServiceReview& review, bool wants_primary, Findings& findings);
+                               const pengine::ServiceReview& review, DatabaseSituation situation,
+                               Findings& findings);
 
 }  // namespace systole::cli

@@ -7,6 +7,7 @@
 #include "admin/findings/finding_text.h"
 #include "admin/findings/services.h"
 #include "admin/testing/made_up_database.h"
+#include "cib/reading/roll.h"
 #include "pengine/analysis/replication_status.h"
 #include "report/status/status.h"
 
@@ -209,6 +210,21 @@ TEST_F(Replicated, AReplicasFaultIsOneFindingWithOrWithoutAnotherReplica) {
     agent_.report("n3", report);
     EXPECT_THAT(finding(), HasSubstr("wrong replication: db on n3"));
   }
+}
+
+TEST_F(Replicated, ARollExcusesAReplicaThatCatchesUpButNoneThatHasAFault) {
+  const cib::roll::Record record{.id = "r",
+                                 .nodes = {"n2", "n1"},
+                                 .phase = cib::roll::Phase::kSyncing,
+                                 .since = static_cast<std::uint64_t>(epoch_seconds(now_)),
+                                 .limit = 600};
+  configure(fmt::format("property {}: {}=x", cib::roll::kSet, cib::roll::kProperty));
+  cib::roll::property(document_).attribute("value") = record.text().c_str();
+  leave_primary_alone({.state = State::kRewinding});
+  EXPECT_THAT(finding(), AllOf(HasSubstr("note no-takeover"), HasSubstr("wait for the roll")));
+  leave_primary_alone({.state = State::kWaiting, .obstacle = Obstacle::kNoConnection});
+  EXPECT_THAT(finding(), HasSubstr("wrong no-takeover"));
+  EXPECT_EQ(findings().at(0).follows, "");
 }
 
 TEST_F(Replicated, OnlyADatabaseCanBeChosen) {

@@ -2,7 +2,9 @@
 
 #include <fmt/ranges.h>
 
+#include "admin/findings/causes/causes.h"
 #include "admin/findings/outage_words.h"
+#include "admin/findings/planned_work.h"
 #include "admin/findings/replication.h"
 #include "admin/state/service_states.h"
 #include "base/mutation.h"
@@ -104,6 +106,14 @@ Finding stuck_finding(const pengine::NamedAction& action) {
           .cause = printable("an action is stuck on " + action.node)};
 }
 
+// The only replica that could take over has just been restarted by the roll, and has to catch up.
+bool waits_for_rolled_replica(const pengine::LonePrimary& lone, const cib::roll::Record& roll) {
+  return lone.failed_on.empty() && roll.phase != cib::roll::Phase::kChecking &&
+         std::ranges::all_of(lone.replicas, [&](const pengine::LonePrimary::Replica& each) {
+           return each.node == roll.node() || !each.constraint.empty();
+         });
+}
+
 }  // namespace
 
 Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
@@ -111,18 +121,31 @@ Findings service_findings(const cib::Document& document, const pengine::ClusterS
   if (!pengine::needs_review(status) || mutation("outage-unreported")) return {};
   const pengine::ServiceReview review = pengine::review_services(document, now, fencing_records(fencing));
   Findings findings;
-  for (const pengine::Outage& outage : review.outages)
-    findings.push_back(outage_finding(
-        outage, review.reasons, outage.of_primary ? "has no primary" : "should run, and runs on no member",
-        findings.size() < kMostDetailedOutages));
-  std::ranges::transform(review.lone_primaries, std::back_inserter(findings), lone_primary_finding);
+  for (const pengine::Outage& outage : review.outages) {
+    findings.push_back(outage_finding(outage, review.reasons,
+                                      outage.of_primary ? "has no primary" : "is down",
+                                      findings.size() < kMostDetailedOutages));
+    findings.back().follows = nearest_cause(outage, review.reasons);
+  }
+  const auto roll = proceeding_roll(document, now);
+  for (const pengine::LonePrimary& lone : review.lone_primaries) {
+    findings.push_back(lone_primary_finding(lone));
+    if (roll && waits_for_rolled_replica(lone, *roll)) excuse_by_roll(findings.back());
+  }
   for (const pengine::ReplicatedDatabase& database : pengine::replicated_databases(document, now)) {
     const ServiceState state = states_of(status)[database.id];
-    join_replication_findings(database, review,
-                              state.enabled && state.wants_primary && !status.properties.stop_all, findings);
+    join_replication_findings(
+        database, review,
+        {.wants_primary = state.enabled && state.wants_primary && !status.properties.stop_all,
+         .rolls = roll && roll->phase != cib::roll::Phase::kChecking},
+        findings);
   }
   std::ranges::transform(review.crash_loops, std::back_inserter(findings), resource_loop_finding);
-  std::ranges::transform(review.stuck, std::back_inserter(findings), stuck_finding);
+  for (const pengine::NamedAction& action : review.stuck) {
+    findings.push_back(stuck_finding(action));
+    if (std::ranges::count(review.outages, action.resource, &pengine::Outage::id) > 0)
+      findings.back().follows = outage_identity(action.resource);
+  }
   return findings;
 }
 

@@ -7,8 +7,10 @@
 #include "admin/edit/put_objects.h"
 #include "admin/edit/read_objects.h"
 #include "admin/findings/health.h"
+#include "admin/findings/readiness.h"
 #include "admin/findings/weak_spots.h"
 #include "cib/reading/nodes.h"
+#include "cib/reading/roll.h"
 #include "pengine/analysis/whatif.h"
 #include "pengine/config/digest.h"
 
@@ -112,6 +114,34 @@ class Verdicts : public testing::Test {
       if (each.grade == Finding::Grade::kWrong) all.insert(each.kind_name() + (" " + each.object));
     return {all.begin(), all.end()};
   }
+  // What is wrong, each with the finding that it follows.
+  std::map<std::string, std::string> causes() {
+    std::map<std::string, std::string> all;
+    for (const Finding& each : health())
+      if (each.grade == Finding::Grade::kWrong) all[each.kind_name() + (" " + each.object)] = each.follows;
+    return all;
+  }
+  void expect_causes(const std::map<std::string, std::string>& expected) {
+    EXPECT_EQ(causes(), expected) << text();
+  }
+  void lose(const std::string& node, bool clean) {
+    pengine::inject_node(document_, node, false, clean);
+    std::ranges::find(input_.info.nodes, node, &ClusterInfo::Node::name)->member = false;
+  }
+  void roll(cib::roll::Phase phase, const std::string& halted = "") {
+    const cib::roll::Record record{.id = "r",
+                                   .nodes = {"n3", "n2", "n1"},
+                                   .phase = phase,
+                                   .since = static_cast<std::uint64_t>(epoch_seconds(input_.now)),
+                                   .limit = 600,
+                                   .halted = halted};
+    configure(fmt::format("property {}: {}=x", cib::roll::kSet, cib::roll::kProperty));
+    put(cib::roll::property(document_), "value", record.text());
+  }
+  void shut_down(const std::string& node) {
+    lose(node, true);
+    put(cib::node_state(document_, node), "incarnation", 1);
+  }
   std::string text() { return health_text(health()); }
   void expect_wrong(const std::vector<std::string>& expected) { EXPECT_EQ(wrong(), expected) << text(); }
 
@@ -145,9 +175,7 @@ TEST_F(Verdicts, AStartExcusesAServiceForItsTimeoutAndThoseBeforeIt) {
       "location home g 10: n1");
   expect_wrong({});
   configure("group g fs app meta target-role=Started");
-  EXPECT_THAT(
-      text(),
-      HasSubstr("note   resource app should run, and runs on no member: it has yet to be started on n1"));
+  EXPECT_THAT(text(), HasSubstr("note   resource app is down: it has yet to be started on n1"));
   begin("fs", "start", "n1");
   pass(100);
   expect_wrong({});
@@ -161,7 +189,7 @@ TEST_F(Verdicts, AStartExcusesAServiceForItsTimeoutAndThoseBeforeIt) {
   result("fs", "start", "n1");
   expect_wrong({});
   settle();
-  EXPECT_THAT(text(), Not(HasSubstr("should run")));
+  EXPECT_THAT(text(), Not(HasSubstr("is down")));
 }
 
 TEST_F(Verdicts, WorkThatTheDcNeverBeginsIsWrongWhateverElseHappens) {
@@ -209,9 +237,7 @@ TEST_F(Verdicts, AStartThatHasFailedExcusesNeitherItsServiceNorWhatFollowsIt) {
   for (const char* id : {"fs_last_0", "fs_last_failure_0"})
     put(entry("n1", id), "exit-reason", "bad superblock");
   expect_wrong({"not-running app", "not-running fs"});
-  EXPECT_THAT(
-      text(),
-      HasSubstr("app should run, and runs on no member: the start of fs on n1 has failed (bad superblock)"));
+  EXPECT_THAT(text(), HasSubstr("app is down: the start of fs on n1 has failed (bad superblock)"));
 }
 
 TEST_F(Verdicts, AServiceIsNotUpAgainBecauseItsFailedStopHasExpired) {
@@ -357,9 +383,7 @@ TEST_F(Verdicts, AFailoverIsExcusedUntilItsFencingFailsOrTakesTooLong) {
   input_.fencing = {{.target = "n3", .action = "reboot", .since = epoch_seconds(input_.now)}};
   pass(60);
   expect_wrong(node);
-  EXPECT_THAT(
-      text(),
-      HasSubstr("note   resource app should run, and runs on no member: it waits for the fencing of n3"));
+  EXPECT_THAT(text(), HasSubstr("note   resource app is down: it waits for the fencing of n3"));
   pass(30);
   expect_wrong({node[0], "not-running app", node[1]});
   input_.fencing = {{.target = "n3", .action = "reboot", .since = epoch_seconds(input_.now)},
@@ -423,7 +447,7 @@ TEST_F(Verdicts, ARemoteNodeThatCannotBeReachedTakesItsServicesDown) {
   settle({{"far", "start", "n1", 0, 1}, {"far", "start", "n2", 0, 1}, {"far", "start", "n3", 0, 1}});
   pass(3600);
   expect_wrong({"fencing-disabled ", "not-running app", "not-running far"});
-  EXPECT_THAT(text(), HasSubstr("far is not running and has failed on all nodes"));
+  EXPECT_THAT(text(), HasSubstr("far is down and has failed on all nodes"));
 }
 
 TEST_F(Verdicts, AServiceDoesNotWaitForASecondAttemptToReachAFencedRemoteNode) {
@@ -485,11 +509,131 @@ TEST_F(Verdicts, LongListsAreFoldedOnlyInTheText) {
   run(groups);
   pengine::inject_node(document_, "n3", false, false);
   EXPECT_EQ(std::ranges::count(health(), Finding::Kind::kNotRunning, &Finding::kind), 60);
-  EXPECT_THAT(
-      text(),
-      HasSubstr("WRONG  resource a10 should run, and runs on no member: it waits for the fencing of n3\n"
-                "                and likewise 59 others: b10, 2 in g11, 2 in g12,"));
+  EXPECT_THAT(text(), HasSubstr("WRONG  resource a10 is down: it waits for the fencing of n3\n"
+                                "                and likewise 59 others: b10, 2 in g11, 2 in g12,"));
   EXPECT_THAT(text(), Not(HasSubstr("a11")));
+}
+
+constexpr const char* kSites =
+    "primitive store Dummy\nprimitive fs Dummy\nprimitive app Dummy\ngroup g fs app\n"
+    "order og Mandatory: store g\nprimitive site Dummy\ncolocation with inf: site store\n";
+
+TEST_F(Verdicts, WhatNeedsAFailedResourceFollowsItUnlessItHasFailedItself) {
+  configure(std::string(kSites) + "primitive own Dummy\ncolocation own-with inf: own store");
+  std::vector<pengine::InjectedOp> failing;
+  for (const char* node : {"n1", "n2", "n3"}) {
+    failing.push_back({"store", "start", node, 0, 1});
+    result("own", "start", node, 1);
+    result("own", "stop", node);
+  }
+  settle(failing);
+  const std::string store = "resource/not-running/store";
+  for (const int seconds : {0, 3600}) {
+    pass(seconds);
+    expect_causes({{"not-running store", ""},
+                   {"not-running own", ""},
+                   {"not-running fs", store},
+                   {"not-running app", store},
+                   {"not-running site", store}});
+  }
+}
+
+TEST_F(Verdicts, TheFirstEffectStandsForAResourceThatWasStopped) {
+  run(kSites);
+  run("primitive store Dummy meta target-role=Stopped");
+  const std::string first = "resource/not-running/fs";
+  expect_causes({{"not-running fs", ""}, {"not-running app", first}, {"not-running site", first}});
+}
+
+TEST_F(Verdicts, ALostNodeExplainsItsServicesUntilItsFencingFailsOrIsOverdue) {
+  run("primitive app Dummy\nlocation home app 10: n3");
+  lose("n3", false);
+  input_.fencing = {{.target = "n3", .action = "reboot", .since = epoch_seconds(input_.now)}};
+  expect_causes({{"node-absent n3", ""}, {"unclean n3", "nodes/node-absent/n3"}});
+  pass(100);
+  expect_causes({{"node-absent n3", ""}, {"unclean n3", ""}, {"not-running app", "fencing/unclean/n3"}});
+  input_.fencing = {{.target = "n3", .action = "reboot", .completed = epoch_seconds(input_.now)}};
+  const std::string failed = "fencing/fencing-failed/n3";
+  expect_causes({{"node-absent n3", ""},
+                 {"fencing-failed n3", ""},
+                 {"unclean n3", failed},
+                 {"not-running app", failed}});
+}
+
+TEST_F(Verdicts, AnAbsentNodeExplainsOnlyWhatCouldRunThere) {
+  run("primitive dns Dummy\nlocation only dns rule -inf: #uname ne n3\n"
+      "primitive never Dummy\nlocation nowhere never rule -inf: defined #uname");
+  lose("n3", true);
+  expect_causes(
+      {{"node-absent n3", ""}, {"not-running dns", "nodes/node-absent/n3"}, {"not-running never", ""}});
+  EXPECT_THAT(text(), HasSubstr("dns is down: on n1, location constraint only"));
+}
+
+TEST_F(Verdicts, WithoutQuorumTheServicesFollowThat) {
+  run(kSites);
+  for (const char* node : {"n2", "n3"}) lose(node, true);
+  input_.info.quorate = false;
+  pengine::inject_quorum(document_, false);
+  run("");
+  for (const auto& [topic, cause] : causes())
+    EXPECT_EQ(cause, topic.starts_with("not-running") ? "quorum/no-quorum/" : "") << topic;
+  EXPECT_EQ(causes().size(), 7U) << text();
+}
+
+TEST_F(Verdicts, TheNodeOfARollIsANoteUntilItIsOverdue) {
+  run("primitive app Dummy\nlocation home app 10: n1");
+  input_.info.votes = input_.info.threshold = 2;
+  input_.info.expected_votes = 3;
+  roll(cib::roll::Phase::kAway);
+  shut_down("n3");
+  settle();
+  expect_wrong({});
+  EXPECT_THAT(text(), AllOf(HasSubstr("note   nodes    n3 is away for its turn in the roll"),
+                            Not(HasSubstr("cluster start")), Not(HasSubstr("bring the missing"))));
+  pass(700);
+  expect_causes({{"roll ", ""}, {"node-absent n3", "roll/roll/"}});
+  roll(cib::roll::Phase::kAway, "it failed");
+  const Findings findings = health();
+  EXPECT_THAT(std::ranges::find(findings, Finding::Kind::kRoll, &Finding::kind)->fixes,
+              ElementsAre(testing::Field(&Fix::kind, Fix::Kind::kResumeRoll),
+                          testing::Field(&Fix::kind, Fix::Kind::kAbandonRoll)));
+}
+
+TEST_F(Verdicts, ARollExcusesNoOtherNodeNoCrashAndNoOutage) {
+  run("primitive dns Dummy\nlocation only dns rule -inf: #uname ne n3");
+  const cib::Document whole = document_.clone();
+  roll(cib::roll::Phase::kAway);
+  shut_down("n3");
+  shut_down("n2");
+  settle();
+  expect_causes({{"node-absent n2", ""}, {"not-running dns", "roll/roll/"}});
+  roll(cib::roll::Phase::kChecking);
+  EXPECT_THAT(wrong(), testing::Contains("node-absent n3"));
+  document_ = whole.clone();
+  roll(cib::roll::Phase::kAway);
+  lose("n3", false);
+  EXPECT_THAT(wrong(), testing::IsSupersetOf({"node-absent n3", "unclean n3"}));
+}
+
+TEST_F(Verdicts, ARollWaitsForTheLinksThatHealthExcuses) {
+  input_.info.local_id = 1;
+  input_.info.links = {{.peer = 2, .up = false}, {.peer = 3, .up = false}};
+  roll(cib::roll::Phase::kAway);
+  expect_wrong({"link-down n2:0"});
+  EXPECT_EQ(std::ranges::count(objections_of(health(), document_, input_.now), Finding::Kind::kLinkDown,
+                               &Finding::kind),
+            2);
+}
+
+TEST_F(Verdicts, ASilenceIsANoteUntilItsEnd) {
+  configure("alert a /bin/a meta silent-until=2027-01-15T09:00Z\nalert b /bin/b meta enabled=false");
+  EXPECT_THAT(text(),
+              AllOf(HasSubstr("note   alerts   alert a is silent until"), HasSubstr("alert b is disabled")));
+  expect_wrong({});
+  pass(3600);
+  EXPECT_THAT(text(), Not(HasSubstr("is silent")));
+  configure("alert a /bin/a meta silent-until=2h");
+  expect_wrong({"bad-option a"});
 }
 
 TEST_F(Verdicts, ADeviceThatFailedToStartIsStillTried) {

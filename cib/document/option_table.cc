@@ -241,6 +241,7 @@ constexpr Option kAlertOptions[] = {
     {"select-health", kChoice, "false",
      "Whether the agent is called when a finding of health begins and ends; `only`: for no other event",
      "false true only"},
+    {"silent-until", kText, "", "Date and time (ISO 8601) before which the agent is not called"},
     {"timeout", kTimeout, "30s", "Time after which the agent is killed"},
     {"timestamp-format", kText, "%H:%M:%S.%06N", "Format of CRM_alert_timestamp, as for date(1)"},
 };

@@ -141,7 +141,7 @@ TEST_F(TrueAnswers, HealthFollowsAServiceThatLosesItsNodes) {
   EXPECT_THAT(found(kMoveConstraint), HasSubstr("crm resource clear g"));
   EXPECT_THAT(crm("resource ban g node3"), HasSubstr("WARNING: a will be stopped by this change"));
   settle();
-  EXPECT_THAT(found(kNotRunning), AllOf(HasSubstr("WRONG  resource a should run"),
+  EXPECT_THAT(found(kNotRunning), AllOf(HasSubstr("WRONG  resource a is down"),
                                         HasSubstr("cli-ban-g-on-node3"), HasSubstr("standby")));
   crm("resource stop g\nresource unmanage g");
   EXPECT_THAT(found(kNotRunning), IsEmpty());

@@ -2,15 +2,12 @@
 
 #include <array>
 
-#include "cib/document/options.h"
 #include "cib/document/values.h"
-#include "cib/rules/rules.h"
+#include "cib/rules/alerts.h"
 #include "controller/dc/cluster_properties.h"
 
 namespace systole::controller {
 namespace {
-
-using AlertSettings = cib::rules::AttributeMap;
 
 bool passes_filters(pugi::xml_node alert, const AlertEvent& event) {
   static constexpr std::array kFilters = {"select_nodes", "select_fencing", "select_resources",
@@ -24,48 +21,25 @@ bool passes_filters(pugi::xml_node alert, const AlertEvent& event) {
   return filter.find_child_by_attribute("attribute", "name", event.values.at("attribute_name").c_str());
 }
 
-// The recipient's values override the alert's.
-AlertSettings settings_of(pugi::xml_node alert, pugi::xml_node recipient, const char* tag, LocalTime now) {
-  AlertSettings settings;
-  for (const pugi::xml_node owner : {recipient, alert}) {
-    if (!owner) continue;
-    std::vector<cib::rules::NvSet> sets;
-    cib::rules::parse_sets(owner, tag, sets);
-    cib::rules::evaluate_sets(sets, {.now = now}, settings);
-  }
-  return settings;
-}
-
-// The default, if it is not set or not valid.
-std::string_view alert_option(const AlertSettings& meta, std::string_view name) {
-  const cib::Option& option = *cib::find_option(cib::OptionScope::kAlert, name);
-  const auto found = meta.find(name);
-  const bool usable = found != meta.end() && !found->second.empty() && found->second != "#default" &&
-                      option.accepts(found->second);
-  return usable ? std::string_view(found->second) : option.default_value;
-}
-
-bool wants_kind(const AlertSettings& meta, AlertEvent::Kind kind) {
-  if (!cib::is_true(alert_option(meta, "enabled"))) return false;
-  const std::string_view health = alert_option(meta, "select-health");
+bool wants_kind(const cib::AlertSettings& settings, AlertEvent::Kind kind) {
+  if (!settings.enabled() || settings.silent_until()) return false;
+  const std::string_view health = settings.option("select-health");
   return kind == AlertEvent::Kind::kHealth ? health != "false" : health != "only";
 }
 
 std::optional<AlertCall> call_for(pugi::xml_node alert, pugi::xml_node recipient, AlertEvent event,
                                   LocalTime now) {
   if (event.kind != AlertEvent::Kind::kHealth && !event.is_test && !passes_filters(alert, event)) return {};
-  const AlertSettings meta = settings_of(alert, recipient, "meta_attributes", now);
-  if (!wants_kind(meta, event.kind)) return {};
+  const cib::AlertSettings settings(alert, recipient, now);
+  if (!wants_kind(settings, event.kind)) return {};
   AlertCall call{alert.attribute("id").value(),
                  recipient.attribute("id").value(),
                  alert.attribute("path").value(),
-                 cib::parse_duration(alert_option(meta, "timeout")).value_or(Milliseconds(0)),
+                 cib::parse_duration(settings.option("timeout")).value_or(Milliseconds(0)),
                  {}};
-  for (const auto& [name, value] : settings_of(alert, recipient, "instance_attributes", now))
-    call.environment[name] = value;
+  for (const auto& [name, value] : settings.attributes()) call.environment[name] = value;
   event.values["recipient"] = recipient.attribute("value").value();
-  event.values["timestamp"] =
-      format_timestamp(alert_option(meta, "timestamp-format"), event.at.value_or(now));
+  event.values["timestamp"] = format_timestamp(settings.option("timestamp-format"), event.at.value_or(now));
   for (const auto& [name, value] : event.values)
     for (const char* prefix : {"CRM_alert_", "CRM_notify_"}) call.environment[prefix + name] = value;
   return call;
@@ -81,19 +55,10 @@ std::string alert_name(const std::string& alert, const std::string& recipient) {
   return recipient.empty() ? "Alert " + alert : fmt::format("Alert {} for recipient {}", alert, recipient);
 }
 
-std::vector<std::pair<pugi::xml_node, pugi::xml_node>> alert_recipients(const cib::Document& document) {
-  std::vector<std::pair<pugi::xml_node, pugi::xml_node>> pairs;
-  for (const pugi::xml_node alert : document.section("alerts").children("alert")) {
-    if (!alert.child("recipient")) pairs.emplace_back(alert, pugi::xml_node());
-    for (const pugi::xml_node recipient : alert.children("recipient")) pairs.emplace_back(alert, recipient);
-  }
-  return pairs;
-}
-
 std::set<std::string> health_recipients(const cib::Document& document, LocalTime now) {
   std::set<std::string> keys;
-  for (const auto& [alert, recipient] : alert_recipients(document))
-    if (wants_kind(settings_of(alert, recipient, "meta_attributes", now), AlertEvent::Kind::kHealth))
+  for (const auto& [alert, recipient] : cib::alert_recipients(document))
+    if (wants_kind(cib::AlertSettings(alert, recipient, now), AlertEvent::Kind::kHealth))
       keys.insert(recipient_key(alert.attribute("id").value(), recipient.attribute("id").value()));
   return keys;
 }
@@ -109,7 +74,7 @@ std::vector<AlertCall> alert_calls(const cib::Document& document, const AlertEve
   stamped.values["timestamp_usec"] =
       std::to_string(at.time_since_epoch() % Seconds(1) / std::chrono::microseconds(1));
   std::vector<AlertCall> calls;
-  for (const auto& [alert, recipient] : alert_recipients(document))
+  for (const auto& [alert, recipient] : cib::alert_recipients(document))
     if (auto call = call_for(alert, recipient, stamped, now)) calls.push_back(std::move(*call));
   return calls;
 }

@@ -24,9 +24,7 @@ struct AlertCall {
   std::string recipient_key() const { return controller::recipient_key(alert, recipient); }
 };
 
-// Each <alert> with each of its <recipient>s, or with a null node if it has none.
-std::vector<std::pair<pugi::xml_node, pugi::xml_node>> alert_recipients(const cib::Document& document);
-// The keys of the enabled recipients that ask for health.
+// The keys of the recipients that ask for health, and are neither disabled nor silent.
 std::set<std::string> health_recipients(const cib::Document& document, LocalTime now);
 
 // One call for each recipient of each enabled alert that selects the event.

@@ -1,8 +1,42 @@
 #include "controller/health/courier.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <span>
 
 namespace systole::controller::health {
+namespace {
+
+constexpr std::size_t kMostAffectedInSummary = 10, kMostAffected = 500;
+
+std::vector<std::string> affected_objects(const Incident& incident) {
+  // A partition without quorum cannot tell whether its services run elsewhere.
+  if (incident.finding.kind == "no-quorum") return {};
+  std::set<std::string> objects;
+  for (const auto& [subject, effect] : incident.effects)
+    if (!effect.object.empty() && effect.object != incident.finding.object) objects.insert(effect.object);
+  return {objects.begin(), objects.end()};
+}
+
+std::string first_objects(std::span<const std::string> objects, std::size_t most, const char* separator) {
+  return fmt::to_string(fmt::join(objects.first(std::min(objects.size(), most)), separator));
+}
+
+std::string incident_summary(const Finding& finding, Told what, const std::vector<std::string>& affected) {
+  const bool ends = what == Told::kEnd;
+  std::string summary =
+      fmt::format("{}{}{} ({}): {}{}", ends ? "Resolved" : "Problem", finding.host.empty() ? "" : " on ",
+                  finding.host, finding.area, ends ? "health no longer reports that " : "", finding.text);
+  if (affected.empty()) return summary;
+  summary += fmt::format(". {} {}", ends ? "This also affected" : "This also affects",
+                         first_objects(affected, kMostAffectedInSummary, ", "));
+  if (affected.size() > kMostAffectedInSummary)
+    summary += fmt::format(" and {} more", affected.size() - kMostAffectedInSummary);
+  return summary;
+}
+
+}  // namespace
 
 AlertEvent incident_event(const Incident& incident, Told what) {
   const Finding& finding = incident.finding;
@@ -10,12 +44,10 @@ AlertEvent incident_event(const Incident& incident, Told what) {
   const auto seconds = [](std::optional<WallTime> time) {
     return time ? std::to_string(epoch_seconds(*time)) : std::string();
   };
-  const std::string summary = fmt::format(
-      "{}{}{} ({}): {}{}", what == Told::kEnd ? "Resolved" : "Problem", finding.host.empty() ? "" : " on ",
-      finding.host, finding.area, what == Told::kEnd ? "health no longer reports: " : "", finding.text);
+  const std::vector<std::string> affected = affected_objects(incident);
   return {AlertEvent::Kind::kHealth,
           {{"kind", "health"},
-           {"summary", summary},
+           {"summary", incident_summary(finding, what, affected)},
            {"node", finding.host},
            {"desc", finding.text},
            {"health_state", what == Told::kEnd ? "end" : "begin"},
@@ -24,6 +56,7 @@ AlertEvent incident_event(const Incident& incident, Told what) {
            {"health_kind", finding.kind},
            {"health_object", finding.object},
            {"health_remedy", finding.remedy},
+           {"health_affects", first_objects(affected, kMostAffected, " ")},
            {"health_since", seconds(finding.since)},
            {"health_until", seconds(until)}},
           until ? until : finding.since};

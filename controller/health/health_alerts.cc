@@ -240,10 +240,10 @@ void HealthAlerts::checked(Watch& watch, Evaluation evaluation, Result<std::vect
 void HealthAlerts::record(Tracker::Decision decision, Watch& watch) {
   if (decision.due) watch.pacer.hurry(*decision.due);
   const std::set<std::string> recipients = health_recipients(node_.cib().document(), node_.local_now());
-  std::vector<Incident> changed;
-  for (Finding& finding : decision.begun) {
-    Incident& incident =
-        changed.emplace_back(Incident{fmt::format("{:016x}", ports_.random->next()), std::move(finding)});
+  std::vector<Incident> changed = std::move(decision.eased);
+  for (Incident& begun : decision.begun) {
+    Incident& incident = changed.emplace_back(std::move(begun));
+    incident.id = fmt::format("{:016x}", ports_.random->next());
     for (const std::string& recipient : recipients) incident.recipients.try_emplace(recipient);
     log_.notice("Incident {} begins: {}", incident.id, incident.finding.text);
   }

@@ -1,5 +1,6 @@
 #include "controller/health/health_alerts.h"
 
+#include <fmt/chrono.h>
 #include <gmock/gmock.h>
 
 #include "cib/reading/sickness.h"
@@ -87,7 +88,11 @@ class HealthAlertsTest : public ClusterTest {
     std::vector<Finding> findings;
     findings.reserve(down.size());
     for (const std::string& id : down)
-      findings.push_back({"resource", "not-running", id, "", id + " is down"});
+      findings.push_back({.area = "resource",
+                          .kind = "not-running",
+                          .object = id,
+                          .text = id + " is down",
+                          .follows = id.starts_with("site") ? "resource/not-running/store" : ""});
     for (const auto& each : node.config().nodes)
       if (std::ranges::count(node.view().members, each.id, &NodeLife::node) == 0)
         findings.push_back({"nodes", "node-absent", each.name, "", each.name + " is lost"});
@@ -144,6 +149,37 @@ TEST_F(HealthAlertsTest, AnOutageIsAnnouncedOnceAndOnlyToThoseThatAsk) {
       std::stod(received[1]["CRM_alert_health_until"]) - std::stod(received[1]["CRM_alert_health_since"]), 60,
       6);
   EXPECT_EQ(cluster->node("n1").cib().version(), before);
+}
+
+TEST_F(HealthAlertsTest, AnAlertListsWhatItsCauseAffectsAndTheNextAnnouncerKnowsThat) {
+  begin();
+  down = {"store"};
+  for (int i = 10; i < 22; ++i) down.insert(fmt::format("site{}", i));
+  pass(20);
+  EXPECT_THAT(news(), ElementsAre("begin not-running store"));
+  EXPECT_THAT(received[0]["CRM_alert_summary"],
+              testing::AllOf(HasSubstr("store is down. This also affects site10, site11,"),
+                             testing::EndsWith("site19 and 2 more")));
+  EXPECT_THAT(received[0]["CRM_alert_health_affects"], testing::EndsWith("site20 site21"));
+  crash("n3");
+  pass(30);
+  down.clear();
+  pass(30);
+  EXPECT_THAT(news(), ElementsAre("begin node-absent n3", "end not-running store"));
+}
+
+TEST_F(HealthAlertsTest, WhatIsStillWrongAtTheEndOfASilenceIsAnnounced) {
+  begin();
+  const std::time_t end = epoch_seconds(cluster->node("n1").local_now()) + 100;
+  add_alert("quiet", "only",
+            fmt::format(R"(<nvpair id="s" name="silent-until" value="{:%FT%T}Z"/>)", fmt::gmtime(end)));
+  down = {"db", "web"};
+  pass(30);
+  down = {"db"};
+  pass(60);
+  EXPECT_THAT(news("/bin/quiet"), IsEmpty());
+  pass(30);
+  EXPECT_THAT(news("/bin/quiet"), ElementsAre("begin not-running db"));
 }
 
 TEST_F(HealthAlertsTest, NothingIsCheckedUnlessAnAlertAsks) {
@@ -392,7 +428,7 @@ TEST_F(HealthAlertsTest, ATestReportsEachRecipient) {
   };
   EXPECT_THAT(test(""),
               ElementsAre("pager: ", "old: ", "bad: Alert bad failed: /bin/bad exited with status 7: refused",
-                          "off: Alert off is disabled"));
+                          "off: Alert off is disabled or silent"));
   EXPECT_THAT(news(), ElementsAre("begin test n1", "end test n1"));
   EXPECT_THAT(news("/bin/old"), ElementsAre("n1"));
   for (Variables& call : received) EXPECT_EQ(call["CRM_alert_test"], "true");

@@ -33,6 +33,9 @@ void advance_incident(Incident& incident, const Incident& other) {
   if (other.until) incident.until = std::min(*other.until, incident.until.value_or(*other.until));
   for (const auto& [recipient, told] : other.recipients)
     incident.recipients[recipient] = std::max(incident.recipients[recipient], told);
+  // Release 0.3.0 passes an incident on without its effects.
+  for (const auto& [subject, effect] : other.effects)
+    incident.effects.try_emplace(subject, effect).first->second.over |= effect.over;
   if (incident.finding.text.empty()) incident.finding = other.finding;
 }
 
@@ -67,6 +70,12 @@ std::string incidents_text(std::span<const Incident* const> incidents) {
       child.append_attribute("id") = recipient.c_str();
       child.append_attribute("told") = static_cast<int>(told);
     }
+    for (const auto& [subject, effect] : incident->effects) {
+      pugi::xml_node child = element.append_child("effect");
+      child.append_attribute("subject") = subject.c_str();
+      child.append_attribute("object") = effect.object.c_str();
+      if (effect.over) child.append_attribute("over") = true;
+    }
   }
   std::ostringstream text;
   document.save(text, "", pugi::format_raw | pugi::format_no_declaration);
@@ -94,6 +103,9 @@ Result<std::vector<Incident>> parse_incidents(std::string_view text) {
     for (const pugi::xml_node child : element.children("recipient"))
       incident.recipients[child.attribute("id").value()] =
           static_cast<Told>(std::min(child.attribute("told").as_uint(), static_cast<unsigned>(Told::kEnd)));
+    for (const pugi::xml_node child : element.children("effect"))
+      incident.effects[child.attribute("subject").value()] = {child.attribute("object").value(),
+                                                              child.attribute("over").as_bool()};
   }
   return incidents;
 }
@@ -104,7 +116,9 @@ std::size_t Ledger::merge(std::vector<Incident> incidents) {
     if (known != incidents_.end()) advance_incident(known->second, news);
     Incident& incident =
         known != incidents_.end() ? known->second : (incidents_[std::string(news.id)] = std::move(news));
-    if (is_settled(incident)) incident.finding.text = incident.finding.remedy = {};
+    if (!is_settled(incident)) continue;
+    incident.finding.text = incident.finding.remedy = {};
+    incident.effects.clear();
   }
   keep_newest(true, kMostSettled);
   return keep_newest(false, kMostUnsettled);

@@ -1,9 +1,12 @@
 // Tracker: decides from successive evaluations of health which incidents begin and which end. Pure.
 //
-// To drive it, call judge() with each evaluation and with the incidents that are open. Add an incident to
-// those for each of Decision::begun, and remove Decision::ended from them. Evaluate again at Decision::due,
-// at the latest. The tracker itself remembers only for how long it has seen or missed a finding, so a new
-// one, as on another node, decides the same a few seconds later.
+// Findings with one cause are one incident, which lists the others as its effects. A wrong finding gets no
+// incident only while an open one lists it and it still follows that one's cause, so nothing is hidden.
+//
+// To drive it, call judge() with each evaluation and with the incidents that are open. Add Decision::begun to
+// those, merge Decision::eased into them, and remove Decision::ended from them. Evaluate again at
+// Decision::due, at the latest. The tracker itself remembers only for how long it has seen or missed a
+// finding, so a new one, as on another node, decides the same a few seconds later.
 #pragma once
 
 #include <set>
@@ -38,7 +41,8 @@ class Tracker {
     WallTime until;
   };
   struct Decision {
-    std::vector<Finding> begun;  // Each with `since`.
+    std::vector<Incident> begun;  // Each with `since`, and without an id.
+    std::vector<Incident> eased;  // Open ones, of which further effects are over.
     std::vector<Ending> ended;
     std::optional<Time> due;  // When an unchanged evaluation would begin or end something.
   };
@@ -46,6 +50,7 @@ class Tracker {
                  WallTime wall);
 
  private:
+  class Judgement;
   struct Appearing {
     Time first, last;  // At which it was wrong.
   };
@@ -55,6 +60,7 @@ class Tracker {
   };
   std::map<std::string, Appearing> appearing_;  // By subject.
   std::map<std::string, Vanishing> vanishing_;  // By id.
+  std::map<std::string, Time> gone_effects_;    // By subject: since when.
 };
 
 }  // namespace systole::controller::health

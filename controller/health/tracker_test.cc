@@ -14,6 +14,11 @@ Finding outage(const char* kind, bool wrong = true) {
   return {"resource", kind, "db", "", "text", "", wrong};
 }
 
+Finding down(const char* id, const std::string& follows = "", bool wrong = true) {
+  return {.area = "resource", .kind = "not-running", .object = id, .wrong = wrong, .follows = follows};
+}
+constexpr const char* kStore = "resource/not-running/store";
+
 class IncidentTracker : public testing::Test {
  protected:
   // One evaluation in each second. Returns "SECOND begin KIND SINCE" and "SECOND end UNTIL".
@@ -22,10 +27,16 @@ class IncidentTracker : public testing::Test {
     for (const int end = second + seconds; second < end; ++second) {
       const auto decision = tracker.judge({findings, true, false, {"n1"}, partial}, ledger.ongoing(),
                                           Time(Seconds(second)), WallTime(Seconds(second)));
-      for (const Finding& each : decision.begun) {
-        events.push_back(fmt::format("{} begin {} {}", second, each.kind, epoch_seconds(*each.since)));
-        ledger.merge({{events.back(), each}});
+      for (Incident each : decision.begun) {
+        each.id =
+            fmt::format("{} begin {} {}", second, each.finding.kind, epoch_seconds(*each.finding.since));
+        for (const auto& [subject, effect] : each.effects)
+          each.id += (subject == each.effects.begin()->first ? ": " + each.finding.object + " with " : " ") +
+                     effect.object;
+        events.push_back(each.id);
+        ledger.merge({each});
       }
+      ledger.merge(decision.eased);
       for (const Tracker::Ending& each : decision.ended) {
         events.push_back(fmt::format("{} end {}", second, epoch_seconds(each.until)));
         ledger.merge({{each.id, {}, each.until}});
@@ -90,6 +101,56 @@ TEST_F(IncidentTracker, ARecordedBeginningCountsUnlessItIsInTheFuture) {
   EXPECT_THAT(lasts(5, {early, late}), ElementsAre("102 begin unclean 100", "102 begin blocked 40"));
 }
 
+TEST_F(IncidentTracker, OneCauseIsOneIncidentUntilItsLastEffectHasStarted) {
+  EXPECT_THAT(lasts(60, {down("a", kStore), down("b", kStore, false), down("store")}),
+              ElementsAre("102 begin not-running 100: store with a b"));
+  EXPECT_THAT(lasts(10, {down("a", kStore), down("b", kStore), down("store", "", false)}), IsEmpty());
+  tracker = {};  // Another node announces.
+  EXPECT_THAT(lasts(100, {down("a", "", false), down("b", "resource/not-running/a", false)}), IsEmpty());
+  EXPECT_THAT(lasts(20, {}), ElementsAre("280 end 270"));
+}
+
+TEST_F(IncidentTracker, AnEffectThatStaysDownForItsOwnReasonGetsItsIncident) {
+  lasts(10, {down("a", kStore), down("b", kStore), down("store")});
+  EXPECT_THAT(lasts(30, {down("a"), down("b", "resource/not-running/a")}),
+              ElementsAre("112 begin not-running 110: a with b", "123 end 113"));
+  EXPECT_THAT(lasts(20, {}), ElementsAre("150 end 140"));
+}
+
+TEST_F(IncidentTracker, WhatAnAlertHasNotListedIsNotHiddenBehindIt) {
+  const Finding absent{"nodes", "node-absent", "n2"};
+  const std::string cause = absent.identity();
+  EXPECT_THAT(lasts(20, {absent, down("a", cause)}), ElementsAre("110 begin node-absent 100: n2 with a"));
+  EXPECT_THAT(lasts(20, {absent, down("a", cause), down("other")}), ElementsAre("122 begin not-running 120"));
+  EXPECT_THAT(lasts(20, {absent, down("other")}), IsEmpty());
+  EXPECT_THAT(lasts(20, {absent, down("other"), down("a", cause), down("b", cause)}),
+              ElementsAre("162 begin not-running 160: a with b"));
+}
+
+TEST_F(IncidentTracker, ACauseThatIsANoteHidesNothing) {
+  const Finding roll{.area = "roll", .kind = "roll", .wrong = false};
+  EXPECT_THAT(lasts(60, {roll, down("a", roll.identity()), down("b", roll.identity())}),
+              ElementsAre("102 begin not-running 100: a with b"));
+}
+
+TEST_F(IncidentTracker, LostQuorumEndsWhenItsServicesRunAgain) {
+  const Finding quorum{"quorum", "no-quorum", ""};
+  EXPECT_THAT(lasts(20, {quorum, down("a", quorum.identity())}, true), testing::SizeIs(1));
+  EXPECT_THAT(lasts(60, {down("a", "", false)}), IsEmpty());
+  EXPECT_THAT(lasts(20, {}), ElementsAre("190 end 180"));
+}
+
+TEST_F(IncidentTracker, ALinkThatCannotBeCheckedIsNotResolved) {
+  const Finding link{"links", "link-down", "n2:1", "n1"};
+  EXPECT_THAT(lasts(20, {link}), ElementsAre("110 begin link-down 100"));
+  EXPECT_THAT(lasts(60, {{.area = "nodes", .kind = "node-absent", .object = "n2", .wrong = false}}),
+              IsEmpty());
+  EXPECT_THAT(lasts(60, {{"ring", "no-membership", "", "n1"}}), ElementsAre("190 begin no-membership 180"));
+  EXPECT_THAT(lasts(20, {link}), ElementsAre("250 end 240"));
+  EXPECT_THAT(lasts(20, {{.area = "nodes", .kind = "node-absent", .object = "n", .wrong = false}}),
+              ElementsAre("270 end 260"));
+}
+
 Incident incident_of(int number, std::optional<int> until, Told told) {
   Incident incident{fmt::format("{:05}", number), outage("blocked"), {}, {{"a", told}}};
   incident.finding.since = WallTime(Seconds(number));
@@ -111,6 +172,18 @@ TEST(IncidentLedger, ReadsItsFirstFormatAndRefusesALaterOne) {
   EXPECT_EQ(parse_incidents(stored.substr(0, 60)).error().code, Errc::kParse);
   EXPECT_EQ(parse_incidents(R"(<incidents format="1"><incident id="1"/></incidents>)").error().code,
             Errc::kParse);
+}
+
+TEST(IncidentLedger, EffectsAreStoredAndOutlastACopyWithoutThem) {
+  const Incident bare = incident_of(1, {}, Told::kBeginning);
+  Incident whole = bare, eased = bare;
+  whole.effects = {{"/outage/a", {"a"}}, {"/outage/b", {"b"}}};
+  eased.effects = {{"/outage/a", {"a", true}}, {"/outage/b", {"b"}}};
+  for (const auto& copies : {std::vector{bare, whole, eased}, {eased, whole, bare}}) {
+    Ledger ledger;
+    ledger.merge(copies);
+    EXPECT_EQ(parse_incidents(incidents_text(ledger.all())).value().at(0).effects, eased.effects);
+  }
 }
 
 TEST(IncidentLedger, CopiesMergeInAnyOrder) {

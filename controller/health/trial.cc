@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/rules/alerts.h"
 #include "controller/health/courier.h"
 
 namespace systole::controller::health {
@@ -40,7 +41,7 @@ std::map<std::string, std::vector<AlertCall>> trial_calls(Node& node, Alerts& al
 void send_test_alerts(Node& node, Alerts& alerts, Random& random, const std::string& alert,
                       const std::function<void(Result<std::vector<Trial>>)>& done) {
   const auto trials = std::make_shared<std::vector<Trial>>();
-  for (const auto& [owner, recipient] : alert_recipients(node.cib().document()))
+  for (const auto& [owner, recipient] : cib::alert_recipients(node.cib().document()))
     if (alert.empty() || alert == owner.attribute("id").value())
       trials->push_back({owner.attribute("id").value(), recipient.attribute("id").value(), {}});
   if (trials->empty())
@@ -56,7 +57,7 @@ void send_test_alerts(Node& node, Alerts& alerts, Random& random, const std::str
     if (auto own = calls.extract(recipient_key(trial.alert, trial.recipient)))
       deliver_in_turn(alerts, std::move(own.mapped()), finished);
     else
-      finished(fmt::format("{} is disabled", alert_name(trial.alert, trial.recipient)));
+      finished(fmt::format("{} is disabled or silent", alert_name(trial.alert, trial.recipient)));
   }
 }
 

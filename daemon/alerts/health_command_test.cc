@@ -39,11 +39,12 @@ TEST_F(HealthCommandTest, ReadsWhatIsNotWell) {
   EXPECT_EQ(last_argument, "--skip=failover,secrets");
   end({.code = 1, .output = R"({"findings":[{"grade":"ok"},
     {"grade":"wrong","area":"disk","kind":"disk-full","object":"/","text":"t","remedy":"r","scope":"host","since":null},
-    {"grade":"note","area":"resource","kind":"no-primary","object":"db","text":"","remedy":"","scope":"cluster","since":5}]})"});
+    {"grade":"note","area":"resource","kind":"no-primary","object":"db","text":"","remedy":"","scope":"cluster","since":5,"follows":"a/b/c"}]})"});
   ASSERT_EQ(answer.value().size(), 2U);
   EXPECT_EQ(answer->at(0).subject(), "n1/disk/disk-full//");
   EXPECT_TRUE(answer->at(0).wrong && !answer->at(0).since);
   EXPECT_EQ(answer->at(1).subject(), "/outage/db");
+  EXPECT_EQ(answer->at(1).follows, "a/b/c");
   EXPECT_TRUE(!answer->at(1).wrong && answer->at(1).since == WallTime(Seconds(5)));
 }
 

@@ -299,7 +299,13 @@ void HealthTruth::look(const Machine& /*dc*/) {
     std::ranges::sort(open, {}, &Incident::begun);
     const bool twice =
         open.size() > 1 && !has_parts && open.back()->whole > open.front()->begun + kAnnouncing;
-    if (twice || open.empty())
+    const bool is_listed =
+        std::ranges::any_of(incidents_ | std::views::values, [&, &service = *find(id)](const Incident& each) {
+          return !each.ended && std::ranges::any_of(each.alert.affects, [&](const std::string& object) {
+            return concerns(object, service);
+          });
+        });
+    if (twice || (open.empty() && !is_listed))
       bench_.violated("H3 alerts", fmt::format("{} is down, and has {} open incidents", id, open.size()));
   }
 }

@@ -3,6 +3,7 @@
 #include "admin/findings/health.h"
 #include "admin/findings/outage.h"
 #include "admin/session/plain_answers.h"
+#include "base/text.h"
 
 namespace systole::sim {
 namespace {
@@ -83,7 +84,7 @@ void MonitoredLife::check(const controller::health::Checked& done) {
       if (each.grade != cli::Finding::Grade::kGood)
         told.push_back({each.area, each.kind_name(), each.object,
                         each.scope() == cli::Finding::Scope::kHost ? machine_.name : "", each.text,
-                        each.remedy, each.grade == cli::Finding::Grade::kWrong, each.since});
+                        each.remedy, each.grade == cli::Finding::Grade::kWrong, each.since, each.follows});
     done(std::move(told));
   });
 }
@@ -91,7 +92,8 @@ void MonitoredLife::check(const controller::health::Checked& done) {
 Processes::Id MonitoredLife::start(ProcessSpec spec, std::function<void(ProcessResult)> done) {
   std::map<std::string, std::string> told(spec.environment.begin(), spec.environment.end());
   alerted_({told["CRM_alert_health_id"], told["CRM_alert_health_kind"], told["CRM_alert_health_object"],
-            told["CRM_alert_node"], told["CRM_alert_health_state"] == "begin"});
+            told["CRM_alert_node"], told["CRM_alert_health_state"] == "begin",
+            split(told["CRM_alert_health_affects"])});
   ports_.timers->after(kProgramTakes, [done = std::move(done)] { done({}); });
   return 1;
 }

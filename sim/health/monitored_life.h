@@ -13,6 +13,7 @@ namespace systole::sim {
 struct HealthAlert {
   std::string id, kind, object, host;
   bool begins = false;
+  std::vector<std::string> affects = {};
 };
 
 // Makes the product lie, to show that the checkers notice it.

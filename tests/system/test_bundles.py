@@ -88,7 +88,7 @@ def bundle(suite):
                          "bundle bare podman image=localhost/tiny network=host network control-port=3123 primitive absent")
             cluster.idle("n1")
             said = cluster.crm("n1", "cluster", "health", check=False)
-            expect(said.returncode == 1 and "absent should run" in said.stdout, said.stdout)
+            expect(said.returncode == 1 and "absent is down" in said.stdout, said.stdout)
             site.shell("n1", "crm resource stop bare")
         with suite.step("stopping the bundle leaves no container"):
             site.shell("n1", "crm resource stop box; crm_resource --wait")

@@ -26,7 +26,7 @@ def text_of(lab, node, path):
 
 
 def incidents_of_db(lab):
-    return re.findall(r"(\w+) \(resource\): .*?db should run.*\[(\w+)\]", text_of(lab, "n2", "/run/lab/health"))
+    return re.findall(r"(\w+) \(resource\): .*?db is down.*\[(\w+)\]", text_of(lab, "n2", "/run/lab/health"))
 
 
 def alerts_and_inputs(suite, lab, cluster):

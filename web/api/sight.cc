@@ -156,6 +156,7 @@ cli::Findings Sight::shown(cli::Findings findings) const {
     if (from_cib && (!sees_states_ || (info_.find(finding.object) == nullptr && hides(finding.object))))
       continue;
     std::erase_if(finding.fixes, [this](const cli::Fix& fix) { return hides(fix.object); });
+    finding.follows.clear();  // It may name a hidden resource.
     if (from_cib && finding.kind != cli::Finding::Kind::kUnclean) {
       // The findings of a replicated database quote its agent's reports.
       const bool quotes = !cib::replication::read(whole(), finding.object)

@@ -1,5 +1,6 @@
 #include "admin/findings/config/configuration.h"
 
+#include "admin/findings/config/alert_silences.h"
 #include "admin/findings/config/idle_constraints.h"
 #include "admin/findings/remote_calls.h"
 #include "base/text.h"
@@ -209,6 +210,7 @@ Findings configuration_findings(const cib::Document& document, LocalTime now) {
   append(findings, lone_real_server_findings(document));
   append(findings, idle_constraint_findings(document, now));
   append(findings, lacking_rights_findings(document, now));
+  append(findings, bad_silence_findings(document, now));
   return findings;
 }
 
