@@ -1,4 +1,4 @@
-"""Receivers of alerts on loopback: an HTTP server, and Debian's snmptrapd."""
+"""Receivers of alerts on loopback: an HTTP server, and Debian's Alertmanager and snmptrapd."""
 import contextlib
 import http.server
 import json
@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 AGENTS = ROOT / "agents/alerts"
@@ -33,6 +34,7 @@ class Webhook(http.server.ThreadingHTTPServer):
             self.send_response(status)
             self.send_header("Location", "/elsewhere")
             self.end_headers()
+            self.wfile.write(b"" if status == 204 else self.server.explanation)
 
         def log_message(self, *_):
             pass
@@ -40,6 +42,7 @@ class Webhook(http.server.ThreadingHTTPServer):
     def __init__(self, certificate=None):
         super().__init__(("127.0.0.1", 0), self.Handler)
         self.status, self.bodies, self.requests, self.meanwhile = 204, [], [], lambda: None
+        self.explanation = b""
         self.url = f"http{'s' if certificate else ''}://127.0.0.1:{self.server_port}"
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -52,10 +55,44 @@ class Webhook(http.server.ThreadingHTTPServer):
         self.server_close()
 
 
-def free_udp_address():
-    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+def free_address(kind):
+    with socket.socket(type=kind) as probe:
         probe.bind(("127.0.0.1", 0))
         return f"127.0.0.1:{probe.getsockname()[1]}"
+
+
+def free_udp_address():
+    return free_address(socket.SOCK_DGRAM)
+
+
+@contextlib.contextmanager
+def alertmanager(receiver):
+    """Gives the URL of its alerts, and a function that returns the active ones. It notifies the URL `receiver`."""
+    address = free_address(socket.SOCK_STREAM)
+    url = f"http://{address}/api/v2/alerts"
+
+    def active():
+        with contextlib.suppress(OSError), urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as answer:
+            return json.load(answer)
+        return None
+
+    with tempfile.TemporaryDirectory() as directory:
+        conf = pathlib.Path(directory, "alertmanager.yml")
+        conf.write_text(json.dumps({
+            "global": {"resolve_timeout": "2s"},
+            "route": {"receiver": "hook", "group_by": ["..."], "group_wait": "1s", "group_interval": "1s"},
+            "receivers": [{"name": "hook", "webhook_configs": [{"url": receiver, "send_resolved": True}]}]}), encoding="utf-8")
+        root = packages.unpacked("alertmanager")
+        # It reads its templates from /usr/share, so it gets the package's in a mount namespace of its own.
+        command = ["unshare", "--map-root-user", "--mount", "sh", "-c", 'mount --bind "$0/usr/share" /usr/share && exec "$@"',
+                   root, *packages.command(root, "/usr/bin/prometheus-alertmanager")]
+        with subprocess.Popen([*command, f"--config.file={conf}", f"--storage.path={directory}", "--log.level=error",
+                               f"--web.listen-address={address}", "--cluster.listen-address="]) as daemon:
+            try:
+                wait_for(lambda: active() is not None, 60, "Alertmanager's start")
+                yield url, active
+            finally:
+                daemon.terminate()
 
 
 @contextlib.contextmanager

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The shipped alert agents against a real HTTP server and Debian's snmptrapd (docs/guide/alerts.md)."""
+"""The shipped alert agents against a real HTTP server, and Debian's Alertmanager and snmptrapd (docs/guide/alerts.md)."""
 import contextlib
 import os
 import pathlib
@@ -9,7 +9,7 @@ import tempfile
 import threading
 import time
 
-from alert_receivers import AGENTS, Webhook, free_udp_address, snmptrapd
+from alert_receivers import AGENTS, Webhook, alertmanager, free_udp_address, snmptrapd
 from harness import expect, main, wait_for
 
 AWKWARD = """-v "a\\b" 'c' $(id) `id` %s é @/etc/hostname"""
@@ -57,7 +57,7 @@ def webhook(suite):
             (path, headers), body = server.requests[0], server.bodies[0]
             expect(len(server.requests) == 1 and path == f"/{secret}?a={{1,2}}&b=[3]", server.requests)
             expect(headers["Authorization"] == f'Bearer {secret}"\\' and headers["Content-Type"] == "application/json", headers)
-            wanted = {**PROBLEM, "text": AWKWARD, "health_remedy": "a url = b c", "reported_by": os.uname().nodename}
+            wanted = {**PROBLEM, "text": f"[web] {AWKWARD}", "health_remedy": "a url = b c", "reported_by": os.uname().nodename}
             del wanted["summary"]
             expect(body == wanted, body)
             expect(not exposed, exposed)
@@ -68,6 +68,16 @@ def webhook(suite):
             fails("control character", "alert_webhook", f"{server.url}/\nx")
             fails("control character", "alert_webhook", server.url, webhook_token="a\r\nb")
             expect(len(server.requests) == 3, server.requests)
+        with suite.step("a refusal is explained in one short line, without the secrets that the server repeats"):
+            server.status = 400
+            server.explanation = f"\n no hook /{secret}/x\r\n\0for t0k or k3y ".encode() + "é".encode() * 50000
+            said = fails("HTTP status 400: no hook /***/x for *** or *** éé", "alert_webhook", f"{server.url}/{secret}/x",
+                         webhook_token="t0k", webhook_format="pagerduty", webhook_routing_key="k3y")
+            expect(len(said.encode()) <= 300 and said.endswith("é"), said)
+        with suite.step("a format that cannot work is refused"):
+            fails("must be plain, alertmanager", "alert_webhook", server.url, webhook_format="slack")
+            fails("needs webhook_routing_key", "alert_webhook", server.url, webhook_format="pagerduty")
+            fails("needs webhook_format=pagerduty", "alert_webhook", server.url, webhook_routing_key="k3y")
     with suite.step("a server that is down is a failure, whose message lacks the URL's secrets"):
         expect(secret not in fails("connect", "alert_webhook", server.url.replace("//", f"//me:{secret}@") + f"/{secret}"), "shown")
     with tempfile.NamedTemporaryFile() as pem, suite.step("the server's certificate is verified"):
@@ -78,6 +88,81 @@ def webhook(suite):
             fails("certificate", "alert_webhook", server.url)
             succeeds("alert_webhook", server.url, webhook_cacert=pem.name)
             expect(len(server.bodies) == 1, server.bodies)
+
+
+def to_alertmanager(suite):
+    began = int(time.time()) - 60
+    begin = {"timestamp_epoch": str(began), "health_since": str(began), "health_affects": "a b"}
+    with Webhook() as oncall, alertmanager(oncall.url) as (url, active):
+        def send(event):
+            succeeds("alert_webhook", url, event, webhook_format="alertmanager")
+
+        def notified(status, **labels):
+            return wait_for(lambda: [alert for body in list(oncall.bodies) for alert in body["alerts"]
+                                     if alert["status"] == status and labels.items() <= alert["labels"].items()],
+                            60, f"the notification {status} of {labels}", last=lambda: str(oncall.bodies))[0]
+
+        with suite.step("Alertmanager passes an incident on, and keeps it longer than an event that came after it"):
+            send(begin)
+            alert = notified("firing", incident="00ff")
+            expect(alert["labels"] == {"alertname": "SystoleIncident", "severity": "critical", "cluster": "web",
+                                       "kind": "not-running", "object": "db", "incident": "00ff"}, alert)
+            expect(alert["annotations"] == {"summary": f"[web] {AWKWARD}", "description": AWKWARD, "remedy": "crm explain db",
+                                            "affects": "a b"}, alert)
+            send({"kind": "node", "node": "n1", "health_state": "", "health_id": "", "timestamp_epoch": str(began)})
+            wait_for(lambda: len(active()) == 1, 60, "the end of the event", last=lambda: str(active()))
+            expect(active()[0]["labels"] == alert["labels"], active())
+        with suite.step("the end resolves it, also in the second of its beginning"):
+            send({**begin, "health_state": "end", "timestamp_epoch": str(began + 30)})
+            notified("resolved", incident="00ff")
+            for state in ("begin", "end"):
+                send({**begin, "health_id": "short", "health_state": state})
+            expect(active() == [], active())
+        with suite.step("a test alert reaches the receiver although its end follows at once"):
+            for state in ("begin", "end"):
+                send({**begin, "health_id": "trial", "health_state": state, "test": "true"})
+            notified("firing", incident="trial", test="true")
+        with suite.step("its refusal of the plain format is shown"):
+            fails("cannot unmarshal object", "alert_webhook", url, begin)
+
+
+def to_pagerduty_and_teams(suite):
+    """The expected bodies follow PagerDuty's "Send an Alert Event", and Microsoft's schema of Adaptive Cards 1.2."""
+    key = secrets.token_hex(16)
+    with Webhook() as server:
+        def sent(event=None, **attributes):
+            succeeds("alert_webhook", server.url, event, **attributes)
+            return server.bodies[-1]
+
+        pagerduty = {"webhook_format": "pagerduty", "webhook_routing_key": key}
+        with suite.step("PagerDuty gets a trigger and a resolve with one dedup_key, and no command line has the routing key"):
+            exposed = []
+            server.meanwhile = lambda: exposed.extend(command_lines_with(key))
+            body = sent(**pagerduty)
+            details = body["payload"].pop("custom_details")
+            expect(body == {"routing_key": key, "dedup_key": "00ff", "event_action": "trigger", "client": "Systole",
+                            "payload": {"summary": f"[web] {AWKWARD}", "source": "web", "severity": "critical", "group": "web",
+                                        "timestamp": "2027-01-15T08:00:00Z", "component": "db", "class": "not-running"}}, body)
+            expect(details["health_remedy"] == "crm explain db" and key not in str(details) and not exposed, (details, exposed))
+            body = sent({"health_state": "end"}, **pagerduty)
+            expect(body == {"routing_key": key, "dedup_key": "00ff", "event_action": "resolve"}, body)
+        with suite.step("its summary has at most 1024 characters, and another event has no dedup_key"):
+            summary = sent({"summary": "x" + "é" * 2000}, **pagerduty)["payload"]["summary"]
+            expect(summary == "[web] x" + "é" * 508, summary)
+            body = sent({"kind": "node", "node": "n1", "health_state": "", "health_id": ""}, **pagerduty)
+            expect("dedup_key" not in body and (body["payload"]["severity"], body["payload"]["source"]) == ("info", "n1"), body)
+        with suite.step("Teams gets a message with one card, whose texts are not Markdown"):
+            for state, color, remedy in (("begin", "attention", ["Remedy: crm explain db"]), ("end", "good", [])):
+                body = sent({"health_state": state}, webhook_format="teams")
+                blocks = body["attachments"][0]["content"].pop("body")
+                expect(body == {"type": "message", "attachments": [{
+                    "contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": None,
+                    "content": {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard",
+                                "version": "1.2"}}]}, body)
+                runs = [run for block in blocks if block["type"] == "RichTextBlock" for run in block["inlines"]
+                        if run["type"] == "TextRun"]
+                expect([run["text"] for run in runs] == [f"[web] {AWKWARD}", *remedy, "Incident 00ff"], blocks)
+                expect(runs[0]["color"] == color, blocks)
 
 
 def snmp(suite):
@@ -102,6 +187,7 @@ def snmp(suite):
             expect(sent(snmp_community=secret) == problem, received())
             end = sent({"health_state": "end", "summary": "x" + "é" * 400}, snmp_community=secret)
             expect(end == {**problem, "": "systoleResolved", "Summary": "x" + "é" * 249}, end)
+            expect(sent({"health_affects": "a b"}, snmp_community=secret) == {**problem, "Affects": "a b"}, received())
             event = sent({"kind": "node", "node": "n1", "summary": "Node n1 is lost", "health_object": ""}, snmp_community=secret)
             expect(event == {"": "systoleEvent", "Cluster": "web", "Kind": "node", "Summary": "Node n1 is lost", "Node": "n1",
                              "Object": "", "Time": "1800000000"}, event)
@@ -133,13 +219,14 @@ def file_and_mail(suite):
         expect(log.read_text(encoding="utf-8") == f"12:00 {AWKWARD} [00ff]\n", log.read_text(encoding="utf-8"))
         client.write_text(f"#!/bin/sh\ncat > {log}\n")
         client.chmod(0o755)
-        succeeds("alert_mail", "ops@example.com", {"summary": "Problem (resource): db is down", "test": "true"},
+        succeeds("alert_mail", "ops@example.com", {"summary": "Problem (resource): db is down", "test": "true",
+                                                   "health_affects": "a b"},
                  email_client=str(client), only_failures="true")
         mail = log.read_text(encoding="utf-8")
-        for line in ("Subject: [cluster] Test: Problem (resource): db is down", "Remedy:          crm explain db",
-                     "Incident:        00ff"):
+        for line in ("Subject: [cluster] Test: Problem (resource): db is down (cluster web)", "Remedy:          crm explain db",
+                     "Incident:        00ff", "Cluster:         web", "Affects:         a b"):
             expect(line in mail.splitlines(), mail)
 
 
 if __name__ == "__main__":
-    main("alert-agents", webhook, snmp, file_and_mail, needs_programs=False)
+    main("alert-agents", webhook, to_alertmanager, to_pagerduty_and_teams, snmp, file_and_mail, needs_programs=False)

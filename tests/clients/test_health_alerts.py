@@ -78,6 +78,26 @@ def through_faults(suite):
             told("fencing-disabled", {"": ["begin"]})
 
 
+def refused_and_silent(suite):
+    with Webhook() as server, tempfile.TemporaryDirectory() as directory, suite.laboratory(1, mode="loopback") as lab:
+        cluster = Cluster(lab, every=0.5)
+        os.chmod(directory, 0o755)
+        hook = f"alert hook {shutil.copy(AGENTS / 'alert_webhook', directory)} meta select-health=only"
+        with suite.step("an alert is silent until the end that health names, and then tells what is still wrong"):
+            cluster.wait_online("n1", seconds=PATIENCE)
+            end = int(time.time()) + 25
+            cluster.load("n1", FENCING_OFF, f"{hook} silent-until={time.strftime('%FT%TZ', time.gmtime(end))} to {server.url}")
+            said = cluster.crm("n1", "cluster", "health", check=False).stdout
+            expect("is silent until" in said, said)
+            wait_for(lambda: server.bodies, PATIENCE, "the alert")
+            expect(time.time() >= end and stories(server, "fencing-disabled") == {"": ["begin"]}, server.bodies)
+            expect(server.bodies[0]["text"].startswith(f"[{server.bodies[0]['cluster']}] Problem"), server.bodies)
+        with suite.step("a test alert shows why the receiver refuses it"):
+            server.status, server.explanation = 400, b'{"status": "invalid event",\n "errors": ["no routing key"]}\n'
+            done = cluster.crm("n1", "cluster", "test-alert", check=False)
+            expect(done.returncode == 1 and '400: {"status": "invalid event", "errors": ["no routing key"]}' in done.stdout, done)
+
+
 def of_one_host(suite):
     with suite.laboratory(3, token=3000) as lab:
         cluster, log = Cluster(lab, every=0.5), lab.shared("alerts")
@@ -109,4 +129,4 @@ def of_one_host(suite):
 
 
 if __name__ == "__main__":
-    main("health-alerts", through_faults, of_one_host)
+    main("health-alerts", through_faults, refused_and_silent, of_one_host)

@@ -30,6 +30,7 @@ SETS = {
     "firewalld": (["firewalld", "python3-firewall"], ("python3-", "gir1.2-", "dbus")),  # Installed, it would filter on this host.
     "keepalived": (["keepalived"], ("lib",)),
     "prometheus": (["prometheus"], ()),
+    "alertmanager": (["prometheus-alertmanager"], ()),  # Installed, it would listen on this host.
     "snmptrapd": (["snmptrapd"], ("lib",)),  # Installed, it would listen on this host.
     "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.
 }
