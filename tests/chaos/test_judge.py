@@ -102,6 +102,9 @@ def alerts(suite: Suite) -> None:
     down, begin, end = f"{well}; 1 n1 ended db", "20 n3 alerted begin a not-running db", "100 n3 alerted end a not-running db"
     check(suite, "an outage has one alert at its beginning and one at its end", None, f"{down}; {begin}; {end}")
     check(suite, "a long outage has no alert", wrong, down)
+    cause = "20 n3 alerted begin a fencing-failed n2 | {0}; 100 n3 alerted end a fencing-failed n2 | {0}"
+    check(suite, "the alert of its cause lists it", None, f"{down}; {cause.format('cache db')}")
+    check(suite, "that alert lists only another service", wrong, f"{down}; {cause.format('cache')}")
     check(suite, "a short outage has none", None, f"{down}; 9 n1 serving db")
     fails = "35 n2 failed 0.1 not-running:db; 40 n1 serving db"
     check(suite, "health has had to fail for 15 s, and there is no alert", wrong, f"{down}; {fails}")

@@ -158,6 +158,7 @@ def false_alarms(shape: Shape, records: list[Record]) -> Lies:
 class Incident:
     kind: str = ""
     subject: str = ""
+    affects: list[str] = dataclasses.field(default_factory=list)
     alerts: dict[str, list[Record]] = dataclasses.field(default_factory=lambda: {"begin": [], "end": []})
 
     def first(self, state: str) -> float:
@@ -171,7 +172,9 @@ def incidents(records: list[Record]) -> list[Incident]:
     by_id: dict[str, Incident] = collections.defaultdict(Incident)
     for record in records:
         if record.what is What.ALERTED:
-            name, kind, *subject = record.detail.split(maxsplit=2)
+            own, _, affects = record.detail.partition(" | ")
+            name, kind, *subject = own.split(maxsplit=2)
+            by_id[name].affects += affects.split()
             by_id[name].kind, by_id[name].subject = kind, "".join(subject)
             by_id[name].alerts[record.subject].append(record)
     return list(by_id.values())
@@ -224,7 +227,8 @@ def unalerted_outages(shape: Shape, records: list[Record]) -> Lies:
     """An incident must be open, if only for the loss of quorum, once health has had to fail for a while, and in a long outage."""
     told = incidents(records)
     for outage in outages(shape, records):
-        own = [each for each in told if each.kind in BLIND_KINDS or tells_of(outage, each.kind, each.subject)]
+        own = [each for each in told if each.kind in BLIND_KINDS or tells_of(outage, each.kind, each.subject)
+               or outage.service in map(service_of, each.affects)]
         latest = max(outage.begin, outage.withheld, 0) + LONG_OUTAGE
         due = [each.time for each in answers(records) if unexcused(outage, records, each.time - ALERTING, each.time)]
         for time in due + [latest] * (latest < min(outage.end, records[-1].time)):

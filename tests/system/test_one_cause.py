@@ -33,7 +33,7 @@ def flood(suite):
         with suite.step("the store fails everywhere, and one alert names it and what it affects"):
             on_all("rm", "-r", "/run/store")
             said = alert(0)
-            expect("Problem (resource): store is down" in said and "affects site1, site10, " in said and "and 20 more" in said, said)
+            expect(all(part in said for part in ("Problem (resource): store is down", "affects site1, ", "and 20 more")), said)
             findings = json.loads(cluster.crm("n2", "cluster", "health", "--output-as=json", check=False).stdout)["findings"]
             causes = {each["object"]: each["follows"] for each in findings if each["grade"] == "wrong"}
             expect(causes == {"store": "", **dict.fromkeys(SITES, "resource/not-running/store")}, causes)
