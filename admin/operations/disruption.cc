@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "admin/changes/side_effects.h"
 #include "admin/findings/host/sick_nodes.h"
 #include "admin/findings/planned_work.h"
 #include "admin/operations/expectation.h"
 #include "admin/operations/operations.h"
 #include "admin/operations/power_readings.h"
+#include "admin/operations/side_effects.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/reading/roll.h"

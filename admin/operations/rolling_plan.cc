@@ -2,9 +2,9 @@
 
 #include <fmt/ranges.h>
 
-#include "admin/changes/side_effects.h"
 #include "admin/findings/database/upkeep.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/side_effects.h"
 #include "base/shell_quoted.h"
 #include "report/format/output.h"
 #include "report/status/replication_words.h"

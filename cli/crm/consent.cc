@@ -7,6 +7,8 @@
 namespace systole::crm {
 namespace {
 
+constexpr std::string_view kAllTheSame = "Do it all the same";
+
 // The check needs the whole CIB. From a part of it, it would predict what is not so.
 bool sees_only_part(Shell& shell, const cib::Document* live) {
   // Without `live`, the daemon may not be answering. Its users are root then, or are fencing a node.
@@ -41,13 +43,20 @@ bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& as
       text + ". Nothing was moved, because the start could not run. To move it all the same, add --may-stop");
 }
 
+bool consents_on_nodes(Shell& shell, const Disruption& disruption, bool asks) {
+  cli::Context context = shell.context();
+  context.choice = {.user = context.choice.user};
+  Shell cluster(context);
+  const bool harms = warn_of(cluster, disruption).has_harm();
+  return !harms || !asks || !shell.can_ask() || shell.confirm(kAllTheSame);
+}
+
 bool consents(Shell& shell, const Disruption& disruption, const cib::Document* live,
               std::string_view question) {
   const Assessment assessment = warn_of(shell, disruption, live);
   if (!is_allowed(shell, disruption, assessment)) return false;
   if (!shell.can_ask() || (question.empty() && !assessment.has_harm())) return true;
-  return shell.confirm(question.empty() ? "Do it all the same" : question) ||
-         shell.error("nothing was changed");
+  return shell.confirm(question.empty() ? kAllTheSame : question) || shell.error("nothing was changed");
 }
 
 }  // namespace systole::crm

@@ -14,6 +14,10 @@ Assessment warn_of(Shell& shell, const Disruption& disruption, const cib::Docume
 bool consents(Shell& shell, const Disruption& disruption, const cib::Document* live = nullptr,
               std::string_view question = "");
 
+// The same before the cluster is stopped or started on nodes, whatever file or shadow the shell works on. It
+// does not print that the person has said no.
+bool consents_on_nodes(Shell& shell, const Disruption& disruption, bool asks = true);
+
 // False: the assessment has a refusal, which has been printed with the way to override it.
 bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& assessment);
 

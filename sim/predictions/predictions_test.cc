@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
-#include "admin/changes/side_effects.h"
 #include "admin/findings/config/configuration.h"
 #include "admin/findings/services.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/side_effects.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
 #include "report/whatif_text.h"

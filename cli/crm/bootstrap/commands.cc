@@ -59,13 +59,7 @@ class ShellEnvironment final : public Environment {
     return fail(Errc::kCancelled, "Cancelled");
   }
   Result<void> approve(const std::vector<std::string>& nodes, bool stops) override {
-    // These commands act on this host, whatever file or shadow the shell works on.
-    cli::Context context = shell_.context();
-    context.choice = {.user = context.choice.user};
-    Shell cluster(context);
-    const Assessment assessment =
-        warn_of(cluster, stops ? Disruption{.leaving = nodes} : Disruption{.starting = nodes});
-    if (!assessment.has_harm() || !asks || !shell_.can_ask() || shell_.confirm("Do it all the same"))
+    if (consents_on_nodes(shell_, stops ? Disruption{.leaving = nodes} : Disruption{.starting = nodes}, asks))
       return {};
     SignalTrap::take();
     return fail(Errc::kCancelled, "nothing was changed");

@@ -9,6 +9,7 @@
 #include "cli/crm/commands/node_files.h"
 #include "cli/crm/commands/start_without.h"
 #include "cli/crm/commands/test_alert.h"
+#include "cli/crm/consent.h"
 #include "cli/crm/planned/planned.h"
 #include "cli/crm/shell.h"
 #include "cli/tool/options.h"
@@ -45,6 +46,7 @@ bool run_stop(Shell& shell, const Invocation& call) {
     return true;
   }
   if (!info) return shell.error(info.error());
+  if (!consents_on_nodes(shell, {.leaving = {info->local_node}})) return shell.error("nothing was changed");
   if (auto done = (*session)->shutdown(info->local_node); !done) return shell.error(done.error());
   wait_for_unit_to_end();
   shell.info("cluster stopped on this node");
