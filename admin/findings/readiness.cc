@@ -2,25 +2,13 @@
 
 #include "admin/findings/causes/causes.h"
 #include "admin/findings/host/drbd.h"
-#include "base/shell_quoted.h"
 #include "cib/reading/resources.h"
-#include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/replication_status.h"
 #include "pengine/analysis/service_review.h"
 #include "report/format/output.h"
 #include "report/status/replication_words.h"
 
 namespace systole::cli {
-namespace {
-
-// Under replication=strict, a primary without a replica runs, but its commits wait.
-bool needs_this_copy(const pengine::ReplicatedDatabase& database, const std::string& node) {
-  const pengine::DatabaseCopy* copy = database.find(node);
-  return database.mode() == cib::replication::Mode::kStrict && copy != nullptr && copy->runs &&
-         std::ranges::count_if(database.copies, &pengine::DatabaseCopy::runs) <= 2;
-}
-
-}  // namespace
 
 bool Tolerance::lets_stop(const cib::Document& document, const std::string& resource) const {
   if (may_stop.empty()) return false;
@@ -80,36 +68,6 @@ Result<Readiness> gather_readiness(const Context& context, Session& session, con
     objections.push_back({Finding::Grade::kNote, "resource", "the cluster has actions to carry out",
                           "crm_resource --wait returns when it is idle", Finding::Kind::kBusy});
   return Readiness{std::move(*info), std::move(*document), std::move(objections)};
-}
-
-Findings absence_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
-                          const std::string& node, const Tolerance& tolerance) {
-  using Fate = pengine::ServiceOutcome::Fate;
-  Findings findings;
-  const std::string event = fmt::format("node {} leaves", node);
-  const auto add = [&](Finding::Kind kind, const std::string& id, std::string_view what,
-                       std::string_view more = "") {
-    findings.push_back({Finding::Grade::kWrong, "failover",
-                        printable(fmt::format("without {}, {} {}{}", node, id, what, more)),
-                        printable(fmt::format("crm whatif {} shows what happens", shell_quoted(event))), kind,
-                        id});
-  };
-  const auto outcome = pengine::what_if(document, now, {event}, votes);
-  if (!outcome)
-    return {{Finding::Grade::kWrong, "failover", printable(node + " is not a node of the cluster"), "",
-             Finding::Kind::kNodeAbsent, node}};
-  const pengine::FencingPaths fencing(document, now);
-  for (const pengine::ServiceOutcome& service : outcome->services) {
-    if (service.fate == Fate::kStops && !fencing.is_device(service.id))
-      add(Finding::Kind::kNotSurvived, service.id, "would stop");
-    else if (service.fate == Fate::kLosesPromoted)
-      add(Finding::Kind::kNoTakeover, service.id, "would have no primary");
-  }
-  for (const pengine::ReplicatedDatabase& database : pengine::replicated_databases(document, now))
-    if (needs_this_copy(database, node))
-      add(Finding::Kind::kWritesWait, database.id, "would take no writes", ", because of replication=strict");
-  tolerance.drop_accepted(document, findings);
-  return findings;
 }
 
 bool passes_by_itself(const Finding& objection) {

@@ -29,10 +29,6 @@ Result<Readiness> gather_readiness(const Context& context, Session& session, con
 
 // Those of the findings of health that are objections, and the replicas that do not stream. Pure.
 Findings objections_of(Findings health, const cib::Document& document, LocalTime now);
-// The services that would stop, lose their primary or take no writes while `node` is in standby and then has
-// left. Pure.
-Findings absence_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
-                          const std::string& node, const Tolerance& tolerance);
 
 // The objection usually ends by itself, although that can take long.
 bool passes_by_itself(const Finding& objection);

@@ -5,12 +5,14 @@
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "pengine/analysis/cluster_status.h"
+#include "report/format/output.h"
 
 namespace systole::crm::roll {
 namespace {
 
 // Our tools write "on", so a person's standby replaces the roll's, and is then left alone.
 constexpr const char* kHeldStandby = "yes";
+constexpr const char* kRemark = "cluster roll";
 
 Result<void> put_standby(const std::string& node, const std::string& value, LocalTime now, Change& change) {
   return set_value({.of = SetValue::Of::kNode,
@@ -50,17 +52,33 @@ void put_record(const std::optional<Record>& record, Change& change) {
   set_attr(pair, "value", record->text());
 }
 
+// A person's standby until reboot becomes a permanent one, because the node must not be online in between.
+Result<void> put_end(const std::optional<Record>& last, LocalTime now, Change& change) {
+  change.copy.remark = kRemark;
+  put_record(std::nullopt, change);
+  if (!last || !last->holds_standby || standby_of(change.copy.mine, last->node(), now).value != kHeldStandby)
+    return {};
+  if (last->phase == Phase::kEmptying && !last->transient_standby)
+    return put_standby(last->node(), last->standby_before, now, change);
+  change.notes.push_back(
+      {.severity = Note::Severity::kWarning,
+       .text = fmt::format("{0} stays in standby, and finishes its command and its reboot if they are under "
+                           "way. Check it, and then run: crm node online {0}",
+                           cli::printable(last->node()))});
+  return put_standby(last->node(), "on", now, change);
+}
+
+}  // namespace
+
 Result<void> commit_roll(Workspace& workspace, Change& change) {
   if (!change.copy.changed()) return {};
-  change.copy.remark = "cluster roll";
+  change.copy.remark = kRemark;
   return workspace.session().and_then([&](cli::Session* session) {
     return commit_unmerged(*session, change.copy).and_then([&] {
       return send_orders(*session, change.orders);
     });
   });
 }
-
-}  // namespace
 
 StandbyState standby_of(const cib::Document& document, const std::string& node, LocalTime now) {
   const pugi::xml_node entry = Configuration(document.root()).find_node(node);
@@ -88,16 +106,26 @@ Result<void> write_record(Workspace& workspace, const cib::Document& live, const
   return done.and_then([&] { return commit_roll(workspace, change); });
 }
 
-Result<bool> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last) {
-  const LocalTime now = local_time(workspace.context().now());
+Result<void> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last) {
   Change change{WorkingCopy::of(live.clone())};
-  put_record(std::nullopt, change);
-  const bool held = last && last->holds_standby && standby_of(live, last->node(), now).value == kHeldStandby,
-             stays = held && last->phase != Phase::kEmptying;
-  const Result<void> done = stays  ? put_standby(last->node(), "on", now, change)
-                            : held ? release(workspace, *last, now, change)
-                                   : Result<void>();
-  return done.and_then([&] { return commit_roll(workspace, change); }).map([&] { return stays; });
+  return put_end(last, local_time(workspace.context().now()), change).and_then([&] {
+    return commit_roll(workspace, change);
+  });
 }
+
+Result<void> add(Workspace& workspace, const Resume& /*request*/, Change& change) {
+  const auto record = cib::roll::read(change.copy.mine);
+  if (!record) return fail(Errc::kNotFound, "there is no roll that could be resumed");
+  change.copy.remark = kRemark;
+  put_record(resumed(*record, static_cast<std::uint64_t>(epoch_seconds(workspace.context().now()))), change);
+  return {};
+}
+
+Result<void> add(Workspace& workspace, const Abandon& /*request*/, Change& change) {
+  if (!cib::roll::property(change.copy.mine)) return fail(Errc::kNotFound, "no roll is under way");
+  return put_end(cib::roll::read(change.copy.mine), local_time(workspace.context().now()), change);
+}
+
+bool is_author(const cib::Author& author) { return author.client.ends_with(kRemark); }
 
 }  // namespace systole::crm::roll

@@ -1,8 +1,10 @@
 // Changes of a roll's record. Each is one commit with the standby that belongs to it.
 #pragma once
 
+#include "admin/operations/change.h"
 #include "admin/operations/roll_step.h"
 #include "admin/session/workspace.h"
+#include "cib/document/author.h"
 
 namespace systole::crm::roll {
 
@@ -16,7 +18,17 @@ StandbyState standby_of(const cib::Document& document, const std::string& node, 
 // These fail with kOld if the configuration is no longer that of `live`.
 Result<void> write_record(Workspace& workspace, const cib::Document& live, const Record& record);
 // Deletes the record. `last` is how it last was, if that is known. A node that was away keeps its standby, as
-// if a person had set it, because nobody has checked it since. Returns whether it does.
-Result<bool> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last);
+// if a person had set it, because nobody has checked it since.
+Result<void> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last);
+Result<void> commit_roll(Workspace& workspace, Change& change);
+
+// These commit nothing. A node that stays in standby is among the change's warnings.
+struct Resume {};
+struct Abandon {};
+Result<void> add(Workspace& workspace, const Resume& request, Change& change);
+Result<void> add(Workspace& workspace, const Abandon& request, Change& change);
+
+// The change was a step of a roll.
+bool is_author(const cib::Author& author);
 
 }  // namespace systole::crm::roll

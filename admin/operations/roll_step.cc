@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "admin/findings/readiness.h"
+#include "admin/operations/roll_proof.h"
 
 namespace systole::crm::roll {
 namespace {
@@ -19,7 +22,9 @@ class Turn {
   Step decide() {
     if (!at_.may_write) return wait("this node has no quorum or no DC");
     if (record_.holds_standby && at_.standing != Standing::kHeld) return yield_standby();
-    if (record_.phase == Phase::kAway && !at_.failure.empty()) return halt(Phase::kFailed, at_.failure);
+    if (record_.phase == Phase::kAway && !at_.failure.empty())
+      return halt(Phase::kFailed, at_.trouble.empty() ? at_.failure : at_.failure + ", and " + at_.trouble);
+    if (record_.halted.empty() && !at_.trouble.empty()) return distrust(at_.trouble);
     if (record_.holds_standby && at_.down_for >= kOutageGrace) return give_back(first_of(is_outage)->text);
     if (!record_.halted.empty()) return wait("");
     switch (record_.phase) {
@@ -54,6 +59,11 @@ class Turn {
     record_.holds_standby = false;
     return halt(at_.work_done ? Phase::kSyncing : Phase::kChecking, why);
   }
+  // A node that waits for its update may be the last good one, so it serves again. Any other stays as it is.
+  Step distrust(const std::string& why) {
+    const bool waits = !at_.work_done && (record_.phase == Phase::kEmptying || record_.phase == Phase::kAway);
+    return waits ? give_back(why) : halt(record_.phase, why);
+  }
   Step yield_standby() {
     record_.holds_standby = record_.transient_standby = false;
     if (at_.standing == Standing::kPersons || !record_.halted.empty()) return write();
@@ -82,12 +92,18 @@ class Turn {
     return is_late() || (!cli::passes_by_itself(objection) && at_.objected_for >= kObjectionGrace);
   }
   bool is_late() const { return at_.waited >= Seconds(record_.limit); }
+  // A service that is restarted again and again is never proven.
+  Step prove() {
+    if (at_.waited >= Seconds(record_.limit) + kLongestProof) return distrust(at_.unproven);
+    return {.kind = Step::Kind::kProve, .waits_for = at_.unproven};
+  }
 
   Step check() {
     const cli::Finding* found = objection(at_.standing != Standing::kOnline);
     if (found == nullptr && !at_.absence.empty()) found = &at_.absence.front();
     if (found != nullptr)
       return is_hopeless(*found) ? halt(Phase::kChecking, found->text) : wait(found->text);
+    if (!at_.unproven.empty()) return prove();
     // A node forgets a transient standby when it leaves, so the roll holds it meanwhile.
     if (!record_.holds_standby && (at_.standing == Standing::kOnline || at_.transient_standby)) {
       record_.holds_standby = true;
@@ -108,6 +124,8 @@ class Turn {
       const std::string why = "services still run on " + record_.node();
       return is_late() ? give_back(why) : wait(why);
     }
+    // Services that this standby has moved may run on an updated node for the first time.
+    if (!at_.unproven.empty()) return prove();
     return record_.phase == Phase::kAway ? Step{Step::Kind::kLeave} : enter(Phase::kAway);
   }
 
@@ -120,8 +138,11 @@ class Turn {
 
   Step hand_over() {
     if (!at_.work_done) return enter(Phase::kChecking);
-    if (const cli::Finding* found = objection(at_.standing != Standing::kOnline))
-      return is_hopeless(*found) ? halt(Phase::kSyncing, found->text) : wait(found->text);
+    const cli::Finding* found = objection(at_.standing != Standing::kOnline);
+    if (found == nullptr && at_.standing == Standing::kOnline && !at_.missing.empty())
+      found = &at_.missing.front();
+    if (found != nullptr) return is_hopeless(*found) ? halt(Phase::kSyncing, found->text) : wait(found->text);
+    if (!at_.unproven.empty()) return prove();
     if (record_.turn + 1 == record_.nodes.size()) return {Step::Kind::kFinish};
     ++record_.turn;
     record_.standby_before.clear();
@@ -147,6 +168,21 @@ Record resumed(Record record, std::uint64_t now) {
   record.halted.clear();
   record.since = now;
   return record;
+}
+
+Correction corrected(const Record& halted, std::uint64_t now) {
+  Correction next{resumed(halted, now)};
+  next.record.runs_command = true;
+  next.record.phase = Phase::kChecking;
+  if (halted.phase == Phase::kFailed) return next;  // The command has succeeded on the earlier nodes.
+  next.record.turn = 0;
+  next.repairs = halted.turn;
+  if (halted.phase == Phase::kChecking && !halted.holds_standby) return next;
+  // This node is updated, or in the roll's standby, which belongs to the turn. So it stays the present one.
+  const auto own = next.record.nodes.begin() + halted.turn;
+  std::rotate(next.record.nodes.begin(), own, own + 1);
+  ++next.repairs;
+  return next;
 }
 
 }  // namespace systole::crm::roll

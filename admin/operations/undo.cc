@@ -4,6 +4,7 @@
 #include "admin/edit/merge.h"
 #include "admin/language/xml.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/roll_record.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "report/format/output.h"
@@ -59,15 +60,17 @@ Result<void> add_losses(const cib::Document& live, const cib::Document& result, 
       });
 }
 
-// The newest change that is neither the cluster's own, nor an agent's, nor an undo, nor undone, nor
-// `skipped`.
+// The newest change that is neither the cluster's own, nor an agent's, nor a roll's, nor an undo, nor undone,
+// nor `skipped`.
 Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
                                  const std::function<bool(Sides&)>& skipped = {}) {
   std::set<std::string> undone;
   for (const cli::JournalVersion& entry : entries) {
     if (!entry.patch.empty()) {
       cib::Author author = cib::Author::parse(entry.author);
-      if (author.is_cluster() || !author.agent.empty() || undone.erase(entry.version) > 0) continue;
+      if (author.is_cluster() || !author.agent.empty() || roll::is_author(author) ||
+          undone.erase(entry.version) > 0)
+        continue;
       if (!author.undoes.empty()) {
         undone.insert(std::move(author.undoes));
         continue;
@@ -119,6 +122,9 @@ Result<PastChange> named_change(cli::Session& session, const std::vector<cli::Jo
   auto sides = sides_of(session, found->entry);
   if (!sides) return fail(sides.error());
   if (found->patch.empty()) return not_one_change(*found);
+  if (roll::is_author(cib::Author::parse(found->author)))
+    return fail(Errc::kInvalidConfig, "Cannot undo {}: it is a step of a roll, which ends its own standbys",
+                version);
   return PastChange{*found, std::move(*sides)};
 }
 

@@ -37,16 +37,27 @@ static void each_field(Is<Report> auto& v, const auto& visit) {
   visit("waits-for", v.waits_for);
 }
 
+static void each_field(Is<Outcome> auto& v, const auto& visit) {
+  visit("complete", v.complete);
+  visit("ended", v.ended);
+  visit("last", v.last);
+}
+
 const char* name_of(Phase phase) { return names_of(phase).at(static_cast<std::size_t>(phase)); }
 
 std::string Record::text() const { return named_words::words_of(*this); }
 std::string Report::text() const { return named_words::words_of(*this); }
+std::string Outcome::text() const { return named_words::words_of(*this); }
 
 std::optional<Record> Record::from(std::string_view text) {
   auto record = named_words::from_words<Record>(text);
   return record && !record->id.empty() && record->turn < record->nodes.size() ? record : std::nullopt;
 }
 std::optional<Report> Report::from(std::string_view text) { return named_words::from_words<Report>(text); }
+std::optional<Outcome> Outcome::from(std::string_view text) {
+  auto outcome = named_words::from_words<Outcome>(text);
+  return outcome && outcome->last ? outcome : std::nullopt;
+}
 
 pugi::xml_node property(const Document& document) {
   return pair_in_sets(document.section("crm_config"), kProperty);
@@ -58,6 +69,15 @@ std::optional<Record> read(const Document& document) {
 
 std::optional<Report> read_report(const Document& document, const std::string& node) {
   return Report::from(transient_value(node_state(document, node), kReportAttribute));
+}
+
+std::optional<Outcome> newest_outcome(const Document& document) {
+  std::optional<Outcome> newest;
+  for (const pugi::xml_node state : all_node_states(document))
+    if (auto own = Outcome::from(transient_value(state, kOutcomeAttribute));
+        own && (!newest || own->ended > newest->ended))
+      newest = std::move(own);
+  return newest;
 }
 
 }  // namespace systole::cib::roll

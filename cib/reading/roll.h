@@ -15,6 +15,8 @@ namespace systole::cib::roll {
 inline constexpr const char* kSet = "systole-roll";  // The id of a set of cluster properties.
 inline constexpr const char* kProperty = "systole-roll-progress";
 inline constexpr const char* kReportAttribute = "systole-roll";
+inline constexpr const char* kOutcomeAttribute = "systole-roll-outcome";
+inline constexpr const char* kCommandLog = "/var/log/systole-roll.log";  // On each node.
 
 // The steps of one node's turn.
 enum class Phase : std::uint8_t {
@@ -59,6 +61,17 @@ struct Report {
   static std::optional<Report> from(std::string_view text);
 };
 
+// How a roll has ended. Each node that took part keeps it in a private attribute, and on its disk.
+struct Outcome {
+  std::optional<Record> last;  // The record at the end. from() gives no outcome without it.
+  bool complete = false;       // Otherwise it was abandoned.
+  std::uint64_t ended = 0;     // Unix time.
+
+  bool operator==(const Outcome&) const = default;
+  std::string text() const;
+  static std::optional<Outcome> from(std::string_view text);
+};
+
 const char* name_of(Phase phase);  // "emptying"
 
 // Null if there is no roll. A record that is damaged, or of a later release, has a property but cannot be
@@ -66,5 +79,6 @@ const char* name_of(Phase phase);  // "emptying"
 pugi::xml_node property(const Document& document);
 std::optional<Record> read(const Document& document);
 std::optional<Report> read_report(const Document& document, const std::string& node);
+std::optional<Outcome> newest_outcome(const Document& document);  // Of all nodes.
 
 }  // namespace systole::cib::roll

@@ -1,5 +1,7 @@
 #include "report/status/roll_words.h"
 
+#include <fmt/ranges.h>
+
 #include "base/local_time.h"
 #include "report/format/output.h"
 
@@ -31,6 +33,22 @@ std::string phase_text(const cib::roll::Record& record) {
                      activity_of(record));
 }
 
+std::string outcome_text(const cib::roll::Outcome& outcome) {
+  const cib::roll::Record record = outcome.last.value_or(cib::roll::Record{.nodes = {""}});
+  const std::string when = ctime_text(static_cast<std::int64_t>(outcome.ended));
+  if (outcome.complete)
+    return printable(fmt::format("The last one is complete. It took {}, and ended on {}.",
+                                 fmt::join(record.nodes, ", "), when));
+  std::string text = fmt::format("The last one was abandoned on {}, in the turn of {}.", when, record.node());
+  if (!record.halted.empty()) text += fmt::format(" It had halted, because {}.", record.halted);
+  const auto turn = record.nodes.begin() + record.turn;
+  if (record.turn > 0)
+    text += fmt::format(" It had finished {}.", fmt::join(record.nodes.begin(), turn, ", "));
+  if (turn + 1 != record.nodes.end())
+    text += fmt::format(" It did not reach {}.", fmt::join(turn + 1, record.nodes.end(), ", "));
+  return printable(text);
+}
+
 std::optional<RollProgress> roll_progress(const cib::Document& document, WallTime now) {
   if (!cib::roll::property(document)) return std::nullopt;
   const auto record = cib::roll::read(document);
@@ -41,7 +59,9 @@ std::optional<RollProgress> roll_progress(const cib::Document& document, WallTim
   if (!record->halted.empty())
     return RollProgress{
         fmt::format("halted, because {}; {}", printable(record->halted), phase_text(*record)), true,
-        "correct the cause, then: crm cluster roll --resume. To give up: crm cluster roll --abandon"};
+        fmt::format(
+            "correct the cause, then: crm cluster roll --resume{}. To give up: crm cluster roll --abandon",
+            record->runs_command ? ", with --run COMMAND to correct or take back the update" : "")};
   std::string text = phase_text(*record);
   if (const auto report = cib::roll::read_report(document, record->node());
       report && report->id == record->id && report->phase == record->phase && !report->waits_for.empty())

@@ -18,5 +18,6 @@ struct RollProgress {
 // Nothing if there is no roll.
 std::optional<RollProgress> roll_progress(const cib::Document& document, WallTime now);
 std::string phase_text(const cib::roll::Record& record);
+std::string outcome_text(const cib::roll::Outcome& outcome);  // Whole sentences.
 
 }  // namespace systole::cli

@@ -16,8 +16,10 @@ from lab.watch import Watch
 ADDRESS, PATIENCE = "10.77.0.100", 90
 SERVICE = ("primitive writer lsb:writer op monitor interval=2s",
            f"primitive address ocf:heartbeat:IPaddr2 params ip={ADDRESS} cidr_netmask=24 op monitor interval=10s",
-           "primitive server lsb:httpd op monitor interval=2s", "group web writer address server")
+           "primitive server lsb:httpd {server}", "group web writer address server")
 UPDATE = "systemctl pass command; test ! -e /srv/broken"
+# With this file, nginx starts and dies so many seconds later.
+DIES = '[ ! -e /srv/dies ] || setsid -f sh -c "sleep $(cat /srv/dies); kill $(sleep 0.1; cat $pid)" >/dev/null 2>&1'
 
 
 class Bed(Cluster):
@@ -26,12 +28,14 @@ class Bed(Cluster):
         self.observer, self.client = Observer(lab), None
         web.install(lab)
         gated = web.INIT_SCRIPT.replace("start) ", "start) systemctl pass serving; ", 1)
+        gated = gated.replace('nginx -c "$conf" ;;', f'nginx -c "$conf" || exit\n  {DIES} ;;', 1)
         for node in lab.names:
             lab.write(node, "/etc/init.d/httpd", gated.replace("stop)\n", "stop)\n  systemctl pass emptying\n", 1), 0o755)
         self.wait_online(*lab.names)
 
-    def serve(self, *lines, fencing=None):
-        self.load("n1", *(fencing or [FENCING.format(nodes=" ".join(self.lab.names))]), *SERVICE, *lines)
+    def serve(self, *lines, fencing=None, server="op monitor interval=2s"):
+        self.load("n1", *(fencing or [FENCING.format(nodes=" ".join(self.lab.names))]),
+                  *(line.format(server=server) for line in SERVICE), *lines)
         self.client = Watch(self.lab, ADDRESS, "http", interval_ms=50)
         self.idle("n1")
 
@@ -77,6 +81,9 @@ class Bed(Cluster):
         if self.observer.overlaps():
             raise LabError(f"the service ran twice: {self.observer.overlaps()}")
 
+    def wait_started(self, resource, node):
+        self.wait(node, lambda view: view.running_on(resource) == [node], PATIENCE, f"{resource} on {node}")
+
     def wait_clean(self):
         """Nothing of a roll is left in the cluster or on the nodes."""
         left = ("/var/lib/systole/roll-job", "/srv/enabled.systole-roll.service")
@@ -99,10 +106,13 @@ def systemd_layer():
 
 
 @contextlib.contextmanager
-def bed(suite, count, **description):
+def bed(suite, count, device=None, **description):
+    """`device` takes a lab whose nodes have not started, and is a context in which they have a quorum device."""
     with systemd_layer() as layer:
-        with suite.laboratory(count, token=1500, two_node=count == 2, provider="ring", layers=[layer],
-                              daemon=["/usr/bin/systemctl", "boot"], **description) as lab:
+        with suite.laboratory(count, token=1500, two_node=count == 2 and not device, provider="ring", layers=[layer], start=not device,
+                              daemon=["/usr/bin/systemctl", "boot"], **description) as lab, (device or contextlib.nullcontext)(lab):
+            for node in lab.names if device else ():
+                lab.start(node)
             site = Bed(lab)
             try:
                 yield site

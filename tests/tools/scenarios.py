@@ -11,7 +11,7 @@ from .jobs import ROOT, Job
 # These scripts are long and mostly wait, and their scenarios share nothing. So each scenario is a job.
 DIVIDED = ("tests/clients/test_health_alerts.py", "tests/fencing/test_two_node_races.py", "tests/migration/test_pgsql.py",
            "tests/postgresql/test_hardships.py", "tests/postgresql/test_sickness.py",
-           "tests/replicas/*", "tests/roll/test_drills.py",
+           "tests/replicas/*", "tests/roll/test_bad_updates.py", "tests/roll/test_drills.py",
            "tests/roll/test_interruptions.py", "tests/system/test_corosync_provider.py", "tests/system/test_incidents.py",
            "tests/system/test_links.py", "tests/upgrade/test_upgrade.py")
 # These scenarios are due more often than the rest of their scripts. Each is a job, and the rest is one more.

@@ -13,6 +13,7 @@
 #include "cib/document/bzip2.h"
 #include "cib/document/saved.h"
 #include "cib/journal/notes.h"
+#include "cib/reading/roll.h"
 #include "cli/crm/commands/explain_time.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/report_nodes.h"
@@ -216,7 +217,9 @@ class ReportCollector {
     const auto kernel = journal({"--quiet", "_TRANSPORT=kernel"});
     add("kernel.log",
         kernel && !kernel->empty() ? kernel : output_of(shell_.context(), {"dmesg", "--ctime"}));
-    for (const auto& file : std::set<std::string>(files.begin(), files.end())) {
+    std::set<std::string> logs(files.begin(), files.end());
+    if (cli::file_exists(cib::roll::kCommandLog)) logs.insert(cib::roll::kCommandLog);
+    for (const auto& file : logs) {
       std::string name = file;
       std::ranges::replace(name, '/', '_');
       add("logs/" + name, output_of(shell_.context(), {"tail", "-c", "16M", "--", file}));

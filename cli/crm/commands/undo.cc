@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/operations/roll_record.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/commands/move.h"
@@ -45,7 +46,7 @@ Words undoable_versions(Shell& shell) {
   if (!entries) return versions;
   for (const cli::JournalVersion& entry : *entries)
     if (const auto author = cib::Author::parse(entry.author);
-        !entry.patch.empty() && !author.is_cluster() && author.agent.empty())
+        !entry.patch.empty() && !author.is_cluster() && author.agent.empty() && !roll::is_author(author))
       versions.push_back(entry.version);
   return versions;
 }

@@ -286,18 +286,24 @@ constexpr Command kCommands[] = {
      .brief = "patch or restart one node after the other",
      .help = "Empties each node, stops the cluster there, runs the command, reboots, and waits until all is "
              "in sync again.\n"
-             "It halts before a step that would leave a service down. Needs systemd, and ssh as root to "
-             "begin.\n\n"
+             "It halts before a step that would leave a service down, and when something fails.\n"
+             "Needs systemd, and ssh as root to begin.\n\n"
              "  --run COMMAND       for /bin/sh, as root, on each node\n"
              "  --reboot            reboot each node after the command\n"
+             "  --prove TIME        how long services must run on updated nodes before the next one leaves\n"
+             "                      (default: their monitor interval, at most 1min; 0: no wait)\n"
              "  --dry-run           print the order and the interruptions\n"
              "  --check             only check that the nodes could leave now\n"
              "  --may-stop RSC,...  these may be down while a node is away\n"
              "  --ignore KIND,...   accept these kinds of findings of health\n"
+             "  --lose-quorum       go on although the nodes that stay would lose quorum\n"
              "  --timeout TIME      for each step (default: 1h)\n"
              "  --no-wait           do not follow the roll\n"
+             "  --resume            go on after a halt; takes a corrected --run, and the options that accept "
+             "more\n"
              "  --output-as=json    with --dry-run, --check or --status\n\n"
-             "  crm cluster roll --run 'apt-get update && apt-get -y upgrade' --reboot",
+             "  crm cluster roll --run 'apt-get update && apt-get -y -o Dpkg::Options::=--force-confold "
+             "upgrade' --reboot",
      .run = run_roll,
      .args = {Arg::kNode},
      .minor = true},

@@ -1,9 +1,21 @@
 #include "cli/crm/planned/planned.h"
 
+#include <fmt/ranges.h>
+
+#include <set>
+
 #include "admin/session/host.h"
 #include "base/text.h"
 
 namespace systole::crm {
+namespace {
+
+bool can_be_ignored(cli::Finding::Kind kind) {
+  using enum cli::Finding::Kind;
+  return kind != kRoll && kind != kDrill && kind != kBusy;
+}
+
+}  // namespace
 
 Result<PlannedArguments> planned_arguments(Shell& shell, const Invocation& call, std::vector<cli::Option> own,
                                            Seconds limit) {
@@ -23,9 +35,8 @@ Result<PlannedArguments> planned_arguments(Shell& shell, const Invocation& call,
   PlannedArguments read{*parsed, format == "json", std::chrono::duration_cast<Seconds>(*time)};
   read.ignored = split(join(parsed->values("ignore"), ","), ",");
   for (const std::string& name : read.ignored) {
-    using enum cli::Finding::Kind;
     const auto kind = cli::Finding::kind_named(name);
-    if (!kind || *kind == kRoll || *kind == kDrill || *kind == kBusy)
+    if (!kind || !can_be_ignored(*kind))
       return fail(Errc::kInvalidArgument, "--ignore: '{}' is not a kind of finding that can be ignored",
                   cli::printable(name));
     read.tolerance.ignored.push_back(*kind);
@@ -59,8 +70,20 @@ Result<cli::Readiness> await_readiness(Shell& shell, const cli::Tolerance& toler
 
 bool refuse_for(Shell& shell, const std::string& what, const cli::Findings& objections) {
   std::string text = what + ":";
-  for (const cli::Finding& each : objections)
+  std::set<std::string> resources, kinds;
+  for (const cli::Finding& each : objections) {
+    using enum cli::Finding::Kind;
     text += fmt::format("\n  [{}] {}", each.kind_name(), each.sentence());
+    if ((each.kind == kNotSurvived || each.kind == kNoTakeover || each.kind == kWritesWait) &&
+        !each.object.empty())
+      resources.insert(cli::printable(each.object));
+    else if (can_be_ignored(each.kind) && each.kind != kNoQuorum)
+      kinds.insert(each.kind_name());
+  }
+  if (!resources.empty())
+    text += fmt::format("\nTo accept the outage, add: --may-stop {}", fmt::join(resources, ","));
+  if (!kinds.empty())
+    text += fmt::format("\nTo accept the findings, add: --ignore {}", fmt::join(kinds, ","));
   return shell.error(text);
 }
 

@@ -24,7 +24,7 @@ Result<PlannedArguments> planned_arguments(Shell& shell, const Invocation& call,
 // Waits up to `limit` while `is_awaited` holds for every objection. The result may still have objections.
 Result<cli::Readiness> await_readiness(Shell& shell, const cli::Tolerance& tolerance, Duration limit,
                                        const std::function<bool(const cli::Finding&)>& is_awaited);
-// Lists them as an error. Returns false.
+// Lists them as an error, with the options that would accept them. Returns false.
 bool refuse_for(Shell& shell, const std::string& what, const cli::Findings& objections);
 
 }  // namespace systole::crm

@@ -3,11 +3,13 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
+#include "admin/operations/roll_proof.h"
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"
 #include "base/os/fd.h"
 #include "base/text.h"
 #include "cli/crm/bootstrap/systemctl.h"
+#include "cli/crm/planned/roll_strays.h"
 
 namespace systole::crm::roll {
 namespace {
@@ -23,12 +25,13 @@ bool cluster_runs() {
 
 }  // namespace
 
-void Absence::leave(Duration limit) {
+void Absence::leave(const cib::Document& document, Duration limit) {
   job_.has_left = true;
   has_started_ = false;
-  const auto asked = save_().and_then([&] { return cli::write_file(file("left"), job_.id); }).and_then([] {
-    return bootstrap::control_service(kUnit, ServiceAction::kStop);
-  });
+  const auto asked = save_()
+                         .and_then([&] { return remember_cluster(context_.paths, document); })
+                         .and_then([&] { return cli::write_file(file("left"), job_.id); })
+                         .and_then([] { return bootstrap::control_service(kUnit, ServiceAction::kStop); });
   if (!asked) job_.failure = "the node could not leave: " + asked.error().message;
   constexpr Milliseconds kStep{200};
   for (Duration waited{}; asked && waited < limit && cluster_runs(); waited += kStep) cli::sleep_for(kStep);
@@ -56,7 +59,7 @@ Result<void> Absence::launch() const {
 findmnt -lno TARGET -t ext2,ext3,ext4,xfs,btrfs,vfat,zfs,f2fs,overlay | xargs -d '\n' sync -f / 2>/dev/null
 echo $code >"$3") </dev/null >>"$4" 2>&1 &)sh";
   const auto ran = run_program(
-      {.words = {"/bin/sh", "-c", kScript, "sh", job_.command, file("lock"), file("status"), kCommandLog},
+      {.words = {"/bin/sh", "-c", kScript, "sh", job_.command, file("lock"), file("status"), cib::roll::kCommandLog},
        .capture = ProgramCall::Capture::kMerged,
        .own_session = true});
   if (!ran) return fail(ran.error());
@@ -74,9 +77,17 @@ bool Absence::command_runs() {
   if (status != 0)
     job_.failure = fmt::format("the command {} (see {} on {})",
                                status ? fmt::format("has ended with status {}", *status) : "was interrupted",
-                               kCommandLog, cli::host_name());
+                               cib::roll::kCommandLog, cli::host_name());
   (void)save_();
   return false;
+}
+
+void Absence::look_for_strays() {
+  if (!job_.last) return;
+  const auto strays = stop_strays(context_, job_.last->node());
+  if (strays.empty()) return;
+  job_.trouble = ran_twice_text(strays, job_.last->node());
+  (void)save_();
 }
 
 Result<void> Absence::advance() {
@@ -87,6 +98,7 @@ Result<void> Absence::advance() {
     return (cli::file_exists(file("status")) ? cli::remove_file(file("status")) : Result<void>())
         .and_then([&] { return reach(kRunning); })
         .and_then([&] { return launch().or_else([&](const Error&) { job_.stage = kWaiting; }); });
+  if (job_.stage == kRan && job_.reboots) look_for_strays();  // The reboot would hide them.
   if (job_.stage != kRebooting) return reach(job_.reboots ? kRebooting : kDone);
   if (reboot_asked_ && now - *reboot_asked_ > kRebootLimit)
     return fail(Errc::kTimeout, "the node has not rebooted");
@@ -112,7 +124,9 @@ bool Absence::tend() {
   withdraw();
   reboot_asked_.reset();
   // Only once, because a person may stop the cluster to repair the node.
-  if (!has_started_) has_started_ = bootstrap::control_service(kUnit, ServiceAction::kStart).has_value();
+  if (has_started_) return true;
+  if (!job_.command.empty() || job_.reboots) look_for_strays();
+  has_started_ = bootstrap::control_service(kUnit, ServiceAction::kStart).has_value();
   return true;
 }
 

@@ -6,29 +6,28 @@
 
 namespace systole::crm::roll {
 
-inline constexpr const char* kCommandLog = "/var/log/systole-roll.log";
-
 class Absence {
  public:
   // `save` stores the job. No step is taken that it has failed to record.
-  Absence(const Paths& paths, Job& job, std::function<Result<void>()> save)
-      : paths_(paths), job_(job), save_(std::move(save)) {}
+  Absence(const cli::Context& context, Job& job, std::function<Result<void>()> save)
+      : context_(context), job_(job), save_(std::move(save)) {}
 
   // Stops the cluster on this node. That permits the work until the next boot, or until withdraw().
-  void leave(Duration limit);
+  void leave(const cib::Document& document, Duration limit);
   void withdraw();
   // Takes the next step of the work, or starts the cluster. False: the cluster runs, and decides what
   // follows.
   bool tend();
 
  private:
-  std::string file(const char* suffix) const { return fmt::format("{}/roll.{}", paths_.run, suffix); }
+  std::string file(const char* suffix) const { return fmt::format("{}/roll.{}", context_.paths.run, suffix); }
   bool command_runs();
+  void look_for_strays();
   Result<void> advance();
   Result<void> launch() const;
   Result<void> reach(Job::Stage stage);
 
-  const Paths& paths_;
+  const cli::Context& context_;
   Job& job_;
   std::function<Result<void>()> save_;
   bool has_started_ = false;

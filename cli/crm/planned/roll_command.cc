@@ -1,18 +1,22 @@
 // `crm cluster roll`: begins a roll, shows it, resumes it or gives it up. The nodes' workers carry it out.
 #include "admin/findings/finding_json.h"
 #include "admin/operations/roll_plan.h"
+#include "admin/operations/roll_proof.h"
 #include "admin/operations/roll_record.h"
 #include "admin/session/host.h"
 #include "admin/state/figures.h"
 #include "admin/state/votes.h"
-#include "cib/reading/nodes.h"
 #include "cli/crm/availability/availability_text.h"
+#include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/commands/node_files.h"
 #include "cli/crm/planned/planned.h"
 #include "cli/crm/planned/roll_job.h"
+#include "cli/crm/planned/roll_outcome.h"
+#include "cli/crm/planned/roll_progress.h"
+#include "cli/crm/planned/roll_watch.h"
 #include "cli/crm/planned/roll_worker.h"
 #include "pengine/analysis/cluster_status.h"
-#include "report/status/roll_words.h"
+#include "report/status/status_words.h"
 
 namespace systole::crm {
 namespace {
@@ -37,7 +41,27 @@ std::map<std::string, std::int64_t> last_moves(Shell& shell) {
   return times;
 }
 
-void show_plan(Shell& shell, const Turns& turns, const cib::Document& document,
+// Of what runs now, or else the one that was asked for.
+Seconds longest_proof(Shell& shell, const cib::Document& document, const roll::Job& job) {
+  const auto status = pengine::cluster_status(document, local_time(shell.context().now()));
+  Words nodes;
+  for (const pengine::NodeStatus& node : status.nodes) nodes.push_back(node.name);
+  Seconds longest{0};
+  for (const roll::Proof& proof : roll::proofs_on(document, status, nodes, {}))
+    longest = std::max(longest, proof.wait);
+  return job.proof_wait().value_or(longest);
+}
+
+std::string proof_text(Seconds wait, const roll::Job& job) {
+  if (job.proof_wait() == Seconds(0))
+    return "The roll does not wait to see whether services keep running on updated nodes.\n";
+  if (wait == Seconds(0)) return "";
+  return fmt::format(
+      "Before a node leaves, each service on an updated node must run for {}{} and pass a monitor.\n",
+      job.has_proof_wait ? "" : "up to ", cli::duration_text(Milliseconds(wait).count()));
+}
+
+void show_plan(Shell& shell, const Turns& turns, const roll::Job& job, const cib::Document& document,
                const cli::Findings& objections, bool json) {
   const auto times = last_moves(shell);
   std::string text;
@@ -70,68 +94,12 @@ void show_plan(Shell& shell, const Turns& turns, const cib::Document& document,
                     {"in_standby", turn.in_standby},
                     {"interruptions", cli::json_array(turn.interruptions, described)}});
   }
-  shell.out(json ? cli::json_line({{"turns", list}, {"objections", cli::findings_json(objections)}}) : text);
-}
-
-// The last node of a complete roll says so until it leaves the cluster.
-std::string no_roll_text(const cib::Document& document) {
-  for (const pugi::xml_node state : cib::all_node_states(document))
-    if (cib::roll::read_report(document, state.attribute("uname").value())
-            .value_or(cib::roll::Report())
-            .finished)
-      return fmt::format("No roll is under way. The last one in which {} took part is complete.",
-                         cli::printable(state.attribute("uname").value()));
-  return "No roll is under way.";
-}
-
-bool follow_roll(Shell& shell, std::optional<roll::Record> known) {
-  for (std::string told;; cli::sleep_for(Milliseconds(250))) {
-    Workspace workspace(shell.context());
-    const auto info = workspace.cluster_info();
-    const auto document = workspace.fresh_document();
-    if (!document && !known) return shell.error(document.error());
-    if (known && (!document || !info || !info->synced)) {  // Usually because it is this node's turn.
-      constexpr std::uint64_t kGrace = 30;
-      if (!known->overdue(unix_now(shell) - kGrace)) continue;
-      return shell.error(
-          "the cluster has not come back on this node; see: journalctl -u systole-roll -u systole");
-    }
-    const auto record = cib::roll::read(*document);
-    const auto progress = cli::roll_progress(*document, shell.context().now());
-    if (known && (!progress || (record && record->id != known->id))) {
-      const auto report = cib::roll::read_report(*document, known->nodes.back());
-      if (!report || report->id != known->id || !report->finished)
-        return shell.error("the roll was abandoned");
-      shell.info("the roll is complete");
-      return true;
-    }
-    if (!progress) return shell.error(no_roll_text(*document));
-    if (progress->needs_person)
-      return shell.error(fmt::format("the roll needs you: {}\nRemedy: {}", progress->text, progress->remedy));
-    known = record;
-    if (std::exchange(told, progress->text) != progress->text) shell.info(progress->text);
-    shell.context().console->flush();
-  }
-}
-
-bool show_roll(Shell& shell, bool json) {
-  const auto document = shell.fresh_document();
-  if (!document) return shell.error(document.error());
-  const auto progress = cli::roll_progress(*document, shell.context().now());
-  cli::OrderedJson object{{"under_way", progress.has_value()}};
-  if (progress)
-    object.update(
-        {{"text", progress->text}, {"needs_person", progress->needs_person}, {"remedy", progress->remedy}});
-  if (const auto record = cib::roll::read(*document))
-    object.update({{"nodes", record->nodes},
-                   {"node", record->node()},
-                   {"phase", cib::roll::name_of(record->phase)},
-                   {"halted", record->halted}});
-  shell.out(json ? cli::json_line(object)
-            : !progress
-                ? no_roll_text(*document) + "\n"
-                : progress->text + (progress->needs_person ? "\nRemedy: " + progress->remedy : "") + "\n");
-  return !progress || !progress->needs_person;
+  const Seconds proof = longest_proof(shell, document, job);
+  if (!turns.empty()) text += proof_text(proof, job);
+  shell.out(json ? cli::json_line({{"turns", list},
+                                   {"objections", cli::findings_json(objections)},
+                                   {"prove_ms", Milliseconds(proof).count()}})
+                 : text);
 }
 
 // Tries again while somebody else changes the configuration first.
@@ -143,64 +111,59 @@ Result<T> change_roll(Shell& shell, const std::function<Result<T>(const cib::Doc
   }
 }
 
-bool resume_roll(Shell& shell, bool follows) {
-  const auto record =
-      change_roll<roll::Record>(shell, [&](const cib::Document& live) -> Result<roll::Record> {
-        const auto old = cib::roll::read(live);
-        if (!old) return fail(Errc::kNotFound, "there is no roll that could be resumed");
-        roll::Record next = roll::resumed(*old, unix_now(shell));
-        return roll::write_record(shell, live, next).map([&] { return next; });
-      });
-  return record ? !follows || follow_roll(shell, *record) : shell.error(record.error());
+template <typename Request>
+Result<Change> commit_request(Shell& shell) {
+  return change_roll<Change>(shell, [&](const cib::Document& live) -> Result<Change> {
+    Change change{WorkingCopy::of(live.clone())};
+    const auto done =
+        roll::add(shell, Request{}, change).and_then([&] { return roll::commit_roll(shell, change); });
+    if (!done) return fail(done.error());
+    return change;
+  });
 }
 
 bool abandon_roll(Shell& shell) {
-  std::optional<roll::Record> last;
-  const auto stays = change_roll<bool>(shell, [&](const cib::Document& live) -> Result<bool> {
-    if (!cib::roll::property(live)) return fail(Errc::kNotFound, "no roll is under way");
-    last = cib::roll::read(live);
-    return roll::end_roll(shell, live, last);
-  });
-  if (!stays) return shell.error(stays.error());
+  const auto change = commit_request<roll::Abandon>(shell);
+  if (!change) return shell.error(change.error());
+  // The workers keep the outcome too, but only a few seconds later.
+  if (const auto last = cib::roll::read(change->copy.base))
+    (void)roll::keep_outcome(shell.context().paths, **shell.session(), {last, false, unix_now(shell)});
   shell.info("the roll is abandoned");
-  if (*stays && last)
-    shell.warn(
-        fmt::format("{0} stays in standby, and finishes its command and its reboot if they are under way. "
-                    "Check it, and then run: "
-                    "crm node online {0}",
-                    cli::printable(last->node())));
+  shell.report(change->notes);
   return shell.settle();
 }
 
-// The first node gets its job last, so nothing begins before all have theirs.
-Result<roll::Record> enlist_nodes(Shell& shell, const Turns& turns, roll::Job job, Seconds limit) {
-  job.id = fmt::format("{}-{}", cli::host_name(), to_ms(shell.context().now().time_since_epoch()));
-  roll::Record record{.id = job.id,
-                      .limit = static_cast<std::uint64_t>(limit.count()),
-                      .runs_command = !job.command.empty(),
-                      .reboots = job.reboots};
-  std::vector<std::unique_ptr<bootstrap::Host>> hosts;
-  for (const roll::PlannedTurn& turn : turns) {
-    auto host = host_of_node(shell, turn.node);
+// Writes the record in the place of `old`, and then the jobs. The first node gets its job last, so nothing
+// begins before all have theirs. `present` is for the node whose turn it is.
+Result<roll::Record> enlist_nodes(Shell& shell, roll::Record record, const roll::Job& job,
+                                  const roll::Job& present, const std::optional<roll::Record>& old) {
+  record.id = fmt::format("{}-{}", cli::host_name(), to_ms(shell.context().now().time_since_epoch()));
+  record.runs_command = !job.command.empty();
+  record.reboots = job.reboots;
+  std::vector<std::pair<std::unique_ptr<bootstrap::Host>, roll::Job>> hosts;
+  for (const std::string& node : record.nodes) {
+    auto host = host_of_node(shell, node);
     const auto unit = host.and_then([](const auto& each) { return each->unit(bootstrap::kRollUnit); });
     if (!unit) return fail(unit.error());
     if (!unit->installed)
       return fail(Errc::kUnsupported,
                   "{} lacks {}. A roll needs systemd and the packages of Systole 0.3.0 or later on each node",
-                  turn.node, bootstrap::kRollUnit);
+                  node, bootstrap::kRollUnit);
     if (!(*host)->unit(bootstrap::kUnit).value_or(bootstrap::UnitState()).active)
-      return fail(Errc::kUnsupported, "the cluster on {} was not started by {}", turn.node, bootstrap::kUnit);
-    record.nodes.push_back(turn.node);
-    hosts.insert(hosts.begin(), std::move(*host));
+      return fail(Errc::kUnsupported, "the cluster on {} was not started by {}", node, bootstrap::kUnit);
+    hosts.emplace(hosts.begin(), std::move(*host), node == record.node() ? present : job)->second.id =
+        record.id;
   }
   record.since = unix_now(shell);
   const auto written = change_roll<void>(shell, [&](const cib::Document& live) -> Result<void> {
-    if (cib::roll::property(live)) return fail(Errc::kExists, "another roll has begun meanwhile");
+    if (old ? cib::roll::read(live) != old : !cib::roll::property(live).empty())
+      return fail(Errc::kExists, "{}",
+                  old ? "the roll has changed meanwhile" : "another roll has begun meanwhile");
     return roll::write_record(shell, live, record);
   });
   if (!written) return fail(written.error());
-  for (const auto& host : hosts) {
-    if (const auto enlisted = host->enlist(job.text()); !enlisted) {
+  for (const auto& [host, own] : hosts) {
+    if (const auto enlisted = host->enlist(own.text()); !enlisted) {
       (void)abandon_roll(shell);
       return fail(enlisted.error());
     }
@@ -208,9 +171,92 @@ Result<roll::Record> enlist_nodes(Shell& shell, const Turns& turns, roll::Job jo
   return record;
 }
 
+// `job` with what the options say.
+Result<roll::Job> with_options(roll::Job job, const PlannedArguments& arguments, Seconds limit) {
+  const cli::Parsed& parsed = arguments.parsed;
+  job.command = parsed.value("run", job.command);
+  job.reboots |= parsed.has("reboot");
+  job.loses_quorum |= parsed.has("lose-quorum");
+  std::ranges::copy(arguments.tolerance.may_stop, std::back_inserter(job.may_stop));
+  std::ranges::copy(arguments.ignored, std::back_inserter(job.ignored));
+  if (!parsed.has("prove")) return job;
+  const auto wait = cli::parse_interval(parsed.value("prove"));
+  if (!wait || *wait < Seconds(0))
+    return fail(Errc::kInvalidArgument, "--prove needs a time, such as 5min, or 0");
+  if (*wait >= limit)
+    return fail(Errc::kInvalidArgument, "--prove must be shorter than --timeout, which is {}",
+                cli::duration_text(Milliseconds(limit).count()));
+  job.has_proof_wait = true;
+  job.proof_seconds = static_cast<std::uint64_t>(std::chrono::ceil<Seconds>(*wait).count());
+  return job;
+}
+
+Result<roll::Job> present_job(Shell& shell, const roll::Record& record) {
+  const auto text = host_of_node(shell, record.node()).and_then([&](const auto& host) {
+    return host->read(bootstrap::roll_job_path(shell.context().paths));
+  });
+  if (!text) return fail(text.error());
+  const auto job = roll::Job::from(text->value_or(""));
+  if (!job || job->id != record.id)
+    return fail(Errc::kNotFound, "{} has lost its job; abandon the roll, and begin a new one",
+                cli::printable(record.node()));
+  return *job;
+}
+
+// Only root may change the jobs, so this takes ssh. It gives the roll a new id, by which the workers notice
+// it.
+Result<roll::Record> amend_roll(Shell& shell, const PlannedArguments& arguments) {
+  const auto seen = await_readiness(shell, {}, {}, [](const cli::Finding&) { return false; });
+  if (!seen) return fail(seen.error());
+  const auto old = cib::roll::read(seen->document);
+  if (!old || old->halted.empty())
+    return fail(Errc::kNotFound, "there is no halted roll whose options could be changed");
+  if (cli::user_name() != "root")
+    return fail(Errc::kInvalidArgument, "only root can change the options of a roll");
+  const Seconds limit = arguments.parsed.has("timeout") ? arguments.limit : Seconds(old->limit);
+  auto present = present_job(shell, *old).and_then([&](roll::Job job) {
+    return with_options(std::move(job), arguments, limit);
+  });
+  if (!present) return fail(present.error());
+  present->knows_failures = false;
+  present->trouble.clear();
+  roll::Job job = *present;
+  job.stage = roll::Job::Stage::kWaiting;
+  job.has_left = false;
+  job.failure.clear();
+  job.last.reset();
+  roll::Record record = roll::resumed(*old, unix_now(shell));
+  if (arguments.parsed.has("run")) {
+    const roll::Correction correction = roll::corrected(*old, unix_now(shell));
+    record = correction.record;
+    job.repairs = std::max(job.repairs, correction.repairs);
+    job.damage = roll::damage_among(seen->objections);
+    *present = job;
+    shell.info(
+        cli::printable(fmt::format("the new command is for {}",
+                                   fmt::join(record.nodes.begin() + record.turn, record.nodes.end(), ", "))));
+  }
+  record.limit = static_cast<std::uint64_t>(limit.count());
+  return enlist_nodes(shell, record, job, *present, old);
+}
+
+bool resume_roll(Shell& shell, const PlannedArguments& arguments) {
+  const cli::Parsed& parsed = arguments.parsed;
+  const bool amends = std::ranges::any_of(
+      parsed.given, [](const auto& option) { return option.first != "resume" && option.first != "no-wait"; });
+  const auto record =
+      amends
+          ? amend_roll(shell, arguments).map([](roll::Record next) { return std::optional(std::move(next)); })
+          : commit_request<roll::Resume>(shell).map(
+                [](const Change& change) { return cib::roll::read(change.copy.mine); });
+  return record ? parsed.has("no-wait") || follow_roll(shell, *record) : shell.error(record.error());
+}
+
 bool begin_roll(Shell& shell, const PlannedArguments& arguments) {
   const cli::Parsed& parsed = arguments.parsed;
   const bool checks = parsed.has("check"), only_looks = checks || parsed.has("dry-run");
+  const auto job = with_options({}, arguments, arguments.limit);
+  if (!job) return shell.error(job.error());
   auto seen = await_readiness(shell, arguments.tolerance, Seconds(10), [](const cli::Finding& each) {
     return each.kind == cli::Finding::Kind::kBusy;
   });
@@ -234,12 +280,11 @@ bool begin_roll(Shell& shell, const PlannedArguments& arguments) {
                                   .kind = cli::Finding::Kind::kNodeAbsent,
                                   .object = node});
     else
-      cli::append(seen->objections,
-                  cli::absence_findings(seen->document, now, votes, node, arguments.tolerance));
+      cli::append(seen->objections, roll::objections_to_leaving(shell, *seen, node, *job));
   }
   const Turns turns = checks ? Turns() : roll::plan_turns(seen->document, now, votes, nodes);
   if (arguments.json || seen->objections.empty())
-    show_plan(shell, turns, seen->document, seen->objections, arguments.json);
+    show_plan(shell, turns, *job, seen->document, seen->objections, arguments.json);
   if (!seen->objections.empty()) {
     for (const pengine::NodeStatus& node : pengine::cluster_status(seen->document, now).nodes)
       if (node.standby) shell.warn(cli::printable(node.name) + " is in standby, and takes over nothing");
@@ -248,17 +293,21 @@ bool begin_roll(Shell& shell, const PlannedArguments& arguments) {
   if (only_looks) return true;
   if (cli::user_name() != "root") return shell.error("only root can begin a roll");
   if (shell.can_ask() && !shell.confirm("Begin the roll")) return shell.error("nothing was changed");
-  const auto record = enlist_nodes(shell, turns,
-                                   {.command = parsed.value("run"),
-                                    .reboots = parsed.has("reboot"),
-                                    .may_stop = arguments.tolerance.may_stop,
-                                    .ignored = arguments.ignored},
-                                   arguments.limit);
+  roll::Record first{.limit = static_cast<std::uint64_t>(arguments.limit.count())};
+  for (const roll::PlannedTurn& turn : turns) first.nodes.push_back(turn.node);
+  const auto record = enlist_nodes(shell, first, *job, *job, std::nullopt);
   if (!record) return shell.error(record.error());
   shell.info(
       "the roll has begun, and goes on without this command. To watch it from any node: crm cluster roll "
       "--follow");
   return parsed.has("no-wait") || follow_roll(shell, *record);
+}
+
+bool goes_with(const std::string& mode, const std::string& option) {
+  if (mode.empty() || option == mode) return true;
+  if (mode == "status") return option == "output-as";
+  const Words resumes{"no-wait", "run", "prove", "may-stop", "ignore", "lose-quorum", "timeout"};
+  return mode == "resume" && std::ranges::count(resumes, option) > 0;
 }
 
 }  // namespace
@@ -267,6 +316,8 @@ bool run_roll(Shell& shell, const Invocation& call) {
   const auto arguments = planned_arguments(shell, call,
                                            {{"run", 0, cli::Option::Takes::kValue, "COMMAND"},
                                             {"reboot"},
+                                            {"prove", 0, cli::Option::Takes::kValue, "TIME"},
+                                            {"lose-quorum"},
                                             {"dry-run"},
                                             {"check"},
                                             {"no-wait"},
@@ -280,19 +331,18 @@ bool run_roll(Shell& shell, const Invocation& call) {
   const cli::Parsed& parsed = arguments->parsed;
   const std::string mode = parsed.last_of({"status", "follow", "resume", "abandon", "work"});
   for (const auto& [option, value] : parsed.given)
-    if (!mode.empty() && option != mode && (option != "no-wait" || mode != "resume") &&
-        (option != "output-as" || mode != "status"))
+    if (!goes_with(mode, option))
       return shell.error(fmt::format("--{} cannot be combined with --{}", mode, option));
   if (!mode.empty() && !parsed.operands.empty()) return shell.usage(call);
   if (mode == "work") return roll::work(shell);
   if (mode == "status") return show_roll(shell, arguments->json);
   if (mode == "follow") return follow_roll(shell, std::nullopt);
-  if (mode == "resume") return resume_roll(shell, !parsed.has("no-wait"));
   if (mode == "abandon") return abandon_roll(shell);
   if (parsed.count("run") > 1 || (parsed.has("run") && parsed.value("run").empty()))
     return shell.error("--run takes one command for /bin/sh; join several with &&");
   if (parsed.value("run").starts_with('-'))
     return shell.error(cli::printable("--run needs a command, and not the option " + parsed.value("run")));
+  if (mode == "resume") return resume_roll(shell, *arguments);
   if (arguments->json && !parsed.has("dry-run") && !parsed.has("check"))
     return shell.error("JSON is offered with --dry-run, --check and --status");
   return begin_roll(shell, *arguments);

@@ -2,7 +2,10 @@
 
 #include <array>
 
+#include "admin/operations/disruption.h"
+#include "admin/session/host.h"
 #include "cib/reading/named_words.h"
+#include "cli/crm/bootstrap/local_host.h"
 
 namespace systole::crm::roll {
 
@@ -22,6 +25,16 @@ static void each_field(cib::named_words::Is<Job> auto& v, const auto& visit) {
   visit("has-left", v.has_left);
   visit("failure", v.failure);
   visit("last", v.last);
+  visit("loses-quorum", v.loses_quorum);
+  visit("has-proof-wait", v.has_proof_wait);
+  visit("proof-seconds", v.proof_seconds);
+  visit("repairs", v.repairs);
+  visit("damage", v.damage);
+  visit("knows-failures", v.knows_failures);
+  visit("known-failures", v.known_failures);
+  visit("trouble", v.trouble);
+  visit("ran-before", v.ran_before);
+  visit("promoted-before", v.promoted_before);
 }
 
 cli::Tolerance Job::tolerance() const {
@@ -31,7 +44,37 @@ cli::Tolerance Job::tolerance() const {
   return accepted;
 }
 
+std::optional<Seconds> Job::proof_wait() const {
+  return has_proof_wait ? std::optional(Seconds(proof_seconds)) : std::nullopt;
+}
+
 std::string Job::text() const { return cib::named_words::words_of(*this); }
 std::optional<Job> Job::from(std::string_view text) { return cib::named_words::from_words<Job>(text); }
+
+std::optional<Job> job_while_away(const Paths& paths) {
+  auto job = Job::from(cli::read_file(bootstrap::roll_job_path(paths)).value_or(""));
+  return job && job->has_left && job->last && job->last->phase == cib::roll::Phase::kAway &&
+                 job->last->halted.empty()
+             ? job
+             : std::nullopt;
+}
+
+cli::Findings objections_to_leaving(Workspace& workspace, const cli::Readiness& seen, const std::string& node,
+                                    const Job& job) {
+  Assessment found = assess(workspace, seen.document, {.leaving = {node}, .unattended = true});
+  std::optional<cli::Finding> quorum;
+  if (const cli::Finding* lost = found.first(cli::Finding::Kind::kNoQuorum)) quorum = *lost;
+  // The loss of quorum stands for the outages that follow from it, and only its own option accepts it.
+  std::erase_if(found.findings, [&](const cli::Finding& each) {
+    return each.grade != cli::Finding::Grade::kWrong ||
+           (quorum && (each.identity() == quorum->identity() || each.follows == quorum->identity()));
+  });
+  job.tolerance().drop_accepted(seen.document, found.findings);
+  if (quorum && !job.loses_quorum) {
+    quorum->remedy = "bring back the missing votes, or accept that with --lose-quorum";
+    found.findings.insert(found.findings.begin(), std::move(*quorum));
+  }
+  return std::move(found.findings);
+}
 
 }  // namespace systole::crm::roll

@@ -8,9 +8,7 @@
 #include "pengine/analysis/whatif.h"
 
 namespace systole::crm {
-namespace {
 
-// The timeout with which the cluster would stop the primitive after a failure on that node.
 std::optional<Milliseconds> recovery_stop_timeout(const cib::Document& document, const std::string& primitive,
                                                   const std::string& node, LocalTime now) {
   pengine::Situation failed{document.clone()};
@@ -22,8 +20,6 @@ std::optional<Milliseconds> recovery_stop_timeout(const cib::Document& document,
         if (name == "CRM_meta_timeout") return Milliseconds(leading_number<std::int64_t>(value));
   return std::nullopt;
 }
-
-}  // namespace
 
 Result<void> cut_network(const cli::Context& context, Seconds time) {
   const Words connection = split(context.variable("SSH_CONNECTION"));

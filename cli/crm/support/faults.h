@@ -2,6 +2,8 @@
 #pragma once
 
 #include "admin/session/context.h"
+#include "base/local_time.h"
+#include "cib/document.h"
 
 namespace systole::crm {
 
@@ -11,5 +13,9 @@ Result<void> cut_network(const cli::Context& context, Seconds time);
 // A systemd unit's processes are killed. Any other service is stopped by its agent, without the cluster's
 // knowledge.
 Result<void> end_service(const cli::Context& context, const std::string& primitive);
+
+// The timeout with which the cluster would stop the primitive after a failure on that node. Empty: on any.
+std::optional<Milliseconds> recovery_stop_timeout(const cib::Document& document, const std::string& primitive,
+                                                  const std::string& node, LocalTime now);
 
 }  // namespace systole::crm

@@ -1,0 +1,180 @@
+#include "admin/operations/roll_proof.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "admin/state/failures.h"
+#include "base/ocf.h"
+#include "cib/reading/nodes.h"
+#include "cib/reading/resources.h"
+#include "report/format/output.h"
+#include "report/status/cluster_view_parts.h"
+#include "report/status/status_words.h"
+
+namespace systole::crm::roll {
+namespace {
+
+pugi::xml_node history_on(const cib::Document& document, const std::string& node) {
+  return cib::node_state(document, node).child("lrm").child("lrm_resources");
+}
+
+pugi::xml_node history_entry(pugi::xml_node history, const char* suffix) {
+  const std::string id = std::string(history.attribute("id").value()) + suffix;
+  return history.find_child_by_attribute("lrm_rsc_op", "id", id.c_str());
+}
+
+bool is_monitor(pugi::xml_node op) {
+  return std::string_view(op.attribute("operation").value()) == "monitor";
+}
+
+// The node itself, or the member on which its guest runs.
+std::string member_of(const pengine::ClusterStatus& status, const std::string& node) {
+  const auto found = std::ranges::find(status.nodes, node, &pengine::NodeStatus::name);
+  return found == status.nodes.end() || found->host.empty() ? node : found->host;
+}
+
+std::vector<const pengine::ResourceStatus*> managed_services(const pengine::ClusterStatus& status) {
+  std::vector<const pengine::ResourceStatus*> services;
+  for (const pengine::ResourceStatus& resource : status.resources)
+    for (const pengine::ResourceStatus* each : resource.primitives())
+      if (each->managed && !each->orphaned && !each->agent.starts_with("stonith:") &&
+          each->agent != "ocf:pacemaker:remote")
+        services.push_back(each);
+  return services;
+}
+
+// A monitor with a start-delay is recorded as a success, without a duration, before it has run.
+bool is_placeholder(const cib::Document& document, pugi::xml_node monitor) {
+  return monitor.attribute("exec-time").as_llong() == 0 &&
+         document.section("configuration").select_node(".//*[@start-delay or @name='start-delay']");
+}
+
+Proof proof_of(const cib::Document& document, const std::string& node, pugi::xml_node history,
+               std::optional<Seconds> wait) {
+  pugi::xml_node start;
+  std::vector<pugi::xml_node> monitors;
+  Milliseconds interval{0};
+  for (const pugi::xml_node op : history.children("lrm_rsc_op")) {
+    if (cli::is_superseded(op)) continue;
+    const Milliseconds own(op.attribute("interval").as_llong());
+    if (own == Milliseconds(0)) {
+      start = op;
+    } else if (is_monitor(op) && op != history_entry(history, "_last_failure_0")) {
+      monitors.push_back(op);
+      interval = std::max(interval, own);
+    }
+  }
+  Proof proof{.node = node, .resource = history.attribute("id").value()};
+  proof.is_monitored = !monitors.empty();
+  proof.wait = wait.value_or(
+      proof.is_monitored ? std::min(std::chrono::ceil<Seconds>(interval), kLongestProof) : kLongestProof);
+  // A stamp is the second in which its operation began.
+  proof.due = start.attribute("last-rc-change").as_llong() + 1 +
+              start.attribute("exec-time").as_llong() / 1000 + proof.wait.count();
+  proof.call = start.attribute("call-id").as_int();
+  proof.is_given = proof.is_monitored || is_monitor(start);
+  for (const pugi::xml_node monitor : monitors) {
+    const bool has_run = !is_placeholder(document, monitor),
+               is_stale = monitor.attribute("last-rc-change").as_llong() < proof.due;
+    if (is_stale) proof.stale_monitors.emplace_back(monitor.attribute("id").value());
+    proof.is_given &= has_run && !is_stale;
+  }
+  return proof;
+}
+
+}  // namespace
+
+std::string Proof::text() const {
+  return cli::printable(fmt::format("{} has yet to run for {} on the updated {} and pass a monitor", resource,
+                                    cli::duration_text(Milliseconds(wait).count()), node));
+}
+
+std::vector<Proof> proofs_on(const cib::Document& document, const pengine::ClusterStatus& status,
+                             const std::vector<std::string>& members, std::optional<Seconds> wait) {
+  std::vector<Proof> proofs;
+  if (wait == Seconds(0)) return proofs;
+  for (const pengine::ResourceStatus* service : managed_services(status)) {
+    for (const std::string& node : service->nodes) {
+      if (service->failed || std::ranges::count(members, member_of(status, node)) == 0) continue;
+      const pugi::xml_node all = history_on(document, node);
+      pugi::xml_node history = all.find_child_by_attribute("id", service->id.c_str());
+      if (!history) history = all.find_child_by_attribute("id", cib::configured_id(service->id).c_str());
+      if (history) proofs.push_back(proof_of(document, node, history, wait));
+    }
+  }
+  return proofs;
+}
+
+// A node reports only the first result of a recurring monitor, and changes. When its entry is gone, the DC
+// asks for the monitor again, the new one replaces the old one on the node, and its first result is recorded.
+Result<void> demand_monitor(cli::Session& session, const Proof& proof) {
+  if (!proof.is_monitored)
+    return session.cleanup({.resource = proof.resource, .node = proof.node, .refresh = true});
+  for (const std::string& entry : proof.stale_monitors) {
+    const auto deleted = session.cib(
+        {.kind = cib::Op::Kind::kDelete,
+         .xpath = fmt::format(
+             "/cib/status/node_state[@uname='{}']/lrm/lrm_resources/lrm_resource/lrm_rsc_op[@id='{}']",
+             proof.node, entry)});
+    if (!deleted) return fail(deleted.error());
+  }
+  return {};
+}
+
+std::vector<Failure> failures_of(const cib::Document& document, const pengine::ClusterStatus& status) {
+  std::vector<Failure> failures;
+  for (const cli::OperationView& op : cli::read_failures(document, status.failures))
+    failures.push_back({op.name() == "probe"
+                            ? fmt::format("{}/{}/{}", op.node, op.key, op.rc)
+                            : fmt::format("{}/{}/{}/{}", op.node, op.key, op.call, op.last_change),
+                        member_of(status, op.node), failure_sentence(op)});
+  return failures;
+}
+
+std::vector<std::string> served_elsewhere(const cib::Document& document, const pengine::ClusterStatus& status,
+                                          const std::string& node) {
+  std::vector<std::string> ids;
+  for (const pengine::ResourceStatus* service : managed_services(status)) {
+    const std::string_view top = cib::top_resource(cib::find_resource(document, service->id)).name();
+    // Without a history, resource-discovery forbids a look at it there.
+    if ((top == "primitive" || top == "group") &&
+        history_on(document, node).find_child_by_attribute("id", service->id.c_str()) &&
+        std::ranges::any_of(service->nodes, [&](const std::string& each) { return each != node; }))
+      ids.push_back(service->id);
+  }
+  return ids;
+}
+
+std::vector<std::string> found_twice(const cib::Document& document, const pengine::ClusterStatus& status,
+                                     const std::string& node, std::int64_t since) {
+  const std::vector<std::string> single = served_elsewhere(document, status, node);
+  std::set<std::string> promoted;
+  for (const pengine::ResourceStatus* service : managed_services(status))
+    if (service->role == pengine::Role::kPromoted && std::ranges::count(service->nodes, node) == 0)
+      promoted.insert(cib::configured_id(service->id));
+  std::vector<std::string> ids;
+  for (const pugi::xml_node history : history_on(document, node).children()) {
+    // A probe that finds something is kept as a failure, also after the stop that follows.
+    const pugi::xml_node probe = history_entry(history, "_last_failure_0");
+    if (!is_monitor(probe) || probe.attribute("interval").as_llong() != 0 ||
+        probe.attribute("last-rc-change").as_llong() < since)
+      continue;
+    const std::string id = cib::configured_id(history.attribute("id").value());
+    const int code = probe.attribute("rc-code").as_int();
+    if ((code == ocf::kOk && std::ranges::count(single, id) > 0) ||
+        (code == ocf::kRunningPromoted && promoted.contains(id)))
+      ids.push_back(id);
+  }
+  return ids;
+}
+
+std::string ran_twice_text(const std::vector<std::string>& services, const std::string& node) {
+  return cli::printable(
+      fmt::format("{} ran twice: the update or the boot of {} has started a second copy there",
+                  fmt::join(services, ", "), node));
+}
+
+}  // namespace systole::crm::roll

@@ -1,0 +1,120 @@
+#include "cli/crm/planned/roll_watch.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "report/format/output.h"
+
+namespace systole::crm::roll {
+namespace {
+
+using Kind = cli::Finding::Kind;
+
+bool has(const std::vector<std::string>& list, const std::string& item) {
+  return std::ranges::count(list, item) > 0;
+}
+
+void add_once(std::vector<std::string>& list, const std::string& item) {
+  if (!has(list, item)) list.push_back(item);
+}
+
+bool tells_of_failures(const cli::Finding& finding) {
+  return finding.area == "resource" &&
+         (finding.kind == Kind::kTooManyFailures || finding.kind == Kind::kCrashLoop);
+}
+
+}  // namespace
+
+std::vector<std::string> damage_among(const cli::Findings& objections) {
+  constexpr std::array kKinds{Kind::kNotRunning, Kind::kNoPrimary,   Kind::kNoTakeover,
+                              Kind::kWritesWait, Kind::kReplication, Kind::kMissingAgent};
+  std::vector<std::string> identities;
+  for (const cli::Finding& each : objections)
+    if (each.grade == cli::Finding::Grade::kWrong && std::ranges::count(kKinds, each.kind) > 0)
+      add_once(identities, each.identity());
+  return identities;
+}
+
+bool Watch::awaits_repair(const Record& record, const std::string& node, bool is_own_turn) const {
+  const auto place = std::ranges::find(record.nodes, node) - record.nodes.begin();
+  return place >= record.turn + (is_own_turn && job_.stage == Job::Stage::kDone ? 1 : 0) &&
+         place < job_.repairs;
+}
+
+// Whoever resumes a roll accepts the failures until then.
+void Watch::note_failures(const cib::Document& document, const pengine::ClusterStatus& status,
+                          const Record& record, bool is_own_turn) {
+  const bool accepts = !job_.knows_failures || !record.halted.empty();
+  if (accepts) job_.known_failures.clear();
+  if (!record.halted.empty()) job_.trouble.clear();
+  job_.knows_failures = true;
+  for (const Failure& failure : failures_of(document, status)) {
+    if (has(job_.known_failures, failure.key)) continue;
+    job_.known_failures.push_back(failure.key);
+    if (!accepts && job_.trouble.empty() && !awaits_repair(record, failure.member, is_own_turn))
+      job_.trouble = failure.text;
+  }
+}
+
+void Watch::note_excused(const cib::Document& document, LocalTime now) {
+  for (const pengine::Service& service : pengine::services_of(document, now)) {
+    if (!job_.tolerance().lets_stop(document, service.id)) continue;
+    if (!service.nodes.empty()) add_once(job_.ran_before, service.id);
+    if (!service.promoted.empty()) add_once(job_.promoted_before, service.id);
+  }
+}
+
+// A probe that finds a resource stopped is no failure to the cluster, which starts it again.
+void Watch::note_probes() {
+  for (const Proof& probed : std::exchange(probed_, {}))
+    if (job_.trouble.empty() && std::ranges::any_of(open_, [&](const Proof& each) {
+          return each.resource == probed.resource && each.node == probed.node && each.call != probed.call;
+        }))
+      job_.trouble = cli::printable(
+          fmt::format("{} has no monitor, and was found stopped on {}", probed.resource, probed.node));
+}
+
+void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& status, Facts& facts) {
+  const Record& record = facts.record;
+  const cli::Tolerance tolerance = job_.tolerance();
+  facts.objections = seen.objections;
+  const bool repairs = job_.repairs > record.turn + (facts.work_done ? 1 : 0);
+  std::erase_if(facts.objections, [&](const cli::Finding& each) {
+    return each.kind == Kind::kRoll ||
+           (repairs && (tells_of_failures(each) || has(job_.damage, each.identity())));
+  });
+  if (record.phase == Phase::kChecking) note_excused(seen.document, status.now);
+  for (const cli::Finding& each : facts.objections)
+    if ((each.kind == Kind::kNotRunning && has(job_.ran_before, each.object)) ||
+        (each.kind == Kind::kNoPrimary && has(job_.promoted_before, each.object)))
+      facts.missing.push_back(each);
+  cli::Tolerance{.ignored = tolerance.ignored}.drop_accepted(seen.document, facts.missing);
+  tolerance.drop_accepted(seen.document, facts.objections);
+
+  const std::vector<std::string> updated(record.nodes.begin(),
+                                         record.nodes.begin() + record.turn + (facts.work_done ? 1 : 0));
+  open_ = proofs_on(seen.document, status, updated, job_.proof_wait());
+  std::erase_if(open_, [](const Proof& each) { return each.is_given; });
+  if (!open_.empty()) facts.unproven = std::ranges::max(open_, {}, &Proof::due).text();
+  if (!cli::has_finding(seen.objections, Kind::kBusy, "")) note_probes();
+
+  if (record.phase == Phase::kAway && job_.has_left && record.halted.empty() && job_.trouble.empty())
+    if (const auto twice =
+            found_twice(seen.document, status, record.node(), static_cast<std::int64_t>(record.since));
+        !twice.empty())
+      job_.trouble = ran_twice_text(twice, record.node());
+  if (std::ranges::count(tolerance.ignored, Kind::kBadUpdate) == 0) facts.trouble = job_.trouble;
+}
+
+Result<void> Watch::demand_monitors(cli::Session& session, std::uint64_t now) {
+  for (const Proof& proof : open_) {
+    if (static_cast<std::int64_t>(now) < proof.due) continue;
+    if (auto demanded = demand_monitor(session, proof); !demanded) return demanded;
+    if (!proof.is_monitored) probed_.push_back(proof);
+  }
+  return {};
+}
+
+}  // namespace systole::crm::roll

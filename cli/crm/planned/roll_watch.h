@@ -1,0 +1,38 @@
+// Watch: compares the cluster with how it was before, on behalf of one node's job. What it must not forget is
+// in the job, so it outlasts a restart of the worker, a cleanup and a failure-timeout.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll_step.h"
+#include "cli/crm/planned/roll_job.h"
+
+namespace systole::crm::roll {
+
+class Watch {
+ public:
+  explicit Watch(Job& job) : job_(job) {}
+
+  // At each look, also before the node's turn. The first call must see an idle cluster.
+  void note_failures(const cib::Document& document, const pengine::ClusterStatus& status,
+                     const Record& record, bool is_own_turn);
+  // Fills in the objections, and what is new, missing or unproven. `seen` was gathered without a tolerance.
+  void judge(const cli::Readiness& seen, const pengine::ClusterStatus& status, Facts& facts);
+  // Of the proofs that judge() has last missed, those that are due.
+  Result<void> demand_monitors(cli::Session& session, std::uint64_t now);
+
+ private:
+  bool awaits_repair(const Record& record, const std::string& node, bool is_own_turn) const;
+  void note_excused(const cib::Document& document, LocalTime now);
+  void note_probes();
+
+  Job& job_;
+  std::vector<Proof> open_, probed_;
+};
+
+// The identities of the findings about resources that a bad update may explain.
+std::vector<std::string> damage_among(const cli::Findings& objections);
+
+}  // namespace systole::crm::roll
