@@ -17,7 +17,6 @@ from records import What
 
 PATIENCE = 120  # Seconds for a command, and for each node of a roll.
 SETTLING = 2  # Seconds without an action after which the next chore may begin.
-NEW_ARBITRATOR = 21  # Seconds after its first start in which an arbitrator gives no vote to a part of the cluster.
 ON_ITS_NODE = (Chore.STOP, Chore.START, Chore.RESTART, Chore.START_WITHOUT)
 SAVED = f"{HERE}/cluster.crm"
 
@@ -65,8 +64,6 @@ class Caretaker:
 
     def play(self) -> None:
         self._save_configuration()
-        if self.plan.shape.arbitrator:
-            self._pause(self.machines.journal.records[0].time + NEW_ARBITRATOR - time.time())
         for item in self.plan.agenda:
             if isinstance(item, Step):
                 self.broken |= item.seconds > FAILOVER and item.act is not Fault.VOTELESS
