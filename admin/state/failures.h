@@ -1,8 +1,10 @@
-// The failed actions and the fencings that a cluster has on record, to tell later which are new.
+// The failed actions and the fencings that a cluster has on record, and what it is asked to run, to tell
+// later what is new.
 #pragma once
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "admin/session/session.h"
 #include "base/local_time.h"
@@ -12,9 +14,16 @@ namespace systole::crm {
 
 std::string failure_sentence(const cli::OperationView& op);  // "start of web on n2 failed: error"
 
-// Each has a sentence, under a key that differs if the same thing happens again.
-using RecordedFailures = std::map<std::string, std::string>;
+struct RecordedFailures {
+  // Each has a sentence, under a key that differs if the same thing happens again.
+  std::map<std::string, std::string> failures;
+  // The primitives, clones and bundles that are not stopped on purpose, and whether each runs anywhere.
+  std::map<std::string, bool> wanted;
+};
 
 Result<RecordedFailures> recorded_failures(cli::Session& session, LocalTime now);
+
+// A sentence for each new failure, and for each resource that has become wanted and does not run.
+std::vector<std::string> new_failures(const RecordedFailures& before, const RecordedFailures& after);
 
 }  // namespace systole::crm

@@ -25,6 +25,15 @@ std::string_view behind_word(std::string_view raw) {
   return end == std::string_view::npos ? std::string_view{} : trimmed(raw.substr(end));
 }
 
+// A start of what was wanted already counts as new, so that -w says if it still does not run.
+void forget_wanted(const Operation& operation, const Configuration& configuration, RecordedFailures& known) {
+  const auto* meta = std::get_if<SetMeta>(&operation);
+  if (meta == nullptr || meta->name != "target-role") return;
+  for (const std::string& id : without_tags(configuration, meta->resources))
+    walk(configuration.find_resource(id),
+         [&](pugi::xml_node part) { known.wanted.erase(object_id(moved_whole(part))); });
+}
+
 }  // namespace
 
 Shell::Shell(cli::Context& context) : Workspace(context), path_{&root_level()} {
@@ -141,6 +150,7 @@ bool Shell::change(const std::function<Result<void>(Configuration&)>& edit) {
 bool Shell::perform(const Operation& operation) {
   auto change = fresh_document().and_then(
       [&](cib::Document live) { return prepare(*this, std::move(live), operation); });
+  if (change && known_failures_) forget_wanted(operation, change->configuration(), *known_failures_);
   return change ? carry_out(*change) : error(change.error());
 }
 
@@ -162,8 +172,8 @@ bool Shell::settle(bool always) {
   // The exit code stays 0: the cluster may have recovered, or the failure may have another cause.
   if (known_failures_) {
     const RecordedFailures before = *std::exchange(known_failures_, present_failures());
-    for (const auto& [key, text] : known_failures_.value_or(RecordedFailures()))
-      if (!before.contains(key)) warn(text);
+    for (const std::string& text : new_failures(before, known_failures_.value_or(RecordedFailures())))
+      warn(text);
   }
   return waited ? true : error(waited.error());
 }
