@@ -2,6 +2,7 @@
 
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
+#include "admin/checks/remote_nodes.h"
 #include "admin/checks/validation.h"
 #include "admin/edit/agent_state.h"
 #include "admin/edit/merge.h"
@@ -28,6 +29,8 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   if (gravest(notes) == Note::Severity::kRefusal) return notes;
   if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
   drop_blind_predictions(workspace, live, notes);
+  append(notes, try_new_remote_nodes(workspace, live, changed));
+  append(notes, new_port_collisions(live, changed, local_time(workspace.context().now())));
   // The entries that an agent deletes are added again.
   if (const Notes lost = check_record_kept(Configuration(live.root()), Configuration(changed.root()));
       !lost.empty() && !cli::run_by_agent())

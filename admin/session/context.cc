@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "admin/session/host.h"
+#include "admin/session/tcp_ports.h"
 
 extern char** environ;
 
@@ -77,6 +78,7 @@ Context process_context(std::string name, std::vector<std::string> args) {
       context.environment.emplace(text.substr(0, equals), text.substr(equals + 1));
   }
   context.now = [] { return host_now(); };
+  context.try_ports = try_connections;
   context.open = [paths = context.paths, client = context.name](const SessionChoice& choice) {
     return open_session(choice, paths, client);
   };

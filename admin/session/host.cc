@@ -2,8 +2,10 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <pwd.h>
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/timex.h>
@@ -15,7 +17,12 @@
 #include <cstring>
 #include <ctime>
 #include <filesystem>
+#include <future>
+#include <memory>
+#include <system_error>
+#include <thread>
 
+#include "admin/session/tcp_ports.h"
 #include "base/os/fd.h"
 #include "base/text.h"
 
@@ -196,6 +203,45 @@ ipc::Identity identity_named(const std::string& user) {
   const auto uid = numbers("-u");
   return uid.size() == 1 && uid.front() != 0 ? ipc::identity_of(uid.front(), numbers("-G"))
                                              : ipc::Identity{user};
+}
+
+Result<void> try_connection(const std::string& host, unsigned port) {
+  const addrinfo hints{.ai_socktype = SOCK_STREAM};
+  addrinfo* first = nullptr;
+  if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &first) != 0)
+    return fail(Errc::kNotFound, "The name {} cannot be resolved", host);
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(first, ::freeaddrinfo);
+  int error = 0;
+  for (const addrinfo* each = list.get(); each != nullptr; each = each->ai_next) {
+    const Fd socket(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const timeval limit{3, 0};
+    ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+    if (::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0) return {};
+    error = errno == EINPROGRESS ? ETIMEDOUT : errno;
+  }
+  return fail(Errc::kIo, "Cannot connect to {} TCP port {}: {}", host, port,
+              std::generic_category().message(error));
+}
+
+std::vector<Result<void>> try_connections(const std::vector<TcpPort>& ports) {
+  constexpr Seconds kPatience{4};
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  std::vector<std::future<Result<void>>> attempts;
+  for (const TcpPort& each : ports) {
+    // A look-up cannot be interrupted, so its thread is left to end by itself.
+    std::packaged_task<Result<void>()> attempt([each] { return try_connection(each.host, each.port); });
+    attempts.push_back(attempt.get_future());
+    std::thread(std::move(attempt)).detach();
+  }
+  std::vector<Result<void>> answers;
+  for (std::size_t i = 0; i < ports.size(); ++i) {
+    if (attempts[i].wait_until(deadline) == std::future_status::ready)
+      answers.push_back(attempts[i].get());
+    else
+      answers.emplace_back(fail(Errc::kTimeout, "No answer from {} TCP port {} within {} s", ports[i].host,
+                                ports[i].port, kPatience.count()));
+  }
+  return answers;
 }
 
 }  // namespace systole::cli

@@ -24,6 +24,63 @@ TEST_F(CommitChecks, ALevelNamesOnlyFenceDevices) {
   run_ok("configure fencing_topology node1: f");
 }
 
+// Nothing is contacted: the trial connections are the test's own.
+TEST_F(CommitChecks, ANewRemoteNodeIsTried) {
+  Words tried;
+  const auto commit = [&](const std::string& line) {
+    tried.clear();
+    cli::Context c = context(*split_words("-F " + line));
+    c.try_ports = [&](const std::vector<cli::TcpPort>& ports) {
+      std::vector<Result<void>> answers;
+      for (const cli::TcpPort& each : ports) {
+        tried.push_back(fmt::format("{}:{}", each.host, each.port));
+        answers.push_back(each.host == "up" ? Result<void>() : fail(Errc::kIo, "No answer"));
+      }
+      return answers;
+    };
+    EXPECT_EQ(crm_tool(c), 0) << line << console_.all;
+    return console_.all;
+  };
+  commit("configure primitive filed ocf:pacemaker:remote");
+  EXPECT_EQ(tried, Words());
+  live_ = true;
+  EXPECT_THAT(commit("configure primitive far ocf:pacemaker:remote"),
+              testing::HasSubstr("WARNING: far: No answer. The cluster fences"));
+  EXPECT_EQ(tried, Words{"far:3121"});
+  EXPECT_THAT(commit("resource param far set server up"), testing::Not(testing::HasSubstr("fences")));
+  EXPECT_EQ(tried, Words{"up:3121"});
+  commit("resource param far set port 4000");
+  EXPECT_EQ(tried, Words{"up:4000"});
+  for (const char* line : {"resource param far set reconnect_interval 60s", "resource stop far",
+                           "configure primitive later ocf:pacemaker:remote meta target-role=Stopped"}) {
+    commit(line);
+    EXPECT_EQ(tried, Words()) << line;
+  }
+  commit("resource start later");
+  EXPECT_EQ(tried, Words{"later:3121"});
+}
+
+TEST_F(CommitChecks, ControlPortsThatMayCollideAreNamedOnce) {
+  const auto bundle = [&](const char* id, const char* network) {
+    run_ok(fmt::format("configure primitive in-{} Dummy", id));
+    return run_ok(
+        fmt::format("-F configure bundle {0} podman image=x network {1} primitive in-{0}", id, network));
+  };
+  const auto quiet = testing::Not(testing::HasSubstr("control port"));
+  EXPECT_THAT(bundle("one", "control-port=3122"), quiet);
+  EXPECT_THAT(bundle("two", "control-port=3122"),
+              testing::HasSubstr("two: its control port 3122 is also that of the bundle one"));
+  EXPECT_THAT(bundle("three", "ip-range-start=192.0.2.10"), quiet);
+  EXPECT_THAT(bundle("four", "ip-range-start=192.0.2.20"), quiet);
+  run_ok("configure colocation apart -inf: one two");
+  EXPECT_THAT(run_ok("configure delete apart"), testing::HasSubstr("control port 3122"));
+  run_ok("configure location members four rule -inf: #kind eq remote");
+  EXPECT_THAT(
+      run_ok("-F configure primitive far ocf:pacemaker:remote"),
+      testing::AllOf(testing::HasSubstr("three: its control port 3121 is also that of systole-remote on far"),
+                     testing::Not(testing::HasSubstr("four:"))));
+}
+
 TEST_F(CommitChecks, DatesThatNeverMatchAreErrors) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"spec hours=25-99", "l: date spec hours=25-99 never matches: hours go from 0 to 23"},

@@ -11,6 +11,7 @@
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"
+#include "admin/session/tcp_ports.h"
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/keys/key_file.h"
 #include "cli/crm/bootstrap/network.h"
@@ -175,7 +176,7 @@ class LocalHost final : public Host {
     return named(control_service(kRemoteUnit, action));
   }
   Result<void> connect(const std::string& host, unsigned port) override {
-    return named(try_connection(host, port));
+    return named(cli::try_connection(host, port));
   }
   Result<RemoteNodeState> remote_node(const std::string& name) override {
     return context_.cluster()

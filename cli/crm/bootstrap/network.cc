@@ -100,20 +100,6 @@ Result<void> send_datagram(const Endpoint& to, const std::string& text) {
   return {};
 }
 
-Result<void> try_connection(const std::string& host, unsigned port) {
-  const AddressList list = look_up({host, port}, 0);
-  if (!list) return fail(Errc::kNotFound, "The name {} cannot be resolved", host);
-  int error = 0;
-  for (const addrinfo* each = list.get(); each != nullptr; each = each->ai_next) {
-    const Fd socket(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    const timeval limit{3, 0};
-    ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-    if (::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0) return {};
-    error = errno == EINPROGRESS ? ETIMEDOUT : errno;
-  }
-  return fail(Errc::kIo, "Cannot connect to {} TCP port {}: {}", host, port, std::strerror(error));
-}
-
 Result<void> UdpListener::listen(const std::vector<Endpoint>& endpoints) {
   sockets_.clear();
   std::vector<Fd> sockets;

@@ -25,7 +25,4 @@ class UdpListener {
   std::vector<Fd> sockets_;
 };
 
-// Opens a TCP connection to one of the host's addresses, and closes it again.
-Result<void> try_connection(const std::string& host, unsigned port);
-
 }  // namespace systole::crm::bootstrap
