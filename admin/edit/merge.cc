@@ -122,7 +122,7 @@ class Merge {
 
   void removed(pugi::xml_node old, pugi::xml_node live) {
     if (!live) return;
-    if (!same_tree(old, live))
+    if (!cib::tree::same_elements(old, live, false))
       conflicts.push_back(
           {object_of(old), fmt::format("{} was deleted or moved here and changed meanwhile", name(old))});
     else

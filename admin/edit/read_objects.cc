@@ -11,6 +11,7 @@
 #include "admin/language/xml.h"
 #include "cib/document/nearest.h"
 #include "cib/schema/upgrade.h"
+#include "cib/tree/marks.h"
 
 namespace systole::crm {
 namespace {
@@ -143,7 +144,10 @@ ReadObjects read_objects(std::string_view text, bool xml, const Configuration* c
     reader.read_text(*decoded);
   else
     return {{}, {decoded.error().message}, {}};
-  return reader.take();
+  ReadObjects read = reader.take();
+  // A text from cibadmin or crmsh may have marks, but only a command sets one.
+  for (const Object& object : read.objects) cib::tree::remove_marks(object.node());
+  return read;
 }
 
 Result<void> add_monitor(pugi::xml_node primitive, std::string_view target, std::string_view times,

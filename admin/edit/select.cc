@@ -7,6 +7,7 @@
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
+#include "cib/tree/marks.h"
 
 namespace systole::crm {
 namespace {
@@ -109,6 +110,7 @@ std::string as_xml(const WorkingCopy& copy, const Nodes* objects) {
           .append_copy(object);
     }
   }
+  cib::tree::remove_marks(cib);
   return "<?xml version=\"1.0\" ?>\n" + print(cib);
 }
 

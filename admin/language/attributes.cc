@@ -5,6 +5,7 @@
 #include "admin/language/xml.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
+#include "cib/tree/marks.h"
 
 namespace systole::crm {
 namespace {
@@ -100,6 +101,7 @@ void set_nvpair(pugi::xml_node set, std::string_view name, std::string_view valu
     return;
   }
   set_attr(pair, "value", value);
+  cib::tree::remove_stale_marks(pair);
 }
 
 Result<pugi::xml_node> parse_set(Cursor& c, pugi::xml_node parent, std::string_view element,

@@ -11,6 +11,7 @@
 #include "admin/language/rules.h"
 #include "admin/language/text.h"
 #include "admin/language/xml.h"
+#include "cib/tree/marks.h"
 
 namespace systole::crm {
 namespace {
@@ -389,11 +390,12 @@ bool says_all(const std::string& text, pugi::xml_node object, const Kind& kind) 
 
 std::string xml_text(pugi::xml_node object, bool one_line) {
   pugi::xml_document wrapped;
-  if (const Kind* kind = kind_of(object); kind != nullptr && kind->keyword == "op_defaults") {
-    // By itself it would be read as one of rsc_defaults.
-    add_child(wrapped, kind->section).append_copy(object);
-    object = wrapped.document_element();
-  }
+  const Kind* kind = kind_of(object);
+  // By itself, a set of op_defaults would be read as one of rsc_defaults.
+  (kind != nullptr && kind->keyword == "op_defaults" ? add_child(wrapped, kind->section) : wrapped.root())
+      .append_copy(object);
+  object = wrapped.document_element();
+  cib::tree::remove_marks(object);
   std::ostringstream out;
   object.print(out, "  ", pugi::format_default | pugi::format_no_declaration);
   std::string text = "xml " + out.str();
@@ -432,7 +434,8 @@ std::string format_object(pugi::xml_node object, const FormatOptions& options) {
       formatter == nullptr ? std::nullopt : formatter(object, kind->keyword, options.referenced);
   const std::string text = parts ? join(*parts, options.one_line ? " " : " \\\n\t") : "";
   if (!parts || !says_all(text, object, *kind)) return xml_text(object, options.one_line);
-  const Words comments = comments_of(object);
+  Words comments = comments_of(object);
+  std::erase_if(comments, cib::tree::is_mark);
   return comments.empty() ? text : join(comments, "\n") + '\n' + text;
 }
 

@@ -2,11 +2,13 @@
 #include "admin/changes/forecast.h"
 #include "admin/changes/move_obstacle.h"
 #include "admin/operations/guest_moves.h"
+#include "admin/operations/marked.h"
 #include "admin/operations/operations.h"
 #include "admin/session/document_session.h"
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/tree/marks.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 
@@ -42,12 +44,6 @@ Words guests_on(const std::string& host, const cib::Document& document, WallTime
   for (const pengine::NodeStatus& node : status.nodes)
     if (equal_ignoring_case(node.host, host)) names.push_back(node.name);
   return names;
-}
-
-bool has_expired(pugi::xml_node constraint, WallTime now) {
-  const auto end = cib::rules::read_date(attr(constraint.child("rule").child("date_expression"), "end"),
-                                         local_time(now).utc_offset);
-  return end && end->seconds < epoch_seconds(now);
 }
 
 // Those that place the same thing as the resource's own, under whatever name they were made.
@@ -142,6 +138,9 @@ void replace_moves(const Ban& request, const std::string& id, const std::functio
     if (attr(old, "id") != id && (ends(old) || (!is_preference(old) && concerns_node(old, request.node))))
       old.parent().remove_child(old);
   put_location(request, id, now, change.configuration(), promotion);
+  if (request.marked)
+    cib::tree::add_mark(
+        change.configuration().section("constraints").find_child_by_attribute("id", id.c_str()));
   change.tell(request.lifetime ? fmt::format("It expires at {}; `crm resource clear {}` ends it earlier",
                                              end_text(*request.lifetime, now), request.resource)
                                : fmt::format("It stays until `crm resource clear {}`", request.resource));
@@ -210,26 +209,26 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   }
   change.tell(fmt::format("Move constraint created for {}{} {} {}", handover ? "the primary of " : "", id,
                           away ? "away from" : "to", *node));
-  if (const auto* moved = cli::find_status(status.resources, object_id(whole));
-      name_of(whole) == "bundle" && moved != nullptr && moved->promotable && !away && !handover &&
-      !request.promoted)
+  const auto* moved = cli::find_status(status.resources, object_id(whole));
+  const bool draws_primary = moved != nullptr && moved->promotable && !away;
+  const bool places_container = name_of(whole) == "bundle" && !handover && !request.promoted;
+  if (draws_primary && places_container)
     change.tell("It places a container. To move the primary, name a replica instead of a host");
-  const Ban place{handover ? object_id(whole) : id, *node, request.lifetime, request.promoted || handover};
+  const Ban place{handover ? object_id(whole) : id, *node, request.lifetime, request.promoted || handover,
+                  request.marked};
   // A bundle has one preference for its containers, and one for its primary.
   const auto ends = [&](pugi::xml_node old) {
     if (!is_preference(old)) return handover && is_about_primary(old) && concerns_node(old, handover->host);
     return away || name_of(whole) != "bundle" || is_about_primary(old) == place.promoted;
   };
-  if (handover) {
+  if (handover)
     replace_moves(place, handover_id(place.resource, *node), ends, now, change, &handover->score);
-    change.tell(fmt::format(
-        "Until then, {} is promoted whenever its agent gives it a promotion score. Some agents, such as "
-        "redis, do so before a restarted replica has its data, so clear the move soon",
-        *node));
-  } else {
+  else
     replace_moves(place, away ? ban_id(id, *node) : "cli-prefer-" + id, ends, now, change);
-  }
   if (!request.may_stop) change.moved.push_back(object_id(whole));
+  if (draws_primary && !places_container)
+    change.tell(
+        fmt::format("It promotes {} only once: the cluster ends the move before any later promotion", *node));
   if (!request.predicts || !workspace.live() || !has_status(change.copy.mine) ||
       workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
     return {};
@@ -253,8 +252,8 @@ Result<void> add(Workspace& workspace, const Ban& request, Change& change) {
   return node_meant(change, request.resource, request.node, now).map([&](const std::string& node) {
     change.tell(fmt::format("Ban constraint created for {} to {}", request.resource, node));
     replace_moves(
-        {request.resource, node, request.lifetime, request.promoted}, ban_id(request.resource, node),
-        [](pugi::xml_node) { return false; }, now, change);
+        {request.resource, node, request.lifetime, request.promoted, request.marked},
+        ban_id(request.resource, node), [](pugi::xml_node) { return false; }, now, change);
   });
 }
 

@@ -1,6 +1,7 @@
 // Defines and deletes objects. Both are done whole or not at all, so a working copy stays usable.
 #include "admin/edit/attribute_sets.h"
 #include "admin/language/attributes.h"
+#include "admin/operations/marked.h"
 #include "admin/operations/operations.h"
 #include "admin/state/running.h"
 #include "base/text.h"
@@ -118,6 +119,7 @@ Result<void> add(Workspace& workspace, const PutObjects& request, Change& change
     });
   }
   keep_own_properties(change.configuration(), configuration);
+  carry_marks(change.configuration(), configuration);
   change.copy.mine = std::move(attempt);
   for (const auto& object : read.objects) note_origin(change.copy, object, line_of(object));
   for (const std::string& text : *also) change.tell(text);

@@ -2,6 +2,7 @@
 
 #include "admin/changes/dropped.h"
 #include "admin/changes/patch.h"
+#include "admin/operations/marked.h"
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
@@ -19,12 +20,18 @@ Result<cli::DroppedChange> dropped_change(Workspace& workspace, const std::strin
   return *found;
 }
 
+Result<void> set_by_command(Workspace& workspace, const SetValue& request, Change& change) {
+  return set_value(request, local_time(workspace.context().now()), change).map([&](const auto&) {
+    mark_value(request, change.configuration());
+  });
+}
+
 // In one commit, so that resources do not move from one of the nodes to the next.
 Result<void> set_on_nodes(Workspace& workspace, Change& change, const Words& nodes, const char* name,
                           const char* value) {
   for (const auto& node : nodes) {
-    const auto done = set_value({.of = SetValue::Of::kNode, .owner = node, .name = name, .value = value},
-                                local_time(workspace.context().now()), change);
+    const auto done = set_by_command(
+        workspace, {.of = SetValue::Of::kNode, .owner = node, .name = name, .value = value}, change);
     if (!done) return fail(done.error());
   }
   return {};
@@ -74,12 +81,13 @@ Words without_tags(const Configuration& configuration, const Words& ids) {
 Result<void> add(Workspace& workspace, const SetMeta& request, Change& change) {
   const auto members = request.clear_members ? SetValue::Members::kRemoved : SetValue::Members::kKept;
   for (const auto& id : without_tags(change.configuration(), request.resources)) {
-    const auto done = set_value({.owner = id,
-                                 .element = "meta_attributes",
-                                 .name = request.name,
-                                 .value = request.value,
-                                 .members = members},
-                                local_time(workspace.context().now()), change);
+    const auto done = set_by_command(workspace,
+                                     {.owner = id,
+                                      .element = "meta_attributes",
+                                      .name = request.name,
+                                      .value = request.value,
+                                      .members = members},
+                                     change);
     if (!done) return fail(done.error());
   }
   return {};
@@ -133,11 +141,10 @@ Result<void> add(Workspace& workspace, const Fence& request, Change& change) {
 }
 
 Result<void> add(Workspace& workspace, const ClusterMaintenance& request, Change& change) {
-  return set_value({.of = SetValue::Of::kCluster,
-                    .name = "maintenance-mode",
-                    .value = request.on ? "true" : "false"},
-                   local_time(workspace.context().now()), change)
-      .map([](const auto&) {});
+  return set_by_command(
+      workspace,
+      {.of = SetValue::Of::kCluster, .name = "maintenance-mode", .value = request.on ? "true" : "false"},
+      change);
 }
 
 Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change) {

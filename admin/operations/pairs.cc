@@ -6,6 +6,7 @@
 #include "cib/document/aliases.h"
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
+#include "cib/tree/marks.h"
 
 namespace systole::crm {
 namespace {
@@ -164,6 +165,7 @@ pugi::xml_node write_pair(const Attribute& attribute, const std::string& value, 
   for (const pugi::xml_node alias : cib::pairs_of_option(pair.parent(), attribute.name))
     if (alias.attribute("id-ref").empty() && (attribute.pair.empty() || alias == pair))
       set_attr(alias, "value", value);
+  cib::tree::remove_stale_marks(pair);
   return pair;
 }
 

@@ -183,7 +183,10 @@ void put_object(Objects configuration, const PlacedPart& placed) {
 }
 
 pugi::xml_node counterpart(pugi::xml_node parent, pugi::xml_node old) {
-  return parent.find_child_by_attribute(old.name(), "id", old.attribute("id").value());
+  return parent.find_child([&](pugi::xml_node child) {
+    return child.type() == pugi::node_element && name_of(child) == name_of(old) &&
+           attr(child, "id") == attr(old, "id") && attr(child, "id-ref") == attr(old, "id-ref");
+  });
 }
 
 pugi::xml_node insert_in_place(pugi::xml_node parent, pugi::xml_node old) {

@@ -4,6 +4,7 @@
 #include "admin/state/running.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {
@@ -54,15 +55,25 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
   if (prefers && is_there && !call.force)
     return call.answer.fail(exit_status::kExists,
                             fmt::format("{} is already active on {}", call.resource, call.node));
-  crm::Ban ban{crm::object_id(resource), call.node, std::nullopt, call.parsed.has("promoted")};
+  crm::Ban ban{crm::object_id(resource), call.node, std::nullopt, call.parsed.has("promoted"), false};
   if (const std::string text = call.parsed.value("lifetime"); !text.empty()) {
     const auto lifetime = crm::parse_lifetime(text);
     if (!lifetime) return call.answer.fail(exit_status::kUsage, lifetime.error().message);
     ban.lifetime = *lifetime;
   }
   std::vector<crm::Operation> requests;
+  // The constraints are those of Pacemaker's tool. Only the move of a primary in a running cluster gets a
+  // mark, by which the DC ends it before it can promote a copy without data.
+  const auto* whole = find_status(status.resources, crm::object_id(crm::moved_whole(resource)));
+  const bool marked = whole != nullptr && whole->promotable && call.session.place() == Session::Place::kLive;
   if (prefers)
-    requests.emplace_back(crm::Move{ban.resource, call.node, ban.lifetime, true, ban.promoted, false});
+    requests.emplace_back(crm::Move{.resource = ban.resource,
+                                    .node = call.node,
+                                    .lifetime = ban.lifetime,
+                                    .force = true,
+                                    .promoted = ban.promoted,
+                                    .predicts = false,
+                                    .marked = marked});
   const bool bans = !prefers || (call.force && present && !is_there);
   if (bans && (moves || call.node.empty())) ban.node = *present;
   if (bans) requests.emplace_back(ban);

@@ -42,6 +42,20 @@ def configuration_as_code(suite, lab, cluster):
         again = apply(lab, CONFIGURATION)
         expect(not again["changed"] and len(again["kept"]) == 2, again)
         expect(shell(lab, "cibadmin -Q -n | grep -o ' epoch=\"[0-9]*'") == before, "there is a new version")
+    with suite.step("it keeps the stop, the move and the maintenance that commands have set, unless it is told to end them"):
+        shell(lab, "crm -w resource stop copy; crm -w resource move web n1; crm maintenance on")
+        again = apply(lab, CONFIGURATION + "property maintenance-mode=false\n")
+        expect(not again["changed"] and len(again["marked"]) == 3, again)
+        # Another tool ends the maintenance, and begins one of its own.
+        shell(lab, "for on in false true; do crm_attribute -n maintenance-mode -v $on; crm_resource --wait; done")
+        again = apply(lab, CONFIGURATION)
+        expect(again["changed"] and len(again["marked"]) == 2 and "maintenance" not in shell(lab, "crm configure show"), again)
+        expect(apply(lab, CONFIGURATION, "--end-marked")["marked"] == [], "something is still kept")
+        cluster.wait("n1", lambda v: v.running_on("web") == ["n2"] and v.running_on("copy"), 30, "all is as in the file")
+    with suite.step("a dry run warns of a new remote node that does not answer"):
+        done = lab.exec("n1", "crm", "configure", "apply", "--dry-run", "-", check=True,
+                        input=CONFIGURATION + "primitive far ocf:pacemaker:remote params server=127.0.0.1 port=9\n")
+        expect("far: Cannot connect to 127.0.0.1 TCP port 9" in done.stderr, done.stderr)
 
 
 def failures(suite, lab):

@@ -9,9 +9,11 @@
 #include "admin/edit/put_objects.h"
 #include "admin/edit/runtime_state.h"
 #include "admin/language/xml.h"
+#include "admin/operations/marked.h"
 #include "admin/session/host.h"
 #include "admin/state/directors.h"
 #include "base/text.h"
+#include "cib/tree/marks.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/consent.h"
 #include "report/format/json_line.h"
@@ -22,7 +24,7 @@ namespace {
 
 struct ApplyRequest {
   std::string file;
-  bool xml = false, dry_run = false, prune = false, delete_running = false, json = false;
+  bool xml = false, dry_run = false, prune = false, delete_running = false, end_marked = false, json = false;
 };
 
 std::optional<ApplyRequest> parse_apply(const Words& args) {
@@ -34,6 +36,8 @@ std::optional<ApplyRequest> parse_apply(const Words& args) {
       request.dry_run = true;
     else if (word == "--prune")
       request.prune = true;
+    else if (word == "--end-marked")
+      request.end_marked = true;
     else if (word == "--delete-running")
       request.delete_running = true;
     else if (word == "--output-as=json" || word == "--output-as=text")
@@ -52,6 +56,7 @@ std::optional<ApplyRequest> parse_apply(const Words& args) {
 struct Remarks {
   Words kept;                           // What stays although the file lacks it.
   Words not_applied;                    // Agents' state that stays although the file has another value.
+  std::vector<KeptMark> marked;
   std::vector<ObjectChange> reordered;  // Sections whose sets change their order.
 };
 
@@ -110,7 +115,14 @@ Notes undefined_references(const Change& change, const std::vector<Object>& obje
   return notes;
 }
 
-Words keep_runtime_state(const Configuration& before, const Configuration& after) {
+// Whether a node's marked maintenance stays has been decided already.
+Words keep_runtime_state(const cib::Document& live, const Configuration& after) {
+  const cib::Document unmarked = live.clone();
+  const Configuration before(unmarked.root());
+  walk(before.section("nodes"), [](pugi::xml_node set) {
+    for (const pugi::xml_node pair : elements(set))
+      if (cib::tree::has_mark(pair)) set.remove_child(pair);
+  });
   Words kept = keep_node_attributes(before, after);
   for (const DirectorResource& director :
        director_resources(before, {}).value_or(std::vector<DirectorResource>()))
@@ -132,6 +144,24 @@ Result<void> keep_what_agents_wrote(Change& change, Remarks& remarks) {
     remarks.kept.push_back(each.part.description());
   }
   return {};
+}
+
+// Takes the marked moves out of what the file replaces or deletes. Returns them by id, unless the file has
+// the same.
+std::map<std::string, KeptMark> spare_marked_moves(const Configuration& live, WallTime now, PutObjects& put) {
+  std::map<std::string, KeptMark> spared;
+  std::vector<Object>& objects = put.read.objects;
+  for (const pugi::xml_node move : marked_moves(live, now)) {
+    const std::string id = object_id(move);
+    const auto given =
+        std::ranges::find(objects, id, [](const Object& object) { return replacement_key(object.node()); });
+    const bool is_lacking = given == objects.end();
+    if (!is_lacking && same_definition(given->node(), move)) continue;
+    if (!is_lacking) objects.erase(given);
+    std::erase(put.replaced, id);
+    spared[id] = {"constraint " + id, fmt::format("crm resource clear {}", attr(move, "rsc")), is_lacking};
+  }
+  return spared;
 }
 
 // The change that makes `live` equal to the text.
@@ -158,6 +188,8 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
     const bool stays = !request.prune && !named.contains(replacement_key(object)) && is_foreign_set(object);
     (stays ? spared : put.replaced).push_back(replacement_key(object));
   }
+  std::map<std::string, KeptMark> moves;
+  if (!request.end_marked) moves = spare_marked_moves(Configuration(live.root()), shell.context().now(), put);
   auto change = prepare(shell, std::move(live), operation);
   if (!change || refuses(change->notes)) return change;
   std::ranges::move(undefined_references(*change, objects), std::back_inserter(change->notes));
@@ -165,7 +197,11 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
   for (const std::string& id : spared)
     if (after.find(id)) remarks.kept.push_back("set of properties " + id);
   strip_nodes(after, objects, request.prune);
-  if (!request.prune) std::ranges::move(keep_runtime_state(before, after), std::back_inserter(remarks.kept));
+  if (!request.end_marked) remarks.marked = keep_marked_values(before, after);
+  for (const auto& [id, move] : moves)
+    if (after.find(id)) remarks.marked.push_back(move);
+  if (!request.prune)
+    std::ranges::move(keep_runtime_state(change->copy.base, after), std::back_inserter(remarks.kept));
   if (auto kept = keep_what_agents_wrote(*change, remarks); !kept) return fail(kept.error());
   remarks.reordered = order_sets(after, objects);
   keep_cluster_properties(before, after);
@@ -189,6 +225,11 @@ std::string outcome_json(const WorkingCopy& copy, const ApplyRequest& request, c
                             {"after", definition(change.after)}};
   });
   json["kept"] = remarks.kept;
+  for (const KeptMark& each : remarks.marked)
+    if (each.is_lacking) json["kept"].push_back(each.description);
+  json["marked"] = cli::json_array(remarks.marked, [](const KeptMark& each) {
+    return cli::OrderedJson{{"what", each.description}, {"ended_by", each.ended_by}};
+  });
   json["not_applied"] = remarks.not_applied;
   json["transition"] = nullptr;
   if (predictable)
@@ -214,14 +255,21 @@ std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyReque
     text += fmt::format("Kept, although the file lacks it: {}\n", cli::printable(what));
   for (const std::string& what : remarks.not_applied)
     text += fmt::format("Not applied, because an agent writes it: {}\n", cli::printable(what));
+  for (const KeptMark& each : remarks.marked)
+    text += cli::printable(fmt::format("Kept, because a command has set it: {}; `{}` ends it",
+                                       each.description, each.ended_by)) +
+            '\n';
+  Words differences;
+  if (!remarks.not_applied.empty()) differences.emplace_back("what agents write");
+  if (!remarks.marked.empty()) differences.emplace_back("what commands have set");
+  const std::string differs = "still differs from the file in " + join(differences, " and ");
   // Scripts read the first word of the last line.
-  const bool whole = remarks.not_applied.empty();
   if (!copy.changed())
-    return text + (whole ? "unchanged: the cluster already has this configuration\n"
-                         : "unchanged: the cluster still differs from the file in what agents write\n");
+    return text + fmt::format("unchanged: the cluster {}\n",
+                              differences.empty() ? "already has this configuration" : differs);
   if (request.dry_run) return text + "would change: nothing was committed\n";
   return text + fmt::format("changed: the configuration was committed{}\n",
-                            whole ? "" : ", but still differs from the file in what agents write");
+                            differences.empty() ? "" : ", but " + differs);
 }
 
 bool would_commit(Shell& shell, const WorkingCopy& copy, Scrutiny scrutiny) {

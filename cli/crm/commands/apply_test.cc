@@ -46,9 +46,125 @@ TEST_F(ApplyTest, WhateverWasChangedByHandIsUndone) {
         "configure delete near", "node attribute node1 set rack 8", "configure op_defaults timeout=60s",
         "configure modgroup g remove b"}) {
     run_ok(command);
-    EXPECT_THAT(apply(kFile), HasSubstr("\nchanged: ")) << command;
+    EXPECT_THAT(apply(kFile, "--end-marked"), HasSubstr("\nchanged: ")) << command;
     EXPECT_EQ(shown(), wanted) << command;
   }
+}
+
+// Each file lacks the values, or has the ordinary ones.
+TEST_F(ApplyTest, WhatACommandHasSetStaysUntilItIsEnded) {
+  const std::string ordinary =
+      "property maintenance-mode=false stonith-enabled=false\nnode node1 attributes maintenance=off rack=7\n"
+      "primitive a Dummy meta target-role=Started is-managed=true maintenance=false op monitor interval=10s\n"
+      "primitive b Dummy\ngroup g a b\nlocation cli-prefer-g g role=Started inf: node1\n";
+  for (const std::string& file : {std::string(kFile), ordinary})
+    for (const char* command :
+         {"maintenance on", "node maintenance node1", "node maintenance node2", "resource maintenance a",
+          "resource maintenance g", "resource unmanage a", "resource stop a", "resource stop b",
+          "resource stop g", "resource move g node2", "resource move g node2 PT1H", "resource ban g node2"}) {
+      SCOPED_TRACE(command + ("\n" + file));
+      apply(file, "--prune --end-marked");
+      const std::string wanted = shown();
+      run_ok(command);
+      const std::string set = document_->serialize();
+      for (const char* options : {"", "--dry-run", "--prune"}) {
+        EXPECT_THAT(apply(file, options),
+                    testing::AllOf(
+                        testing::StartsWith("Kept, because a command has set it: "),
+                        HasSubstr("\nunchanged: the cluster still differs from the file in what commands")));
+        EXPECT_EQ(document_->serialize(), set);
+      }
+      // Also while its object changes.
+      std::string other = file + "property batch-limit=3\nnode node2 attributes row=1\n";
+      other.replace(other.find("interval=10s"), 12, "interval=20s");
+      EXPECT_THAT(apply(other), testing::AllOf(HasSubstr("Kept, because"), HasSubstr("\nchanged: ")));
+      EXPECT_THAT(apply(other), testing::AllOf(HasSubstr("Kept, because"), HasSubstr("\nunchanged: ")));
+      apply(file, "--prune");
+      EXPECT_THAT(apply(file, "--end-marked"),
+                  testing::AllOf(Not(HasSubstr("Kept")), HasSubstr("\nchanged: ")));
+      EXPECT_EQ(shown(), wanted);
+    }
+}
+
+TEST_F(ApplyTest, JsonNamesWhatIsMarked) {
+  const std::string file = std::string(kFile) + "property maintenance-mode=false\n";
+  apply(file);
+  for (const char* command : {"maintenance on", "resource stop g", "resource ban g node2"}) run_ok(command);
+  const auto json = nlohmann::json::parse(apply(file, "--dry-run --output-as=json"));
+  EXPECT_EQ(json["changed"], false);
+  EXPECT_EQ(json["kept"].dump(), R"(["meta attribute target-role of g","constraint cli-ban-g-on-node2"])");
+  EXPECT_EQ(json["marked"], nlohmann::json::parse(R"([
+      {"what": "property maintenance-mode", "ended_by": "crm maintenance off"},
+      {"what": "meta attribute target-role of g", "ended_by": "crm resource start g"},
+      {"what": "constraint cli-ban-g-on-node2", "ended_by": "crm resource clear g"}])"));
+}
+
+TEST_F(ApplyTest, AMarkIsNotShownAndOutlastsAnEdit) {
+  apply(kFile);
+  for (const char* command : {"resource stop a", "resource move g node2"}) run_ok(command);
+  EXPECT_THAT(document_->serialize(), HasSubstr(R"(<nvpair id="a-meta_attributes-target-role")"));
+  EXPECT_THAT(shown(), HasSubstr("location cli-prefer-g g role=Started inf: node2\n"));
+  for (const char* command :
+       {"configure show", "configure show xml", "configure save -", "configure save xml -"})
+    EXPECT_THAT(run_ok(command), Not(HasSubstr("systole-mark"))) << command;
+  for (const Words& form : {Words(), Words{"xml"}})
+    EXPECT_EQ(edit(form, [](std::string& text) { text.insert(text.find("10s"), "1"); }), 0);
+  EXPECT_THAT(apply(kFile),
+              testing::AllOf(HasSubstr("target-role of a"), HasSubstr("constraint cli-prefer-g")));
+}
+
+TEST_F(ApplyTest, AMarkDoesNotStandForAValueThatWasWrittenLater) {
+  const std::string stopped = std::string(kFile) + "primitive c Dummy meta target-role=Stopped\n";
+  const std::string started = std::string(kFile) + "primitive c Dummy\n";
+  const auto expect_ended = [&](const char* why) {
+    EXPECT_THAT(apply(started), Not(HasSubstr("Kept"))) << why;
+    EXPECT_THAT(shown(), testing::AllOf(Not(HasSubstr("Stopped")), Not(HasSubstr("maintenance")),
+                                        Not(HasSubstr("cli-"))))
+        << why;
+  };
+  apply(started);
+  for (const char* command :
+       {"resource stop c", "resource start c", "resource meta c set target-role Stopped"})
+    run_ok(command);
+  expect_ended("a meta attribute");
+  for (const char* command : {"maintenance on", "configure property maintenance-mode=false",
+                              "configure property maintenance-mode=true"})
+    run_ok(command);
+  expect_ended("a property");
+  for (const char* command : {"resource stop c", "resource start c"}) run_ok(command);
+  apply(stopped);
+  expect_ended("apply");
+  run_ok("resource move c node2");
+  EXPECT_EQ(edit({"cli-prefer-c"}, [](std::string& text) { text.replace(text.find("node2"), 5, "node1"); }),
+            0);
+  expect_ended("an edit");
+  for (const char* command : {"resource stop c", "resource move c node2"}) run_ok(command);
+  const std::string backup = document_->serialize();
+  apply(started, "--end-marked");
+  apply(backup);
+  expect_ended("a backup with marks");
+}
+
+TEST_F(ApplyTest, MembersInheritTheStopOfAGroupThatTheFileDissolves) {
+  apply("property stonith-enabled=false\nprimitive a Dummy\nprimitive b Dummy\ngroup g a b\n");
+  run_ok("resource stop g");
+  const std::string renamed =
+      "property stonith-enabled=false\nprimitive a Dummy\nprimitive b Dummy\ngroup h a b\n";
+  EXPECT_THAT(apply(renamed), HasSubstr("target-role of b; `crm resource start b` ends it"));
+  EXPECT_THAT(run_ok("configure show a"), HasSubstr("target-role=Stopped"));
+  EXPECT_THAT(apply(renamed), HasSubstr("\nunchanged: "));
+}
+
+TEST_F(ApplyTest, AnExpiredMoveAndTheMoveOfADeletedResourceAreNotKept) {
+  apply(std::string(kFile) + "primitive c Dummy\n");
+  for (const char* command : {"resource move g node2 PT1H", "resource ban c node2", "resource stop c"})
+    run_ok(command);
+  console_.input_text = kFile;
+  cli::Context later = context({"configure", "apply", "-"});
+  later.now = [now = later.now()] { return now + std::chrono::hours(2); };
+  EXPECT_EQ(crm_tool(later), 0);
+  EXPECT_THAT(console_.all, Not(HasSubstr("Kept")));
+  EXPECT_THAT(shown(), Not(HasSubstr("cli-")));
 }
 
 TEST_F(ApplyTest, WhatWasWrittenWhileTheClusterRanStaysUnlessItIsPruned) {

@@ -208,6 +208,43 @@ TEST_F(SetValues, AHostThatIsNamedAfterABundleIsNoReplica) {
   EXPECT_EQ(constraints(), "location cli-ban-inner-on-box-host box role=Started -inf: box-host\n");
 }
 
+TEST_F(SetValues, TheRightToOneAttributeIsEnoughToMarkIt) {
+  crm("configure\nprimitive c Dummy\nrole operator read xpath:/cib write "
+      "xpath:\"//resources//meta_attributes/nvpair[@name='target-role']\" write type:rsc_location\n"
+      "acl_target carol operator\nproperty enable-acl=true\n");
+  const std::string file = crm("configure show");
+  for (const char* command : {"stop c", "start c", "stop c", "move c node2"})
+    crm(fmt::format("resource {}", command), 0, "carol");
+  crm("resource unmanage c", 1, "carol");
+  std::ofstream(path("file")) << file;
+  EXPECT_THAT(
+      crm("configure apply " + path("file")),
+      AllOf(HasSubstr("target-role of c"), HasSubstr("constraint cli-prefer-c"), HasSubstr("unchanged: ")));
+}
+
+TEST_F(SetValues, PacemakersToolsMarkOnlyTheMoveOfAPrimary) {
+  crm("configure\nprimitive s Dummy\nclone ss s meta promotable=true\n");
+  for (const char* line :
+       {"crm_resource -r a -M -N node2", "crm_resource -r dbs -B -N node2",
+        "crm_resource -r db --meta -p target-role -v Stopped", "crm_attribute -n maintenance-mode -v true"})
+    ok(line);
+  EXPECT_THAT(cluster_.document.serialize(), Not(HasSubstr("systole-mark")));
+  ok("crm_resource -r ss -M -N node2 --promoted");
+  EXPECT_THAT(cluster_.document.serialize(), HasSubstr("systole-mark"));
+}
+
+TEST_F(SetValues, WaitingReportsWhatItHasStartedAndDoesNotRun) {
+  crm("configure\nprimitive c Dummy meta target-role=Stopped\nprimitive d Dummy\n"
+      "location nowhere c rule -inf: defined #uname\n");
+  waits_ = [&] { settle(); };
+  const auto warns = HasSubstr("WARNING: c does not run; `crm explain c` says why");
+  EXPECT_THAT(ok("crm -w resource start c"), warns);
+  EXPECT_THAT(ok("crm -w resource start c"), warns);
+  for (const char* line : {"resource stop d", "resource start d", "resource stop dbs", "resource start db",
+                           "configure primitive e Dummy"})
+    EXPECT_THAT(ok(fmt::format("crm -w {}", line)), Not(HasSubstr("does not run"))) << line;
+}
+
 TEST_F(SetValues, WaitingReportsWhatFailedMeanwhile) {
   waits_ = [&] {
     settle({{"a", "start", "node1", 0, 1}, {"a", "start", "node2", 0, 1}, {"a", "start", "node3", 0, 1}});

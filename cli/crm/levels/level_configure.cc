@@ -337,16 +337,17 @@ constexpr Command kCommands[] = {
      .run = run_load,
      .args = {Arg::kMethod, Arg::kFile}},
     {.name = "apply",
-     .usage = "[xml] [--dry-run] [--prune] [--delete-running] [--output-as=text|json] <file>",
+     .usage = "[xml] [--dry-run] [--prune] [--end-marked] [--delete-running] [--output-as=text|json] <file>",
      .brief = "make the configuration equal to a file",
      .help =
          "Commits the difference between the file and the cluster in one step, and says whether there was "
          "one. "
          "`-` is standard input. Node attributes that the file does not name are kept, and so are sets of "
          "properties without an option of the cluster. What an agent has written always keeps its present "
-         "value.\n\n"
+         "value. A maintenance, stop, move or ban that a command has set is kept too.\n\n"
          "  --dry-run         only show the difference and the transition\n"
          "  --prune           delete those attributes and sets, but not what an agent has written\n"
+         "  --end-marked      end a maintenance, stop, move or ban that the file does not have\n"
          "  --delete-running  delete resources that still run; the cluster then stops them in any order\n\n"
          "  apply --dry-run /etc/cluster.crm",
      .run = run_apply,

@@ -17,6 +17,7 @@ systole_conf_extra: ""
 
 systole_configuration: ""
 systole_apply_options: []
+systole_end_marked: false
 
 systole_may_stop: []
 systole_wait_seconds: 600

@@ -12,6 +12,7 @@
       ansible.builtin.command:
         argv: >-
           {{ ['systole', 'crm', 'configure', 'apply', '--output-as=json'] + systole_apply_options
+             + (['--end-marked'] if systole_end_marked | bool else [])
              + (['--dry-run'] if ansible_check_mode else []) + ['-'] }}
         stdin: "{{ systole_configuration }}"
       register: systole_applied
@@ -36,3 +37,8 @@
       when: >-
         systole_applied is changed
         or (systole_applied is not skipped and (systole_applied.stdout | from_json).not_applied | default([]) | length > 0)
+
+    - name: Show the maintenance, stops and moves that are kept
+      ansible.builtin.debug:
+        msg: "{{ (systole_applied.stdout | from_json).marked }}"
+      when: systole_applied is not skipped and (systole_applied.stdout | from_json).marked | default([]) | length > 0
