@@ -5,6 +5,7 @@
 #include "base/mutation.h"
 #include "controller/actions.h"
 #include "controller/dc/cluster_properties.h"
+#include "controller/dc/mark_changes.h"
 #include "controller/dc/plan_settings.h"
 #include "controller/dc/stop_failure_changes.h"
 #include "controller/records/attributes.h"
@@ -47,11 +48,11 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
       replica_(replica),
       scheduler_(scheduler),
       effects_(std::move(effects)),
-      stop_failures_(log_, replica,
-                     {[this](cib::Op op, cib::Replica::Done done) {
-                        effects_.submit(as_dc(std::move(op)), std::move(done));
-                      },
-                      [this] { poke(); }}),
+      early_write_(log_, {[this](cib::Op op, cib::Replica::Done done) {
+                            effects_.submit(as_dc(std::move(op)), std::move(done));
+                          },
+                          [this] { poke(); }}),
+      stop_failures_(log_, replica, early_write_),
       graces_(ports.clock->now()),
       runner_(ports, log_, self.node, config, view_, replica, fencing_,
               {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
@@ -124,7 +125,7 @@ void Engine::resign(Phase next) {
   ++generation_;
   pacing_.forget_outdated_plans();
   writes_ = std::make_shared<unsigned>(0);  // Those under way are counted for nobody.
-  stop_failures_.reset();
+  early_write_.reset();
   runner_.drop();
   ports_.timers->cancel(wake_);
   ports_.timers->cancel(recheck_);
@@ -330,7 +331,7 @@ void Engine::on_change(const cib::Change& change) {
       wake_at(ports_.clock->now());
     return;
   }
-  stop_failures_.on_change(change);
+  early_write_.on_change(change);
   const std::string_view client = change.op == nullptr ? std::string_view() : change.op->client;
   if (change.configuration) {
     write_properties();
@@ -399,7 +400,7 @@ void Engine::evaluate() {
   if (runner_.finished()) complete();
   if (phase_ != Phase::kReady && phase_ != Phase::kHolding) return;
   stop_failures_.revise(true, ports_.clock->wall());
-  if (stop_failures_.writing()) return;
+  if (early_write_.writing()) return;
   if (!is_due()) {
     if (idle() && departure_at_) {
       const std::chrono::duration<double> took = ports_.clock->now() - *std::exchange(departure_at_, {});
@@ -486,6 +487,13 @@ void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
   if (!pacing_.accepts_plan(changed_, ports_.clock->now())) return poke();
   if (!stop_failures_.admit(plan, ports_.clock->wall()))
     return due(Changed::kStatus, "a failed stop was recorded");
+  if (MarkChange marks = mark_change(replica_.document(), plan, effects_.local_now());
+      early_write_.write(std::move(marks.op), "the marks of commands")) {
+    for (const std::string& move : marks.ended)
+      log_.notice("The move {} ends, because its resource needs another promotion", move);
+    return due(Changed::kStatus, "the marks of commands were updated");
+  }
+  early_write_.on_plan_admitted();
   begin(std::move(plan));
 }
 
@@ -599,8 +607,8 @@ void Engine::set_recheck(const pengine::Graph& graph) {
 }
 
 bool Engine::idle() const {
-  return phase_ == Phase::kReady && !is_due() && !runner_.awaits_fencing_retry() &&
-         !stop_failures_.writing() && *writes_ == 0;
+  return phase_ == Phase::kReady && !is_due() && !runner_.awaits_fencing_retry() && !early_write_.writing() &&
+         *writes_ == 0;
 }
 
 const char* Engine::state() const {
@@ -626,7 +634,7 @@ Result<void> Engine::check_invariants() const {
   if (!left_unclean_.empty())
     return fail(Errc::kCorrupt, "a successful fencing has left {} unclean", left_unclean_);
   if (acting() && !is_dc) return fail(Errc::kCorrupt, "it acts as DC in a view that has another one");
-  if (!acting() && (is_due() || recheck_ != 0 || stop_failures_.writing()))
+  if (!acting() && (is_due() || recheck_ != 0 || early_write_.writing()))
     return fail(Errc::kCorrupt, "it does not act as DC, but has a DC's work left");
   if (phase_ == Phase::kStandingBy && is_dc && wake_ == 0)
     return fail(Errc::kCorrupt, "it is the DC, and no timer ends its wait for dc-deadtime");
@@ -634,7 +642,7 @@ Result<void> Engine::check_invariants() const {
     return fail(Errc::kCorrupt, "the engine and its runner disagree on whether a transition is running");
   if (phase_ == Phase::kHolding && !is_due())
     return fail(Errc::kCorrupt, "it holds back a plan that is not due");
-  const bool will_look = poked_ || wake_ != 0 || *writes_ > 0 || stop_failures_.writing();
+  const bool will_look = poked_ || wake_ != 0 || *writes_ > 0 || early_write_.writing();
   if ((phase_ == Phase::kReady || phase_ == Phase::kHolding) && is_due() && !will_look)
     return fail(Errc::kCorrupt, "a plan is due, and nothing will make the DC ask for it");
   return {};

@@ -20,6 +20,7 @@
 #include "base/ports.h"
 #include "cib/replica/replica.h"
 #include "controller/dc/dc.h"
+#include "controller/dc/early_write.h"
 #include "controller/dc/graces.h"
 #include "controller/dc/pacing.h"
 #include "controller/dc/plan_reporter.h"
@@ -133,6 +134,7 @@ class Engine {
   const cib::Replica& replica_;
   SchedulerPort& scheduler_;
   Effects effects_;
+  EarlyWrite early_write_;
   StopFailureRecorder stop_failures_;
 
   membership::View view_;

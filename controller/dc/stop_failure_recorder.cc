@@ -9,6 +9,8 @@
 namespace systole::controller {
 namespace {
 
+constexpr const char* kRecordsSubject = "the stop failure records";
+
 // The DC comes last: where only one node is fenced, the cluster keeps its DC.
 std::vector<std::string> fencing_targets(const cib::Document& document, const pengine::Plan& plan) {
   std::vector<std::string> targets;
@@ -23,48 +25,22 @@ std::vector<std::string> fencing_targets(const cib::Document& document, const pe
 
 }  // namespace
 
-StopFailureRecorder::StopFailureRecorder(Logger log, const cib::Replica& replica, Effects effects)
-    : log_(std::move(log)), replica_(replica), effects_(std::move(effects)) {}
+StopFailureRecorder::StopFailureRecorder(Logger log, const cib::Replica& replica, EarlyWrite& writer)
+    : log_(std::move(log)), replica_(replica), writer_(writer) {}
 
 bool StopFailureRecorder::admit(const pengine::Plan& plan, WallTime now) {
   const cib::Document& document = replica_.document();
-  if (writing() || write(record_failed_stops(document, fencing_targets(document, plan)))) return false;
-  tried_.clear();
+  if (writer_.writing() ||
+      writer_.write(record_failed_stops(document, fencing_targets(document, plan)), kRecordsSubject))
+    return false;
   log_blocked(now);
   return true;
 }
 
 void StopFailureRecorder::revise(bool between_transitions, WallTime now) {
-  if (!writing())
-    write(revise_stop_failure_records(replica_.document(), between_transitions, LocalTime(now)));
-}
-
-void StopFailureRecorder::on_change(const cib::Change& change) {
-  if (writing() && change.op != nullptr && change.op->client == kStopFailureClient) written();
-}
-
-void StopFailureRecorder::reset() {
-  writing_.reset();
-  tried_.clear();
-}
-
-bool StopFailureRecorder::write(std::optional<cib::Op> op) {
-  if (!op || !tried_.insert(op->xml + op->xpath).second) return false;
-  writing_ = std::make_shared<bool>();
-  // The answer comes before on_change() only if the change was refused or changed nothing.
-  effects_.submit(std::move(*op),
-                  [this, awaited = std::weak_ptr(writing_)](const Result<cib::Applied>& applied) {
-                    if (awaited.expired()) return;
-                    if (!applied)
-                      log_.error("Could not update the stop failure records: {}", applied.error().message);
-                    written();
-                  });
-  return true;
-}
-
-void StopFailureRecorder::written() {
-  writing_.reset();
-  effects_.resume();
+  if (!writer_.writing())
+    writer_.write(revise_stop_failure_records(replica_.document(), between_transitions, LocalTime(now)),
+                  kRecordsSubject);
 }
 
 void StopFailureRecorder::log_blocked(WallTime now) {

@@ -108,16 +108,12 @@ TEST_F(Bundles, AScoreThatOutlastsThePrimitiveAllowsNoMove) {
   EXPECT_THAT(refused("resource move box box-1"), HasSubstr("box-1 is not running"));
 }
 
-// The worst case: redis gives a replica the score 1 as soon as it runs.
-TEST_F(Bundles, AMoveThatIsNotClearedPromotesARestartedReplicaWithTheLowestScore) {
-  EXPECT_THAT(settled("resource move box box-1"), HasSubstr("before a restarted replica has its data"));
+// The DC ends it: see MarkChanges in controller_test.
+TEST_F(Bundles, AMoveOfThePrimaryIsMarked) {
+  EXPECT_THAT(settled("resource move box box-1"), HasSubstr("It promotes box-1 only once"));
+  EXPECT_THAT(cluster_.document.serialize(), HasSubstr("systole-mark"));
   EXPECT_EQ(item_with(get("overview")["findings"], "kind", "move-constraint").value("remedy", ""),
             "crm resource clear box");
-  settled("node standby box-1\nnode attribute box-1 delete master-db");
-  settled("node online box-1");
-  EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted");
-  settled("node attribute box-1 set master-db 1");
-  EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
 }
 
 TEST_F(Bundles, AMoveOfThePrimaryIsClearedByItsReplicaOrItsHost) {
