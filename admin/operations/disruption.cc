@@ -127,9 +127,7 @@ class DisruptionCheck {
     for (const std::string& node : effects.fenced)
       if (!absent_.contains(node) || leaving_.contains(node))
         add(HarmGrade::kWrong, HarmKind::kUnclean, node, node + " will be fenced because of this");
-    if (restarts())
-      if (const auto possible = check_restart(live_); !possible)
-        result_.refusal = {HarmGrade::kWrong, "failover", possible.error().message, "", HarmKind::kStartHeld};
+    if (restarts()) result_.refusal = held_restart(live_, disruption_);
     for (cli::Finding& outage : effects.outages) add_outage(std::move(outage), cause);
   }
 
@@ -320,13 +318,21 @@ const cli::Finding* Assessment::first(cli::Finding::Kind kind) const {
   return found == findings.end() ? nullptr : &*found;
 }
 
+std::optional<cli::Finding> held_restart(const cib::Document& live, const Disruption& disruption) {
+  const auto rests = orders_of<AfterStop>(disruption);
+  const Result<void> possible = rests.empty() || rests.front().deletes ? Result<void>() : check_restart(live);
+  if (possible) return std::nullopt;
+  return cli::Finding{HarmGrade::kWrong, "failover", possible.error().message, "", HarmKind::kStartHeld};
+}
+
 Assessment assess(Workspace& workspace, const cib::Document& live, const Disruption& disruption) {
   if (!workspace.live()) return {};
   cli::Session& session = **workspace.session();
   const ShortTimeout soon(session);
   // Only the ring tells who gets a quorum device's vote, and who is still heard.
   auto info = session.info(!disruption.leaving.empty() || !disruption.orders.empty());
-  if (!info) return unknown_effect(info.error());
+  if (!info && info.error().code == Errc::kTimeout) info = session.info();  // The ring may be stuck.
+  if (!info) return {unknown_effect(info.error()).findings, {}, held_restart(live, disruption)};
   return DisruptionCheck(session, live, disruption, std::move(*info), workspace.context().now()).run();
 }
 

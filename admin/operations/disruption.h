@@ -57,6 +57,10 @@ struct Assessment {
   const cli::Finding* first(cli::Finding::Kind kind) const;  // Of the harms; null if there is none.
 };
 
+// The refusal of a restart while a node waits for its fencing. It needs only the nodes' states, so it can
+// also be told from a part of the CIB.
+std::optional<cli::Finding> held_restart(const cib::Document& live, const Disruption& disruption);
+
 // Looks at the running cluster, of which `live` is the whole CIB. It never fails, and waits only a few
 // seconds for an answer: what it could not learn is among the findings.
 Assessment assess(Workspace& workspace, const cib::Document& live, const Disruption& disruption);

@@ -68,10 +68,9 @@ std::vector<PowerReading> readings_of(const ipc::FenceCheck& check) {
 }
 
 void read_power(cli::Session& session, const std::vector<ConfirmOff>& nodes, Assessment& assessment) {
-  constexpr Milliseconds kForAll{4000}, kLeastForOne{2000};
+  constexpr Seconds kForEachNode{4};
   for (const ConfirmOff& off : nodes) {
-    const auto check =
-        cli::read_power(session, off.node, std::max(kForAll / static_cast<int>(nodes.size()), kLeastForOne));
+    const auto check = cli::read_power(session, off.node, kForEachNode);
     if (!check) {
       assessment.findings.push_back({cli::Finding::Grade::kNote, "fencing",
                                      cli::printable(fmt::format("It is not known whether {} has power: {}",

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/changes/forecast.h"
+#include "cli/crm/planned/roll_job.h"
 
 namespace systole::crm {
 namespace {
@@ -11,7 +12,7 @@ constexpr std::string_view kAllTheSame = "Do it all the same";
 
 // The check needs the whole CIB. From a part of it, it would predict what is not so.
 bool sees_only_part(Shell& shell, const cib::Document* live) {
-  // Without `live`, the daemon may not be answering. Its users are root then, or are fencing a node.
+  // The commands that have not read the CIB are for root, and their daemon may not be answering.
   return live != nullptr &&
          (!has_status(*live) || shell.cluster_info().value_or(cli::ClusterInfo()).partial_view);
 }
@@ -19,7 +20,8 @@ bool sees_only_part(Shell& shell, const cib::Document* live) {
 }  // namespace
 
 Assessment warn_of(Shell& shell, const Disruption& disruption, const cib::Document* live) {
-  if (!shell.live() || sees_only_part(shell, live)) return {};
+  if (!shell.live()) return {};
+  if (sees_only_part(shell, live)) return {.refusal = held_restart(*live, disruption)};
   Assessment assessment = live != nullptr ? assess(shell, *live, disruption) : assess(shell, disruption);
   for (const PowerReading& reading : assessment.power) shell.info(reading.text());
   Notes notes;
@@ -43,12 +45,24 @@ bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& as
       text + ". Nothing was moved, because the start could not run. To move it all the same, add --may-stop");
 }
 
-bool consents_on_nodes(Shell& shell, const Disruption& disruption, bool asks) {
+bool consents_on_nodes(Shell& shell, const Disruption& disruption, NodeConsent how) {
   cli::Context context = shell.context();
   context.choice = {.user = context.choice.user};
   Shell cluster(context);
-  const bool harms = warn_of(cluster, disruption).has_harm();
-  return !harms || !asks || !shell.can_ask() || shell.confirm(kAllTheSame);
+  const Assessment assessment = warn_of(cluster, disruption);
+  bool harms = assessment.has_harm();
+  // This node's daemon knows neither of these if it is stopped or cut off.
+  if (how.costs_quorum && !cli::has_finding(assessment.findings, cli::Finding::Kind::kNoQuorum, "")) {
+    shell.warn("The remaining nodes will lose quorum and apply no-quorum-policy");
+    harms = true;
+  }
+  if (std::ranges::count(disruption.starting, "") > 0 && roll::job_while_away(context.paths)) {
+    shell.warn(
+        "A roll is updating this node, and starts the cluster here when that is done. See: crm cluster roll "
+        "--status");
+    harms = true;
+  }
+  return !harms || !how.asks || !shell.can_ask() || shell.confirm(kAllTheSame);
 }
 
 bool consents(Shell& shell, const Disruption& disruption, const cib::Document* live,

@@ -14,9 +14,13 @@ Assessment warn_of(Shell& shell, const Disruption& disruption, const cib::Docume
 bool consents(Shell& shell, const Disruption& disruption, const cib::Document* live = nullptr,
               std::string_view question = "");
 
+struct NodeConsent {
+  bool asks = true;
+  bool costs_quorum = false;  // So the daemons of the leaving nodes say.
+};
 // The same before the cluster is stopped or started on nodes, whatever file or shadow the shell works on. It
 // does not print that the person has said no.
-bool consents_on_nodes(Shell& shell, const Disruption& disruption, bool asks = true);
+bool consents_on_nodes(Shell& shell, const Disruption& disruption, NodeConsent how = {});
 
 // False: the assessment has a refusal, which has been printed with the way to override it.
 bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& assessment);

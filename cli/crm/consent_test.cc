@@ -160,6 +160,12 @@ TEST_F(Consent, AMoveIsRefusedWhileItsStartWouldWaitForAFencing) {
   EXPECT_THAT(command("resource ban web node1", 0), HasSubstr("WARNING: web may stay stopped"));
 }
 
+TEST_F(Consent, ARestartIsAlsoRefusedToAUserWhoSeesOnlyAPart) {
+  remove(2, false);
+  cluster_.info.partial_view = true;
+  EXPECT_THAT(command("resource restart web", 1), HasSubstr("node3 is lost and not fenced yet"));
+}
+
 TEST_F(Consent, AMoveIsRefusedIfNoNodeIsLeft) {
   crm("node standby node2 node3");
   settle();

@@ -299,7 +299,7 @@ TEST_F(BootstrapTest, AStartWaitsOutTheDelayAfterABoot) {
 TEST_F(BootstrapTest, StopsAndStartsNodes) {
   form_cluster(site, 3);
   ASSERT_EQ(site.run("n1", {"stop", "n2", "n3"}), "");
-  EXPECT_THAT(site.output, HasSubstr("checked stop of 2 nodes"));
+  EXPECT_THAT(site.output, HasSubstr("checked 2 nodes for lost quorum"));
   EXPECT_THAT(site.members_with(site.machines["n1"]), ElementsAre("n1"));
   ASSERT_EQ(site.run("n2", {"stop", "--all"}), "");
   EXPECT_FALSE(site.machines["n1"].loaded);

@@ -58,9 +58,10 @@ class ShellEnvironment final : public Environment {
     SignalTrap::take();  // Ctrl-C means no, and must not interrupt the undo as well.
     return fail(Errc::kCancelled, "Cancelled");
   }
-  Result<void> approve(const std::vector<std::string>& nodes, bool stops) override {
-    if (consents_on_nodes(shell_, stops ? Disruption{.leaving = nodes} : Disruption{.starting = nodes}, asks))
-      return {};
+  Result<void> approve(const std::vector<std::string>& nodes, Switch what) override {
+    const Disruption disruption =
+        what == Switch::kStart ? Disruption{.starting = nodes} : Disruption{.leaving = nodes};
+    if (consents_on_nodes(shell_, disruption, {asks, what == Switch::kStopQuorum})) return {};
     SignalTrap::take();
     return fail(Errc::kCancelled, "nothing was changed");
   }

@@ -143,8 +143,9 @@ class FakeSite final : public Environment {
   void info(const std::string& message) override { output += message + "\n"; }
   void warn(const std::string& message) override { output += "WARNING: " + message + "\n"; }
   Result<void> confirm(const std::string&) override { return fail(Errc::kCancelled, "Cancelled"); }
-  Result<void> approve(const std::vector<std::string>& nodes, bool stops) override {
-    output += fmt::format("checked {} of {} nodes\n", stops ? "stop" : "start", nodes.size());
+  Result<void> approve(const std::vector<std::string>& nodes, Switch what) override {
+    output += fmt::format("checked {} nodes{}\n", nodes.size(),
+                          what == Switch::kStopQuorum ? " for lost quorum" : "");
     return {};
   }
 

@@ -13,6 +13,9 @@
 
 namespace systole::crm::bootstrap {
 
+// kStopQuorum: the nodes that stay lose quorum, by what the daemons that are to stop say.
+enum class Switch : std::uint8_t { kStart, kStop, kStopQuorum };
+
 // What a command needs besides hosts.
 class Environment {
  public:
@@ -30,7 +33,7 @@ class Environment {
   virtual Result<void> confirm(const std::string& question) = 0;  // Error: declined, or nobody to ask.
   // The check before the cluster stops or starts on these nodes, of which this one has an empty name. Error:
   // a person has declined.
-  virtual Result<void> approve(const std::vector<std::string>& nodes, bool stops) = 0;
+  virtual Result<void> approve(const std::vector<std::string>& nodes, Switch what) = 0;
 };
 
 // A host that has answered.

@@ -103,6 +103,8 @@ Result<void> take_out(Operation& op, const LiveCluster& cluster, const std::stri
   if (*leaver != nullptr && cluster.conf.over_corosync()) {
     if (auto able = (*leaver)->host->corosync(CorosyncAction::kNothing); !able) return able;
   }
+  if (cluster.is_member(name))
+    if (auto approved = op.environment().approve({name}, Switch::kStop); !approved) return approved;
   if (auto agreed = op.confirm(fmt::format("Stop {} and remove it from the cluster", name)); !agreed)
     return agreed;
 

@@ -144,12 +144,28 @@ Result<void> start_machines(Operation& op, const Targets& targets, const std::ve
   return {};
 }
 
-// Nodes leave one by one, so those that are last lose quorum, even if all of them are to stop.
-Result<void> check_no_suicide(Operation& op, const Targets& targets) {
-  if (!targets.conf || targets.conf->over_corosync()) return {};  // Corosync keeps running, and voting.
+Result<void> check_no_suicide(Operation& op, Machine& machine) {
+  const auto cib = machine.host->cib();
+  if (!cib) return fail(cib.error());
+  if (!cib->fencing_enabled || cib->no_quorum_policy != "suicide") return {};
+  return op.refuse_unless_forced(
+      "With no-quorum-policy=suicide, the nodes that lose quorum during this stop would be fenced. First "
+      "run: crm configure property no-quorum-policy=stop");
+}
+
+// The daemons that are to stop know their votes, even if this node's daemon does not run. Nodes leave one by
+// one, so those that are last lose quorum even if all are to stop.
+Result<void> approve_stop(Operation& op, const Targets& targets) {
+  const auto approve = [&](Switch what) {
+    return op.environment().approve(targets.names(targets.machines), what);
+  };
+  if (!targets.conf || targets.conf->over_corosync())
+    return approve(Switch::kStop);  // Corosync keeps voting.
+  bool any_runs = false;
   for (Machine* machine : targets.machines) {
     const auto daemon = machine->host->daemon();
     if (!daemon) return fail(daemon.error());
+    any_runs |= daemon->running;
     if (!daemon->quorate) continue;
     unsigned votes = daemon->votes, leaving = 0;
     for (const Machine* each : targets.machines) {
@@ -159,27 +175,15 @@ Result<void> check_no_suicide(Operation& op, const Targets& targets) {
       ++leaving;
     }
     const bool others_stay = leaving < daemon->members.size();
-    if (others_stay ? votes >= daemon->threshold : daemon->threshold <= 1) return {};
-    const auto cib = machine->host->cib();
-    if (!cib) return fail(cib.error());
-    if (cib->fencing_enabled && cib->no_quorum_policy == "suicide")
-      return op.refuse_unless_forced(
-          "With no-quorum-policy=suicide, the nodes that lose quorum during this stop would be fenced. First "
-          "run: "
-          "crm configure property no-quorum-policy=stop");
-    return {};
+    if (others_stay ? votes >= daemon->threshold : daemon->threshold <= 1) break;
+    return check_no_suicide(op, *machine).and_then([&] {
+      return approve(others_stay ? Switch::kStopQuorum : Switch::kStop);
+    });
   }
-  return {};
-}
-
-Result<void> approve_stop(Operation& op, const Targets& targets) {
-  const auto runs = [](Machine* machine) { return machine->host->daemon().value_or(DaemonState()).running; };
-  if (targets.conf && std::ranges::none_of(targets.machines, runs)) return {};
-  return op.environment().approve(targets.names(targets.machines), true);
+  return any_runs ? approve(Switch::kStop) : Result<void>();
 }
 
 Result<void> stop_machines(Operation& op, const Targets& targets) {
-  if (auto safe = check_no_suicide(op, targets); !safe) return safe;
   if (auto approved = approve_stop(op, targets); !approved) return approved;
   if (auto stopped = stop_together(op, targets.machines); !stopped) return stopped;
   for (Machine* machine : targets.machines) {
@@ -204,7 +208,8 @@ Result<void> start_nodes(Operation& op, const NodeSelection& selection) {
   if (stopped->empty()) return {};
   for (Machine* machine : *stopped)
     if (auto fit = check_startable(op, *targets, *machine); !fit) return fit;
-  if (auto approved = op.environment().approve(targets->names(*stopped), false); !approved) return approved;
+  if (auto approved = op.environment().approve(targets->names(*stopped), Switch::kStart); !approved)
+    return approved;
   return start_machines(op, *targets, *stopped);
 }
 

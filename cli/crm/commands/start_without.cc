@@ -118,9 +118,12 @@ bool run_start_without(Shell& shell, const Invocation& call) {
   if (!shell.confirm(fmt::format("Start without {}", names)))
     return shell.error(
         "nothing was changed. Without a terminal, confirm with: crm -F cluster start-without ...");
-  // A node may have come back while the question was open.
+  // A node may have come back, or have been switched on, while the question was open.
   change = prepared();
   if (!change) return shell.error(change.error());
+  if (const Disruption again = Disruption::of(*change);
+      !shell.options().force && !is_allowed(shell, again, assess(shell, change->copy.base, again)))
+    return false;
   if (auto sent = send_orders(**session, change->orders); !sent) return shell.error(sent.error());
   shell.tell_outcome(change->notes);
   if (!await_info(**session, Seconds(15), [](const cli::ClusterInfo& info) { return info.quorate; }))

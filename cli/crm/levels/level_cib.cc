@@ -6,6 +6,7 @@
 #include "cib/document/saved.h"
 #include "cib/ops/ops.h"
 #include "cli/crm/commit.h"
+#include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -137,9 +138,25 @@ Result<cib::Document> read_shadow(Shell& shell, const std::string& name) {
   return read_document(*path);
 }
 
+// The person at the shell also answers for a commit through another one.
+void ask_as(Shell& shell, Shell& other) {
+  other.ask_line = shell.ask_line;
+  other.typed = shell.can_ask() && !shell.options().force;
+}
+
 bool replace_in_cluster(Shell& shell, const cib::Document* base, const cib::Document& shadow) {
   auto session = cluster(shell);
   if (!session) return shell.error(session.error());
+  cli::Context context = shell.context();
+  context.choice = shell.cluster_choice();
+  Shell live(context);
+  ask_as(shell, live);
+  if (const auto before = live.fresh_document()) {
+    cib::Document after = before->clone();
+    after.root().insert_copy_before(shadow.section("configuration"), after.section("configuration"));
+    after.root().remove_child(after.section("configuration").next_sibling("configuration"));
+    if (!consents(live, {.changed = &after}, &*before)) return false;
+  }
   const auto kept = replace_configuration(**session, shadow, base);
   if (!kept) return shell.error(kept.error());
   for (const AgentsPart& part : *kept) shell.warn(part.sentence());
@@ -151,6 +168,7 @@ bool merge_into_cluster(Shell& shell, cib::Document base, const cib::Document& s
   auto context = shell.context();
   context.choice = shell.cluster_choice();
   Shell cluster(context);
+  ask_as(shell, cluster);
   WorkingCopy copy{std::move(base), shadow.clone()};
   // Forced: its values were judged when they went into the shadow, and -F here would replace, not merge.
   return !copy.changed() || commit_copy(cluster, copy, true, false);
