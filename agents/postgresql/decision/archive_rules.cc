@@ -80,7 +80,8 @@ bool settle_debts(const Standing& standing, const Record& stored, Record& next, 
 }
 
 std::vector<std::string> needless_files(const ServerFacts& server, std::uint64_t segment_size) {
-  if (server.checks.archive_error.empty()) return {};
+  // Without the timeline's history, which may be unreadable, it is not known what a recovery needs.
+  if (server.checks.archive_error.empty() || server.forks.empty()) return {};
   std::vector<std::string> names = server.pending_of_former_timelines;
   std::erase_if(names, [&](const std::string& name) {
     const auto start = segment_start(name, segment_size);

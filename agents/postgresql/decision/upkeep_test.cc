@@ -198,6 +198,8 @@ TEST_F(Deciding, AFailingArchiverIsSparedTheSegmentInWhichAFormerTimelineEnded) 
   EXPECT_TRUE(after().skip_archiving.empty());
   at_.server.checks.archive_error = "it fails";
   EXPECT_EQ(after().skip_archiving, needless);
+  at_.server.forks.clear();
+  EXPECT_TRUE(after().skip_archiving.empty());
 }
 
 TEST_F(Deciding, WithoutAPrimaryOnlyTheCleanlyStoppedLastOneArchives) {
