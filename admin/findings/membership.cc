@@ -307,7 +307,10 @@ void MembershipChecks::check_device() {
 void MembershipChecks::check_quorum() {
   if (info_.engine && info_.engine->settings.empty()) return;  // Only Corosync knows, and it is not running.
   begin("quorum");
-  const bool may_be_off = !missing_runs() && !confs_differ();
+  // While a fencing waits, as for a watchdog or a delay, its target may well be running.
+  const bool fencing_waits = std::ranges::any_of(
+      in_.fencing, [](const FenceEvent& each) { return each.pending() && each.wait != FenceWait::kNone; });
+  const bool may_be_off = !missing_runs() && !confs_differ() && !fencing_waits;
   std::vector<std::string> absent;
   for (const auto& node : info_.nodes)
     if (!node.member) absent.push_back(plain_name(node.id));

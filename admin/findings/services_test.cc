@@ -140,7 +140,11 @@ class Verdicts : public testing::Test {
   }
   void shut_down(const std::string& node) {
     lose(node, true);
-    put(cib::node_state(document_, node), "incarnation", 1);
+    const pugi::xml_node state = cib::node_state(document_, node);
+    put(state, "incarnation", 1);
+    for (const pugi::xml_node each :
+         {state, document_.section("nodes").find_child_by_attribute("uname", node.c_str())})
+      put(each, "id", node.substr(1));
   }
   std::string text() { return health_text(health()); }
   void expect_wrong(const std::vector<std::string>& expected) { EXPECT_EQ(wrong(), expected) << text(); }
@@ -541,8 +545,8 @@ TEST_F(Verdicts, WhatNeedsAFailedResourceFollowsItUnlessItHasFailedItself) {
 TEST_F(Verdicts, TheFirstEffectStandsForAResourceThatWasStopped) {
   run(kSites);
   run("primitive store Dummy meta target-role=Stopped");
-  const std::string first = "resource/not-running/fs";
-  expect_causes({{"not-running fs", ""}, {"not-running app", first}, {"not-running site", first}});
+  const std::string first = "resource/not-running/site";
+  expect_causes({{"not-running site", ""}, {"not-running fs", first}, {"not-running app", first}});
 }
 
 TEST_F(Verdicts, ALostNodeExplainsItsServicesUntilItsFencingFailsOrIsOverdue) {

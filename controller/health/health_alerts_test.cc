@@ -172,7 +172,7 @@ TEST_F(HealthAlertsTest, WhatIsStillWrongAtTheEndOfASilenceIsAnnounced) {
   begin();
   const std::time_t end = epoch_seconds(cluster->node("n1").local_now()) + 100;
   add_alert("quiet", "only",
-            fmt::format(R"(<nvpair id="s" name="silent-until" value="{:%FT%T}Z"/>)", fmt::gmtime(end)));
+            fmt::format(R"(<nvpair id="silence" name="silent-until" value="{:%FT%T}Z"/>)", fmt::gmtime(end)));
   down = {"db", "web"};
   pass(30);
   down = {"db"};

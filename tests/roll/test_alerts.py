@@ -19,14 +19,14 @@ LONG_ABSENCE = 17  # Seconds. An absent node is announced after 10 s, and health
 
 def quiet_roll(suite, count):
     with bed(suite, count) as site:
-        log, names = pathlib.Path(site.lab.shared("alerts")), site.lab.names
+        log = pathlib.Path(site.lab.shared("alerts"))
         files.write(str(log), "", 0o666)
         site.serve(*DATABASE, ALERT)
         with suite.step(f"each of {count} nodes is only a note while it is away, and the roll sends no alert"):
             site.forget()
-            site.says("n1", f"crm cluster roll --run '{UPDATE}; sleep {LONG_ABSENCE}' --reboot --no-wait {' '.join(names)}")
-            for node in names:
-                wait_for(lambda node=node: (node, "command") in site.passed("command"), 2 * PATIENCE, f"the turn of {node}")
+            site.says("n1", f"crm cluster roll --run '{UPDATE}; sleep {LONG_ABSENCE}' --reboot --no-wait")
+            for turn in range(count):
+                node = wait_for(lambda turn=turn: site.passed("command")[turn:], 2 * PATIENCE, "the next turn")[0][0]
                 time.sleep(LONG_ABSENCE / 3)
                 said = site.says("n2" if node == "n1" else "n1", "crm cluster health", f"{node} is away for its turn in the roll")
                 expect("cluster start" not in said and "bring the missing" not in said, said)
@@ -38,7 +38,7 @@ def quiet_roll(suite, count):
             with site.held("n2", "command") as arrival:
                 site.says("n1", f"crm cluster roll --run '{UPDATE}' --no-wait n2")
                 arrival()
-                site.load("n1", "primitive other ocf:pacemaker:Dummy params state=/missing/state")
+                site.load("n1", "primitive other ocf:pacemaker:Dummy params state=/dev/null/state")
                 wait_for(log.read_text, PATIENCE, "the alert")
                 time.sleep(LONG_ABSENCE)
                 lines = log.read_text().splitlines()

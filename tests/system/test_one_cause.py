@@ -24,21 +24,21 @@ def flood(suite):
         with suite.step("thirty services start after their store"):
             files.write(str(log), "", 0o666)
             cluster.wait_online(*lab.names, seconds=PATIENCE)
-            on_all("mkdir", "/run/store")
+            on_all("ln", "-s", "/run", "/run/store")
             cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)),
                          "primitive store ocf:pacemaker:Dummy params state=/run/store/state op monitor interval=1s",
                          *(f"primitive {site} ocf:pacemaker:Dummy\norder {site}-after Mandatory: store {site}" for site in SITES),
                          "alert log /usr/share/systole/alerts/alert_file meta select-health=only to /run/lab/alerts")
             cluster.idle("n1")
         with suite.step("the store fails everywhere, and one alert names it and what it affects"):
-            on_all("rm", "-r", "/run/store")
+            on_all("sh", "-c", "ln -sfT /dev/null /run/store && rm -f /run/state")
             said = alert(0)
             expect(all(part in said for part in ("Problem (resource): store is down", "affects site1, ", "and 20 more")), said)
             findings = json.loads(cluster.crm("n2", "cluster", "health", "--output-as=json", check=False).stdout)["findings"]
             causes = {each["object"]: each["follows"] for each in findings if each["grade"] == "wrong"}
             expect(causes == {"store": "", **dict.fromkeys(SITES, "resource/not-running/store")}, causes)
         with suite.step("after its repair there is one resolution"):
-            on_all("mkdir", "/run/store")
+            on_all("ln", "-sfT", "/run", "/run/store")
             cluster.crm("n1", "resource", "cleanup", "store")
             expect("Resolved (resource): health no longer reports that store is down" in alert(1), log.read_text())
             cluster.crm("n1", "cluster", "health")

@@ -14,11 +14,24 @@ std::string absence_identity(const std::string& node) { return "nodes/node-absen
 std::string unclean_identity(const std::string& node) { return "fencing/unclean/" + node; }
 std::string failed_fencing_identity(const std::string& node) { return "fencing/fencing-failed/" + node; }
 
-bool own_failures_bar(const pengine::Outage& outage, const pengine::Reasons& reasons) {
-  return std::ranges::any_of(reasons.records, [&](const pengine::Reason& each) {
-    return each.failure && each.failure->resource == outage.id && each.score <= -pengine::kInfinity &&
-           each.failure->operation != "probe";
+// Whether a failure of the resource itself keeps it off the node.
+bool has_failed_on(const std::string& id, const std::string& node, const pengine::Reasons& reasons) {
+  using enum pengine::FailedOperation::Bars;
+  return std::ranges::any_of(reasons.failures, [&](const pengine::FailedOperation& each) {
+    const bool bars_its_node = each.bars == kItsNode || each.operation == "start";
+    return each.resource == id && (each.bars == kAllNodes || (bars_its_node && each.node == node));
   });
+}
+
+// It would stay down even if what it needs were running.
+bool has_failed_everywhere(const pengine::InstancePlacement& placement, const pengine::Reasons& reasons) {
+  bool failed = false;
+  for (const pengine::NodeVerdict& verdict : placement.nodes) {
+    if (verdict.state != pengine::NodeVerdict::State::kUsable || !verdict.allowed) continue;
+    if (!has_failed_on(placement.configured, verdict.node, reasons)) return false;
+    failed = true;
+  }
+  return failed;
 }
 
 // The node that keeps the resource down: it may still run there, or it could run only there.
@@ -26,7 +39,11 @@ std::string node_cause(const pengine::InstancePlacement& placement, const pengin
   using enum pengine::NodeVerdict::State;
   for (const pengine::UnfencedNode& unfenced : reasons.unfenced)
     if (std::ranges::count(placement.from, unfenced.node) > 0) return unclean_identity(unfenced.node);
-  if (!placement.to.empty()) return {};
+  if (!placement.to.empty() ||
+      std::ranges::any_of(reasons.failures, [&](const pengine::FailedOperation& each) {
+        return each.resource == placement.configured && each.operation != "probe";
+      }))
+    return {};
   for (const pengine::NodeVerdict& verdict : placement.nodes) {
     const auto forbids = [&](const pengine::Reason& each) {
       return each.resource == placement.resource && each.node == verdict.node && !each.promotion &&
@@ -88,13 +105,13 @@ std::string nearest_cause(const pengine::Outage& outage, const pengine::Reasons&
   if (outage.state != kDependent && outage.state != kImpossible && outage.state != kProbing) return {};
   if (reasons.quorum.matters()) return kNoQuorumIdentity;
   if (reasons.fencing_without_device) return "fencing/no-fencing-device/";
-  if (own_failures_bar(outage, reasons)) return {};
+  const auto placement =
+      std::ranges::find(reasons.placements, outage.id, &pengine::InstancePlacement::configured);
+  if (placement == reasons.placements.end() || has_failed_everywhere(*placement, reasons)) return {};
   if (const auto need = std::ranges::find(reasons.needs, outage.id, &pengine::Need::resource);
       need != reasons.needs.end())
     return outage_identity(need->needed);
-  const auto placement =
-      std::ranges::find(reasons.placements, outage.id, &pengine::InstancePlacement::configured);
-  return placement == reasons.placements.end() || outage.of_primary ? "" : node_cause(*placement, reasons);
+  return outage.of_primary ? "" : node_cause(*placement, reasons);
 }
 
 void trace_causes(Findings& findings, const std::vector<FenceEvent>& fencing) {
