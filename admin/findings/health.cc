@@ -33,6 +33,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/notices.h"
+#include "admin/state/figures.h"
 #include "admin/state/votes.h"
 #include "base/mutation.h"
 #include "report/format/output.h"
@@ -187,6 +188,23 @@ void Checks::add_outages() {
   }
 }
 
+// A drill that cuts a node off makes it leave the ring, which is no sign of bad links. The ring forgets one
+// departure in a minute. The fencing history explains the departures of a drill that fences.
+void forget_drilled_cuts(Session& session, WallTime now, ClusterInfo& info) {
+  for (ClusterInfo::Peer& peer : info.peers) {
+    const ClusterInfo::Node* node = info.find(peer.id);
+    if (peer.flaps == 0 || peer.quarantine_ms > 0 || node == nullptr || !node->member) continue;
+    ipc::AvailabilityRequest request;
+    request.set_since_ms(to_ms((now - Seconds(60) * (peer.flaps + 1)).time_since_epoch()));
+    request.set_most_events(1);
+    const ipc::Availability record = crm::read_availability(session, request).value_or(ipc::Availability());
+    for (const auto& event : record.cluster_events())
+      if (event.kind() == ipc::Availability::ClusterEvent::NODE_LOST && event.node() == node->name &&
+          event.drill() == "cut" && peer.flaps > 0)
+        --peer.flaps;
+  }
+}
+
 }  // namespace
 
 std::vector<Finding> check_health(const HealthInput& input) { return Checks(input).run(); }
@@ -195,6 +213,7 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
                        const cib::Document& document, bool of_host, SkippedChecks skipped) {
   HealthInput input;
   input.info = std::move(info);
+  forget_drilled_cuts(session, context.now(), input.info);
   input.document = &document;
   input.of_host = of_host;
   input.now = context.now();

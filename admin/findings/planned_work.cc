@@ -2,8 +2,7 @@
 
 #include "admin/findings/causes/causes.h"
 #include "base/local_time.h"
-#include "base/text.h"
-#include "cib/reading/nodes.h"
+#include "cib/reading/drill.h"
 #include "report/format/output.h"
 #include "report/status/roll_words.h"
 
@@ -17,13 +16,9 @@ Findings planned_work_findings(const cib::Document& document, WallTime now) {
                         roll->needs_person ? roll->remedy : kFollowRoll, Finding::Kind::kRoll});
   if (const auto record = cib::roll::read(document); record && !record->halted.empty())
     findings.back().fixes = {{Fix::Kind::kResumeRoll}, {Fix::Kind::kAbandonRoll}};
-  for (const pugi::xml_node state : cib::all_node_states(document)) {
-    if (leading_number<std::int64_t>(cib::transient_value(state, kDrillAttribute)) <= epoch_seconds(now))
-      continue;
-    const std::string node = state.attribute("uname").value();
-    findings.push_back({Finding::Grade::kNote, "drill", printable("a drill is under way on " + node),
-                        "wait until it has ended", Finding::Kind::kDrill, node});
-  }
+  if (const auto drill = cib::drill::read(document); drill && drill->until > epoch_seconds(now))
+    findings.push_back({Finding::Grade::kNote, "drill", printable("a drill is under way on " + drill->node),
+                        "wait until it has ended", Finding::Kind::kDrill, drill->node});
   return findings;
 }
 

@@ -7,9 +7,6 @@
 
 namespace systole::cli {
 
-// A drill keeps this transient attribute of its own node set to the Unix time until which it holds.
-inline constexpr const char* kDrillAttribute = "systole-drill";
-
 Findings planned_work_findings(const cib::Document& document, WallTime now);
 
 // Nothing if there is no roll, or if it has halted or is overdue.

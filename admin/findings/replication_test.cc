@@ -186,6 +186,20 @@ TEST_F(Replicated, AReportsRecordCountsIfItIsNewer) {
   EXPECT_THAT(status(), HasSubstr("n2: waiting, not in sync"));
 }
 
+TEST_F(Replicated, AfterAColdStartTheRecordAloneDoesNotMakeACopyInSync) {
+  demote();
+  EXPECT_THAT(status(), HasSubstr("n2: waiting, in sync"));
+  agent_.report("n2", {.state = State::kWaiting, .obstacle = Obstacle::kStale, .gone_back = true});
+  EXPECT_THAT(status(), HasSubstr("n2: waiting, not in sync"));
+  fence("n1");  // It has the last record, which no longer names n2.
+  agent_.report("n2", {.state = State::kWaiting, .obstacle = Obstacle::kUnheard, .nodes = {"n1"}});
+  EXPECT_THAT(status(), HasSubstr("n2: waiting, not known to be in sync"));
+  agent_.report("n2", {.state = State::kRecovering});
+  EXPECT_THAT(status(), HasSubstr("n2: recovering, not known to be in sync"));
+  agent_.report("n2", {.state = State::kWaiting, .promotable = true}, "1000");
+  EXPECT_THAT(status(), HasSubstr("n2: waiting, in sync"));
+}
+
 TEST_F(Replicated, ACopyUnderWayIsWrongAtOnceAndShowsItsProgress) {
   leave_primary_alone({.state = State::kCopying, .done = 1U << 30U, .total = 1ULL << 32U});
   EXPECT_THAT(status(), HasSubstr("n2: copying (25% of 4.0 GiB), not in sync"));

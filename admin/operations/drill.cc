@@ -4,31 +4,32 @@
 
 #include "admin/findings/outage.h"
 #include "admin/operations/roll_plan.h"
+#include "admin/state/running.h"
 #include "admin/state/votes.h"
+#include "cib/document/fail_counts.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
+#include "pengine/analysis/explain.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/replication_status.h"
+#include "pengine/analysis/vrrp/attributes.h"
+#include "pengine/analysis/whatif_events.h"
 
 namespace systole::crm::drill {
 namespace {
 
-constexpr std::array kTrialNames{"kill", "fence", "cut"};
+using Forecasts = std::vector<Forecast>;
 
-// Of its most frequent monitor on the node, with the time that it takes.
-Milliseconds monitor_time(const cib::Document& document, const std::string& resource,
-                          const std::string& node) {
-  std::optional<std::int64_t> least;
-  for (const pugi::xml_node history :
-       cib::node_state(document, node).child("lrm").child("lrm_resources").children())
-    for (const pugi::xml_node op : history.children())
-      if (const std::int64_t interval = op.attribute("interval").as_llong();
-          interval > 0 && cib::without_instance(history.attribute("id").value()) == resource)
-        least = std::min<std::int64_t>(least.value_or(INT64_MAX),
-                                       interval + op.attribute("exec-time").as_llong());
-  return Milliseconds(least.value_or(0));
+// These agents serve no client. The stop of most deletes a node attribute, which what-if does not foresee.
+bool only_measures(const cib::Document& document, pugi::xml_node primitive) {
+  constexpr std::array<std::string_view, 13> kAgents{
+      "ping",   "pingd",           "ethmonitor", "ifspeed",      "SysInfo",     "attribute",   "ClusterMon",
+      "MailTo", "NodeUtilization", "vrrp-track", "vrrp-preempt", "vrrp-notify", "SystemHealth"};
+  const std::string type = cib::agent_part(document, primitive, "type");
+  return cib::agent_part(document, primitive, "class") == "ocf" &&
+         (std::ranges::count(kAgents, type) > 0 || type.starts_with("Health"));
 }
 
 // As if the actions ran one after the other. One that is not on record counts as the resource's start.
@@ -93,39 +94,223 @@ Result<Milliseconds> time_to_fence(const Trial& trial, const cli::ClusterInfo& i
     return fail(Errc::kInvalidConfig, "{} would not be fenced: {}", trial.target,
                 fencing.enabled() ? cli::why_no_recovery(fencing, *target) : "fencing is disabled");
   constexpr Seconds kUntimedDevice{5};
-  return Milliseconds(outage->most) + (outage->complete ? Seconds(0) : kUntimedDevice);
+  const Milliseconds untimed = outage->complete ? Seconds(0) : kUntimedDevice;
+  if (trial.kind == Trial::Kind::kCut) return Milliseconds(outage->most) + untimed;
+  // A node that is fenced on request serves until its device acts, and our ring drops it as soon as that has
+  // succeeded. Corosync has to notice the loss by itself.
+  const Milliseconds acting(target->forecast().executor().empty() ? target->watchdog_ms()
+                                                                  : target->forecast().device_ms());
+  return acting + untimed + Milliseconds(info.engine ? fencing.usual_detection_ms() : 0);
 }
 
-std::string disagreement_of(const Comparison& each, bool killed, bool certain_places) {
-  // A recovery on a loaded machine is slower than the starts from which it was predicted.
-  constexpr Seconds kSlack{5};
-  const Forecast& forecast = each.forecast;
-  if (!each.was_down)
-    return killed && forecast.interrupted ? "it was killed, but no outage is on record" : "";
-  if (forecast.nodes.empty()) return "";
-  if (each.is_down) return "it has not come back";
-  if (!forecast.interrupted && !forecast.may_pause) return "no outage was predicted";
-  if (certain_places && !each.node.empty() && std::ranges::count(forecast.nodes, each.node) == 0)
-    return "it came back on another node";
-  return each.outage > 2 * forecast.outage + kSlack ? "it was down much longer" : "";
+// Plays one failure and its return on paper.
+class Rehearsal {
+ public:
+  Rehearsal(const Trial& trial, const Prediction& basis, const cli::Readiness& cluster, LocalTime now)
+      : trial_(trial),
+        basis_(basis),
+        document_(cluster.document),
+        now_(now),
+        votes_(cli::votes_of(cluster.info)),
+        paths_(document_, now),
+        databases_(pengine::replicated_databases(document_, now)) {}
+
+  std::string event() const {
+    return trial_.kind == Trial::Kind::kKill
+               ? fmt::format("resource {} fails on {}", trial_.target, basis_.node)
+               : fmt::format("node {} dies", basis_.node);
+  }
+  Result<pengine::WhatIf> failure() const { return pengine::what_if(document_, now_, {event()}, votes_); }
+
+  // Where what-if is in doubt about places, each member is favored in turn, by the least that breaks a tie.
+  Prediction prediction(const pengine::WhatIf& outcome, const cli::ClusterInfo& info) const {
+    Prediction result = basis_;
+    result.services = forecasts(outcome, basis_.notice);
+    const pengine::WhatIf back = return_after(*outcome.end, "");
+    result.back = forecasts(back, Milliseconds(0));
+    for (const cli::ClusterInfo::Node& node : info.nodes) {
+      if (!node.member) continue;
+      if (outcome.doubts.delay) allow_anywhere(result.services, node.name);
+      if (outcome.doubts.delay || back.doubts.delay) allow_anywhere(result.back, node.name);
+      if (!outcome.doubts.places && !back.doubts.places) continue;
+      const pengine::WhatIf other =
+          outcome.doubts.places ? failure_favoring(node.name, result.services) : outcome;
+      allow(result.services, forecasts(other, basis_.notice));
+      allow(result.back, forecasts(return_after(*other.end, node.name), Milliseconds(0)));
+    }
+    return result;
+  }
+
+ private:
+  Forecasts forecasts(const pengine::WhatIf& outcome, Milliseconds notice) const {
+    using enum pengine::ServiceOutcome::Fate;
+    const auto waiting = pengine::waiting_databases(*outcome.end, now_, votes_);
+    Forecasts all;
+    for (const pengine::ServiceOutcome& each : outcome.services) {
+      if (paths_.is_device(each.id) || (each.before.empty() && each.after.empty())) continue;
+      // A database's commits wait for a lost replica until that is fenced.
+      const bool may_pause = each.fate != kUntouched &&
+                             (each.fate != kFewer ||
+                              std::ranges::count(databases_, each.id, &pengine::ReplicatedDatabase::id) > 0);
+      const bool promoted = !each.promoted_before.empty() || !each.promoted_after.empty();
+      if (waiting.contains(each.id))
+        all.push_back({.service = each.id, .interrupted = true, .nodes = {}});
+      else
+        all.push_back({each.id, roll::is_interrupted(each), may_pause,
+                       promoted ? each.promoted_after : each.after,
+                       notice + recovery_time(document_, outcome, each.id)});
+    }
+    return all;
+  }
+
+  // Runs the cluster until it is at rest again.
+  pengine::WhatIf settled(pengine::Situation& situation, const std::vector<pengine::Service>& before) const {
+    using enum pengine::ServiceOutcome::Fate;
+    pengine::settle_with_vrrp(situation, now_, votes_, pengine::Delays::kEnd);
+    pengine::WhatIf outcome;
+    for (const pengine::Service& is : pengine::services_of(situation.document, now_)) {
+      const auto was = std::ranges::find(before, is.id, &pengine::Service::id);
+      if (was == before.end()) continue;
+      const auto fate = situation.touched.contains(is.id) ? kRestarts
+                        : was->nodes == is.nodes          ? kUntouched
+                                                          : kFewer;
+      outcome.services.push_back({is.id, fate, was->nodes, is.nodes, was->promoted, is.promoted});
+    }
+    outcome.doubts = situation.doubts;
+    outcome.steps = std::move(situation.steps);
+    outcome.end = std::make_shared<const cib::Document>(std::move(situation.document));
+    return outcome;
+  }
+
+  void prefer(cib::Document& document, const std::string& node) const {
+    for (const pugi::xml_node top : document_.section("resources").children())
+      if (cib::is_resource(top) && !cib::is_clone(top))
+        apply({pengine::Change::Kind::kPrefer, top.attribute("id").value(), node, "1"}, document);
+  }
+
+  // Any replica that may be promoted can turn out to be the one that its agent likes best.
+  pengine::WhatIf failure_favoring(const std::string& node, const Forecasts& usual) const {
+    pengine::Situation situation{document_.clone()};
+    (void)pengine::apply_event(event(), situation, paths_, votes_, now_);
+    prefer(situation.document, node);
+    const pugi::xml_node attributes = cib::node_state(situation.document, node).child("transient_attributes");
+    for (const Forecast& each : usual)
+      if (pugi::xml_attribute score =
+              cib::pair_in_sets(attributes, "master-" + each.service).attribute("value");
+          each.interrupted && score && !std::string_view(score.value()).starts_with('-'))
+        score = "100000";
+    return settled(situation, pengine::services_of(document_, now_));
+  }
+
+  // `favored` may be empty.
+  pengine::WhatIf return_after(const cib::Document& recovered, const std::string& favored) const {
+    if (!basis_.returns) return {.end = std::make_shared<const cib::Document>(recovered.clone())};
+    pengine::Situation situation{recovered.clone()};
+    if (!favored.empty()) prefer(situation.document, favored);
+    if (trial_.kind == Trial::Kind::kKill) {
+      apply({pengine::Change::Kind::kCleanup, trial_.target, basis_.node}, situation.document);
+    } else {
+      (void)pengine::apply_event(fmt::format("node {} returns", basis_.node), situation, paths_, votes_,
+                                 now_);
+      // The attributes come one after the other, and the cluster may act on each.
+      situation.doubts.places = restore_attributes(situation.document, favored == basis_.node);
+    }
+    return settled(situation, pengine::services_of(recovered, now_));
+  }
+
+  // The agents of the returning node are expected to measure what they measure now. Whether they ask for a
+  // promotion again is not known. Returns whether there are any such attributes.
+  bool restore_attributes(cib::Document& document, bool with_scores) const {
+    const pugi::xml_node present = cib::node_state(document_, basis_.node).child("transient_attributes");
+    pugi::xml_node state = cib::node_state(document, basis_.node);
+    state.remove_child("transient_attributes");
+    bool any = false;
+    for (const pugi::xpath_node& each : state.append_copy(present).select_nodes("*/nvpair")) {
+      const std::string_view name = each.node().attribute("name").value();
+      const bool ends_with_node =
+          name == "standby" || name == "maintenance" || cib::failure_attribute(name) ||
+          std::string_view(each.parent().attribute("id").value()).starts_with(cib::kPrivateSet);
+      any |= !ends_with_node && !name.starts_with('#');
+      if (ends_with_node || (name.starts_with("master-") && !with_scores))
+        each.parent().remove_child(each.node());
+    }
+    return any;
+  }
+
+  static void allow_node(Forecast& forecast, const std::string& node) {
+    if (std::ranges::count(forecast.nodes, node) + std::ranges::count(forecast.also, node) == 0)
+      forecast.also.push_back(node);
+  }
+  static void allow_anywhere(Forecasts& all, const std::string& node) {
+    for (Forecast& each : all)
+      if (each.interrupted || each.may_pause) allow_node(each, node);
+  }
+  static void allow(Forecasts& all, const Forecasts& others) {
+    for (const Forecast& other : others) {
+      const auto forecast = std::ranges::find(all, other.service, &Forecast::service);
+      if (forecast == all.end() || forecast->nodes.empty()) continue;
+      for (const std::string& node : other.nodes) allow_node(*forecast, node);
+      forecast->may_pause |= other.interrupted;
+      forecast->outage = std::max(forecast->outage, other.outage);
+    }
+  }
+
+  const Trial& trial_;
+  const Prediction& basis_;
+  const cib::Document& document_;
+  LocalTime now_;
+  pengine::Votes votes_;
+  pengine::FencingPaths paths_;
+  pengine::ReplicatedDatabases databases_;
+};
+
+Result<void> check_is_survived(const pengine::WhatIf& outcome, const Prediction& prediction,
+                               const cli::Readiness& cluster, const cli::Tolerance& tolerance,
+                               LocalTime now) {
+  const auto waiting = pengine::waiting_databases(*outcome.end, now, cli::votes_of(cluster.info));
+  bool stops_one = false;
+  for (const Forecast& each : prediction.services) {
+    if (!each.nodes.empty()) continue;
+    stops_one = true;
+    if (tolerance.lets_stop(cluster.document, each.service)) continue;
+    if (const auto waits = waiting.find(each.service); waits != waiting.end())
+      return fail(Errc::kInvalidConfig, "{}", waits->second);
+    const auto service = std::ranges::find(outcome.services, each.service, &pengine::ServiceOutcome::id);
+    return fail(Errc::kInvalidConfig, "{} would {}; see: crm whatif '{}'", each.service,
+                service->after.empty() ? "stop" : "have no primary", outcome.events.front());
+  }
+  // A service that may stop explains a dead end, unless the cluster would never come to rest.
+  if (!outcome.dead_ends.empty() && !(outcome.settled && stops_one))
+    return fail(Errc::kInvalidConfig, "{}", outcome.dead_ends.front());
+  if (!outcome.end->root().attribute("have-quorum").as_bool())
+    return fail(Errc::kInvalidConfig, "the cluster would lose quorum");
+  return {};
 }
 
 }  // namespace
 
-const char* Trial::kind_name() const { return kTrialNames.at(static_cast<std::size_t>(kind)); }
-
-std::optional<Trial::Kind> Trial::kind_named(std::string_view name) {
-  const auto* found = std::ranges::find(kTrialNames, name);
-  return found == kTrialNames.end() ? std::nullopt
-                                    : std::optional(static_cast<Kind>(found - kTrialNames.begin()));
+Milliseconds monitor_time(const cib::Document& document, const std::string& resource,
+                          const std::string& node) {
+  std::optional<std::int64_t> least;
+  for (const pugi::xml_node history :
+       cib::node_state(document, node).child("lrm").child("lrm_resources").children())
+    for (const pugi::xml_node op : history.children())
+      if (const std::int64_t interval = op.attribute("interval").as_llong();
+          interval > 0 && cib::without_instance(history.attribute("id").value()) == resource)
+        least = std::min<std::int64_t>(least.value_or(INT64_MAX),
+                                       interval + op.attribute("exec-time").as_llong());
+  return Milliseconds(least.value_or(0));
 }
 
 std::vector<Trial> all_trials(const cli::Readiness& cluster, LocalTime now) {
   std::vector<Trial> trials;
-  for (const pugi::xml_node top : cluster.document.section("resources").children())
-    if (const auto primitives = cib::primitives_in(top); !primitives.empty())
-      if (const std::string id = primitives.back().attribute("id").value(); place_of_kill(id, cluster, now))
-        trials.push_back({Trial::Kind::kKill, id});
+  for (const pugi::xml_node top : cluster.document.section("resources").children()) {
+    std::vector<pugi::xml_node> primitives = cib::primitives_in(top);
+    std::erase_if(primitives, [&](pugi::xml_node each) { return only_measures(cluster.document, each); });
+    if (primitives.empty()) continue;
+    if (const std::string id = primitives.back().attribute("id").value(); place_of_kill(id, cluster, now))
+      trials.push_back({Trial::Kind::kKill, id});
+  }
   for (const Trial::Kind kind : {Trial::Kind::kFence, Trial::Kind::kCut})
     for (const cli::ClusterInfo::Node& node : cluster.info.nodes)
       if (node.member && !node.local) trials.push_back({kind, node.name});
@@ -145,9 +330,9 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
     return fail(Errc::kUnsupported,
                 "{} could still fence or vote without a network, so this node might be the one that is lost",
                 trial.target);
-  const std::string event = kills ? fmt::format("resource {} fails on {}", trial.target, *node)
-                                  : fmt::format("node {} dies", *node);
-  const auto outcome = pengine::what_if(document, now, {event}, cli::votes_of(cluster.info));
+  const Prediction basis{*node, {}, *notice, !kills || fail_count(document, trial.target, *node) == 0};
+  const Rehearsal rehearsal(trial, basis, cluster, now);
+  const auto outcome = rehearsal.failure();
   if (!outcome) return fail(outcome.error());
   if (outcome->doubts.notice)
     return fail(Errc::kInvalidConfig, "{} has no monitor, so the cluster would not notice", trial.target);
@@ -156,38 +341,10 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
       return fail(Errc::kUnsupported, "that failure would get {} fenced, so drill its fencing instead",
                   step.node);
 
-  Prediction prediction{*node, {}, *notice, !outcome->doubts.places && !outcome->doubts.delay};
-  const pengine::FencingPaths paths(document, now);
-  const pengine::ReplicatedDatabases databases = pengine::replicated_databases(document, now);
-  const auto waiting = pengine::waiting_databases(*outcome->end, now, cli::votes_of(cluster.info));
-  for (const pengine::ServiceOutcome& each : outcome->services) {
-    if (paths.is_device(each.id) || each.before.empty()) continue;
-    if (const auto waits = waiting.find(each.id); waits != waiting.end()) {
-      if (!tolerance.lets_stop(document, each.id)) return fail(Errc::kInvalidConfig, "{}", waits->second);
-      prediction.services.push_back({.service = each.id, .interrupted = true, .nodes = {}});
-      continue;
-    }
-    const auto& after = each.promoted_before.empty() ? each.after : each.promoted_after;
-    if (after.empty() && !tolerance.lets_stop(document, each.id))
-      return fail(Errc::kInvalidConfig, "{} would {}; see: crm whatif '{}'", each.id,
-                  each.after.empty() ? "stop" : "have no primary", event);
-    using enum pengine::ServiceOutcome::Fate;
-    // A database's commits wait for a lost replica until that is fenced.
-    const bool may_pause =
-        each.fate != kUntouched &&
-        (each.fate != kFewer || std::ranges::count(databases, each.id, &pengine::ReplicatedDatabase::id) > 0);
-    prediction.services.push_back({each.id, roll::is_interrupted(each), may_pause, after,
-                                   *notice + recovery_time(document, *outcome, each.id)});
-  }
-  // A service that may stop explains a dead end, unless the cluster would never come to rest.
-  const bool is_explained =
-      outcome->settled &&
-      std::ranges::any_of(prediction.services, [](const Forecast& each) { return each.nodes.empty(); });
-  if (!outcome->dead_ends.empty() && !is_explained)
-    return fail(Errc::kInvalidConfig, "{}", outcome->dead_ends.front());
-  if (!outcome->end->root().attribute("have-quorum").as_bool())
-    return fail(Errc::kInvalidConfig, "the cluster would lose quorum");
-  return prediction;
+  Prediction prediction = rehearsal.prediction(*outcome, cluster.info);
+  return check_is_survived(*outcome, prediction, cluster, tolerance, now).map([&] {
+    return std::move(prediction);
+  });
 }
 
 Result<void> check_wiring_is_proven(const std::string& node, const std::vector<cli::FenceEvent>& history) {
@@ -200,36 +357,6 @@ Result<void> check_wiring_is_proven(const std::string& node, const std::vector<c
               "no test has shown that fencing switches {0} off, so its services could run twice. First run: "
               "crm cluster drill fence {0}",
               node);
-}
-
-std::vector<Comparison> compare(const Trial& trial, const Prediction& prediction,
-                                const ipc::Availability& record, std::int64_t struck_ms) {
-  std::vector<Comparison> rows;
-  for (const Forecast& forecast : prediction.services) {
-    Comparison row{forecast};
-    const auto resource =
-        std::ranges::find(record.resources(), forecast.service, &ipc::Availability::Resource::id);
-    if (resource == record.resources().end()) continue;
-    const bool killed = trial.kind == Trial::Kind::kKill && forecast.service == trial.target;
-    // The newest comes first. A planned one is a move back to the node that has returned.
-    for (const ipc::Availability::Outage& outage : resource->outages()) {
-      if (outage.planned() || (outage.end_ms() != 0 && outage.end_ms() <= struck_ms)) continue;
-      row.was_down = true;
-      row.is_down |= outage.end_ms() == 0;
-      row.node = outage.recovered_on();
-      row.outage += Milliseconds(outage.down_ms());
-      // The record begins when a monitor finds the failure, and clients notice it at once.
-      if (killed && &outage == &*resource->outages().rbegin())
-        row.outage += Milliseconds(std::max<std::int64_t>(0, outage.begin_ms() - struck_ms));
-    }
-    // A clone recovers on no particular node. An outage also ends so when its service is stopped on purpose.
-    row.is_down |=
-        row.was_down && row.node.empty() &&
-        (resource->state() == ipc::Availability::PLANNED || resource->state() == ipc::Availability::DELETED);
-    row.disagreement = disagreement_of(row, killed, prediction.certain_places);
-    if (row.was_down || forecast.interrupted) rows.push_back(std::move(row));
-  }
-  return rows;
 }
 
 }  // namespace systole::crm::drill

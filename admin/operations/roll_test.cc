@@ -1,8 +1,7 @@
-// The decisions of a roll, and the judgement of a drill.
+// The decisions of a roll.
 #include <gmock/gmock.h>
 
 #include "admin/findings/host/drbd.h"
-#include "admin/operations/drill.h"
 #include "admin/operations/roll_plan.h"
 #include "admin/operations/roll_step.h"
 
@@ -125,48 +124,6 @@ TEST(Drill, PlacesAreInDoubtOnlyWhileAPreemptDelayRuns) {
         pengine::what_if(tracked_address("vrrp-preempt", passed ? "1" : ""), {}, {"ip fails"});
     EXPECT_EQ(outcome.value().doubts.delay, !passed);
   }
-}
-
-TEST(Drill, EachDifferenceFromThePredictionIsADisagreement) {
-  auto state = ipc::Availability::UP;
-  const auto judged = [&](bool interrupted, std::int64_t end_ms, const char* node, bool planned = false) {
-    ipc::Availability record;
-    record.add_resources()->set_id("web");
-    record.mutable_resources(0)->set_state(state);
-    ipc::Availability::Outage& outage = *record.mutable_resources(0)->add_outages();
-    outage.set_begin_ms(1000);
-    outage.set_end_ms(end_ms);
-    outage.set_down_ms(end_ms - 1000);
-    outage.set_recovered_on(node);
-    outage.set_planned(planned);
-    const auto rows = drill::compare({drill::Trial::Kind::kFence, "n2"},
-                                     {"n2", {{"web", interrupted, false, {"n1"}, Seconds(2)}}}, record, 1000);
-    return rows.empty() ? "" : rows.front().disagreement;
-  };
-  EXPECT_EQ(judged(true, 10'000, "n1"), "");
-  EXPECT_THAT(judged(true, 10'001, "n1"), HasSubstr("longer"));
-  EXPECT_THAT(judged(true, 2000, "n2"), HasSubstr("another node"));
-  EXPECT_EQ(judged(true, 2000, ""), "");  // A clone.
-  EXPECT_THAT(judged(true, 0, ""), HasSubstr("not come back"));
-  EXPECT_THAT(judged(false, 2000, "n1"), HasSubstr("no outage was predicted"));
-  EXPECT_EQ(judged(false, 2000, "n2", true), "");
-  state = ipc::Availability::UNKNOWN;  // While the fenced node joins again.
-  EXPECT_EQ(judged(true, 2000, ""), "");
-  for (const auto gone : {ipc::Availability::PLANNED, ipc::Availability::DELETED}) {
-    state = gone;
-    EXPECT_THAT(judged(true, 2000, ""), HasSubstr("not come back"));
-  }
-}
-
-TEST(Drill, AKillWithoutAnOutageOnRecordIsNotAsPredicted) {
-  ipc::Availability record;
-  record.add_resources()->set_id("web");
-  const auto rows = [&](bool interrupted) {
-    return drill::compare({drill::Trial::Kind::kKill, "web"},
-                          {"n1", {{"web", interrupted, true, {"n1"}, Seconds(2)}}}, record, 1000);
-  };
-  EXPECT_THAT(rows(true).at(0).disagreement, HasSubstr("no outage is on record"));
-  EXPECT_TRUE(rows(false).empty());  // A clone that keeps an instance.
 }
 
 }  // namespace

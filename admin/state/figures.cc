@@ -23,6 +23,11 @@ constexpr std::array kCauseWordings = std::to_array<CauseWording>({
     {"attribute", "a node attribute changed", "node attribute {1} changed"},
     {"found-stopped", "found stopped", ""},
     {"no-writes", "took no writes on {0}", "took no writes on {0} ({1})"},
+    {"ran-twice", "stopped because a resource ran on two nodes", "stopped because {1} ran on two nodes"},
+    {"no-quorum", "stopped because quorum was lost", ""},
+    {"no-node", "stopped, and had no node left to run on", ""},
+    {"drill", "a drill caused a failure", "a drill caused a failure: {1}"},
+    {"roll", "moved by a roll", "moved by a roll, in the turn of {1}"},
     {"stopped", "stopped by its target-role", ""},
     {"move", "moved from {0}", "moved from {0} by {1}"},
     {"standby", "a node was put in standby", "{1} was put in standby"},
@@ -125,7 +130,7 @@ std::string fenced_text(const std::string& node, const ipc::Availability::Fencin
 }
 
 std::string cause_text(const ipc::Availability::Outage& outage) {
-  if (outage.has_fencing())
+  if (outage.has_fencing() && outage.cause() != "drill")
     return fenced_text(outage.detail().empty() ? "a node" : "node " + outage.detail(), outage.fencing());
   const auto* wording = std::ranges::find(kCauseWordings, outage.cause(), &CauseWording::cause);
   if (wording == kCauseWordings.end()) return outage.cause();
@@ -147,16 +152,35 @@ std::string cause_text(const ipc::Availability::Event& move) {
   return cause_text(outage);
 }
 
+bool is_drill_result(const ipc::Availability::ClusterEvent& event) {
+  return event.kind() == ipc::Availability::ClusterEvent::DRILL_PASSED ||
+         event.kind() == ipc::Availability::ClusterEvent::DRILL_FAILED;
+}
+
+std::string drill_text(const ipc::Availability::ClusterEvent& event) {
+  return event.drill() + " " + (event.resource().empty() ? event.node() : event.resource());
+}
+
+const char* drill_verdict(const ipc::Availability::ClusterEvent& event) {
+  return event.kind() == ipc::Availability::ClusterEvent::DRILL_PASSED ? "as predicted" : "not as predicted";
+}
+
 nlohmann::ordered_json availability_json(const ipc::Availability& record) {
-  RecordJson resources = RecordJson::array(), gaps = RecordJson::array();
+  RecordJson resources = RecordJson::array(), gaps = RecordJson::array(), drills = RecordJson::array();
   for (const auto& resource : record.resources()) resources.push_back(resource_json(resource));
   for (const auto& gap : record.gaps())
     gaps.push_back({{"begin", in_seconds(gap.begin_ms())}, {"end", in_seconds(gap.end_ms())}});
-  return {{"since", in_seconds(record.since_ms())},
-          {"until", in_seconds(record.until_ms())},
-          {"recorder", record.recorder()},
-          {"gaps", std::move(gaps)},
-          {"resources", std::move(resources)}};
+  for (const auto& event : record.cluster_events())
+    if (is_drill_result(event))
+      drills.push_back({{"time", in_seconds(event.at_ms())},
+                        {"failure", event.drill()},
+                        {"node", event.node()},
+                        {"resource", event.resource()},
+                        {"verdict", drill_verdict(event)},
+                        {"result", event.detail()}});
+  return {{"since", in_seconds(record.since_ms())}, {"until", in_seconds(record.until_ms())},
+          {"recorder", record.recorder()},          {"gaps", std::move(gaps)},
+          {"resources", std::move(resources)},      {"drills", std::move(drills)}};
 }
 
 }  // namespace systole::crm

@@ -26,6 +26,10 @@ std::string cause_text(const ipc::Availability::Event& move);
 // "n3 was fenced because fs failed to stop"
 std::string fenced_text(const std::string& node, const ipc::Availability::Fencing& fencing);
 
+bool is_drill_result(const ipc::Availability::ClusterEvent& event);
+std::string drill_text(const ipc::Availability::ClusterEvent& event);     // "cut n3"
+const char* drill_verdict(const ipc::Availability::ClusterEvent& event);  // "as predicted"
+
 inline double in_seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
 nlohmann::ordered_json availability_json(const ipc::Availability& record);  // docs/reference/web-api.md
 

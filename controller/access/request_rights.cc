@@ -275,6 +275,7 @@ void hide_availability(const AccessContext& context, ipc::Availability& answer) 
              reads_authors = rights.of(context.document.root()).read;
   for (ipc::Availability::ClusterEvent& event : std::exchange(*answer.mutable_cluster_events(), {})) {
     hide_cause(event);
+    event.clear_detail();
     if (event.kind() == ipc::Availability::ClusterEvent::CLEANUP && !reads_authors) event.clear_by();
     if (reads_status && (event.resource().empty() || readable.contains(event.resource())))
       *answer.add_cluster_events() = std::move(event);

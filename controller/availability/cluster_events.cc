@@ -12,9 +12,10 @@ constexpr std::array<std::string_view, ClusterEvent::Kind_ARRAYSIZE> kClusterCau
     "node-lost", "node-left",   "node-joined", "quorum-lost", "quorum-regained", "cleanup",
     "roll-turn", "roll-halted", "roll-ended",  "drill-began", "drill-passed",    "drill-failed"};
 
+constexpr std::size_t kLongest = 256;
+
 Entry cluster_entry(std::string series, ClusterEvent::Kind kind, const std::string& node,
                     const std::string& by, const std::string& resource) {
-  constexpr std::size_t kLongest = 256;
   return {.resource = std::move(series),
           .state = State::kFailedOperation,
           .cause = std::string(kClusterCauses.at(static_cast<std::size_t>(kind))),
@@ -27,12 +28,31 @@ Entry cluster_entry(std::string series, ClusterEvent::Kind kind, const std::stri
 
 Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition,
                        const std::optional<Fencing>& fencing) {
-  return cluster_entry(node.empty() ? "#quorum" : "#node " + node, kind, node, partition,
+  return cluster_entry(node.empty() ? "#quorum" : node_series(node), kind, node, partition,
                        stored_form(fencing));
 }
 
 Entry cleanup_entry(const std::string& resource, const std::string& node, const std::string& author) {
   return cluster_entry("#cleanup", ClusterEvent::CLEANUP, node, author, resource);
+}
+
+Entry roll_entry(const std::optional<cib::roll::Record>& roll) {
+  if (!roll) return cluster_entry(kRollSeries, ClusterEvent::ROLL_ENDED, "", "", "");
+  return cluster_entry(kRollSeries,
+                       roll->halted.empty() ? ClusterEvent::ROLL_TURN : ClusterEvent::ROLL_HALTED,
+                       roll->node(), roll->halted, "");
+}
+
+// The result is the entry's detail, and the rest of the report takes the place of the exit reason.
+Entry drill_entry(const cib::drill::Report& report) {
+  constexpr std::array kKinds{ClusterEvent::DRILL_BEGAN, ClusterEvent::DRILL_PASSED,
+                              ClusterEvent::DRILL_FAILED};
+  Entry entry = cluster_entry(kDrillSeries, kKinds.at(static_cast<std::size_t>(report.stage)), report.node,
+                              report.result, "");
+  entry.exit_reason =
+      cib::drill::Report{report.id, report.failure, "", std::string(beginning(report.resource, kLongest))}
+          .text();
+  return entry;
 }
 
 std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
@@ -42,7 +62,14 @@ std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
   ClusterEvent event;
   event.set_kind(static_cast<ClusterEvent::Kind>(cause - kClusterCauses.begin()));
   event.set_node(entry.node);
-  event.set_by(entry.detail);
+  if (entry.resource == kRollSeries || entry.resource == kDrillSeries)
+    event.set_detail(entry.detail);
+  else
+    event.set_by(entry.detail);
+  if (const auto report = cib::drill::Report::from(entry.resource == kDrillSeries ? entry.exit_reason : "")) {
+    event.set_drill(name_of(report->failure));
+    event.set_resource(report->resource);
+  }
   if (event.kind() == ClusterEvent::CLEANUP) event.set_resource(entry.exit_reason);
   if (auto fencing = fencing_of(entry)) *event.mutable_fencing() = std::move(*fencing);
   return event;

@@ -1,5 +1,7 @@
 #include "controller/availability/entry_writer.h"
 
+#include "controller/availability/cluster_events.h"
+
 namespace systole::controller::availability {
 namespace {
 
@@ -18,6 +20,15 @@ bool is_news(const Entry* last, const Entry& seen) {
   if (last->state == State::kUnknown) return true;
   if (seen.state == last->state) return false;
   return seen.state == State::kPlanned ? seen.cause == causes::kStopped : seen.cause != causes::kFoundStopped;
+}
+
+// Every tracker reports how far the roll is when it begins to watch, and also that there is none.
+bool repeats_roll(const Record& record, Entry seen) {
+  if (seen.resource != kRollSeries) return false;
+  const auto series = record.events().find(kRollSeries);
+  const Entry last = series == record.events().end() ? roll_entry(std::nullopt) : *series->second.back();
+  seen.at = last.at;
+  return seen == last;
 }
 
 int severity(const Entry& entry) {
@@ -49,6 +60,7 @@ void EntryWriter::put_with_containers(const Item& item, const Entry& entry) {
 }
 
 void EntryWriter::write(Entry seen) {
+  if (repeats_roll(record_, seen)) return;
   if (seen.is_event()) return put(std::move(seen));
   const Item* item = catalog_.find(seen.resource);
   if (item == nullptr) return;

@@ -28,7 +28,8 @@ Recorder::Recorder(Ports ports, Logger log, Node& node, Save save)
       settle_timer_(*ports.timers),
       part_timer_(*ports.timers),
       write_timer_(*ports.timers),
-      catalog_timer_(*ports.timers) {
+      catalog_timer_(*ports.timers),
+      gap_timer_(*ports.timers) {
   node.on_view([this](const membership::View& view) { on_view(view); });
   node.on_change([this](const cib::Change& change) { on_change(change); });
   node.on_shared([this](NodeId sender, ByteView message) { on_message(sender, message); });
@@ -287,6 +288,15 @@ void Recorder::note_membership() {
     note(std::move(seen.entry), seen.lost ? last_alive(*seen.lost) : monotonic_ms());
 }
 
+// Only the recorder does this, because it can cost a run of the scheduler.
+void Recorder::review_gaps() {
+  if (!is_recorder() || !tracker_->has_gaps() || gap_timer_.pending()) return;
+  gap_timer_.start(Seconds(1), [this] {
+    if (is_recorder()) tracker_->review_gaps(monotonic_ms());
+    review_gaps();
+  });
+}
+
 void Recorder::write_soon() {
   if (!is_recorder() || write_timer_.pending()) return;
   write_timer_.start(kWriteDelay, [this] {
@@ -298,6 +308,7 @@ void Recorder::write_soon() {
 void Recorder::write(bool vouch) {
   const std::int64_t now = monotonic_ms(), ahead = shift();
   shift_ = ahead;
+  review_gaps();
   EntryWriter writer(record_, tracker_->catalog());
   const auto write_all = [&](std::vector<Entry> seen) {
     for (Entry& entry : seen) {

@@ -57,6 +57,7 @@ class Recorder {
   void send_part();
   void note(Entry event, std::int64_t at);
   void note_membership();
+  void review_gaps();
   void write_soon();
   void write(bool vouch);
   bool send(Message kind, const Bytes& body);
@@ -92,7 +93,7 @@ class Recorder {
   std::optional<NodeId> recorder_;
   std::deque<Batch> unsent_parts_;
 
-  Timer tick_timer_, review_timer_, settle_timer_, part_timer_, write_timer_, catalog_timer_;
+  Timer tick_timer_, review_timer_, settle_timer_, part_timer_, write_timer_, catalog_timer_, gap_timer_;
 };
 
 }  // namespace systole::controller::availability

@@ -200,6 +200,25 @@ TEST_F(AvailabilityRecorder, ShuttingTheNodesDownOneByOneIsPlannedBeyondTheLossO
   EXPECT_TRUE(ask("n3").resources(0).outages(0).planned());
 }
 
+TEST_F(AvailabilityRecorder, AStopThatCostsQuorumIsUnplannedHoweverShortItIs) {
+  start();
+  const auto stop = [&](const char* name) {
+    cluster.node(name).shutdown();
+    while (cluster.up(name)) cluster.loop.step();
+    machines[name].timers->end();
+  };
+  stop("n3");
+  for (const int seconds : {60, 1}) {
+    stop("n2");
+    pass(seconds);
+    boot("n2");
+    pass(15);
+  }
+  EXPECT_EQ(causes_on("n2"), "no-quorum no-quorum ");
+  EXPECT_EQ(ask("n2").resources(0).planned_ms(), 0);
+  EXPECT_GE(ask("n2").resources(0).unplanned_ms(), 60'000);
+}
+
 TEST(AvailabilityLastAlive, ASilentMemberWasAliveAtItsLastHeartbeat) {
   const membership::ClusterConfig config;
   const Time start{Seconds(100)};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "controller/availability/cluster_events.h"
+#include "controller/availability/drill_causes.h"
 #include "controller/availability/encoding.h"
 #include "ipc/systole.pb.h"
 
@@ -71,6 +72,7 @@ class Coverage {
 
 struct Period {
   const Coverage& coverage;
+  const DrillCauses& drills;
   std::int64_t from, to;
 };
 
@@ -91,9 +93,13 @@ Answer::State answer_state(State state) {
 
 // `Listed` is an outage or an event.
 template <typename Listed>
-void set_cause(const Entry& entry, Listed& listed) {
+void set_cause(const Period& period, const Entry& entry, Listed& listed) {
   listed.set_cause(entry.cause);
   listed.set_detail(entry.detail);
+  if (const ClusterEvent* drill = period.drills.of(entry)) {
+    listed.set_cause(causes::kDrill);
+    listed.set_detail(drill->drill() + " " + (drill->resource().empty() ? drill->node() : drill->resource()));
+  }
   if (auto fencing = fencing_of(entry)) *listed.mutable_fencing() = std::move(*fencing);
 }
 
@@ -152,7 +158,7 @@ class ResourceSum {
     listed.set_down_ms(outage.down);
     listed.set_unknown_ms(outage.unknown);
     listed.set_planned(outage.first->state == State::kPlanned);
-    set_cause(*outage.first, listed);
+    set_cause(period_, *outage.first, listed);
     listed.set_node(outage.first->node);
     if (!listed.has_fencing()) listed.set_exit_reason(outage.first->exit_reason);
     if (outage.following == nullptr) return;
@@ -216,22 +222,28 @@ void list_events(const Record& record, const Period& period, std::size_t most, A
     event.set_resource(happening.entry->resource);
     event.set_node(happening.entry->node);
     if (happening.left == nullptr) {
+      event.set_cause(period.drills.of(*happening.entry) != nullptr ? causes::kDrill
+                                                                    : happening.entry->cause);
       event.set_detail(happening.entry->detail);
       event.set_exit_reason(happening.entry->exit_reason);
       continue;
     }
     event.set_from(happening.left->node);
-    set_cause(happening.outage != nullptr ? *happening.outage : *happening.entry, event);
+    set_cause(period, happening.outage != nullptr ? *happening.outage : *happening.entry, event);
     if (happening.outage != nullptr) event.set_cause_node(happening.outage->node);
   }
 }
 
 void list_cluster_events(const Record& record, const Period& period, Answer& answer) {
   std::multimap<std::int64_t, ClusterEvent, std::greater<>> found;
-  for (const auto& [name, series] : record.events())
-    for (const Entry* entry : series)
-      if (auto event = cluster_event_of(*entry); event && entry->at >= period.from && entry->at <= period.to)
-        found.emplace(entry->at, std::move(*event));
+  for (const auto& [name, series] : record.events()) {
+    for (const Entry* entry : series) {
+      auto event = cluster_event_of(*entry);
+      if (!event || entry->at < period.from || entry->at > period.to) continue;
+      if (const ClusterEvent* drill = period.drills.of(*entry)) event->set_drill(drill->drill());
+      found.emplace(entry->at, std::move(*event));
+    }
+  }
   for (auto& [at, event] : found) {
     event.set_at_ms(period.coverage.to_unix(at));
     *answer.add_cluster_events() = std::move(event);
@@ -270,7 +282,8 @@ Result<ipc::Availability> summarize(const Record& record, const Catalog& catalog
   const std::int64_t to = until == 0 ? present.end : coverage.from_unix(until);
   const std::int64_t from =
       since == 0 ? coverage.begin() : std::max(coverage.from_unix(since), coverage.begin());
-  const Period period{coverage, std::min(from, to), to};
+  const DrillCauses drills(record);
+  const Period period{coverage, drills, std::min(from, to), to};
 
   Answer answer;
   answer.set_since_ms(coverage.to_unix(period.from));

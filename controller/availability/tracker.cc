@@ -60,6 +60,10 @@ bool node_has(const cib::Document& document, const std::string& node, const char
   return cib::is_true(transient ? *transient : attribute_value(document, node, flag, true).value_or(""));
 }
 
+bool shuts_down(const cib::Document& document, const std::string& node) {
+  return attribute_value(document, node, "shutdown", false).value_or("0") != "0";
+}
+
 }  // namespace
 
 Tracker::Tracker(Inputs inputs, const membership::View& view, std::int64_t now)
@@ -75,6 +79,9 @@ Tracker::Tracker(Inputs inputs, const membership::View& view, std::int64_t now)
     if (std::ranges::count(members_, described) == 0) on_departure(node, now, now);
   }
   report_all(now);
+  on_roll(now);
+  on_drill(now);
+  doubled_.clear();  // The histories of a live migration can look like that.
   inputs_.observed = std::move(observed);
   std::ranges::for_each(present(), inputs_.observed);
 }
@@ -94,6 +101,7 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
   const pugi::xml_node holder = xml.child("status") ? xml.child("status") : xml;
   if (client == clients::kAttributes) {
     on_reports(*change.op, now);
+    if (mentions(change.op->xml, {cib::drill::kAttribute})) on_drill(now);
     return on_attributes(holder, now);
   }
   // A remote node's history may be replaced alone.
@@ -110,7 +118,14 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
 }
 
 void Tracker::on_configuration(const cib::Change& change, std::int64_t now) {
-  if (!change.op->client.starts_with(clients::kController)) {
+  const std::optional<cib::roll::Record> roll = roll_;
+  on_roll(now);
+  if (roll != roll_) {
+    // Of the changes of a roll, only the beginning and the end of its standby move anything.
+    const bool held = roll && roll->holds_standby, holds = roll_ && roll_->holds_standby;
+    if (held != holds)
+      episode_.note(now, Trigger::kAdministrator, causes::kRoll, (held ? roll : roll_)->node());
+  } else if (!change.op->client.starts_with(clients::kController)) {
     const bool move = mentions(change.patch, {"cli-prefer-", "cli-ban-"});
     episode_.note(now, Trigger::kAdministrator, move ? causes::kMove : causes::kConfiguration,
                   change.op->user);
@@ -118,6 +133,24 @@ void Tracker::on_configuration(const cib::Change& change, std::int64_t now) {
   if (!outdated_since_ && mentions(change.patch, {"resources", "constraints", "rsc_defaults", "tags"}))
     outdated_since_ = now;
   if (mentions(change.patch, {"crm_config", "nodes"})) check_settings(now);
+}
+
+void Tracker::on_roll(std::int64_t now) {
+  roll_ = cib::roll::read(inputs_.document());
+  Entry entry = roll_entry(roll_);
+  entry.at = roll_reported_.at;
+  if (entry == roll_reported_) return;
+  entry.at = now;
+  inputs_.observed(roll_reported_ = std::move(entry));
+}
+
+// A drill writes its report again whenever it renews its hold.
+void Tracker::on_drill(std::int64_t now) {
+  const auto hold = cib::drill::read(inputs_.document());
+  if (!hold || !hold->report || hold->report == std::exchange(drill_, hold->report)) return;
+  Entry entry = drill_entry(*hold->report);
+  entry.at = now;
+  inputs_.observed(entry);
 }
 
 void Tracker::on_attributes(pugi::xml_node change, std::int64_t now) {
@@ -265,6 +298,7 @@ Tracker::Settings Tracker::read_settings() const {
   Settings settings{properties.flag("stonith-enabled"),
                     properties.flag("maintenance-mode"),
                     properties.flag("stop-all-resources"),
+                    properties.text("no-quorum-policy") != "ignore",
                     {}};
   for (const pugi::xml_node node : document.section("nodes").children("node"))
     if (node_has(document, node.attribute("uname").value(), "maintenance"))
@@ -291,7 +325,10 @@ void Tracker::update_catalog() {
     const std::string key = key_of(entry->first);
     if (key != entry->first) primitives_[key].instances.merge(entry->second.instances);
     const bool configured = catalog_.find(entry->first) != nullptr;
-    if (!configured) entry->second.reported = entry->second.reason = std::nullopt;
+    if (!configured) {
+      entry->second.reported = entry->second.reason = std::nullopt;
+      gaps_.close(entry->first);
+    }
     entry = configured || !entry->second.instances.empty() ? std::next(entry) : primitives_.erase(entry);
   }
   report_all(*since);
@@ -332,7 +369,17 @@ void Tracker::set(const Place& place, Instance next, std::int64_t at, const Expl
     primitive.reason = reason;
     primitive.reason->node = name_of(place.first);
   }
-  if (ceases) primitive.served_until = std::max(primitive.served_until, at);
+  if (ceases) {
+    primitive.served_until = std::max(primitive.served_until, at);
+    primitive.stopped_without_quorum = reason->state == State::kPlanned && lacks_quorum();
+  }
+  // Quorum is back before the gap was reviewed. Had the whole cluster been stopped, nobody would see this.
+  if (next.busy && !lacks_quorum() && std::exchange(primitive.stopped_without_quorum, false) &&
+      gaps_.contains(key))
+    make_unplanned(key, gaps_.since(key), unplanned(causes::kNoQuorum));
+  if (next.phase == Phase::kStarting) doubled_.erase(key);
+  if (before.phase == Phase::kStopped && next.phase == Phase::kRunning && !next.busy)
+    note_second_copy(place, at);
   if (next != before) primitive.changed = at;
   primitive.instances[place] = next;
   if (next.phase == Phase::kStopped) primitive.instances.erase(place);
@@ -342,6 +389,60 @@ void Tracker::set(const Place& place, Instance next, std::int64_t at, const Expl
     busy_.erase(place);
   }
   if (const Item* item = catalog_.find(key)) report(*item, at);
+}
+
+// The resource is found running at `place`, where the cluster has not started it.
+void Tracker::note_second_copy(const Place& place, std::int64_t now) {
+  const Item* item = catalog_.owner_of(place.second);
+  if (item == nullptr || item->cloned || item->fence_device) return;
+  const Primitive& primitive = primitives_[item->id];
+  const auto first = std::ranges::find_if(primitive.instances, [&](const auto& each) {
+    return each.first.first != place.first && each.second.phase == Phase::kRunning;
+  });
+  if (first == primitive.instances.end() || primitive.migration) return;
+  doubled_[item->id] = now;
+  inputs_.observed({now, item->id, State::kFailedOperation, causes::kRanTwice, name_of(place.first),
+                    "it also ran on " + name_of(first->first.first), ""});
+}
+
+bool Tracker::lacks_quorum() const {
+  return settings_.needs_quorum && !inputs_.document().root().attribute("have-quorum").as_bool(true);
+}
+
+void Tracker::review_gaps(std::int64_t now) {
+  if (!busy_.empty() || !gaps_.is_due(now)) return;
+  const cib::Document& document = inputs_.document();
+  // Somebody has asked for the stop of the whole cluster.
+  if (std::ranges::all_of(members_,
+                          [&](const NodeLife& each) { return shuts_down(document, name_of(each.node)); }))
+    return;
+  update_catalog();
+  const auto primary_of = [this](const std::string& key) -> std::optional<NodeId> {
+    if (!catalog_.databases().contains(key)) return std::nullopt;
+    for (const auto& [place, instance] : primitives_[key].instances)
+      if (instance.phase == Phase::kRunning && instance.promoted) return place.first;
+    return std::nullopt;
+  };
+  const auto is_promoted = [&](const std::string& key) { return primary_of(key).has_value(); };
+  for (const auto& [key, since] : gaps_.review(document, inputs_.local_time(), now, is_promoted)) {
+    Entry reason = unplanned(lacks_quorum() ? causes::kNoQuorum : causes::kNoNode);
+    if (const auto primary = primary_of(key)) {
+      reason = unplanned(causes::kNoWrites, database_writes(state_of(document, *primary), key).reason);
+      reason.node = name_of(*primary);
+    }
+    make_unplanned(key, since, std::move(reason));
+  }
+}
+
+// Of two states at one time the record keeps the worse, so this report replaces the planned one.
+void Tracker::make_unplanned(const std::string& key, std::int64_t since, Entry reason) {
+  Primitive& primitive = primitives_[key];
+  gaps_.close(key);
+  if (reason.node.empty() && primitive.reported) reason.node = primitive.reported->node;
+  reason.resource = key;
+  reason.at = since;
+  primitive.reported = primitive.reason = reason;
+  inputs_.observed(reason);
 }
 
 Entry Tracker::loss_of(NodeId node) const {
@@ -355,8 +456,13 @@ Entry Tracker::explain_stop(const Place& place, std::int64_t now) {
   const Item* item = catalog_.owner_of(place.second);
   if (item == nullptr || item->disabled || settings_.stop_all) return planned(causes::kStopped);
   const std::string node = name_of(place.first);
-  if (attribute_value(inputs_.document(), node, "shutdown", false).value_or("0") != "0")
-    return planned(causes::kShutdown, node);
+  // With multiple-active=stop_unexpected or block no restart follows, so the finding also ends by its age.
+  for (const auto& [id, found] : doubled_)
+    if (const Item* twice = catalog_.find(id);
+        twice != nullptr && twice->family == item->family && now - found <= Episode::kPatienceMs)
+      return unplanned(causes::kRanTwice, id);
+  if (shuts_down(inputs_.document(), node)) return planned(causes::kShutdown, node);
+  if (roll_ && roll_->holds_standby && roll_->node() == node) return planned(causes::kRoll, node);
   if (node_has(inputs_.document(), node, "standby")) return planned(causes::kStandby, node);
   return episode_.explain(now, *item);
 }
@@ -429,12 +535,18 @@ void Tracker::report(const Item& item, std::int64_t at) {
   if (const auto& migration = primitive.migration; migration && migration->node != entry.node)
     std::tie(entry.cause, entry.detail, entry.exit_reason) =
         std::tie(migration->cause, migration->detail, migration->exit_reason);
+  entry.at = std::max({at, primitive.changed, primitive.served_until});
+  // What is found stopped keeps the cause that the record has from before, which may be a planned one.
+  const bool may_be_planned = entry.state == State::kPlanned || entry.cause == causes::kFoundStopped;
+  if (may_be_planned && !item.disabled && !settings_.stop_all && !item.fence_device)
+    gaps_.open(item.id, entry.at);
+  else
+    gaps_.close(item.id);
   const std::optional<Entry>& last = primitive.reported;
   if (last &&
       std::tie(last->state, last->cause, last->node) == std::tie(entry.state, entry.cause, entry.node))
     return;
   entry.resource = item.id;
-  entry.at = std::max({at, primitive.changed, primitive.served_until});
   primitive.reported = entry;
   inputs_.observed(entry);
 }
@@ -445,7 +557,7 @@ void Tracker::report_all(std::int64_t at) {
 }
 
 std::vector<Entry> Tracker::present() const {
-  std::vector<Entry> entries;
+  std::vector<Entry> entries{roll_reported_};
   for (const auto& [key, primitive] : primitives_)
     if (primitive.reported) entries.push_back(*primitive.reported);
   return entries;

@@ -12,9 +12,11 @@
 
 #include "base/local_time.h"
 #include "cib/replica/replica.h"
+#include "controller/availability/cluster_events.h"
 #include "controller/availability/episode.h"
 #include "controller/availability/fenced_nodes.h"
 #include "controller/availability/instance.h"
+#include "controller/availability/open_gaps.h"
 
 namespace systole::controller::availability {
 
@@ -35,11 +37,15 @@ class Tracker {
   void on_view(const membership::View& view, std::int64_t now);
   // Rules may have changed the cluster's properties.
   void check_settings(std::int64_t now);
+  // A planned outage that the cluster cannot end becomes an unplanned one, from its beginning. Call this
+  // about once a second while there are gaps; it runs the scheduler only when one is due.
+  void review_gaps(std::int64_t now);
+  bool has_gaps() const { return !gaps_.empty(); }
 
   bool catalog_outdated() const { return outdated_since_.has_value(); }
   void update_catalog();
   const Catalog& catalog() const { return catalog_; }
-  std::vector<Entry> present() const;  // The last report on each primitive.
+  std::vector<Entry> present() const;  // The last report on each primitive, and on the roll.
 
  private:
   using Place = std::pair<NodeId, std::string>;  // With the id of the <lrm_resource>.
@@ -50,15 +56,18 @@ class Tracker {
     std::optional<Entry> migration;  // Why it last began to migrate, and from where. Only while it is up.
     std::optional<Entry> reported;
     std::int64_t changed = 0, served_until = 0;
+    bool stopped_without_quorum = false;
   };
   struct Settings {
-    bool fencing = true, maintenance = false, stop_all = false;
+    bool fencing = true, maintenance = false, stop_all = false, needs_quorum = true;
     std::set<NodeId> nodes_in_maintenance;
     bool operator==(const Settings&) const = default;
   };
   using Explain = std::function<Entry()>;
 
   void on_configuration(const cib::Change& change, std::int64_t now);
+  void on_roll(std::int64_t now);
+  void on_drill(std::int64_t now);
   void on_operations(pugi::xml_node node_state, std::int64_t now);
   void on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::int64_t now);
   void on_attributes(pugi::xml_node change, std::int64_t now);
@@ -73,6 +82,9 @@ class Tracker {
   std::string name_of(NodeId node) const;
   void mark_probed(const Place& place);
   void set(const Place& place, Instance next, std::int64_t at, const Explain& explain);
+  void note_second_copy(const Place& place, std::int64_t now);
+  bool lacks_quorum() const;
+  void make_unplanned(const std::string& key, std::int64_t since, Entry reason);
   Entry loss_of(NodeId node) const;
   Entry explain_stop(const Place& place, std::int64_t now);
   Settings read_settings() const;
@@ -90,6 +102,11 @@ class Tracker {
   std::map<std::string, Primitive> primitives_;
   Episode episode_;
   std::set<Place> busy_;
+  OpenGaps gaps_;
+  std::map<std::string, std::int64_t> doubled_;  // What was found running twice, and when, until it restarts.
+  std::optional<cib::roll::Record> roll_;
+  Entry roll_reported_;
+  std::optional<cib::drill::Report> drill_;
 };
 
 }  // namespace systole::controller::availability

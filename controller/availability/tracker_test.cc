@@ -5,6 +5,7 @@
 
 #include "cib/reading/replication.h"
 #include "controller/availability/entry_writer.h"
+#include "controller/availability/summary.h"
 #include "controller/records/node_states.h"
 
 namespace systole::controller::availability {
@@ -21,11 +22,12 @@ class AvailabilityTracker : public testing::Test {
     for (unsigned i = 1; i <= 3; ++i) {
       nodes += fmt::format(R"(<node id="{0}" uname="n{0}"/>)", i);
       states += fmt::format(
-          R"(<node_state id="{0}" uname="n{0}" crmd="online" expected="member" incarnation="1"/>)", i);
+          R"(<node_state id="{0}" uname="n{0}" in_ccm="true" crmd="online" join="member" expected="member" incarnation="1"/>)",
+          i);
       view.members.push_back({NodeId{i}, Incarnation{1}});
     }
     document = *cib::Document::parse(fmt::format(
-        R"(<cib epoch="1" admin_epoch="0" num_updates="0" validate-with="none"><configuration><crm_config/><nodes>{})"
+        R"(<cib epoch="1" admin_epoch="0" num_updates="0" validate-with="none" have-quorum="1" dc-uuid="1"><configuration><crm_config/><nodes>{})"
         "</nodes><resources>{}</resources><constraints>{}</constraints></configuration><status>{}</status></"
         "cib>",
         nodes, resources, constraints, states));
@@ -107,6 +109,31 @@ class AvailabilityTracker : public testing::Test {
   void fence(unsigned node) {
     now += 1000;
     apply(confirmed_down(document, fmt::format("n{}", node), NodeId{node}));
+  }
+
+  void review_after(int seconds) {
+    now += std::int64_t{1000} * seconds;
+    tracker->review_gaps(now);
+    write();
+  }
+  void property(const char* name, const std::string& value) {
+    modify("crm_config",
+           fmt::format(R"(<cluster_property_set id="p"><nvpair id="{0}" name="{0}" value="{1}"/>)"
+                       "</cluster_property_set>",
+                       name, value));
+  }
+  // Each takes a second.
+  void publish(unsigned node, const char* name, const std::string& value) {
+    now += 1000;
+    pugi::xml_document change;
+    append_attribute(state_in(change, node), std::to_string(node), name, value, true);
+    modify("status", cib::to_xml(change.first_child()), clients::kAttributes);
+  }
+  ipc::Availability answer() const {
+    ipc::AvailabilityRequest request;
+    request.set_most_outages(10);
+    request.set_most_events(10);
+    return summarize(record, tracker->catalog(), {0, now + 1, 0}, request).value();
   }
 
   // "2 up n1, 5 unplanned failure n1": with the second at which each began.
@@ -318,6 +345,117 @@ TEST_F(AvailabilityTracker, AnAttributeThatDrivesAResourceAwayIsUnplannedAndARul
   EXPECT_EQ(story("a"), "2 up n1, 13 unplanned attribute n1, 16 up n2, 27 planned scheduler n2");
 }
 
+TEST_F(AvailabilityTracker, AStandbyThatLeavesNoNodeIsUnplannedFromItsBeginning) {
+  begin("<group id='g'>" + tracked_primitive("a") + tracked_primitive("b") + "</group>");
+  property("stonith-enabled", "false");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  for (const unsigned node : {3U, 2U, 1U}) attribute(node, "standby", "on");
+  run(1, "b", "stop");
+  run(1, "a", "stop");
+  review_after(0);
+  EXPECT_EQ(story("g"), "4 up n1, 5 planned standby n1");
+  review_after(5);
+  attribute(1, "standby", "off");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  EXPECT_EQ(story("g"), "4 up n1, 5 unplanned no-node n1, 17 up n1");
+  EXPECT_EQ(story("a"), "2 up n1, 7 unplanned no-node n1, 15 up n1");
+}
+
+TEST_F(AvailabilityTracker, WhatNeedsAStoppedResourceRemainsPlanned) {
+  begin(tracked_primitive("a") + tracked_primitive("b"),
+        R"(<rsc_colocation id="c" rsc="b" with-rsc="a" score="INFINITY"/>)");
+  property("stonith-enabled", "false");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  meta("primitive", "a", "target-role", "Stopped");
+  run(1, "b", "stop");
+  run(1, "a", "stop");
+  review_after(60);
+  EXPECT_EQ(story("b"), "4 up n1, 5 planned configuration n1");
+  EXPECT_FALSE(tracker->has_gaps());
+}
+
+TEST_F(AvailabilityTracker, AResourceThatRanTwiceIsNoStandby) {
+  begin("<group id='g'>" + tracked_primitive("a") + tracked_primitive("b") + "</group>");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  attribute(2, "standby", "on");
+  operation(2, "a", "monitor", 0, 7);
+  run(1, "b", "stop");
+  run(1, "a", "stop");
+  run(2, "a", "stop");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  EXPECT_EQ(story("a"), "2 up n1, 8 up n2, 10 unplanned ran-twice n2, 13 up n1");
+  EXPECT_EQ(story("g"), "4 up n1, 6 unplanned ran-twice n1, 15 up n1");
+  EXPECT_EQ(record.events().at("a").at(0)->detail, "it also ran on n1");
+  attribute(1, "standby", "on");
+  run(1, "b", "stop");
+  EXPECT_EQ(record.latest("g")->cause, causes::kStandby);
+}
+
+TEST_F(AvailabilityTracker, ARollIsTheCauseOfItsMovesAndItsTurnsAreOnRecordOnce) {
+  begin(tracked_primitive("a"));
+  run(1, "a", "start");
+  cib::roll::Record roll{.id = "r", .nodes = {"n1", "n2"}, .holds_standby = true};
+  property(cib::roll::kProperty, roll.text());
+  run(1, "a", "stop");
+  run(2, "a", "start");
+  now += 20'000;
+  roll.holds_standby = false;
+  property(cib::roll::kProperty, roll.text());
+  run(2, "a", "stop");
+  run(1, "a", "start");
+  EXPECT_EQ(story("a"), "2 up n1, 3 planned roll n1, 6 up n2, 27 planned roll n2, 30 up n1");
+  roll.halted = "why";
+  property(cib::roll::kProperty, roll.text());
+  watch();
+  now += 1000;
+  apply({.kind = cib::Op::Kind::kDelete, .xpath = "//cluster_property_set"});
+  std::string told;
+  for (const Entry* each : record.events().at(kRollSeries)) told += each->cause + " " + each->detail + ",";
+  EXPECT_EQ(told, "roll-turn ,roll-halted why,roll-ended ,");
+}
+
+TEST_F(AvailabilityTracker, ADrillIsTheCauseOfItsOwnFailureAndOfNoOther) {
+  begin(tracked_primitive("a") + tracked_primitive("b") + tracked_primitive("c"));
+  run(1, "a", "start");
+  run(2, "b", "start");
+  run(3, "c", "start");
+  const auto tell = [&](const cib::drill::Report& report) {
+    publish(1, cib::drill::kAttribute, cib::drill::attribute_value(now, report));
+  };
+  cib::drill::Report kill{1, cib::drill::Failure::kKill, "n1", "a"};
+  tell(kill);
+  tell(kill);
+  for (int i = 0; i < 2; ++i) {
+    monitor(1, "a", 7);
+    run(1, "a", "stop");
+    run(1, "a", "start");
+    monitor(1, "a", 0);
+  }
+  kill.stage = cib::drill::Report::Stage::kFailed;
+  kill.result = "it failed again";
+  tell(kill);
+  tell({2, cib::drill::Failure::kCut, "n3"});
+  for (const unsigned node : {3U, 2U}) {
+    lose(node);
+    fence(node);
+  }
+  const ipc::Availability seen = answer();
+  std::string told;
+  for (const auto& resource : seen.resources())
+    for (const auto& outage : resource.outages())
+      told += fmt::format("{} ({}), ", outage.cause(), outage.detail());
+  EXPECT_EQ(told, "failure (monitor: not running), drill (kill a), node-lost (n2), drill (cut n3), ");
+  ASSERT_EQ(seen.cluster_events_size(), 3);
+  const ClusterEvent& result = seen.cluster_events(1);
+  EXPECT_EQ(std::tuple(result.kind(), result.drill(), result.resource(), result.detail()),
+            std::tuple(ClusterEvent::DRILL_FAILED, "kill", "a", "it failed again"));
+}
+
 class DatabaseAvailability : public AvailabilityTracker {
  protected:
   using Report = cib::replication::Report;
@@ -326,13 +464,6 @@ class DatabaseAvailability : public AvailabilityTracker {
   DatabaseAvailability() {
     begin(R"(<master id="m"><primitive id="db" class="ocf" provider="systole" type="PostgreSQL"/></master>)");
     for (const unsigned node : {1U, 2U}) run(node, "db", "start");
-  }
-  // Each takes a second.
-  void publish(unsigned node, const char* name, const std::string& value) {
-    now += 1000;
-    pugi::xml_document change;
-    append_attribute(state_in(change, node), std::to_string(node), name, value, true);
-    modify("status", cib::to_xml(change.first_child()), clients::kAttributes);
   }
   void report(unsigned node, const Report& report) { publish(node, "db-report", report.text()); }
 };
@@ -365,6 +496,18 @@ TEST_F(DatabaseAvailability, ASwitchoverLastsUntilWritesAreTakenAndRemainsPlanne
   report(2, {.state = Copy::kPrimary, .obstacle = cib::replication::Obstacle::kNoReplica});
   report(2, {.state = Copy::kPrimary});
   EXPECT_EQ(story("db"), "8 up n1, 10 planned standby n1, 16 up n2");
+}
+
+TEST_F(DatabaseAvailability, ASwitchoverAfterWhichNoWritesAreTakenIsUnplanned) {
+  run(1, "db", "promote");
+  attribute(1, "standby", "on");
+  run(1, "db", "demote");
+  report(2, {.state = Copy::kPrimary, .obstacle = cib::replication::Obstacle::kNoReplica});
+  run(2, "db", "promote");
+  review_after(30);
+  EXPECT_EQ(story("db"), "6 up n1, 7 planned standby n1");
+  review_after(30);
+  EXPECT_EQ(story("db"), "6 up n1, 7 unplanned no-writes n2");
 }
 
 TEST_F(AvailabilityTracker, ANewWatcherReadsTheSameStatesFromTheHistory) {

@@ -202,6 +202,19 @@ bool ReplicatedDatabase::takes_writes() const {
   return copy != nullptr && copy->takes_writes();
 }
 
+std::optional<bool> ReplicatedDatabase::is_in_sync(const DatabaseCopy& copy) const {
+  using enum replication::Obstacle;
+  if (!copy.holder || copy.obstacle() == kStale || copy.obstacle() == kOtherDatabase ||
+      (copy.report && copy.report->gone_back))
+    return false;
+  if (!primary.empty() || copy.promotable()) return true;
+  // After a cold start, the last record may be on a node that has not reported.
+  const bool lacks_one = std::ranges::any_of(copies, [&](const DatabaseCopy& other) {
+    return other.holder && other.node != copy.node && !other.report;
+  });
+  return lacks_one || copy.obstacle() == kUnheard ? std::nullopt : std::optional(true);
+}
+
 ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now) {
   const std::vector<std::string> ids = replicated_ids(document);
   if (ids.empty()) return {};

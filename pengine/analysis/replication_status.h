@@ -64,6 +64,9 @@ struct ReplicatedDatabase {
   std::optional<cib::replication::Mode> mode() const;  // The primary's, or else that of any that runs.
   bool writes_wait() const;                            // The primary cannot finish a commit.
   bool takes_writes() const;
+  // Whether the copy has every acknowledged transaction. Nothing: an absent node may know better than the
+  // record.
+  std::optional<bool> is_in_sync(const DatabaseCopy& copy) const;
 };
 using ReplicatedDatabases = std::vector<ReplicatedDatabase>;
 

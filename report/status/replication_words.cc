@@ -92,11 +92,12 @@ std::string obstacle_of(const Report& report) {
   return "";
 }
 
-void add_copy(pugi::xml_node parent, const pengine::DatabaseCopy& copy) {
+void add_copy(pugi::xml_node parent, const pengine::ReplicatedDatabase& database,
+              const pengine::DatabaseCopy& copy) {
   const pugi::xml_node element = add(parent, "copies");
   set(element, "node", copy.node);
   set(element, "state", copy.state_name());
-  set(element, "holder", copy.holder);
+  set(element, "holder", database.is_in_sync(copy).value_or(false));
   set(element, "promotable", copy.promotable());
   set(element, "obstacle", name_of(copy.obstacle()));
   set(element, "reason", obstacle_text(copy));
@@ -149,7 +150,12 @@ std::string copy_summary(const pengine::ReplicatedDatabase& database, const peng
   std::string text = copy.state_name() + progress_remark(copy);
   if (database.record && copy.node != database.primary) {
     const bool async = database.mode() == cib::replication::Mode::kAsync;
-    text += fmt::format(", {}{}", copy.holder ? "" : "not ", async ? "within max_lag" : "in sync");
+    const std::optional<bool> in_sync = database.is_in_sync(copy);
+    text += fmt::format(", {}{}",
+                        !in_sync   ? "not known to be "
+                        : *in_sync ? ""
+                                   : "not ",
+                        async ? "within max_lag" : "in sync");
   }
   if (copy.lag) text += ", lag " + bytes_text(static_cast<double>(*copy.lag));
   if (const std::uint64_t bytes = copy.replay_lag.value_or(0); bytes > 0)
@@ -174,7 +180,7 @@ void add_replication(pugi::xml_node parent, const pengine::ReplicatedDatabase& d
   set(element, "failover", failover_name(database.failover));
   set(element, "successor", database.successor);
   set(element, "summary", failover_text(database));
-  for (const pengine::DatabaseCopy& copy : database.copies) add_copy(element, copy);
+  for (const pengine::DatabaseCopy& copy : database.copies) add_copy(element, database, copy);
 }
 
 pengine::ReplicatedDatabases shown_databases(const StatusData& data) {

@@ -37,6 +37,9 @@ def exposures(suite):
             said = site.says("n1", "crm -F cluster drill all")
             expect(said.count(": as predicted") == 3 and {node for _, node, _ in power.commands()} == {"n2"}, said)
             site.wait_served("n2")
+        with suite.step("the record and health know that the cut was a drill"):
+            site.says("n1", "crm availability", "a drill caused a failure: cut n2")
+            expect("its links" not in (said := site.says("n1", "crm cluster health")), said)
         with suite.step("a service that cannot start on the other node is exposed, and returns with its node"):
             site.says("n1", "echo broken >>/srv/nginx.conf")
             site.says("n1", "crm -F cluster drill fence n2", "not as predicted", "start of server on n1 failed", code=1)
@@ -119,6 +122,36 @@ def other_kills(suite):
             site.says("n1", "crm -F cluster drill kill fragile --may-stop fragile", ": as predicted", "measured: still down")
 
 
+def strict_verdicts(suite):
+    with bed(suite, 2) as site:
+        site.serve("location home web 10: n2", "rsc_defaults migration-threshold=1")
+        site.lab.write("n2", "/srv/slow-boot", "")  # A server takes longer to boot than a recovery lasts.
+        with suite.step("the move back after the cleanup is predicted and measured"):
+            said = site.says("n1", "crm -F cluster drill kill server", ": as predicted")
+            expect("measured: on n2" in said.partition("After the cleanup:")[2], said)
+        site.says("n1", "crm -w configure rsc_defaults resource-stickiness=100")
+        with suite.step("a service that dies a few seconds after its start fails the drill"):
+            site.forget()
+            drill = site.lab.spawn("n1", "crm", "-F", "cluster", "drill", "fence", "n2", stdout=subprocess.PIPE, text=True)
+            wait_for(lambda: ("n1", "serving") in site.passed("serving"), PATIENCE, "the start on n1", 0.1)
+            time.sleep(5)
+            site.says("n1", "/etc/init.d/httpd stop")
+            said = drill.communicate(timeout=PATIENCE)[0]
+            expect(drill.returncode == 1 and "server failed on n1 after the recovery" in said, said)
+            site.says("n1", "crm availability", "not as predicted  server failed on n1")
+            site.wait_online("n1", "n2")
+            site.wait_served("n2")
+            site.says("n1", "crm -w resource cleanup server")
+        with suite.step("a slow recovery after a fencing fails the drill"):
+            site.forget()
+            with site.held("n1", "serving") as arrival:
+                drill = site.lab.spawn("n1", "crm", "-F", "cluster", "drill", "fence", "n2", stdout=subprocess.PIPE, text=True)
+                arrival()
+                time.sleep(15)
+            said = drill.communicate(timeout=PATIENCE)[0]
+            expect(drill.returncode == 1 and "it was down much longer" in said, said)
+
+
 def database(suite):
     with Pair.up(Installation()) as pair:
         pair.site.configure(replication="strict")
@@ -146,5 +179,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, database)
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, strict_verdicts, database)
     main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))

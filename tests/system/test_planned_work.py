@@ -72,7 +72,11 @@ def drill(suite):
                 expect(entry["verdict"] == "as predicted" and measured["node"] == node, entry)
                 seen, _, _ = site.client.outage(began)
                 expect(abs(seen - measured["outage_ms"] / 1000) < 3, f"the client has seen {seen} s: {entry}")
+                moved_back = [each["measured"]["node"] for each in entry["return"] if each["service"] == "server"]
+                expect(moved_back == ([] if node == "n2" else ["n2"]), entry)
             site.says("n1", "crm resource failcount server show n2", "value=0")
+            site.says("n2", "crm availability", "a drill caused a failure: kill server", "a drill caused a failure: fence n2",
+                      "as predicted  the longest outage")
 
 
 def without_root(suite):

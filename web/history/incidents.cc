@@ -3,6 +3,7 @@
 #include <ranges>
 #include <variant>
 #include "admin/state/figures.h"
+#include "base/text.h"
 
 namespace systole::web {
 namespace {
@@ -25,6 +26,7 @@ struct Incident {
   std::string title;
   std::set<std::string> away, resources;  // Nodes until they have joined again; what failed or was down.
   bool lost_quorum = false, ongoing = false;
+  bool during_roll = false, awaits_drill = false;
   std::vector<ServiceDown> outages;
   std::set<const TimelineEvent*> disturbances;
   std::vector<const TimelineEvent*> events;
@@ -36,7 +38,15 @@ struct Incident {
         return away.contains(event.node) ? event.at_ms >= begin - kQuietMs : during;
       case What::kChange:
       case What::kNodeLeft:
+      case What::kRoll:
+      case What::kRollEnded:
         return during;
+      case What::kQuorumLost:
+        return during || disturbances.contains(&event);
+      case What::kDrillBegan:
+        return event.at_ms >= begin - kQuietMs && event.at_ms <= last_disturbance + kAdjacentMs;
+      case What::kDrillEnded:
+        return awaits_drill;
       default:
         break;
     }
@@ -85,15 +95,28 @@ struct Incident {
     events.push_back(&event);
     if (event.what == What::kNodeLost) away.insert(event.node);
     if (event.what == What::kNodeJoined) away.erase(event.node);
+    if (event.what == What::kDrillBegan || event.what == What::kDrillEnded)
+      awaits_drill = event.what == What::kDrillBegan;
     if (event.what == What::kFencing || (event.what == What::kQuorumRegained && outages.empty()))
       end = std::max(end, event.at_ms);
   }
 };
 
-// A loss of quorum at a node's orderly shutdown is no disturbance.
+// Only a partition with quorum calls a node lost. So if the nodes that have lost quorum were called lost, the
+// cluster has kept it. `all` has the newest event first.
+bool is_of_minority(const TimelineEvent& loss, const std::vector<TimelineEvent>& all) {
+  const std::vector<std::string> partition = split(loss.members.value("partition", ""), ", ");
+  const auto last = std::ranges::find_if(all, [&](const TimelineEvent& other) {
+    return (other.what == What::kNodeLost || other.what == What::kNodeJoined) && !partition.empty() &&
+           other.node == partition.front() && other.at_ms <= loss.at_ms + kAdjacentMs;
+  });
+  return last != all.end() && last->what == What::kNodeLost;
+}
+
+// A loss of quorum at a node's orderly shutdown is no disturbance by itself; the outages that follow are.
 bool disturbs(const TimelineEvent& event, const std::vector<TimelineEvent>& all) {
   if (event.what != What::kQuorumLost) return event.what == What::kNodeLost || event.what == What::kFailure;
-  return std::ranges::none_of(all, [&](const TimelineEvent& other) {
+  return !is_of_minority(event, all) && std::ranges::none_of(all, [&](const TimelineEvent& other) {
     return other.what == What::kNodeLeft && std::abs(other.at_ms - event.at_ms) < 100;
   });
 }
@@ -197,6 +220,23 @@ std::int64_t gap_before_ms(const Outage& outage, const ipc::Availability& record
   return 0;
 }
 
+std::string title_of(const Incident& incident) {
+  std::string title = incident.title;
+  if (title.empty()) {
+    const auto& [resource, outage] = incident.outages.front();
+    title = resource + " was down" + (outage.cause() == "no-quorum" ? " because quorum was lost" : "");
+  }
+  return title + (incident.during_roll ? ", during a roll" : "");
+}
+
+// `events` has the newest first.
+bool is_roll_under_way(const std::vector<TimelineEvent>& events, std::int64_t at) {
+  const auto last = std::ranges::find_if(events, [at](const TimelineEvent& each) {
+    return (each.what == What::kRoll || each.what == What::kRollEnded) && each.at_ms <= at;
+  });
+  return last != events.end() && last->what == What::kRoll;
+}
+
 Json incident_json(const Incident& incident, const ipc::Availability& record) {
   Json events = Json::array(), outages = Json::array();
   for (const TimelineEvent* event : incident.events) events.push_back(event->json());
@@ -211,13 +251,12 @@ Json incident_json(const Incident& incident, const ipc::Availability& record) {
                                     (gap > 0 && incident.lost_quorum ? " after the loss of quorum" : "")},
                        {"recovered_on", outage.recovered_on()}});
   }
-  return {
-      {"title", incident.title.empty() ? incident.outages.front().resource + " was down" : incident.title},
-      {"begin", crm::in_seconds(incident.begin)},
-      {"end", incident.ongoing ? Json() : Json(crm::in_seconds(incident.end))},
-      {"unrecorded_seconds", crm::in_seconds(unrecorded_ms(incident, record))},
-      {"outages", outages},
-      {"events", events}};
+  return {{"title", title_of(incident)},
+          {"begin", crm::in_seconds(incident.begin)},
+          {"end", incident.ongoing ? Json() : Json(crm::in_seconds(incident.end))},
+          {"unrecorded_seconds", crm::in_seconds(unrecorded_ms(incident, record))},
+          {"outages", outages},
+          {"events", events}};
 }
 
 bool is_in_container(const ipc::Availability& record, std::string inner, const std::string& outer) {
@@ -248,6 +287,7 @@ Json incidents(const std::vector<TimelineEvent>& events, const ipc::Availability
                const std::set<std::string>& unfenced) {
   std::vector<Incident> list = begin_incidents(events, record);
   std::ranges::reverse(list);
+  for (Incident& incident : list) incident.during_roll = is_roll_under_way(events, incident.begin);
   for (const std::string& node : unfenced)
     if (const auto newest =
             std::ranges::find_if(list, [&](const Incident& each) { return each.away.contains(node); });

@@ -200,6 +200,30 @@ TEST(Incidents, AMoveNamesWhoOrWhatCausedIt) {
   EXPECT_EQ(why("failure", ""), "failed on n1") << "an older daemon names no node";
 }
 
+TEST(Incidents, ADrillsCutIsToldWithItsResultAndWithoutALossOfQuorum) {
+  std::vector events{happened(400, kDrillEnded, "as predicted", "n3"),
+                     happened(390, kNodeJoined, "joined", "n3"), happened(106, kQuorumLost, "alone", ""),
+                     happened(100, kNodeLost, "n3 was cut off", "n3"),
+                     happened(99, kDrillBegan, "began", "n3")};
+  events[2].members["partition"] = "n3";
+  const Json told = incidents(events, {}, {});
+  ASSERT_EQ(told.size(), 1U);
+  EXPECT_EQ(told[0]["title"], "n3 was cut off");
+  EXPECT_THAT(story(told[0]), testing::ElementsAre("began", "n3 was cut off", "joined", "as predicted"));
+  events[2].members["partition"] = "n1, n2";
+  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n3 was cut off, and quorum was lost");
+}
+
+TEST(Incidents, TheTitleNamesARollThatIsUnderWay) {
+  ipc::Availability record;
+  add_outage(add_resource(record, "shop"), "no-quorum", 500'000, 560'000);
+  const Json told = incidents({happened(900, kFailure, "later", "n1", "shop"),
+                               happened(700, kRollEnded, "", ""), happened(100, kRoll, "", "n2")},
+                              record, {});
+  EXPECT_EQ(told[0]["title"], "later");
+  EXPECT_EQ(told[1]["title"], "shop was down because quorum was lost, during a roll");
+}
+
 TEST(Incidents, AnOrderlyShutdownIsNone) {
   EXPECT_EQ(incidents({happened(5, kQuorumLost, "", ""), happened(5, kNodeLeft, "", "n2")}, {}, {}),
             Json::array());

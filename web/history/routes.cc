@@ -70,6 +70,7 @@ Response get_availability(const Request& request, cli::Session& cluster) {
   question.set_until_ms(until);
   question.set_most_outages(static_cast<std::uint32_t>(
       query.number("outages", 0, kMostListed, resource.empty() ? kDefaultOutages : kMostListed)));
+  question.set_most_events(1);  // The results of drills come only with events.
   if (!resource.empty()) question.add_resources(resource);
   if (!query.outcome()) return error_response(query.outcome().error());
   auto record = crm::read_availability(cluster, question);
@@ -79,6 +80,8 @@ Response get_availability(const Request& request, cli::Session& cluster) {
   for (auto& listed : *record->mutable_resources())
     for (auto& outage : *listed.mutable_outages())
       if (!outage.exit_reason().empty()) outage.set_exit_reason(mask->text(outage.exit_reason()));
+  for (auto& event : *record->mutable_cluster_events())
+    if (crm::is_drill_result(event)) event.set_detail(mask->text(event.detail()));
   return {.body = crm::availability_json(*record).dump(-1, ' ', false, Json::error_handler_t::replace)};
 }
 

@@ -37,6 +37,14 @@ std::string fencing_text(const cli::FenceEvent& event) {
                      event.called_off ? "was cancelled" : fencing_state(event));
 }
 
+std::string failure_text(const ipc::Availability::Event& event) {
+  if (event.cause() == "drill")
+    return fmt::format("{} was killed on {} by a drill", event.resource(), event.node());
+  return fmt::format("{} {} on {}{}", event.resource(),
+                     event.cause() == "ran-twice" ? "was found running a second time" : "failed",
+                     event.node(), event.detail().empty() ? "" : " (" + event.detail() + ")");
+}
+
 class Timeline {
  public:
   Timeline(cli::Session& cluster, const TimelineQuery& query, const cib::Document& configuration)
@@ -128,6 +136,10 @@ class Timeline {
     };
     switch (event.kind()) {
       case Recorded::NODE_LOST:
+        if (!event.drill().empty())
+          return membership(
+              kNodeLost, "lost",
+              fmt::format("{} was {} by a drill", node, event.drill() == "cut" ? "cut off" : "fenced"));
         if (!event.has_fencing()) return membership(kNodeLost, "lost", node + " was lost");
         return membership(kNodeLost, "lost",
                           node + (event.fencing().finished() ? " left the cluster after it was fenced"
@@ -151,9 +163,47 @@ class Timeline {
              node,
              resource});
         break;
+      case Recorded::ROLL_TURN:
+      case Recorded::ROLL_HALTED:
+      case Recorded::ROLL_ENDED:
+        return add_roll(event);
+      case Recorded::DRILL_BEGAN:
+      case Recorded::DRILL_PASSED:
+      case Recorded::DRILL_FAILED:
+        return add_drill(event);
       default:
         break;
     }
+  }
+
+  void add_roll(const ipc::Availability::ClusterEvent& event) {
+    const bool ended = event.kind() == ipc::Availability::ClusterEvent::ROLL_ENDED,
+               halted = event.kind() == ipc::Availability::ClusterEvent::ROLL_HALTED;
+    add({ended ? kRollEnded : kRoll,
+         event.at_ms(),
+         ended ? "The roll ended"
+               : fmt::format("The roll {} {}", halted ? "halted at" : "came to", event.node()),
+         {{"node", event.node()},
+          {"state", ended    ? "ended"
+                    : halted ? "halted"
+                             : "turn"},
+          {"detail", mask_.text(event.detail())}},
+         event.node()});
+  }
+
+  void add_drill(const ipc::Availability::ClusterEvent& event) {
+    const bool ended = crm::is_drill_result(event);
+    add({ended ? kDrillEnded : kDrillBegan,
+         event.at_ms(),
+         fmt::format("The drill \"{}\" {}{}", crm::drill_text(event), ended ? "ended " : "began",
+                     ended ? crm::drill_verdict(event) : ""),
+         {{"node", event.node()},
+          {"resource", event.resource()},
+          {"failure", event.drill()},
+          {"state", ended ? crm::drill_verdict(event) : "began"},
+          {"detail", mask_.text(event.detail())}},
+         event.node(),
+         event.resource()});
   }
 
   void add_move(const ipc::Availability::Event& event) {
@@ -172,10 +222,10 @@ class Timeline {
   void add_failure(const ipc::Availability::Event& event) {
     add({kFailure,
          event.at_ms(),
-         fmt::format("{} failed on {}{}", event.resource(), event.node(),
-                     event.detail().empty() ? "" : " (" + event.detail() + ")"),
+         failure_text(event),
          {{"resource", event.resource()},
           {"node", event.node()},
+          {"cause", event.cause()},
           {"detail", event.detail()},
           {"reason", mask_.text(event.exit_reason())}},
          event.node(),
@@ -260,8 +310,8 @@ class Timeline {
 }  // namespace
 
 std::string_view TimelineEvent::kind() const {
-  constexpr std::string_view kKinds[] = {"change", "failure", "fencing", "move",   "node",
-                                         "node",   "node",    "quorum",  "quorum", "cleanup"};
+  constexpr std::string_view kKinds[] = {"change", "failure", "fencing", "move", "node", "node",  "node",
+                                         "quorum", "quorum",  "cleanup", "roll", "roll", "drill", "drill"};
   return kKinds[static_cast<std::size_t>(what)];
 }
 

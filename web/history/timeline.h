@@ -1,4 +1,5 @@
-// The timeline: configuration changes, failures, fencing, moves, nodes, quorum and cleanups in one list.
+// The timeline: configuration changes, failures, fencing, moves, nodes, quorum, cleanups, rolls and drills in
+// one list.
 #pragma once
 
 #include <array>
@@ -10,8 +11,8 @@
 namespace systole::web {
 
 // A request without a kind gets the first four, which are all that older clients know.
-inline constexpr std::array<std::string_view, 8> kEventKinds = {"change", "failure", "fencing", "move",
-                                                                "node",   "quorum",  "cleanup", "all"};
+inline constexpr std::array<std::string_view, 10> kEventKinds = {
+    "change", "failure", "fencing", "move", "node", "quorum", "cleanup", "roll", "drill", "all"};
 
 struct TimelineEvent {
   enum class What {
@@ -24,7 +25,11 @@ struct TimelineEvent {
     kNodeJoined,
     kQuorumLost,
     kQuorumRegained,
-    kCleanup
+    kCleanup,
+    kRoll,  // A turn begins, or the roll halts.
+    kRollEnded,
+    kDrillBegan,
+    kDrillEnded
   };
   What what = What::kChange;
   std::int64_t at_ms = 0;

@@ -6,7 +6,7 @@ namespace {
 void collect_copies(Exposition& out, const pengine::ReplicatedDatabases& databases) {
   Metric& info =
       out.gauge("systole_replication_copy_info", "Always 1; the labels hold the state of a node's copy.");
-  Metric& holder = out.gauge("systole_replication_holder", "1 if the record names the node as in sync.");
+  Metric& holder = out.gauge("systole_replication_holder", "1 if the copy is known to be in sync.");
   Metric& lag =
       out.gauge("systole_replication_lag_bytes", "The WAL that the replica has not written to its disk.");
   Metric& replay_lag = out.gauge("systole_replication_replay_lag_bytes",
@@ -32,7 +32,7 @@ void collect_copies(Exposition& out, const pengine::ReplicatedDatabases& databas
                 {"resource", database.id},
                 {"state", copy.state_name()}},
                1);
-      holder.add_flag(labels, copy.holder);
+      holder.add_flag(labels, database.is_in_sync(copy).value_or(false));
       if (copy.lag) lag.add(labels, static_cast<double>(*copy.lag));
       if (copy.replay_lag) replay_lag.add(labels, static_cast<double>(*copy.replay_lag));
       if (!copy.report) continue;

@@ -51,6 +51,7 @@ bool run_availability(Shell& shell, const Invocation& call) {
   request.set_since_ms(*since);
   request.set_until_ms(*until);
   request.set_most_outages(UINT32_MAX);
+  request.set_most_events(1);  // The results of drills come only with events.
   bool json = false;
   for (auto word = words.begin(); word != words.end(); ++word) {
     if (*word == "--output-as" && word + 1 != words.end()) {

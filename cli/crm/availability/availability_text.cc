@@ -13,7 +13,7 @@ namespace {
 using Cells = std::vector<std::string>;
 using Zone = LocalTime (*)(WallTime);
 
-constexpr std::size_t kListedOutages = 20, kListedGaps = 5;
+constexpr std::size_t kListedOutages = 20, kListedGaps = 5, kListedDrills = 10;
 
 // `sides` has '<' or '>' for each column.
 std::string aligned_table(const std::vector<Cells>& rows, std::string_view sides) {
@@ -106,6 +106,18 @@ std::string outages_table(const ipc::Availability& record, bool named, Zone zone
   return text;
 }
 
+std::string drills_table(const ipc::Availability& record, Zone zone) {
+  std::vector<Cells> rows{{"ENDED", "DRILL", "VERDICT", "RESULT"}};
+  for (const auto& event : record.cluster_events())
+    if (is_drill_result(event))
+      rows.push_back(
+          {local_text(event.at_ms(), zone), drill_text(event), drill_verdict(event), event.detail()});
+  if (rows.size() == 1) return "";
+  const bool has_more = rows.size() > kListedDrills + 1;
+  if (has_more) rows.resize(kListedDrills + 1);
+  return "\n" + aligned_table(rows, "<<<<") + (has_more ? "Earlier drills are in --output-as=json.\n" : "");
+}
+
 std::string gaps_text(const ipc::Availability& record, Zone zone) {
   std::string text;
   std::size_t count = 0;
@@ -135,7 +147,8 @@ std::string availability_text(const ipc::Availability& record, bool named, Zone 
     text += "This node is not recording: it has no quorum, or is joining. Other nodes may know more.\n";
   text += gaps_text(record, zone) + "\n";
   if (record.resources().empty()) return text + "No resources.\n";
-  return text + figures_table(record) + "\n" + outages_table(record, named, zone);
+  return text + figures_table(record) + "\n" + outages_table(record, named, zone) +
+         (named ? "" : drills_table(record, zone));
 }
 
 }  // namespace systole::crm

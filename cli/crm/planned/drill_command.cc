@@ -1,6 +1,5 @@
 // `crm cluster drill`: chooses the failures, asks, takes them in turn, and prints what came of each.
 #include "admin/findings/outage.h"
-#include "admin/findings/planned_work.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "cli/crm/planned/drill_run.h"
@@ -9,6 +8,19 @@
 
 namespace systole::crm {
 namespace {
+
+// The services of the recovery, or of the return.
+struct Rows {
+  std::vector<drill::Comparison> all = {};
+  bool measured = false;
+
+  static Rows of(const std::vector<drill::Forecast>& forecasts) {
+    Rows rows;
+    for (const drill::Forecast& each : forecasts)
+      if (each.interrupted || (each.may_pause && !each.also.empty())) rows.all.push_back({each});
+    return rows;
+  }
+};
 
 struct Entry {
   drill::Trial trial;
@@ -19,56 +31,73 @@ struct Entry {
     if (!prediction) return prediction.error().code == Errc::kUnsupported ? "skipped" : "refused";
     return !outcome ? "not run" : outcome->agrees() ? "as predicted" : "not as predicted";
   }
-  std::vector<drill::Comparison> rows() const {
-    if (outcome) return outcome->services;
-    std::vector<drill::Comparison> predicted;
-    for (const drill::Forecast& each : prediction.value_or(drill::Prediction()).services)
-      if (each.interrupted) predicted.push_back({each});
-    return predicted;
+  Rows recovery() const {
+    return outcome ? Rows{outcome->services, true}
+                   : Rows::of(prediction.value_or(drill::Prediction()).services);
+  }
+  Rows back() const {
+    return outcome && outcome->back ? Rows{*outcome->back, true}
+                                    : Rows::of(prediction.value_or(drill::Prediction()).back);
   }
 };
 
+std::string seconds_text(Milliseconds span) {
+  return cli::tenths_text(static_cast<std::uint64_t>(span.count()));
+}
+
+std::string predicted_text(const drill::Forecast& forecast) {
+  const std::string others = join(forecast.also, " or ");
+  if (forecast.nodes.empty()) return "stops";
+  if (!forecast.interrupted) return others.empty() ? "no outage" : "may move to " + others;
+  return fmt::format("on {}{} within about {}", join(forecast.nodes, ", "),
+                     others.empty() ? "" : " or " + others, seconds_text(forecast.outage));
+}
+
+std::string measured_text(const drill::Comparison& row) {
+  if (!row.was_down) return "no outage";
+  if (row.is_down) return "still down after " + seconds_text(row.outage);
+  return (row.node.empty() ? "back" : "on " + row.node) + " after " + seconds_text(row.outage);
+}
+
+std::string rows_text(const Rows& rows) {
+  std::string text;
+  for (const drill::Comparison& row : rows.all)
+    text += fmt::format("  {:<16} predicted: {}{}{}\n", row.forecast.service, predicted_text(row.forecast),
+                        rows.measured ? "; measured: " + measured_text(row) : "",
+                        row.disagreement.empty() ? "" : "; WRONG: " + row.disagreement);
+  return text;
+}
+
 std::string entry_text(const Entry& entry) {
-  const auto time = [](Milliseconds span) {
-    return cli::tenths_text(static_cast<std::uint64_t>(span.count()));
-  };
   std::string text = entry.trial.text();
   if (!entry.prediction)
     return cli::printable(
                fmt::format("{}: {}, because {}", text, entry.verdict(), entry.prediction.error().message)) +
            "\n";
-  text += entry.outcome          ? fmt::format(": {}\n", entry.verdict())
-          : entry.rows().empty() ? ": no outage is predicted\n"
-                                 : "\n";
-  for (const drill::Comparison& row : entry.rows()) {
-    const drill::Forecast& forecast = row.forecast;
-    text += fmt::format(
-        "  {:<16} predicted: {}", forecast.service,
-        forecast.nodes.empty() ? "stops"
-        : !forecast.interrupted
-            ? "no outage"
-            : fmt::format("on {} within about {}", join(forecast.nodes, ", "), time(forecast.outage)));
-    if (entry.outcome)
-      text +=
-          "; measured: " + (!row.was_down      ? "no outage"
-                            : row.is_down      ? "still down after " + time(row.outage)
-                            : row.node.empty() ? "back after " + time(row.outage)
-                                               : fmt::format("on {} after {}", row.node, time(row.outage)));
-    text += row.disagreement.empty() ? "\n" : fmt::format("; WRONG: {}\n", row.disagreement);
-  }
+  const std::string recovery = rows_text(entry.recovery()), back = rows_text(entry.back());
+  text += entry.outcome                      ? fmt::format(": {}\n", entry.verdict())
+          : recovery.empty() && back.empty() ? ": no outage is predicted\n"
+                                             : "\n";
+  text += recovery;
+  if (!back.empty())
+    text += (entry.trial.kind == drill::Trial::Kind::kKill
+                 ? "  After the cleanup:\n"
+                 : fmt::format("  When {} is back:\n", entry.trial.target)) +
+            back;
   for (const std::string& fault : entry.outcome.value_or(drill::Outcome()).faults)
     text += "  WRONG: " + fault + "\n";
   return cli::printable_lines(text);
 }
 
-cli::OrderedJson entry_json(const Entry& entry) {
-  const auto row_json = [&](const drill::Comparison& row) {
+cli::OrderedJson rows_json(const Rows& rows) {
+  return cli::json_array(rows.all, [&](const drill::Comparison& row) {
     cli::OrderedJson json{{"service", row.forecast.service},
                           {"predicted",
                            {{"interrupted", row.forecast.interrupted},
                             {"nodes", row.forecast.nodes},
+                            {"other_nodes", row.forecast.also},
                             {"outage_ms", row.forecast.outage.count()}}}};
-    if (entry.outcome)
+    if (rows.measured)
       json.update({{"measured",
                     {{"interrupted", row.was_down},
                      {"still_down", row.is_down},
@@ -76,12 +105,16 @@ cli::OrderedJson entry_json(const Entry& entry) {
                      {"outage_ms", row.outage.count()}}},
                    {"disagreement", row.disagreement}});
     return json;
-  };
-  return {{"failure", entry.trial.kind_name()},
+  });
+}
+
+cli::OrderedJson entry_json(const Entry& entry) {
+  return {{"failure", name_of(entry.trial.kind)},
           {"target", entry.trial.target},
           {"verdict", entry.verdict()},
           {"reason", entry.prediction ? "" : entry.prediction.error().message},
-          {"services", cli::json_array(entry.rows(), row_json)},
+          {"services", rows_json(entry.recovery())},
+          {"return", rows_json(entry.back())},
           {"faults", entry.outcome.value_or(drill::Outcome()).faults}};
 }
 
@@ -152,49 +185,25 @@ class Drill {
            shell_.error("no failure was caused. Without a terminal, consent with: crm -F cluster drill ...");
   }
 
-  // The cluster must be as whole as it was, and the prediction is made anew from there.
-  std::optional<cli::Readiness> recovered(const std::string& lost) {
-    const auto is_back = [&] {
-      const auto info = shell_.cluster_info().value_or(cli::ClusterInfo());
-      return lost.empty() || (info.find(lost) != nullptr && info.find(lost)->member);
-    };
-    if (!is_back())
-      progress(fmt::format(
-          "Waiting until {} is back. If it does not boot into the cluster, start that there.", lost));
-    for (Duration waited{}; !is_back() && waited < arguments_.limit; waited += Seconds(1)) {
-      (void)drill::hold_cluster(shell_, Seconds(30));
-      cli::sleep_for(Seconds(1));
-    }
-    (void)(*shell_.session())->delete_attribute("", cli::kDrillAttribute);
-    if (!is_back()) return shell_.error(lost + " has not come back"), std::nullopt;
-    return ready(
-        arguments_.limit, [](const cli::Finding& each) { return each.kind != cli::Finding::Kind::kRoll; },
-        "the cluster has not become healthy again");
-  }
-
+  // The cluster must be as whole as it was, and each prediction is made anew from there.
   bool take_turns() {
-    std::string lost;
     for (Entry& entry : entries_) {
       if (!entry.prediction) continue;
-      const auto seen = recovered(lost);
+      const auto seen = ready(
+          arguments_.limit, [](const cli::Finding& each) { return each.kind != cli::Finding::Kind::kRoll; },
+          "the cluster has not become healthy again");
       if (!seen) return false;
-      lost.clear();
       entry.prediction = predict(entry.trial, *seen);
       if (entry.trial.kind == drill::Trial::Kind::kCut) demand_proven_wiring(entry);
       if (entry.prediction) {
         progress("Now: " + entry.trial.text());
-        auto outcome = drill::hold_cluster(shell_, Seconds(90)).and_then([&] {
-          return drill::run_trial(shell_, entry.trial, *entry.prediction, *seen, arguments_.limit);
-        });
-        (void)(*shell_.session())->delete_attribute("", cli::kDrillAttribute);
-        entry.outcome = outcome ? *outcome : drill::Outcome{.faults = {outcome.error().message}};
-        if (entry.trial.kind != drill::Trial::Kind::kKill) lost = entry.trial.target;
+        entry.outcome = drill::run_trial(shell_, entry.trial, *entry.prediction, *seen, arguments_);
       }
       if (!arguments_.json) shell_.out(entry_text(entry));
       if (entry.outcome && !entry.outcome->agrees())
         return shell_.error("the drill ends here; see: crm cluster health");
     }
-    return recovered(lost).has_value();
+    return true;
   }
 
   Shell& shell_;
@@ -209,7 +218,7 @@ bool run_drill(Shell& shell, const Invocation& call) {
   const auto arguments = planned_arguments(shell, call, {{"dry-run"}}, std::chrono::minutes(15));
   if (!arguments) return shell.error(arguments.error());
   const Words& words = arguments->parsed.operands;
-  const auto kind = words.size() == 2 ? drill::Trial::kind_named(words[0]) : std::nullopt;
+  const auto kind = words.size() == 2 ? cib::drill::failure_named(words[0]) : std::nullopt;
   if (!kind && words != Words{"all"}) return shell.usage(call);
   return Drill(shell, *arguments).run(kind ? std::optional(drill::Trial{*kind, words[1]}) : std::nullopt);
 }

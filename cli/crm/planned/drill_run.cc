@@ -1,6 +1,6 @@
 #include "cli/crm/planned/drill_run.h"
 
-#include "admin/findings/planned_work.h"
+#include "admin/findings/outage.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/rest.h"
@@ -17,40 +17,161 @@ namespace {
 
 class Run {
  public:
-  Run(Shell& shell, const Trial& trial, Prediction prediction, const cli::Readiness& before, Seconds limit)
+  Run(Shell& shell, const Trial& trial, Prediction prediction, const cli::Readiness& before,
+      const PlannedArguments& arguments)
       : shell_(shell),
         session_(**shell.session()),
         trial_(trial),
         prediction_(std::move(prediction)),
         before_(before),
-        limit_(limit) {}
+        limit_(arguments.limit),
+        tolerance_(arguments.tolerance) {
+    tolerance_.ignored.push_back(cli::Finding::Kind::kDrill);
+  }
 
-  Result<Outcome> carry_out() {
-    if (auto struck = trial_.kind == Trial::Kind::kKill ? kill() : lose_node(); !struck)
-      return fail(struck.error());
-    if (struck_ms_ == 0) return outcome_;
-    await_recovery();
-    if (const auto record = read_record())
-      outcome_.services = compare(trial_, prediction_, *record, struck_ms_);
-    else
-      outcome_.faults.push_back("the outages could not be read: " + record.error().message);
-    note_failed_actions();
-    note_other_losses();
-    // A fail count that was there before is not the drill's to clear.
-    if (trial_.kind == Trial::Kind::kKill && outcome_.agrees() &&
-        fail_count(before_.document, trial_.target, prediction_.node) == 0)
-      if (const auto cleaned = session_.cleanup({trial_.target, prediction_.node}); !cleaned)
-        shell_.warn(cleaned.error().message);
+  Outcome carry_out() {
+    const auto struck =
+        hold(Seconds(90)).and_then([&] { return trial_.kind == Trial::Kind::kKill ? kill() : lose_node(); });
+    if (!struck) outcome_.faults.push_back(struck.error().message);
+    if (struck && moments_.struck_ms != 0) watch_recovery();
+    if (outcome_.agrees() && trial_.kind == Trial::Kind::kKill) watch_cleanup();
+    if (outcome_.agrees() && trial_.kind != Trial::Kind::kKill) watch_node_return();
+    if (report_) {
+      using enum cib::drill::Report::Stage;
+      report_->stage = outcome_.agrees() ? kPassed : kFailed;
+      report_->result = result_text();
+      (void)put_on_record();
+    }
+    (void)session_.delete_attribute("", cib::drill::kAttribute);
     return outcome_;
   }
 
  private:
-  bool await(Duration limit, const std::function<bool()>& holds) {
-    for (const Time end = std::chrono::steady_clock::now() + limit; !holds();
-         cli::sleep_for(Milliseconds(200))) {
-      if (std::chrono::steady_clock::now() > end) return false;
-      (void)hold_cluster(shell_, Seconds(30));
+  // Tells other drills and rolls to keep out. It ends by itself, unless it is renewed.
+  Result<void> hold(Duration time) {
+    // In steps, so that renewing it does not write each time.
+    const std::int64_t until = (epoch_seconds(shell_.context().now() + time) / 10 + 1) * 10;
+    return session_.set_attribute("", cib::drill::kAttribute, cib::drill::attribute_value(until, report_), {},
+                                  true);
+  }
+  // The recorder may be the node that is about to be lost, so this waits for the entry. A recorder of release
+  // 0.3.0 writes none.
+  Result<void> put_on_record() {
+    const auto count = [&] {
+      return read_record().map([](const ipc::Availability& record) {
+        return std::ranges::count_if(record.cluster_events(),
+                                     [](const auto& each) { return !each.drill().empty(); });
+      });
+    };
+    return count().and_then([&](auto earlier) {
+      return hold(Seconds(90)).map([&] { await(Seconds(3), [&] { return count().value_or(0) > earlier; }); });
+    });
+  }
+  std::string result_text() const {
+    constexpr std::size_t kLongest = 256;
+    if (!outcome_.agrees()) return std::string(beginning(join(outcome_.disagreements(), "; "), kLongest));
+    const auto longest = std::ranges::max_element(outcome_.services, {}, &Comparison::outage);
+    if (longest == outcome_.services.end() || !longest->was_down) return "no outage";
+    return fmt::format("the longest outage was that of {}: {}", longest->forecast.service,
+                       cli::tenths_text(static_cast<std::uint64_t>(longest->outage.count())));
+  }
+
+  void watch_recovery() {
+    await_recovery();
+    if (const auto record = read_record()) {
+      outcome_.services = compare(trial_, prediction_, *record, moments_.struck_ms);
+      moments_.recovered_ms = record->until_ms();
+    } else {
+      outcome_.faults.push_back("the outages could not be read: " + record.error().message);
     }
+    note_failed_actions();
+    note_other_losses();
+  }
+  // The cleanup would erase a second failure, so the proof comes before it.
+  void watch_cleanup() {
+    prove();
+    if (!outcome_.agrees() || !prediction_.returns) return;
+    if (const auto cleaned = session_.cleanup({trial_.target, prediction_.node}); !cleaned)
+      return outcome_.faults.push_back("the failure could not be cleaned up: " + cleaned.error().message);
+    await_return();
+    if (outcome_.agrees() && !outcome_.back.value_or(std::vector<Comparison>()).empty()) prove();
+  }
+  void watch_node_return() {
+    const auto is_back = [&] {
+      const auto info = session_.info().value_or(cli::ClusterInfo());
+      return info.find(trial_.target) != nullptr && info.find(trial_.target)->member;
+    };
+    if (!is_back())
+      shell_.context().console->err(
+          cli::printable(fmt::format("The recovery was as predicted. Waiting until {} is back. If it does "
+                                     "not boot into the cluster, start that there.",
+                                     trial_.target)) +
+          "\n");
+    if (!await_unless_failed(limit_, is_back))
+      outcome_.faults.push_back(
+          fmt::format("{} has not come back within {} s", trial_.target, limit_.count()));
+    if (outcome_.agrees()) await_return();
+    if (!outcome_.agrees()) return;
+    prove();
+    judge_return();  // A service may have moved meanwhile.
+  }
+  void await_return() {
+    std::string objection = "it does not answer";
+    const auto is_healthy = [&] {
+      const auto seen = cli::gather_readiness(shell_.context(), session_, tolerance_);
+      if (seen && !seen->objections.empty()) objection = seen->objections.front().sentence();
+      return seen && seen->objections.empty();
+    };
+    if (!await_unless_failed(limit_, is_healthy))
+      return outcome_.faults.push_back("the cluster has not become healthy again: " + objection);
+    // A move back may wait for an attribute that an agent sets a little later.
+    constexpr Seconds kLateMove{30};
+    if (!outcome_.faults.empty()) return;
+    await_unless_failed(kLateMove, [&] {
+      judge_return();
+      return outcome_.agrees();
+    });
+    judge_return();
+  }
+  void judge_return() {
+    await(limit_, [&] { return cli::wait_for_rest(session_, Seconds(1)).has_value(); });
+    pause();  // The record follows the cluster with a short delay.
+    const auto document = session_.document();
+    const auto record = read_record();
+    if (!document || !record)
+      return outcome_.faults.push_back("the return could not be judged: " +
+                                       (document ? record.error() : document.error()).message);
+    outcome_.back = compare_return(
+        prediction_, *record, pengine::services_of(*document, local_time(shell_.context().now())), moments_);
+  }
+  // A start that has succeeded does not show that the service stays up. Its next monitor does.
+  void prove() {
+    constexpr Seconds kLeast{10}, kMost{60};
+    Milliseconds time = kLeast;
+    const auto document = session_.document();
+    for (const auto& rows : {outcome_.services, outcome_.back.value_or(std::vector<Comparison>())})
+      for (const Comparison& row : rows)
+        for (const cli::ClusterInfo::Node& node : before_.info.nodes)
+          if (document)
+            time = std::max(time, monitor_time(*document, row.forecast.service, node.name) + Seconds(1));
+    await_unless_failed(std::min<Milliseconds>(time, kMost), [] { return false; });
+  }
+  // Also ends, with true, when a resource fails. That failure is then among the faults.
+  bool await_unless_failed(Duration limit, const std::function<bool()>& holds) {
+    return await(limit, [&] {
+      const auto record = read_record();
+      const Words failures = record ? failures_since(*record, moments_.recovered_ms) : Words();
+      outcome_.faults.insert(outcome_.faults.end(), failures.begin(), failures.end());
+      return !outcome_.faults.empty() || holds();
+    });
+  }
+  void pause() {
+    (void)hold(Seconds(30));
+    cli::sleep_for(Milliseconds(200));
+  }
+  bool await(Duration limit, const std::function<bool()>& holds) {
+    for (const Time end = std::chrono::steady_clock::now() + limit; !holds(); pause())
+      if (std::chrono::steady_clock::now() > end) return false;
     return true;
   }
   void await_recovery() {
@@ -84,24 +205,34 @@ class Run {
   }
   Result<ipc::Availability> read_record() {
     ipc::AvailabilityRequest request;
-    request.set_since_ms(struck_ms_ == 0 ? 0 : struck_ms_ - 1000);
-    request.set_most_outages(struck_ms_ == 0 ? 0 : 100);
+    request.set_since_ms(since_ms_);
+    request.set_most_outages(since_ms_ == 0 ? 0 : 100);
+    request.set_most_events(since_ms_ == 0 ? 0 : 100);
     return read_availability(session_, request);
   }
-  Result<void> note_time() {
-    return read_record().map([&](const ipc::Availability& record) { struck_ms_ = record.until_ms(); });
+  // The failure follows at once.
+  Result<void> announce() {
+    return read_record()
+        .and_then([&](const ipc::Availability& record) {
+          since_ms_ = record.until_ms() - 1000;
+          report_ = {static_cast<std::uint64_t>(record.until_ms()), trial_.kind, prediction_.node,
+                     trial_.kind == Trial::Kind::kKill ? trial_.target : ""};
+          return put_on_record();
+        })
+        .and_then([&] { return read_record(); })
+        .map([&](const ipc::Availability& record) { moments_.struck_ms = record.until_ms(); });
   }
   // Asks about the services that are predicted or found to be interrupted.
   bool all_interrupted(bool (*holds)(const Comparison&)) {
     const auto record = read_record();
-    return record && std::ranges::all_of(compare(trial_, prediction_, *record, struck_ms_), holds);
+    return record && std::ranges::all_of(compare(trial_, prediction_, *record, moments_.struck_ms), holds);
   }
   // Connects first, so that ssh's time is not part of the outage.
   Result<std::unique_ptr<bootstrap::Host>> reach() {
     auto host = host_of_node(shell_, prediction_.node);
     const auto reached =
         host.and_then([](const auto& each) { return each->facts(); }).and_then([&](const auto&) {
-          return note_time();
+          return announce();
         });
     if (!reached) return fail(reached.error());
     return host;
@@ -118,6 +249,7 @@ class Run {
     // An agent's stop can take minutes, which are measured and are not the cluster's.
     const auto took = std::chrono::duration_cast<Milliseconds>(std::chrono::steady_clock::now() - began);
     for (Forecast& each : prediction_.services) each.outage += took;
+    prediction_.notice += took;
     if (killed && !await(patience(), [&] {
           return session_.document().map(count).value_or(0) > count(before_.document);
         }))
@@ -137,8 +269,10 @@ class Run {
         outcome_.faults.push_back("the failure was not caused, because " + each.sentence());
     if (!outcome_.faults.empty()) return {};
     if (trial_.kind == Trial::Kind::kCut) return cut(check->targets(0));
-    (void)hold_cluster(shell_, Milliseconds(check->targets(0).fencing_ms()) + patience());
-    return note_time()
+    return announce()
+        .and_then([&] {
+          return hold(Milliseconds(check->targets(0).fencing_ms() + check->detection_ms()) + patience());
+        })
         .and_then([&] { return cli::fire(session_, *check); })
         .map([&](const cli::Findings& findings) { note_wrong(findings); });
   }
@@ -164,7 +298,7 @@ class Run {
       const cli::FenceEvent event = last_fencing();
       // Only a node that has kept its power answers in the same ssh session. With the cut ended, it hears of
       // its fencing, and stops.
-      (void)hold_cluster(shell_, Seconds(90));
+      (void)hold(Seconds(90));
       const Words lost = (*host)->cut_off(0) ? Words() : Words{trial_.target};
       note_wrong(cli::judge_fire({trial_.target, "", event, lost, cli::only_fabric(target, event.device)}));
     } else {
@@ -204,23 +338,26 @@ class Run {
   Prediction prediction_;
   const cli::Readiness& before_;
   Seconds limit_;
-  std::int64_t struck_ms_ = 0;
+  cli::Tolerance tolerance_;
+  std::int64_t since_ms_ = 0;  // From when the record is read.
+  Moments moments_;
+  std::optional<cib::drill::Report> report_;  // Once the failure is announced.
   Outcome outcome_;
 };
 
 }  // namespace
 
-Result<void> hold_cluster(Shell& shell, Duration time) {
-  return shell.session().and_then([&](cli::Session* session) {
-    // In steps, so that renewing it does not write each time.
-    const std::int64_t until = (epoch_seconds(shell.context().now() + time) / 10 + 1) * 10;
-    return session->set_attribute("", cli::kDrillAttribute, std::to_string(until), {}, true);
-  });
+Words Outcome::disagreements() const {
+  Words all = faults;
+  for (const auto& rows : {services, back.value_or(std::vector<Comparison>())})
+    for (const Comparison& row : rows)
+      if (!row.disagreement.empty()) all.push_back(row.forecast.service + ": " + row.disagreement);
+  return all;
 }
 
-Result<Outcome> run_trial(Shell& shell, const Trial& trial, const Prediction& prediction,
-                          const cli::Readiness& before, Seconds limit) {
-  return Run(shell, trial, prediction, before, limit).carry_out();
+Outcome run_trial(Shell& shell, const Trial& trial, const Prediction& prediction,
+                  const cli::Readiness& before, const PlannedArguments& arguments) {
+  return Run(shell, trial, prediction, before, arguments).carry_out();
 }
 
 }  // namespace systole::crm::drill

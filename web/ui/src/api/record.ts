@@ -9,6 +9,7 @@ export type HistoryEvent = { time: number; text: string } & (
   | { kind: "move"; resource: string; from: string; to: string; why: string }
   | { kind: "node" | "quorum"; state: string; partition: string }
   | { kind: "cleanup"; author: string }
+  | { kind: "roll" | "drill"; state: string; detail: string }
   | { kind: "fencing"; state: string; device: string; executed_by: string; origin: string; remark: string }
 );
 

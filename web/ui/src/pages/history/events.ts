@@ -24,6 +24,10 @@ function kindBadge(event: HistoryEvent): HTMLElement {
     case "quorum":
       if (event.state === "lost") return badge("bad", "warning", capitalize(event.kind));
       return badge(event.state === "left" ? "idle" : "good", "server", capitalize(event.kind));
+    case "roll":
+    case "drill":
+      if (event.state === "halted" || event.state === "not as predicted") return badge("bad", "cross", capitalize(event.kind));
+      return badge(event.state === "as predicted" ? "good" : "idle", "wrench", capitalize(event.kind));
     default:
       return badge("idle", event.kind === "cleanup" ? "wrench" : "pencil", capitalize(event.kind));
   }
@@ -36,6 +40,7 @@ function particulars(event: HistoryEvent): Child {
   if (event.kind === "move") return event.why && `Cause: ${event.why}`;
   if (event.kind === "node") return `As seen by ${event.partition}`;
   if (event.kind === "cleanup") return event.author;
+  if (event.kind === "roll" || event.kind === "drill") return event.detail;
   if (event.kind !== "fencing") return undefined;
   const { device, executed_by, origin, remark } = event;
   return join(device && `Device ${device}`, executed_by && `run on ${executed_by}`, origin && `requested by ${origin}`, remark);

@@ -20,6 +20,8 @@ const KINDS: Choice[] = [
   ["node", "Nodes"],
   ["quorum", "Quorum"],
   ["cleanup", "Cleanups"],
+  ["roll", "Rolls"],
+  ["drill", "Drills"],
 ];
 const FEW = "100";
 const MANY = "1000";
