@@ -185,7 +185,7 @@ class Rehearsal {
   void prefer(cib::Document& document, const std::string& node) const {
     for (const pugi::xml_node top : document_.section("resources").children())
       if (cib::is_resource(top) && !cib::is_clone(top))
-        apply({pengine::Change::Kind::kPrefer, top.attribute("id").value(), node, "1"}, document);
+        pengine::apply({pengine::Change::Kind::kPrefer, top.attribute("id").value(), node, "1"}, document);
   }
 
   // Any replica that may be promoted can turn out to be the one that its agent likes best.
@@ -208,7 +208,7 @@ class Rehearsal {
     pengine::Situation situation{recovered.clone()};
     if (!favored.empty()) prefer(situation.document, favored);
     if (trial_.kind == Trial::Kind::kKill) {
-      apply({pengine::Change::Kind::kCleanup, trial_.target, basis_.node}, situation.document);
+      pengine::apply({pengine::Change::Kind::kCleanup, trial_.target, basis_.node}, situation.document);
     } else {
       (void)pengine::apply_event(fmt::format("node {} returns", basis_.node), situation, paths_, votes_,
                                  now_);
@@ -264,27 +264,12 @@ class Rehearsal {
   pengine::ReplicatedDatabases databases_;
 };
 
-Result<void> check_is_survived(const pengine::WhatIf& outcome, const Prediction& prediction,
-                               const cli::Readiness& cluster, const cli::Tolerance& tolerance,
-                               LocalTime now) {
-  const auto waiting = pengine::waiting_databases(*outcome.end, now, cli::votes_of(cluster.info));
-  bool stops_one = false;
-  for (const Forecast& each : prediction.services) {
-    if (!each.nodes.empty()) continue;
-    stops_one = true;
-    if (tolerance.lets_stop(cluster.document, each.service)) continue;
-    if (const auto waits = waiting.find(each.service); waits != waiting.end())
-      return fail(Errc::kInvalidConfig, "{}", waits->second);
-    const auto service = std::ranges::find(outcome.services, each.service, &pengine::ServiceOutcome::id);
-    return fail(Errc::kInvalidConfig, "{} would {}; see: crm whatif '{}'", each.service,
-                service->after.empty() ? "stop" : "have no primary", outcome.events.front());
-  }
-  // A service that may stop explains a dead end, unless the cluster would never come to rest.
-  if (!outcome.dead_ends.empty() && !(outcome.settled && stops_one))
-    return fail(Errc::kInvalidConfig, "{}", outcome.dead_ends.front());
-  if (!outcome.end->root().attribute("have-quorum").as_bool())
-    return fail(Errc::kInvalidConfig, "the cluster would lose quorum");
-  return {};
+// A service that stops explains a dead end, unless the cluster would never come to rest.
+Result<void> check_dead_ends(const pengine::WhatIf& outcome, const Prediction& prediction) {
+  const bool stops_one =
+      std::ranges::any_of(prediction.services, [](const Forecast& each) { return each.nodes.empty(); });
+  if (outcome.dead_ends.empty() || (outcome.settled && stops_one)) return {};
+  return fail(Errc::kInvalidConfig, "{}", outcome.dead_ends.front());
 }
 
 }  // namespace
@@ -318,7 +303,7 @@ std::vector<Trial> all_trials(const cli::Readiness& cluster, LocalTime now) {
 }
 
 Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, const ipc::FenceCheck& fencing,
-                           const cli::Tolerance& tolerance, LocalTime now) {
+                           LocalTime now) {
   const cib::Document& document = cluster.document;
   const bool kills = trial.kind == Trial::Kind::kKill;
   const auto node = kills ? place_of_kill(trial.target, cluster, now) : trial.target;
@@ -342,9 +327,25 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
                   step.node);
 
   Prediction prediction = rehearsal.prediction(*outcome, cluster.info);
-  return check_is_survived(*outcome, prediction, cluster, tolerance, now).map([&] {
-    return std::move(prediction);
-  });
+  return check_dead_ends(*outcome, prediction).map([&] { return std::move(prediction); });
+}
+
+Disruption disruption_of(const Trial& trial) {
+  Disruption disruption{.unattended = true};
+  if (trial.kind != Trial::Kind::kKill) disruption.orders.emplace_back(Fence{trial.target});
+  return disruption;
+}
+
+Result<void> check_is_survived(const Prediction& prediction, cli::Findings assessed,
+                               const cib::Document& document, const cli::Tolerance& tolerance) {
+  tolerance.drop_accepted(document, assessed);
+  const auto harm = std::ranges::find(assessed, cli::Finding::Grade::kWrong, &cli::Finding::grade);
+  if (harm != assessed.end()) return fail(Errc::kInvalidConfig, "{}", harm->text);
+  // The assessment does not know of a kill.
+  for (const Forecast& each : prediction.services)
+    if (each.nodes.empty() && !tolerance.lets_stop(document, each.service))
+      return fail(Errc::kInvalidConfig, "{} would stop", each.service);
+  return {};
 }
 
 Result<void> check_wiring_is_proven(const std::string& node, const std::vector<cli::FenceEvent>& history) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/findings/readiness.h"
+#include "admin/operations/disruption.h"
 #include "cib/reading/drill.h"
 #include "ipc/systole.pb.h"
 
@@ -36,9 +37,14 @@ struct Prediction {
   bool returns = false;
   std::vector<Forecast> back = {};
 };
-// kUnsupported: this failure cannot be tried from here. kInvalidConfig: it would not be survived.
+// kUnsupported: this failure cannot be tried from here. kInvalidConfig: the cluster could not recover.
 Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, const ipc::FenceCheck& fencing,
-                           const cli::Tolerance& tolerance, LocalTime now);
+                           LocalTime now);
+
+// What assess() is asked before the failure, and whether its findings and the prediction allow it.
+Disruption disruption_of(const Trial& trial);
+Result<void> check_is_survived(const Prediction& prediction, cli::Findings assessed,
+                               const cib::Document& document, const cli::Tolerance& tolerance);
 
 // A node that is cut off cannot hear that it counts as fenced. If its device switched another outlet, its
 // services would run twice. So a cut needs a test in `history`, newest first, that has switched the node off.

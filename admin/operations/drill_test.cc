@@ -56,7 +56,7 @@ class DrillPrediction : public testing::Test {
                      {{"id", node + "-" + name}, {"name", name}, {"value", value}});
   }
   Prediction predicted(Trial::Kind kind, const char* target) const {
-    auto prediction = predict({kind, target}, cluster_, fencing_, {}, now_);
+    auto prediction = predict({kind, target}, cluster_, fencing_, now_);
     EXPECT_TRUE(prediction) << prediction.error().message;
     return prediction.value_or(Prediction());
   }
@@ -115,6 +115,17 @@ TEST_F(DrillPrediction, AllKillsNothingThatOnlyMeasures) {
   for (const Trial& each : all_trials(cluster_, now_))
     if (each.kind == Trial::Kind::kKill) killed.push_back(each.target);
   EXPECT_THAT(killed, ElementsAre("web", "app"));
+}
+
+TEST_F(DrillPrediction, AHarmOrAServiceThatStaysDownRefusesTheFailureUnlessItIsExcused) {
+  configure("primitive web Dummy op monitor interval=10s on-fail=stop");
+  const Prediction stops = predicted(Trial::Kind::kKill, "web");
+  const cli::Tolerance excused{{"web"}};
+  EXPECT_EQ(check_is_survived(stops, {}, cluster_.document, {}).error().message, "web would stop");
+  cli::Findings findings{{cli::Finding::Grade::kNote, "check", "unknown", "", cli::Finding::Kind::kUnknown}};
+  EXPECT_TRUE(check_is_survived(stops, findings, cluster_.document, excused));
+  findings.push_back({cli::Finding::Grade::kWrong, "failover", "no vote", "", cli::Finding::Kind::kNoQuorum});
+  EXPECT_EQ(check_is_survived(stops, findings, cluster_.document, excused).error().message, "no vote");
 }
 
 TEST_F(DrillPrediction, OnlyAMembersAttributeKeepsOthersOut) {

@@ -23,7 +23,7 @@ GapKind kind_of_gap(const std::string& resource, const std::vector<pengine::Outa
 
 }  // namespace
 
-void OpenGaps::open(const std::string& resource, std::int64_t at) {
+void OpenGaps::add(const std::string& resource, std::int64_t at) {
   gaps_.try_emplace(resource, Gap{at, at + kFirstLookMs});
 }
 

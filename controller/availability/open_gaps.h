@@ -24,15 +24,15 @@ class OpenGaps {
     std::int64_t since;
   };
 
-  void open(const std::string& resource, std::int64_t at);  // One that is open stays as it is.
-  void close(const std::string& resource) { gaps_.erase(resource); }
+  void add(const std::string& resource, std::int64_t at);  // One that is open stays as it is.
+  void drop(const std::string& resource) { gaps_.erase(resource); }
   bool empty() const { return gaps_.empty(); }
   bool is_due(std::int64_t now) const;
   std::int64_t since(const std::string& resource) const { return gaps_.at(resource).since; }
   bool contains(const std::string& resource) const { return gaps_.contains(resource); }
 
-  // Runs the scheduler. Returns the gaps that the cluster cannot end, oldest first, and closes them. It also
-  // closes those that the configuration asks for. `is_promoted`: a database runs as a primary.
+  // Runs the scheduler. Returns the gaps that the cluster cannot end, oldest first, and drops them. It also
+  // drops those that the configuration asks for. `is_promoted`: a database runs as a primary.
   std::vector<Lasting> review(const cib::Document& document, LocalTime local_now, std::int64_t now,
                               const std::function<bool(const std::string&)>& is_promoted);
 

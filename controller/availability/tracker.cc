@@ -327,7 +327,7 @@ void Tracker::update_catalog() {
     const bool configured = catalog_.find(entry->first) != nullptr;
     if (!configured) {
       entry->second.reported = entry->second.reason = std::nullopt;
-      gaps_.close(entry->first);
+      gaps_.drop(entry->first);
     }
     entry = configured || !entry->second.instances.empty() ? std::next(entry) : primitives_.erase(entry);
   }
@@ -437,7 +437,7 @@ void Tracker::review_gaps(std::int64_t now) {
 // Of two states at one time the record keeps the worse, so this report replaces the planned one.
 void Tracker::make_unplanned(const std::string& key, std::int64_t since, Entry reason) {
   Primitive& primitive = primitives_[key];
-  gaps_.close(key);
+  gaps_.drop(key);
   if (reason.node.empty() && primitive.reported) reason.node = primitive.reported->node;
   reason.resource = key;
   reason.at = since;
@@ -539,9 +539,9 @@ void Tracker::report(const Item& item, std::int64_t at) {
   // What is found stopped keeps the cause that the record has from before, which may be a planned one.
   const bool may_be_planned = entry.state == State::kPlanned || entry.cause == causes::kFoundStopped;
   if (may_be_planned && !item.disabled && !settings_.stop_all && !item.fence_device)
-    gaps_.open(item.id, entry.at);
+    gaps_.add(item.id, entry.at);
   else
-    gaps_.close(item.id);
+    gaps_.drop(item.id);
   const std::optional<Entry>& last = primitive.reported;
   if (last &&
       std::tie(last->state, last->cause, last->node) == std::tie(entry.state, entry.cause, entry.node))

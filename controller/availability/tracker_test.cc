@@ -35,7 +35,8 @@ class AvailabilityTracker : public testing::Test {
   }
   void watch() {
     tracker.emplace(Tracker::Inputs{[this]() -> const cib::Document& { return document; },
-                                    [] { return LocalTime(); }, [this](NodeId) { return now - 3000; },
+                                    [this] { return LocalTime(WallTime(Milliseconds(now))); },
+                                    [this](NodeId) { return now - 3000; },
                                     [this](const Entry& entry) { seen.push_back(entry); },
                                     [this](const std::string& node) { return fenced.of(node); }},
                     view, now);
@@ -444,14 +445,14 @@ TEST_F(AvailabilityTracker, ADrillIsTheCauseOfItsOwnFailureAndOfNoOther) {
     lose(node);
     fence(node);
   }
-  const ipc::Availability seen = answer();
+  const ipc::Availability given = answer();
   std::string told;
-  for (const auto& resource : seen.resources())
+  for (const auto& resource : given.resources())
     for (const auto& outage : resource.outages())
       told += fmt::format("{} ({}), ", outage.cause(), outage.detail());
   EXPECT_EQ(told, "failure (monitor: not running), drill (kill a), node-lost (n2), drill (cut n3), ");
-  ASSERT_EQ(seen.cluster_events_size(), 3);
-  const ClusterEvent& result = seen.cluster_events(1);
+  ASSERT_EQ(given.cluster_events_size(), 3);
+  const ClusterEvent& result = given.cluster_events(1);
   EXPECT_EQ(std::tuple(result.kind(), result.drill(), result.resource(), result.detail()),
             std::tuple(ClusterEvent::DRILL_FAILED, "kill", "a", "it failed again"));
 }

@@ -155,10 +155,15 @@ class Drill {
     shell_.context().console->err(cli::printable(text) + "\n");
   }
   Result<drill::Prediction> predict(const drill::Trial& trial, const cli::Readiness& seen) {
-    return cli::forecast_fencing(**shell_.session()).and_then([&](const ipc::FenceCheck& fencing) {
-      action_ = fencing.action();
-      return drill::predict(trial, seen, fencing, arguments_.tolerance, now());
-    });
+    const auto fencing = cli::forecast_fencing(**shell_.session());
+    if (!fencing) return fail(fencing.error());
+    action_ = fencing->action();
+    auto prediction = drill::predict(trial, seen, *fencing, now());
+    if (!prediction) return prediction;
+    Assessment assessed = assess(shell_, seen.document, drill::disruption_of(trial));
+    return drill::check_is_survived(*prediction, std::move(assessed.findings), seen.document,
+                                    arguments_.tolerance)
+        .map([&] { return std::move(*prediction); });
   }
   void demand_proven_wiring(Entry& entry) {
     if (!entry.prediction) return;
