@@ -37,6 +37,10 @@ class User:
         self.browser.click(f"button[aria-label='Actions for {subject}']")
         self.browser.click("[role=menuitem]", action)
 
+    def pledge(self):
+        """The box can be ticked only when the preview is on show."""
+        self.browser.click("input[name=pledge]:enabled")
+
     def confirm(self, command, step=None):
         """Confirms the open dialog, once it shows that command and that step of the transition."""
         self.browser.find(".command pre", command)

@@ -37,7 +37,8 @@ class ActionRequest {
   }
 
   // `words` are those of the equivalent command; empty ones are left out.
-  Result<Action> action(crm::Operation operation, crm::Words words, crm::Scrutiny scrutiny = {}) const {
+  Result<Action> action(decltype(Action::operation) operation, crm::Words words,
+                        crm::Scrutiny scrutiny = {}) const {
     if (auto good = finish(); !good) return fail(good.error());
     std::erase(words, "");
     return Action{std::move(operation),

@@ -30,8 +30,11 @@ Result<Action> read_move(ActionRequest& request, bool ban) {
                     node = request.node();
   const auto parsed = crm::parse_lifetime(lifetime);
   const auto length = parsed ? std::optional(*parsed) : std::nullopt;
-  auto action = ban ? request.action(crm::Ban{id, node, length}, {"resource", "ban", id, node, lifetime})
-                    : request.action(crm::Move{id, node, length}, {"resource", "move", id, node, lifetime});
+  const bool may_stop = !ban && request.members.flag("may_stop");
+  auto action =
+      ban ? request.action(crm::Ban{id, node, length}, {"resource", "ban", id, node, lifetime})
+          : request.action(crm::Move{.resource = id, .node = node, .lifetime = length, .may_stop = may_stop},
+                           {"resource", "move", may_stop ? "--may-stop" : "", id, node, lifetime});
   if (action && !lifetime.empty() && !parsed) return fail(Errc::kInvalidConfig, "{}", parsed.error().message);
   return action;
 }
@@ -113,9 +116,16 @@ Result<Action> read_expect_votes(ActionRequest& request) {
 
 Result<Action> read_start_without(ActionRequest& request) {
   const crm::Words nodes = request.members.required_words("nodes");
-  crm::Words words{"-F", "cluster", "start-without"};
+  const bool ignore_power = request.members.flag("ignore_power");
+  crm::Words words{"-F", "cluster", "start-without", ignore_power ? "--ignore-power" : ""};
   words.insert(words.end(), nodes.begin(), nodes.end());
-  return request.action(crm::StartWithout{nodes}, words);
+  return request.action(crm::StartWithout{nodes, ignore_power}, words);
+}
+
+// It takes no member: what a roll runs as root is on the nodes' own disks, and only root can change it.
+template <typename Operation>
+Result<Action> read_roll(ActionRequest& request, const char* option) {
+  return request.action(Operation{}, {"cluster", "roll", option});
 }
 
 template <typename Operation>
@@ -172,6 +182,8 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
     {"stop-waiting", read_stop_waiting},
     {"expect-votes", read_expect_votes},
     {"start-without", read_start_without},
+    {"resume-roll", [](ActionRequest& r) { return read_roll<crm::roll::Resume>(r, "--resume"); }},
+    {"abandon-roll", [](ActionRequest& r) { return read_roll<crm::roll::Abandon>(r, "--abandon"); }},
     {"reapply", [](ActionRequest& r) { return read_dropped<crm::Reapply>(r, "reapply"); }},
     {"dismiss", [](ActionRequest& r) { return read_dropped<crm::Dismiss>(r, "dismiss"); }},
     {"group", read_group},

@@ -2,19 +2,26 @@
 #pragma once
 
 #include <functional>
+#include <variant>
 
 #include "admin/checks/commit.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/roll_record.h"
 #include "web/api/json.h"
 
 namespace systole::web {
 
 struct Action {
-  crm::Operation operation;
+  std::variant<crm::Operation, crm::roll::Resume, crm::roll::Abandon> operation;
   // The equivalent command line, given the change as masked_difference() has it.
   std::function<std::string(const cib::Document& before, const Json& difference)> command;
   crm::Scrutiny scrutiny = {};
   std::optional<crm::Operation> then = {};  // In the same commit.
+
+  template <typename Kind>
+  const Kind* asks() const {
+    return std::get_if<Kind>(std::get_if<crm::Operation>(&operation));
+  }
 };
 
 // `request` is the body without "token". Errors: kInvalidArgument if it is malformed; kInvalidConfig if it

@@ -13,12 +13,14 @@
 #include "base/ocf.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/roll.h"
 #include "pengine/analysis/guests.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/fencing_words.h"
 #include "report/status/replication_words.h"
 #include "report/status/ring_view.h"
+#include "report/status/roll_words.h"
 #include "web/api/findings.h"
 #include "web/api/mask.h"
 #include "web/api/resource_rows.h"
@@ -228,6 +230,24 @@ void add_unknown_states(const Sight& sight, Json& overview) {
     node["state"] = node["text"] = "unknown";
 }
 
+// Null if there is no roll, or if the user cannot read its record.
+Json roll_json(const Sight& sight, WallTime now, Mask& mask) {
+  const auto record = cib::roll::read(sight.readable());
+  const auto progress = cli::roll_progress(sight.readable(), now);
+  if (!record || !progress) return nullptr;
+  const auto report = cib::roll::read_report(sight.readable(), record->node());
+  const bool goes_on = record->halted.empty(),
+             waits = goes_on && report && report->id == record->id && report->phase == record->phase;
+  return {{"nodes", record->nodes},
+          {"node", record->node()},
+          {"phase", cib::roll::name_of(record->phase)},
+          {"activity", cli::phase_text(*record)},
+          {"since", record->since},
+          {"waits_for", waits ? mask.text(sight.told(report->waits_for)) : ""},
+          {"halted", mask.text(sight.told(record->halted))},
+          {"overdue", goes_on && progress->needs_person}};
+}
+
 // The others are either shown in another place, or added to the warnings from their source.
 bool is_warned_of(const cli::Finding& finding) {
   using enum cli::Finding::Kind;
@@ -329,6 +349,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
   json["lvs"] = directors_json(
       crm::survey_directors(context, cluster, all_directors(sight.readable()), status, kDirectorTimeout),
       mask);
+  json["roll"] = roll_json(sight, now, mask);
   json["warnings"] = warnings_json(input, findings, status, mask);
   json["findings"] = console_findings(std::move(findings), mask);
   return json;

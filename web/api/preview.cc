@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 #include "admin/changes/patch.h"
+#include "web/api/assessment.h"
 
 namespace systole::web {
 namespace {
@@ -86,7 +87,28 @@ Result<Json> carry_out(const Actor& actor, Trial& trial, Tasks* background) {
               {"task", background->start(std::move(room), actor.identity.user, trial.command(), work)}};
 }
 
+// The body of an error. A restart cannot be overridden: a stop does the same.
+Json refusal_json(Trial& trial, const cli::Finding& harm) {
+  Json refusal = assessment_json(trial.assessment());
+  refusal["override"] = nullptr;
+  if (harm.kind == cli::Finding::Kind::kPowerOn)
+    refusal["override"] = "ignore_power";
+  else if (trial.change().order<crm::AfterStop>() == nullptr)
+    refusal["override"] = "may_stop";
+  return {{"error",
+           {{"code", "rejected"},
+            {"message", harm.sentence()},
+            {"details", Json::array()},
+            {"refusal", refusal}}}};
+}
+
+// It was possible when it was previewed.
+Error impossible_by_now(const std::string& reason) {
+  return {Errc::kConflict, "The cluster has changed since the preview, and nothing was done: " + reason};
+}
+
 Result<void> still_as_previewed(const Trial& trial, const PreviewToken& token) {
+  if (const auto& harm = trial.assessment().refusal) return fail(impossible_by_now(harm->sentence()));
   if (trial.subject() != token.subject)
     return fail(
         Errc::kConflict,
@@ -104,10 +126,11 @@ Result<void> still_as_previewed(const Trial& trial, const PreviewToken& token) {
 Result<Json> preview(const Actor& actor, const Json& request) {
   auto trial = Trial::run(actor, request);
   if (!trial) return fail(trial.error());
+  if (const auto& harm = trial->assessment().refusal) return refusal_json(*trial, *harm);
   const auto steps = trial->steps();
   // The note of a fencing is in the past tense.
   const bool fences = trial->change().order<crm::Fence>() != nullptr;
-  return Json{{"command", trial->command()},
+  Json answer{{"command", trial->command()},
               {"transition", transition_json(steps)},
               {"predicted", trial->predictable()},
               {"assumptions", trial->assumptions(steps)},
@@ -115,6 +138,8 @@ Result<Json> preview(const Actor& actor, const Json& request) {
               {"warnings", trial->warnings(actor)},
               {"notes", fences ? crm::Words{} : trial->notes()},
               {"token", PreviewToken{trial->subject(), trial->circumstances(), effect_of(steps)}.text()}};
+  answer.update(assessment_json(trial->assessment()));
+  return answer;
 }
 
 Result<Json> confirm(const Actor& actor, Json request, Tasks& tasks) {
@@ -127,10 +152,8 @@ Result<Json> confirm(const Actor& actor, Json request, Tasks& tasks) {
   request.erase("wait");
   for (int attempt = 0; attempt < kConfirmAttempts; ++attempt) {
     auto trial = Trial::run(actor, request);
-    // It was possible when it was previewed.
     if (!trial && trial.error().code == Errc::kInvalidConfig)
-      return fail(Errc::kConflict, "The cluster has changed since the preview, and nothing was done: {}",
-                  trial.error().message);
+      return fail(impossible_by_now(trial.error().message));
     if (!trial) return fail(trial.error());
     if (auto same = still_as_previewed(*trial, *token); !same) return fail(same.error());
     auto done = carry_out(actor, *trial, waits.get<bool>() ? nullptr : &tasks);

@@ -16,9 +16,10 @@ namespace {
 
 constexpr int kDefaultDepth = 2;
 
-// The first line of an error is its message, and the others are its details.
+// The first line of an error is its message, and the others are its details. A refusal that has more to
+// tell comes as an answer with the member "error".
 Response respond(const Result<Json>& answer) {
-  if (answer) return {.body = json_line(*answer)};
+  if (answer) return {.status = answer->contains("error") ? 422U : 200U, .body = json_line(*answer)};
   std::vector<std::string> lines;
   for (std::string_view rest = answer.error().message; !rest.empty() || lines.empty();) {
     lines.emplace_back(rest.substr(0, rest.find('\n')));
@@ -105,8 +106,9 @@ class Api {
         [&](const cib::Document& document) { return constraint_graph(document, *id, depth); });
   }
 
+  // Only the ring tells which nodes get a quorum device's vote.
   Result<Json> get_whatif(const Request& request, cli::Session& cluster) {
-    return sight(request, cluster).map([&](const Sight& seen) {
+    return sight(request, cluster, true).map([&](const Sight& seen) {
       return single_failures(seen, local_time(context_.now()));
     });
   }
@@ -119,7 +121,7 @@ class Api {
       return fail(Errc::kInvalidArgument,
                   "The query parameter \"events\" must have 1 to {} events, separated by semicolons",
                   kMostEvents);
-    return sight(request, cluster).and_then([&](const Sight& seen) {
+    return sight(request, cluster, true).and_then([&](const Sight& seen) {
       return scenario(seen, local_time(context_.now()), events);
     });
   }

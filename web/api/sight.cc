@@ -25,6 +25,10 @@ bool is_about_membership(const cli::Finding& finding) {
 
 std::string without_cause(const cli::Finding& finding) {
   using enum cli::Finding::Kind;
+  if (finding.kind == kRoll)
+    return finding.grade == cli::Finding::Grade::kWrong
+               ? "the roll needs you, for a reason that your ACLs hide"
+               : "a roll is under way";
   const char* what = finding.kind == kUnfenceable  ? "cannot be fenced"
                      : finding.kind == kNotRunning ? "is not running"
                      : finding.kind == kNoPrimary  ? "has no primary"
@@ -156,13 +160,14 @@ cli::Findings Sight::shown(cli::Findings findings) const {
     if (from_cib && (!sees_states_ || (info_.find(finding.object) == nullptr && hides(finding.object))))
       continue;
     std::erase_if(finding.fixes, [this](const cli::Fix& fix) { return hides(fix.object); });
-    finding.follows.clear();  // It may name a hidden resource.
+    if (is_revealing(finding.follows)) finding.follows.clear();
     if (from_cib && finding.kind != cli::Finding::Kind::kUnclean) {
       // The findings of a replicated database quote its agent's reports.
       const bool quotes = !cib::replication::read(whole(), finding.object)
                                .has_same_reports(cib::replication::read(readable(), finding.object));
+      const bool is_roll = finding.kind == cli::Finding::Kind::kRoll;
       const auto reveals = [&](const std::string& text) { return quotes || is_revealing(text); };
-      if (reveals(finding.text) && finding.grade != cli::Finding::Grade::kWrong) continue;
+      if (reveals(finding.text) && finding.grade != cli::Finding::Grade::kWrong && !is_roll) continue;
       if (reveals(finding.text)) finding.text = without_cause(finding);
       if (reveals(finding.cause)) finding.cause.clear();
       if (hides(finding.group)) finding.group.clear();

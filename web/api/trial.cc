@@ -13,27 +13,22 @@
 #include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/whatif.h"
+#include "web/api/assessment.h"
 #include "web/api/lost_access.h"
 
 namespace systole::web {
 namespace {
 
-bool ends_maintenance(const crm::Operation& operation) {
-  if (const auto* cluster = std::get_if<crm::ClusterMaintenance>(&operation)) return !cluster->on;
-  if (const auto* node = std::get_if<crm::NodeMaintenance>(&operation)) return !node->on;
-  const auto* meta = std::get_if<crm::SetMeta>(&operation);
+bool ends_maintenance(const Action& action) {
+  if (const auto* cluster = action.asks<crm::ClusterMaintenance>()) return !cluster->on;
+  if (const auto* node = action.asks<crm::NodeMaintenance>()) return !node->on;
+  const auto* meta = action.asks<crm::SetMeta>();
   return meta != nullptr && meta->name == "maintenance" && meta->value == "false";
 }
 
-// The missing nodes that still send to this one, although the action takes them to be off.
-std::vector<std::string> heard_nodes(cli::Session& cluster, const crm::Change& change) {
-  const auto* off = change.order<crm::ConfirmOff>();
-  std::vector<std::string> names;
-  if (off == nullptr && change.order<crm::StopWaiting>() == nullptr) return names;
-  const cli::ClusterInfo ring = cluster.info(true).value_or(cli::ClusterInfo());
-  for (const cli::ClusterInfo::Node& node : ring.nodes)
-    if (cli::is_heard(ring, node) && (off == nullptr || off->node == node.name)) names.push_back(node.name);
-  return names;
+// Beside the overloads of admin/, this lets one visitor add whatever an action asks for.
+Result<void> add(crm::Workspace& workspace, const crm::Operation& operation, crm::Change& change) {
+  return std::visit([&](const auto& request) { return crm::add(workspace, request, change); }, operation);
 }
 
 }  // namespace
@@ -42,7 +37,7 @@ Trial::Trial(Sight sight, crm::Change change, WallTime now)
     : sight_(std::move(sight)), change_(std::move(change)), now_(now), mask_(sight_.readable()) {}
 
 Result<Trial> Trial::run(const Actor& actor, const Json& request) {
-  auto sight = Sight::read(actor.cluster, actor.identity, actor.connect);
+  auto sight = Sight::read(actor.cluster, actor.identity, actor.connect, true);
   if (!sight) return fail(sight.error());
   cli::Context context = actor.context;
   crm::Workspace workspace(context, &actor.cluster);
@@ -58,17 +53,15 @@ Result<Trial> Trial::run(const Actor& actor, const Json& request) {
 }
 
 Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
-  const auto add = [&](const auto& operation) { return crm::add(workspace, operation, change_); };
-  auto added = std::visit(add, action.operation);
-  if (added && action.then && !crm::refuses(change_.notes)) added = std::visit(add, *action.then);
+  auto added =
+      std::visit([&](const auto& operation) { return add(workspace, operation, change_); }, action.operation);
+  if (added && action.then && !crm::refuses(change_.notes)) added = add(workspace, *action.then, change_);
   if (!added) return added;
   const crm::WorkingCopy& copy = change_.copy;
   (void)mask_.masked(copy.mine);
   const auto* rest = change_.order<crm::AfterStop>();
   const bool deletes = rest != nullptr && rest->deletes;
-  if (rest != nullptr && !deletes)
-    if (auto possible = crm::check_restart(sight_.whole()); !possible) return possible;
-  if (const auto* meta = std::get_if<crm::SetMeta>(&action.operation)) warn_if_in_vain(*meta);
+  if (const auto* meta = action.asks<crm::SetMeta>()) warn_if_in_vain(*meta);
   const cib::Document last = copy.mine.clone();
   if (rest != nullptr)
     if (auto applied = rest->apply(crm::Configuration(last.root())); !applied) return applied;
@@ -88,19 +81,26 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
     difference_ = masked_difference(copy.base, last, declared);
   }
-  return whole_with(copy.mine).map([&](cib::Document whole) {
-    crm::Expectation expected = crm::expect_orders(std::move(whole), change_.orders, sight_.info(), now_);
-    after_ = std::move(expected.document);
-    assumptions_ = std::move(expected.assumptions);
-    if (ends_maintenance(action.operation))
-      assumptions_.emplace_back(
-          "This assumes that the monitors find the resources as they were before the maintenance.");
-  });
+  return whole_with(copy.mine).map(
+      [&](cib::Document whole) { foresee(workspace, action, std::move(whole)); });
+}
+
+// `whole` is the whole CIB with the change.
+void Trial::foresee(crm::Workspace& workspace, const Action& action, cib::Document whole) {
+  crm::Disruption disruption = crm::Disruption::of(change_);
+  disruption.changed = &whole;
+  assessment_ = visible_part(crm::assess(workspace, sight_.whole(), disruption), sight_, mask_);
+  crm::Expectation expected = crm::expect_orders(std::move(whole), change_.orders, sight_.info(), now_);
+  after_ = std::move(expected.document);
+  assumptions_ = std::move(expected.assumptions);
+  if (ends_maintenance(action))
+    assumptions_.emplace_back(
+        "This assumes that the monitors find the resources as they were before the maintenance.");
 }
 
 void Trial::warn_if_in_vain(const crm::SetMeta& request) {
   if (request.name != "target-role" || !predictable()) return;
-  // The review tells why a new target-role leads to no primary, but is not asked if nothing changes.
+  // The assessment tells why a new target-role leads to no primary, but not if nothing changes.
   if (request.value == "Promoted" && !change_.copy.changed())
     change_.notes.push_back(
         {crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, "",
@@ -221,55 +221,14 @@ std::optional<cib::fencing::Obstacles> Trial::fencing_obstacles() const {
       .obstacles(fence->node, pengine::living_nodes(sight_.whole()));
 }
 
-std::vector<std::string> Trial::node_warnings(cli::Session& cluster) const {
-  const cli::ClusterInfo& info = sight_.info();
-  std::vector<std::string> list;
-  if (change_.order<crm::ConfirmOff>() != nullptr && !info.quorate &&
-      std::holds_alternative<crm::ConfirmOff>(change_.orders.back()))
-    list.emplace_back(
-        "This partition has no quorum, so the node may be running services in another one. The confirmation "
-        "does not give it quorum");
-  const auto* fence = change_.order<crm::Fence>();
-  // A guest needs no device: it counts as fenced once its container has stopped or its host is off.
-  const auto is_guest = [this](const std::string& node) {
-    return std::ranges::any_of(crm::node_states(after_), [&](const pengine::NodeStatus& each) {
-      return each.name == node && each.kind == pengine::NodeStatus::Kind::kGuest;
-    });
-  };
-  for (const std::string& node : crm::unfenced_nodes(after_))
-    if (predictable() && (fence == nullptr || fence->node != node) && !is_guest(node))
-      list.push_back(fmt::format(
-          "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node));
-  if (change_.order<crm::StopWaiting>() != nullptr && !list.empty())
-    list.emplace_back("If the fencing of a node fails because it has no power, confirm that it is off");
-  for (const std::string& node : heard_nodes(cluster, change_))
-    list.insert(list.begin(), node + " was heard on the network a moment ago, so it may not be off");
-  if (fence == nullptr) return list;
-  const std::string& target = fence->node;
-  if (info.quorate && !after_.root().attribute("have-quorum").as_bool())
-    list.push_back(fmt::format("Without {} the cluster loses quorum", target));
-  if (target == info.local_node)
-    list.push_back(fmt::format("This console runs on {}, so the connection to it will be lost", target));
-  if (const auto obstacles = fencing_obstacles())
-    list.push_back(fmt::format("No fencing device is known to be able to fence {}: {}", target,
-                               sight_.told(cib::fencing::cause_text(*obstacles))));
-  return list;
-}
-
 crm::Notes Trial::consequences(const cib::Document& last) const {
   crm::Notes notes;
   if (!predictable()) return notes;
-  const auto warn = [&](const cli::Finding& finding, std::string text) {
-    notes.push_back(
-        {crm::Note::Severity::kWarning, crm::Note::Kind::kConsequence, finding.object, std::move(text)});
-  };
-  const LocalTime now = local_time(now_);
-  for (const cli::Finding& finding : sight_.shown(cli::new_configuration_findings(sight_.whole(), last, now)))
-    if (finding.kind != cli::Finding::Kind::kHidden) warn(finding, finding.sentence());
-  for (const cli::Finding& down :
-       cli::side_effects(sight_.whole(), last, now, cli::votes_of(sight_.info())).outages)
-    if (!sight_.hides(down.object))
-      warn(down, sight_.is_revealing(down.text) ? down.object + " may be down after this change" : down.text);
+  for (const cli::Finding& finding :
+       sight_.shown(cli::new_configuration_findings(sight_.whole(), last, local_time(now_))))
+    if (finding.kind != cli::Finding::Kind::kHidden)
+      notes.push_back(
+          {crm::Note::Severity::kWarning, crm::Note::Kind::kConsequence, finding.object, finding.sentence()});
   return notes;
 }
 
@@ -294,10 +253,16 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
                                "was stopped stays stopped until you start it",
                                sight_.info().local_node)});
 
-  std::vector<std::string> list = node_warnings(actor.cluster);
-  std::ranges::move(lines(all, kWarning), std::back_inserter(list));
+  std::vector<std::string> list;
+  for (const cli::Finding& harm : harms_of(assessment_)) list.push_back(harm.sentence());
   if (auto loss = lost_access(sight_.whole(), last, {actor.identity.user, actor.identity.groups}))
-    list.insert(list.begin(), std::move(*loss));
+    list.push_back(std::move(*loss));
+  for (const cli::Finding& finding : assessment_.findings)
+    if (finding.grade == cli::Finding::Grade::kNote) list.push_back(finding.sentence());
+  if (const auto* fence = change_.order<crm::Fence>();
+      fence != nullptr && fence->node == sight_.info().local_node)
+    list.push_back(fmt::format("This console runs on {}, so the connection to it will be lost", fence->node));
+  std::ranges::move(lines(all, kWarning), std::back_inserter(list));
   if (!sight_.info().quorate && copy.changed())
     list.emplace_back("This partition has no quorum. The change may be superseded when the cluster merges");
   if (!sight_.sees_states())
@@ -340,6 +305,9 @@ std::string Trial::subject() const {
   };
   add_life(change_.order<crm::Fence>());
   add_life(change_.order<crm::ConfirmOff>());
+  // Nor is one that has been switched on since, although it has not joined.
+  for (const crm::PowerReading& reading : assessment_.power)
+    if (reading.state == crm::PowerReading::State::kOn) text += "\non " + reading.node;
   return salted_digest(text);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/changes/forecast.h"
+#include "admin/operations/disruption.h"
 #include "admin/operations/expectation.h"
 #include "cib/fencing/levels.h"
 #include "web/api/actions.h"
@@ -20,12 +21,14 @@ struct Actor {
 
 class Trial {
  public:
-  // An error if the action is malformed, or if a check or the user's ACLs refuse it.
+  // An error if the action is malformed, or if a check or the user's ACLs refuse it. A refusal for its harm
+  // is in assessment().
   static Result<Trial> run(const Actor& actor, const Json& request);
 
   crm::Change& change() { return change_; }
   const Json& difference() const { return difference_; }
   const std::string& command() const { return command_; }
+  const crm::Assessment& assessment() const { return assessment_; }  // As the user may see it.
   // Without a DC, the status section does not say who is here.
   bool predictable() const { return sight_.sees_states() && !sight_.info().dc.empty(); }
 
@@ -33,12 +36,12 @@ class Trial {
   std::vector<crm::ForecastStep> steps() const;
   // What `steps` rest on, because only agents and nodes can tell.
   std::vector<std::string> assumptions(const std::vector<crm::ForecastStep>& steps) const;
-  std::vector<std::string> warnings(const Actor& actor);
+  std::vector<std::string> warnings(const Actor& actor);  // The harms come first.
   std::vector<std::string> notes() { return lines(change_.notes, crm::Note::Severity::kInfo); }
   Error refusal(const Error& error);  // For what the cluster has objected to.
 
-  // Digests: of the request and the objects that it changes, and of the configuration's version and the
-  // membership.
+  // Digests: of the request, the objects that it changes and the nodes that it is about, and of the
+  // configuration's version and the membership.
   std::string subject() const;
   std::string circumstances() const;
 
@@ -46,12 +49,12 @@ class Trial {
   Trial(Sight sight, crm::Change change, WallTime now);
 
   Result<void> check(crm::Workspace& workspace, const Action& action);
+  void foresee(crm::Workspace& workspace, const Action& action, cib::Document whole);
   void warn_if_in_vain(const crm::SetMeta& request);
   Result<void> check_access(cli::Session& cluster, const cib::Document& changed) const;
   Result<cib::Document> whole_with(const cib::Document& changed) const;
   std::vector<crm::ForecastStep> all_steps() const;
   std::optional<cib::fencing::Obstacles> fencing_obstacles() const;  // To the fencing that it orders.
-  std::vector<std::string> node_warnings(cli::Session& cluster) const;
   crm::Notes consequences(const cib::Document& last) const;  // Of a change of the whole CIB to `last`.
   std::vector<std::string> lines(const crm::Notes& notes, crm::Note::Severity severity);
 
@@ -60,6 +63,7 @@ class Trial {
   WallTime now_;
   Mask mask_;
   cib::Document after_ = cib::Document::empty();  // The whole CIB with the change and its orders.
+  crm::Assessment assessment_;
   std::vector<std::string> assumptions_;
   Json difference_ = Json::array();
   std::string request_, command_;

@@ -112,17 +112,6 @@ function confirmOff(node: string): MenuItem {
   );
 }
 
-function stopWaiting(label: string): MenuItem {
-  const danger =
-    "This partition gets quorum, and fences the missing nodes that you have not confirmed to be off. A fencing by reboot switches them on.";
-  return item(
-    label,
-    label,
-    { action: "stop-waiting" },
-    { verb: "Stop waiting", danger, pledge: "I have verified that the missing nodes have no power" },
-  );
-}
-
 function goOnWithout(label: string, action: Action): MenuItem {
   const danger =
     "This partition gets quorum, and starts the resources. If the missing nodes run, or are started while they cannot reach " +
@@ -134,8 +123,12 @@ function goOnWithout(label: string, action: Action): MenuItem {
 export function fixAction({ label, request, form, resource }: Fix): MenuItem {
   if (form === "explain") return { label, run: () => go("resource", { id: resource }) };
   if (!request) return { label, run: () => (form === "edit" ? go("edit", { id: resource }) : go("create", { class: "stonith" })) };
-  if (request.action === "stop-waiting") return stopWaiting(label);
   if (request.action === "expect-votes" || request.action === "start-without") return goOnWithout(label, request);
+  if (request.action === "resume-roll") return item(label, label, request, { verb: "Resume" });
+  if (request.action === "abandon-roll") {
+    const danger = "The remaining nodes get no turn. A command or a reboot that is under way is not interrupted.";
+    return item(label, label, request, { verb: "Abandon", danger });
+  }
   return request.action === "confirm-off" ? confirmOff(request.node) : item(label, label, request, { verb: "Apply" });
 }
 

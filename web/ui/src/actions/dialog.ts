@@ -1,11 +1,12 @@
 // The dialog through which every action goes: preview first, then confirm exactly what was previewed.
 
 import { type ApiError, asApiError } from "../api/client";
-import { type Action, confirm, type ForcedAction, type Preview, preview } from "../api/configuration";
+import { type Action, confirm, type ForcedAction, type Override, type Preview, preview, type Refusal } from "../api/configuration";
 import { type Child, h, toNodes } from "../dom/build";
 import { focusKeeper } from "../dom/focus";
 import { button, empty, errorNotice, notice } from "../widgets/blocks";
 import { toast } from "../widgets/toast";
+import { assessmentView } from "./assessment";
 import { previewView } from "./preview";
 import { followTask } from "./tasks";
 
@@ -29,6 +30,12 @@ export interface Proposal {
 
 const FORCIBLE = "create edit text group members clone location colocation order levels properties defaults attributes".split(" ");
 
+const OVERRIDE_LABELS: Record<Override, string> = {
+  force: "Preview with force",
+  may_stop: "Preview the move although it stops the resource",
+  ignore_power: "I have seen that it is down: preview anyway",
+};
+
 function offer(label: string, run: () => void): HTMLElement {
   return h("p", {}, button(label, run, { class: "small" }));
 }
@@ -45,7 +52,7 @@ class ActionDialog {
 
   constructor(private readonly proposal: Proposal) {
     const { title, verb, danger, fields, pledge } = proposal;
-    this.confirmButton = button(verb, () => void this.confirm(), { class: danger ? "danger" : "primary", name: "confirm" });
+    this.confirmButton = button(verb, () => void this.confirm(), { name: "confirm" });
     this.fields = h(
       "fieldset",
       { class: "fields" },
@@ -55,15 +62,14 @@ class ActionDialog {
       "dialog",
       { class: "action", "aria-label": title, on: { close: () => this.dialog.remove() } },
       h("header", {}, h("h2", {}, title)),
+      h("div", { class: "content stack" }, danger && notice("warn", "", danger), fields && this.fields, this.body),
       h(
-        "div",
-        { class: "content stack" },
-        danger && notice("warn", "", danger),
-        pledge && h("label", { class: "tools" }, this.pledge, h("strong", {}, pledge)),
-        fields && this.fields,
-        this.body,
+        "footer",
+        {},
+        pledge && h("label", { class: "pledge" }, this.pledge, h("strong", {}, pledge)),
+        this.cancelButton,
+        this.confirmButton,
       ),
-      h("footer", {}, this.cancelButton, this.confirmButton),
     );
   }
 
@@ -79,7 +85,14 @@ class ActionDialog {
   private show(content: Child, previewed?: typeof this.previewed): void {
     const hadFocus = this.body.contains(document.activeElement);
     this.previewed = previewed;
+    const { verb, danger } = this.proposal;
+    const harms = Boolean(previewed?.preview.harms.length);
     this.confirmButton.ariaDisabled = String(!previewed);
+    this.confirmButton.className = danger || harms ? "danger" : "primary";
+    this.confirmButton.textContent = harms ? `${verb} anyway` : verb;
+    // A tick counts only for the preview that was on show.
+    this.pledge.disabled = !previewed;
+    this.pledge.checked = false;
     this.body.replaceChildren(...toNodes(content));
     if (hadFocus) this.cancelButton.focus();
   }
@@ -94,18 +107,30 @@ class ActionDialog {
     } catch (thrown) {
       const error = asApiError(thrown);
       this.proposal.previewed?.(error);
-      const override = error.code === "rejected" && (await this.offerForce(action));
-      if (request === this.latestRequest) this.show(errorNotice(error, override || this.remedy(error)));
+      const view = error.refusal ? this.refusalView(action, error.refusal) : await this.errorView(action, error);
+      if (request === this.latestRequest) this.show(view);
     }
   }
 
+  private refusalView(action: ForcedAction, refusal: Refusal): Child {
+    return assessmentView(refusal, "Refused", refusal.override && this.offerOverride(action, refusal.override));
+  }
+
+  private async errorView(action: ForcedAction, error: ApiError): Promise<Child> {
+    const forcible = error.code === "rejected" && (await this.forceHelps(action));
+    return errorNotice(error, forcible ? this.offerOverride(action, "force") : this.remedy(error));
+  }
+
+  private offerOverride(action: ForcedAction, override: Override): Child {
+    return offer(OVERRIDE_LABELS[override], () => void this.preview(undefined, { ...action, [override]: true }));
+  }
+
   /** Force overrides some errors only, so it is tried before it is offered. */
-  private async offerForce(action: ForcedAction): Promise<Child> {
-    if (action.force || !FORCIBLE.includes(action.action)) return undefined;
-    const forced = { ...action, force: true } as const;
-    return preview(forced).then(
-      () => offer("Preview with force", () => void this.preview(undefined, forced)),
-      () => undefined,
+  private async forceHelps(action: ForcedAction): Promise<boolean> {
+    if (action.force || !FORCIBLE.includes(action.action)) return false;
+    return preview({ ...action, force: true }).then(
+      () => true,
+      () => false,
     );
   }
 

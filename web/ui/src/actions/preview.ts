@@ -9,6 +9,7 @@ import { difference } from "../widgets/difference";
 import type { IconName } from "../widgets/icons";
 import { badge, type Tone } from "../widgets/states";
 import { table } from "../widgets/table";
+import { assessmentView } from "./assessment";
 
 const MOST_UNFOLDED = 12;
 
@@ -94,7 +95,8 @@ function part(name: string, title: string, content: Child, tool?: Child): HTMLEl
 export function previewView(preview: Preview): Child {
   const changes = preview.difference.map(({ before, after }) => difference(before, after));
   return [
-    preview.warnings.map((warning) => notice("warn", "", warning)),
+    assessmentView(preview, "Before you go on"),
+    preview.warnings.slice(preview.harms.length).map((warning) => notice("warn", "", warning)),
     part("transition", "What will happen", preview.predicted ? transition(preview) : h("p", {}, "This is not known.")),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),

@@ -1,5 +1,7 @@
 // Requests to the JSON API, and their errors.
 
+import type { Refusal } from "./configuration";
+
 export const PREFIX = "/api/v1/";
 
 export class ApiError extends Error {
@@ -8,17 +10,18 @@ export class ApiError extends Error {
     readonly code: string,
     message: string,
     readonly details: string[] = [],
+    readonly refusal?: Refusal,
   ) {
     super(message);
   }
 }
 
 export interface ErrorBody {
-  error?: { code: string; message: string; details?: string[] };
+  error?: { code: string; message: string; details?: string[]; refusal?: Refusal };
 }
 
 export function errorOf({ error }: ErrorBody, fallback: string): ApiError {
-  return new ApiError(error?.code ?? "failed", error?.message ?? fallback, error?.details);
+  return new ApiError(error?.code ?? "failed", error?.message ?? fallback, error?.details, error?.refusal);
 }
 
 export function asApiError(thrown: unknown): ApiError {

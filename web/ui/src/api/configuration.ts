@@ -83,7 +83,7 @@ export type Action =
   | { action: "move" | "ban"; resource: string; node?: string; lifetime?: string }
   | { action: "cleanup"; resource?: string; node?: string }
   | { action: "standby" | "online" | "fence" | "confirm-off"; node: string }
-  | { action: "stop-waiting" }
+  | { action: "resume-roll" | "abandon-roll" }
   | { action: "expect-votes"; votes: number }
   | { action: "start-without"; nodes: string[] }
   | { action: "maintenance"; on: boolean; resource?: string; node?: string }
@@ -93,7 +93,9 @@ export type Action =
   | ({ action: "text" } & ConfigurationText)
   | { action: "undo"; version?: string };
 
-export type ForcedAction = Action & { force?: true };
+/** The members that override a refusal. */
+export type Override = "force" | "may_stop" | "ignore_power";
+export type ForcedAction = Action & { [Name in Override]?: true };
 
 export interface Step {
   action: string;
@@ -113,12 +115,37 @@ export interface Change {
   after: string;
 }
 
-export interface Preview {
+export interface Harm {
+  kind: string;
+  object: string;
+  text: string;
+  remedy: string;
+}
+
+export interface PowerReading {
+  node: string;
+  device: string;
+  state: "on" | "off" | "no-answer";
+  detail: string;
+}
+
+export interface Assessment {
+  harms: Harm[];
+  power: PowerReading[];
+}
+
+/** Of an action that is refused for its harm. */
+export interface Refusal extends Assessment {
+  override: Override | null;
+}
+
+export interface Preview extends Assessment {
   command: string;
   transition: Step[];
   predicted: boolean;
   difference: Change[];
   assumptions: string[];
+  /** The first ones are the harms. */
   warnings: string[];
   notes: string[];
   token: string;

@@ -18,7 +18,19 @@ export interface Overview {
   links: Link[];
   lvs: Director[];
   findings: Finding[];
+  roll: Roll | null;
   tasks: Task[];
+}
+
+export interface Roll {
+  nodes: string[];
+  node: string;
+  phase: string;
+  activity: string;
+  since: number;
+  waits_for: string;
+  halted: string;
+  overdue: boolean;
 }
 
 /** Either a request to preview, or a form to open. */
@@ -38,6 +50,7 @@ export interface Finding {
   remedy: string;
   cause: string;
   group: string;
+  follows: string;
   fixes: Fix[];
 }
 

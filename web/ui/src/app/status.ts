@@ -12,6 +12,7 @@ import { icon } from "../widgets/icons";
 import { badge } from "../widgets/states";
 import { currentAddress } from "./addresses";
 import { otherConsoles } from "./other_consoles";
+import { plannedWork } from "./planned_work";
 
 function connectionBadge({ connection }: Feed): HTMLElement {
   switch (connection.state) {
@@ -86,6 +87,7 @@ function clusterNotices(overview: Overview): Child {
   const end = clusterMaintenance(false);
   return [
     partitionNotice(overview),
+    plannedWork(overview),
     maintenance &&
       notice(
         "warn",

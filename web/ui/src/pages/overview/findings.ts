@@ -12,17 +12,42 @@ import { badge } from "../../widgets/states";
 const ALWAYS_SHOWN = 5;
 const MOST_FOLDED = 100;
 const LEAST_ALIKE = 3;
+const MOST_OPEN_EFFECTS = 3;
 
-/** A finding, and the further ones that have the same cause. */
-type Problem = [Finding, ...Finding[]];
+/** A finding, and those that it alone explains. */
+export interface Cause extends Finding {
+  effects: Finding[];
+}
 
-const isWrong = ({ grade }: Finding) => grade === "wrong";
+/** A cause, and the further ones that are like it. */
+type Problem = [Cause, ...Cause[]];
+
+export const isWrong = ({ grade }: Finding) => grade === "wrong";
+const identity = ({ area, kind, object }: Finding) => `${area}/${kind}/${object}`;
+const hasButtons = ({ fixes }: Finding) => fixes.some(({ form }) => form !== "explain");
+const alone = (finding: Finding): Problem => [{ ...finding, effects: [] }];
+
+/** The banners show these. */
+export const isPlannedWork = ({ kind }: Finding) => kind === "roll" || kind === "drill";
+
+/** `follows` names the first cause of a chain. A finding stands alone if that is not listed, or is less grave. */
+export function causesOf(findings: Finding[]): Cause[] {
+  const all = findings.map((finding): Cause => ({ ...finding, effects: [] }));
+  const roots = all.filter(({ follows }) => !follows);
+  const listed = new Map(alike(roots, identity).map(([first]) => [identity(first), first]));
+  return all.filter((finding) => {
+    const cause = listed.get(finding.follows);
+    if (!cause || (isWrong(finding) && !isWrong(cause))) return true;
+    cause.effects.push(finding);
+    return false;
+  });
+}
 
 /** A group's member with no remedy of its own goes with the first of its group that has the same kind of finding. */
 function problemsOf(findings: Finding[]): Problem[] {
-  const inGroup = ({ grade, kind, group, fixes }: Finding) =>
-    group && fixes.every(({ form }) => form === "explain") ? `${grade} ${kind} ${group}` : undefined;
-  return alike(alike(findings, inGroup), ([{ grade, kind, cause }]) => (cause ? `${grade} ${kind} ${cause}` : undefined))
+  const inGroup = (each: Cause) => (each.group && !hasButtons(each) ? `${each.grade} ${each.kind} ${each.group}` : undefined);
+  const causes = causesOf(findings).filter((each) => !isPlannedWork(each));
+  return alike(alike(causes, inGroup), ([{ grade, kind, cause }]) => (cause ? `${grade} ${kind} ${cause}` : undefined))
     .map((groups) => groups.flat() as Problem)
     .flatMap((same) => (same.length < LEAST_ALIKE ? same.map((each): Problem => [each]) : [same]));
 }
@@ -34,11 +59,35 @@ function listOf(problems: Problem[]): Child {
   ];
 }
 
-function likewise(others: Finding[]): Child {
+function objectsOf(findings: Finding[]): string {
+  const resources = findings.filter(({ area }) => area === "resource").map(({ object }) => object);
+  const others = new Set(findings.filter(({ area }) => area !== "resource").map(({ area, object }) => object || area));
+  return [others.size > 0 && someOf([...others], 3), resources.length > 0 && resourceSummary(resources)].filter(Boolean).join("; ");
+}
+
+function likewise(others: Cause[]): Child {
   if (others.length === 0) return undefined;
-  const objects = others.map(({ object }) => object);
-  const summary = others[0]?.area === "resource" ? resourceSummary(objects) : someOf(objects, 3);
-  return h("details", { class: "likewise" }, h("summary", {}, `Likewise ${summary}`), listOf(others.map((each) => [each])));
+  return h(
+    "details",
+    { class: "likewise" },
+    h("summary", {}, `Likewise ${objectsOf(others)}`),
+    listOf(others.map((each) => [each])),
+  );
+}
+
+/** An effect with a button of its own is not folded away. Without quorum, though, only the cause's button helps. */
+export function effectsView({ kind, effects }: Cause): Child {
+  const open = kind === "no-quorum" ? [] : effects.filter(hasButtons).slice(0, MOST_OPEN_EFFECTS);
+  const rest = effects.filter((each) => !open.includes(each));
+  return (
+    effects.length > 0 &&
+    h(
+      "div",
+      { class: "effects" },
+      open.length > 0 && listOf(open.map(alone)),
+      rest.length > 0 && h("details", {}, h("summary", {}, `Affects ${objectsOf(rest)}`), listOf(rest.map(alone))),
+    )
+  );
 }
 
 function line([finding, ...others]: Problem): HTMLElement {
@@ -56,6 +105,7 @@ function line([finding, ...others]: Problem): HTMLElement {
       offered.map(({ label, run }) => button(label, run, { class: "small" })),
       explains && pageButton("Explain", "resource", { id: object }),
     ),
+    effectsView(finding),
     likewise(others),
   );
 }
@@ -88,6 +138,8 @@ export function findingsPanel(findings: Finding[]): Child {
 /** For the other pages. */
 export function worstFinding({ findings, view }: Overview): Child {
   const wrong = findings.filter(isWrong);
-  const link = h("a", { href: address("overview") }, `See ${count(problemsOf(wrong).length, "problem")}`);
-  return view.quorate && wrong[0] && notice("bad", "", `${capitalize(wrong[0].area)}: ${wrong[0].text}. `, link);
+  const problems = problemsOf(wrong);
+  const worst = problems.length > 0 && wrong.find((each) => !isPlannedWork(each));
+  const link = h("a", { href: address("overview") }, `See ${count(problems.length, "problem")}`);
+  return view.quorate && worst && notice("bad", "", `${capitalize(worst.area)}: ${worst.text}. `, link);
 }

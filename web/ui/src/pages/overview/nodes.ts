@@ -28,6 +28,7 @@ function card(node: ClusterNode, overview: Overview): HTMLElement {
       h("strong", {}, nodeLink(name)),
       node.dc && tag("DC", "Designated controller"),
       name === overview.view.node && tag("this node"),
+      name === overview.roll?.node && tag("its turn in the roll"),
       kind !== "member" && tag(node.replica ? "replica" : kind),
       node.standby && state !== "standby" && tag("standby"),
       node.maintenance && state !== "maintenance" && tag("maintenance"),
