@@ -31,7 +31,8 @@ class Deed:
         """The services whose outage it has announced. A loss of quorum stands for all of them."""
         if self._warned("will lose quorum"):
             return set(TOPS)
-        return {SERVICE_NAMED[word] for word in self._warned("will be stopped|will have no primary") if word in SERVICE_NAMED}
+        words = self._warned("will be stopped|would stop|(?:will|would) have no primary|may stay stopped")
+        return {SERVICE_NAMED[word] for word in words if word in SERVICE_NAMED}
 
     @property
     def fenced(self) -> set[str]:

@@ -715,6 +715,7 @@ def announcements(suite: Suite) -> None:
         ("the machine stalled meanwhile", False, f"{stop()}; {down(21, 29)}; 22 - stalled 3"),
         ("the chore has announced it", False, f"{stop(warning)}; {outage}"),
         ("it has announced the loss of quorum", False, f"{stop('WARNING: n1 will lose quorum')}; {outage}"),
+        ("it has said what its node's absence costs", False, f"{stop('WARNING: without n2, db would stop')}; {outage}"),
         ("it has named another service", True, f"{stop('WARNING: caches will be stopped by this change')}; {outage}"),
         ("it has only mentioned the service", True, f"{stop('WARNING: db has no monitor')}; {outage}"),
         ("it has said so in a refusal", True, f"{stop(warning, 'refused')}; {outage}"),
