@@ -16,7 +16,10 @@ PowerReading reading_of(const std::string& node, const ipc::FenceCheck::Device& 
   const auto said = [&](Reading::State state) {
     return std::ranges::count(device.readings(), state, &Reading::state) > 0;
   };
-  if (device.miswired())
+  // Such a device says "on" while the node has access to the storage, or has not been told to reset itself.
+  if (device.fabric() || device.not_power())
+    result.detail = "it does not read the node's power";
+  else if (device.miswired())
     result.detail = "it has switched another node off in its place";
   else if (said(Reading::ON))
     result.state = PowerReading::State::kOn;
@@ -56,9 +59,7 @@ std::vector<PowerReading> readings_of(const ipc::FenceCheck& check) {
     const auto is_same = [&](const PowerReading& each) {
       return each.node == node && each.device == device.id();
     };
-    // A fabric device says "on" while the node has access to the storage, even if the node has no power.
-    if (!device.fabric() && std::ranges::none_of(readings, is_same))
-      readings.push_back(reading_of(node, device));
+    if (std::ranges::none_of(readings, is_same)) readings.push_back(reading_of(node, device));
   };
   for (const auto* targets : {&check.targets(), &check.remote_targets()})
     for (const ipc::FenceCheck::Target& target : *targets)

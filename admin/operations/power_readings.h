@@ -9,7 +9,7 @@ class FenceCheck;
 
 namespace systole::crm {
 
-// One for each device that switches power. "On" from one member outweighs "off" from another. Pure.
+// One for each device. "On" from one member outweighs "off" from another. Pure.
 std::vector<PowerReading> readings_of(const ipc::FenceCheck& check);
 
 // Asks the devices, and adds their answers to the assessment. A node that is on is a harm.

@@ -72,13 +72,13 @@ class Consent : public ClusterShellTest {
     if (!cleanly) return pengine::inject_node(cluster_.document, node.name, false, false);
     cluster_.document = pengine::what_if(cluster_.document, {}, {node.name + " leaves"})->end->clone();
   }
-  void let_device_say(ipc::FenceCheck::Reading::State state, bool fabric = false) {
+  void let_device_say(ipc::FenceCheck::Reading::State state, bool poison_pill = false) {
     answer_ = ipc::Response();
     ipc::FenceCheck::Target& target = *answer_->mutable_fence_check()->add_targets();
     target.set_node("node3");
     ipc::FenceCheck::Device& device = *target.add_levels()->add_devices();
     device.set_id("fencing");
-    device.set_fabric(fabric);
+    device.set_not_power(poison_pill);
     device.add_readings()->set_state(state);
   }
   bool has(const char* text) const { return cluster_.document.serialize().find(text) != std::string::npos; }
@@ -192,7 +192,7 @@ TEST_F(Consent, ThePersonsWordCountsIfNoSwitchObjects) {
   EXPECT_THAT(forced("cluster start-without node3", 0), HasSubstr("fencing says that node3 is off"));
   let_device_say(ipc::FenceCheck::Reading::FAILED);
   EXPECT_THAT(forced("cluster start-without node3", 0), HasSubstr("does not say whether node3 is on"));
-  let_device_say(ipc::FenceCheck::Reading::ON, true);  // It only has access to the storage.
+  let_device_say(ipc::FenceCheck::Reading::ON, true);  // Its slot on the disk is clear.
   forced("cluster start-without node3", 0);
   answer_ = fail(Errc::kTimeout, "no answer");
   EXPECT_THAT(forced("cluster start-without node3", 0), HasSubstr("not known whether node3 has power"));

@@ -8,6 +8,7 @@
 #include "controller/fencing/history_keeper.h"
 #include "controller/records/properties.h"
 #include "pengine/analysis/cluster_status.h"
+#include "stonith/power/switches.h"
 #include "stonith/requests/turns.h"
 #include "stonith/watchdog/fallback.h"
 
@@ -148,6 +149,8 @@ void add_levels(Node& node, Check::Target& target, const std::string& action,
       const std::string fixed = stonith::fixed_outlet(configured);
       device.set_outlet(fixed.empty() ? configured.port_of(target.node()) : fixed);
       device.set_fabric(configured.unfences);
+      const stonith::AgentFacts& facts = node.fencer().facts(configured);
+      device.set_not_power(facts.known && !stonith::reads_power(configured, facts));
       device.set_miswired(node.fencer().is_miswired(target.node(), step.device));
       add_readings(device, target.node(), answers);
       for (std::string& conflict :
