@@ -255,6 +255,15 @@ class ReplicationJudge {
 
   // Returns whether it takes a person.
   bool explain_wait(const std::set<std::string>& nodes, Words& words) {
+    for (const Copy& copy : database_.copies) {
+      if (!copy.chosen || copy.runs || !nodes.contains(copy.node)) continue;
+      words.causes.push_back(
+          fmt::format("{} has been chosen, and the database does not run there", copy.node));
+      words.remedies.push_back(fmt::format(
+          "let it run on {0}, or take the choice back: crm node status-attr {1} delete {2}", copy.node,
+          shell_quoted(copy.node), shell_quoted(cib::replication::choice_attribute(id_))));
+      return true;
+    }
     Words states;
     std::vector<std::string> lacking;
     for (const std::string& node : nodes) {

@@ -310,6 +310,18 @@ TEST_F(Replicated, TheAbsentNodeComesFirstAndAChoiceNamesItsCost) {
   }
 }
 
+TEST_F(Replicated, AChosenCopyThatDoesNotRunIsNamedAsTheCause) {
+  demote();
+  ASSERT_TRUE(pengine::inject_op(document_, {"db", "stop", "n1"}, local_time(now_)));
+  configure("location away db-clone -inf: n1");
+  agent_.report("n1", {.state = State::kStopped, .position = {1, 5}});
+  agent_.report(
+      "n2", {.state = State::kWaiting, .position = {1, 9}, .obstacle = Obstacle::kUnheard, .nodes = {"n1"}});
+  ASSERT_TRUE(memory_session(document_, {}, "")->set_attribute("n1", "db-chosen", "true"));
+  EXPECT_THAT(finding(), AllOf(HasSubstr("n1 has been chosen"), HasSubstr("status-attr n1 delete db-chosen"),
+                               Not(HasSubstr("set db-chosen"))));
+}
+
 TEST_F(Replicated, NoChoiceIsOfferedWhileTheAwaitedNodeRecovers) {
   demote();
   agent_.report("n1", {.state = State::kRecovering, .done = 1, .total = 4});

@@ -4,6 +4,8 @@
 #include <array>
 #include <map>
 
+#include "cib/document/values.h"
+#include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 #include "pengine/config/operations.h"
 #include "pengine/observed/attribution.h"
@@ -88,6 +90,8 @@ ReplicatedDatabase read_database(const cib::Document& document, const Service& s
     for (const auto& [node, life] : database.record->holders) copies[node].holder = true;
   for (auto& [node, copy] : copies) {
     copy.node = node;
+    copy.chosen = cib::is_true(
+        cib::transient_value(cib::node_state(document, node), replication::choice_attribute(service.id)));
     if (copy.obstacle() == replication::Obstacle::kOtherDatabase) copy.lag = copy.replay_lag = std::nullopt;
     copy.online = copy.runs || online.contains(node);
     database.copies.push_back(std::move(copy));

@@ -22,6 +22,7 @@ struct DatabaseCopy {
   bool outdated = false;  // The report's state may no longer be true. Its obstacle says why.
   bool flushes = false;   // It commits, although one of its disks hangs.
   std::optional<std::uint64_t> replay_lag = {};  // Bytes that it has written and not replayed.
+  bool chosen = false;                           // A person has chosen it to be promoted.
 
   // The report counts only as far as the pulse confirms it.
   void take(cib::replication::Report told, const std::optional<cib::replication::Pulse>& pulse);
