@@ -59,7 +59,7 @@ def show_a_roll(suite, user):
         browser.find(f"{BANNER} [role=alert]", f"because {MARKUP}")
         inspect_page(browser, "roll-halted")
         browser.click(f"{BANNER} button", "Resume the roll")
-        browser.find(".command pre")
+        browser.find(".transition", "goes on with the same command")
         inspect_page(browser, "roll-resume")
         user.confirm("crm cluster roll --resume")
         browser.find(BANNER, "A roll is under way")
@@ -157,6 +157,23 @@ def disruptions(suite):
         refuse_harm(suite, user)
 
 
+def absent_node(suite):
+    with visiting(suite, "primitive app ocf:pacemaker:Dummy") as (user, browser, cluster):
+        user.log_in("alice")
+        with suite.step("the node that a roll has stopped is no problem, until it is overdue"):
+            cluster.crm("n1", "-w", "node", "standby", "n2")
+            set_roll(cluster, phase="away", holds_standby=1)
+            cluster.lab.stop("n2")
+            browser.find("[data-node=n2] .badge.info", "Away")
+            browser.find(f"{BANNER} .effects summary", "n2")
+            expect(not browser.visible(".badge.bad", "problem"), browser.page_text())
+            inspect_page(browser, "roll-away")
+            set_roll(cluster, phase="away", holds_standby=1, since=int(time.time()) - 7200)
+            browser.find("[data-node=n2] .badge.bad", "Offline")
+            browser.find("[data-finding=node-absent] .badge.bad")
+            inspect_page(browser, "roll-away-overdue")
+
+
 if __name__ == "__main__":
     with CLEANUP:
-        main("disruptions", disruptions)
+        main("disruptions", disruptions, absent_node)

@@ -124,7 +124,12 @@ export function fixAction({ label, request, form, resource }: Fix): MenuItem {
   if (form === "explain") return { label, run: () => go("resource", { id: resource }) };
   if (!request) return { label, run: () => (form === "edit" ? go("edit", { id: resource }) : go("create", { class: "stonith" })) };
   if (request.action === "expect-votes" || request.action === "start-without") return goOnWithout(label, request);
-  if (request.action === "resume-roll") return item(label, label, request, { verb: "Resume" });
+  if (request.action === "resume-roll") {
+    const outlook =
+      "The roll goes on with the same command, and empties the remaining nodes in turn. " +
+      "To correct the command, root runs: crm cluster roll --resume --run COMMAND";
+    return item(label, label, request, { verb: "Resume", outlook });
+  }
   if (request.action === "abandon-roll") {
     const danger = "The remaining nodes get no turn. A command or a reboot that is under way is not interrupted.";
     return item(label, label, request, { verb: "Abandon", danger });

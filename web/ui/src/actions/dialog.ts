@@ -17,6 +17,8 @@ export interface Proposal {
   action: () => Action;
   /** Makes the button red, and is shown above the preview. */
   danger?: string;
+  /** What the action leads to, if that is not a transition. */
+  outlook?: string;
   /** Further choices. They call `changed` when `action` would give another result. */
   fields?: (changed: () => void) => Child;
   /** The way out of a conflict that previewing again cannot resolve. */
@@ -103,7 +105,8 @@ class ActionDialog {
     try {
       const answer = await preview(action);
       this.proposal.previewed?.();
-      if (request === this.latestRequest) this.show([preface, previewView(answer)], { action, preview: answer });
+      if (request === this.latestRequest)
+        this.show([preface, previewView(answer, this.proposal.outlook)], { action, preview: answer });
     } catch (thrown) {
       const error = asApiError(thrown);
       this.proposal.previewed?.(error);
@@ -137,7 +140,7 @@ class ActionDialog {
   private async confirm(): Promise<void> {
     const { previewed } = this;
     if (!previewed || (this.proposal.pledge && !this.pledge.reportValidity())) return;
-    this.show([notice("info", "", "Applying…"), previewView(previewed.preview)]);
+    this.show([notice("info", "", "Applying…"), previewView(previewed.preview, this.proposal.outlook)]);
     this.setApplying(true);
     try {
       const { notes, task } = await confirm(previewed.action, previewed.preview.token);

@@ -67,13 +67,13 @@ function steps(all: Step[]): Child {
   return [stepTable(folded), disclosure(`All ${count(all.length, "step")} in their order`, oneByOne)];
 }
 
-function transition({ transition: all, assumptions }: Preview): Child {
+function transition({ transition: all, assumptions }: Preview, outlook?: string): Child {
   const caused = all.filter((step) => step.caused);
   const anyway = all.filter((step) => !step.caused);
   const nothing = assumptions.length > 0 ? "If so, this starts, stops and moves nothing." : "This starts, stops and moves nothing.";
   return [
     assumptions.map((assumption) => h("p", { class: "assumption" }, assumption)),
-    caused.length > 0 ? steps(caused) : h("p", {}, muted(nothing)),
+    caused.length > 0 ? steps(caused) : h("p", {}, outlook ?? muted(nothing)),
     anyway.length > 0 && disclosure(`${count(anyway.length, "step")} that the cluster is about to take anyway`, steps(anyway)),
   ];
 }
@@ -92,12 +92,12 @@ function part(name: string, title: string, content: Child, tool?: Child): HTMLEl
   return h("section", { class: `part ${name}` }, h("header", {}, h("h3", {}, title), tool), content);
 }
 
-export function previewView(preview: Preview): Child {
+export function previewView(preview: Preview, outlook?: string): Child {
   const changes = preview.difference.map(({ before, after }) => difference(before, after));
   return [
     assessmentView(preview, "Before you go on"),
     preview.warnings.slice(preview.harms.length).map((warning) => notice("warn", "", warning)),
-    part("transition", "What will happen", preview.predicted ? transition(preview) : h("p", {}, "This is not known.")),
+    part("transition", "What will happen", preview.predicted ? transition(preview, outlook) : h("p", {}, "This is not known.")),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),
     preview.notes.length > 0 && part("notes", "Afterwards", detail(list(preview.notes))),

@@ -28,8 +28,8 @@ const because = (reason: string) => (reason === "(hidden)" ? "for a reason that 
 function progress(roll: Roll): Child {
   const { activity, since, halted, waits_for } = roll;
   return [
-    h("p", {}, halted ? `${activity}.` : `${activity}, since ${moment(since)}.`),
     halted && h("p", {}, `It has halted ${because(halted)}.`),
+    h("p", {}, halted ? `${activity}.` : `${activity}, since ${moment(since)}.`),
     waits_for && h("p", {}, `It waits ${because(waits_for)}.`),
     turns(roll),
   ];

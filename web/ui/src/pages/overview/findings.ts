@@ -75,9 +75,10 @@ function likewise(others: Cause[]): Child {
   );
 }
 
-/** An effect with a button of its own is not folded away. Without quorum, though, only the cause's button helps. */
+/** An effect that has a button, or is a problem of a node, is not folded away. Without quorum, only the cause's button helps. */
 export function effectsView({ kind, effects }: Cause): Child {
-  const open = kind === "no-quorum" ? [] : effects.filter(hasButtons).slice(0, MOST_OPEN_EFFECTS);
+  const stands = (each: Finding) => hasButtons(each) || (isWrong(each) && each.area !== "resource");
+  const open = kind === "no-quorum" ? [] : effects.filter(stands).slice(0, MOST_OPEN_EFFECTS);
   const rest = effects.filter((each) => !open.includes(each));
   return (
     effects.length > 0 &&

@@ -13,10 +13,13 @@ function card(node: ClusterNode, overview: Overview): HTMLElement {
   const { name, state, kind, health } = node;
   const healthTone = health === "red" ? "bad" : "warn";
   const unhealthy = health !== "green" && state !== "unknown";
+  const { roll } = overview;
+  const isAway = state === "offline" && name === roll?.node && roll.phase === "away" && !roll.halted && !roll.overdue;
+  const tone = isAway ? "info" : lookOf(state).tone;
   return h(
     "li",
     {
-      class: `node ${unhealthy && state === "online" ? healthTone : lookOf(state).tone}`,
+      class: `node ${unhealthy && state === "online" ? healthTone : tone}`,
       "data-key": name,
       "data-node": name,
       "data-state": state,
@@ -28,7 +31,7 @@ function card(node: ClusterNode, overview: Overview): HTMLElement {
       h("strong", {}, nodeLink(name)),
       node.dc && tag("DC", "Designated controller"),
       name === overview.view.node && tag("this node"),
-      name === overview.roll?.node && tag("its turn in the roll"),
+      name === roll?.node && tag("its turn in the roll"),
       kind !== "member" && tag(node.replica ? "replica" : kind),
       node.standby && state !== "standby" && tag("standby"),
       node.maintenance && state !== "maintenance" && tag("maintenance"),
@@ -36,7 +39,7 @@ function card(node: ClusterNode, overview: Overview): HTMLElement {
     h(
       "div",
       { class: "state" },
-      stateBadge(state),
+      isAway ? badge("info", "clock", "Away") : stateBadge(state),
       unhealthy && badge(healthTone, "warning", `Health is ${health}`),
       state !== "unknown" && muted(state === "unclean" ? "lost, not fenced yet" : count(node.resources, "resource")),
       node.host && muted(`on ${node.host}`),
