@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 #include "admin/changes/patch.h"
-#include "web/api/assessment.h"
+#include "web/api/disruption/assessment.h"
 
 namespace systole::web {
 namespace {

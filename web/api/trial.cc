@@ -13,7 +13,7 @@
 #include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/whatif.h"
-#include "web/api/assessment.h"
+#include "web/api/disruption/assessment.h"
 #include "web/api/lost_access.h"
 
 namespace systole::web {

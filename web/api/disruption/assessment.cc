@@ -1,4 +1,4 @@
-#include "web/api/assessment.h"
+#include "web/api/disruption/assessment.h"
 
 #include <algorithm>
 #include <iterator>
