@@ -23,7 +23,8 @@ class Deed:
 
     def _warned(self, phrase: str) -> set[str]:
         """The words before the phrase in its warnings. A command that was refused has done nothing, and announces nothing."""
-        found = (re.match(rf"WARNING: (.*?)\b(?:{phrase})", line) for line in self.told if self.ending is not Ending.REFUSED)
+        pattern = re.compile(rf"WARNING: (?:[Ww]ithout [^,]*, )?(.*?)\b(?:{phrase})")
+        found = map(pattern.match, self.told if self.ending is not Ending.REFUSED else ())
         return {word for each in found if each for word in ["", *re.findall(r"[\w-]+", each[1])]}
 
     @property

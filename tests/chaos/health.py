@@ -6,8 +6,9 @@ of two, a killed service and an agent that fails in anything but a stop pay for 
 import itertools
 
 from contact import Contact
+from deeds import all_undone
 from patience import RESTART_WAIT
-from plan import ACTION_TIMEOUT, SILENCE_LIMIT, Fault
+from plan import ACTION_TIMEOUT, BY_COMMAND, SILENCE_LIMIT, Fault
 from records import What
 from spans import POWERLESS, Span, deadline, first
 
@@ -49,8 +50,9 @@ class Health:
 
         stops = [Span(each.time, min(self.until(each.time + ACTION_TIMEOUT), off(each.node, each.time)), (each.node,))
                  for each in self.records if each.what is What.SABOTAGED and each.detail == "stop"]
-        chores = [Span(deed.begin, min(self.until(deed.end), first(self.records, node, POWERLESS, deed.begin)), (node,))
-                  for deed in self.contact.deeds for node in deed.fenced]
+        deeds = self.contact.deeds
+        chores = [Span(deed.begin, min(self.until(all_undone(deeds, deed.end)), first(self.records, node, POWERLESS, deed.begin)),
+                       (node,)) for deed in deeds for node in deed.fenced]
         return stops + chores + [
             Span(loss.since, min(self.until(loss.blow.end), off(node, loss.blow.end), loss.decided), (node,))
             for loss in self.contact.losses for node in loss.victims]
@@ -64,13 +66,15 @@ class Health:
         """A node that has left in order is healthy while all others are there to remember that.
 
         A remote node that is still leaving is fenced too if the member that holds its connection fails. A member that leaves in
-        order has not failed.
+        order has not failed. A chore that makes the cluster forget a node must announce its fencing.
         """
         contact = self.contact
         leaving = [Span(blow.begin, blow.end, (blow.node,)) for blow in contact.blows
                    if blow.fault is Fault.RESTART and blow.node not in contact.shape.members]
         failures = [span for span in contact.absences if span not in contact.away]
-        pairs = [*itertools.product(contact.away, contact.absences), *itertools.product(leaving, failures)]
+        by_chores = {(blow.end, (blow.node,)) for blow in contact.blows if blow.detail == BY_COMMAND}
+        absences = [span for span in contact.absences if (span.begin, span.nodes) not in by_chores]
+        pairs = [*itertools.product(contact.away, absences), *itertools.product(leaving, failures)]
         return any(node in away.nodes and away.holds(now) and other.nodes != (node,) and other.meets(away.begin, now)
                    and now <= self.until(other.end) for away, other in pairs)
 

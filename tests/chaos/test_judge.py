@@ -734,6 +734,12 @@ def announcements(suite: Suite) -> None:
         ("another node is in standby", False, f"{chore('standby', 5, 6, 'n1')}; {stop(warning)}"),
         ("another node is off", False, f"{lasting('power-loss', 1, 50, 'n3')}; {stop(warning)}")])
     ready = "maintenance-end"
+    forgets = f"{leaves('n2', 5, 60)}; {leaves('n1', 20, 30)}; {chore('cluster-start', 30, 31, 'n1')}; {shot(38)}"
+    offends(suite, Offence.HEALTHY_FENCED, [
+        ("the last node is stopped and started, and fences one that had left", True,
+         f"{forgets}; {chore('cluster-stop', 20, 21, 'n1')}"),
+        ("its stop has announced that", False, f"{forgets}; {chore('cluster-stop', 20, 21, 'n1', 'WARNING: n2 will be fenced')}")],
+        "two-arbitrator")
     offends(suite, Offence.HEALTHY_FENCED, [
         ("a node is fenced after a chore that said nothing", True, f"{chore(ready, 5, 6)}; {shot(7)}"),
         ("the chore has announced it", False, f"{chore(ready, 5, 6, told='WARNING: n2 will be fenced')}; {shot(7)}"),
