@@ -32,6 +32,20 @@ bool only_measures(const cib::Document& document, pugi::xml_node primitive) {
          (std::ranges::count(kAgents, type) > 0 || type.starts_with("Health"));
 }
 
+// Of its most frequent monitor on the node, with the time that it takes.
+Milliseconds monitor_time(const cib::Document& document, const std::string& resource,
+                          const std::string& node) {
+  std::optional<std::int64_t> least;
+  for (const pugi::xml_node history :
+       cib::node_state(document, node).child("lrm").child("lrm_resources").children())
+    for (const pugi::xml_node op : history.children())
+      if (const std::int64_t interval = op.attribute("interval").as_llong();
+          interval > 0 && cib::without_instance(history.attribute("id").value()) == resource)
+        least = std::min<std::int64_t>(least.value_or(INT64_MAX),
+                                       interval + op.attribute("exec-time").as_llong());
+  return Milliseconds(least.value_or(0));
+}
+
 // As if the actions ran one after the other. One that is not on record counts as the resource's start.
 Milliseconds recovery_time(const cib::Document& document, const pengine::WhatIf& outcome,
                            const std::string& service) {
@@ -273,19 +287,6 @@ Result<void> check_dead_ends(const pengine::WhatIf& outcome, const Prediction& p
 }
 
 }  // namespace
-
-Milliseconds monitor_time(const cib::Document& document, const std::string& resource,
-                          const std::string& node) {
-  std::optional<std::int64_t> least;
-  for (const pugi::xml_node history :
-       cib::node_state(document, node).child("lrm").child("lrm_resources").children())
-    for (const pugi::xml_node op : history.children())
-      if (const std::int64_t interval = op.attribute("interval").as_llong();
-          interval > 0 && cib::without_instance(history.attribute("id").value()) == resource)
-        least = std::min<std::int64_t>(least.value_or(INT64_MAX),
-                                       interval + op.attribute("exec-time").as_llong());
-  return Milliseconds(least.value_or(0));
-}
 
 std::vector<Trial> all_trials(const cli::Readiness& cluster, LocalTime now) {
   std::vector<Trial> trials;

@@ -50,9 +50,4 @@ Result<void> check_is_survived(const Prediction& prediction, cli::Findings asses
 // services would run twice. So a cut needs a test in `history`, newest first, that has switched the node off.
 Result<void> check_wiring_is_proven(const std::string& node, const std::vector<cli::FenceEvent>& history);
 
-// How long the most frequent monitor of the primitive on the node may need to notice a failure. 0: it has
-// none.
-Milliseconds monitor_time(const cib::Document& document, const std::string& resource,
-                          const std::string& node);
-
 }  // namespace systole::crm::drill

@@ -1,12 +1,14 @@
 #include "cli/crm/planned/drill_run.h"
 
 #include "admin/findings/outage.h"
+#include "admin/operations/roll_proof.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/rest.h"
 #include "admin/state/failures.h"
 #include "admin/state/figures.h"
 #include "admin/state/running.h"
+#include "cib/reading/resources.h"
 #include "cli/crm/commands/node_files.h"
 #include "cli/fencing/check_report.h"
 #include "cli/fencing/fire.h"
@@ -144,17 +146,34 @@ class Run {
     outcome_.back = compare_return(
         prediction_, *record, pengine::services_of(*document, local_time(shell_.context().now())), moments_);
   }
-  // A start that has succeeded does not show that the service stays up. Its next monitor does.
+  // A start that has succeeded does not show that the service stays up. A later monitor does.
   void prove() {
-    constexpr Seconds kLeast{10}, kMost{60};
-    Milliseconds time = kLeast;
-    const auto document = session_.document();
+    constexpr Seconds kLeast{10};  // A short monitor interval is no reason to watch only briefly.
+    await_unless_failed(kLeast, [] { return false; });
+    if (!await_unless_failed(roll::kLongestProof + limit_, [&] { return is_proven(); }))
+      outcome_.faults.emplace_back("a restarted service has not passed a monitor in time");
+    await_unless_failed(Milliseconds(250), [] { return false; });  // The record follows with a short delay.
+  }
+  // A successful monitor leaves no trace, so this asks for a new one when that is due.
+  bool is_proven() {
+    const auto document =
+        cli::wait_for_rest(session_, Seconds(1)).and_then([&] { return session_.document(); });
+    if (!document) return false;
+    std::set<std::string> restarted;
     for (const auto& rows : {outcome_.services, outcome_.back.value_or(std::vector<Comparison>())})
-      for (const Comparison& row : rows)
-        for (const cli::ClusterInfo::Node& node : before_.info.nodes)
-          if (document)
-            time = std::max(time, monitor_time(*document, row.forecast.service, node.name) + Seconds(1));
-    await_unless_failed(std::min<Milliseconds>(time, kMost), [] { return false; });
+      for (const Comparison& row : rows) restarted.insert(row.forecast.service);
+    Words members;
+    for (const cli::ClusterInfo::Node& node : before_.info.nodes) members.push_back(node.name);
+    const WallTime now = shell_.context().now();
+    bool proven = true;
+    for (const roll::Proof& proof : roll::proofs_on(
+             *document, pengine::cluster_status(*document, local_time(now)), members, std::nullopt)) {
+      if (proof.is_given || !proof.is_monitored || !restarted.contains(cib::configured_id(proof.resource)))
+        continue;
+      proven = false;
+      if (epoch_seconds(now) >= proof.due) (void)roll::demand_monitor(session_, proof);
+    }
+    return proven;
   }
   // Also ends, with true, when a resource fails. That failure is then among the faults.
   bool await_unless_failed(Duration limit, const std::function<bool()>& holds) {
