@@ -125,7 +125,10 @@ class Causes:
         for deed in self.contact.deeds:
             begin, end, nodes = deed.begin, deed.undone, () if deed.node == "-" else (deed.node,)
             if deed.chore is Chore.DRILL and deed.resource:
-                yield Cause(begin, begin, self._expiry(end, ORDERED), (), (deed.resource,), once=True)
+                # If a fault has just restarted the database, the drill's kill may make that start fail.
+                collides = deed.resource == DB and any(begin <= blow.begin <= end for blow in self.contact.blows)
+                yield Cause(begin, end if collides else begin, self._expiry(end, ORDERED), (),
+                            GROUP if collides else (deed.resource,), once=True)
             elif deed.ending is Ending.REFUSED:
                 continue
             elif deed.chore in ROLLS:

@@ -753,6 +753,10 @@ def announcements(suite: Suite) -> None:
         ("it empties a node that it was not given", True, f"{chore('roll', 5, 50, 'n2')}; {restart(10)}"),
         ("a service moves", False, f"{chore('move db', 5, 6, 'n2')}; {restart(10)}"),
         ("a move that was refused stops it", True, f"{chore('move db', 5, 6, 'n2', ending='refused')}; {restart(10)}"),
+        ("a drill kills it", False, f"{chore('drill db', 5, 20)}; {restart(10)}"),
+        ("its address is stopped too", True, f"{chore('drill db', 5, 20)}; {restart(10)}; 11 n1 ended address"),
+        ("that follows a fault during the drill", False,
+         f"{chore('drill db', 5, 20)}; 6 n1 struck service-crash db; {restart(6)}; {restart(10)}; 11 n1 ended address"),
         ("apply restarts it", True, f"{chore('apply', 5, 6)}; {restart(10)}")])
 
 
