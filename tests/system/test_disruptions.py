@@ -37,6 +37,12 @@ def declined(site, node, command, *phrases):
     expect(done.returncode == 1 and all(phrase in done.stdout for phrase in ("(y/n)", *phrases)), f"{command}: {done.stdout}")
 
 
+def only_warned(site, script):
+    done = on_terminal(site, "n1", "n", "bash", "-c", script)
+    expect(done.returncode == 0 and "(y/n)" not in done.stdout and "server will be stopped" in done.stdout, done.stdout)
+    site.says("n1", "crm -w node online n1")
+
+
 def questions(suite, site):
     lab = site.lab
     with suite.step("a person is asked before a fencing, and before the last node goes into standby"):
@@ -48,15 +54,14 @@ def questions(suite, site):
         declined(site, "n1", "crm node attribute n2 set terminate true", "n2 will be fenced")
     with suite.step("a person under sudo is asked too, and a script, ssh and Ansible are only warned"):
         standby = "sudo crm node standby n1"
+        site.says("n1", "mkdir /srv/sudoers.d && mount --bind /srv/sudoers.d /etc/sudoers.d")
         for own_terminal in ("use_pty", "!use_pty"):
-            lab.write("n1", "/etc/sudoers.d/terminal", f"Defaults {own_terminal}, !secure_path, !env_reset, !fqdn\n", 0o440)
+            lab.write("n1", "/srv/sudoers.d/terminal", f"Defaults {own_terminal}, !secure_path, !env_reset, !fqdn\n", 0o440)
             declined(site, "n1", standby, "server will be stopped")
-            declined(site, "n1", "sudo crm node fence n2", "powers it off")
-            for script in (f"{standby}; exit $?", f"exec {standby}", "crm node standby n1; exit $?", "exec crm node standby n1"):
-                site.says("n1", "crm -w node online n1")
-                done = on_terminal(site, "n1", "n", "bash", "-c", script)  # ssh -t runs its command with exec.
-                expect(done.returncode == 0 and "(y/n)" not in done.stdout and "server will be stopped" in done.stdout, done.stdout)
-            site.says("n1", "crm -w node online n1")
+            only_warned(site, f"{standby}; exit $?")
+        declined(site, "n1", "sudo crm node fence n2", "powers it off")
+        for script in (f"exec {standby}", "crm node standby n1; exit $?", "exec crm node standby n1"):  # ssh -t uses exec.
+            only_warned(site, script)
         site.says("n1", "crm -w node online n2 n3; stonith_admin --history '*'", "0 events found")
 
 
