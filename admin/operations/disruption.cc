@@ -123,6 +123,7 @@ class DisruptionCheck {
     const cli::Upheaval upheaval = !absent_.empty() ? kAbsence : restarts() ? kRestart : kChange;
     cli::SideEffects effects = cli::side_effects(live_, after_, local_time(now_), votes(), upheaval);
     stops_something_ = effects.stops_something;
+    waits_for_fencing_ = effects.needs_fencing;
     const std::string cause = effects.loses_quorum ? add_lost_quorum() : "";
     for (const std::string& node : effects.fenced)
       if (!absent_.contains(node) || leaving_.contains(node))
@@ -159,8 +160,7 @@ class DisruptionCheck {
     if (outage.kind != HarmKind::kWritesWait)
       outage.kind = stops ? HarmKind::kNotSurvived : HarmKind::kNoTakeover;
     if (!absent_.empty()) outage.text = cli::printable(fmt::format("without {}, ", without())) + outage.text;
-    // Whether a replica is promoted is its agent's decision, so only a fencing makes that loss certain.
-    const bool is_held = stops || (outage.kind == HarmKind::kNoTakeover && !unfenced_nodes(after_).empty());
+    const bool is_held = waits_for_fencing_ && outage.kind != HarmKind::kWritesWait;
     if (is_held && !result_.refusal && cli::Tolerance{disruption_.moved}.lets_stop(after_, outage.object)) {
       outage.kind = HarmKind::kStartHeld;
       result_.refusal = std::move(outage);
@@ -301,7 +301,7 @@ class DisruptionCheck {
   std::set<std::string> absent_;   // Those, and the nodes that are fenced on request.
   std::optional<AfterStop> rest_;
   cib::Document after_ = cib::Document::empty();
-  bool stops_something_ = false, loses_quorum_ = false;
+  bool stops_something_ = false, waits_for_fencing_ = false, loses_quorum_ = false;
   Assessment result_;
 };
 
@@ -332,6 +332,7 @@ Assessment assess(Workspace& workspace, const cib::Document& live, const Disrupt
   // Only the ring tells who gets a quorum device's vote, and who is still heard.
   auto info = session.info(!disruption.leaving.empty() || !disruption.orders.empty());
   if (!info && info.error().code == Errc::kTimeout) info = session.info();  // The ring may be stuck.
+  if (!info && info.error().code == Errc::kUnavailable) return {};          // The command itself will say so.
   if (!info) return {unknown_effect(info.error()).findings, {}, held_restart(live, disruption)};
   return DisruptionCheck(session, live, disruption, std::move(*info), workspace.context().now()).run();
 }

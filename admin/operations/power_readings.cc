@@ -70,8 +70,10 @@ std::vector<PowerReading> readings_of(const ipc::FenceCheck& check) {
 
 void read_power(cli::Session& session, const std::vector<ConfirmOff>& nodes, Assessment& assessment) {
   constexpr Seconds kForEachNode{4};
+  const Time end = std::chrono::steady_clock::now() + 2 * kForEachNode;
   for (const ConfirmOff& off : nodes) {
-    const auto check = cli::read_power(session, off.node, kForEachNode);
+    Result<ipc::FenceCheck> check = fail(Errc::kTimeout, "the other nodes' devices have taken too long");
+    if (std::chrono::steady_clock::now() < end) check = cli::read_power(session, off.node, kForEachNode);
     if (!check) {
       assessment.findings.push_back({cli::Finding::Grade::kNote, "fencing",
                                      cli::printable(fmt::format("It is not known whether {} has power: {}",

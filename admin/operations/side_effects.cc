@@ -37,6 +37,7 @@ class Comparison {
     effects_.stops_something = std::ranges::any_of(first.plan.decisions, [](const pengine::Decision& step) {
       return !step.resource.empty() && !step.from.empty();
     });
+    effects_.needs_fencing = !first.plan.fence.empty();
     if (upheaval_ == Upheaval::kChange && is_harmless(first.plan)) return std::move(effects_);
     if (upheaval_ != Upheaval::kChange) take_activity_from_before();
     const pengine::Situation with = settled(after_), without = settled(before_);

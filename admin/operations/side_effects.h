@@ -14,6 +14,7 @@ struct SideEffects {
   std::set<std::string> fenced = {};
   bool loses_quorum = false;     // For the members that are left, if there are any.
   bool stops_something = false;  // Even if that starts again elsewhere.
+  bool needs_fencing = false;    // The first transition has one, whether or not the change causes it.
 };
 
 // How the cluster gets from the one CIB to the other. That decides the wording.

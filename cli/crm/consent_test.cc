@@ -166,11 +166,11 @@ TEST_F(Consent, ARestartIsAlsoRefusedToAUserWhoSeesOnlyAPart) {
   EXPECT_THAT(command("resource restart web", 1), HasSubstr("node3 is lost and not fenced yet"));
 }
 
-TEST_F(Consent, AMoveIsRefusedIfNoNodeIsLeft) {
+TEST_F(Consent, AMoveWithoutANodeIsABanAndActsEvenIfNoNodeIsLeft) {
   crm("node standby node2 node3");
   settle();
-  EXPECT_THAT(command("resource move web", 1), HasSubstr("--may-stop"));
-  command("resource ban web", 0);
+  EXPECT_THAT(command("resource move web", 1, "n"), HasSubstr("(y/n)"));
+  EXPECT_THAT(command("resource move web", 0), HasSubstr("WARNING: web will be stopped"));
 }
 
 TEST_F(Consent, ASwitchThatSaysOnRefusesStartWithout) {
@@ -246,6 +246,7 @@ TEST_F(Consent, ARollUnderWayIsNamed) {
   EXPECT_EQ(warnings({.leaving = {"node2"}, .unattended = true}, false), "");
   EXPECT_THAT(command("node online node2", 1, "n"), named);
   EXPECT_THAT(command("resource move web node3", 0, "n"), named);
+  settle();
   EXPECT_THAT(command("configure property cluster-recheck-interval=5min", 0, "n"), Not(named));
 }
 

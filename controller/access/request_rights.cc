@@ -173,6 +173,10 @@ class RequestRules {
       case ipc::FenceRequest::DEVICES:
         return {};
       case ipc::FenceRequest::CHECK:
+        // Whoever may confirm that a node is off must be able to ask its devices first.
+        if (!body.target().empty() && controls(body.target()) && rights_.may_always_read(document_.root()))
+          return {};
+        [[fallthrough]];
       case ipc::FenceRequest::QUERY:
         return administers("query fencing devices");  // Their answers may quote any parameter.
       default:
