@@ -139,7 +139,7 @@ TEST_F(ApiTest, OnlyTheIncarnationThatWasPreviewedIsFenced) {
   confirm(action, previewed, 409);
   EXPECT_THAT(cluster_.requests, IsEmpty());
   cluster_.info.votes = 2;
-  EXPECT_THAT(act(action)["warnings"].dump(), HasSubstr("loses quorum"));
+  EXPECT_THAT(act(action)["warnings"].dump(), HasSubstr("will lose quorum"));
   EXPECT_THAT(cluster_.requests, ElementsAre("fence node1"));
 }
 

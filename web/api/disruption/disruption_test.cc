@@ -35,7 +35,10 @@ class WebDisruptionTest : public ApiTest {
     sent_.clear();
   }
   void lose_node3() {
-    crm("configure\nproperty stonith-enabled=true\ncommit force\n");
+    crm("configure\nprimitive pdu stonith:fence_test params command=true pcmk_host_list=\"node1 node2 "
+        "node3\"\n"
+        "property stonith-enabled=true\ncommit force\n");
+    settle();
     pengine::inject_node(cluster_.document, "node3", false, false);
   }
 
