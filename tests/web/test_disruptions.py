@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The console in Chromium during a roll, and before an action that does harm. SYSTOLE_SCREENSHOTS=DIRECTORY saves each state."""
+import os
 import pathlib
 import time
 import urllib.parse
@@ -17,6 +18,12 @@ SWITCH = '#!/bin/sh\n[ $1 = status ] && [ ! -e /run/lab/mute ] && exec /run/lab/
 DEVICE = ('primitive pdu stonith:fence_test params command="/run/lab/switch %a %n" status_command="/run/lab/switch status %n" '
           'pcmk_host_list="n1 n2 n3"')
 BANNER = ".banners [data-finding=roll]"
+
+
+def picture(browser, name):
+    """For the states that are too like others to be inspected in each run."""
+    if "SYSTOLE_SCREENSHOTS" in os.environ:
+        inspect_page(browser, name)
 
 
 def words(**fields):
@@ -40,7 +47,7 @@ def show_a_roll(suite, user):
         for text in ("A roll is under way", "n2 (2 of 3) is being emptied", "because app still runs on n2", "n3: done"):
             browser.find(f"{BANNER} .notice.info", text)
         expect(not browser.visible(f"{BANNER} button"), browser.page_text())
-        inspect_page(browser, "roll")
+        picture(browser, "roll")
         browser.click("nav a", "History")
         browser.find(BANNER, "A roll is under way")
         browser.click("nav a", "Overview")
@@ -48,19 +55,19 @@ def show_a_roll(suite, user):
         user.pick("node n1", "Standby")
         browser.find("dialog .harms", "roll")
         browser.find("button.danger[name=confirm]", "anyway")
-        inspect_page(browser, "roll-standby")
+        picture(browser, "roll-standby")
         browser.press(ESCAPE)
     with suite.step("an overdue roll is red"):
         set_roll(cluster, phase="away", since=int(time.time()) - 7200)
         browser.find(f"{BANNER} [role=alert]", "The roll is overdue")
-        inspect_page(browser, "roll-overdue")
+        picture(browser, "roll-overdue")
     with suite.step("a halted roll says why, as text, and its buttons resume and abandon it"):
         set_roll(cluster, phase="failed", halted=MARKUP)
         browser.find(f"{BANNER} [role=alert]", f"because {MARKUP}")
         inspect_page(browser, "roll-halted")
         browser.click(f"{BANNER} button", "Resume the roll")
         browser.find(".transition", "goes on with the same command")
-        inspect_page(browser, "roll-resume")
+        picture(browser, "roll-resume")
         user.confirm("crm cluster roll --resume")
         browser.find(BANNER, "A roll is under way")
         set_roll(cluster, phase="failed", halted=MARKUP)
@@ -71,7 +78,7 @@ def show_a_roll(suite, user):
     with suite.step("a drill is at the top too"):
         cluster.lab.exec("n2", "attrd_updater", "-n", "systole-drill", "-U", str(int(time.time()) + 100), check=True)
         browser.find(".banners [data-finding=drill]", "A drill is under way on n2")
-        inspect_page(browser, "drill")
+        picture(browser, "drill")
         cluster.lab.exec("n2", "attrd_updater", "-n", "systole-drill", "-D", check=True)
         browser.gone("[data-finding=drill]")
 
@@ -83,7 +90,7 @@ def show_one_cause(suite, user):
             flagged_agent.flag(user.console.lab, "store", action).write_text("the disk is gone")
         browser.find("[data-key$=' store'] > .effects summary", f"Affects {len(SITES)} resources")
         browser.find("[aria-label=Health] header .badge", "1 problem")
-        inspect_page(browser, "incident-folded")
+        picture(browser, "incident-folded")
         browser.click(".effects summary")
         browser.find(".effects li", SITES[-1])
         inspect_page(browser, "incident-open")
@@ -98,16 +105,16 @@ def refuse_harm(suite, user):
         browser.find(".power tr:has(.badge.bad)", "pdu")
         browser.find(".harms", "newest data")
         expect(not browser.visible("button", "Fence"), browser.page_text())
-        inspect_page(browser, "power-on")
+        picture(browser, "power-on")
         browser.press(ESCAPE)
     with suite.step("a move whose start would wait for that fencing is refused, unless its stop is accepted"):
         user.pick("app", "Move")
         browser.find("dialog [role=alert]", "Refused")
         browser.find("button[name=confirm][aria-disabled=true]")
-        inspect_page(browser, "move-refused")
+        picture(browser, "move-refused")
         browser.click("button", "although it stops")
         browser.find(".command pre", "--may-stop")
-        inspect_page(browser, "move-may-stop")
+        picture(browser, "move-may-stop")
         browser.press(ESCAPE)
     action = {"action": "start-without", "nodes": ["n2", "n3"]}
     with suite.step("without quorum, the one way on is refused while a device says that a node is on"):
@@ -116,7 +123,7 @@ def refuse_harm(suite, user):
         refused(alice.request("POST", "/api/v1/preview", action), 422, "rejected")
         browser.find("[data-finding=no-quorum] button", "Start without n2, n3")
         expect(len(browser.visible("[data-finding=no-quorum] button")) == 1, browser.page_text())
-        inspect_page(browser, "no-quorum")
+        picture(browser, "no-quorum")
         browser.click("[data-finding=no-quorum] button", "Start without")
         browser.find("dialog [role=alert]", "Refused")
         browser.find(".power tr:has(.badge.good)", "n2")
@@ -133,7 +140,7 @@ def refuse_harm(suite, user):
         box, label = (browser.run("return arguments[0].getBoundingClientRect().toJSON()", browser.find(f".pledge {part}"))
                       for part in ("input", "strong"))
         expect(box["right"] <= label["left"] and box["bottom"] > label["top"], (box, label))
-        inspect_page(browser, "power-no-answer")
+        picture(browser, "power-no-answer")
         user.pledge()
         user.confirm("start-without n2 n3")
         browser.find(".status-bar", "1 of 1 votes")

@@ -34,7 +34,7 @@ Result<Action> read_move(ActionRequest& request, bool ban) {
   auto action =
       ban ? request.action(crm::Ban{id, node, length}, {"resource", "ban", id, node, lifetime})
           : request.action(crm::Move{.resource = id, .node = node, .lifetime = length, .may_stop = may_stop},
-                           {"resource", "move", may_stop ? "--may-stop" : "", id, node, lifetime});
+                           {"resource", "move", id, node, lifetime, may_stop ? "--may-stop" : ""});
   if (action && !lifetime.empty() && !parsed) return fail(Errc::kInvalidConfig, "{}", parsed.error().message);
   return action;
 }
