@@ -60,7 +60,7 @@ def lost_quorum(suite):
             browser.gone(".findings button", "Start without")
         with suite.step("services that are down for one cause are one problem"):
             lab.kill("n3")
-            browser.find("[data-finding=not-running] summary", f"Likewise {3 * GROUPS - 1} resources")
+            browser.find("[data-finding=no-quorum] .effects summary", f"{3 * GROUPS} resources")
             problems = text_of(browser, "[aria-label=Health] header .badge")
             expect(int(problems.split()[0]) < 2 * GROUPS, problems)
             inspect_page(browser, "folded-problems")
