@@ -118,7 +118,8 @@ class Caretaker:
         return answers
 
     def _finish(self, task: Task, answer: Answer, ending: Ending | None = None) -> Ending:
-        for line in answer.complaint.splitlines():
+        verdict = answer.output if task.chore is Chore.DRILL else ""  # For whoever reads the records.
+        for line in (verdict + answer.complaint).splitlines():
             if line.strip() and not line.startswith("INFO: "):
                 self.note(task.node, What.TOLD, task.chore.value, line.strip())
         ending = ending or {0: Ending.DONE, 1: Ending.REFUSED}.get(answer.status, Ending.UNKNOWN)
