@@ -18,6 +18,7 @@ from roll.bed import PATIENCE, bed  # noqa: E402
 OTHER_OUTLET = """#!/bin/sh
 if [ "$1" = status ]; then ! grep -s off "/srv/outlet.$2" || exit 2; else echo "$1" >"/srv/outlet.$2"; fi
 """
+SLOW_DEVICE = "#!/bin/sh\n{} && sleep 13\n"
 
 
 def with_bmcs(site):
@@ -152,6 +153,16 @@ def strict_verdicts(suite):
             expect(drill.returncode == 1 and "it was down much longer" in said, said)
 
 
+def slow_device(suite):
+    with bed(suite, 2) as site, suite.step("a slow device's first fencing is as predicted, also if its node stays off"):
+        site.serve("location home web 10: n2")
+        command = site.says("n1", "crm resource param fencing show command").strip()
+        site.lab.write("n1", "/srv/slow-device", SLOW_DEVICE.format(command.replace("%a", "off").replace("%n", "$1")), 0o755)
+        site.says("n1", "crm -w resource param fencing set command '/srv/slow-device %n'")
+        site.says("n1", "crm -F cluster drill fence n2 --timeout 30s", "fence n2: as predicted", "n2 has not come back", code=1)
+        site.says("n1", "crm availability", "its return is untested")
+
+
 def database(suite):
     with Pair.up(Installation()) as pair:
         pair.site.configure(replication="strict")
@@ -179,5 +190,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, strict_verdicts, database)
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, strict_verdicts, slow_device, database)
     main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))

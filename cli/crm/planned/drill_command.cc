@@ -207,6 +207,8 @@ class Drill {
       if (!arguments_.json) shell_.out(entry_text(entry));
       if (entry.outcome && !entry.outcome->agrees())
         return shell_.error("the drill ends here; see: crm cluster health");
+      if (entry.outcome && entry.outcome->lacks_node)
+        return shell_.error(entry.trial.target + " has not come back, so its return was not tested");
     }
     return true;
   }

@@ -73,9 +73,11 @@ class Run {
     constexpr std::size_t kLongest = 256;
     if (!outcome_.agrees()) return std::string(beginning(join(outcome_.disagreements(), "; "), kLongest));
     const auto longest = std::ranges::max_element(outcome_.services, {}, &Comparison::outage);
-    if (longest == outcome_.services.end() || !longest->was_down) return "no outage";
-    return fmt::format("the longest outage was that of {}: {}", longest->forecast.service,
-                       cli::tenths_text(static_cast<std::uint64_t>(longest->outage.count())));
+    const char* untested =
+        outcome_.lacks_node ? "; the node did not come back, so its return is untested" : "";
+    if (longest == outcome_.services.end() || !longest->was_down) return fmt::format("no outage{}", untested);
+    return fmt::format("the longest outage was that of {}: {}{}", longest->forecast.service,
+                       cli::tenths_text(static_cast<std::uint64_t>(longest->outage.count())), untested);
   }
 
   void watch_recovery() {
@@ -109,9 +111,9 @@ class Run {
                                      "not boot into the cluster, start that there.",
                                      trial_.target)) +
           "\n");
-    if (!await_unless_failed(limit_, is_back))
-      outcome_.faults.push_back(
-          fmt::format("{} has not come back within {} s", trial_.target, limit_.count()));
+    // A node that stays off is no fault of the recovery: it may need a person to switch it on.
+    outcome_.lacks_node = !await_unless_failed(limit_, is_back);
+    if (outcome_.lacks_node) return prove();
     if (outcome_.agrees()) await_return();
     if (!outcome_.agrees()) return;
     prove();
@@ -266,9 +268,7 @@ class Run {
     const Time began = std::chrono::steady_clock::now();
     auto killed = (*host)->kill_service(trial_.target);
     // An agent's stop can take minutes, which are measured and are not the cluster's.
-    const auto took = std::chrono::duration_cast<Milliseconds>(std::chrono::steady_clock::now() - began);
-    for (Forecast& each : prediction_.services) each.outage += took;
-    prediction_.notice += took;
+    delay_prediction(time_since(began));
     if (killed && !await(patience(), [&] {
           return session_.document().map(count).value_or(0) > count(before_.document);
         }))
@@ -292,8 +292,27 @@ class Run {
         .and_then([&] {
           return hold(Milliseconds(check->targets(0).fencing_ms() + check->detection_ms()) + patience());
         })
-        .and_then([&] { return cli::fire(session_, *check); })
-        .map([&](const cli::Findings& findings) { note_wrong(findings); });
+        .and_then([&] { return fence(*check); });
+  }
+  // The time of a device that was never timed is only a guess, which the measured one replaces. Any other
+  // device may take twice as long as before, like an action.
+  Result<void> fence(const ipc::FenceCheck& check) {
+    const Time began = std::chrono::steady_clock::now();
+    return cli::fire(session_, check).map([&](const cli::Findings& findings) {
+      const ipc::FenceCheck::Forecast& device = check.targets(0).forecast();
+      const Milliseconds excess = time_since(began) - prediction_.notice;
+      delay_prediction(device.measured() || device.executor().empty()
+                           ? std::clamp(excess, Milliseconds(0), Milliseconds(device.device_ms()))
+                           : excess);
+      note_wrong(findings);
+    });
+  }
+  static Milliseconds time_since(Time began) {
+    return std::chrono::duration_cast<Milliseconds>(std::chrono::steady_clock::now() - began);
+  }
+  void delay_prediction(Milliseconds time) {
+    prediction_.notice += time;
+    for (Forecast& each : prediction_.services) each.outage += time;
   }
   void note_wrong(const cli::Findings& findings) {
     for (const cli::Finding& each : findings)
