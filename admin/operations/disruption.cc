@@ -12,6 +12,7 @@
 #include "admin/operations/side_effects.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
+#include "cib/document/values.h"
 #include "cib/reading/roll.h"
 #include "ipc/systole.pb.h"
 #include "report/format/output.h"
@@ -77,6 +78,7 @@ class DisruptionCheck {
       check_effects();
       check_fencings();
       check_those_that_stay();
+      check_next_start();
     }
     check_planned_work();
     return std::move(result_);
@@ -211,6 +213,18 @@ class DisruptionCheck {
         add(HarmGrade::kNote, HarmKind::kUnfenceable, fence.node,
             fmt::format("No fencing device is known to be able to fence {}: {}", fence.node,
                         cib::fencing::cause_text(*obstacles)));
+  }
+
+  // With its last member, the cluster forgets that the absent nodes have left in order.
+  void check_next_start() {
+    if (leaving_.empty() || leaving_ != pengine::living_nodes(live_) || !info_.quorate || info_.wait_for_all)
+      return;
+    for (const char* property : {"stonith-enabled", "startup-fencing"})
+      if (!cib::is_true(cli::property(live_, property, "true"))) return;
+    for (const cli::ClusterInfo::Node& node : info_.nodes)
+      if (!node.member)
+        add(HarmGrade::kWrong, HarmKind::kUnclean, node.name,
+            node.name + " will be fenced if the cluster starts again without it");
   }
 
   // Nodes whose standby this begins or ends.

@@ -110,6 +110,14 @@ TEST_F(Consent, StoppingAnIdleNodeCanCostQuorum) {
   EXPECT_THAT(warnings({.leaving = {"node3"}}, false), Not(HasSubstr("web")));
 }
 
+TEST_F(Consent, TheLastMembersWillFenceAnAbsentNodeAtTheirNextStart) {
+  remove(1, true);
+  const auto fences = HasSubstr("node2 will be fenced if the cluster starts again without it");
+  EXPECT_THAT(warnings({.leaving = {"node1", "node3"}}, true), fences);
+  cluster_.info.wait_for_all = true;
+  EXPECT_THAT(warnings({.leaving = {"node1", "node3"}}, true), Not(fences));
+}
+
 TEST_F(Consent, CorosyncVotesOnWhenOnlyTheDaemonStops) {
   remove(1, true);
   cluster_.info.engine.emplace();

@@ -100,7 +100,8 @@ TEST_F(TrueAnswers, AMoveWarnsWhileAFencingNeedsAFailedDevice) {
   EXPECT_THAT(crm("resource stop other\nresource start other"), Not(HasSubstr("may stay stopped")));
   EXPECT_THAT(crm("configure property stop-all-resources=true\nconfigure property stop-all-resources=false"),
               Not(HasSubstr("may stay stopped")));
-  for (const char* commands : {"resource move other node2\nresource clear other", "node standby node1"})
+  for (const char* commands :
+       {"resource move other node2 --may-stop\nresource clear other", "node standby node1"})
     EXPECT_THAT(crm(commands), AllOf(HasSubstr("WARNING: other may stay stopped"),
                                      HasSubstr("device f3 has failed"), Not(HasSubstr("app may"))));
 }

@@ -281,7 +281,8 @@ constexpr Command kCommands[] = {
          "Makes a location constraint: with a node one that prefers it (cli-prefer-RSC), without one that "
          "keeps the resource\n"
          "off the node where it runs now. It stays until `clear`, or for the lifetime (PT1H, 30min, 2h).\n"
-         "It is refused if the resource would stop and could not start again, unless you give --may-stop.\n\n"
+         "It is refused if the resource would stop and its start would wait for a fencing, unless you give "
+         "--may-stop.\n\n"
          "  move WebIP node2\n  clear WebIP",
      .run = run_move,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
