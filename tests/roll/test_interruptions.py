@@ -11,7 +11,7 @@ from harness import expect, main, wait_for  # noqa: E402
 from lab import files, previous_release  # noqa: E402
 from roll.bed import PATIENCE, UPDATE, bed  # noqa: E402
 
-ROLL = f"crm cluster roll --run '{UPDATE}' --reboot"
+ROLL = f"crm cluster roll --run '{UPDATE}' --reboot --prove 2s"
 POINTS = ("emptying", "stopping", "command", "rebooting", "starting", "serving")  # The last: the service moves back.
 HOME = "location home web 10: n1"
 
@@ -187,11 +187,36 @@ def upgrade(suite):
                 expect("reboot" not in (said := site.says("n1", "stonith_admin --history '*'")), said)
 
 
+def workers_of_both_releases(suite):
+    with bed(suite, 2) as site:
+        lab = site.lab
+        lab.kill("n2")
+        lab.write("n2", "/srv/not-at-boot", "")
+        lab.start("n2")
+        # The mount ends with a reboot, as if the update had installed this release.
+        site.says("n2", f"cp -a {previous_release.programs()} /run/old && mount --bind /run/old {files.LAB_BIN} && "
+                        "systemctl start systole.service")
+        site.wait_online(*lab.names)
+        site.serve(HOME, "rsc_defaults resource-stickiness=100")
+        with suite.step("the previous release takes its turn, and this one proves the service there"):
+            site.says("n1", "crm cluster roll --run 'echo 1 >/srv/dies'", "monitor of server on n2 failed", code=1)
+            site.says("n2", "crm cluster roll --status", "halted, because monitor of server", code=1)
+        with suite.step("it takes a corrected command, and this release finishes its job after the reboot"):
+            site.says("n1", "crm cluster roll --abandon; crm -w node standby n2; crm -w node online n2")
+            site.wait_clean()
+            site.says("n1", "crm cluster roll --reboot --run false", "status 1", code=1)
+            site.says("n1", "crm cluster roll --resume --prove 2s --run 'rm -f /srv/dies' --no-wait")
+            wait_for(lambda: not site.roll("n2")["under_way"], 2 * PATIENCE, "the end of the roll", 0.5, lambda: site.roll("n2"))
+            site.wait_clean()
+            site.wait_served("n2")
+            site.says("n2", "crm cluster roll --status", "is complete")
+
+
 def without_root(suite):
     suite.skip("interruptions", "sshd needs root")
 
 
 if __name__ == "__main__":
     SCENARIOS = (killed_worker, lost_node_of_two, lost_partner_of_two, lost_partner_of_three, failing_updates, persons,
-                 unsynced_update, upgrade)
+                 unsynced_update, upgrade, workers_of_both_releases)
     main("roll", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

@@ -6,7 +6,7 @@ import os
 from harness import expect, main, wait_for
 from roll.bed import PATIENCE, UPDATE, bed
 
-ROLL = f"crm cluster roll --run '{UPDATE}' --reboot"
+ROLL = f"crm cluster roll --run '{UPDATE}' --reboot --prove 2s"
 
 
 def roll(suite):

@@ -27,6 +27,7 @@ bool cluster_runs() {
 
 void Absence::leave(const cib::Document& document, Duration limit) {
   job_.has_left = true;
+  job_.told_strays = false;
   has_started_ = false;
   const auto asked = save_()
                          .and_then([&] { return remember_cluster(context_.paths, document); })

@@ -33,6 +33,7 @@ static void each_field(cib::named_words::Is<Job> auto& v, const auto& visit) {
   visit("knows-failures", v.knows_failures);
   visit("known-failures", v.known_failures);
   visit("trouble", v.trouble);
+  visit("told-strays", v.told_strays);
   visit("ran-before", v.ran_before);
   visit("promoted-before", v.promoted_before);
 }

@@ -31,6 +31,7 @@ struct Job {
   bool knows_failures = false;
   std::vector<std::string> known_failures;
   std::string trouble;                                   // Why the roll must halt.
+  bool told_strays = false;  // Those that the probes have found since the node left.
   std::vector<std::string> ran_before, promoted_before;  // Of the services that may stop.
 
   bool operator==(const Job&) const = default;

@@ -76,6 +76,15 @@ void Watch::note_probes() {
           fmt::format("{} has no monitor, and was found stopped on {}", probed.resource, probed.node));
 }
 
+void Watch::note_strays(const cib::Document& document, const pengine::ClusterStatus& status,
+                        const Record& record) {
+  if (job_.told_strays || !record.halted.empty()) return;
+  const auto twice = found_twice(document, status, record.node(), static_cast<std::int64_t>(record.since));
+  if (twice.empty()) return;
+  job_.trouble = ran_twice_text(twice, record.node());
+  job_.told_strays = true;
+}
+
 void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& status, Facts& facts) {
   const Record& record = facts.record;
   const cli::Tolerance tolerance = job_.tolerance();
@@ -100,11 +109,7 @@ void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& stat
   if (!open_.empty()) facts.unproven = std::ranges::max(open_, {}, &Proof::due).text();
   if (!cli::has_finding(seen.objections, Kind::kBusy, "")) note_probes();
 
-  if (record.phase == Phase::kAway && job_.has_left && record.halted.empty() && job_.trouble.empty())
-    if (const auto twice =
-            found_twice(seen.document, status, record.node(), static_cast<std::int64_t>(record.since));
-        !twice.empty())
-      job_.trouble = ran_twice_text(twice, record.node());
+  if (record.phase == Phase::kAway && job_.has_left) note_strays(seen.document, status, record);
   if (std::ranges::count(tolerance.ignored, Kind::kBadUpdate) == 0) facts.trouble = job_.trouble;
 }
 

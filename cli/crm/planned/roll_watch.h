@@ -27,6 +27,7 @@ class Watch {
   bool awaits_repair(const Record& record, const std::string& node, bool is_own_turn) const;
   void note_excused(const cib::Document& document, LocalTime now);
   void note_probes();
+  void note_strays(const cib::Document& document, const pengine::ClusterStatus& status, const Record& record);
 
   Job& job_;
   std::vector<Proof> open_, probed_;
