@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import sys
 import time
 
@@ -137,7 +138,9 @@ def second_copy(suite):
 
 def missing_vote(suite):
     def has_vote(node):
-        return site.lab.exec(node, "sh", "-c", "corosync-quorumtool -s | grep -q 'Total votes: *3'").returncode == 0
+        """As the other node sees it."""
+        said = site.lab.exec("n2" if node == "n1" else "n1", "sh", "-c", "corosync-quorumtool -s; crm cluster health").stdout
+        return re.search(r"Total votes: *3", said) and "does not get the quorum device's vote" not in said
 
     def cut_arbitrator(node):
         site.lab.exec(node, "nft", "table inet vote { chain out { type filter hook output priority 0; tcp dport 5403 drop; }; }", check=True)
