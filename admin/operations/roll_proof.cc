@@ -8,6 +8,7 @@
 
 #include "admin/state/failures.h"
 #include "base/ocf.h"
+#include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 #include "report/format/output.h"
@@ -46,10 +47,23 @@ std::vector<const pengine::ResourceStatus*> managed_services(const pengine::Clus
   return services;
 }
 
-// A monitor with a start-delay is recorded as a success, without a duration, before it has run.
-bool is_placeholder(const cib::Document& document, pugi::xml_node monitor) {
-  return monitor.attribute("exec-time").as_llong() == 0 &&
-         document.section("configuration").select_node(".//*[@start-delay or @name='start-delay']");
+// Whether the configuration gives this monitor the setting, in its own <op> or in the defaults.
+bool has_setting(const cib::Document& document, pugi::xml_node monitor, const char* name) {
+  const auto is_in = [&](pugi::xml_node owner) {
+    return owner &&
+           (owner.attribute(name) || owner.select_node(fmt::format(".//nvpair[@name='{}']", name).c_str()));
+  };
+  const pugi::xml_node primitive = cib::find_resource(document, monitor.parent().attribute("id").value()),
+                       model = document.section("resources")
+                                   .find_child_by_attribute("template", "id",
+                                                            primitive.attribute("template").value());
+  for (const pugi::xml_node owner : {primitive, model})
+    for (const pugi::xml_node op : owner.child("operations").children("op"))
+      if (cib::parse_interval_ms(op.attribute("interval").value()) ==
+              monitor.attribute("interval").as_llong() &&
+          is_in(op))
+        return true;
+  return is_in(document.section("op_defaults"));
 }
 
 Proof proof_of(const cib::Document& document, const std::string& node, pugi::xml_node history,
@@ -62,24 +76,25 @@ Proof proof_of(const cib::Document& document, const std::string& node, pugi::xml
     const Milliseconds own(op.attribute("interval").as_llong());
     if (own == Milliseconds(0)) {
       start = op;
-    } else if (is_monitor(op) && op != history_entry(history, "_last_failure_0")) {
+    } else if (is_monitor(op) && op != history_entry(history, "_last_failure_0") &&
+               !has_setting(document, op, "interval-origin")) {  // That one runs only at its own time.
       monitors.push_back(op);
       interval = std::max(interval, own);
     }
   }
   Proof proof{.node = node, .resource = history.attribute("id").value()};
   proof.is_monitored = !monitors.empty();
-  proof.wait = wait.value_or(
-      proof.is_monitored ? std::min(std::chrono::ceil<Seconds>(interval), kLongestProof) : kLongestProof);
+  proof.wait = wait.value_or(std::min(std::chrono::ceil<Seconds>(interval), kLongestProof));
   // A stamp is the second in which its operation began.
   proof.due = start.attribute("last-rc-change").as_llong() + 1 +
               start.attribute("exec-time").as_llong() / 1000 + proof.wait.count();
-  proof.call = start.attribute("call-id").as_int();
-  proof.is_given = proof.is_monitored || is_monitor(start);
+  proof.is_given = true;
   for (const pugi::xml_node monitor : monitors) {
-    const bool has_run = !is_placeholder(document, monitor),
+    // A monitor with a start-delay is recorded as a success, without a duration, before it has run.
+    const bool has_run = monitor.attribute("exec-time").as_llong() > 0 ||
+                         !has_setting(document, monitor, "start-delay"),
                is_stale = monitor.attribute("last-rc-change").as_llong() < proof.due;
-    if (is_stale) proof.stale_monitors.emplace_back(monitor.attribute("id").value());
+    if (has_run && is_stale) proof.stale_monitors.emplace_back(monitor.attribute("id").value());
     proof.is_given &= has_run && !is_stale;
   }
   return proof;
@@ -111,8 +126,6 @@ std::vector<Proof> proofs_on(const cib::Document& document, const pengine::Clust
 // A node reports only the first result of a recurring monitor, and changes. When its entry is gone, the DC
 // asks for the monitor again, the new one replaces the old one on the node, and its first result is recorded.
 Result<void> demand_monitor(cli::Session& session, const Proof& proof) {
-  if (!proof.is_monitored)
-    return session.cleanup({.resource = proof.resource, .node = proof.node, .refresh = true});
   for (const std::string& entry : proof.stale_monitors) {
     const auto deleted = session.cib(
         {.kind = cib::Op::Kind::kDelete,
@@ -127,10 +140,11 @@ Result<void> demand_monitor(cli::Session& session, const Proof& proof) {
 std::vector<Failure> failures_of(const cib::Document& document, const pengine::ClusterStatus& status) {
   std::vector<Failure> failures;
   for (const cli::OperationView& op : cli::read_failures(document, status.failures))
-    failures.push_back({op.name() == "probe"
-                            ? fmt::format("{}/{}/{}", op.node, op.key, op.rc)
-                            : fmt::format("{}/{}/{}/{}", op.node, op.key, op.call, op.last_change),
-                        member_of(status, op.node), failure_sentence(op)});
+    if (cib::agent_part(document, cib::find_resource(document, op.resource), "class") != "stonith")
+      failures.push_back({op.name() == "probe"
+                              ? fmt::format("{}/{}/{}", op.node, op.key, op.rc)
+                              : fmt::format("{}/{}/{}/{}", op.node, op.key, op.call, op.last_change),
+                          member_of(status, op.node), failure_sentence(op)});
   return failures;
 }
 

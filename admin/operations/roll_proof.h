@@ -13,7 +13,7 @@
 
 namespace systole::crm::roll {
 
-// A longer monitor interval is not waited for, and a resource without a monitor gets this time.
+// A longer monitor interval is not waited for.
 inline constexpr Seconds kLongestProof{60};
 
 // One running instance. It is proven by monitors that began after it had run for `wait`.
@@ -21,8 +21,8 @@ struct Proof {
   std::string node, resource;  // The resource as the history names it.
   Seconds wait{};
   std::int64_t due = 0;  // The Unix time at which that wait ends.
-  int call = 0;          // Of the start or promotion.
-  bool is_monitored = false, is_given = false;
+  bool is_monitored = false;  // Otherwise nothing can be known, and the proof counts as given.
+  bool is_given = false;
   std::vector<std::string> stale_monitors = {};  // The history's entries whose results are older than `due`.
 
   std::string text() const;  // What is still missing.
@@ -32,13 +32,14 @@ struct Proof {
 // remote nodes serve nobody, and are left out. `wait` replaces the monitor intervals.
 std::vector<Proof> proofs_on(const cib::Document& document, const pengine::ClusterStatus& status,
                              const std::vector<std::string>& members, std::optional<Seconds> wait);
-// Has the cluster run the stale monitors now, or probe a resource that has no monitor.
+// Has the cluster run the stale monitors now.
 Result<void> demand_monitor(cli::Session& session, const Proof& proof);
 
 struct Failure {
   std::string key;  // It differs if the failure happens again, except for a probe, which each start repeats.
   std::string member, text;
 };
+// Of all but fencing devices, which may fail while their target reboots.
 std::vector<Failure> failures_of(const cib::Document& document, const pengine::ClusterStatus& status);
 
 // The primitives that have no clones, that run on another node, and that the cluster would stop on `node`.

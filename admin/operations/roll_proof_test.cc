@@ -88,15 +88,17 @@ TEST(RollProof, ALongIntervalIsCutShortAndAnOptionReplacesIt) {
   EXPECT_THAT(history.proofs(Seconds(0)), IsEmpty());
 }
 
-TEST(RollProof, AResourceWithoutAMonitorNeedsAProbe) {
-  const Proof started = History({kStart}, {kAbsent}).proof();
-  EXPECT_FALSE(started.is_given || started.is_monitored);
-  EXPECT_EQ(started.wait, kLongestProof);
-  EXPECT_TRUE(History({{"last_0", "monitor", 9, 1061}}, {kAbsent}).proof().is_given);
+TEST(RollProof, NothingIsAskedOfAResourceWithoutAMonitorThatCouldRunNow) {
+  const char* nightly = R"(<op id="m" name="monitor" interval="10s" interval-origin="02:00"/>)";
+  for (const Proof& proof :
+       {History({kStart}, {}).proof(), History({kStart, monitor_at(1000)}, {}, nightly).proof()}) {
+    EXPECT_FALSE(proof.is_monitored);
+    EXPECT_TRUE(proof.is_given);
+  }
 }
 
 TEST(RollProof, AMonitorThatWaitsForItsStartDelayHasNotRun) {
-  const Proof proof = History({kStart, {"monitor_10000", "monitor", 6, 1020, 10'000, 0, 0}}, {},
+  const Proof proof = History({kStart, {"monitor_10000", "monitor", 6, 1000, 10'000, 0, 0}}, {},
                               R"(<op id="m" name="monitor" interval="10s" start-delay="10min"/>)")
                           .proof();
   EXPECT_FALSE(proof.is_given);

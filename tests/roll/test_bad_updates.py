@@ -65,23 +65,28 @@ def rare_monitors(suite):
         site.serve(*STICKY, server="op monitor interval=1h meta failure-timeout=1s")
         with suite.step("a monitor that is not due for an hour is run now, and a failure that expires is not forgotten"):
             site.forget()
-            site.says("n1", "crm cluster roll --dry-run", "up to 1m")
+            site.says("n1", "crm cluster roll --dry-run", "one monitor interval (1m at most)")
             site.says("n1", roll("echo 2 >/srv/dies", "--prove 5s"), "monitor of server on n2 failed", code=1)
             expect(updated(site) == ["n2"], updated(site))
             site.says("n1", "rm -f /srv/dies; crm cluster roll --abandon; crm -w resource move web n1; crm -w resource clear web")
             site.wait_clean()
-        with suite.step("a resource without a monitor is probed, and runs again"):
+        with suite.step("the plan names a resource without a monitor, which is left alone"):
             site.says("n2", "rm /srv/dies")
             with_flagged(site, "primitive plain ocf:trial:Flagged", "colocation beside inf: plain web")
-            site.says("n1", roll("true", "--prove 10s --no-wait"))
-            site.wait_started("plain", "n2")
-            site.says("n2", "rm /run/flagged-plain")
-            site.says("n1", "crm cluster roll --follow", "plain has no monitor, and was found stopped on n2", code=1)
-            expect(updated(site) == ["n2"], updated(site))
-        with suite.step("a healthy one is proven without a restart of anything"):
-            site.forget()
-            site.says("n1", "crm cluster roll --resume --prove 2s", "the roll is complete")
-            expect(updated(site) == ["n1"] and not site.passed("serving", "emptying"), site.passed("serving", "emptying"))
+            site.says("n1", roll("true", "--prove 2s"), "only the start is checked: plain", "the roll is complete")
+            expect(site.passed("serving") == [("n2", "serving")], site.passed("serving"))
+
+
+def crashing_node(suite):
+    with bed(suite, 2) as site, suite.step("an updated node that is lost and fenced halts the roll, although it is soon back"):
+        site.serve(*STICKY)
+        site.forget()
+        site.says("n1", roll("true", "--prove 2min --no-wait"))
+        site.wait_started("server", "n2")
+        site.lab.kill("n2")
+        site.says("n1", "crm cluster roll --follow", "n2 was fenced after its update", code=1)
+        site.wait_served("n1", "n2")
+        expect(updated(site) == ["n2"], updated(site))
 
 
 def excused_service(suite):
@@ -177,5 +182,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = dying_service, rare_monitors, excused_service, failing_promotion, second_copy, missing_vote
+    SCENARIOS = dying_service, rare_monitors, crashing_node, excused_service, failing_promotion, second_copy, missing_vote
     main("roll-updates", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

@@ -1,4 +1,6 @@
 // `crm cluster roll`: begins a roll, shows it, resumes it or gives it up. The nodes' workers carry it out.
+#include <set>
+
 #include "admin/findings/finding_json.h"
 #include "admin/operations/roll_plan.h"
 #include "admin/operations/roll_proof.h"
@@ -41,24 +43,39 @@ std::map<std::string, std::int64_t> last_moves(Shell& shell) {
   return times;
 }
 
-// Of what runs now, or else the one that was asked for.
-Seconds longest_proof(Shell& shell, const cib::Document& document, const roll::Job& job) {
+// What the proofs of the services that run now would be.
+struct ProofPlan {
+  Seconds longest{0};
+  std::set<std::string> unmonitored;
+};
+
+ProofPlan plan_proofs(Shell& shell, const cib::Document& document, const roll::Job& job) {
   const auto status = pengine::cluster_status(document, local_time(shell.context().now()));
   Words nodes;
   for (const pengine::NodeStatus& node : status.nodes) nodes.push_back(node.name);
-  Seconds longest{0};
-  for (const roll::Proof& proof : roll::proofs_on(document, status, nodes, {}))
-    longest = std::max(longest, proof.wait);
-  return job.proof_wait().value_or(longest);
+  ProofPlan plan;
+  for (const roll::Proof& proof : roll::proofs_on(document, status, nodes, job.proof_wait())) {
+    if (proof.is_monitored)
+      plan.longest = std::max(plan.longest, proof.wait);
+    else
+      plan.unmonitored.insert(cli::printable(proof.resource));
+  }
+  return plan;
 }
 
-std::string proof_text(Seconds wait, const roll::Job& job) {
+std::string proof_text(const ProofPlan& plan, const roll::Job& job) {
   if (job.proof_wait() == Seconds(0))
     return "The roll does not wait to see whether services keep running on updated nodes.\n";
-  if (wait == Seconds(0)) return "";
-  return fmt::format(
-      "Before a node leaves, each service on an updated node must run for {}{} and pass a monitor.\n",
-      job.has_proof_wait ? "" : "up to ", cli::duration_text(Milliseconds(wait).count()));
+  const std::string wait = cli::duration_text(Milliseconds(plan.longest).count());
+  std::string text;
+  if (plan.longest > Seconds(0))
+    text = fmt::format(
+        "Before a node leaves, each service on an updated node must run for {} and pass a monitor.\n",
+        job.has_proof_wait ? wait : "one monitor interval (" + wait + " at most)");
+  if (!plan.unmonitored.empty())
+    text +=
+        fmt::format("Without a monitor, only the start is checked: {}.\n", fmt::join(plan.unmonitored, ", "));
+  return text;
 }
 
 void show_plan(Shell& shell, const Turns& turns, const roll::Job& job, const cib::Document& document,
@@ -94,11 +111,11 @@ void show_plan(Shell& shell, const Turns& turns, const roll::Job& job, const cib
                     {"in_standby", turn.in_standby},
                     {"interruptions", cli::json_array(turn.interruptions, described)}});
   }
-  const Seconds proof = longest_proof(shell, document, job);
+  const ProofPlan proof = plan_proofs(shell, document, job);
   if (!turns.empty()) text += proof_text(proof, job);
   shell.out(json ? cli::json_line({{"turns", list},
                                    {"objections", cli::findings_json(objections)},
-                                   {"prove_ms", Milliseconds(proof).count()}})
+                                   {"prove_ms", Milliseconds(proof.longest).count()}})
                  : text);
 }
 
@@ -151,8 +168,10 @@ Result<roll::Record> enlist_nodes(Shell& shell, roll::Record record, const roll:
                   node, bootstrap::kRollUnit);
     if (!(*host)->unit(bootstrap::kUnit).value_or(bootstrap::UnitState()).active)
       return fail(Errc::kUnsupported, "the cluster on {} was not started by {}", node, bootstrap::kUnit);
-    hosts.emplace(hosts.begin(), std::move(*host), node == record.node() ? present : job)->second.id =
-        record.id;
+    roll::Job own = node == record.node() ? present : job;
+    own.id = record.id;
+    if (hosts.size() < record.turn) own.stage = roll::Job::Stage::kDone;
+    hosts.emplace(hosts.begin(), std::move(*host), std::move(own));
   }
   record.since = unix_now(shell);
   const auto written = change_roll<void>(shell, [&](const cib::Document& live) -> Result<void> {
@@ -232,10 +251,10 @@ Result<roll::Record> amend_roll(Shell& shell, const PlannedArguments& arguments)
     job.repairs = std::max(job.repairs, correction.repairs);
     job.damage = roll::damage_among(seen->objections);
     *present = job;
-    shell.info(
-        cli::printable(fmt::format("the new command is for {}",
-                                   fmt::join(record.nodes.begin() + record.turn, record.nodes.end(), ", "))));
   }
+  shell.info(cli::printable(
+      fmt::format("{} {}", arguments.parsed.has("run") ? "the new command is for" : "the roll goes on with",
+                  fmt::join(record.nodes.begin() + record.turn, record.nodes.end(), ", "))));
   record.limit = static_cast<std::uint64_t>(limit.count());
   return enlist_nodes(shell, record, job, *present, old);
 }

@@ -44,18 +44,30 @@ bool Watch::awaits_repair(const Record& record, const std::string& node, bool is
 }
 
 // Whoever resumes a roll accepts the failures until then.
-void Watch::note_failures(const cib::Document& document, const pengine::ClusterStatus& status,
-                          const Record& record, bool is_own_turn) {
+Result<void> Watch::note_failures(cli::Session& session, const cib::Document& document,
+                                  const pengine::ClusterStatus& status, const Record& record,
+                                  bool is_own_turn) {
+  const auto fencings = session.fence_history();
+  if (!fencings) return fail(fencings.error());
   const bool accepts = !job_.knows_failures || !record.halted.empty();
   if (accepts) job_.known_failures.clear();
   if (!record.halted.empty()) job_.trouble.clear();
   job_.knows_failures = true;
-  for (const Failure& failure : failures_of(document, status)) {
-    if (has(job_.known_failures, failure.key)) continue;
+  const auto note = [&](const Failure& failure, bool counts) {
+    if (has(job_.known_failures, failure.key)) return;
     job_.known_failures.push_back(failure.key);
-    if (!accepts && job_.trouble.empty() && !awaits_repair(record, failure.member, is_own_turn))
+    if (counts && !accepts && job_.trouble.empty() && !awaits_repair(record, failure.member, is_own_turn))
       job_.trouble = failure.text;
-  }
+  };
+  for (const Failure& failure : failures_of(document, status)) note(failure, true);
+  // A bad kernel leaves no failed action, and a fencing erases those that there were.
+  const auto is_back = record.nodes.begin() + record.turn + (record.phase == Phase::kSyncing ? 1 : 0);
+  for (const cli::FenceEvent& event : *fencings)
+    if (event.succeeded && event.action != "on")
+      note({fmt::format("{}/fenced/{}", event.target, event.completed), event.target,
+            cli::printable(event.target + " was fenced after its update")},
+           std::ranges::find(record.nodes, event.target) < is_back);
+  return {};
 }
 
 void Watch::note_excused(const cib::Document& document, LocalTime now) {
@@ -64,16 +76,6 @@ void Watch::note_excused(const cib::Document& document, LocalTime now) {
     if (!service.nodes.empty()) add_once(job_.ran_before, service.id);
     if (!service.promoted.empty()) add_once(job_.promoted_before, service.id);
   }
-}
-
-// A probe that finds a resource stopped is no failure to the cluster, which starts it again.
-void Watch::note_probes() {
-  for (const Proof& probed : std::exchange(probed_, {}))
-    if (job_.trouble.empty() && std::ranges::any_of(open_, [&](const Proof& each) {
-          return each.resource == probed.resource && each.node == probed.node && each.call != probed.call;
-        }))
-      job_.trouble = cli::printable(
-          fmt::format("{} has no monitor, and was found stopped on {}", probed.resource, probed.node));
 }
 
 void Watch::note_strays(const cib::Document& document, const pengine::ClusterStatus& status,
@@ -107,17 +109,15 @@ void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& stat
   open_ = proofs_on(seen.document, status, updated, job_.proof_wait());
   std::erase_if(open_, [](const Proof& each) { return each.is_given; });
   if (!open_.empty()) facts.unproven = std::ranges::max(open_, {}, &Proof::due).text();
-  if (!cli::has_finding(seen.objections, Kind::kBusy, "")) note_probes();
 
   if (record.phase == Phase::kAway && job_.has_left) note_strays(seen.document, status, record);
   if (std::ranges::count(tolerance.ignored, Kind::kBadUpdate) == 0) facts.trouble = job_.trouble;
 }
 
-Result<void> Watch::demand_monitors(cli::Session& session, std::uint64_t now) {
+Result<void> Watch::demand_monitors(cli::Session& session, std::uint64_t now) const {
   for (const Proof& proof : open_) {
     if (static_cast<std::int64_t>(now) < proof.due) continue;
     if (auto demanded = demand_monitor(session, proof); !demanded) return demanded;
-    if (!proof.is_monitored) probed_.push_back(proof);
   }
   return {};
 }

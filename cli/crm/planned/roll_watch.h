@@ -16,21 +16,20 @@ class Watch {
   explicit Watch(Job& job) : job_(job) {}
 
   // At each look, also before the node's turn. The first call must see an idle cluster.
-  void note_failures(const cib::Document& document, const pengine::ClusterStatus& status,
-                     const Record& record, bool is_own_turn);
+  Result<void> note_failures(cli::Session& session, const cib::Document& document,
+                             const pengine::ClusterStatus& status, const Record& record, bool is_own_turn);
   // Fills in the objections, and what is new, missing or unproven. `seen` was gathered without a tolerance.
   void judge(const cli::Readiness& seen, const pengine::ClusterStatus& status, Facts& facts);
   // Of the proofs that judge() has last missed, those that are due.
-  Result<void> demand_monitors(cli::Session& session, std::uint64_t now);
+  Result<void> demand_monitors(cli::Session& session, std::uint64_t now) const;
 
  private:
   bool awaits_repair(const Record& record, const std::string& node, bool is_own_turn) const;
   void note_excused(const cib::Document& document, LocalTime now);
-  void note_probes();
   void note_strays(const cib::Document& document, const pengine::ClusterStatus& status, const Record& record);
 
   Job& job_;
-  std::vector<Proof> open_, probed_;
+  std::vector<Proof> open_;
 };
 
 // The identities of the findings about resources that a bad update may explain.

@@ -94,9 +94,10 @@ class Worker {
     // After its turn, the worker stays only to keep the outcome.
     if (std::ranges::find(record->nodes, info->local_node) < record->nodes.begin() + record->turn)
       job_.has_left = false;
-    else if (job_.knows_failures || (*session)->wait_idle(Seconds(1)))
-      watch_.note_failures(*document, pengine::cluster_status(*document, local_time(context_.now())), *record,
-                           false);
+    else if (job_.knows_failures || (*session)->wait_idle(Seconds(1)))  // A look that fails is repeated.
+      (void)watch_.note_failures(**session, *document,
+                                 pengine::cluster_status(*document, local_time(context_.now())), *record,
+                                 false);
     (void)save();
     (void)(*session)->wait_change(Seconds(1));
     return false;
@@ -117,7 +118,8 @@ class Worker {
 
   std::uint64_t unix_now() const { return static_cast<std::uint64_t>(epoch_seconds(context_.now())); }
 
-  Facts facts_of(Workspace& workspace, const cli::Readiness& seen, const Record& record) {
+  Facts facts_of(Workspace& workspace, const cli::Readiness& seen, const pengine::ClusterStatus& status,
+                 const Record& record) {
     const LocalTime now = local_time(context_.now());
     const StandbyState standby = standby_of(seen.document, record.node(), now);
     const bool is_same = job_.last && job_.last->phase == record.phase && job_.last->since == record.since &&
@@ -134,8 +136,6 @@ class Worker {
                 .work_done = job_.stage == Job::Stage::kDone,
                 .failure = job_.failure};
     const bool busy = cli::has_finding(seen.objections, cli::Finding::Kind::kBusy, "");
-    const pengine::ClusterStatus status = pengine::cluster_status(seen.document, now);
-    if (job_.knows_failures || !busy) watch_.note_failures(seen.document, status, record, true);
     watch_.judge(seen, status, facts);
     // A service that keeps failing keeps the cluster busy, so that only delays this.
     facts.down_for =
@@ -160,7 +160,11 @@ class Worker {
     const auto record = cib::roll::read(seen->document);
     if (!record || record->id != job_.id || record->node() != seen->info.local_node) return false;
     if (record->halted.empty() && record->phase != Phase::kAway) job_.failure.clear();  // It was resumed.
-    const Step step = next_step(facts_of(workspace, *seen, *record));
+    const pengine::ClusterStatus status = pengine::cluster_status(seen->document, local_time(context_.now()));
+    if (job_.knows_failures || !cli::has_finding(seen->objections, cli::Finding::Kind::kBusy, ""))
+      if (auto noted = watch_.note_failures(session, seen->document, status, *record, true); !noted)
+        return fail(noted.error());
+    const Step step = next_step(facts_of(workspace, *seen, status, *record));
     job_.last = step.kind == Step::Kind::kWrite && step.record.holds_standby ? step.record : *record;
     (void)save();
     log(cli::roll_progress(seen->document, context_.now()).value_or(cli::RollProgress()).text);
