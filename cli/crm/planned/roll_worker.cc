@@ -183,7 +183,10 @@ class Worker {
         (void)session.wait_change(Seconds(1));
         break;
       case Step::Kind::kWrite:
-        return write_record(workspace, seen->document, step.record).map([] { return false; });
+        return write_record(workspace, seen->document, step.record).map([&] {
+          if (!step.record.halted.empty()) job_.trouble.clear();  // It may be resumed before the next look.
+          return false;
+        });
       case Step::Kind::kLeave:
         absence_.leave(seen->document, Seconds(record->limit));
         phase_.since(false);
