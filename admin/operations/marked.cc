@@ -152,8 +152,12 @@ std::vector<KeptMark> keep_marked_values(const Configuration& before, const Conf
     const std::string value = marked.pair.attribute("value").value();
     const auto holds = [&] { return main_source(attribute).value_or(Source()).value == value; };
     const bool differs = !holds(), is_lacking = cib::elements_of(after, part).empty();
-    // This gives the pair its old place and ids, so that the object may turn out to be unchanged.
-    if (differs) cib::put_value(after, {part, cib::elements_of(before, part)});
+    // The file's pair goes, and the old one gets its old place, so that the object may turn out to be
+    // unchanged.
+    if (differs) {
+      cib::put_value(after, {part, {}});
+      cib::put_value(after, {part, cib::elements_of(before, part)});
+    }
     if (!holds()) write_marked(attribute, value);
     if (keep_members_values(marked, owner, before, after) || differs)
       kept.push_back({part.description(), marked.ended_by, is_lacking});

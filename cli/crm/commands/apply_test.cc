@@ -87,8 +87,9 @@ TEST_F(ApplyTest, WhatACommandHasSetStaysUntilItIsEnded) {
 }
 
 TEST_F(ApplyTest, JsonNamesWhatIsMarked) {
-  const std::string file = std::string(kFile) + "property maintenance-mode=false\n";
-  apply(file);
+  // The marked property comes last in the cluster, and first in the file.
+  const std::string file = "property maintenance-mode=false\n" + std::string(kFile);
+  apply(kFile);
   for (const char* command : {"maintenance on", "resource stop g", "resource ban g node2"}) run_ok(command);
   const auto json = nlohmann::json::parse(apply(file, "--dry-run --output-as=json"));
   EXPECT_EQ(json["changed"], false);
