@@ -106,6 +106,19 @@ def report(suite, lab):
         expect("Recover" in compared, compared)
 
 
+def forgotten_move(suite, lab):
+    def primary():
+        return shell(lab, "crm_resource -W -r dbs | sed -n 's/.*: \\(n.\\) Promoted/\\1/p'").strip()
+
+    with suite.step("the move of a primary does not give the role back to its node after a standby"):
+        first = primary()
+        other = "n2" if first == "n1" else "n1"
+        shell(lab, f"crm_resource -r dbs --move --promoted -N {other}; crm_resource --wait")
+        expect(primary() == other, shell(lab, "crm_mon -1"))
+        shell(lab, f"crm -w node standby {other}; crm -w node online {other}")
+        expect(primary() == first and "cli-prefer" not in shell(lab, "crm configure show"), shell(lab, "crm_mon -1"))
+
+
 def secret_and_shutdown(suite, lab, cluster):
     with suite.step("a secret can be stored without a change of the CIB"):
         said = shell(lab, "cibsecret -C set copy fake hidden >&2; cibsecret -C get copy fake; cibadmin -Q | grep -c lrm:// || true")
@@ -122,6 +135,7 @@ def automation(suite):
         configuration_as_code(suite, lab, cluster)
         failures(suite, lab)
         report(suite, lab)
+        forgotten_move(suite, lab)
         secret_and_shutdown(suite, lab, cluster)
 
 

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
-"""Debian's redis agent, promotable, on nodes without Pacemaker's tools: a failover keeps the data, and so
-does a move that nobody clears."""
+"""Debian's redis agent, promotable, on nodes without Pacemaker's tools: a failover keeps the data."""
 import os
 
 from harness import FENCING, Cluster, expect, main, wait_for
@@ -39,25 +38,7 @@ def failover_keeps_the_data(suite, cluster, redis, power_off):
         expect(counter == "65", f"the counter went from 64 to {counter}")
 
 
-def forgotten_move(suite, cluster, redis):
-    lab = cluster.lab
-    with suite.step("a move that nobody clears does not give the role back to a copy that has restarted without its data"):
-        first = promoted(cluster.wait("n1", promoted, PATIENCE, "redis promoted"))[0]
-        target = next(name for name in lab.names if name != first)
-        cluster.crm("n1", "resource", "move", "redis-clone", target)
-        cluster.wait("n1", lambda v: promoted(v) == [target], PATIENCE, f"redis promoted on {target}")
-        cluster.crm("n1", "-w", "node", "standby", target)
-        primary = promoted(cluster.wait("n1", lambda v: set(promoted(v)) - {target}, PATIENCE, "another primary"))[0]
-        expect(redis(primary, "set", "meanwhile", "written") == "OK", "the primary refused the write")
-        # The copy is empty when it starts, and a primary waits so long before it sends its data.
-        lab.exec(target, "rm", "-f", "/run/redis/dump.rdb", check=True)
-        redis(primary, "config", "set", "repl-diskless-sync-delay", "3")
-        cluster.crm("n1", "-w", "node", "online", target)
-        expect((now := promoted(cluster.wait("n1", promoted, PATIENCE, "a primary"))) == [primary], f"{now} is promoted")
-        wait_for(lambda: redis(target, "get", "meanwhile") == "written", PATIENCE, f"the value on {target}", every=0.2)
-
-
-def redis_without_pacemakers_tools(suite):
+def redis_without_pacemakers_tools(suite, beforehand=None):
     if missing := [path for path in NEEDED if not os.path.exists(path)]:
         suite.skip("redis", f"{missing[0]} is missing: apt-get install resource-agents redis-server")
         return
@@ -77,7 +58,8 @@ def redis_without_pacemakers_tools(suite):
         def redis(node, *words):
             return lab.exec(node, "redis-cli", *words).stdout.strip()
 
-        forgotten_move(suite, cluster, redis)
+        if beforehand:
+            beforehand(suite, cluster, redis)
         failover_keeps_the_data(suite, cluster, redis, lab.kill)
         with suite.step("the agent's messages are in the log"):
             expect(any("start of redis, stderr: " in lab.log(node) for node in lab.names), "no line from the agent")

@@ -47,6 +47,7 @@ PARTS_OF = {
     "controller/alerts/*": "clients",
     "controller/availability/*": "web",
     "controller/fencing/*": "fencing",
+    "controller/dc/mark_changes.cc": "replicas",
     "controller/remote/*": "replicas",
     "daemon/*": "chaos tsan upgrade",
     "daemon/remote/*": "clients replicas",
