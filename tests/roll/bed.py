@@ -109,7 +109,8 @@ def systemd_layer():
 def bed(suite, count, device=None, **description):
     """`device` takes a lab whose nodes have not started, and is a context in which they have a quorum device."""
     with systemd_layer() as layer:
-        with suite.laboratory(count, token=1500, two_node=count == 2 and not device, provider="ring", layers=[layer], start=not device,
+        with suite.laboratory(count, token=1500, two_node=count == 2 and not device, provider="ring", layers=[layer],
+                              start=not device,
                               daemon=["/usr/bin/systemctl", "boot"], **description) as lab, (device or contextlib.nullcontext)(lab):
             for node in lab.names if device else ():
                 lab.start(node)

@@ -108,7 +108,8 @@ def excused_service(suite):
 
 def failing_promotion(suite):
     with bed(suite, 3) as site:
-        with_flagged(site, "primitive db ocf:trial:Flagged op monitor interval=3s role=Unpromoted op monitor interval=2s role=Promoted",
+        with_flagged(site,
+                     "primitive db ocf:trial:Flagged op monitor interval=3s role=Unpromoted op monitor interval=2s role=Promoted",
                      "clone dbs db meta promotable=true", "location first dbs role=Promoted 50: n1")
         with suite.step("a primary that fails on an updated node halts the roll, although the replicas have passed"):
             site.says("n1", roll("touch /run/lab/fail-db-promote-$(uname -n)"), "db has yet to run for 3s", "promote of db", code=1)
@@ -127,7 +128,8 @@ def second_copy(suite):
             site.forget()
             site.says("n1", roll("/etc/init.d/httpd start"), "server ran twice", code=1)
             site.idle("n1")
-            expect(site.passed("serving", "emptying") == [("n2", "serving"), ("n2", "emptying")], site.passed("serving", "emptying"))
+            steps = site.passed("serving", "emptying")
+            expect(steps == [("n2", "serving"), ("n2", "emptying")], steps)
         with suite.step("one that the cluster's own probe finds is told of too"):
             site.forget()
             with site.held("n2", "starting") as arrival:
@@ -148,7 +150,8 @@ def missing_vote(suite):
         return re.search(r"Total votes: *3", said) and "does not get the quorum device's vote" not in said
 
     def cut_arbitrator(node):
-        site.lab.exec(node, "nft", "table inet vote { chain out { type filter hook output priority 0; tcp dport 5403 drop; }; }", check=True)
+        site.lab.exec(node, "nft", "table inet vote { chain out { type filter hook output priority 0; tcp dport 5403 drop; }; }",
+                      check=True)
         wait_for(lambda: not has_vote(node), PATIENCE, "the loss of the vote", 0.5)
 
     with bed(suite, 2, device=with_arbitrator) as site:
@@ -162,7 +165,8 @@ def missing_vote(suite):
             site.says("n2", "crm cluster roll --follow", "will lose quorum", code=1)
             expect(updated(site) == ["n2"], updated(site))
             site.forget()
-            site.says("n2", "nft delete table inet vote; crm cluster roll --abandon; crm -w resource move web n1; crm -w resource clear web")
+            site.says("n2", "nft delete table inet vote; crm cluster roll --abandon")
+            site.says("n2", "crm -w resource move web n1; crm -w resource clear web")
             site.wait_clean()
             wait_for(lambda: has_vote("n2"), PATIENCE, "the arbitrator's vote", 0.5)
         with suite.step("a roll that costs quorum is refused, whatever else is accepted"):

@@ -18,7 +18,8 @@ def roll(suite):
             site.says("n1", "crm -w resource ban web n2")
             site.says("n1", ROLL, "without n1, server would stop", code=1)
             site.says("n1", "crm cluster roll --check n1 --may-stop web")
-            for wrong in ("--may-stop nothing", "--ignore nothing", "--timeout never", "--prove never", "--prove 2h", "--resume --run true",
+            for wrong in ("--may-stop nothing", "--ignore nothing", "--timeout never", "--prove never", "--prove 2h",
+                          "--resume --run true",
                           "--status --reboot", "n9", "--run ''",
                           "--may-stop web --run --dry-run"):
                 site.says("n1", f"crm cluster roll {wrong}", "ERROR", code=1)
@@ -46,7 +47,8 @@ def roll(suite):
             site.says("n2", "crm configure undo --dry-run", "cli-ban-web-on-n2")
         with suite.step("a service that dies on the updated node halts the roll while the other is good, and the outcome is kept"):
             site.forget()
-            site.says("n2", "crm cluster roll --run 'systemctl pass command; echo 1 >/srv/dies'", "monitor of server on n1 failed", code=1)
+            site.says("n2", "crm cluster roll --run 'systemctl pass command; echo 1 >/srv/dies'",
+                      "monitor of server on n1 failed", code=1)
             expect(site.passed("command") == [("n1", "command")], site.passed("command"))
             expect("standby" not in (said := site.says("n2", "crm node show")).replace("standby=off", ""), said)
             site.says("n2", "crm cluster roll --abandon")
