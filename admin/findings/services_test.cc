@@ -564,6 +564,16 @@ TEST_F(Verdicts, ALostNodeExplainsItsServicesUntilItsFencingFailsOrIsOverdue) {
                  {"not-running app", failed}});
 }
 
+TEST_F(Verdicts, QuorumThatIsIgnoredDoesNotExplainAnOverdueFencing) {
+  run("primitive app Dummy\nlocation home app 10: n3\nproperty no-quorum-policy=ignore");
+  lose("n3", false);
+  input_.info.quorate = false;
+  pengine::inject_quorum(document_, false);
+  input_.fencing = {{.target = "n3", .action = "reboot", .since = epoch_seconds(input_.now)}};
+  pass(100);
+  EXPECT_EQ(causes().at("not-running app"), "fencing/unclean/n3") << text();
+}
+
 TEST_F(Verdicts, AnAbsentNodeExplainsOnlyWhatCouldRunThere) {
   run("primitive dns Dummy\nlocation only dns rule -inf: #uname ne n3\n"
       "primitive never Dummy\nlocation nowhere never rule -inf: defined #uname");

@@ -10,12 +10,14 @@ namespace {
 
 constexpr std::size_t kMostAffectedInSummary = 10, kMostAffected = 500;
 
-std::vector<std::string> affected_objects(const Incident& incident) {
+std::vector<std::string> affected_objects(const Incident& incident, Told what) {
   // A partition without quorum cannot tell whether its services run elsewhere.
   if (incident.finding.kind == "no-quorum") return {};
   std::set<std::string> objects;
   for (const auto& [subject, effect] : incident.effects)
-    if (!effect.object.empty() && effect.object != incident.finding.object) objects.insert(effect.object);
+    if (!effect.object.empty() && effect.object != incident.finding.object &&
+        (what == Told::kEnd || !effect.over))
+      objects.insert(effect.object);
   return {objects.begin(), objects.end()};
 }
 
@@ -44,7 +46,7 @@ AlertEvent incident_event(const Incident& incident, Told what) {
   const auto seconds = [](std::optional<WallTime> time) {
     return time ? std::to_string(epoch_seconds(*time)) : std::string();
   };
-  const std::vector<std::string> affected = affected_objects(incident);
+  const std::vector<std::string> affected = affected_objects(incident, what);
   return {AlertEvent::Kind::kHealth,
           {{"kind", "health"},
            {"summary", incident_summary(finding, what, affected)},

@@ -3,6 +3,7 @@
 #include "base/codec.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/sickness.h"
+#include "cib/rules/alerts.h"
 #include "controller/fencing/member_poll.h"
 #include "controller/records/properties.h"
 
@@ -17,6 +18,15 @@ constexpr Seconds kSaveDelay{1};
 constexpr Seconds kLongestSave{1};  // A disk that hangs must not hold back the alert.
 
 bool has_alerts(const cib::Document& document) { return !document.section("alerts").child("alert").empty(); }
+
+// The keys of the recipients whose silence ends after that time.
+std::set<std::string> silent_recipients(const cib::Document& document, LocalTime time) {
+  std::set<std::string> keys;
+  for (const auto& [alert, recipient] : cib::alert_recipients(document))
+    if (cib::AlertSettings(alert, recipient, time).silent_until())
+      keys.insert(recipient_key(alert.attribute("id").value(), recipient.attribute("id").value()));
+  return keys;
+}
 
 }  // namespace
 
@@ -162,7 +172,11 @@ void HealthAlerts::on_message(NodeId sender, Message kind, ByteView body) {
 }
 
 // A new recipient is told of the open incidents. One that was removed or stays unreachable is given up.
+// For one that was silent, that wait begins when the silence ends.
 void HealthAlerts::tend_ledger() {
+  const LocalTime now = node_.local_now();
+  const std::set<std::string> silent =
+      silent_recipients(node_.cib().document(), {now - kGiveUpAfter, now.utc_offset});
   const std::set<std::string> recipients = health_recipients(node_.cib().document(), node_.local_now());
   std::vector<Incident> changed;
   for (const Incident* incident : ledger_.all()) {
@@ -172,7 +186,7 @@ void HealthAlerts::tend_ledger() {
       for (const std::string& recipient : recipients) next.recipients.try_emplace(recipient);
     } else if (ports_.clock->wall() - *next.until >= kGiveUpAfter) {
       for (auto& [recipient, told] : next.recipients)
-        if (std::exchange(told, Told::kEnd) != Told::kEnd)
+        if (!silent.contains(recipient) && std::exchange(told, Told::kEnd) != Told::kEnd)
           log_.warning("Giving up telling {} of incident {}: {}", recipient, next.id, next.finding.text);
     }
     if (next.recipients != incident->recipients) changed.push_back(std::move(next));

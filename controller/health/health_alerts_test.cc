@@ -182,6 +182,35 @@ TEST_F(HealthAlertsTest, WhatIsStillWrongAtTheEndOfASilenceIsAnnounced) {
   EXPECT_THAT(news("/bin/quiet"), ElementsAre("begin not-running db"));
 }
 
+TEST_F(HealthAlertsTest, ALateRecipientIsNotToldOfEffectsThatAreOver) {
+  begin();
+  down = {"store", "site1", "site2"};
+  pass(20);
+  down.erase("site1");
+  pass(20);
+  add_alert("late", "only");
+  pass(20);
+  EXPECT_THAT(news("/bin/late"), ElementsAre("begin not-running store"));
+  EXPECT_EQ(received.back()["CRM_alert_health_affects"], "site2");
+}
+
+TEST_F(HealthAlertsTest, AnEndWaitsForARecipientThatIsSilentForMoreThanADay) {
+  begin();
+  const std::time_t now = epoch_seconds(cluster->node("n1").local_now());
+  add_alert("quiet", "only",
+            fmt::format(R"(</meta_attributes><meta_attributes id="later"><rule id="later-rule" score="0">)"
+                        R"(<date_expression id="later-date" operation="gt" start="{:%FT%T}Z"/></rule>)"
+                        R"(<nvpair id="silence" name="silent-until" value="{:%FT%T}Z"/>)",
+                        fmt::gmtime(now + 30), fmt::gmtime(now + 87'000)));
+  down = {"db"};
+  pass(60);
+  down.clear();
+  pass(86'800);
+  EXPECT_THAT(news("/bin/quiet"), ElementsAre("begin not-running db"));
+  pass(200);
+  EXPECT_THAT(news("/bin/quiet"), ElementsAre("end not-running db"));
+}
+
 TEST_F(HealthAlertsTest, NothingIsCheckedUnlessAnAlertAsks) {
   start();
   lives["n1"] = std::make_unique<Life>(*this, "n1");

@@ -71,11 +71,12 @@ std::string unclean_cause(const Finding& unclean, const Findings& findings,
                           const std::vector<FenceEvent>& fencing) {
   const std::string& node = unclean.object;
   if (has_finding(findings, Finding::Kind::kFencingFailed, node)) return failed_fencing_identity(node);
-  if (has_finding(findings, Finding::Kind::kNoQuorum, "")) return kNoQuorumIdentity;
   const bool is_overdue = std::ranges::any_of(findings, [&](const Finding& each) {
     return each.grade == Finding::Grade::kWrong && each.follows == unclean_identity(node);
   });
-  return pending_fencing(fencing, node) != nullptr && !is_overdue ? absence_identity(node) : "";
+  if (is_overdue) return {};
+  if (has_finding(findings, Finding::Kind::kNoQuorum, "")) return kNoQuorumIdentity;
+  return pending_fencing(fencing, node) != nullptr ? absence_identity(node) : "";
 }
 
 // The causes that only the findings of several checks together show.
