@@ -6,6 +6,7 @@
 #include "admin/edit/read_objects.h"
 #include "admin/findings/finding_text.h"
 #include "admin/findings/services.h"
+#include "admin/session/session.h"
 #include "admin/testing/made_up_database.h"
 #include "cib/reading/roll.h"
 #include "pengine/analysis/replication_status.h"

@@ -42,8 +42,11 @@ cli::Finding unknown_finding(std::string_view what, std::string_view why) {
           "", HarmKind::kUnknown};
 }
 
-Assessment unknown_effect(const Error& error) {
-  return {{unknown_finding("The effect on services and quorum", error.message)}};
+// A person must be able to act all the same. A roll or a drill is no emergency, and does not go on blindly.
+Assessment unknown_effect(const Error& error, const Disruption& disruption) {
+  cli::Finding finding = unknown_finding("The effect on services and quorum", error.message);
+  if (disruption.unattended) finding.grade = HarmGrade::kWrong;
+  return {{std::move(finding)}};
 }
 
 template <typename Kind>
@@ -346,8 +349,9 @@ Assessment assess(Workspace& workspace, const cib::Document& live, const Disrupt
   // Only the ring tells who gets a quorum device's vote, and who is still heard.
   auto info = session.info(!disruption.leaving.empty() || !disruption.orders.empty());
   if (!info && info.error().code == Errc::kTimeout) info = session.info();  // The ring may be stuck.
-  if (!info && info.error().code == Errc::kUnavailable) return {};          // The command itself will say so.
-  if (!info) return {unknown_effect(info.error()).findings, {}, held_restart(live, disruption)};
+  if (!info && info.error().code == Errc::kUnavailable && !disruption.unattended)
+    return {};  // The command itself will say so.
+  if (!info) return {unknown_effect(info.error(), disruption).findings, {}, held_restart(live, disruption)};
   return DisruptionCheck(session, live, disruption, std::move(*info), workspace.context().now()).run();
 }
 
@@ -361,8 +365,9 @@ Assessment assess(Workspace& workspace, const Disruption& disruption) {
   const bool concerns_others =
       !disruption.orders.empty() ||
       std::ranges::any_of(disruption.leaving, [](const auto& node) { return !node.empty(); });
-  return live.error().code == Errc::kUnavailable && !concerns_others ? Assessment()
-                                                                     : unknown_effect(live.error());
+  return live.error().code == Errc::kUnavailable && !concerns_others
+             ? Assessment()
+             : unknown_effect(live.error(), disruption);
 }
 
 }  // namespace systole::crm

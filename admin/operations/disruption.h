@@ -44,7 +44,8 @@ struct Assessment {
   //   kUnclean    The node would be fenced, or waits for its fencing already.
   //   kPowerOn    A device says that a node which is to be confirmed as off is on.
   //   kRoll       A roll is under way, and this interferes with it.
-  //   kUnknown    Something could not be looked at in time. It is always a note.
+  //   kUnknown    Something could not be looked at in time. It is a note, unless an unattended effect is
+  //   unknown.
   // A problem of a host that stays keeps the kind that health gives it. An outage `follows` lost quorum.
   cli::Findings findings = {};
   std::vector<PowerReading> power = {};

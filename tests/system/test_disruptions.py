@@ -25,7 +25,7 @@ except OSError:
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
 """
 # The switch always tells its state, and switches only while this file is absent.
-JAMMED = FENCING.format(nodes="n1 n2 n3").replace('command="/run/lab/power %a', 'command="test ! -e /run/lab/jammed && /run/lab/power %a', 1)
+JAMMED = FENCING.format(nodes="n1 n2 n3").replace(' command="', ' command="test ! -e /run/lab/jammed && ')
 
 
 def on_terminal(site, node, answer, *command):
@@ -72,8 +72,9 @@ def stops(suite, site):
             size = len(conf.read())
             conf.write("nodelist {\n")
             conf.flush()
+            standby = "crm node standby n1 2>&1; crm -w node online n1"
             wait_for(lambda: "n3 stays, and its health says: this node would not start again"
-                     in lab.exec("n2", "sh", "-c", "crm node standby n1 2>&1; crm -w node online n1").stdout, PATIENCE, "n3's finding")
+                     in lab.exec("n2", "sh", "-c", standby).stdout, PATIENCE, "n3's finding")
             conf.truncate(size)
     with suite.step("a stop of an idle node that costs quorum is asked about, and a script is warned"):
         site.says("n2", "crm cluster stop")

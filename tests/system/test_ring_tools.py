@@ -142,7 +142,7 @@ def ring_and_health(suite, lab):
     with suite.step("without quorum corosync-quorumtool ends with 2, and health says what is missing"):
         lab.kill_daemon("n2")
         lab.kill_daemon("n3")
-        # n3 is killed for the second time within seconds. Linux limits its host's ICMP errors, so n1 may have to wait for the token.
+        # n3 is killed again within seconds. Linux limits its ICMP errors, so n1 may have to wait for the token.
         wait_for(lambda: lab.exec("n1", "corosync-quorumtool", "-s").returncode == 2, 20, "no quorum")
         wrong, _ = findings(lab, "n1")
         expect([w for w in wrong if w.startswith("quorum   this partition has no quorum: it has 1 of 3 votes")], wrong)
