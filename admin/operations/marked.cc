@@ -68,8 +68,8 @@ void write_marked(const Attribute& attribute, const std::string& value) {
   cib::tree::add_mark(write_pair(attribute, value, Sharing::kSpared));
 }
 
-// A member's own value overrides its container's, so a member keeps what it has now instead of getting
-// another value than the marked one. Returns whether any did.
+// A member's own value overrides its container's, so a member keeps what it has now, unless the file gives it
+// the marked value. Returns whether that has made a difference.
 bool keep_members_values(const MarkedPair& marked, pugi::xml_node container, const Configuration& before,
                          const Configuration& after) {
   bool kept = false;
@@ -77,8 +77,10 @@ bool keep_members_values(const MarkedPair& marked, pugi::xml_node container, con
     if (!is_resource(member)) continue;
     const cib::Part part = part_of_member(marked.part, member);
     const auto old = cib::elements_of(before, part), wanted = cib::elements_of(after, part);
-    const bool overrides =
-        !wanted.empty() && !cib::same_part(wanted, {marked.pair}) && !cib::same_part(wanted, old);
+    const std::vector<pugi::xml_node> inherited{marked.pair};
+    const bool overrides = wanted.empty()
+                               ? !old.empty() && !cib::same_part(old, inherited)
+                               : !cib::same_part(wanted, inherited) && !cib::same_part(wanted, old);
     if (overrides) cib::put_value(after, {part, old});
     kept = keep_members_values(marked, member, before, after) || overrides || kept;
   }

@@ -226,9 +226,21 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   else
     replace_moves(place, away ? ban_id(id, *node) : "cli-prefer-" + id, ends, now, change);
   if (!request.may_stop) change.moved.push_back(object_id(whole));
-  if (draws_primary && !places_container)
+  if (draws_primary && !places_container) {
     change.tell(
-        fmt::format("It promotes {} only once: the cluster ends the move before any later promotion", *node));
+        fmt::format("It promotes {} only once: the DC ends the move before any later promotion, unless it "
+                    "has release 0.3.0",
+                    *node));
+    const auto places = places_of(status, object_id(whole));
+    if (name_of(whole) != "bundle" && std::ranges::any_of(places, &Place::promoted) &&
+        std::ranges::count(places, *node, &Place::node) == 0)
+      change.notes.push_back(
+          {Note::Severity::kWarning, Note::Kind::kConsequence, id,
+           fmt::format(
+               "{} does not run on {}. It is promoted there as soon as it has started and has a promotion "
+               "score, which some agents give to a copy without data",
+               id, *node)});
+  }
   if (!request.predicts || !workspace.live() || !has_status(change.copy.mine) ||
       workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
     return {};

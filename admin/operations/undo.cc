@@ -5,8 +5,10 @@
 #include "admin/language/xml.h"
 #include "admin/operations/operations.h"
 #include "admin/operations/roll_record.h"
+#include "cib/agents/parts.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
+#include "cib/tree/marks.h"
 #include "report/format/output.h"
 
 namespace systole::crm {
@@ -128,6 +130,17 @@ Result<PastChange> named_change(cli::Session& session, const std::vector<cli::Jo
   return PastChange{*found, std::move(*sides)};
 }
 
+// A move that comes back is a new one. With its old note of a promotion, the DC would end it at once.
+void renew_moves(const cib::Document& live, const cib::Document& result) {
+  for (const pugi::xml_node move : result.section("constraints").children("rsc_location")) {
+    if (!cib::tree::has_mark(move, cib::tree::Mark::kPromoted) ||
+        same_tree(move, cib::counterpart(live.section("constraints"), move)))
+      continue;
+    cib::tree::remove_marks(move);
+    cib::tree::add_mark(move);
+  }
+}
+
 // A three-way merge with the sides exchanged, so later changes stay and those in the way are conflicts.
 Result<cib::Document> reverted(const PastChange& change, const cib::Document& live) {
   const auto& [before, after] = change.sides;
@@ -141,6 +154,7 @@ Result<cib::Document> reverted(const PastChange& change, const cib::Document& li
     if (schema(live) != schema(after) && schema(live) != schema(before)) disputed.insert("validate-with");
     set_attr(result.root(), "validate-with", schema(before));
   }
+  renew_moves(live, result);
   if (disputed.empty()) return result;
   return fail(
       Errc::kConflict,

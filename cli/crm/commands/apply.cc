@@ -146,10 +146,10 @@ Result<void> keep_what_agents_wrote(Change& change, Remarks& remarks) {
   return {};
 }
 
-// Takes the marked moves out of what the file replaces or deletes. Returns them by id, unless the file has
-// the same.
-std::map<std::string, KeptMark> spare_marked_moves(const Configuration& live, WallTime now, PutObjects& put) {
-  std::map<std::string, KeptMark> spared;
+// Takes the marked moves out of what the file replaces or deletes. Returns the ids of those in which the file
+// differs, each with whether the file lacks it.
+std::map<std::string, bool> spare_marked_moves(const Configuration& live, WallTime now, PutObjects& put) {
+  std::map<std::string, bool> spared;
   std::vector<Object>& objects = put.read.objects;
   for (const pugi::xml_node move : marked_moves(live, now)) {
     const std::string id = object_id(move);
@@ -159,7 +159,7 @@ std::map<std::string, KeptMark> spare_marked_moves(const Configuration& live, Wa
     if (!is_lacking && same_definition(given->node(), move)) continue;
     if (!is_lacking) objects.erase(given);
     std::erase(put.replaced, id);
-    spared[id] = {"constraint " + id, fmt::format("crm resource clear {}", attr(move, "rsc")), is_lacking};
+    spared[id] = is_lacking;
   }
   return spared;
 }
@@ -188,7 +188,7 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
     const bool stays = !request.prune && !named.contains(replacement_key(object)) && is_foreign_set(object);
     (stays ? spared : put.replaced).push_back(replacement_key(object));
   }
-  std::map<std::string, KeptMark> moves;
+  std::map<std::string, bool> moves;
   if (!request.end_marked) moves = spare_marked_moves(Configuration(live.root()), shell.context().now(), put);
   auto change = prepare(shell, std::move(live), operation);
   if (!change || refuses(change->notes)) return change;
@@ -198,8 +198,11 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
     if (after.find(id)) remarks.kept.push_back("set of properties " + id);
   strip_nodes(after, objects, request.prune);
   if (!request.end_marked) remarks.marked = keep_marked_values(before, after);
-  for (const auto& [id, move] : moves)
-    if (after.find(id)) remarks.marked.push_back(move);
+  // A move follows its resource into a new container, and goes with a deleted one.
+  for (const auto& [id, is_lacking] : moves)
+    if (const pugi::xml_node move = after.find(id))
+      remarks.marked.push_back(
+          {"constraint " + id, fmt::format("crm resource clear {}", attr(move, "rsc")), is_lacking});
   if (!request.prune)
     std::ranges::move(keep_runtime_state(change->copy.base, after), std::back_inserter(remarks.kept));
   if (auto kept = keep_what_agents_wrote(*change, remarks); !kept) return fail(kept.error());

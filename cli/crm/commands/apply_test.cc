@@ -146,12 +146,21 @@ TEST_F(ApplyTest, AMarkDoesNotStandForAValueThatWasWrittenLater) {
   expect_ended("a backup with marks");
 }
 
+TEST_F(ApplyTest, AMemberThatWasStartedInAStoppedGroupKeepsRunning) {
+  apply(kFile);
+  for (const char* command : {"resource stop g", "resource start a"}) run_ok(command);
+  EXPECT_THAT(apply(kFile), HasSubstr("\nunchanged: "));
+  EXPECT_THAT(run_ok("configure show a"), HasSubstr("target-role=Started"));
+}
+
 TEST_F(ApplyTest, MembersInheritTheStopOfAGroupThatTheFileDissolves) {
   apply("property stonith-enabled=false\nprimitive a Dummy\nprimitive b Dummy\ngroup g a b\n");
   run_ok("resource stop g");
+  run_ok("resource ban g node2");
   const std::string renamed =
       "property stonith-enabled=false\nprimitive a Dummy\nprimitive b Dummy\ngroup h a b\n";
-  EXPECT_THAT(apply(renamed), HasSubstr("target-role of b; `crm resource start b` ends it"));
+  EXPECT_THAT(apply(renamed), testing::AllOf(HasSubstr("target-role of b; `crm resource start b` ends it"),
+                                             HasSubstr("`crm resource clear h` ends it")));
   EXPECT_THAT(run_ok("configure show a"), HasSubstr("target-role=Stopped"));
   EXPECT_THAT(apply(renamed), HasSubstr("\nunchanged: "));
 }

@@ -6,6 +6,7 @@
 
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
+#include "cib/tree/marks.h"
 #include "cli/crm/testing/cluster_test_support.h"
 #include "cli/tools.h"
 
@@ -231,6 +232,25 @@ TEST_F(SetValues, PacemakersToolsMarkOnlyTheMoveOfAPrimary) {
   EXPECT_THAT(cluster_.document.serialize(), Not(HasSubstr("systole-mark")));
   ok("crm_resource -r ss -M -N node2 --promoted");
   EXPECT_THAT(cluster_.document.serialize(), HasSubstr("systole-mark"));
+}
+
+TEST_F(SetValues, AMoveOfAPrimaryWarnsOfACopyThatDoesNotRunAndIsNewAfterAnUndo) {
+  crm("configure\nprimitive s Dummy\nclone ss s meta promotable=true\nnode node1 attributes master-s=5\n"
+      "node node2 attributes master-s=1\nnode node3 attributes standby=on\n");
+  settle();
+  EXPECT_THAT(crm("resource move ss node3"),
+              HasSubstr("ss does not run on node3. It is promoted there as soon as"));
+  EXPECT_THAT(crm("resource move ss node2"), Not(HasSubstr("does not run on")));
+  const auto move = [&] { return cluster_.document.section("constraints").child("rsc_location"); };
+  pugi::xml_document noted;
+  cib::tree::add_mark(noted.append_copy(move()), cib::tree::Mark::kPromoted);
+  ASSERT_TRUE(cluster_.session("root")->cib(
+      {.kind = cib::Op::Kind::kModify, .section = "constraints", .xml = cib::to_xml(noted.first_child())}));
+  ASSERT_TRUE(cib::tree::has_mark(move(), cib::tree::Mark::kPromoted));
+  crm("resource clear ss");
+  crm("configure undo");
+  EXPECT_TRUE(cib::tree::has_mark(move()));
+  EXPECT_FALSE(cib::tree::has_mark(move(), cib::tree::Mark::kPromoted));
 }
 
 TEST_F(SetValues, WaitingReportsWhatItHasStartedAndDoesNotRun) {
