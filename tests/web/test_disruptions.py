@@ -42,8 +42,8 @@ def show_a_roll(suite, user):
     browser, cluster = user.browser, user.console.cluster
     with suite.step("a roll is at the top of each page, with its turn and what it waits for"):
         set_roll(cluster, phase="emptying")
-        cluster.lab.exec("n2", "attrd_updater", "-n", "systole-roll", "-U", words(phase="emptying", waits_for="app still runs on n2"),
-                         check=True)
+        report = words(phase="emptying", waits_for="app still runs on n2")
+        cluster.lab.exec("n2", "attrd_updater", "-n", "systole-roll", "-U", report, check=True)
         for text in ("A roll is under way", "n2 (2 of 3) is being emptied", "because app still runs on n2", "n3: done"):
             browser.find(f"{BANNER} .notice.info", text)
         expect(not browser.visible(f"{BANNER} button"), browser.page_text())
@@ -67,6 +67,7 @@ def show_a_roll(suite, user):
         inspect_page(browser, "roll-halted")
         browser.click(f"{BANNER} button", "Resume the roll")
         browser.find(".transition", "goes on with the same command")
+        browser.find("dialog .notice.warn", "accepts the failures so far")
         picture(browser, "roll-resume")
         user.confirm("crm cluster roll --resume")
         browser.find(BANNER, "A roll is under way")

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
 namespace systole::web {
 namespace {
@@ -52,10 +53,13 @@ crm::Assessment visible_part(crm::Assessment assessment, const Sight& sight, Mas
     finding.remedy = sight.is_revealing(finding.remedy) ? "" : mask.text(std::move(finding.remedy));
   };
   std::erase_if(assessment.findings, [&](const cli::Finding& finding) {
-    return tells_too_much(finding) &&
-           (finding.grade != Grade::kWrong || is_hidden(finding) || !sight.sees_states());
+    return tells_too_much(finding) && (finding.grade != Grade::kWrong || !sight.sees_states());
   });
   std::ranges::for_each(assessment.findings, censor);
+  // The harms to hidden services now read alike, and their number is not the user's to know.
+  std::set<std::string> told;
+  std::erase_if(assessment.findings,
+                [&](const cli::Finding& finding) { return !told.insert(finding.text).second; });
   if (assessment.refusal) censor(*assessment.refusal);
   for (crm::PowerReading& reading : assessment.power) {
     const bool hidden = sight.hides(reading.device);

@@ -111,6 +111,16 @@ TEST_F(WebDisruptionTest, HarmsAreTheFirstWarnings) {
       })));
 }
 
+TEST_F(WebDisruptionTest, TheHarmToHiddenServicesIsToldOnceAndWithoutNames) {
+  crm("configure\nprimitive payroll Dummy\nprimitive ledger Dummy\norder o Mandatory: web payroll ledger\n");
+  settle();
+  become_dave("deny ref:payroll deny ref:ledger deny ref:o read cib write ref:web");
+  const Json harms = preview({{"action", "stop"}, {"resource", "web"}})["harms"];
+  ASSERT_EQ(harms.size(), 1U);
+  EXPECT_EQ(harms[0]["text"], "a service may be down after this change");
+  EXPECT_THAT(sent_, Not(testing::AnyOf(HasSubstr("payroll"), HasSubstr("ledger"))));
+}
+
 TEST_F(WebDisruptionTest, AMoveThatCannotStartIsRefusedUnlessItMayStop) {
   const Json earlier = preview(move_);
   lose_node3();

@@ -125,10 +125,11 @@ export function fixAction({ label, request, form, resource }: Fix): MenuItem {
   if (!request) return { label, run: () => (form === "edit" ? go("edit", { id: resource }) : go("create", { class: "stonith" })) };
   if (request.action === "expect-votes" || request.action === "start-without") return goOnWithout(label, request);
   if (request.action === "resume-roll") {
-    const outlook =
-      "The roll goes on with the same command, and empties the remaining nodes in turn. " +
-      "To correct the command, root runs: crm cluster roll --resume --run COMMAND";
-    return item(label, label, request, { verb: "Resume", outlook });
+    const danger =
+      "This accepts the failures so far, and the next node gets the same command. If the update is bad, do not resume here. " +
+      "Correct it as root: crm cluster roll --resume --run COMMAND";
+    const outlook = "The roll goes on with the same command, and empties the remaining nodes in turn.";
+    return item(label, label, request, { verb: "Resume", danger, outlook });
   }
   if (request.action === "abandon-roll") {
     const danger = "The remaining nodes get no turn. A command or a reboot that is under way is not interrupted.";
