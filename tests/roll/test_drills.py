@@ -190,5 +190,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, strict_verdicts, slow_device, database)
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, strict_verdicts,
+                 slow_device, database)
     main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))

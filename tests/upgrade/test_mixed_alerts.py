@@ -18,7 +18,8 @@ def mixed(suite: Suite) -> None:
         cluster, log = Cluster(lab, every=0.2), pathlib.Path(lab.shared("alerts"))
 
         def told(*wanted: str) -> None:
-            wait_for(lambda: tuple(re.findall(r"(\w+) \(resource\): .*?db (?:should|is down)", log.read_text())) == wanted, PATIENCE,
+            wait_for(lambda: tuple(re.findall(r"(\w+) \(resource\): .*?db (?:should|is down)", log.read_text())) == wanted,
+                     PATIENCE,
                      "the alert", 0.2, log.read_text)
 
         def restart(node: str, previous: bool) -> None:
