@@ -31,6 +31,16 @@ bool is_monitor(pugi::xml_node op) {
   return std::string_view(op.attribute("operation").value()) == "monitor";
 }
 
+// The status does not list such a probe as a failure. An OCF agent's own "not installed" does not count,
+// because it may only miss a file on storage that another node has mounted.
+bool lacks_agent(pugi::xml_node op) {
+  constexpr int kAgentNotInstalled = 7;  // An op-status.
+  const std::string_view standard = op.parent().attribute("class").value();
+  return is_monitor(op) && op.attribute("interval").as_llong() == 0 && standard != "stonith" &&
+         op.attribute("rc-code").as_int() == ocf::kNotInstalled &&
+         (standard != "ocf" || op.attribute("op-status").as_int() == kAgentNotInstalled);
+}
+
 // The node itself, or the member on which its guest runs.
 std::string member_of(const pengine::ClusterStatus& status, const std::string& node) {
   const auto found = std::ranges::find(status.nodes, node, &pengine::NodeStatus::name);
@@ -145,6 +155,15 @@ std::vector<Failure> failures_of(const cib::Document& document, const pengine::C
                               ? fmt::format("{}/{}/{}", op.node, op.key, op.rc)
                               : fmt::format("{}/{}/{}/{}", op.node, op.key, op.call, op.last_change),
                           member_of(status, op.node), failure_sentence(op)});
+  for (const pengine::NodeStatus& node : status.nodes)
+    for (const pugi::xml_node history : history_on(document, node.name).children()) {
+      const char* id = history.attribute("id").value();
+      if (history.find_child(lacks_agent))
+        failures.push_back({fmt::format("{}/{}_monitor_0/{}", node.name, id, ocf::kNotInstalled),
+                            member_of(status, node.name),
+                            cli::printable(fmt::format("the agent or unit of {} is no longer installed on {}",
+                                                       id, node.name))});
+    }
   return failures;
 }
 

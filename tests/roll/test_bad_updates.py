@@ -89,6 +89,24 @@ def crashing_node(suite):
         expect(updated(site) == ["n2"], updated(site))
 
 
+def crippled_nodes(suite):
+    with bed(suite, 3) as site:
+        site.serve(*STICKY)
+        with suite.step("an update that removes a service's script halts the roll at an idle node"):
+            site.forget()
+            site.says("n1", roll("mv /etc/init.d/httpd /srv/"), "server is no longer installed on", code=1)
+            expect(len(updated(site)) == 1, updated(site))
+            site.says("n1", roll("test ! -e /srv/httpd || mv /srv/httpd /etc/init.d/", "--resume"), "the roll is complete")
+            site.wait_clean()
+        with suite.step("a node that comes back only after the roll was overdue halts it"):
+            site.forget()
+            site.says("n1", roll('echo "totem {" >>/etc/corosync/corosync.conf', "--timeout 15s"), "overdue", code=1)
+            [node] = updated(site)
+            site.says(node, "sed -i '$d' /etc/corosync/corosync.conf")
+            wait_for(lambda: "came back only after" in json.dumps(site.roll("n1")), PATIENCE, "the halt")
+            expect(updated(site) == [node], updated(site))
+
+
 def excused_service(suite):
     with bed(suite, 2) as site:
         with_flagged(site, "primitive dns1 ocf:trial:Flagged op monitor interval=5s", "location only1 dns1 -inf: n2",
@@ -186,5 +204,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = dying_service, rare_monitors, crashing_node, excused_service, failing_promotion, second_copy, missing_vote
+    SCENARIOS = (dying_service, rare_monitors, crashing_node, crippled_nodes, excused_service, failing_promotion, second_copy,
+                 missing_vote)
     main("roll-updates", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

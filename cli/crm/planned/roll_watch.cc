@@ -111,6 +111,10 @@ void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& stat
   if (!open_.empty()) facts.unproven = std::ranges::max(open_, {}, &Proof::due).text();
 
   if (record.phase == Phase::kAway && job_.has_left) note_strays(seen.document, status, record);
+  // A person has probably repaired the node, and the next one would get the same update.
+  if (record.phase == Phase::kAway && facts.work_done && record.halted.empty() && record.overdue(facts.now) &&
+      job_.trouble.empty())
+    job_.trouble = cli::printable(record.node() + " came back only after the roll was overdue");
   if (std::ranges::count(tolerance.ignored, Kind::kBadUpdate) == 0) facts.trouble = job_.trouble;
 }
 
