@@ -69,11 +69,9 @@ std::vector<PowerReading> readings_of(const ipc::FenceCheck& check) {
 }
 
 void read_power(cli::Session& session, const std::vector<ConfirmOff>& nodes, Assessment& assessment) {
-  constexpr Seconds kForEachNode{4};
-  const Time end = std::chrono::steady_clock::now() + 2 * kForEachNode;
+  constexpr Milliseconds kForOne{4000}, kLeastForOne{2000};
   for (const ConfirmOff& off : nodes) {
-    Result<ipc::FenceCheck> check = fail(Errc::kTimeout, "the other nodes' devices have taken too long");
-    if (std::chrono::steady_clock::now() < end) check = cli::read_power(session, off.node, kForEachNode);
+    const auto check = cli::read_power(session, off.node, nodes.size() <= 2 ? kForOne : kLeastForOne);
     if (!check) {
       assessment.findings.push_back({cli::Finding::Grade::kNote, "fencing",
                                      cli::printable(fmt::format("It is not known whether {} has power: {}",

@@ -16,7 +16,7 @@ const char* activity_of(const cib::roll::Record& record) {
     case kEmptying:
       return "is being emptied";
     case kAway:
-      if (!record.halted.empty()) return "is back, and stays in standby";
+      if (!record.halted.empty()) return record.holds_standby ? "is back, and stays in standby" : "is back";
       if (record.reboots) return record.runs_command ? "runs the command and reboots" : "reboots";
       return record.runs_command ? "runs the command" : "restarts the cluster";
     case kFailed:

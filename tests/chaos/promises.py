@@ -110,6 +110,9 @@ def needless_warnings(contact: Contact) -> Found:
     for deed in contact.deeds:
         if deed.stopped and _faultless(contact, deed.end) and _alone(contact, deed):
             yield deed.end, f"'{deed}' announced an outage of {' and '.join(sorted(deed.stopped))} in a whole cluster"
+        asked = {deed.node} if deed.chore in (Chore.FENCE, Chore.DRILL) else set()
+        if deed.fenced - asked and _faultless(contact, deed.end) and _alone(contact, deed):
+            yield deed.end, f"'{deed}' announced a fencing of {' and '.join(sorted(deed.fenced - asked))} in a whole cluster"
 
 
 def _departures(contact: Contact, roll: Deed) -> list[Blow]:

@@ -228,7 +228,7 @@ def unalerted_outages(shape: Shape, records: list[Record]) -> Lies:
     told = incidents(records)
     for outage in outages(shape, records):
         own = [each for each in told if each.kind in BLIND_KINDS or tells_of(outage, each.kind, each.subject)
-               or outage.service in map(service_of, each.affects)]
+               or (outage.service in map(service_of, each.affects) and outage.begin <= each.first("begin") + SLACK)]
         latest = max(outage.begin, outage.withheld, 0) + LONG_OUTAGE
         due = [each.time for each in answers(records) if unexcused(outage, records, each.time - ALERTING, each.time)]
         for time in due + [latest] * (latest < min(outage.end, records[-1].time)):

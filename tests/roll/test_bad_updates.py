@@ -96,6 +96,8 @@ def crippled_nodes(suite):
             site.forget()
             site.says("n1", roll("mv /etc/init.d/httpd /srv/"), "server is no longer installed on", code=1)
             expect(len(updated(site)) == 1, updated(site))
+            site.says("n1", roll("true", "--resume"), "server is no longer installed on", code=1)
+            expect(len(set(updated(site))) == 1, updated(site))
             site.says("n1", roll("test ! -e /srv/httpd || mv /srv/httpd /etc/init.d/", "--resume"), "the roll is complete")
             site.wait_clean()
         with suite.step("a node that comes back only after the roll was overdue halts it"):
@@ -103,7 +105,7 @@ def crippled_nodes(suite):
             site.says("n1", roll('echo "totem {" >>/etc/corosync/corosync.conf', "--timeout 15s"), "overdue", code=1)
             [node] = updated(site)
             site.says(node, "sed -i '$d' /etc/corosync/corosync.conf")
-            wait_for(lambda: "came back only after" in json.dumps(site.roll("n1")), PATIENCE, "the halt")
+            wait_for(lambda: "was overdue before" in json.dumps(site.roll("n1")), PATIENCE, "the halt")
             expect(updated(site) == [node], updated(site))
 
 

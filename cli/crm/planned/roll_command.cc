@@ -249,7 +249,7 @@ Result<roll::Record> amend_roll(Shell& shell, const PlannedArguments& arguments)
     const roll::Correction correction = roll::corrected(*old, unix_now(shell));
     record = correction.record;
     job.repairs = std::max(job.repairs, correction.repairs);
-    job.damage = roll::damage_among(seen->objections);
+    std::ranges::move(roll::damage_among(seen->objections), std::back_inserter(job.damage));
     *present = job;
   }
   shell.info(cli::printable(

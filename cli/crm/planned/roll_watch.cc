@@ -56,10 +56,17 @@ Result<void> Watch::note_failures(cli::Session& session, const cib::Document& do
   const auto note = [&](const Failure& failure, bool counts) {
     if (has(job_.known_failures, failure.key)) return;
     job_.known_failures.push_back(failure.key);
-    if (counts && !accepts && job_.trouble.empty() && !awaits_repair(record, failure.member, is_own_turn))
-      job_.trouble = failure.text;
+    if (!counts || accepts || awaits_repair(record, failure.member, is_own_turn)) return;
+    add_once(job_.damage, failure.key);
+    if (job_.trouble.empty()) job_.trouble = failure.text;
   };
-  for (const Failure& failure : failures_of(document, status)) note(failure, true);
+  const bool is_repaired = is_own_turn && record.phase == Phase::kSyncing && record.turn < job_.repairs;
+  for (const Failure& failure : failures_of(document, status)) {
+    // A probe fails again with the same key if the corrected command has not repaired the node.
+    if (is_repaired && failure.member == record.node() && has(job_.damage, failure.key))
+      note({failure.key + "/again", failure.member, failure.text}, true);
+    note(failure, true);
+  }
   // A bad kernel leaves no failed action, and a fencing erases those that there were.
   const auto is_back = record.nodes.begin() + record.turn + (record.phase == Phase::kSyncing ? 1 : 0);
   for (const cli::FenceEvent& event : *fencings)
@@ -111,10 +118,10 @@ void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& stat
   if (!open_.empty()) facts.unproven = std::ranges::max(open_, {}, &Proof::due).text();
 
   if (record.phase == Phase::kAway && job_.has_left) note_strays(seen.document, status, record);
-  // A person has probably repaired the node, and the next one would get the same update.
+  // A person may have had to repair the node, and the next one would get the same update.
   if (record.phase == Phase::kAway && facts.work_done && record.halted.empty() && record.overdue(facts.now) &&
       job_.trouble.empty())
-    job_.trouble = cli::printable(record.node() + " came back only after the roll was overdue");
+    job_.trouble = cli::printable("the roll was overdue before " + record.node() + " was back in service");
   if (std::ranges::count(tolerance.ignored, Kind::kBadUpdate) == 0) facts.trouble = job_.trouble;
 }
 
