@@ -12,8 +12,8 @@ struct Scrutiny {
   bool deep = false;   // As for judge().
 };
 
-// All checks of a commit: judge(), the agents' validation, and remote nodes. Its effect on the services is for
-// assess().
+// All checks of a commit: judge(), the agents' validation, and remote nodes. Its effect on the services is
+// for assess().
 Notes review(Workspace& workspace, const cib::Document& live, const cib::Document& changed,
              Scrutiny scrutiny);
 

@@ -61,9 +61,9 @@ using Order = std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, 
 
 struct Change {
   WorkingCopy copy;
-  std::vector<Order> orders;  // Sent after the copy is committed.
-  Notes notes;                // With an error among them, the change must not be made.
-  Words moved = {};           // Resources that it stops only to start them elsewhere.
+  std::vector<Order> orders;     // Sent after the copy is committed.
+  Notes notes;                   // With an error among them, the change must not be made.
+  Words moved = {};              // Resources that it stops only to start them elsewhere.
   AgentsParts agent_state = {};  // Where the change would have put back an old state of an agent.
 
   Configuration configuration() const { return Configuration(copy.mine.root()); }

@@ -112,7 +112,7 @@ struct SetLevels {
 
 // Confirms that all missing members are off, and gives this partition quorum if it has none.
 struct StartWithout {
-  Words nodes;  // It may leave out those that are known to be off.
+  Words nodes;                // It may leave out those that are known to be off.
   bool ignore_power = false;  // Even if a fencing device says that one of them is on.
 };
 

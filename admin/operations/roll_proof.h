@@ -20,7 +20,7 @@ inline constexpr Seconds kLongestProof{60};
 struct Proof {
   std::string node, resource;  // The resource as the history names it.
   Seconds wait{};
-  std::int64_t due = 0;  // The Unix time at which that wait ends.
+  std::int64_t due = 0;       // The Unix time at which that wait ends.
   bool is_monitored = false;  // Otherwise nothing can be known, and the proof counts as given.
   bool is_given = false;
   std::vector<std::string> stale_monitors = {};  // The history's entries whose results are older than `due`.

@@ -39,7 +39,9 @@ class Consent : public ClusterShellTest {
 
   cli::Context answering_context() {
     cli::Context c = context({});
-    c.open = [this](const cli::SessionChoice&) { return std::make_unique<AnsweringSession>(cluster_, answer_); };
+    c.open = [this](const cli::SessionChoice&) {
+      return std::make_unique<AnsweringSession>(cluster_, answer_);
+    };
     return c;
   }
   // Runs the command as a script does, or as a person who gives this answer.
@@ -220,7 +222,8 @@ TEST_F(Consent, TheHostsThatStayAreAsked) {
   found.set_kind("disk-full");
   found.set_text("the disk is full");
   found.set_wrong(true);
-  EXPECT_THAT(warnings({.leaving = {"node1"}}, true), HasSubstr("node2 stays, and its health says: the disk is full"));
+  EXPECT_THAT(warnings({.leaving = {"node1"}}, true),
+              HasSubstr("node2 stays, and its health says: the disk is full"));
   EXPECT_EQ(warnings({.leaving = {"node2"}}, false), "");
   found.set_wrong(false);
   ipc::NodeAnswer& silent = *answer_->add_answers();

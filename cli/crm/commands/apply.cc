@@ -54,8 +54,8 @@ std::optional<ApplyRequest> parse_apply(const Words& args) {
 
 // What the difference of the objects does not tell.
 struct Remarks {
-  Words kept;                           // What stays although the file lacks it.
-  Words not_applied;                    // Agents' state that stays although the file has another value.
+  Words kept;         // What stays although the file lacks it.
+  Words not_applied;  // Agents' state that stays although the file has another value.
   std::vector<KeptMark> marked;
   std::vector<ObjectChange> reordered;  // Sections whose sets change their order.
 };

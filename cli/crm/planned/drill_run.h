@@ -11,8 +11,8 @@ namespace systole::crm::drill {
 struct Outcome {
   std::vector<Comparison> services = {};
   std::optional<std::vector<Comparison>> back = {};  // Nothing if the drill has not come to the return.
-  Words faults = {};  // What else went wrong: devices, actions, nodes.
-  bool lacks_node = false;  // The lost node has not come back in time.
+  Words faults = {};                                 // What else went wrong: devices, actions, nodes.
+  bool lacks_node = false;                           // The lost node has not come back in time.
 
   Words disagreements() const;  // The faults too.
   bool agrees() const { return disagreements().empty(); }

@@ -59,10 +59,10 @@ Result<void> Absence::launch() const {
 (set +e; cd /; HOME=/root /bin/sh -c "$1" 9>&-; code=$?
 findmnt -lno TARGET -t ext2,ext3,ext4,xfs,btrfs,vfat,zfs,f2fs,overlay | xargs -d '\n' sync -f / 2>/dev/null
 echo $code >"$3") </dev/null >>"$4" 2>&1 &)sh";
-  const auto ran = run_program(
-      {.words = {"/bin/sh", "-c", kScript, "sh", job_.command, file("lock"), file("status"), cib::roll::kCommandLog},
-       .capture = ProgramCall::Capture::kMerged,
-       .own_session = true});
+  const auto ran = run_program({.words = {"/bin/sh", "-c", kScript, "sh", job_.command, file("lock"),
+                                          file("status"), cib::roll::kCommandLog},
+                                .capture = ProgramCall::Capture::kMerged,
+                                .own_session = true});
   if (!ran) return fail(ran.error());
   if (ran->code != 0) return fail(Errc::kIo, "the command could not be started: {}", trimmed(ran->output));
   return {};

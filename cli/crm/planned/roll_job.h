@@ -30,7 +30,7 @@ struct Job {
   // What Watch has seen.
   bool knows_failures = false;
   std::vector<std::string> known_failures;
-  std::string trouble;                                   // Why the roll must halt.
+  std::string trouble;       // Why the roll must halt.
   bool told_strays = false;  // Those that the probes have found since the node left.
   std::vector<std::string> ran_before, promoted_before;  // Of the services that may stop.
 
