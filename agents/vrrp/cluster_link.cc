@@ -1,0 +1,105 @@
+#include "agents/vrrp/cluster_link.h"
+
+#include <thread>
+
+#include "base/paths.h"
+#include "cib/reading/nodes.h"
+#include "ipc/systole.pb.h"
+#include "pengine/analysis/cluster_status.h"
+
+namespace systole::agents::vrrp {
+namespace {
+
+constexpr Seconds kCallLimit{3};
+constexpr Milliseconds kShortestRest{10}, kLongestRest{500};
+constexpr std::chrono::microseconds kRestPerKilobyte{300};
+
+Attributes attributes_of(const cib::Document& document, const std::string& node) {
+  Attributes attributes;
+  for (const pugi::xml_node set : cib::node_state(document, node).child("transient_attributes").children())
+    for (const pugi::xml_node pair : set.children("nvpair"))
+      attributes.emplace(pair.attribute("name").value(), pair.attribute("value").value());
+  return attributes;
+}
+
+}  // namespace
+
+struct ClusterLink::Reading {
+  ipc::Status status;
+  cib::Document document;
+};
+
+Result<ipc::Response> ClusterLink::call(ipc::Request request) {
+  if (!client_) {
+    auto connected = ipc::Client::connect(paths_from_environment().socket(), "vrrp-notify");
+    if (!connected) return fail(connected.error());
+    client_ = std::move(*connected);
+  }
+  request.set_timeout_ms(static_cast<std::uint32_t>(to_ms(kCallLimit)));
+  auto answer = client_->call(std::move(request));
+  if (!answer) client_.reset();
+  return answer;
+}
+
+Result<ClusterLink::Reading> ClusterLink::read() {
+  ipc::Request status, query;
+  status.mutable_status();
+  query.mutable_cib()->set_kind(ipc::CibRequest::QUERY);
+  const auto answer = call(status);
+  if (!answer) return fail(answer.error());
+  if (!answer->status().synced()) return fail(Errc::kUnavailable, "the members do not agree on the CIB yet");
+  const auto whole = call(query);
+  if (!whole) return fail(whole.error());
+  auto document = cib::Document::parse(whole->text());
+  if (!document) return fail(document.error());
+  rest_ = std::clamp<Duration>(kRestPerKilobyte * (whole->text().size() >> 10), kShortestRest, kLongestRest);
+  return Reading{answer->status(), std::move(*document)};
+}
+
+Result<ClusterView> ClusterLink::next_view() {
+  if (std::exchange(subscribed_, false) && client_) {
+    std::this_thread::sleep_for(rest_);
+    auto event = client_->next_event(std::chrono::hours(1));
+    while (event) event = client_->next_event(Milliseconds(1));
+    if (event.error().code != Errc::kTimeout) return fail(event.error());
+  } else {
+    client_.reset();
+    ipc::Request subscription;
+    subscription.mutable_subscribe()->set_cib(true);
+    subscription.mutable_subscribe()->set_view(true);
+    if (const auto answer = call(subscription); !answer) return fail(answer.error());
+  }
+  const auto reading = read();
+  if (!reading) return fail(reading.error());
+  subscribed_ = true;
+  ClusterView view;
+  for (const ipc::Status::Member& node : reading->status.nodes()) {
+    if (node.name() == reading->status.local_node())
+      view.own = attributes_of(reading->document, node.name());
+    else if (node.member())
+      view.others[node.name()] = attributes_of(reading->document, node.name());
+  }
+  return view;
+}
+
+bool ClusterLink::is_leaving() {
+  const auto reading = read();
+  if (!reading) return false;
+  const auto nodes =
+      pengine::cluster_status(reading->document, local_time(std::chrono::system_clock::now())).nodes;
+  const auto own = std::ranges::find(nodes, reading->status.local_node(), &pengine::NodeStatus::name);
+  return own != nodes.end() && (own->standby || own->shutdown);
+}
+
+Result<void> ClusterLink::set(const std::string& name, const std::string& value, bool is_private) {
+  ipc::Request request;
+  ipc::AttributeRequest& attribute = *request.mutable_attribute();
+  attribute.set_kind(value.empty() ? ipc::AttributeRequest::DELETE : ipc::AttributeRequest::SET);
+  attribute.set_name(name);
+  attribute.set_value(value);
+  attribute.set_is_private(is_private);
+  const auto answer = call(request);
+  return answer || answer.error().code == Errc::kNotFound ? Result<void>() : fail(answer.error());
+}
+
+}  // namespace systole::agents::vrrp

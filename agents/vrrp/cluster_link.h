@@ -1,0 +1,40 @@
+// A connection of the keeper to this node's daemon. It blocks, so each thread has its own.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "ipc/client.h"
+
+namespace systole::agents::vrrp {
+
+using Attributes = std::map<std::string, std::string>;
+
+// The transient attributes of the members.
+struct ClusterView {
+  Attributes own;
+  std::map<std::string, Attributes> others;
+};
+
+class ClusterLink {
+ public:
+  // The first call returns at once, and so does the first after an error. Later ones wait for a change.
+  Result<ClusterView> next_view();
+  // Whether this node is in standby or is shutting down. False if the daemon does not say.
+  bool is_leaving();
+  // An empty value deletes it.
+  Result<void> set(const std::string& name, const std::string& value, bool is_private);
+
+ private:
+  struct Reading;
+  Result<Reading> read();
+  Result<ipc::Response> call(ipc::Request request);
+
+  std::optional<ipc::Client> client_;
+  bool subscribed_ = false;
+  Duration rest_{};  // Reading a large CIB at each change would keep a processor busy.
+};
+
+}  // namespace systole::agents::vrrp

@@ -1,0 +1,120 @@
+// systole-vrrp: the part of the agent vrrp-notify that talks to its keeper, and starts one if there is none.
+//
+//   systole-vrrp ACTION STATE_FILE
+//   systole-vrrp tracked NAME VALUE SOCKET...
+#include <fcntl.h>
+#include <sys/socket.h>
+
+#include <csignal>
+#include <span>
+
+#include "agents/ocf.h"
+#include "agents/vrrp/keeper.h"
+#include "base/os/descriptors.h"
+#include "base/os/local_socket.h"
+#include "base/text.h"
+
+namespace systole::agents::vrrp {
+namespace {
+
+constexpr Seconds kActionWaits{6}, kTrackerWaits{2};
+
+Environment own_environment() {
+  Environment environment;
+  for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
+  return environment;
+}
+
+// Nothing if the keeper has ended or hangs.
+std::optional<std::string> ask(const Fd& keeper, const std::string& action, const Environment& environment) {
+  std::string request = action + '\0';
+  for (const std::string& entry : environment) request += entry + '\0';
+  send_all(keeper.get(), request);
+  return receive_all(keeper.get());
+}
+
+void kill_keeper(const Fd& keeper) {
+  ucred process{};
+  socklen_t size = sizeof process;
+  if (::getsockopt(keeper.get(), SOL_SOCKET, SO_PEERCRED, &process, &size) == 0 && process.pid > 1)
+    ::kill(process.pid, SIGKILL);
+}
+
+// The child listens itself, so that the socket tells its process id. The parent returns once it does.
+Result<void> start_keeper(const std::string& state_file, const Settings& settings) {
+  std::array<int, 2> ends{};
+  const pid_t child = ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? ::fork() : -1;
+  if (child < 0) return fail(Errc::kIo, "cannot start the keeper: {}", std::strerror(errno));
+  const Fd from_child(ends[0]);
+  Fd to_parent(ends[1]);
+  if (child > 0) {
+    to_parent.reset();
+    const std::string error = receive_all(from_child.get()).value_or("");
+    return error.empty() ? Result<void>() : fail(Errc::kIo, "{}", error);
+  }
+  auto listener = listen_at(socket_beside(state_file));
+  if (!listener) {
+    send_all(to_parent.get(), listener.error().message);
+    ::_exit(1);
+  }
+  const int nothing = ::open("/dev/null", O_RDWR);
+  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
+  if (::setsid() < 0 || ::chdir("/") != 0 || !close_descriptors_but(listener->get(), STDERR_FILENO + 1))
+    ::_exit(1);
+  run_keeper(std::move(*listener), state_file, settings, own_environment());
+}
+
+Ocf refuse(Ocf code, std::string_view reason) {
+  exit_reason(reason);
+  return code;
+}
+
+Ocf act(const std::string& action, const std::string& state_file) {
+  const Environment environment = own_environment();
+  const auto settings = settings_in(environment);
+  if (!settings && is_one_of(action, "validate-all start reload-agent"))
+    return refuse(Ocf::kNotConfigured, settings.error().message);
+  if (action == "validate-all") return Ocf::kSuccess;
+  // A keeper that hangs or has died is replaced. The next one goes on from the state file.
+  for (const bool is_new : {false, true}) {
+    if (is_new) {
+      ::unlink(socket_beside(state_file).c_str());
+      if (action == "release") return Ocf::kSuccess;
+      if (!settings && action == "stop")
+        return ::unlink(state_file.c_str()) == 0 ? Ocf::kSuccess : Ocf::kGeneric;
+      const auto started =
+          settings.and_then([&](const Settings& valid) { return start_keeper(state_file, valid); });
+      if (!started) return refuse(Ocf::kGeneric, started.error().message);
+    }
+    const auto keeper = connect_to(socket_beside(state_file), kActionWaits);
+    if (!keeper) continue;
+    if (const auto code = number_from<int>(ask(*keeper, action, environment).value_or(""))) {
+      if (static_cast<Ocf>(*code) == Ocf::kGeneric)
+        exit_reason(fmt::format("the state file {} cannot be changed", state_file));
+      return static_cast<Ocf>(*code);
+    }
+    kill_keeper(*keeper);
+  }
+  return refuse(Ocf::kGeneric, "the keeper does not answer");
+}
+
+Ocf run(std::span<char*> words) {
+  if (words.size() >= 3 && std::string_view(words[0]) == "tracked") {
+    const Environment result{fmt::format("{}={}", kTrackedName, words[1]),
+                             fmt::format("{}={}", kTrackedValue, words[2])};
+    for (const char* socket : words.subspan(3))
+      if (const auto keeper = connect_to(socket, kTrackerWaits)) ask(*keeper, "tracked", result);
+    return Ocf::kSuccess;
+  }
+  if (words.size() != 2)
+    return refuse(Ocf::kInvalidArguments, "only the agent ocf:systole:vrrp-notify runs this program");
+  return act(words[0], words[1]);
+}
+
+}  // namespace
+}  // namespace systole::agents::vrrp
+
+int main(int argc, char** argv) {
+  return static_cast<int>(
+      systole::agents::vrrp::run(std::span(argv, static_cast<std::size_t>(argc)).subspan(1)));
+}
