@@ -27,6 +27,17 @@ Attributes attributes_of(const cib::Document& document, const std::string& node)
 struct ClusterLink::Reading {
   ipc::Status status;
   cib::Document document;
+
+  ClusterView view() const {
+    ClusterView view;
+    for (const ipc::Status::Member& node : status.nodes()) {
+      if (node.name() == status.local_node())
+        view.own = attributes_of(document, node.name());
+      else if (node.member())
+        view.others[node.name()] = attributes_of(document, node.name());
+    }
+    return view;
+  }
 };
 
 Result<ipc::Response> ClusterLink::call(ipc::Request request) {
@@ -72,23 +83,16 @@ Result<ClusterView> ClusterLink::next_view() {
   const auto reading = read();
   if (!reading) return fail(reading.error());
   subscribed_ = true;
-  ClusterView view;
-  for (const ipc::Status::Member& node : reading->status.nodes()) {
-    if (node.name() == reading->status.local_node())
-      view.own = attributes_of(reading->document, node.name());
-    else if (node.member())
-      view.others[node.name()] = attributes_of(reading->document, node.name());
-  }
-  return view;
+  return reading->view();
 }
 
-bool ClusterLink::is_leaving() {
+ClusterLink::Glance ClusterLink::glance() {
   const auto reading = read();
-  if (!reading) return false;
+  if (!reading) return {};
   const auto nodes =
       pengine::cluster_status(reading->document, local_time(std::chrono::system_clock::now())).nodes;
   const auto own = std::ranges::find(nodes, reading->status.local_node(), &pengine::NodeStatus::name);
-  return own != nodes.end() && (own->standby || own->shutdown);
+  return {reading->view(), own != nodes.end() && (own->standby || own->shutdown)};
 }
 
 Result<void> ClusterLink::set(const std::string& name, const std::string& value, bool is_private) {

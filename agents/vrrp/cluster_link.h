@@ -22,8 +22,12 @@ class ClusterLink {
  public:
   // The first call returns at once, and so does the first after an error. Later ones wait for a change.
   Result<ClusterView> next_view();
-  // Whether this node is in standby or is shutting down. False if the daemon does not say.
-  bool is_leaving();
+  struct Glance {
+    ClusterView view;
+    bool is_leaving = false;  // This node is in standby or is shutting down.
+  };
+  // Empty if the daemon does not answer.
+  Glance glance();
   // An empty value deletes it.
   Result<void> set(const std::string& name, const std::string& value, bool is_private);
 

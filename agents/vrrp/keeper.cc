@@ -42,6 +42,16 @@ Tracked tracked_in(const Attributes& attributes, const Settings& settings) {
   return tracked;
 }
 
+std::map<std::string, Peer> peers_in(const ClusterView& view, const Settings& settings) {
+  std::map<std::string, Peer> peers;
+  for (const auto& [node, attributes] : view.others) {
+    peers[node] = {state_from(value_in(attributes, settings.name + "-state")),
+                   attributes.contains(settings.name + "-script"), tracked_in(attributes, settings),
+                   value_in(attributes, settings.name + "-yielded")};
+  }
+  return peers;
+}
+
 // Empty if all are up.
 Result<std::string> link_fault(const std::vector<std::string>& interfaces) {
   if (interfaces.empty()) return "";
@@ -152,14 +162,10 @@ class Keeper {
 
   // A tracker tells its result before the CIB has it, so only a change in the CIB is news.
   void take_view() {
+    if (!view_) return;
     const Settings& settings = router_.settings();
-    std::map<std::string, Peer> peers;
-    for (const auto& [node, attributes] : view_.others) {
-      peers[node] = {state_from(value_in(attributes, settings.name + "-state")),
-                     attributes.contains(settings.name + "-script"), tracked_in(attributes, settings)};
-    }
-    router_.see(peers);
-    const Tracked before = std::exchange(tracked_in_cib_, tracked_in(view_.own, settings));
+    router_.see(peers_in(*view_, settings));
+    const Tracked before = std::exchange(tracked_in_cib_, tracked_in(view_->own, settings));
     for (const auto& [name, value] : tracked_in_cib_)
       if (!before.contains(name) || before.at(name) != value) router_.track(name, value, now());
   }
@@ -175,7 +181,7 @@ class Keeper {
       view_ = std::move(*view);
       // The cluster forgets the attributes of a node that it has lost.
       for (auto& [name, value] : written_)
-        if (value != value_in(view_.own, name)) value.reset();
+        if (value != value_in(view_->own, name)) value.reset();
       take_view();
       step();
     }
@@ -191,7 +197,8 @@ class Keeper {
                                       : router_.may_hold() ? "1"
                                                            : "0"},
                                {name + "-reason", stopped ? "" : link_fault_},
-                               {name + "-state", name_of(router_.state())}};
+                               {name + "-state", name_of(router_.state())},
+                               {name + "-yielded", yielded_}};
     all.insert(scripts_.is_idle() ? all.end() : all.begin() + 1,
                {name + "-script", scripts_.is_idle() ? "" : "1"});
     return all;
@@ -219,9 +226,11 @@ class Keeper {
         changed_.wait(lock, [this] { return unpublished().has_value(); });
         continue;
       }
+      const std::string& name = router_.settings().name;
+      const bool is_private = next->name == name + "-script" || next->name == name + "-yielded";
       is_writing_ = true;
       lock.unlock();
-      const auto done = cluster.set(next->name, next->value, next->name.ends_with("-script"));
+      const auto done = cluster.set(next->name, next->value, is_private);
       if (!done) std::this_thread::sleep_for(kRetry);
       lock.lock();
       is_writing_ = false;
@@ -295,9 +304,18 @@ class Keeper {
     return Ocf::kSuccess;
   }
 
+  // A split ends within milliseconds, so the winner may never see this node as MASTER. It is told instead.
+  void demote(const ClusterLink::Glance& glance) {
+    const auto is_master = [](const auto& peer) { return peer.second.state == State::kMaster; };
+    if (router_.state() == State::kMaster &&
+        std::ranges::any_of(peers_in(glance.view, router_.settings()), is_master))
+      yielded_ = std::to_string(std::chrono::system_clock::now().time_since_epoch().count());
+    router_.demote(glance.is_leaving, now());
+  }
+
   // Nothing: this keeper is ending, and the action needs a new one.
   std::optional<Ocf> act(const std::string& action, Environment environment) {
-    const bool stop_follows = action == "demote" && ClusterLink().is_leaving();
+    const auto glance = action == "demote" ? ClusterLink().glance() : ClusterLink::Glance();
     const bool probes = leading_number<int>(variable_in(environment, "OCF_RESKEY_CRM_meta_interval")) == 0;
     Lock lock(mutex_);
     if (has_ended_) return std::nullopt;
@@ -308,7 +326,7 @@ class Keeper {
     if (action == "stop") return stop(lock);
     if (ends_at_) return Ocf::kNotRunning;
     if (action == "promote") router_.promote();
-    if (action == "demote") router_.demote(stop_follows, now());
+    if (action == "demote") demote(glance);
     // A probe may be the first after the cluster has forgotten the attributes, and the addresses depend on
     // them.
     if (action == "monitor" && probes)
@@ -334,7 +352,8 @@ class Keeper {
   Router router_;
   ScriptQueue scripts_;
   std::string link_fault_;
-  ClusterView view_;
+  std::optional<ClusterView> view_;
+  std::string yielded_;
   Tracked tracked_in_cib_;
   std::map<std::string, std::optional<std::string>> written_;  // Nothing: the CIB may have another value.
   bool is_writing_ = false;

@@ -59,6 +59,8 @@ void Router::track(const std::string& attribute, int value, Time now) {
 // itself ends the listening.
 void Router::see(const std::map<std::string, Peer>& members) {
   std::map<std::string, Peer> next = members;
+  const bool is_first = !yielded_;
+  if (is_first) yielded_.emplace();
   for (auto& [node, peer] : next) {
     const Peer before = peers_[node];
     if (!peer.state) peer.state = before.state;
@@ -68,8 +70,8 @@ void Router::see(const std::map<std::string, Peer>& members) {
       return tracked.at(old.first) < old.second;
     };
     if (was_master && (!is_master || std::ranges::any_of(before.tracked, has_fallen))) listens_since_.reset();
-    if (is_master && !was_master && state_ == State::kMaster && promoted_) rivals_.insert(node);
-    if (!is_master && rivals_.erase(node) > 0) outlasted_rival_ = true;
+    if (!peer.yielded.empty() && std::exchange((*yielded_)[node], peer.yielded) != peer.yielded && !is_first)
+      outlasted_rival_ = true;
   }
   peers_ = std::move(next);
 }
@@ -108,13 +110,12 @@ std::vector<Change> Router::advance(Time now) {
     const bool listens = state_ == State::kFault || (state_ == State::kInit && !promoted_);
     listens_since_ = due == State::kBackup && listens ? std::optional(now) : std::nullopt;
     awaits_stop_until_.reset();
-    rivals_.clear();
     outlasted_rival_ = false;
     // keepalived's first script gets the priority without the weights.
     changes.push_back({due, state_ == State::kInit ? settings_.priority : priority_with(tracked_)});
     state_ = due;
   }
-  if (std::exchange(outlasted_rival_, false) && promoted_)
+  if (std::exchange(outlasted_rival_, false) && state_ == State::kMaster && promoted_)
     changes.push_back({State::kMaster, priority_with(tracked_), true});
   return changes;
 }

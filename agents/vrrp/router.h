@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 
 #include "agents/vrrp/settings.h"
 
@@ -20,6 +19,7 @@ struct Peer {
   std::optional<State> state;  // Nothing: it has not published one since it joined.
   bool runs_script = false;
   Tracked tracked;
+  std::string yielded = {};  // It changes whenever the node gives way to a second MASTER.
 };
 
 // A node has entered `state`, or has stayed MASTER while a rival gave way.
@@ -68,7 +68,8 @@ class Router {
   bool promoted_, links_up_ = true, stops_ = false, outlasted_rival_ = false;
   Tracked tracked_;
   std::map<std::string, Peer> peers_;
-  std::set<std::string> rivals_;  // They have turned out to be MASTER while this node was.
+  std::optional<std::map<std::string, std::string>>
+      yielded_;  // Also of absent nodes. Nothing: none seen yet.
 };
 
 }  // namespace systole::agents::vrrp

@@ -30,8 +30,8 @@ class RouterTest : public testing::Test {
     router_.track(attribute, value, now_);
     return after({});
   }
-  std::string see(std::optional<State> state, Tracked tracked = {}) {
-    router_.see({{"n2", {state, false, std::move(tracked)}}});
+  std::string see(std::optional<State> state, Tracked tracked = {}, std::string yielded = "") {
+    router_.see({{"n2", {state, false, std::move(tracked), std::move(yielded)}}});
     return after({});
   }
   void become_backup() {
@@ -152,15 +152,16 @@ TEST_F(RouterTest, AStopThatDoesNotComeLeavesABackup) {
 }
 
 TEST_F(RouterTest, OnlyTheWinnerOfAHealedSplitHearsOfTheRival) {
-  see(kMaster);
   become_master();
-  EXPECT_EQ(see(kBackup), "") << "an ordinary handover is no split";
-  EXPECT_EQ(see(kMaster), "");
-  EXPECT_EQ(see(kBackup), "RIVAL");
-  see(kMaster);
+  EXPECT_EQ(see(kMaster, {}, "1"), "") << "that was before this keeper's time";
+  EXPECT_EQ(see(kBackup, {}, "1"), "") << "an ordinary handover is no split";
+  EXPECT_EQ(see(kBackup, {}, "2"), "RIVAL");
+  router_.see({});
+  EXPECT_EQ(see(kBackup), "");
+  EXPECT_EQ(see(kBackup, {}, "2"), "") << "the node has only published its attributes again";
   router_.demote(false, now_);
   EXPECT_EQ(after({}), "BACKUP");
-  EXPECT_EQ(see(kBackup), "");
+  EXPECT_EQ(see(kBackup, {}, "3"), "");
 }
 
 TEST_F(RouterTest, ANewKeeperRepeatsNoScript) {
