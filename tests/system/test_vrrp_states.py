@@ -1,0 +1,157 @@
+#!/usr/bin/env python3
+"""vrrp-notify with a name runs keepalived's scripts in keepalived's order. tests/keepalived compares the two."""
+import os
+import pathlib
+import time
+
+from harness import Cluster, expect, main, rewrite, wait_for
+
+ADDRESS, PATIENCE = "10.77.0.100", 60
+LISTENING = 3 * 0.5  # Without the skew time.
+NOTE = """#!/bin/sh
+echo "$(date +%s.%N) $(uname -n) $3" >>/run/lab/scripts
+while [ -e /srv/slow ]; do sleep 0.1; done
+"""
+RESOURCES = f"""
+property stonith-enabled=false
+primitive ip ocf:systole:IPaddr2 params ip={ADDRESS} nic=eth0 check_link_status=false op monitor interval=10s
+group db ip
+primitive check ocf:systole:vrrp-track params name=track-check script="test ! -e /srv/broken" op monitor interval=1s
+clone check-clone check meta priority=INFINITY
+primitive notify ocf:systole:vrrp-notify params name=vrrp-db advert_int=0.5 interfaces=eth0 fault_attributes=track-check \
+    notify=/srv/note notify_master_rx_lower_pri="/srv/note - - RIVAL" \
+    op monitor interval=3s role=Unpromoted op monitor interval=4s role=Promoted
+clone notify-clone notify meta promotable=true priority=INFINITY
+location needs-check db rule -inf: not_defined track-check or track-check eq 0
+location needs-vrrp db rule -inf: not_defined vrrp-db or vrrp-db eq 0
+location prefers-n1 db 150: n1
+location prefers-n2 db 100: n2
+colocation with-db inf: notify-clone:Promoted db
+order after-db Mandatory: db:start notify-clone:promote symmetrical=false
+"""
+
+
+class Pair:
+    def __init__(self, lab):
+        self.lab, self.cluster, self.seen = lab, Cluster(lab), 0
+        self.trace = pathlib.Path(lab.shared("scripts"))
+        self.trace.touch()
+        for node in lab.names:
+            lab.write(node, "/srv/note", NOTE, 0o755)
+
+    def news(self):
+        return [line.split() for line in self.trace.read_text().splitlines()[self.seen:]]
+
+    def states(self, node):
+        return " ".join(state for _, where, state in self.news() if where == node)
+
+    def rests(self, holder, n1="", n2=""):
+        """Waits for exactly these scripts, and returns when each began."""
+        def now():
+            return self.cluster.holders(ADDRESS), self.states("n1"), self.states("n2")
+        wanted = ([holder], n1, n2)
+        wait_for(lambda: now() == wanted, PATIENCE, wanted, 0.1, lambda: f"{now()}\n{self.cluster.text(holder)}")
+        self.cluster.idle(holder)
+        expect(now() == wanted, now())
+        news = self.news()
+        self.seen += len(news)
+        return {f"{node} {state}": float(began) for began, node, state in news}
+
+    def wait_ready(self, node):
+        wait_for(lambda: 'value="1"' in self.lab.exec(node, "attrd_updater", "-Q", "-n", "vrrp-db").stdout, PATIENCE,
+                 f"the end of {node}'s listening", 0.1)
+
+    def keeper(self, node):
+        """Its process id inside the node."""
+        return self.lab.exec(node, "pgrep", "-x", "systole-vrrp").stdout.strip()
+
+
+def faults(suite, lab, pair):
+    with suite.step("a failed check makes the holder FAULT, and its script does not delay the address"):
+        lab.write("n1", "/srv/slow", "")
+        lab.write("n1", "/srv/broken", "")
+        pair.rests("n2", n1="FAULT", n2="MASTER")
+        expect(lab.exec("n1", "pgrep", "-x", "note").stdout, "the script has ended")
+        os.unlink(lab.disk("n1", "/srv/slow"))
+    with suite.step("a recovered node is BACKUP and listens, and the old holder's script comes before its MASTER"):
+        os.unlink(lab.disk("n1", "/srv/broken"))
+        began = pair.rests("n1", n1="BACKUP MASTER", n2="BACKUP")
+        expect(began["n1 BACKUP"] + LISTENING < began["n2 BACKUP"] < began["n1 MASTER"], began)
+    with suite.step("a lost carrier is a FAULT before the other node takes over, and its return is a recovery"):
+        cable = lab.unplug("n1")
+        began = pair.rests("n2", n1="FAULT", n2="MASTER")
+        expect(began["n1 FAULT"] < began["n2 MASTER"], began)
+        lab.heal(cable)
+        pair.rests("n1", n1="BACKUP MASTER", n2="BACKUP")
+    with suite.step("after a split, the node that stays MASTER is told"):
+        cut = lab.cut("n1")
+        wait_for(lambda: pair.states("n2") == "MASTER", PATIENCE, "a second MASTER")
+        lab.heal(cut)
+        pair.rests("n1", n1="RIVAL", n2="MASTER BACKUP")
+
+
+def chores(suite, lab, pair):
+    with suite.step("a changed parameter runs no script"):
+        pair.cluster.crm("n1", "-w", "resource", "param", "notify", "set", "notify_stop", "true")
+        pair.rests("n1")
+    with suite.step("a keeper that is killed is replaced, and no script runs"):
+        for node in lab.names:
+            old = pair.keeper(node)
+            lab.exec(node, "kill", "-KILL", old, check=True)
+            wait_for(lambda node=node, old=old: pair.keeper(node) not in ("", old), PATIENCE, "a new keeper", 0.2)
+        pair.wait_ready("n2")
+        pair.rests("n1")
+    with suite.step("neither a refresh nor a restart of the daemons in a maintenance runs a script"):
+        pair.cluster.crm("n1", "-w", "resource", "refresh")
+        pair.rests("n1")
+        pair.cluster.load("n1", "property maintenance-mode=true")
+        for node in lab.names:
+            lab.stop(node)
+            lab.start(node)
+            pair.cluster.wait_online(*lab.names)
+        pair.cluster.load("n1", "property maintenance-mode=false")
+        pair.rests("n1")
+    with suite.step("a standby runs only STOP, and leaves no process"):
+        pair.cluster.crm("n2", "node", "standby", "n1")
+        pair.rests("n2", n1="STOP", n2="MASTER")
+        wait_for(lambda: not pair.keeper("n1"), PATIENCE, "the end of the keeper", 0.2)
+        pair.cluster.crm("n2", "node", "online", "n1")
+        pair.rests("n1", n1="BACKUP MASTER", n2="BACKUP")
+
+
+def slow_boot(suite, lab, pair):
+    with suite.step("without preemption, a node that boots behind a slow switch port leaves the holder alone"):
+        pair.cluster.load("n1", "rsc_defaults resource-stickiness=1000")
+        pair.cluster.crm("n1", "-w", "resource", "param", "notify", "set", "advert_int", "3")
+        lab.kill("n1")
+        pair.rests("n2", n2="MASTER")
+        port = lab.cut("n1")
+        lab.start("n1")
+        wait_for(lambda: pair.states("n1"), PATIENCE, "the first script of n1")
+        time.sleep(1)
+        lab.heal(port)
+        pair.cluster.wait_online("n1", "n2")
+        pair.wait_ready("n1")
+        pair.rests("n2", n1="BACKUP")
+
+
+def states(suite):
+    with suite.laboratory(2, two_node=True, start=False) as lab:
+        if lab.loopback:
+            return suite.skip("states", "the nodes have no namespaces of their own")
+        pair = Pair(lab)
+        with suite.step("both nodes are BACKUP first, and the preferred one listens before it is MASTER"):
+            rewrite(lab, lambda text: text.replace("two_node: 1", "two_node: 1\n    wait_for_all: 0"))
+            for node in lab.names:
+                lab.start(node)
+            pair.cluster.wait_online(*lab.names)
+            pair.cluster.load("n1", RESOURCES)
+            began = pair.rests("n1", n1="BACKUP MASTER", n2="BACKUP")
+            expect(began["n1 BACKUP"] + LISTENING < began["n1 MASTER"], began)
+        faults(suite, lab, pair)
+        chores(suite, lab, pair)
+        return slow_boot(suite, lab, pair)
+
+
+if __name__ == "__main__":
+    main("vrrp-states", states)
