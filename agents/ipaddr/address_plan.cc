@@ -71,6 +71,11 @@ Result<Found> by_route(const Wish& wish, const std::vector<Link>& links, const s
 
 }  // namespace
 
+bool is_macvlan_on(const Link& link, const Link& parent) {
+  return link.index != parent.index && link.macvlan_of_foreign == parent.macvlan_of_foreign &&
+         link.macvlan_of == (parent.macvlan_of != 0 ? parent.macvlan_of : parent.index);
+}
+
 Result<Placement> place(const Wish& wish, const std::vector<Link>& links, const std::vector<Route>& routes) {
   // "eth0:1" is the old way to write a label.
   const std::size_t colon = wish.nic.find(':');

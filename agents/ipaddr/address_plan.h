@@ -18,8 +18,13 @@ struct Link {
   bool loopback = false;
   bool ethernet = false;
   Mac mac{};
-  int macvlan_of = 0;  // For a macvlan, the index of the link below it.
+  int macvlan_of = 0;               // For a macvlan, the index of the link below it.
+  bool macvlan_of_foreign = false;  // That link is in another network namespace, as in a container.
 };
+
+// Whether `link` is what a macvlan becomes that is made on `parent`. Macvlans do not nest: if the parent is
+// one itself, the kernel puts the new one beside it.
+bool is_macvlan_on(const Link& link, const Link& parent);
 
 struct AddressEntry {
   int link = 0;

@@ -16,6 +16,19 @@ const std::vector<Route> kRoutes{{ip("0.0.0.0"), 0, 2, false, 0},     {ip("10.77
 
 Wish wish(const char* address) { return {ip(address), "", std::nullopt, "", ""}; }
 
+TEST(Macvlan, IsBesideAParentThatIsOneItself) {
+  const Link wire{.index = 2}, upper{.index = 5, .macvlan_of = 2}, made{.index = 6, .macvlan_of = 2};
+  EXPECT_TRUE(is_macvlan_on(made, wire));
+  EXPECT_TRUE(is_macvlan_on(made, upper));
+  EXPECT_FALSE(is_macvlan_on(upper, upper));
+  EXPECT_FALSE(is_macvlan_on(made, Link{.index = 3}));
+  EXPECT_FALSE(is_macvlan_on(Link{.index = 3}, wire));
+  // In a container, the index of the link below says nothing about the links here.
+  const Link given{.index = 7, .macvlan_of = 2, .macvlan_of_foreign = true};
+  EXPECT_FALSE(is_macvlan_on(given, wire));
+  EXPECT_TRUE(is_macvlan_on(Link{.index = 8, .macvlan_of = 2, .macvlan_of_foreign = true}, given));
+}
+
 TEST(Place, TakesInterfaceAndPrefixOfTheMostSpecificNetwork) {
   const auto low = place(wish("10.77.0.100"), kLinks, kRoutes);
   ASSERT_TRUE(low);

@@ -204,8 +204,9 @@ struct Holding {
 };
 
 bool is_virtual_link(const Settings& s, const Link& link, const std::vector<Link>& links) {
-  const auto parent = std::ranges::find(links, link.macvlan_of, &Link::index);
-  return s.virtual_mac && parent != links.end() && parent->name == s.virtual_mac->parent;
+  if (!s.virtual_mac) return false;
+  const auto parent = std::ranges::find(links, s.virtual_mac->parent, &Link::name);
+  return parent != links.end() && is_macvlan_on(link, *parent);
 }
 
 Result<Holding> look(Netlink& netlink, const Settings& s) {

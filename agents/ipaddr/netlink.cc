@@ -49,16 +49,21 @@ Link read_link(const nlmsghdr* message, const ifinfomsg* info) {
             info->ifi_type == ARPHRD_ETHER,
             {}};
   int below = 0;
+  bool foreign = false;
   const nlattr* kind = nullptr;
   attributes(message, info, [&](const nlattr* a) {
     if (nla_type(a) == IFLA_LINK) below = static_cast<int>(nla_get_u32(a));
+    if (nla_type(a) == IFLA_LINK_NETNSID) foreign = true;
     if (nla_type(a) == IFLA_LINKINFO)
       kind = nla_find(static_cast<const nlattr*>(nla_data(a)), nla_len(a), IFLA_INFO_KIND);
     if (nla_type(a) == IFLA_IFNAME) link.name = nla_get_string(a);
     if (nla_type(a) == IFLA_ADDRESS && nla_len(a) == std::ssize(link.mac))
       std::memcpy(link.mac.data(), nla_data(a), link.mac.size());
   });
-  if (kind != nullptr && nla_strcmp(kind, "macvlan") == 0) link.macvlan_of = below;
+  if (kind != nullptr && nla_strcmp(kind, "macvlan") == 0) {
+    link.macvlan_of = below;
+    link.macvlan_of_foreign = foreign;
+  }
   return link;
 }
 

@@ -49,7 +49,7 @@ Result<Link> find_macvlan(Netlink& netlink, const VirtualMac& wanted, bool any_m
   auto parent = link_named(netlink, wanted.parent);
   if (!parent) return parent;
   auto link = link_named(netlink, wanted.name);
-  if (!link || (link->macvlan_of == parent->index && (any_mac || link->mac == wanted.mac))) return link;
+  if (!link || (is_macvlan_on(*link, *parent) && (any_mac || link->mac == wanted.mac))) return link;
   return fail(Errc::kNotFound, "{} is another interface", wanted.name);
 }
 
@@ -116,15 +116,25 @@ class VirtualMacSettings : public balancer::Settings {
   bool stops_;  // A stop removes a link whose MAC was changed, and does not bring back one that was deleted.
 };
 
-std::vector<Setting> virtual_mac_needs(const VirtualMac& wanted, bool v6) {
+// The parent, and the link below it if it is a macvlan itself. Both receive the requests for the address.
+std::vector<std::string> links_that_hear(Netlink& netlink, const VirtualMac& wanted) {
+  std::vector<std::string> names{wanted.parent};
+  const std::vector<Link> links = netlink.links().value_or(std::vector<Link>());
+  const auto parent = std::ranges::find(links, wanted.parent, &Link::name);
+  for (const Link& link : links)
+    if (parent != links.end() && link.index == parent->macvlan_of && !parent->macvlan_of_foreign)
+      names.push_back(link.name);
+  return names;
+}
+
+std::vector<Setting> virtual_mac_needs(Netlink& netlink, const VirtualMac& wanted, bool v6) {
   std::vector<Setting> needs;
-  if (!v6) {
-    // The parent must neither answer for the address, nor name it as the sender of its own requests.
-    const std::string ignore = sysctl_of(4, wanted.parent, "arp_ignore");
-    const auto key = [&](const char* name) {
-      return std::string(kSysctlKey) + link_sysctl(4, wanted.parent, name);
-    };
-    needs = {{key("arp_ignore"), ignore == "2" || ignore == "8" ? ignore : "1"}, {key("arp_announce"), "2"}};
+  // They must neither answer for an IPv4 address, nor name it as the sender of their own requests.
+  for (const std::string& link : v6 ? std::vector<std::string>() : links_that_hear(netlink, wanted)) {
+    const std::string ignore = sysctl_of(4, link, "arp_ignore");
+    const auto key = [&](const char* name) { return std::string(kSysctlKey) + link_sysctl(4, link, name); };
+    needs.push_back({key("arp_ignore"), ignore == "2" || ignore == "8" ? ignore : "1"});
+    needs.push_back({key("arp_announce"), "2"});
   }
   needs.push_back(
       {fmt::format("macvlan {} {} {}", wanted.name, wanted.parent, to_string(wanted.mac)), "yes"});
@@ -158,7 +168,7 @@ Result<void> record_needs(Netlink& netlink, const VirtualMac& wanted, const Addr
   if (!ledger && !is_set) return fail(ledger.error());
   if (!ledger) say(ledger.error().message);
   const std::string owner = ledger_owner(wanted, address);
-  const std::vector<Setting> needs = virtual_mac_needs(wanted, address.v6);
+  const std::vector<Setting> needs = virtual_mac_needs(netlink, wanted, address.v6);
   VirtualMacSettings settings(netlink, false);
   if (ledger && ledger->in_force(owner) != needs) return ledger->claim(owner, needs, settings, ledger_log());
   // The ledger is not written again, so that a full disk does not fail a monitor.
