@@ -1,5 +1,6 @@
 #include "admin/checks/judge.h"
 
+#include "admin/checks/addresses.h"
 #include "admin/checks/metadata.h"
 #include "admin/checks/rule_dates.h"
 #include "admin/checks/shared_sets.h"
@@ -151,11 +152,13 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
     if (note.severity == Severity::kRefusal) note.severity = Severity::kWarning;
 
   append(notes, shared_set_changes(old, after));
+  append(notes, redivided_addresses(old, after));
   if (deep) {
     append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
     append(notes, new_notes(&old, after, false_fence_devices));
     append(notes, new_notes(&old, after, overridden_options));
     append(notes, new_notes(&old, after, tied_sets));
+    append(notes, new_notes(&old, after, balancing_mistakes));
     append(notes,
            new_notes(&old, after, [](const cib::Document& each) { return check_rule_dates(in(each)); }));
     append(notes, check_metadata(workspace, in(old), in(after)));

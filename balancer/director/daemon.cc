@@ -13,6 +13,7 @@
 #include "balancer/director/host_effects.h"
 #include "balancer/ipvs/fake_table.h"
 #include "balancer/ipvs/host.h"
+#include "base/sha256.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -52,6 +53,16 @@ Parameters parameters_in(std::string_view request) {
   Parameters parameters;
   for (std::size_t i = 1; i + 1 < words.size(); i += 2) parameters[words[i]] = words[i + 1];
   return parameters;
+}
+
+// A keepalived.conf also has each node's own VRRP settings, so only its table is compared.
+std::string digest_of(const Loaded& loaded) {
+  constexpr std::size_t kDigits = 8;
+  if (loaded.files.empty()) return "";
+  const std::string text = real_system().read_file(loaded.files.front()).value_or("");
+  Sha256 sum;
+  sum.add(detect_format(text) == Format::kKeepalived ? to_ipvsadm_rules(healthy_table(loaded.config)) : text);
+  return hex(sum.finish()).substr(0, kDigits);
 }
 
 class Daemon {
@@ -200,6 +211,7 @@ class Daemon {
       if (std::count(before.begin(), before.end(), other) == 0) command_other(other, "start");
     }
     loaded_ = std::move(loaded);
+    digest_ = digest_of(loaded_);
     handled_files_ = seen_files_ = fingerprint(loaded_.files);
     follow_needs();
   }
@@ -295,7 +307,8 @@ class Daemon {
     set_socket_timeout(client->get(), Seconds(2));
     const auto revision = instance_.parameters.find("revision");
     const Director::Process process{instance_.name, getpid(),
-                                    revision == instance_.parameters.end() ? "" : revision->second, refused_};
+                                    revision == instance_.parameters.end() ? "" : revision->second, refused_,
+                                    digest_};
     replies_.post([client, text = director_->status(process)] { send_all(client->get(), text); });
   }
 
@@ -346,7 +359,7 @@ class Daemon {
   std::optional<Director> director_;
   Fd signals_, status_, control_;
   Loaded loaded_;
-  std::string seen_files_, handled_files_, host_error_;
+  std::string seen_files_, handled_files_, host_error_, digest_;
   std::string refused_;                             // Why the last reload was refused, if it was.
   PresentNeeds needs_{.sends_connections = false};  // As the host has them.
   bool addresses_unread_ = false;

@@ -52,6 +52,7 @@ class Director {
     int pid = 0;
     std::string revision;  // The parameter, as of the last reload.
     std::string refused;   // Why that reload was refused, if it was.
+    std::string digest;    // Equal on directors whose copies of a file agree.
   };
   // JSON, described in docs/reference/ldirectord.md.
   std::string status(const Process& process);

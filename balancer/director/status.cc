@@ -92,6 +92,7 @@ std::string Director::status(const Process& process) {
                     {"pid", process.pid},
                     {"revision", process.revision},
                     {"refused", process.refused},
+                    {"digest", process.digest},
                     {"services", std::move(services)}};
   return status.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -157,6 +157,11 @@ def changed_file(suite, lab):
             pair.crm(first, "lvs reload")
             equal([weight(node) for node in pair.nodes], ["4", "4"])
         expect_no_failure(load)
+    with suite.step("crm lvs reload warns while the copies differ"):
+        for text, differs in ((FILE.format(vip=VIP, weight=5), True), (FILE.format(vip=VIP, weight=4), False)):
+            second.write("/run/web.cf", text)
+            said = pair.crm(first, "lvs reload 2>&1")
+            equal("/run/web.cf is not the same on dir1 as on dir2" in said, differs)
     with suite.step("a drain and its end neither apply an edit of the file nor fail on a mistake in it"):
         first.write("/run/web.cf", FILE.format(vip=VIP, weight="nine"))
         second.write("/run/web.cf", FILE.format(vip=VIP, weight=9))

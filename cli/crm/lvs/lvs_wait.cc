@@ -90,6 +90,22 @@ Result<std::string> wait_for_server(Shell& shell, const std::string& server,
   }
 }
 
+// A director of release 0.3.0 reports no digest.
+void warn_of_different_copies(Shell& shell, const DirectorResource& director,
+                              const DirectorReports& reports) {
+  std::map<std::string, Words> nodes;  // By digest.
+  for (const auto& [node, status] : reports)
+    if (const auto digest = status->value("digest", std::string()); !digest.empty())
+      nodes[digest].push_back(node);
+  if (nodes.size() < 2) return;
+  Words sides;
+  for (const auto& [digest, same] : nodes) sides.push_back(fmt::format("{}", fmt::join(same, ", ")));
+  std::ranges::sort(sides);
+  shell.warn(fmt::format(
+      "{} is not the same on {}, so {} may change at a failover: copy the right file and reload again",
+      cli::printable(director.parameter("configfile")), fmt::join(sides, " as on "), director.id));
+}
+
 }  // namespace
 
 bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
@@ -148,6 +164,7 @@ bool confirm_reload(Shell& shell, const Words& ids) {
       else
         shell.info(fmt::format("{} on {} has reloaded", director.id, node));
     }
+    if (confirmed) warn_of_different_copies(shell, director, reports);
   }
   return confirmed;
 }
