@@ -1,9 +1,11 @@
 #include "controller/actions.h"
 
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "controller/messages.pb.h"
 #include "controller/records/digest.h"
 #include "controller/records/properties.h"
+#include "lrmd/address_agent.h"
 
 namespace systole::controller {
 namespace {
@@ -16,6 +18,13 @@ std::uint32_t milliseconds(std::int64_t value) {
 }
 
 bool is_infinite(const std::string& offset) { return cib::parse_score(offset) == cib::kInfiniteScore; }
+
+// Whether the operation's on-fail asks that the effect of a failure lasts until a person clears it.
+bool waits_for_administrator(const wire::Action& action) {
+  const auto found = action.meta().find("CRM_meta_on_fail");
+  const std::string on_fail = found == action.meta().end() ? "" : lower_case(found->second);
+  return on_fail == "block" || on_fail == "stop" || on_fail == "standby";
+}
 
 }  // namespace
 
@@ -168,6 +177,8 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.exec_ms = to_ms(result.exec_time);
   r.queue_ms = to_ms(result.queue_time);
   r.shutdown_lock = action.shutdown_lock();
+  if (result.output.starts_with(lrmd::kObstaclePrefix) && !waits_for_administrator(action))
+    r.obstacle = result.output.substr(lrmd::kObstaclePrefix.size());
   return r;
 }
 

@@ -1,6 +1,6 @@
 # The linker takes a batch of sources whole, with all that it calls. The rest of these batches would bring the ring, the
 # fencer and the DC into systole-remote, which would relocate their tables and load their libraries.
-compile_apart(agent_environment.cc remote/keyed_dialer.cc)
+compile_apart(agent_environment.cc remote/keyed_dialer.cc remote/remote_failures.cc)
 component(daemon_parts
   SOURCES agent_environment.cc config_reader.cc director_reader.cc folders.cc heap_trimmer.cc host.cc host_health.cc identity.cc
           last_word.cc privileges.cc node_device.cc node_services.cc service_notifier.cc startup.cc worker_scheduler.cc

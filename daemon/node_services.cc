@@ -2,12 +2,48 @@
 
 #include <unistd.h>
 
+#include "cib/document/fail_counts.h"
+#include "cib/document/values.h"
 #include "controller/health/trial.h"
+#include "controller/records/attributes.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
 #include "lrmd/remote_keys.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::daemon {
+namespace {
+
+lrmd::PassingFailures::Cluster failures_of(controller::Node& node) {
+  using Counter = lrmd::PassingFailures::Counter;
+  const auto attribute = [](const Counter& counter) { return cib::kFailCount + counter.suffix(); };
+  return {.count =
+              [&node, attribute](const Counter& counter) {
+                return cib::parse_score(
+                    controller::attribute_value(node.cib().document(), node.name(), attribute(counter), false)
+                        .value_or("0"));
+              },
+          .set_count =
+              [&node, attribute](const Counter& counter, int count, lrmd::PassingFailures::Done done) {
+                if (count > 0)
+                  return node.set_attribute(node.name(), attribute(counter), std::to_string(count), false,
+                                            std::move(done));
+                node.cleanup({counter.resource, node.name(), true, counter.task, counter.interval},
+                             std::move(done));
+              },
+          .running =
+              [&node] {
+                std::set<std::string> names;
+                const pengine::ClusterStatus status =
+                    pengine::cluster_status(node.cib().document(), node.local_now());
+                for (const pengine::ResourceStatus& top : status.resources)
+                  for (const pengine::ResourceStatus* one : top.primitives())
+                    if (!one->nodes.empty() && !one->failed && !one->on_unclean) names.insert(one->name());
+                return names;
+              }};
+}
+
+}  // namespace
 
 NodeServices::NodeServices(Ports ports, Logger log, const Paths& paths, const std::string& node_name)
     : ports_(ports),
@@ -33,6 +69,12 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   host_health_.emplace(*ports_.clock, std::bind_front(&HealthCommand::check, &*health_command_));
   node.on_change([this](const cib::Change& change) {
     if (change.configuration && exporter_) exporter_->export_soon();
+    passing_failures_->on_change();
+  });
+  passing_failures_.emplace(as_root_, log_.named("lrmd"), paths_, failures_of(node));
+  node.on_operation([this](const controller::Recorded& op) {
+    if (op.node == node_->name() && controller::counts_as(op, false, false))
+      passing_failures_->on_failure({op.resource, op.task, Milliseconds(op.interval_ms)}, op.obstacle);
   });
   secrets_.emplace(as_root_, log_.named("secrets"), node,
                    controller::secrets::Store::Place{paths_, node.config().totem.cluster_name,

@@ -1,6 +1,6 @@
 // NodeServices: what the daemon runs beside its Node and the simulator does not: alerts, saved scheduler
-// inputs, cib.xml, the availability record and the exchange of secrets. They observe the node. Only the
-// exchange holds it up, briefly, when it joins.
+// inputs, cib.xml, the availability record, the exchange of secrets and the end of passing failures. They
+// observe the node. Only the exchange holds it up, briefly, when it joins.
 #pragma once
 
 #include <optional>
@@ -17,6 +17,7 @@
 #include "daemon/director_reader.h"
 #include "daemon/host_health.h"
 #include "ipc/peer.h"
+#include "lrmd/passing_failures.h"
 
 namespace systole::daemon {
 
@@ -52,6 +53,7 @@ class NodeServices {
   std::optional<RecordFile> record_file_;
   std::optional<controller::availability::Recorder> recorder_;
   std::optional<controller::secrets::Exchange> secrets_;
+  std::optional<lrmd::PassingFailures> passing_failures_;
 };
 
 // The peer, or the user whom the request names if the peer is unrestricted.

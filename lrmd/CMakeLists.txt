@@ -9,11 +9,11 @@ component(lrmd_agents
 component(lrmd_units SOURCES systemd/unit_control.cc TESTS systemd/unit_control_test.cc USES lrmd_agents)
 
 component(lrmd
-  SOURCES agent_log.cc executor.cc execd/helper_codec.cc metadata.cc process_helper.cc remote_processes.cc
-          systemd/unit_watch.cc watched_processes.cc
+  SOURCES agent_log.cc executor.cc execd/helper_codec.cc metadata.cc passing_failures.cc process_helper.cc remote_processes.cc
+          watch.cc watched_processes.cc
   TESTS agent_log_test.cc agents_test.cc environment_test.cc executor_test.cc execd/helper_codec_test.cc
-        host_settings_test.cc invocation_test.cc process_helper_test.cc systemd/unit_resources_test.cc testing/test_world.cc
-        watched_processes_test.cc
+        host_settings_test.cc invocation_test.cc passing_failures_test.cc process_helper_test.cc systemd/unit_resources_test.cc
+        testing/test_world.cc watched_processes_test.cc
   DIRECTORIES secrets
   USES lrmd_agents base
   LINKS PkgConfig::PUGIXML)

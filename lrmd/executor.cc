@@ -8,13 +8,15 @@
 #include "base/lifetime.h"
 #include "base/mutation.h"
 #include "base/ocf.h"
+#include "base/text.h"
+#include "lrmd/address_agent.h"
 #include "lrmd/agent_log.h"
 #include "lrmd/agents.h"
 #include "lrmd/invocation.h"
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
 #include "lrmd/systemd/unit_files.h"
-#include "lrmd/systemd/unit_watch.h"
+#include "lrmd/watch.h"
 
 namespace systole::lrmd {
 namespace {
@@ -40,8 +42,10 @@ struct Job {
   int last_rc = 0;
   OpStatus last_status{};
   WallTime changed_at{};
-  bool alarmed = false;  // Its next run is due to a signal from systemd.
+  bool alarmed = false;          // Its next run is due to a watch.
   bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
+  bool of_address = false;       // Our address agent performs it.
+  std::string subject;           // What that agent offered to watch when it last ran.
   AgentLog output;
 
   bool has_failed() const {
@@ -72,7 +76,8 @@ struct Executor::State {
         paths(std::move(pa)),
         node(std::move(name)),
         metadata(p, paths, node),
-        units(p, log, unit_program(paths)),
+        units(p, log, unit_program(paths), {"has ended", "only monitors notice failed units"}),
+        addresses(p, log, address_program(paths), {"was deleted", "only monitors notice deleted addresses"}),
         agents(p, log, paths) {}
 
   void enqueue(const std::string& name, const JobPtr& job);
@@ -82,12 +87,13 @@ struct Executor::State {
   void kill(const std::string& name);
   void stuck(const std::string& name);
   void limit_wait(const std::string& name, const JobPtr& job);
-  void ended(const std::string& name, const ProcessResult& process);
+  void ended(const std::string& name, ProcessResult process);
   void conclude(const std::string& name, const ProcessResult& process, Time latest);
   void finish(const std::string& name, std::optional<OpResult> result);
   void deliver(const JobPtr& job, OpResult result);
   void schedule_again(const std::string& name, const JobPtr& job);
-  void watch_unit(const std::string& name, const JobPtr& job);
+  void watch(const std::string& name, const JobPtr& job, Watch& by, const std::string& subject,
+             std::string news);
   void drop(const JobPtr& job);
   void hurry(const std::string& name);
   static bool changes(const JobPtr& job) { return !job->recurring && job->op.task != "monitor"; }
@@ -102,7 +108,7 @@ struct Executor::State {
   Paths paths;
   std::string node;
   MetadataCache metadata;
-  UnitWatch units;
+  Watch units, addresses;
   SecretProcesses agents;
   std::function<Environment()> inherited = [] { return Environment(); };
   std::function<bool()> silent = [] { return false; };
@@ -261,6 +267,7 @@ void Executor::State::drop(const JobPtr& job) {
   job->cancelled = true;
   job->report = nullptr;
   units.remove(job->call_id);
+  addresses.remove(job->call_id);
   ports.timers->cancel(job->timer);
   job->timer = 0;
 }
@@ -318,6 +325,8 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   if (!program) return fail_to_begin(name, job, program.error());
   auto spec = invocation(job->op, *program, paths, node, inherited());
   if (!spec) return fail_to_begin(name, job, spec.error());
+  job->of_address = program->ends_with(kAddressAgent);
+  if (job->of_address) spec->environment.emplace_back(kWatchVariable, "1");
   // The DC waits for its first result, and limits itself how many it asks for at once.
   spec->urgent = std::exchange(job->alarmed, false) || !job->reported;
   // A mount that hangs in the kernel can still succeed after SIGKILL, and after a stop that found nothing. A
@@ -400,11 +409,12 @@ void Executor::State::fail_to_begin(const std::string& name, const JobPtr& job, 
   });
 }
 
-void Executor::State::ended(const std::string& name, const ProcessResult& process) {
+void Executor::State::ended(const std::string& name, ProcessResult process) {
   Resource& resource = resources[name];
   const JobPtr job = resource.active;
   ports.timers->cancel(resource.timeout);
   resource.timeout = 0;
+  if (job->of_address) job->subject = trimmed(std::exchange(process.output, {}));
   // Nothing is known of the resource then: it is asked again.
   if (job->recurring && resource.timed_out && process.waited > process.ran) {
     log.warning("Retrying {} of {}: this node is overloaded, and the agent waited {} ms to begin",
@@ -444,6 +454,8 @@ void Executor::State::conclude(const std::string& name, const ProcessResult& pro
   }
   result.queue_time = process.waited;
   if (!job->cancelled) job->output.record(log, job->op, masked, result, ports.clock->now());
+  if (!job->subject.empty() && result.status == OpStatus::kDone && result.rc != ocf::kOk)
+    result.output = std::string(kObstaclePrefix) + job->subject;
   finish(name, std::move(result));
 }
 
@@ -489,17 +501,23 @@ void Executor::State::schedule_again(const std::string& name, const JobPtr& job)
     job->timer = 0;
     enqueue(name, job);
   });
-  if (job->op.agent.agent_class == "systemd") watch_unit(name, job);
+  if (job->op.agent.agent_class == "systemd") {
+    const std::string unit = unit_name(job->op.agent.type);
+    watch(name, job, units, unit, fmt::format("systemd reports that {} is no longer active", unit));
+  } else if (job->of_address) {
+    watch(name, job, addresses, job->subject, "The kernel reports that an address was deleted");
+  }
 }
 
-// While a unit's monitor finds it active, the unit's end brings the next run forward.
-void Executor::State::watch_unit(const std::string& name, const JobPtr& job) {
-  if (job->last_status != OpStatus::kDone || job->last_rc != ocf::kOk) return units.remove(job->call_id);
-  units.add(job->call_id, unit_name(job->op.agent.type), [this, name, job] {
+// While a monitor succeeds, the end of its subject brings the next run forward.
+void Executor::State::watch(const std::string& name, const JobPtr& job, Watch& by, const std::string& subject,
+                            std::string news) {
+  if (job->last_status != OpStatus::kDone || job->last_rc != ocf::kOk || subject.empty())
+    return by.remove(job->call_id);
+  by.add(job->call_id, subject, [this, name, job, news = std::move(news)] {
     // A run that is queued or under way sees it, or else renews the watch.
     if (job->timer == 0) return;
-    log.info("systemd reports that {} is no longer active; checking {} now", unit_name(job->op.agent.type),
-             name);
+    log.info("{}; checking {} now", news, name);
     ports.timers->cancel(std::exchange(job->timer, 0));
     job->alarmed = true;
     enqueue(name, job);

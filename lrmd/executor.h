@@ -10,6 +10,7 @@
 // all begin at once; one that ran out of time by that is tried again, unreported. All else begins at once.
 //
 // A monitor of a systemd unit also runs as soon as systemd signals that the unit is no longer active.
+// Likewise, a monitor of our address agent runs as soon as the address is deleted (address_agent.h).
 //
 // Sources: OCF Resource Agent API 1.1; LSB core, "Init script actions".
 #pragma once

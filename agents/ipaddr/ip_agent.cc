@@ -1,11 +1,8 @@
 #include "agents/ipaddr/ip_agent.h"
 
-#include <fcntl.h>
-#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <climits>
 #include <cstdio>
@@ -17,6 +14,7 @@
 #include "agents/ipaddr/packet.h"
 #include "agents/ipaddr/refresh.h"
 #include "agents/ipaddr/virtual_mac.h"
+#include "agents/ipaddr/watch.h"
 #include "agents/shared_address/share_filter.h"
 
 namespace systole::agents {
@@ -28,6 +26,7 @@ constexpr unsigned kMostRefreshS = 86400, kMostConflictWatchS = 60;
 
 struct Settings {
   Wish wish;
+  std::string network_namespace;
   AddressOptions options;
   AnnounceOptions announce;
   unsigned conflict_check_ms = 20;
@@ -92,6 +91,7 @@ Result<Settings> settings() {
   Settings s;
   s.wish = {*address, parameter("nic"), std::nullopt, parameter("broadcast"), parameter("iflabel")};
   if (const auto prefix = parse_prefix(parameter("cidr_netmask"), address->v6)) s.wish.prefix = *prefix;
+  s.network_namespace = parameter("network_namespace");
   s.options.no_prefix_route = boolean_parameter("noprefixroute", false);
   s.options.no_dad =
       true;  // Our own check comes before, and takes milliseconds where the kernel's takes a second.
@@ -178,24 +178,6 @@ Result<void> check_parameters(std::string_view action, const Settings& s) {
   return check_clone(s.wish.ip);
 }
 
-// The whole agent may act in a named network namespace (ip-netns(8)).
-Result<void> enter_network_namespace() {
-  const std::string name = parameter("network_namespace");
-  if (name.empty()) return {};
-  if (name.find('/') != std::string::npos)
-    return fail(Errc::kInvalidArgument, "'{}' is not a valid network namespace name", name);
-  const int fd = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0)
-    return fail(Errc::kNotFound, "there is no network namespace {} (parameter network_namespace)", name);
-  const int problem = ::setns(fd, CLONE_NEWNET) == 0 ? 0 : errno;
-  ::close(fd);
-  if (problem == EINVAL)
-    return fail(Errc::kNotFound, "/run/netns/{} is not a network namespace (parameter network_namespace)",
-                name);
-  if (problem != 0) return fail(Errc::kDenied, "entering the network namespace {} is not permitted", name);
-  return {};
-}
-
 struct Holding {
   std::optional<AddressEntry> entry;  // The address, where it counts as served.
   std::optional<Link> link;
@@ -266,6 +248,19 @@ Result<Placement> place_here(Netlink& netlink, const Settings& s) {
   return place(s.wish, *links, *routes);
 }
 
+// The action is about to fail for a cause that can pass. The daemon clears the failure when it has.
+void offer_obstacle(const Settings& s, const std::optional<Mac>& holder = {}) {
+  offer_watch(Obstacle{s.wish, s.network_namespace, s.check_link, holder, s.conflict_check_ms,
+                       monotonic_ms() + std::int64_t{s.conflict_watch_s} * 1000});
+}
+
+// A network manager may remove a link, or its addresses and routes, for as long as the carrier is missing.
+Result<Placement> place_for_start(Netlink& netlink, const Settings& s) {
+  auto placement = place_here(netlink, s);
+  if (!placement && placement.error().code == Errc::kNotFound) offer_obstacle(s);
+  return placement;
+}
+
 // The link is up and has a carrier, or soon: a link that was down is given a moment.
 Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
   if (!link.up) {
@@ -277,43 +272,13 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
     for (const Link& now : *links)
       if (now.index == link.index) link = now;
     if (link.up && link.carrier) return {};
-    if (attempt == 40)
+    if (attempt == 40) {
+      offer_obstacle(s);
       return fail(Errc::kIo, "{} has no carrier: check its cable and switch port", link.name);
+    }
     std::this_thread::sleep_for(std::chrono::milliseconds(25));
   }
   return {};
-}
-
-// Whether `holder` and all other hosts stop answering for the address within conflict_watch.
-bool conflict_ends(const Settings& s, const Link& link, const Mac& holder) {
-  constexpr unsigned kPaceMs = 200, kUnansweredProbes = 3;
-  const int wait_ms = static_cast<int>(std::max(kPaceMs, s.conflict_check_ms));
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(s.conflict_watch_s);
-  for (unsigned unanswered = 0; unanswered < kUnansweredProbes;) {
-    if (std::chrono::steady_clock::now() >= end) return false;
-    auto socket = PacketSocket::open(link, s.wish.ip.v6);  // A new socket has no old answers queued.
-    if (!socket) return false;
-    const auto other = find_other_holder(*socket, s.wish.ip, link, wait_ms, holder);
-    if (!other) return false;
-    unanswered = *other ? 0 : unanswered + 1;
-    if (*other) std::this_thread::sleep_for(std::chrono::milliseconds(kPaceMs));
-  }
-  return true;
-}
-
-// The child never sets the address. It only clears the failure, so the cluster decides and start checks
-// again.
-void clear_failure_when_free(const Settings& s, const Link& link, const Mac& holder) {
-  const char* resource = std::getenv("OCF_RESOURCE_INSTANCE");
-  const std::string node = parameter("CRM_meta_on_node");
-  if (s.conflict_watch_s == 0 || resource == nullptr || node.empty()) return;
-  const pid_t child = ::fork();
-  if (child < 0) say("could not start a process for conflict_watch");
-  if (child != 0) return;
-  if (::daemon(0, 0) == 0 && conflict_ends(s, link, holder))
-    ::execlp("crm_resource", "crm_resource", "--cleanup", "--force", "--resource", resource, "--node",
-             node.c_str(), "--operation", "start", nullptr);
-  ::_exit(0);
 }
 
 // Returns the socket that asked. Closing it takes about 10 ms, so keep it until the address is announced.
@@ -325,7 +290,7 @@ Result<std::optional<PacketSocket>> refuse_conflict(const Settings& s, const Lin
                                        s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt);
   if (!other) return fail(other.error());
   if (!*other) return std::optional(std::move(*socket));
-  clear_failure_when_free(s, link, **other);
+  offer_obstacle(s, *other);
   return fail(Errc::kConflict,
               "{} is already in use on the network of {}, by the host with hardware address {}: remove it "
               "there first (conflict_check=0 skips this check)",
@@ -377,7 +342,7 @@ Result<void> start(Netlink& netlink, const Settings& s) {
     if (auto kept = keep_virtual_mac(netlink, s, *held); !kept) return kept;
     return announce(s.wish.ip, *held->link, s.announce);
   }
-  auto placement = place_here(netlink, s);
+  auto placement = place_for_start(netlink, s);
   if (!placement) return fail(placement.error());
   if (auto up = await_link(netlink, s, placement->link); !up) return up;
   const auto clear = refuse_conflict(s, placement->link);
@@ -402,22 +367,27 @@ Result<void> stop(Netlink& netlink, const Settings& s) {
   return release_virtual_mac(netlink, *s.virtual_mac, s.wish.ip, held->entry.has_value());
 }
 
+// If the address has gone together with its link, its network or the carrier, that is the failure's cause.
+Ocf report_missing(Netlink& netlink, const Settings& s) {
+  if (s.refresh.monitor_ms == 0) return Ocf::kNotRunning;
+  const auto placement = place_for_start(netlink, s);
+  if (placement && s.check_link && !placement->link.carrier) offer_obstacle(s);
+  return Ocf::kNotRunning;
+}
+
 Ocf monitor(Netlink& netlink, const Settings& s) {
   const auto held = look(netlink, s);
   if (!held) return report(held.error());
-  if (!held->entry) return Ocf::kNotRunning;
+  if (!held->entry) return report_missing(netlink, s);
   if (held->entry->dad_failed) {
     exit_reason(
         fmt::format("{} on {} is a duplicate: another host has it", to_string(s.wish.ip), held->link->name));
     return Ocf::kGeneric;
   }
-  if (s.check_link && !held->link->up) {
-    exit_reason(fmt::format("{} is on {}, which is down", to_string(s.wish.ip), held->link->name));
-    return Ocf::kGeneric;
-  }
-  if (s.check_link && !held->link->carrier) {
-    exit_reason(fmt::format("{} is on {}, which has no carrier: check its cable and switch port",
-                            to_string(s.wish.ip), held->link->name));
+  if (s.check_link && !(held->link->up && held->link->carrier)) {
+    exit_reason(fmt::format("{} is on {}, which {}", to_string(s.wish.ip), held->link->name,
+                            held->link->up ? "has no carrier: check its cable and switch port" : "is down"));
+    offer_obstacle(s);
     return Ocf::kGeneric;
   }
   if (const auto kept = keep_virtual_mac(netlink, s, *held); !kept) {
@@ -426,6 +396,7 @@ Ocf monitor(Netlink& netlink, const Settings& s) {
   }
   if (const auto sent = refresh(s.wish.ip, *held->link, s.refresh, s.announce.shared); !sent)
     say(sent.error().message);
+  offer_watch(HeldAddress{s.wish.ip, held->link->index, s.network_namespace});
   return Ocf::kSuccess;
 }
 
@@ -446,7 +417,7 @@ Result<void> start_share(Netlink& netlink, Settings& s, ShareFilter& filter, uns
   shares.total = clone_max();
   const auto shared = shared_address(s.wish.ip);
   if (!shared) return fail(shared.error());
-  const auto placement = place_here(netlink, s);
+  const auto placement = place_for_start(netlink, s);
   if (!placement) return fail(placement.error());
   if (auto changed = filter.change(*shared, placement->link, shares); !changed) return changed;
   s.conflict_check_ms = 0;
@@ -509,7 +480,7 @@ Ocf ip_action(std::string_view action) {
   if (!s) return cannot_exist(action, s.error());
   if (const auto valid = checks ? check_parameters(action, *s) : Result<void>(); !valid)
     return report(valid.error());
-  if (const auto entered = enter_network_namespace(); !entered)
+  if (const auto entered = enter_network_namespace(s->network_namespace); !entered)
     return entered.error().code == Errc::kDenied ? report(entered.error())
                                                  : cannot_exist(action, entered.error());
   auto netlink = Netlink::open();

@@ -3,9 +3,16 @@
 #include <string>
 
 #include "agents/ipaddr/ip_agent.h"
+#include "agents/ipaddr/watch.h"
 
 int main(int argc, char** argv) {
   using systole::agents::Ocf;
+  if (argc > 2 && std::string_view(argv[1]) == "watch") {
+    const auto ended = systole::agents::watch({argv + 2, argv + argc});
+    if (!ended) systole::agents::say(ended.error().message);
+    for (const std::string& subject : ended.value_or(std::vector<std::string>())) std::puts(subject.c_str());
+    return static_cast<int>(ended ? Ocf::kSuccess : Ocf::kGeneric);
+  }
   const std::string action = argc == 2 ? argv[1] : "";
   if (action == "meta-data") {
     const std::string xml = systole::agents::ip_metadata();

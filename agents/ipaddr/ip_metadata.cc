@@ -22,11 +22,13 @@ constexpr Parameter kParameters[] = {
     {"conflict_check", "integer", "20", "Duration of the address conflict check, in milliseconds",
      "Before setting the address, wait this long for another host to claim it; if one does, the start fails "
      "and names that host. 0 skips the check."},
-    {"conflict_watch", "integer", "0", "Time to watch a conflict, in seconds",
-     "After a start that failed because another host has the address, keep asking for this long (at most "
-     "60). If no host answers any more, clear the failure, so that the cluster can try again at once."},
+    {"conflict_watch", "integer", "0", "Time to watch a conflict closely, in seconds",
+     "After a start that failed because another host has the address, the node asks that host every 2 s, and "
+     "clears the failure when it no longer answers. For this long (at most 60), it asks five times a "
+     "second."},
     {"check_link_status", "boolean", "true", "Watch the link",
-     "Whether an interface that is down or has no carrier makes start and monitor fail."},
+     "Whether an interface that is down or has no carrier makes start and monitor fail. Such a failure is "
+     "cleared when the carrier returns."},
     {"arp_count", "integer", "5", "Number of announcements",
      "How many times the address is announced after a start: gratuitous ARP request and reply, or an "
      "unsolicited IPv6 "

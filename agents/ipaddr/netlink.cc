@@ -1,8 +1,10 @@
 #include "agents/ipaddr/netlink.h"
 
+#include <fcntl.h>
 #include <linux/if.h>
 #include <linux/rtnetlink.h>
 #include <net/if_arp.h>
+#include <sched.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <unistd.h>
@@ -163,6 +165,22 @@ ifaddrmsg address_header(const Address& address, unsigned prefix, int link) {
 }
 
 }  // namespace
+
+Result<void> enter_network_namespace(const std::string& name) {
+  if (name.empty()) return {};
+  if (name.find('/') != std::string::npos)
+    return fail(Errc::kInvalidArgument, "'{}' is not a valid network namespace name", name);
+  const int fd = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0)
+    return fail(Errc::kNotFound, "there is no network namespace {} (parameter network_namespace)", name);
+  const int problem = ::setns(fd, CLONE_NEWNET) == 0 ? 0 : errno;
+  ::close(fd);
+  if (problem == EINVAL)
+    return fail(Errc::kNotFound, "/run/netns/{} is not a network namespace (parameter network_namespace)",
+                name);
+  if (problem != 0) return fail(Errc::kDenied, "entering the network namespace {} is not permitted", name);
+  return {};
+}
 
 Result<Netlink> Netlink::open() {
   Netlink netlink;

@@ -17,6 +17,9 @@ struct AddressOptions {
   std::uint32_t route_metric = 0;           // Of the prefix route. 0: the kernel's default.
 };
 
+// Moves this process into a named network namespace (ip-netns(8)), unless `name` is empty.
+Result<void> enter_network_namespace(const std::string& name);
+
 class Netlink {
  public:
   static Result<Netlink> open();  // kIo.

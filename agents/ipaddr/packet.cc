@@ -1,6 +1,7 @@
 #include "agents/ipaddr/packet.h"
 
 #include <arpa/inet.h>
+#include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <poll.h>
@@ -46,6 +47,17 @@ PacketSocket::~PacketSocket() {
   if (fd_ >= 0) ::close(fd_);
 }
 
+// Without it, a socket that stays open on a busy link would copy all IPv6 traffic, and lose answers in it.
+void PacketSocket::receive_only_icmpv6() {
+  constexpr unsigned kNextHeader = ETH_HLEN + 6, kWholeFrame = 2048;
+  sock_filter steps[] = {{BPF_LD | BPF_B | BPF_ABS, 0, 0, kNextHeader},
+                         {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, IPPROTO_ICMPV6},
+                         {BPF_RET | BPF_K, 0, 0, kWholeFrame},
+                         {BPF_RET | BPF_K, 0, 0, 0}};
+  const sock_fprog filter{std::size(steps), steps};
+  ::setsockopt(fd_, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
+}
+
 Result<void> PacketSocket::send(ByteView frame) {
   if (::send(fd_, frame.data(), frame.size(), 0) < 0)
     return fail(code_of(errno), "sending on a packet socket: {}", std::strerror(errno));
@@ -62,15 +74,18 @@ std::optional<Bytes> PacketSocket::receive(int wait_ms) {
   return frame;
 }
 
+Result<void> ask_for_holder(PacketSocket& socket, const Address& address, const Link& link,
+                            const std::optional<Mac>& suspect) {
+  Bytes frame = probe(address, link.mac);
+  if (auto sent = socket.send(frame); !sent || !suspect) return sent;
+  std::memcpy(frame.data(), suspect->data(), suspect->size());
+  return socket.send(frame);
+}
+
 Result<std::optional<Mac>> find_other_holder(PacketSocket& socket, const Address& address, const Link& link,
                                              int wait_ms, const std::optional<Mac>& suspect) {
   using Clock = std::chrono::steady_clock;
-  if (auto sent = socket.send(probe(address, link.mac)); !sent) return fail(sent.error());
-  if (suspect) {
-    Bytes direct = probe(address, link.mac);
-    std::memcpy(direct.data(), suspect->data(), suspect->size());
-    if (auto sent = socket.send(direct); !sent) return fail(sent.error());
-  }
+  if (auto sent = ask_for_holder(socket, address, link, suspect); !sent) return fail(sent.error());
   const auto deadline = Clock::now() + std::chrono::milliseconds(wait_ms);
   while (true) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();

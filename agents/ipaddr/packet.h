@@ -13,6 +13,7 @@ class PacketSocket {
   PacketSocket& operator=(PacketSocket&&) = delete;
   ~PacketSocket();
 
+  void receive_only_icmpv6();
   Result<void> send(ByteView frame);
   // The next frame within `wait_ms`, or nothing.
   std::optional<Bytes> receive(int wait_ms);
@@ -21,6 +22,10 @@ class PacketSocket {
   PacketSocket(int fd, int link) : fd_(fd), link_(link) {}
   int fd_, link_;
 };
+
+// Sends the question of find_other_holder().
+Result<void> ask_for_holder(PacketSocket& socket, const Address& address, const Link& link,
+                            const std::optional<Mac>& suspect);
 
 // Asks for `wait_ms` whether another host on the link has the address. Its hardware address if one answers.
 // `suspect` is also asked directly: a macvlan gets broadcasts from a queue, which is late on a busy host.

@@ -2,11 +2,11 @@
 
 #include <unistd.h>
 
-#include <chrono>
 #include <cstdlib>
 #include <fstream>
 
 #include "agents/ipaddr/packet.h"
+#include "agents/ipaddr/watch.h"
 #include "agents/ocf.h"
 
 namespace systole::agents {
@@ -22,7 +22,7 @@ std::string refresh_note(const Address& address) {
 // If the note cannot be kept, every monitor announces.
 bool take_refresh_turn(const Address& address, const RefreshOptions& options) {
   if (options.interval_s == 0) return true;
-  const std::int64_t now = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+  const std::int64_t now = monotonic_ms();
   const std::int64_t due = now + options.monitor_ms / 2 - std::int64_t{options.interval_s} * 1000;
   if (std::int64_t last = 0; std::ifstream(refresh_note(address)) >> last && last > due && last <= now)
     return false;

@@ -67,6 +67,7 @@ struct Recorded {
   bool idle_since_boot = false;
   std::string interrupted = {};  // The action that a crash has interrupted, if this failure stands for it.
   bool degraded = false;         // `rc` is the healthy counterpart of what the agent returned.
+  std::string obstacle = {};     // The cause of this failure, if that can pass: lrmd/passing_failures.h.
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };

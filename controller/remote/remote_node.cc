@@ -173,6 +173,7 @@ void RemoteNode::become(const std::string& name) {
     *message.mutable_waiting() = waiting;
     send(message);
   };
+  effects.finished = parts_.finished;
   effects.document = []() -> const cib::Document* { return nullptr; };
   effects.built_in = [this](const wire::Action& action, const Runner::BuiltInDone& done) {
     parts_.ports.timers->post([done, stops = action.task() == "stop"] {
@@ -197,7 +198,10 @@ void RemoteNode::obey(const wire::ToRemote& message) {
     case wire::ToRemote::kOrders:
       return perform(message.orders());
     case wire::ToRemote::kCleanup:
-      for (const std::string& resource : message.cleanup().failures()) runner_->failures_erased(resource);
+      for (const std::string& resource : message.cleanup().failures()) {
+        runner_->failures_erased(resource);
+        if (parts_.failures_erased) parts_.failures_erased(resource);
+      }
       return runner_->cleanup({message.cleanup().histories().begin(), message.cleanup().histories().end()},
                               {});
     case wire::ToRemote::kRecorded:

@@ -33,6 +33,9 @@ class RemoteNode {
     std::function<void()> stopped;                   // The program may exit.
     bool ends_all = false;  // It is a container's first process, so all services end with it.
     lrmd::StartState start_state = lrmd::StartState::kDefault;
+    // These observe, and may be empty.
+    std::function<void(const Recorded&)> finished = {};
+    std::function<void(const std::string& resource)> failures_erased = {};
   };
   enum class Size : std::uint8_t { kSmall, kAny };  // Of an answer.
 

@@ -21,6 +21,7 @@
 #include "controller/remote/remote_node.h"
 #include "daemon/agent_environment.h"
 #include "daemon/remote/first_process.h"
+#include "daemon/remote/remote_failures.h"
 #include "daemon/remote/tls_links.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
@@ -70,7 +71,11 @@ class RemoteDaemon {
                [this] { return environment_.current(); },
                [this] { end(0); },
                is_first_process(),
-               lrmd::host_settings(process_environment()).start_state}),
+               lrmd::host_settings(process_environment()).start_state,
+               [this](const controller::Recorded& op) { failures_.on_operation(op); },
+               [this](const std::string& resource) { failures_.on_cleanup(resource); }}),
+        failures_({&runtime_.clock(), &runtime_.timers(), nullptr, nullptr, &files, &processes_},
+                  log.named("lrmd"), paths, node_),
         api_(runtime_, log.named("ipc"), {std::bind_front(&RemoteDaemon::pass_on, this), [](auto) {}}),
         listener_(runtime_, files, lrmd::remote_key_path(),
                   std::bind_front(&controller::RemoteNode::accept, &node_)),
@@ -136,6 +141,7 @@ class RemoteDaemon {
   lrmd::RemoteProcesses helper_;
   lrmd::WatchedProcesses processes_;
   controller::RemoteNode node_;
+  RemoteFailures failures_;
   ipc::Server api_;
   TlsListener listener_;
   boost::asio::signal_set signals_;

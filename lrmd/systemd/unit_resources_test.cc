@@ -4,7 +4,7 @@
 #include "lrmd/metadata.h"
 #include "lrmd/systemd/test_files.h"
 #include "lrmd/systemd/unit_files.h"
-#include "lrmd/systemd/unit_watch.h"
+#include "lrmd/watch.h"
 
 namespace systole::lrmd {
 namespace {
@@ -138,7 +138,7 @@ TEST_F(UnitResources, AUnitThatDiesIsReportedBeforeItsNextMonitor) {
 TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedWithADelay) {
   std::string logged;
   const Logger log([&](Level, std::string_view, std::string_view line) { logged = line; }, "lrmd");
-  UnitWatch watch(world.ports(), log, unit_program(paths));
+  Watch watch(world.ports(), log, unit_program(paths), {"has ended", ""});
   std::size_t ends = 0;
   std::function<void()> restart = [&] {
     ++ends;
@@ -146,7 +146,7 @@ TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedWithADelay) {
   };
   watch.add(1, "a.service", restart);
   ASSERT_TRUE(world.wait_until([&] { return !logged.empty(); }));
-  EXPECT_EQ(ends, UnitWatch::kBurst);
+  EXPECT_EQ(ends, Watch::kBurst);
   EXPECT_TRUE(logged.starts_with("a.service has ended 6 times")) << logged;
 }
 

@@ -26,7 +26,7 @@ PARTS_OF = {
     "agents/*": "",
     "agents/alerts/*": "clients",
     "agents/fence/*": "fencing",
-    "agents/ipaddr/*": "migration",
+    "agents/ipaddr/*": "lvs migration",
     "agents/lvs/*": "lvs",
     "agents/postgresql/*": "postgresql roll tutorials",
     "agents/scripts/*": "migration storage",

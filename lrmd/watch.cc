@@ -1,0 +1,106 @@
+#include "lrmd/watch.h"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "lrmd/invocation.h"
+
+namespace systole::lrmd {
+namespace {
+
+// Resources that start together replace the process once.
+constexpr Duration kGatherChanges = Milliseconds(50);
+constexpr Duration kWatchRetry = Seconds(5);
+
+}  // namespace
+
+Watch::Watch(Ports ports, Logger log, std::string program, Words words)
+    : ports_(ports), log_(std::move(log)), program_(std::move(program)), words_(words) {}
+
+Watch::~Watch() {
+  alive_.end();
+  if (timer_ != 0) ports_.timers->cancel(timer_);
+  for (const auto& [key, entry] : entries_) ports_.timers->cancel(entry.report);
+  if (process_ != 0) ports_.processes->kill(process_, SIGKILL);
+}
+
+void Watch::add(int key, std::string subject, std::function<void()> ended) {
+  if (!watched_.contains(subject)) update_after(kGatherChanges);
+  Entry& entry = entries_[key];
+  ports_.timers->cancel(entry.report);
+  entry = {std::move(subject), std::move(ended)};
+}
+
+void Watch::remove(int key) {
+  const auto found = entries_.find(key);
+  if (found == entries_.end()) return;
+  ports_.timers->cancel(found->second.report);
+  entries_.erase(found);
+  update_after(kGatherChanges);
+}
+
+void Watch::update_after(Duration delay) {
+  if (timer_ != 0) return;
+  timer_ = ports_.timers->after(delay, [this] {
+    timer_ = 0;
+    update();
+  });
+}
+
+void Watch::update() {
+  std::set<std::string> wanted;
+  for (const auto& [key, entry] : entries_) {
+    if (entry.report == 0) wanted.insert(entry.subject);
+  }
+  if (wanted == watched_) return;
+  // Its end leads here again.
+  if (process_ != 0) return ports_.processes->kill(process_, SIGKILL);
+  watched_ = std::move(wanted);
+  ProcessSpec spec;
+  spec.argv = {program_, "watch"};
+  spec.argv.insert(spec.argv.end(), watched_.begin(), watched_.end());
+  spec.urgent = true;
+  process_ =
+      ports_.processes->start(std::move(spec), [this, alive = alive_.watch()](const ProcessResult& result) {
+        if (alive) ended(result);
+      });
+}
+
+void Watch::ended(const ProcessResult& result) {
+  process_ = 0;
+  watched_.clear();
+  if (result.end == ProcessResult::End::kKilledByUs) return update();
+  if (result.end != ProcessResult::End::kExited || result.code != 0) {
+    if (!std::exchange(failing_, true)) {
+      log_.warning("{} watch failed (code {}); until it runs again, {}. {}", program_, result.code,
+                   words_.otherwise, printable(result.errors, 300));
+    }
+    return update_after(kWatchRetry);
+  }
+  failing_ = false;
+  const std::string lines = "\n" + result.output;
+  std::map<std::string, Duration> delays;  // By name: the end of what several entries watch counts once.
+  for (auto& [key, entry] : entries_) {
+    if (entry.report != 0 || lines.find(fmt::format("\n{}\n", entry.subject)) == std::string::npos) continue;
+    const auto [delay, is_new] = delays.try_emplace(entry.subject.substr(0, entry.subject.find(' ')));
+    if (is_new) delay->second = delay_after_end(delay->first);
+    entry.report =
+        ports_.timers->after(delay->second, [this, own = key] { entries_.extract(own).mapped().ended(); });
+  }
+  update_after(kGatherChanges);
+}
+
+Duration Watch::delay_after_end(const std::string& name) {
+  const Time now = ports_.clock->now();
+  std::erase_if(recent_ends_, [&](const auto& end) { return now - end.first > kBurstPeriod; });
+  const auto earlier =
+      std::ranges::count_if(recent_ends_, [&](const auto& end) { return end.second == name; });
+  recent_ends_.emplace_back(now, name);
+  if (static_cast<std::size_t>(earlier) < kBurst) return Duration::zero();
+  log_.warning("{} {} {} times within {} s; delaying its check by {} s", name, words_.ended, earlier + 1,
+               kBurstPeriod / Seconds(1), kBurstDelay / Seconds(1));
+  return kBurstDelay;
+}
+
+}  // namespace systole::lrmd

@@ -1,0 +1,67 @@
+// Watch: tells at once when a subject ends, such as an active systemd unit or an address that is set.
+//
+// One process, "PROGRAM watch SUBJECT...", waits for all subjects and exits with those that have ended, one
+// in each line. It examines every subject when it starts, so nothing is missed while it is replaced. A
+// subject's first word is its name.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "base/lifetime.h"
+#include "base/log.h"
+#include "base/ports.h"
+
+namespace systole::lrmd {
+
+class Watch {
+ public:
+  // A resource that keeps failing would be restarted in a tight loop. After kBurst ends of one name within
+  // kBurstPeriod, each further one is reported after kBurstDelay.
+  static constexpr std::size_t kBurst = 5;
+  static constexpr Duration kBurstPeriod = Seconds(60), kBurstDelay = Seconds(15);
+
+  // For the log.
+  struct Words {
+    const char* ended;      // Follows a name.
+    const char* otherwise;  // What holds while the program fails.
+  };
+
+  Watch(Ports ports, Logger log, std::string program, Words words);
+  ~Watch();
+  Watch(const Watch&) = delete;
+  Watch& operator=(const Watch&) = delete;
+
+  // Calls `ended` at most once, never after remove(). Replaces an earlier entry with this key.
+  void add(int key, std::string subject, std::function<void()> ended);
+  void remove(int key);
+
+ private:
+  struct Entry {
+    std::string subject;
+    std::function<void()> ended;
+    Timers::Id report = 0;  // Set once the subject has ended.
+  };
+  Duration delay_after_end(const std::string& name);
+  void update_after(Duration delay);
+  void update();
+  void ended(const ProcessResult& result);
+
+  Ports ports_;
+  Logger log_;
+  std::string program_;
+  Words words_;
+  std::map<int, Entry> entries_;
+  std::deque<std::pair<Time, std::string>> recent_ends_;  // Within kBurstPeriod.
+  std::set<std::string> watched_;                         // By the running process.
+  Processes::Id process_ = 0;
+  Timers::Id timer_ = 0;
+  bool failing_ = false;
+  Lifetime alive_;
+};
+
+}  // namespace systole::lrmd

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+"""An address comes back without a command: after its deletion, a lost carrier, or a conflict. tests/lvs has the long cases."""
+import contextlib
+import time
+
+from harness import Cluster, expect, main, wait_for
+from test_virtual_router import cib_file
+
+ADDRESS, PATIENCE = "10.77.0.100", 60
+VIP = f"primitive vip ocf:systole:IPaddr2 params ip={ADDRESS}"
+
+
+class Pair:
+    """Two nodes whose ring uses the second network, so that the first can lose its carrier."""
+
+    def __init__(self, lab):
+        self.lab, self.cluster = lab, Cluster(lab, every=0.1)
+        self.cluster.wait_online("n1", "n2", seconds=PATIENCE)
+        self.cluster.load("n1", "property stonith-enabled=false")
+
+    def shell(self, node, command):
+        return self.lab.exec(node, "sh", "-ec", command, check=True).stdout
+
+    def held_by(self, *nodes, address=ADDRESS, seconds=PATIENCE):
+        wait_for(lambda: self.cluster.holders(address) == list(nodes), seconds, f"{address} on {nodes}", 0.1,
+                 lambda: self.cluster.text("n1"))
+
+    def settle(self, node, address=ADDRESS):
+        self.held_by(node, address=address)
+        self.cluster.idle("n1")
+
+    def count(self, node, resource="vip"):
+        return self.shell("n1", f"crm_failcount -G -q -r {resource} -N {node}").strip()
+
+    def wait_count(self, count, *nodes, resource="vip"):
+        wait_for(lambda: all(self.count(node, resource) == count for node in nodes), PATIENCE,
+                 f"the fail count {count} on {nodes}", 0.2, lambda: self.cluster.text("n1"))
+
+    def starts(self, resource="vip"):
+        return sum(self.lab.log(node).count(f"start of {resource} on {node}: rc 0") for node in ("n1", "n2"))
+
+    def unplug(self, *nodes):
+        for node in nodes:
+            self.lab.unplug(node, net=0)
+
+
+@contextlib.contextmanager
+def running_pair(suite, **description):
+    with suite.laboratory(2, two_node=True, nets=2, links=[1], **description) as lab:
+        if lab.loopback:
+            suite.skip("the recovery of an address", "this host permits no network namespaces")
+        yield None if lab.loopback else Pair(lab)
+
+
+def deletions(suite, pair):
+    with suite.step("deleted addresses of both families return long before their next monitors"):
+        pair.cluster.load("n1", f"{VIP} op monitor interval=1h", "location home vip 100: n1", "location home6 vip6 100: n1",
+                          "primitive vip6 ocf:systole:IPaddr2 params ip=fd77::100 nic=eth0 cidr_netmask=64 op monitor interval=1h")
+        pair.settle("n1")
+        pair.settle("n1", "fd77::100")
+        pair.shell("n1", f"ip address delete {ADDRESS}/24 dev eth0; ip address delete fd77::100/64 dev eth0")
+        pair.settle("n1")
+        pair.settle("n1", "fd77::100")
+        expect((pair.count("n1"), pair.count("n1", "vip6")) == ("1", "1"), pair.cluster.text("n1"))
+    with suite.step("an orderly stop of an address is no failure"):
+        pair.shell("n1", "crm -w resource stop vip6")
+        expect(pair.count("n1", "vip6") == "1" and pair.starts() == 2, pair.cluster.text("n1"))
+
+
+def obstacles(suite, pair):
+    with suite.step("after both nodes have lost their carrier, it returns with the carrier, and the earlier failure still counts"):
+        pair.shell("n1", "crm -w configure monitor vip 1s")
+        pair.unplug("n1", "n2")
+        pair.wait_count("INFINITY", "n1", "n2")
+        pair.held_by()
+        pair.lab.heal()
+        pair.wait_count("0", "n2")
+        pair.wait_count("1", "n1")
+        pair.settle("n1")
+    with suite.step("it is refused while another host has it, and starts when that host gives it up"):
+        pair.shell("n1", "crm -w resource stop vip")
+        pair.shell("host", f"ip address add {ADDRESS}/24 dev eth0")
+        pair.shell("n1", "crm resource start vip")
+        pair.wait_count("INFINITY", "n1", "n2")
+        time.sleep(2)
+        expect(pair.lab.log("n2").count(f"start of vip on n2 failed: rc 1 {ADDRESS}") == 1 and not pair.cluster.holders(ADDRESS), pair.lab.log("n2"))
+        pair.shell("host", f"ip address delete {ADDRESS}/24 dev eth0")
+        pair.cluster.wait_running("vip", seconds=PATIENCE)
+
+
+def recovery(suite):
+    with running_pair(suite) as pair:
+        if pair:
+            deletions(suite, pair)
+            obstacles(suite, pair)
+
+
+def warnings(suite):
+    director = "primitive web ocf:systole:LVS params ip=fd77::100 port=80 real_servers=[fd77::21] method={}"
+    address = "primitive vip ocf:systole:IPaddr2 params ip=fd77:0::100 {}"
+    server = f"primitive real ocf:systole:LVSRealServer params ip={ADDRESS}\nprimitive httpd ocf:pacemaker:Dummy"
+    shared = f"{VIP}\nclone vips vip meta globally-unique=true clone-max={{}} clone-node-max=2"
+
+    def warns(words, *texts):
+        with cib_file() as cib:
+            for text in texts:
+                cib.input.write_text(text + "\n")
+                done = cib.call("crm", "-F", "configure", "load", "update", cib.input)
+                expect(done.returncode == 0, done.stderr)
+        return words in done.stderr
+    with suite.step("a commit warns of an IPv6 address from which its director may send"):
+        found = [warns("set preferred_lft=0", f"{director.format(method)}\n{address.format(option)}")
+                 for method, option in (("dr", ""), ("tun", ""), ("nat", ""), ("dr", "preferred_lft=0"))]
+        expect(found == [True, True, False, False], found)
+    with suite.step("it warns of a clone of LVSRealServer that nothing ties to the server"):
+        found = [warns("drop its clients' packets", f"{server}\n{rest}")
+                 for rest in ("clone reals real", "group both real httpd\nclone reals both",
+                              "clone reals real\nclone httpds httpd\norder first Mandatory: reals httpds")]
+        expect(found == [True, False, False], found)
+    with suite.step("it warns that a shared address must restart for another clone-max"):
+        found = [warns("crm resource restart vips", *map(shared.format, counts)) for counts in ((2, 3), (2, 2), (3,))]
+        expect(found == [True, False, False], found)
+
+
+if __name__ == "__main__":
+    main("address-recovery", recovery, warnings)
