@@ -11,6 +11,8 @@ faults  power        the holder loses power
         daemon       its main process is killed; as under their systemd units, Systole restarts after 1 s and keepalived ends
         script       its track script fails; it serves until it gives the address up
         move         its daemon is stopped in an orderly way
+        deleted      another program deletes the address (gaps only)
+        notify       as script, but each change of state runs a notify script of 10 s (gaps only)
 parts   gaps         how long echo requests, one each millisecond, get no answer. The nodes are namespaces and have no
                      virtual server, because this host need not have IPVS and guests are too slow to be timed
         connections  how many of 10 busy TCP connections, 3 s old, are lost in one run of each row. The nodes are guests,
@@ -40,7 +42,7 @@ TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path[1:1] = [f"{TESTS}/lvs", TESTS]
 
 from address_directors import CONNECTIONS, running_directors  # noqa: E402
-from address_pair import FAULTS, Pair, running_pair  # noqa: E402
+from address_pair import CONNECTION_FAULTS, FAULTS, Pair, running_pair  # noqa: E402
 from address_products import INTERVALS, PRODUCTS, AddressKeeper  # noqa: E402
 from address_table import Results  # noqa: E402
 from lab import kernel, packages  # noqa: E402
@@ -75,6 +77,8 @@ def parse() -> argparse.Namespace:
         options.part = ["gaps", "connections"]
     elif options.fault and not {"gaps", "connections"} & set(options.part):
         arguments.error("--fault applies only to the parts gaps and connections")
+    if options.fault and "gaps" not in options.part and not set(options.fault) <= set(CONNECTION_FAULTS):
+        arguments.error("the faults deleted and notify apply only to the part gaps")
     for name, choices in selections.items():
         setattr(options, name, [choice for choice in choices if choice in (getattr(options, name) or choices)])
     return options
@@ -110,19 +114,22 @@ class Benchmark:
     def gaps(self) -> None:
         """One lab at a time, so that none delays another."""
         count = self.options.runs
-        for timers, product in self.sides:
+        labs = [(notifies, list(faults)) for notifies, faults in itertools.groupby(self.options.fault, "notify".__eq__)]
+        for (timers, product), (notifies, faults) in itertools.product(self.sides, labs):
+            logs = self.logs("notify" if notifies else "gaps", timers, product)
             with (self.attempt(f"gaps of {product.name} with {timers} timers"),
-                  running_pair(product, timers, self.logs("gaps", timers, product)) as pair):
-                for fault in self.options.fault:
+                  running_pair(product, timers, logs, notifies) as pair):
+                for fault in faults:
                     runs = [pair.run(fault, (index + 0.5) / count) for index in range(count)]
                     self.results.gaps.setdefault(f"{timers} {fault}", {})[product.name] = runs
                     self.say(f"{timers} {fault}, {product.name}: {' '.join(f'{run.gap * 1000:.0f}' for run in runs)} ms")
 
     def connections(self) -> None:
-        for timers, product in self.sides:
+        faults = [fault for fault in self.options.fault if fault in CONNECTION_FAULTS]
+        for timers, product in self.sides if faults else ():
             with (self.attempt(f"connections of {product.name} with {timers} timers"),
                   running_directors(product, timers, self.logs("connections", timers, product)) as directors):
-                for fault in sorted(self.options.fault, key=lambda name: name == "power"):
+                for fault in sorted(faults, key=lambda name: name == "power"):
                     lost = directors.lost_connections(fault)
                     self.results.connections.setdefault(f"{timers} {fault}", {})[product.name] = lost
                     self.say(f"{timers} {fault}, {product.name}: {lost} of {CONNECTIONS} connections lost")

@@ -11,12 +11,15 @@ from collections.abc import Callable, Iterator
 
 from address_client import Client, punctual, seconds_while
 from address_products import (ADDRESS, BACKUP, BROKEN, CHECK, CHECK_TEXT, CHECKED, FILE, HOLDER, INTERVALS, KEEPALIVED, LOAD,
-                              NODES, SCRIPT_INTERVAL, SYSTOLE, AddressKeeper, import_command, keepalived_conf)
+                              NODES, NOTIFY, NOTIFY_TEXT, SCRIPT_INTERVAL, SYSTOLE, AddressKeeper, import_command,
+                              keepalived_conf)
 from lab import kernel, process
 from lab.client import Lab
 from lab.cluster_view import Cluster, wait_for
 
-FAULTS = ("power", "cut", "daemon", "script", "move")
+CONNECTION_FAULTS = ("power", "cut", "daemon", "script", "move")
+FAULTS = (*CONNECTION_FAULTS, "deleted", "notify")
+BURST, BURST_PERIOD = 5, 60  # Systole backs off after so many deletions within so many seconds.
 PATIENCE = 60
 STEADY = 0.3  # Seconds of service after which an outage counts as over.
 _VRRP, _ETH_P_IP, _PROTOCOL_OFFSET = 112, 0x800, 9
@@ -32,14 +35,17 @@ class Run:
 
 
 class Pair:
-    def __init__(self, lab: Lab, product: AddressKeeper, timers: str) -> None:
+    def __init__(self, lab: Lab, product: AddressKeeper, timers: str, notifies: bool) -> None:
+        self.notifies = notifies
+        self.deletions: list[float] = []
         self.lab, self.product, self.timers, self.interval = lab, product, timers, INTERVALS[timers]
         self.cluster = Cluster(lab)
         self.reachable = {node: lab.pid(node) for node in NODES}
 
     def start(self) -> None:
         for node in NODES:
-            self.lab.write(node, FILE, keepalived_conf(self.timers))
+            self.lab.write(node, FILE, keepalived_conf(self.timers, notifies=self.notifies))
+            self.lab.write(node, NOTIFY, NOTIFY_TEXT, 0o755)
             self.lab.write(node, CHECK, CHECK_TEXT, 0o755)
             if self.product is SYSTOLE:
                 self.lab.exec(node, "sh", "-c", import_command([self.lab.address(each) for each in NODES]), check=True)
@@ -65,10 +71,17 @@ class Pair:
             self.cluster.wait_online(*NODES, seconds=PATIENCE)
             self.cluster.idle(BACKUP)
         self._wait(lambda: self.holders() == [HOLDER], f"the address on {HOLDER} alone")
+        # A script may wait for the one before it, so one moment without a script is not enough.
+        while self.notifies and self._wait_for_scripts():
+            pass
 
     def run(self, fault: str, phase: float) -> Run:
         """One fault and its repair. `phase`, from 0 to 1, is its place between two advertisements or runs of the script."""
-        stays = fault == "daemon" and self.product.restart_after is not None
+        restarts = fault == "daemon" and self.product.restart_after is not None
+        stays = restarts or fault == "deleted"
+        if fault == "deleted" and len(self.deletions) >= BURST:
+            time.sleep(max(0.0, self.deletions[-BURST] + BURST_PERIOD + 1 - time.monotonic()))
+        fault = "script" if fault == "notify" else fault
         with Client(self._socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), self.holders) as client:
             self._wait(lambda: client.served_by(HOLDER, STEADY), "service before the fault")
             with punctual():
@@ -80,7 +93,7 @@ class Pair:
             self._repair(fault)
             self.settle()
             self._wait(lambda: client.served_by(HOLDER, STEADY), "service after the repair")
-        if stays:  # Another crash in the same boot would be part of a crash loop.
+        if restarts:  # Another crash in the same boot would be part of a crash loop.
             self.lab.stop(HOLDER)
             self.lab.kill(HOLDER)
             self._repair("power")
@@ -104,6 +117,16 @@ class Pair:
         time.sleep(STEADY)
         self.settle()
         return self.takeovers() == before
+
+    def _wait_for_scripts(self) -> bool:
+        """Whether a notify script ran within a second."""
+        def running() -> bool:
+            return any(process.name(pid) == os.path.basename(NOTIFY)
+                       for node in NODES for pid in process.in_pid_namespace(self.lab.pid(node)))
+        time.sleep(1)
+        ran = running()
+        self._wait(lambda: not running(), "the end of the notify scripts", every=0.2)
+        return ran
 
     def _wait(self, condition: Callable[[], bool], what: str, every: float = 0.05) -> None:
         wait_for(condition, PATIENCE, what, every, lambda: "\n".join(self.lab.log(node)[-1500:] for node in NODES))
@@ -137,6 +160,10 @@ class Pair:
             del self.reachable[HOLDER]
         elif fault == "script":
             self._holders_file(BROKEN).touch()
+        elif fault == "deleted":
+            self.lab.exec(HOLDER, "ip", "address", "delete", f"{ADDRESS}/24", "dev", "eth0", check=True)
+            self.deletions.append(time.monotonic())
+            time.sleep(STEADY)  # The service before the fault must not be taken for that after it.
         elif fault == "move":
             self.lab.stop(HOLDER)
         else:
@@ -160,19 +187,19 @@ class Pair:
             self.lab.heal()
         elif fault == "script":
             self._holders_file(BROKEN).unlink()
-        else:
+        elif fault != "deleted":
             self.lab.start(HOLDER)
         self.reachable[HOLDER] = self.lab.pid(HOLDER)
         self._wait(lambda: self.holders() == [HOLDER], "the address's return")
 
 
 @contextlib.contextmanager
-def running_pair(product: AddressKeeper, timers: str, logs: str | None = None) -> Iterator[Pair]:
+def running_pair(product: AddressKeeper, timers: str, logs: str | None = None, notifies: bool = False) -> Iterator[Pair]:
     """`logs` is how the paths begin under which the nodes' logs are kept."""
     with product.up(2, f"address-{os.getpid()}-{product.name}-{timers}", mode="root", provider="ring", start=False,
                     daemon=list(product.command)) as lab:
         try:
-            pair = Pair(lab, product, timers)
+            pair = Pair(lab, product, timers, notifies)
             pair.start()
             yield pair
         finally:

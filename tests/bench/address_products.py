@@ -12,6 +12,8 @@ SCRIPT_INTERVAL = 1.0
 FILE = "/srv/keepalived.conf"
 CHECK, CHECKED, BROKEN = "/srv/check", "/run/checked", "/run/broken"
 CHECK_TEXT = f"#!/bin/sh\n[ ! -e {BROKEN} ] && echo >{CHECKED}\n"
+NOTIFY, NOTIFY_SECONDS = "/srv/notify", 10
+NOTIFY_TEXT = f"#!/bin/sh\nsleep {NOTIFY_SECONDS}\n"
 _TIMERS = {"default": "", "fast": "version 3\n    advert_int 0.1"}  # Version 2 knows only whole seconds.
 _INSTANCE = """global_defs {{
     script_user root
@@ -26,6 +28,7 @@ vrrp_instance site {{
     @n1 priority {n1}
     @n2 priority {n2}
     {timers}
+    {notify}
     track_script {{
         check
     }}
@@ -36,9 +39,10 @@ vrrp_instance site {{
 """
 
 
-def keepalived_conf(timers: str, virtual_servers: str = "") -> str:
+def keepalived_conf(timers: str, virtual_servers: str = "", notifies: bool = False) -> str:
     sync = "lvs_sync_daemon eth0 id 7" if virtual_servers else ""
-    return _INSTANCE.format(sync=sync, check=CHECK, timers=_TIMERS[timers], address=ADDRESS, **PRIORITIES) + virtual_servers
+    return _INSTANCE.format(sync=sync, check=CHECK, timers=_TIMERS[timers], notify=f"notify {NOTIFY}" if notifies else "",
+                            address=ADDRESS, **PRIORITIES) + virtual_servers
 
 
 def import_command(addresses: list[str]) -> str:

@@ -10,6 +10,7 @@ from address_pair import Run
 from address_products import PRODUCTS
 
 Figures = dict[str, dict[str, Any]]  # By the row's name, and then by the product's.
+QUICK_ROWS = ("default script", "default notify", "default move")
 
 
 def _complete(figures: Figures) -> dict[str, list[Any]]:
@@ -53,6 +54,8 @@ class Results:
         if ratios := self.ratios().values():
             met["Systole's gap is not longer in any row"] = max(ratios) <= 1
             met["The median ratio is at most a half"] = statistics.median(ratios) <= 0.5
+        if quick := [value for row, value in self.ratios().items() if row in QUICK_ROWS]:
+            met["With default timers, a failed script and a planned move cost at most a tenth"] = max(quick) <= 0.1
         if pauses := _complete(self.pauses).values():
             met["Systole survives the pauses that keepalived always survives"] = all(
                 always_survived(ours) >= max(always_survived(theirs), 1) for ours, theirs in pauses)

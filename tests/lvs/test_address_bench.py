@@ -34,7 +34,12 @@ def verdicts(suite):
         equal(missed(gaps=gaps((0, 2), (1, 2), (2, 2))), [])
         equal(missed(gaps=gaps((0, 2), (1, 2), (1, 0))), ["Systole's gap is not longer in any row"])
         equal(missed(gaps=gaps((0, 2), (1.1, 2), (0, 0))), ["The median ratio is at most a half"])
-    with suite.step("so do more lost connections, more false takeovers, and less patience"):
+    with suite.step("a failed script or a planned move misses one above a tenth, but only with default timers"):
+        fifth, tenth = gaps((2, 10), (1, 10)).values()
+        equal(missed(gaps={"fast move": fifth, "default move": tenth, "default deleted": fifth}), [])
+        for row in ("default script", "default notify", "default move"):
+            equal(len(missed(gaps={row: fifth})), 1)
+    with suite.step("more lost connections, more false takeovers, and less patience miss one each"):
         patient, hasty = {1: [True, True], 2: [True, True]}, {1: [True, False], 2: [True, True]}
         equal(missed(connections=rows((1, 1)), load=rows((0, 1)), pauses=rows((patient, patient))), [])
         equal(len(missed(connections=rows((1, 0)), load=rows((2, 1)), pauses=rows((hasty, patient)))), 3)
