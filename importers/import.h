@@ -34,6 +34,8 @@ struct Request {
   std::string directory;    // The working directory, for the paths that are written into resources.
   // The parameters that a fence agent takes on this host. Nothing, or no function: they are not known.
   std::function<std::optional<std::set<std::string>>(const std::string& agent)> fence_parameters = {};
+  // The addresses of an interface of this host, with their prefixes. No function: they are not known.
+  std::function<std::vector<balancer::Network>(const std::string& interface)> interface_addresses = {};
 };
 
 // Something in the files that the result does not express in the same way.
@@ -62,7 +64,7 @@ struct Imported {
   std::string corosync_conf;  // Empty if no nodes are known.
   std::vector<Report> reports;
   Quorum quorum;
-  // The attributes that trackers set on a node where all is well, and that location rules ask for.
+  // The attributes that agents set on a node where all is well, and that location rules ask for.
   std::map<std::string, std::string> healthy_attributes;
 
   bool has_errors() const { return std::ranges::count(reports, Report::Kind::kError, &Report::kind) > 0; }

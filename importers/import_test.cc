@@ -25,6 +25,7 @@ class Import : public testing::Test {
     request.fence_parameters = [&](const std::string& agent) {
       return fence_agents.contains(agent) ? std::optional(fence_agents.at(agent)) : std::nullopt;
     };
+    request.interface_addresses = [&](const std::string& name) { return interfaces[name]; };
     const auto imported = import_files(request, system);
     if (!imported) return "error: " + imported.error().message;
     reports.clear();
@@ -39,6 +40,9 @@ class Import : public testing::Test {
   }
   std::string keepalived(const std::string& text, const std::string& nodes = "a,b") {
     return run(Format::kKeepalived, {{"k", text}}, nodes);
+  }
+  std::string pair(const std::string& first, const std::string& second, const std::string& nodes = "a,b") {
+    return run(Format::kKeepalived, {{"1", first}, {"2", second}}, nodes);
   }
   std::string heartbeat(const std::string& settings, const std::string& resources) {
     return run(Format::kHeartbeat, {{"ha.cf", "node a b\n" + settings}, {"haresources", resources}});
@@ -79,6 +83,7 @@ class Import : public testing::Test {
 
   balancer::MemorySystem system;
   std::map<std::string, std::set<std::string>> fence_agents;  // The parameters of those that are installed.
+  std::map<std::string, std::vector<balancer::Network>> interfaces;  // Of the host, which is lb1.
   std::string reports, errors, conf;
 };
 
@@ -97,7 +102,7 @@ TEST_F(Import, EachNodesFileGivesItsPriorityAndAddress) {
   EXPECT_THAT(
       text, AllOf(HasSubstr("A 90: a\n"), HasSubstr("A 150: b\n"), HasSubstr("B rule -inf: #uname eq b\n"),
                   HasSubstr("group A ip-192.0.2.9 meta resource-stickiness=10000"), Not(HasSubstr("other"))));
-  EXPECT_THAT(reports, HasSubstr("2:1: \"ip-192.0.2.9\" differs from 1:1"));
+  EXPECT_THAT(text, HasSubstr("params 1: rule #uname eq b cidr_netmask=24 "));
   EXPECT_THAT(
       conf, AllOf(HasSubstr("name: b\nring0_addr: 192.0.2.2\n"), HasSubstr("two_node: 1\nwait_for_all: 0")));
 }
@@ -139,6 +144,141 @@ TEST_F(Import, TrackersBecomeRules) {
                           HasSubstr("rule 7: track-p eq 1\n"), HasSubstr("file=/run/f weight=3"),
                           HasSubstr("rule track-f: defined track-f\n")));
   EXPECT_THAT(reports, HasSubstr("\"none\" is not defined"));
+}
+
+TEST_F(Import, EveryRouterWaitsForItsNotifier) {
+  const std::string text = keepalived(
+      "vrrp_script s {\nscript /bin/true\n}\nvrrp_script w {\nscript /bin/true\nweight -60\n}\n" +
+      instance(
+          "A", "192.0.2.9",
+          "priority 150\nadvert_int 2\ntrack_script {\ns\nw\n}\ntrack_interface {\nbond0\neth2 weight 5\n}"));
+  EXPECT_THAT(
+      text,
+      AllOf(HasSubstr(R"(name=vrrp-A priority=150 advert_int=2 interfaces="eth0 bond0" )"
+                      R"(fault_attributes=track-s weight_attributes="track-link-eth2=5 track-w=-60" )"
+                      "params 1: rule #uname eq b priority=149 "),
+            HasSubstr("A rule -inf: not_defined vrrp-A or vrrp-A eq 0\n"),
+            HasSubstr("notify-A meta promotable=true priority=INFINITY\n"),
+            HasSubstr("clone s-clone s meta priority=INFINITY\n"),
+            HasSubstr("A:start notify-A-clone:promote symmetrical=false\n"), Not(HasSubstr("link-eth0"))));
+}
+
+TEST_F(Import, ASyncGroupHasANotifierForEachSetOfScripts) {
+  const std::string text =
+      keepalived(instance("A", "192.0.2.9", "notify /a\nnotify_master_rx_lower_pri /again") +
+                 instance("B", "192.0.2.8", "") + "vrrp_sync_group G {\ngroup {\nA\nB\n}\nnotify /g\n}\n");
+  EXPECT_THAT(text, AllOf(HasSubstr("name=vrrp-A notify=/a notify_master_rx_lower_pri=/again type=INSTANCE "),
+                          HasSubstr("name=vrrp-G notify=/g type=GROUP instance=G "), HasSubstr("vrrp-A eq 0"),
+                          Not(HasSubstr("vrrp-G eq 0")), Not(HasSubstr("vrrp-B"))));
+  EXPECT_THAT(reports, Not(HasSubstr("rx_lower_pri")));
+}
+
+TEST_F(Import, EachNodeKeepsItsInterfaceScriptsAndMetrics) {
+  const auto file = [](const std::string& nic, const std::string& peer, const std::string& more) {
+    return "vrrp_script s {\nscript \"/check " + peer + "\"\n}\n" +
+           instance("A", "192.0.2.9",
+                    "interface " + nic + "\ntrack_script {\ns\n}\nnotify_backup \"/follow " + peer +
+                        "\"\nvirtual_routes {\ndefault via 192.0.2.254 dev " + nic + more);
+  };
+  const std::string text =
+      pair(file("eth0", "b", " metric 50\n}\nnotify_fault /only"), file("ens3", "a", " metric 60\n}"));
+  for (const char* own : {"b nic=ens3 ", "b device=ens3 metric=60 ", "b script=\"/check a\" ",
+                          "a notify_fault=/only ", "b notify_backup=\"/follow a\" interfaces=ens3 "})
+    EXPECT_THAT(text, HasSubstr(std::string("rule #uname eq ") + own));
+  EXPECT_THAT(text, HasSubstr("device=eth0 metric=50 "));
+  EXPECT_EQ(errors, "");
+}
+
+TEST_F(Import, ATrackerOfOneNodeLeavesTheOtherAlone) {
+  const auto with = [&](const std::string& weight) {
+    return pair("vrrp_script s {\nscript /check\nweight " + weight + "\n}\n" +
+                    instance("A", "192.0.2.9", "track_script {\ns\n}"),
+                instance("A", "192.0.2.9", ""));
+  };
+  EXPECT_THAT(with("0"), HasSubstr("#uname eq b script=true op"));
+  EXPECT_THAT(with("-5"), HasSubstr("#uname eq b script=true op"));
+  EXPECT_THAT(with("5"), HasSubstr("#uname eq b script=true reverse=true op"));
+}
+
+TEST_F(Import, WhatOneConfigurationCannotExpressIsAnError) {
+  pair(instance("A", "192.0.2.9\n192.0.2.8", ""), instance("A", "192.0.2.9", ""));
+  EXPECT_THAT(errors, HasSubstr("2:1: \"ip-192.0.2.8\" of 1:5 is missing here"));
+  pair(instance("A", "192.0.2.9", ""), instance("A", "192.0.2.9", "interface ens3"), "");
+  EXPECT_THAT(errors, HasSubstr("nic of \"ip-192.0.2.9\" differs between the files; name their nodes"));
+}
+
+TEST_F(Import, NodesWithOtherVirtualServersKeepTheirOwnFile) {
+  const auto file = [](const std::string& server) {
+    return instance("A", "192.0.2.9", "") + "virtual_server 192.0.2.9 3306 {\nreal_server " + server +
+           " 3306 {\n}\n}\n";
+  };
+  EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.2")), HasSubstr("#uname eq b configfile=/etc/2 "));
+  EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.1")), Not(HasSubstr("/etc/2")));
+}
+
+TEST_F(Import, ScriptsThatStopKeepalivedAreFoundWhereverTheyAreNamed) {
+  system.files["/srv/down"] = "#!/bin/sh\n/srv/lib/leave now\n";
+  system.files["/srv/lib/leave"] = "#!/bin/sh\n\npkill keepalived\n";
+  for (const std::string& text :
+       {"vrrp_script s {\nscript \"/bin/bash /srv/down\"\n}\n" +
+            instance("A", "192.0.2.9", "track_script {\ns\n}"),
+        instance("A", "192.0.2.9", "notify_fault /srv/down"),
+        std::string(
+            "virtual_server 192.0.2.9 80 {\nreal_server 192.0.2.1 80 {\nnotify_down /srv/down\n}\n}\n")}) {
+    keepalived(text);
+    EXPECT_THAT(errors, AllOf(HasSubstr("line 3 of \"/srv/lib/leave\" stops keepalived"),
+                              HasSubstr("`{ crm node standby || COMMAND; }`")));
+  }
+  keepalived(instance("A", "192.0.2.9", "notify /srv/absent"));
+  EXPECT_THAT(reports, HasSubstr("\"/srv/absent\" cannot be read here"));
+}
+
+TEST_F(Import, WhatAScriptDoesWithKeepalivedIsToldApart) {
+  const auto errors_of = [&](const std::string& script) {
+    system.files["/check"] = script;
+    keepalived("vrrp_script s {\nscript /check\n}\n" + instance("A", "192.0.2.9", "track_script {\ns\n}"));
+    return errors;
+  };
+  for (const char* script :
+       {"systemctl stop keepalived.service", "[ $n = 0 ] && /etc/init.d/keepalived stop",
+        "sudo killall -9 keepalived", "kill $(cat /run/keepalived.pid)", "p=`pidof keepalived`\nkill $p",
+        "os.system('service keepalived stop')", "ps ax | grep [k]eepalived | awk '{print $1}' | xargs kill"})
+    EXPECT_THAT(errors_of(script), HasSubstr("stops keepalived")) << script;
+  EXPECT_THAT(errors_of("systemctl start keepalived"), HasSubstr("{ crm node online ||"));
+  EXPECT_THAT(errors_of("systemctl restart keepalived"), HasSubstr("restarts keepalived"));
+  EXPECT_THAT(errors_of("killall -0 keepalived"), HasSubstr("looks for keepalived's process"));
+  for (const char* script :
+       {"# systemctl stop keepalived", "echo 'would stop keepalived; kill it' >>/var/log/keepalived.log",
+        "pkill -F /etc/keepalived/nginx.pid", "check || { crm node standby || systemctl stop keepalived; }",
+        "{ setsid -w sh -c 'crm -w node standby && crm node online' >/dev/null 2>&1 || service keepalived "
+        "restart; }"})
+    EXPECT_EQ(errors_of(script), "") << script;
+}
+
+TEST_F(Import, TheRingIsPutOnTheInstancesInterfaceOrItsAddressesAreAskedFor) {
+  const std::string file = instance("A", "192.0.2.9", "");
+  interfaces["eth0"] = {*balancer::parse_network("192.0.2.1/24")};
+  system.files["/etc/hosts"] = "198.51.100.1 lb1\n192.0.2.1 lb1\n192.0.2.2 lb2.example.org lb2\n";
+  pair(file, file, "lb1,lb2");
+  EXPECT_THAT(conf, AllOf(HasSubstr("ring0_addr: 192.0.2.1\n"), HasSubstr("ring0_addr: 192.0.2.2\n")));
+  EXPECT_THAT(errors + reports, Not(HasSubstr("the ring")));
+  pair(file, file, "lb1=198.51.100.1,lb2=198.51.100.2");
+  EXPECT_THAT(errors, HasSubstr("the ring would use another network for lb1 (198.51.100.1) and lb2"));
+  pair(file, file, "lb1,lb3");
+  EXPECT_THAT(errors, HasSubstr("--nodes lb1=192.0.2.1,lb3=ADDRESS"));
+  pair(file, file, "lb1=192.0.2.1+198.51.100.1,lb2=192.0.2.2+198.51.100.2");
+  EXPECT_EQ(errors, "");
+  EXPECT_THAT(reports, HasSubstr("the ring has another way than \"eth0\""));
+}
+
+TEST_F(Import, OnAnotherHostTheFilesTellOfVrrpsNetwork) {
+  keepalived(instance("A", "192.0.2.9", "unicast_src_ip 192.0.2.1\nunicast_peer {\n203.0.113.2/24\n}"));
+  EXPECT_THAT(conf, HasSubstr("name: b\nring0_addr: 203.0.113.2\n"));
+  keepalived(instance("A", "192.0.2.9/24", ""), "a=198.51.100.1,b=198.51.100.2");
+  EXPECT_THAT(errors, HasSubstr("would use another network"));
+  keepalived(instance("A", "192.0.2.9", ""));
+  EXPECT_EQ(errors, "");
+  EXPECT_THAT(reports, HasSubstr("the ring's network is not known"));
 }
 
 // The names and addresses are those that keepalived 2.2.7 gives.

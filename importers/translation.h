@@ -36,6 +36,10 @@ class Translation {
   }
 
   template <typename... Args>
+  void error(const std::string& place, fmt::format_string<Args...> format, Args&&... args) {
+    report({Report::Kind::kError, place, fmt::format(format, std::forward<Args>(args)...)});
+  }
+  template <typename... Args>
   void warn(const std::string& place, fmt::format_string<Args...> format, Args&&... args) {
     report({Report::Kind::kWarning, place, fmt::format(format, std::forward<Args>(args)...)});
   }

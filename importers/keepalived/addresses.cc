@@ -60,7 +60,7 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
   }
   if (!label.empty()) set_label(translation, entry, label, parameters);
   parameters.set("conflict_watch", "12");        // It outlasts failure-timeout.
-  parameters.set("check_link_status", "false");  // A tracker does that, and knows when the link is back.
+  parameters.set("check_link_status", "false");  // The notifier does that, and knows when the link is back.
   Primitive primitive("ocf:systole:IPaddr2", parameters);
   // A start fails while another host holds the address, and has to be tried again.
   primitive.meta.set("failure-timeout", "10s");
@@ -68,10 +68,12 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
 }
 
 std::optional<NamedPrimitive> route_resource(Translation& translation, const Statement& entry) {
-  const std::map<std::string, std::string> names{{"to", "destination"}, {"via", "gateway"}, {"gw", "gateway"},
-                                                 {"dev", "device"},     {"oif", "device"},  {"src", "source"},
-                                                 {"table", "table"}};
+  const std::map<std::string, std::string> names{
+      {"to", "destination"}, {"via", "gateway"},   {"gw", "gateway"},
+      {"dev", "device"},     {"oif", "device"},    {"src", "source"},
+      {"table", "table"},    {"metric", "metric"}, {"preference", "metric"}};
   Pairs parameters{{"destination", "default"}};
+  std::vector<std::string> options;
   bool ipv6 = false;
   for (std::size_t i = 0; i < entry.words.size(); ++i) {
     const std::string& word = entry.words[i];
@@ -80,6 +82,12 @@ std::optional<NamedPrimitive> route_resource(Translation& translation, const Sta
       if (is_one_of(argument(entry, i + 1), "inet inet6")) ++i;
       parameters.set(names.at(word), argument(entry, ++i));
       ipv6 |= word != "dev" && entry.words[i].find(':') != std::string::npos;
+    } else if (word == "onlink") {
+      options.push_back(word);
+    } else if (is_one_of(word, "scope mtu advmss initcwnd initrwnd")) {
+      options.push_back(word);
+      if (argument(entry, i + 1) == "lock") options.push_back(entry.words[++i]);
+      options.push_back(argument(entry, ++i));
     } else if (balancer::parse_network(word)) {
       parameters.set("destination", word);
     } else if (is_one_of(word, "blackhole unreachable prohibit throw local nat nexthop or encap")) {
@@ -87,14 +95,17 @@ std::optional<NamedPrimitive> route_resource(Translation& translation, const Sta
                        is_one_of(word, "or nexthop") ? "several gateways" : shown(word));
       return std::nullopt;
     } else if (!is_one_of(word, "default default6 inet inet6 unicast no_track add append prepend")) {
-      const bool has_value = word != "onlink" && i + 1 < entry.words.size();
+      const bool has_value = i + 1 < entry.words.size();
       translation.warn(entry.place, "the route is imported without {}",
                        shown(has_value ? word + " " + entry.words[++i] : word));
     }
   }
+  parameters.set("options", fmt::format("{}", fmt::join(options, " ")));
   parameters.set("family", ipv6 ? "ip6" : "ip4");
-  return NamedPrimitive{"route-" + parameters.get("destination"), entry.place,
-                        Primitive("ocf:heartbeat:Route", parameters)};
+  Primitive primitive("ocf:systole:Route", parameters);
+  // A route goes with its interface or with the host's own address, and has to be tried again.
+  primitive.meta.set("failure-timeout", "10s");
+  return NamedPrimitive{"route-" + parameters.get("destination"), entry.place, primitive};
 }
 
 }  // namespace systole::importers

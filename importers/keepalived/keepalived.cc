@@ -2,7 +2,9 @@
 
 #include "balancer/config/front_ends.h"
 #include "base/directories.h"
+#include "importers/keepalived/ring.h"
 #include "importers/keepalived/routers.h"
+#include "importers/keepalived/script_audit.h"
 #include "importers/offline_system.h"
 
 namespace systole::importers {
@@ -66,14 +68,14 @@ std::vector<NodeFile> assign_files(Translation& translation, std::vector<Node>& 
   return files;
 }
 
-// The director's table, or nothing if the file has no virtual server.
-std::optional<balancer::TableContents> check_virtual_servers(Translation& translation, const NodeFile& file,
-                                                             const Statement& root) {
+// Returns whether the file has any.
+bool check_virtual_servers(Translation& translation, const NodeFile& file, const Statement& root) {
   if (Block(root).all("virtual_server").empty()) {
     for (const Statement* unused : Block(root).all("virtual_server_group SSL"))
       translation.note(unused->place, "no virtual_server uses {}, so it is left out", unused->words[0]);
-    return std::nullopt;
+    return false;
   }
+  for (const Statement* service : Block(root).all("virtual_server")) audit_service(translation, *service);
   std::set<std::string> elsewhere;  // What read_vrrp() reports on.
   for (const Statement& statement : root.block) {
     if (!statement.words[0].starts_with("virtual_server") && statement.words[0] != "SSL") {
@@ -90,23 +92,53 @@ std::optional<balancer::TableContents> check_virtual_servers(Translation& transl
     }
     for (const auto& [difference, place] : loaded.differences)
       translation.relay(Report::Kind::kNote, fmt::format("{}: {}", place, difference));
-    return healthy_table(loaded.config);
   } catch (const balancer::Refusal& refusal) {
     translation.relay(Report::Kind::kError,
                       refusal.message +
                           ". The director cannot start with this file, and no address starts "
                           "without the director");
-    return balancer::TableContents();
+  }
+  return true;
+}
+
+// What the director reads of a file, without the places.
+void add_director_words(const Statement& statement, bool inside, std::vector<std::string>& words) {
+  for (const Statement& inner : statement.block) {
+    const bool counts =
+        inside || inner.words[0].starts_with("virtual_server") || inner.words[0] == "lvs_sync_daemon";
+    if (counts) words.insert(words.end(), inner.words.begin(), inner.words.end());
+    add_director_words(inner, counts, words);
   }
 }
 
-std::string add_director(Translation& translation, const std::string& path, const VrrpConfig& config) {
-  const std::string file = translation.absolute(path);
-  translation.note(path, "the director reads the virtual servers from {}; keep that file on every node",
-                   shown(file));
-  const Primitive director("ocf:systole:ldirectord",
-                           {{"configfile", file}, {"sync_interface", config.sync_interface}});
-  return translation.crm().add_clone(translation.crm().add_primitive("director", director));
+// One node's director.
+struct DirectorFile {
+  std::string path, sync_interface;
+  std::vector<std::string> words;
+};
+
+// Nodes share the first file, unless their own says something else. Nothing: a node has no virtual servers.
+std::string add_director(Translation& translation, const std::vector<std::optional<DirectorFile>>& files) {
+  const DirectorFile& first =
+      **std::ranges::find_if(files, [](const auto& file) { return file.has_value(); });
+  NodeVersions versions(files.size());
+  std::set<std::string> paths;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (!files[i]) continue;
+    const std::string path =
+        translation.absolute(files[i]->words == first.words ? first.path : files[i]->path);
+    if (paths.insert(path).second) {
+      translation.note(files[i]->path,
+                       "the director reads the virtual servers from {}; keep that file on every node",
+                       shown(path));
+    }
+    versions[i] = {
+        "director",
+        files[i]->path,
+        {"ocf:systole:ldirectord", {{"configfile", path}, {"sync_interface", files[i]->sync_interface}}}};
+  }
+  const NamedPrimitive director = join_versions(translation, versions);
+  return translation.crm().add_clone(translation.crm().add_primitive(director.name, director.primitive));
 }
 
 void add_mail_alert(Translation& translation, const VrrpConfig& config) {
@@ -134,9 +166,10 @@ void set_membership(Translation& translation, const std::vector<VrrpConfig>& con
       "fencing is off, as with keepalived; a node does not take an address while another host "
       "answers for it, even if that host's daemon hangs, and takes it about 1 s after the answers end");
   if (!configs[0].routers.empty())
-    translation.note(path,
-                     "tracked links are checked every 2 s, and processes and files every second; keepalived "
-                     "notices their changes at once");
+    translation.note(
+        path,
+        "tracked processes and files are checked every second, and links with a weight every 2 s; "
+        "keepalived notices their changes at once");
   if (translation.nodes().size() > 2)
     translation.warn(path, "unlike with VRRP, the addresses are served only while most of the nodes are up");
 }
@@ -147,31 +180,30 @@ void translate_keepalived(Translation& translation) {
   std::vector<Node> nodes = translation.request().nodes;
   const std::vector<NodeFile> files = assign_files(translation, nodes);
   std::vector<VrrpConfig> configs;
-  std::optional<balancer::TableContents> table;
-  std::size_t director_file = 0;
+  std::vector<std::optional<DirectorFile>> directors;
   for (const NodeFile& file : files) {
     const balancer::StatementTree tree = tree_of(translation, file);
     for (const std::string& warning : tree.warnings) translation.relay(Report::Kind::kWarning, warning);
-    auto own_table = check_virtual_servers(translation, file, tree.root);
-    if (!table) {
-      table = std::move(own_table);
-      director_file = configs.size();
-    } else if (own_table != table) {
-      translation.warn(file.path, "the virtual servers differ from those of {}", files[director_file].path);
-    }
     configs.push_back(read_vrrp(translation, tree.root));
+    std::optional<DirectorFile>& director = directors.emplace_back();
+    if (!check_virtual_servers(translation, file, tree.root)) continue;
+    director = {file.path, configs.back().sync_interface};
+    add_director_words(tree.root, false, director->words);
   }
-  if (!table && std::ranges::all_of(configs, [](const VrrpConfig& config) { return config.routers.empty(); }))
+  const bool balances = std::ranges::any_of(directors, [](const auto& own) { return own.has_value(); });
+  if (!balances &&
+      std::ranges::all_of(configs, [](const VrrpConfig& config) { return config.routers.empty(); }))
     refuse("{}: there is no vrrp_instance and no virtual_server; is this a keepalived.conf?{}", files[0].path,
            translation.first_warnings());
+  for (std::size_t i = 0; balances && i < files.size(); ++i) {
+    if (!directors[i])
+      translation.warn(files[i].path, "there is no virtual_server here, but the director runs on every node");
+  }
   const bool each_node = files.size() > 1 && !nodes.empty();
-  const bool unicast = std::ranges::count(configs, "", &VrrpConfig::source_address) == 0;
-  for (std::size_t i = 0; each_node && unicast && i < nodes.size(); ++i)
-    nodes[i].addresses = {configs[i].source_address};
+  const std::vector<Views> routers = join_views(configs);
   translation.set_nodes(std::move(nodes));
-  const std::string director =
-      table ? add_director(translation, files[director_file].path, configs[director_file]) : "";
-  add_routers(translation, configs, each_node, director);
+  place_ring(translation, routers);
+  add_routers(translation, routers, each_node, balances ? add_director(translation, directors) : "");
   add_mail_alert(translation, configs[0]);
   set_membership(translation, configs);
 }

@@ -8,52 +8,82 @@ namespace {
 constexpr int kNoPreemptStickiness = 10000;  // Above any priority with its weights.
 constexpr int kPreemptScore = 10 * kNoPreemptStickiness;
 
-// One router as each file has it. Null: that file lacks it.
-using Views = std::vector<const Router*>;
-
 // In the order of the nodes. Nothing: the node does not take part.
 using Priorities = std::vector<std::optional<std::int64_t>>;
 
-const Router& first_view(const Views& views) {
-  return **std::ranges::find_if(views, [](const Router* view) { return view != nullptr; });
+constexpr std::int64_t kHighestPriority = 255;
+
+// For the clones that publish attributes. A daemon that was given up has lost those, and would stop an
+// address that it found before their clone.
+const Pairs::Pair kProbedFirst{"priority", "INFINITY"};
+
+std::string words_of(const auto& list) { return fmt::format("{}", fmt::join(list, " ")); }
+
+bool scales(const Tracker& tracker) {
+  return tracker.weight != 0 && !tracker.resource.primitive.params.get("file").empty();
 }
 
-// Nodes may give the same instance different names, and different instances the same name.
-bool is_same_router(const Router& one, const Router& other) {
-  if (one.members.empty() || other.members.empty()) return one.name == other.name;
-  return std::ranges::any_of(one.members, [&](const NamedPrimitive& member) {
-    return member.name.starts_with("ip-") &&
-           std::ranges::count(other.members, member.name, &NamedPrimitive::name) > 0;
-  });
+// Trackers of different nodes that agree in this can be one resource with one rule.
+std::string tracker_key(const Tracker& tracker) {
+  return fmt::format("{} {} {}", tracker.resource.name, tracker.weight, scales(tracker));
 }
 
-std::vector<Views> join_views(const std::vector<VrrpConfig>& configs) {
-  std::vector<Views> all;
-  for (std::size_t file = 0; file < configs.size(); ++file) {
-    for (const Router& router : configs[file].routers) {
-      auto known = std::ranges::find_if(all, [&](const Views& views) {
-        return views[file] == nullptr && is_same_router(first_view(views), router);
-      });
-      if (known == all.end()) known = all.emplace(all.end(), configs.size());
-      (*known)[file] = &router;
-    }
-  }
-  return all;
+Primitive tracker_primitive(const Tracker& tracker) {
+  Primitive primitive = tracker.resource.primitive;
+  if (scales(tracker)) primitive.params.set("weight", std::to_string(tracker.weight));
+  if (tracker.reverse) primitive.params.set("reverse", "true");
+  return primitive;
 }
 
-// What has to be equal on all nodes, because the cluster has one configuration.
-std::map<std::string, Pairs> parts_of(const Router& router) {
-  std::map<std::string, Pairs> parts;
-  for (const NamedPrimitive& member : router.members) parts[member.name] = member.primitive.params;
-  for (const Tracker& tracker : router.trackers) {
-    Pairs& part = parts[tracker.resource.name] = tracker.resource.primitive.params;
-    part.set("weight", std::to_string(tracker.weight));
+// For a node whose file lacks the tracker: it always publishes what leaves the priority as it is.
+Primitive idle_tracker(const Tracker& tracker) {
+  Primitive primitive = tracker.resource.primitive;
+  if (primitive.params.get("file").empty()) {
+    primitive.params = {{"script", "true"}, {"reverse", tracker.weight > 0 ? "true" : ""}};
+  } else {
+    primitive.params = {{"file", "/dev/null"},
+                        {"weight", scales(tracker) ? std::to_string(tracker.weight) : ""}};
   }
-  for (const NamedPrimitive& notifier : router.notifiers) {
-    Pairs& part = parts[notifier.name] = notifier.primitive.params;
-    part.set("priority", "any");
+  return primitive;
+}
+
+// A tracker of a router, once it is a resource.
+struct Followed {
+  std::string name, attribute;
+  std::int64_t weight = 0;
+  bool scales = false;  // The attribute is a score.
+};
+
+// What a notifier needs to know of its router on one node. `trackers` are the same on all nodes.
+void set_router_parameters(const Router& router, const std::vector<Followed>& trackers, Pairs& parameters) {
+  const VrrpTimers& timers = router.timers;
+  parameters.set("advert_int", fmt::format("{}", static_cast<double>(timers.interval.count()) / 1000));
+  if (timers.missed_adverts != 3) parameters.set("down_timer_adverts", std::to_string(timers.missed_adverts));
+  if (timers.version != 2) parameters.set("version", std::to_string(timers.version));
+  parameters.set("interfaces", words_of(router.interfaces));
+  std::set<std::string> faults, weights;
+  for (const Followed& tracker : trackers) {
+    if (tracker.weight == 0 || tracker.scales) faults.insert(tracker.attribute);
+    if (tracker.weight != 0)
+      weights.insert(tracker.scales ? tracker.attribute
+                                    : fmt::format("{}={}", tracker.attribute, tracker.weight));
   }
-  return parts;
+  parameters.set("fault_attributes", words_of(faults));
+  parameters.set("weight_attributes", words_of(weights));
+}
+
+// `notifier` is null if the node's file lacks it.
+Primitive notifier_primitive(const std::string& attribute, const Notifier* notifier) {
+  Primitive primitive("ocf:systole:vrrp-notify", {{"name", attribute}});
+  primitive.monitor = {{"interval", "10s"}, {"timeout", "60s"}, {"role", "Unpromoted"}};
+  primitive.promoted_monitor = {{"interval", "11s"}, {"timeout", "60s"}, {"role", "Promoted"}};
+  if (notifier == nullptr) return primitive;
+  for (const auto& [name, value] : notifier->scripts.all()) primitive.params.set(name, value);
+  if (!notifier->scripts.get("notify").empty()) {
+    primitive.params.set("type", notifier->type);
+    primitive.params.set("instance", notifier->name);
+  }
+  return primitive;
 }
 
 class RouterWriter {
@@ -65,11 +95,10 @@ class RouterWriter {
         director_(std::move(director)) {}
 
   void write(const Views& views) {
-    const Router& router = first_view(views);
-    report_differences(views);
+    const Router& router = first_of(views);
     const std::string group = crm_.reserve_id(router.name, "vrrp");
     const bool delays = preempts(views) && longest_delay(views).count() > 0;
-    std::vector<NamedPrimitive> parts = router.members;
+    std::vector<NamedPrimitive> parts = members_of(views);
     if (parts.empty()) parts.push_back({group + "-holder", router.place, {"ocf:pacemaker:Dummy", {}}});
     // Only the first is sticky, so that the group's size does not count.
     if (delays) parts[0].primitive.meta.set("resource-stickiness", std::to_string(kNoPreemptStickiness));
@@ -85,19 +114,36 @@ class RouterWriter {
       crm_.colocate("inf", group, director_);
       crm_.order("Optional", director_, group);
     }
-    const std::set<std::string> faults = add_trackers(group, router.trackers, 1);
-    if (delays) add_preempt_timer(group, views, priorities);
-    for (NamedPrimitive notifier : router.notifiers) {
-      notifier.primitive.params.set("fault_attributes", fmt::format("{}", fmt::join(faults, " ")));
-      const std::string clone = crm_.add_clone(add(notifier), {{"promotable", "true"}});
-      crm_.colocate("inf", clone + ":Promoted", group);
-      crm_.order("Mandatory", group + ":start", clone + ":promote");
-    }
+    const std::vector<Followed> trackers = add_trackers(views);
+    const std::string ready = add_notifiers(group, views, priorities, trackers);
+    follow(group, ready, trackers, 1);
+    if (delays) follow(add_preempt_timer(group, views, priorities), ready, trackers, 2);
   }
 
  private:
   std::string add(const NamedPrimitive& resource) {
     return at(resource.place, [&] { return crm_.add_primitive(resource.name, resource.primitive); });
+  }
+
+  // A group has the same members wherever it runs.
+  std::vector<NamedPrimitive> members_of(const Views& views) {
+    std::vector<NamedPrimitive> members;
+    for (const auto& each : match_parts(views, &Router::members, &NamedPrimitive::name)) {
+      const NamedPrimitive& first = first_of(each);
+      NodeVersions versions(views.size());
+      for (std::size_t i = 0; i < views.size(); ++i) {
+        if (each[i] != nullptr) {
+          versions[i] = *each[i];
+        } else if (views[i] != nullptr) {
+          translation_.error(views[i]->place,
+                             "{} of {} is missing here, but all nodes get the same addresses and routes; "
+                             "list it in every file or in none",
+                             shown(first.name), first.place);
+        }
+      }
+      members.push_back(join_versions(translation_, versions));
+    }
+    return members;
   }
 
   // Only the node with the highest priority could take the addresses back.
@@ -117,8 +163,8 @@ class RouterWriter {
 
   // The timer goes at once where the group would go without a delay, and calls the group when its time is up.
   // Its scores are doubled, so that the colocation decides only between equal nodes.
-  void add_preempt_timer(const std::string& group, const Views& views, const Priorities& priorities) {
-    const Router& router = first_view(views);
+  std::string add_preempt_timer(const std::string& group, const Views& views, const Priorities& priorities) {
+    const Router& router = first_of(views);
     const Seconds delay = longest_delay(views);
     const Seconds interval = std::clamp(delay / 20, Seconds(1), Seconds(5));
     std::vector<std::string> others;
@@ -135,7 +181,6 @@ class RouterWriter {
     primitive.monitor.set("interval", fmt::format("{}s", interval.count()));
     const std::string timer = crm_.add_primitive(group + "-delay", primitive);
     place(timer, priorities, 2);
-    add_trackers(timer, router.trackers, 2);
     crm_.colocate("1", timer, group);
     if (!director_.empty()) crm_.colocate("inf", timer, director_);
     crm_.add_rule(group, "after-delay", fmt::format("{}: {} eq 1", kPreemptScore, attribute));
@@ -144,23 +189,7 @@ class RouterWriter {
                       "change both together. The wait may be {} s longer than with keepalived, and does not "
                       "begin again when a ban or a failure of an address is cleared",
                       timer, group, interval.count());
-  }
-
-  void report_differences(const Views& views) {
-    const Router& first = first_view(views);
-    const auto expected = parts_of(first);
-    for (const Router* view : views) {
-      if (view == nullptr) continue;
-      std::set<std::string> names;
-      auto found = parts_of(*view);
-      for (const auto& [name, parameters] : expected) {
-        if (const auto part = found.extract(name); !part || part.mapped() != parameters) names.insert(name);
-      }
-      for (const auto& part : found) names.insert(part.first);
-      for (const std::string& name : names)
-        translation_.warn(view->place, "{} differs from {}, which is used for all nodes", shown(name),
-                          first.place);
-    }
+    return timer;
   }
 
   void place(const std::string& resource, const Priorities& priorities, int factor) {
@@ -168,9 +197,15 @@ class RouterWriter {
       const std::string& node = translation_.nodes()[i].name;
       if (const auto priority = priorities[i]) {
         crm_.prefer(resource, node, *priority * factor);
-      } else {
-        crm_.add_rule(resource, "not-on-" + node, "-inf: #uname eq " + node);
       }
+    }
+    keep_off_others(resource, priorities);
+  }
+
+  void keep_off_others(const std::string& resource, const Priorities& priorities) {
+    for (std::size_t i = 0; i < priorities.size(); ++i) {
+      const std::string& node = translation_.nodes()[i].name;
+      if (!priorities[i]) crm_.add_rule(resource, "not-on-" + node, "-inf: #uname eq " + node);
     }
   }
 
@@ -183,81 +218,127 @@ class RouterWriter {
 
   // The other nodes' priorities are a guess. One apart, any weighted tracker moves the addresses.
   Priorities priorities_by_first_file(const std::string& group, const Views& views) {
-    const Router& router = first_view(views);
+    const Router& router = first_of(views);
     const std::vector<Node>& nodes = translation_.nodes();
     if (nodes.empty()) {
       translation_.warn(router.place, "{} prefers no node, because the file names none; use --nodes", group);
       return {};
     }
     const bool preferred = router.master || router.priority > (router.preempts ? 100 : 99);
-    const std::int64_t others = router.priority + (preferred ? -1 : 1);
+    const std::int64_t others =
+        std::clamp<std::int64_t>(router.priority + (preferred ? -1 : 1), 1, kHighestPriority);
     Priorities priorities(nodes.size(), others);
     priorities[0] = router.priority;
     if (nodes.size() == 1) return priorities;
     translation_.warn(router.place,
-                      "this file is taken as that of {}, and the other nodes get priority {}; name one file "
-                      "for each node to use their own",
+                      "this file is taken as that of {}, and the other nodes get priority {} with its "
+                      "interfaces and scripts; name one file for each node to use their own",
                       nodes[0].name, others);
     return priorities;
   }
 
-  // Returns the attributes that are 0 while the node is out.
-  std::set<std::string> add_trackers(const std::string& group, const std::vector<Tracker>& trackers,
-                                     int factor) {
-    std::set<std::string> faults, rules;
-    for (const Tracker& tracker : trackers) {
-      const std::string attribute = add_tracker(tracker);
-      const auto add_rule = [&](std::string_view verb, const std::string& rule, int times = 1) {
-        if (!rules.insert(rule).second) return;
-        for (int i = 0; i < times; ++i)
-          crm_.add_rule(group, fmt::format("{}-{}", verb, tracker.resource.name), rule);
-      };
-      const bool scales = tracker.weight != 0 && !tracker.resource.primitive.params.get("file").empty();
-      if (scales) {
-        add_rule("follows", fmt::format("{0}: defined {0}", attribute), factor);
-      } else if (tracker.weight != 0) {
-        add_rule("follows", fmt::format("{}: {} eq 1", std::abs(tracker.weight) * factor, attribute));
+  std::vector<Followed> add_trackers(const Views& views) {
+    std::vector<Followed> trackers;
+    for (const auto& each : match_parts(views, &Router::trackers, tracker_key)) {
+      const Tracker& first = first_of(each);
+      const std::string& name = first.resource.name;
+      NodeVersions versions(views.size());
+      for (std::size_t i = 0; i < views.size(); ++i) {
+        if (each[i] != nullptr) {
+          versions[i] = {name, each[i]->resource.place, tracker_primitive(*each[i])};
+        } else if (views[i] != nullptr) {
+          versions[i] = {name, views[i]->place, idle_tracker(first)};
+          translation_.note(views[i]->place,
+                            "{} of {} is not tracked in that way here, so on this node it checks nothing",
+                            shown(name), first.resource.place);
+        }
       }
-      if (tracker.weight != 0 && !scales) continue;
-      faults.insert(attribute);
-      translation_.set_healthy_value(attribute, cib::healthy_track_value(scales));
-      add_rule("needs", tracker.passes_at_first
-                            ? fmt::format("-inf: {} eq 0", attribute)
-                            : fmt::format("-inf: not_defined {0} or {0} eq 0", attribute));
+      trackers.push_back(
+          {name, add_tracker(join_versions(translation_, versions)), first.weight, scales(first)});
     }
-    return faults;
+    return trackers;
   }
 
   // Routers share a tracker that has the same parameters. Returns its attribute.
-  std::string add_tracker(const Tracker& tracker) {
-    NamedPrimitive resource = tracker.resource;
-    Pairs& parameters = resource.primitive.params;
-    if (tracker.weight != 0 && !parameters.get("file").empty())
-      parameters.set("weight", std::to_string(tracker.weight));
-    if (tracker.reverse) parameters.set("reverse", "true");
-    const auto [known, added] = attributes_.try_emplace({resource.name, parameters});
+  std::string add_tracker(NamedPrimitive resource) {
+    Primitive& primitive = resource.primitive;
+    const auto [known, added] =
+        attributes_.try_emplace({resource.name, primitive.params, primitive.node_params});
     if (!added) return known->second;
     known->second = crm_.reserve_id("track-" + resource.name, "track");
-    parameters.set("name", known->second);
-    // So it is probed first. A daemon that was given up has lost the attribute, and would stop an address
-    // that it found before the tracker.
-    crm_.add_clone(add(resource), {{"priority", "1"}});
+    primitive.params.set("name", known->second);
+    crm_.add_clone(add(resource), {kProbedFirst});
     return known->second;
+  }
+
+  // There is one for each instance or sync group that has scripts, and at least one. Returns the attribute of
+  // the first, which is 1 on the nodes that may hold the addresses.
+  std::string add_notifiers(const std::string& group, const Views& views, const Priorities& priorities,
+                            const std::vector<Followed>& trackers) {
+    const auto has_scripts = [](const Notifier* own) {
+      return own != nullptr && !own->scripts.all().empty();
+    };
+    const auto all = match_parts(views, &Router::notifiers, &Notifier::key);
+    std::string ready;
+    for (const auto& each : all) {
+      if (std::ranges::none_of(each, has_scripts) && (!ready.empty() || &each != &all.back())) continue;
+      const Notifier& first = first_of(each);
+      const std::string attribute = crm_.reserve_id("vrrp-" + first.name, "vrrp");
+      NodeVersions versions(std::max(views.size(), priorities.size()));
+      for (std::size_t i = 0; i < versions.size(); ++i) {
+        const std::size_t file = i < views.size() ? i : 0;
+        if (views[file] == nullptr) continue;
+        Primitive primitive = notifier_primitive(attribute, each[file]);
+        const std::int64_t priority = priorities.empty() ? first_of(views).priority : *priorities[i];
+        primitive.params.set("priority", std::to_string(std::max<std::int64_t>(priority, 1)));
+        set_router_parameters(*views[file], trackers, primitive.params);
+        versions[i] = {"notify-" + first.name, views[file]->place, primitive};
+      }
+      const std::string clone =
+          crm_.add_clone(add(join_versions(translation_, versions)), {{"promotable", "true"}, kProbedFirst});
+      keep_off_others(clone, priorities);
+      crm_.colocate("inf", clone + ":Promoted", group);
+      // The addresses do not wait for a script when they leave.
+      crm_.order("Mandatory", group + ":start", clone + ":promote", "symmetrical=false");
+      if (ready.empty()) ready = attribute;
+    }
+    return ready;
+  }
+
+  void follow(const std::string& resource, const std::string& ready, const std::vector<Followed>& trackers,
+              int factor) {
+    const auto need = [&](const std::string& name, const std::string& attribute, const char* healthy) {
+      translation_.set_healthy_value(attribute, healthy);
+      crm_.add_rule(resource, "needs-" + name, fmt::format("-inf: not_defined {0} or {0} eq 0", attribute));
+    };
+    need("vrrp", ready, "1");
+    std::set<std::pair<std::string, std::int64_t>> seen;
+    for (const auto& [name, attribute, weight, scales] : trackers) {
+      if (!seen.emplace(attribute, weight).second) continue;
+      if (scales) {
+        for (int i = 0; i < factor; ++i)
+          crm_.add_rule(resource, "follows-" + name, fmt::format("{0}: defined {0}", attribute));
+      } else if (weight != 0) {
+        crm_.add_rule(resource, "follows-" + name,
+                      fmt::format("{}: {} eq 1", std::abs(weight) * factor, attribute));
+      }
+      if (weight == 0 || scales) need(name, attribute, cib::healthy_track_value(scales));
+    }
   }
 
   Translation& translation_;
   CrmText& crm_;
   bool each_node_;
   std::string director_;
-  std::map<std::pair<std::string, Pairs>, std::string> attributes_;
+  std::map<std::tuple<std::string, Pairs, std::map<std::string, Pairs>>, std::string> attributes_;
 };
 
 }  // namespace
 
-void add_routers(Translation& translation, const std::vector<VrrpConfig>& configs, bool each_node,
+void add_routers(Translation& translation, const std::vector<Views>& routers, bool each_node,
                  const std::string& director) {
   RouterWriter writer(translation, each_node, director);
-  for (const Views& views : join_views(configs)) at(first_view(views).place, [&] { writer.write(views); });
+  for (const Views& views : routers) at(first_of(views).place, [&] { writer.write(views); });
 }
 
 }  // namespace systole::importers

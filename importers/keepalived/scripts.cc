@@ -1,5 +1,7 @@
 #include "importers/keepalived/scripts.h"
+
 #include "base/text.h"
+#include "importers/keepalived/script_audit.h"
 
 namespace systole::importers {
 namespace {
@@ -73,16 +75,6 @@ std::string Scripts::command_of(const Statement& statement) {
     return command;
   }
   std::vector<std::string> words = balancer::command_words(command);
-  for (const std::string& word : words) {
-    const auto text =
-        word.starts_with('/') && word.ends_with(".sh") ? translation_.system().read_file(word) : "";
-    if (text && text->find("keepalived") != std::string::npos) {
-      translation_.warn(statement.place,
-                        "{} mentions keepalived; if it stops keepalived to force a failover, make it exit "
-                        "with 1 instead",
-                        shown(word));
-    }
-  }
   for (std::string& word : words) word = shell_word(word);
   return fmt::format("{}", fmt::join(words, " "));
 }
@@ -168,7 +160,6 @@ void Scripts::define(const Statement& statement) {
 Tracker Scripts::link_tracker(const std::string& interface, const std::string& place) {
   const std::string command = fmt::format("ip link show dev {} | grep -q LOWER_UP", shell_word(interface));
   Tracker tracker = new_tracker("link-" + interface, place, {{"script", command}}, Seconds(2), Seconds(10));
-  tracker.passes_at_first = true;
   tracker.interface = interface;
   return tracker;
 }
@@ -184,7 +175,9 @@ std::vector<Tracker> Scripts::trackers_of(Block& router) {
         trackers.push_back(link_tracker(key.second, entry.place));
       } else if (defined_.contains(key)) {
         used_.insert(key);
-        trackers.push_back(defined_.at(key));
+        const NamedPrimitive& resource = trackers.emplace_back(defined_.at(key)).resource;
+        audit_command(translation_, resource.place, resource.primitive.params.get("script"),
+                      ScriptRole::kCheck);
       } else {
         translation_.warn(entry.place, "{} is not defined and is not tracked", shown(key.second));
         continue;
@@ -195,11 +188,12 @@ std::vector<Tracker> Scripts::trackers_of(Block& router) {
   return trackers;
 }
 
-std::optional<NamedPrimitive> Scripts::notifier_of(Block& router, std::string_view type,
-                                                   std::int64_t priority) {
+Pairs Scripts::hooks_of(Block& router) {
   Pairs parameters;
-  for (const Statement* hook : router.all("notify_master notify_backup notify_fault notify_stop notify")) {
+  for (const Statement* hook : router.all("notify_master notify_backup notify_fault notify_stop notify "
+                                          "notify_master_rx_lower_pri")) {
     parameters.set(hook->words[0], at(hook->place, [&] { return command_of(*hook); }));
+    audit_command(translation_, hook->place, parameters.get(hook->words[0]), ScriptRole::kHook);
     parameters.set(hook->words[0] + "_user", account_in(hook, 2, user_));
     if (hook->words.size() > 2) {
       translation_.note(hook->place,
@@ -208,17 +202,7 @@ std::optional<NamedPrimitive> Scripts::notifier_of(Block& router, std::string_vi
                         shown(hook->words[2]));
     }
   }
-  if (parameters.all().empty()) return std::nullopt;
-  const std::string& name = router.statement().words[1];
-  if (!parameters.get("notify").empty()) {
-    parameters.set("type", std::string(type));
-    parameters.set("instance", name);
-    parameters.set("priority", std::to_string(priority));
-  }
-  Primitive primitive("ocf:systole:vrrp-notify", parameters);
-  primitive.monitor = {{"interval", "3s"}, {"timeout", "60s"}, {"role", "Unpromoted"}};
-  primitive.promoted_monitor = {{"interval", "30s"}, {"timeout", "60s"}, {"role", "Promoted"}};
-  return NamedPrimitive{"notify-" + name, router.statement().place, primitive};
+  return parameters;
 }
 
 void Scripts::report_unused() const {

@@ -15,8 +15,8 @@ class Scripts {
   // The entries of the blocks track_script, track_process, track_file and track_interface.
   std::vector<Tracker> trackers_of(Block& router);
   static Tracker link_tracker(const std::string& interface, const std::string& place);
-  // `type` is INSTANCE or GROUP.
-  std::optional<NamedPrimitive> notifier_of(Block& router, std::string_view type, std::int64_t priority);
+  // The notify scripts of an instance or a sync group, as parameters of vrrp-notify.
+  Pairs hooks_of(Block& router);
   void report_unused() const;
 
  private:

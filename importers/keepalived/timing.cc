@@ -30,13 +30,13 @@ bool advertises_ipv6(Block& instance) {
           addresses->block[0].words[0].find(':') != std::string::npos);
 }
 
+}  // namespace
+
 // The master-down interval (RFC 5798, 6.1) counts from the last advertisement, which may be a whole interval
 // old when the master falls silent.
 Milliseconds silence_survived(const VrrpTimers& timers) {
   return timers.interval * (timers.missed_adverts - 1) + timers.skew_unit * (256 - timers.priority) / 256;
 }
-
-}  // namespace
 
 VrrpTimers read_timers(Translation& translation, const Statement& root, Block& instance,
                        std::int64_t priority) {
@@ -53,9 +53,12 @@ VrrpTimers read_timers(Translation& translation, const Statement& root, Block& i
                      interval.count(), version3 ? 3 : 2, step.count());
   }
   return {
-      place, interval, version3 ? interval : Seconds(1),
+      place,
+      interval,
+      version3 ? interval : Seconds(1),
       balancer::number_in<std::int64_t>(inherited_setting(root, instance, "down_timer_adverts"), 3, 1, 100),
-      priority};
+      priority,
+      version3 ? 3 : 2};
 }
 
 void set_ring_timers(Translation& translation, std::vector<VrrpTimers> instances, bool each_node) {

@@ -14,8 +14,11 @@ struct VrrpTimers {
   std::string place;
   Milliseconds interval{};   // Between advertisements.
   Milliseconds skew_unit{};  // A backup waits up to so much longer, the lower its priority is.
-  std::int64_t missed_adverts = 0, priority = 0;
+  std::int64_t missed_adverts = 0, priority = 0, version = 2;
 };
+
+// The longest silence of a master that a backup with these timers is sure to wait out.
+Milliseconds silence_survived(const VrrpTimers& timers);
 
 VrrpTimers read_timers(Translation& translation, const balancer::Statement& root, balancer::Block& instance,
                        std::int64_t priority);

@@ -9,12 +9,10 @@ namespace systole::importers {
 namespace {
 
 constexpr std::string_view kProtocolSettings =
-    "virtual_router_id authentication mcast_src_ip mcast_dst_ip unicast_peer unicast_ttl "
-    "track_src_ip "
+    "virtual_router_id authentication mcast_dst_ip unicast_ttl track_src_ip "
     "check_unicast_src unicast_fault_no_peer old_unicast_checksum lower_prio_no_advert "
     "higher_prio_send_advert skip_check_adv_addr strict_mode kernel_rx_buf_size native_ipv6 debug accept "
-    "linkbeat_use_polling garp_lower_prio_delay garp_lower_prio_repeat notify_master_rx_lower_pri "
-    "vmac_xmit_base";
+    "linkbeat_use_polling garp_lower_prio_delay garp_lower_prio_repeat vmac_xmit_base";
 
 constexpr std::pair<std::string_view, std::string_view> kUnsupportedInRouter[] = {
     {"use_ipvlan", "the address gets the interface's own hardware address, which is announced at each move"},
@@ -46,6 +44,36 @@ constexpr std::string_view kUnsupportedGlobals =
     "enable_traps enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 "
     "enable_snmp_keepalived nftables_ipvs no_email_faults";
 
+AdvertPath path_of(Block& instance, const Router& router) {
+  AdvertPath path{router.place, text_in(instance.last("interface")),
+                  text_in(instance.last("unicast_src_ip mcast_src_ip"))};
+  for (const Statement* list : instance.all("unicast_peer")) {
+    for (const Statement& peer : list->block) path.peers.push_back(peer.words[0]);
+  }
+  for (const NamedPrimitive& member : router.members) {
+    const Pairs& parameters = member.primitive.params;
+    const auto network = balancer::parse_network(parameters.get("ip") + "/" + parameters.get("cidr_netmask"));
+    if (network && parameters.get("nic") == path.interface &&
+        network->prefix < balancer::host_prefix(network->address.family))
+      path.networks.push_back(*network);
+  }
+  return path;
+}
+
+// The notifier itself watches the links whose loss is a fault. The first instance's own link comes first.
+void separate_interfaces(Router& router) {
+  const auto is_plain_link = [](const Tracker& tracker) {
+    return !tracker.interface.empty() && tracker.weight == 0 && !tracker.reverse;
+  };
+  for (const Tracker& tracker : router.trackers) {
+    if (is_plain_link(tracker) && std::ranges::count(router.interfaces, tracker.interface) == 0)
+      router.interfaces.push_back(tracker.interface);
+  }
+  std::erase_if(router.trackers, is_plain_link);
+  std::ranges::stable_partition(router.interfaces,
+                                [&](const std::string& name) { return name == router.paths[0].interface; });
+}
+
 class VrrpReader {
  public:
   VrrpReader(Translation& translation, const Statement& root)
@@ -58,7 +86,10 @@ class VrrpReader {
       at(instance->place, [&] { config_.routers.push_back(read_instance(*instance)); });
     for (const Statement* group : root_.all("vrrp_sync_group"))
       at(group->place, [&] { merge_sync_group(*group); });
-    for (Router& router : config_.routers) avoid_virtual_links(router);
+    for (Router& router : config_.routers) {
+      avoid_virtual_links(router);
+      separate_interfaces(router);
+    }
     scripts_.report_unused();
     report_unsupported(root_, kUnsupportedAtTop);
     for (const Statement* setting : root_.all("instance use_pid_dir child_wait_time include_check"))
@@ -137,10 +168,13 @@ class VrrpReader {
     read_preempt_delay(block, router);
     read_members(block, router);
     router.mails = flag_in(block.last("smtp_alert"), mails_);
-    if (auto notifier = scripts_.notifier_of(block, "INSTANCE", router.priority))
-      router.notifiers.push_back(std::move(*notifier));
-    config_.timers.push_back(read_timers(translation_, root_.statement(), block, router.priority));
-    config_.source_address = text_in(block.last("unicast_src_ip"), config_.source_address);
+    const auto least = std::ranges::min_element(router.members, {}, &NamedPrimitive::name);
+    router.notifiers = {{router.name, router.place, "INSTANCE",
+                         least == router.members.end() ? router.name : least->name,
+                         scripts_.hooks_of(block)}};
+    router.paths = {path_of(block, router)};
+    router.timers = read_timers(translation_, root_.statement(), block, router.priority);
+    config_.timers.push_back(router.timers);
     config_.sync_interface = text_in(block.last("lvs_sync_daemon_interface"), config_.sync_interface);
     for (const Statement* setting : block.all(kProtocolSettings)) {
       if (link_layer_.uses(setting)) continue;
@@ -179,9 +213,12 @@ class VrrpReader {
   // Only the holder has a virtual interface, so a node that waited for it would never become the holder.
   void avoid_virtual_links(Router& router) {
     for (Tracker& tracker : router.trackers) {
-      if (const std::string real = link_layer_.real_interface(tracker.interface); real != tracker.interface)
-        tracker.resource = Scripts::link_tracker(real, tracker.resource.place).resource;
+      const std::string real = link_layer_.real_interface(tracker.interface);
+      if (real == tracker.interface) continue;
+      tracker.resource = Scripts::link_tracker(real, tracker.resource.place).resource;
+      tracker.interface = real;
     }
+    for (AdvertPath& path : router.paths) path.interface = link_layer_.real_interface(path.interface);
     std::set<std::string> present;
     for (NamedPrimitive& member : router.members) {
       Pairs& parameters = member.primitive.params;
@@ -264,8 +301,10 @@ class VrrpReader {
     const bool keeps_weights = block.last("sync_group_tracking_weight global_tracking") != nullptr;
     for (const Router& instance : instances)
       merge_instance(instance, keeps_weights || instances.size() == 1, router);
-    if (auto notifier = scripts_.notifier_of(block, "GROUP", 0))
-      router.notifiers.push_back(std::move(*notifier));
+    router.notifiers.push_back({router.name, router.place, "GROUP", "", scripts_.hooks_of(block)});
+    router.timers = std::ranges::max(instances, {}, [](const Router& instance) {
+                      return silence_survived(instance.timers);
+                    }).timers;
     report_unsupported(block, kUnsupportedInRouter);
     report_unknown(translation_, block);
     config_.routers.push_back(std::move(router));
@@ -280,6 +319,7 @@ class VrrpReader {
     group.mails |= instance.mails;
     group.members.insert(group.members.end(), instance.members.begin(), instance.members.end());
     group.notifiers.insert(group.notifiers.end(), instance.notifiers.begin(), instance.notifiers.end());
+    group.paths.push_back(instance.paths[0]);
     for (const Tracker& tracker : instance.trackers) {
       if (tracker.weight == 0 || keeps_weights) {
         group.trackers.push_back(tracker);

@@ -20,8 +20,22 @@ struct Tracker {
   NamedPrimitive resource;
   std::int64_t weight = 0;  // 0: a failure takes the node out. Otherwise a success adds |weight|.
   bool reverse = false;
-  bool passes_at_first = false;  // Until its first result.
-  std::string interface = {};    // If it follows one.
+  std::string interface = {};  // If it follows one.
+};
+
+// The notify scripts of an instance or of a sync group. There may be none.
+struct Notifier {
+  std::string name, place;
+  std::string type;  // INSTANCE or GROUP.
+  std::string key;   // The same in each node's file, whatever the name is there.
+  Pairs scripts;     // As parameters of vrrp-notify.
+};
+
+// The way of an instance's advertisements, as far as the file tells.
+struct AdvertPath {
+  std::string place, interface, source;
+  std::vector<std::string> peers;
+  std::vector<balancer::Network> networks;  // Of the virtual addresses on that interface.
 };
 
 // What moves as one: an instance, or the instances of a sync group.
@@ -32,14 +46,17 @@ struct Router {
   Seconds preempt_delay{};
   std::vector<NamedPrimitive> members;  // Addresses and routes.
   std::vector<Tracker> trackers;
-  std::vector<NamedPrimitive> notifiers;
+  std::vector<std::string> interfaces;  // One that is down takes the node out.
+  std::vector<Notifier> notifiers;      // Of each instance, and then of the sync group.
+  std::vector<AdvertPath> paths;        // Of each instance.
+  VrrpTimers timers;                    // Of the slowest instance.
 };
 
 struct VrrpConfig {
   std::vector<Router> routers;
   Pairs mail_settings;
   std::vector<std::string> mail_recipients;
-  std::string source_address, sync_interface;
+  std::string sync_interface;
   std::vector<VrrpTimers> timers;  // Of each instance.
 };
 

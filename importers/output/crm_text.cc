@@ -145,13 +145,15 @@ std::string CrmText::reserve_id(std::string_view name, std::string_view prefix) 
 
 std::string CrmText::add_primitive(std::string_view name, const Primitive& primitive) {
   std::string id = new_id(name);
-  resources_ += fmt::format("primitive {} {}{}{}{}{}{}{}{}{}{}\n", id, crm_word(primitive.agent),
-                            clause("params", primitive.params), clause("meta", primitive.meta),
-                            clause("utilization", primitive.utilization), clause("op start", primitive.start),
-                            clause("op stop", primitive.stop, " "), clause("op monitor", primitive.monitor),
-                            clause("op monitor", primitive.promoted_monitor),
-                            clause("op migrate_to", primitive.migration),
-                            clause("op migrate_from", primitive.migration, " "));
+  std::string params = clause("params", primitive.params);
+  for (const auto& [node, own] : primitive.node_params)
+    params += clause("params 1: rule #uname eq " + node, own);
+  resources_ += fmt::format(
+      "primitive {} {}{}{}{}{}{}{}{}{}{}\n", id, crm_word(primitive.agent), params,
+      clause("meta", primitive.meta), clause("utilization", primitive.utilization),
+      clause("op start", primitive.start), clause("op stop", primitive.stop, " "),
+      clause("op monitor", primitive.monitor), clause("op monitor", primitive.promoted_monitor),
+      clause("op migrate_to", primitive.migration), clause("op migrate_from", primitive.migration, " "));
   return id;
 }
 

@@ -31,6 +31,7 @@ struct Primitive {
 
   std::string agent;  // "ocf:heartbeat:Filesystem"
   Pairs params, meta, utilization;
+  std::map<std::string, Pairs> node_params;      // By node. There they hold before `params`.
   Pairs start, stop, monitor, promoted_monitor;  // Operations' attributes. Empty: no such operation.
   Pairs migration;                               // Of migrate_to and migrate_from.
 

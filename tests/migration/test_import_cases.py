@@ -3,6 +3,7 @@
 
 In a case's file `expect`, "+ REGEX" must match the text and "- REGEX" must not, after quotes and continuations are removed.
 """
+import itertools
 import pathlib
 import re
 import subprocess
@@ -47,7 +48,10 @@ def every_case(suite):
             cib = load_without_problems(text, pathlib.Path(directory))
             names = re.findall(r"^node (\S+)", text, re.MULTILINE)
             expect(re.findall(r"\tname: (\S+)", pathlib.Path(directory, "corosync.conf").read_text()) == names, "other nodes")
-            plan = tool("crm_simulate", "-x", cib, "-R", "-q", "true", *(f"--node-up={name}" for name in names)).stdout
+            tool("crm_simulate", "-x", cib, "-O", cib, *(f"--node-up={name}" for name in names))
+            for name, notifier in itertools.product(names, re.findall(r"params name=(vrrp-\S+)", text)):
+                tool("crm_attribute", "-N", name, "-l", "reboot", "-n", notifier, "-v", "1", CIB_file=str(cib))
+            plan = tool("crm_simulate", "-x", cib, "-R", "-q", "true").stdout
             starts = dict(re.findall(r"\* Start +(\S+) +\( *(\S+) *\)", plan))
             for resource, node in PLACES.get(case.name, {}).items():
                 expect(starts.get(resource) == node, f"{resource} does not start on {node}:\n{plan}")

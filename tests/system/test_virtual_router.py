@@ -110,6 +110,7 @@ def answers_on_file(suite):
             cib.load(cib.translate(conf))
             cib.simulate("--node-up", "n2", "--node-down", "n1")
             cib.publish("n2", "track-chk", "1")
+            cib.publish("n2", "vrrp-gateway", "1")
             cib.simulate()
             cib.publish("n2", "preempts-gateway", "1")
             cib.run("crm", "whatif", "n1 returns", says=[back, "gateway-delay sets preempts-gateway to 1 on n1, after its delay"])

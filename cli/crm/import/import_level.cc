@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "admin/findings/ports/host_networks.h"
 #include "base/os/asio_runtime.h"
 #include "cli/crm/import/import_output.h"
 #include "cli/crm/shell.h"
@@ -74,6 +75,14 @@ Result<void> write_corosync_conf(const std::string& path, const std::string& tex
   return files->write_atomic(std::filesystem::absolute(path, ignored).string(), as_bytes(text), 0644);
 }
 
+std::vector<balancer::Network> addresses_of(const std::string& interface) {
+  std::vector<balancer::Network> found;
+  for (const cli::HostNetwork& each : cli::host_networks()) {
+    if (each.interface == interface) found.push_back(each.network);
+  }
+  return found;
+}
+
 template <importers::Format kFormat>
 bool run_import(Shell& shell, const Invocation& call) {
   auto options = read_import_options(call.args);
@@ -82,6 +91,7 @@ bool run_import(Shell& shell, const Invocation& call) {
   ImportCheck check(shell.context());
   options->request.format = kFormat;
   options->request.fence_parameters = [&](const std::string& type) { return check.fence_parameters(type); };
+  options->request.interface_addresses = addresses_of;
   const auto imported = importers::import_files(options->request, balancer::real_system());
   if (!imported) return shell.error(imported.error());
   if (!options->corosync_conf.empty()) {
@@ -114,8 +124,10 @@ constexpr Command kImportCommands[] = {
      .brief = "translate keepalived.conf",
      .help = "Prints VRRP instances as groups, and virtual servers as a cloned director. keepalived.conf "
              "names no\n"
-             "nodes: name them with --nodes, and give one file for each node in the same order.\n"
-             "  import keepalived lb1.conf lb2.conf --nodes lb1,lb2 --corosync-conf corosync.conf",
+             "nodes: name them with --nodes, and give one file for each node in the same order. The\n"
+             "addresses are those of the instance's interface.\n"
+             "  import keepalived lb1.conf lb2.conf --nodes lb1=192.0.2.1,lb2=192.0.2.2 --corosync-conf "
+             "corosync.conf",
      .run = run_import<importers::Format::kKeepalived>,
      .args = {Arg::kFile}},
     {.name = "heartbeat",
