@@ -26,7 +26,9 @@
 #include "admin/findings/node_identity.h"
 #include "admin/findings/outage.h"
 #include "admin/findings/planned_work.h"
+#include "admin/findings/ports/neighbour.h"
 #include "admin/findings/ports/ports.h"
+#include "admin/findings/ports/vrrp_network.h"
 #include "admin/findings/remote_calls.h"
 #include "admin/findings/services.h"
 #include "admin/findings/weak_spots.h"
@@ -247,6 +249,10 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
     append(findings, lock_manager_findings(*locks, input.info));
   if (of_host) append(findings, sbd_findings(document));
   if (of_host) append(findings, port_findings(session, input.info));
+  if (of_host)
+    append(findings,
+           vrrp_network_findings(document, local_time(input.now), input.info,
+                                 {host_networks(), neighbour_answers, [&] { return session.document(); }}));
   return findings;
 }
 

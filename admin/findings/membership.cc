@@ -10,6 +10,7 @@
 #include "admin/findings/fence_events.h"
 #include "admin/findings/node_identity.h"
 #include "admin/findings/planned_work.h"
+#include "admin/findings/ports/vrrp_network.h"
 #include "admin/findings/releases.h"
 #include "admin/findings/silence.h"
 #include "admin/state/votes.h"
@@ -360,7 +361,8 @@ void MembershipChecks::check_loopback() {
 }
 
 void MembershipChecks::check_networks() {
-  if (info_.nodes.size() < 2) return;
+  // With a second link, the addresses of a keepalived pair would no longer leave a holder that is cut off.
+  if (info_.nodes.size() < 2 || (in_.document != nullptr && replaces_vrrp(*in_.document))) return;
   std::vector<std::string> single;
   for (const auto& node : info_.nodes) {
     const auto networks = std::count_if(node.addresses.begin(), node.addresses.end(),
