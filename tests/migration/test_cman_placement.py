@@ -120,6 +120,17 @@ def check_event(services, up, before, after):
             expect(name in after and ranks[after[name]] < ranks[before[name]], f"{name} was displaced")
 
 
+def changed_interval(suite):
+    with suite.step("a commit that changes a member's interval warns of the rule that holds the old one"), \
+            simulated(2, service("db", "exclusive='1' recovery='relocate'")) as cluster:
+        text = tool("crm", "configure", "show", "type:primitive", CIB_file=str(cluster.cib)).stdout
+        for interval, warns in (("10000ms", False), ("7s", True)):
+            changed = cluster.cib.with_name("changed")
+            changed.write_text(text.replace("interval=10s", f"interval={interval}"))
+            said = tool("crm", "configure", "load", "update", changed, CIB_file=str(cluster.cib)).stderr
+            expect(("#monitor_10000, but" in said) == warns, said)
+
+
 def random_clusters(suite):
     with suite.step("in random clusters whose nodes come and go, a running service leaves its node only to fail back"):
         seen = collections.Counter()
@@ -178,4 +189,4 @@ def script_on_each_node(suite):
 
 if __name__ == "__main__":
     subprocess.run([TESTS / "testbeds" / "install-packages", "cluster-glue"], check=True)
-    main("cman-placement", exclusive_services, unequal_services, failed_members, random_clusters, script_on_each_node)
+    main("cman-placement", exclusive_services, unequal_services, failed_members, changed_interval, random_clusters, script_on_each_node)

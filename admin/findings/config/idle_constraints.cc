@@ -5,6 +5,8 @@
 #include "admin/edit/configuration.h"
 #include "admin/language/xml.h"
 #include "base/shell_quoted.h"
+#include "cib/document/configuration_index.h"
+#include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
 #include "report/format/output.h"
 #include "report/status/resource_tree.h"
@@ -38,11 +40,14 @@ bool is_listed_before(pugi::xml_node earlier, pugi::xml_node later) {
 class IdleConstraints {
  public:
   IdleConstraints(const cib::Document& document, LocalTime now)
-      : resolver_(document.root(), now), ids_(document.section("configuration")) {}
+      : resolver_(document.root(), now),
+        ids_(document.section("configuration")),
+        index_(document.section("configuration")) {}
 
   // The first objection; empty if there is none.
   std::string objection(pugi::xml_node constraint) {
     if (name_of(constraint) == "rsc_ticket") return {};  // It holds for the whole resource then.
+    if (std::string text = against_monitors(constraint); !text.empty()) return text;
     read(constraint);
     for (const NamedResource& each : named_)
       if (lacks_promotion(each))
@@ -62,6 +67,30 @@ class IdleConstraints {
   }
 
  private:
+  bool has_monitor(pugi::xml_node primitive, std::string_view operation) {
+    for (const pugi::xml_node owner : {primitive, index_.template_of(primitive)}) {
+      for (const pugi::xml_node op : index_.operations(owner)) {
+        const auto interval = cib::parse_duration(attr(op, "interval"));
+        if (interval && operation == fmt::format("{}_{}", attr(op, "name"), interval->count())) return true;
+      }
+    }
+    return false;
+  }
+
+  // The name of a fail count holds the monitor's interval, so a change of the interval disarms the rule.
+  std::string against_monitors(pugi::xml_node constraint) {
+    for (const pugi::xpath_node& name : constraint.select_nodes(".//expression/@attribute")) {
+      const auto failure = cib::failure_attribute(name.attribute().value());
+      if (!failure || !failure->operation.starts_with("monitor_") || failure->operation == "monitor_0")
+        continue;
+      const pugi::xml_node resource = ids_.resource(std::string(failure->resource));
+      if (name_of(resource) == "primitive" && !has_monitor(resource, failure->operation))
+        return fmt::format("it reads {}, but {} has no monitor with that interval in milliseconds",
+                           name.attribute().value(), failure->resource);
+    }
+    return {};
+  }
+
   NamedResource name(std::string_view id, std::string_view manner) {
     return named_.emplace_back(NamedResource{ids_.resource(std::string(id)), manner});
   }
@@ -136,6 +165,7 @@ class IdleConstraints {
 
   cib::rules::Resolver resolver_;
   crm::IdIndex ids_;
+  cib::ConfigurationIndex index_;
   std::vector<NamedResource> named_;  // Of the constraint that is being judged.
   std::vector<NamedPair> pairs_;
 };
