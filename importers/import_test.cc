@@ -213,6 +213,7 @@ TEST_F(Import, NodesWithOtherVirtualServersKeepTheirOwnFile) {
            " 3306 {\n}\n}\n";
   };
   EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.2")), HasSubstr("#uname eq b configfile=/etc/2 "));
+  EXPECT_THAT(reports, HasSubstr("this file's node reads \"/etc/2\""));
   EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.1")), Not(HasSubstr("/etc/2")));
 }
 

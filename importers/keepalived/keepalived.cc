@@ -122,15 +122,17 @@ std::string add_director(Translation& translation, const std::vector<std::option
   const DirectorFile& first =
       **std::ranges::find_if(files, [](const auto& file) { return file.has_value(); });
   NodeVersions versions(files.size());
-  std::set<std::string> paths;
+  translation.note(first.path, "the director reads the virtual servers from {}; keep that file on every node",
+                   shown(translation.absolute(first.path)));
   for (std::size_t i = 0; i < files.size(); ++i) {
     if (!files[i]) continue;
-    const std::string path =
-        translation.absolute(files[i]->words == first.words ? first.path : files[i]->path);
-    if (paths.insert(path).second) {
-      translation.note(files[i]->path,
-                       "the director reads the virtual servers from {}; keep that file on every node",
-                       shown(path));
+    const bool is_own = files[i]->words != first.words;
+    const std::string path = translation.absolute(is_own ? files[i]->path : first.path);
+    if (is_own) {
+      translation.warn(files[i]->path,
+                       "the virtual servers differ from those of {}, so this file's node reads {}; put the "
+                       "file at that path there",
+                       first.path, shown(path));
     }
     versions[i] = {
         "director",

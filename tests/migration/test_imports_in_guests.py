@@ -59,11 +59,11 @@ virtual_server {vip} 80 {{
 """
 
 
-def import_and_start(lab, arguments):
+def import_and_start(lab, arguments, net):
     first, second = lab.guests["a"], lab.guests["b"]
     (lab.share / "authkey").write_bytes(os.urandom(256))
     first.shell(f"cd /run/vmlab/share\ncrm import {arguments} "
-                "--nodes a=10.77.1.11,b=10.77.1.12 --corosync-conf corosync.conf >text")
+                f"--nodes a=10.77.{net}.11,b=10.77.{net}.12 --corosync-conf corosync.conf >text")
     for node in (first, second):
         node.shell("rm -rf /var/lib/systole /usr/lib/ocf/resource.d/heartbeat/IPaddr2\n"
                    "mkdir -p /etc/corosync; cd /run/vmlab/share; cp corosync.conf /etc/corosync\n"
@@ -103,7 +103,7 @@ def pages_and_database_on_nfs(suite):
                 node.shell("chmod +x /etc/init.d/httpd /etc/init.d/mysqld; mkdir -p /srv/site /var/log/nginx")
             (lab.share / "ha.cf").write_text("node a b\nucast eth1 10.77.1.12\ndeadtime 15\nauto_failback off\n")
             (lab.share / "haresources").write_text(HARESOURCES)
-            first, second = import_and_start(lab, "heartbeat ha.cf haresources")
+            first, second = import_and_start(lab, "heartbeat ha.cf haresources", 1)
             wait_running(first, "mysqld")
             equal((page(), has(first), has(second)), ("one page\n", ["1", "1"], ["0", "0"]))
         with suite.step("a loses power: b serves the same page, and the row that was written before"):
@@ -123,7 +123,7 @@ def director_with_sorry_server(suite):
         with suite.step("both directors have the table, and clients reach the real server"):
             for name in "ab":
                 lab.guests[name].write("/etc/keepalived.conf", DIRECTOR.format(vip=VIP))
-            first, second = import_and_start(lab, "keepalived /etc/keepalived.conf")
+            first, second = import_and_start(lab, "keepalived /etc/keepalived.conf", 0)
             wait_running(first, f"ip-{VIP}")
             eventually(second.weights, {"10.77.0.21": 1})
             equal(client.ask(2), {"real1": 2})
@@ -136,6 +136,34 @@ def director_with_sorry_server(suite):
             equal(client.ask(2), {"real2": 2})
 
 
+def real_server_that_stops_keepalived(suite):
+    """Each director balances to its own database, and leaves when that dies."""
+    with balancer_lab("a", "b") as lab:
+        suite.lab, client = lab, lab.namespace("client", 50, 0)
+        lab.direct_servers()
+        with suite.step("the import refuses the script that stops keepalived"):
+            own = DIRECTOR.format(vip=VIP).replace("  sorry_server 10.77.0.22 80\n", "")
+            own = own.replace("TCP_CHECK", "notify_down /run/leave\nTCP_CHECK")
+            for node in lab.guests.values():
+                node.write("/etc/a.conf", own.replace("priority 100", "priority 150"))
+                node.write("/etc/b.conf", own.replace("10.77.0.21", "10.77.0.22"))
+                node.write("/run/leave", "#!/bin/sh\npkill keepalived\n")
+            refused = lab.guests["a"].shell("crm import keepalived /etc/a.conf /etc/b.conf --nodes a=10.77.0.11,b=10.77.0.12", check=False)
+            equal((refused.returncode, 'line 2 of "/run/leave" stops keepalived' in refused.stdout), (1, True))
+        with suite.step("with the advised command, each director has its own real server"):
+            for node in lab.guests.values():
+                node.shell("sed -i 's/pkill keepalived/{ crm node standby || &; }/' /run/leave; chmod +x /run/leave")
+            first, second = import_and_start(lab, "keepalived /etc/a.conf /etc/b.conf", 0)
+            eventually(second.weights, {"10.77.0.22": 1})
+            first.shell("crm -w node standby b; crm node online b")  # With nopreempt, b may have been ready first.
+            wait_running(first, f"ip-{VIP}")
+            equal(client.ask(2), {"real1": 2})
+        with suite.step("the holder's real server dies: the other node serves"):
+            lab.servers["real1"].stop()
+            wait_running(second, f"ip-{VIP}")
+            equal(client.ask(2), {"real2": 2})
+
+
 if __name__ == "__main__":
     run(TESTBEDS / "install-packages", "ipvsadm", "resource-agents", "nfs-kernel-server", "mariadb-server", "nginx-light", "curl")
-    main("imports-in-guests", pages_and_database_on_nfs, director_with_sorry_server)
+    main("imports-in-guests", pages_and_database_on_nfs, director_with_sorry_server, real_server_that_stops_keepalived)
