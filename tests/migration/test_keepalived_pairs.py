@@ -140,7 +140,7 @@ def links_of(lab, node):
 def ring_on_the_instances_network(suite):
     with suite.laboratory(2, start=False, nets=2) as lab:
         with suite.step("addresses on the management network are refused"):
-            write_files(lab)
+            write_files(lab, ['notify_master_rx_lower_pri "/bin/touch /srv/won"'] * 2)
             expect_refusal(lab, "n1=10.77.1.1,n2=10.77.1.2", "the ring would use another network")
         with suite.step("health advises no second link"):
             cluster = import_and_start(lab, *FILES, "n1,n2")
@@ -150,6 +150,13 @@ def ring_on_the_instances_network(suite):
         with suite.step("the holder is cut off and keeps its carrier: the other node takes the address"):
             lab.cut("n1", net=0)
             wait_holder(cluster, "n1", "n2")
+        with suite.step("after the cut the better node keeps the address, and runs notify_master_rx_lower_pri"):
+            wait_for(lambda: 'value="MASTER"' in lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-site-state").stdout, PATIENCE, "MASTER")
+            lab.heal()
+            won = {node: pathlib.Path(lab.disk(node, "/srv/won")) for node in lab.names}
+            wait_for(won["n1"].exists, PATIENCE, "the winner's script")
+            cluster.idle("n1")
+            expect(cluster.holders(ADDRESS) == ["n1"] and not won["n2"].exists(), cluster.text("n1"))
 
 
 def ring_with_two_links(suite):
