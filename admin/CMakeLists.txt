@@ -6,5 +6,5 @@ component(crm_language
 fuzzer(crm_language_fuzz SOURCES testing/language_fuzz.cc USES crm_language)
 
 component(admin
-  DIRECTORIES session state changes findings findings/causes findings/config findings/database findings/host findings/ports checks operations
+  DIRECTORIES session state changes findings findings/causes findings/config findings/database findings/host findings/ports findings/vrrp checks operations
   USES crm_language ipc report_status report pengine balancer_config cib lrmd_agents base)

@@ -69,6 +69,14 @@ std::string change_text(const Change& change) {
       return fmt::format("the property {} is {}", change.id, change.value);
     case Kind::kFencing:
       return "a fencing device is configured";
+    case Kind::kRepairTracked:
+      return fmt::format("what {} checks is repaired on {}", change.id, change.node);
+    case Kind::kTrackerPasses:
+      return fmt::format("{} finds no fault on {}", change.id, change.node);
+    case Kind::kRepairInterface:
+      return fmt::format("the interfaces that {} watches are up on {}", change.id, change.node);
+    case Kind::kListened:
+      return fmt::format("{} has finished listening on {}", change.id, change.node);
   }
   return "";
 }
@@ -117,6 +125,10 @@ std::string change_command(const Change& change) {
     case Kind::kNodeUp:
     case Kind::kQuorum:
     case Kind::kFencing:
+    case Kind::kRepairTracked:
+    case Kind::kTrackerPasses:
+    case Kind::kRepairInterface:
+    case Kind::kListened:
       return "";
   }
   return "";

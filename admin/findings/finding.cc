@@ -39,6 +39,8 @@ const char* Finding::kind_name() const {
                                      "work-undone",
                                      "refused-call",
                                      "lacks-rights",
+                                     "vrrp-fault",
+                                     "outdated-import",
                                      "no-membership",
                                      "no-dc",
                                      "not-synchronised",

@@ -79,6 +79,8 @@ struct Finding {
     kWorkUndone,
     kRefusedCall,
     kLacksRights,
+    kVrrpFault,
+    kOutdatedImport,
     kNoMembership,
     kNoDc,
     kNotSynchronised,

@@ -31,6 +31,8 @@
 #include "admin/findings/ports/vrrp_network.h"
 #include "admin/findings/remote_calls.h"
 #include "admin/findings/services.h"
+#include "admin/findings/vrrp/faults.h"
+#include "admin/findings/vrrp/outdated_import.h"
 #include "admin/findings/weak_spots.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
@@ -102,7 +104,9 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
     return append(findings_, option_findings(document));
   }
   check_fencing(status);
+  append(findings_, vrrp_fault_findings(document, status));
   check_services(status);
+  append(findings_, outdated_import_findings(document, status, info_));
   append(findings_, agent_findings(document, local_time(in_.now)));
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));

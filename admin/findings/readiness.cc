@@ -2,6 +2,7 @@
 
 #include "admin/findings/causes/causes.h"
 #include "admin/findings/host/drbd.h"
+#include "admin/findings/vrrp/faults.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/replication_status.h"
 #include "pengine/analysis/service_review.h"
@@ -38,6 +39,7 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
     if (each.follows == kRollIdentity && each.kind != kNotRunning && each.kind != kNoPrimary)
       each.grade = Finding::Grade::kWrong;
   std::erase_if(health, [&](const Finding& each) {
+    if (each.kind == kOutdatedImport) return true;  // It appears in the last turn of the roll that upgrades.
     if (each.kind == kNotRunning || each.kind == kNoPrimary)
       return each.grade != Finding::Grade::kWrong && !awaited.contains(each.object);
     return each.grade != Finding::Grade::kWrong && each.kind != kUnmanaged && each.kind != kHidden &&
@@ -50,6 +52,7 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
         health.push_back({Finding::Grade::kWrong, "resource",
                           printable(fmt::format("{} on {} {}", database.id, copy.node, activity_text(copy))),
                           "crm status shows its progress", kReplication, database.id});
+  append(health, listening_objections(document, now));
   return health;
 }
 

@@ -6,6 +6,7 @@
 #include "admin/findings/outage_words.h"
 #include "admin/findings/planned_work.h"
 #include "admin/findings/replication.h"
+#include "admin/findings/vrrp/faults.h"
 #include "admin/state/service_states.h"
 #include "base/mutation.h"
 #include "base/shell_quoted.h"
@@ -127,6 +128,7 @@ Findings service_findings(const cib::Document& document, const pengine::ClusterS
                                       findings.size() < kMostDetailedOutages));
     findings.back().follows = nearest_cause(outage, review.reasons);
   }
+  trace_outages_to_vrrp(document, status, review.outages, findings);
   const auto roll = proceeding_roll(document, now);
   for (const pengine::LonePrimary& lone : review.lone_primaries) {
     findings.push_back(lone_primary_finding(lone));

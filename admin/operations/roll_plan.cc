@@ -52,9 +52,9 @@ class Planner {
   std::shared_ptr<const cib::Document> with_first_verdicts(const cib::Document& document,
                                                            const std::string& node) const {
     auto copy = std::make_shared<cib::Document>(document.clone());
-    for (const pengine::VrrpAttribute& attribute : pengine::vrrp_attributes(first_)) {
-      const std::string verdict(cib::transient_value(cib::node_state(first_, node), attribute.name));
-      if (!attribute.delayed) pengine::publish(*copy, attribute, node, verdict);
+    for (const pengine::VrrpAgent& agent : pengine::placing_vrrp_agents(first_)) {
+      const std::string verdict(cib::transient_value(cib::node_state(first_, node), agent.name));
+      if (agent.kind == pengine::VrrpAgent::Kind::kTracker) pengine::publish(*copy, agent, node, verdict);
     }
     return copy;
   }

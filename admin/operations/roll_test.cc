@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "admin/findings/host/drbd.h"
+#include "admin/findings/readiness.h"
 #include "admin/operations/roll_plan.h"
 #include "admin/operations/roll_step.h"
 
@@ -116,6 +117,20 @@ cib::Document tracked_address(const char* agent, const char* value_on_n1) {
 TEST(Roll, ThePlanMovesNothingToANodeWhoseTrackerFindsAFault) {
   EXPECT_EQ(plan_turns(tracked_address("vrrp-track", "1"), {}, {}, {"n1"}).at(0).interruptions.size(), 2U);
   EXPECT_EQ(plan_turns(tracked_address("vrrp-track", "0"), {}, {}, {"n1"}).at(0).interruptions.size(), 0U);
+}
+
+TEST(Roll, TheNextNodeWaitsWhileANotifierListens) {
+  EXPECT_EQ(plan_turns(tracked_address("vrrp-notify", "1"), {}, {}, {"n1"}).at(0).interruptions.size(), 2U);
+  for (const bool listens : {true, false}) {
+    cib::Document document = tracked_address("vrrp-notify", listens ? "0" : "1");
+    Facts facts = in_phase(Phase::kSyncing);
+    facts.work_done = true;
+    facts.objections = cli::objections_of({}, document, {});
+    facts.waited = facts.objected_for = Seconds(100);
+    const Step step = next_step(facts);
+    EXPECT_EQ(step.kind == Step::Kind::kWait, listens);
+    EXPECT_EQ(step.waits_for.find("n1 is listening") != std::string::npos, listens);
+  }
 }
 
 TEST(Drill, PlacesAreInDoubtOnlyWhileAPreemptDelayRuns) {

@@ -102,8 +102,9 @@ class Explainer {
     find_root_causes();
     find_linked();
     for (InstanceExplanation& i : result_.instances) i.nodes = nodes_of(i.placement, options_.node);
-    for (const VrrpAttribute& attribute : vrrp_)
-      if (attribute.delayed) add_delayed_moves(document_, now_, *why_, attribute, result_.instances);
+    for (const VrrpAgent& agent : vrrp_)
+      if (agent.kind == VrrpAgent::Kind::kTimer)
+        add_delayed_moves(document_, now_, *why_, agent, result_.instances);
     if (options_.max_trials > 0) {
       decisive();
       ways();
@@ -263,13 +264,21 @@ class Explainer {
     return change;
   }
 
+  // Without such a rule, the addresses would go to a node whose service is broken or not ready. The remedy is
+  // among vrrp_repairs().
+  bool guards_against_fault(const std::string& rule) const {
+    return std::ranges::any_of(vrrp_, [&](const VrrpAgent& agent) {
+      return agent.kind != VrrpAgent::Kind::kTimer && agent.rules.contains(rule);
+    });
+  }
+
   std::optional<Change> change_for(const Reason& r) const {
     switch (r.cause) {
       case Cause::kLocation:
       case Cause::kDependent:
       case Cause::kColocation: {
         const std::string id = constraint_of(r.id);
-        if (id.empty()) return std::nullopt;
+        if (id.empty() || guards_against_fault(r.id)) return std::nullopt;
         return Change{Kind::kRemoveConstraint, id};
       }
       case Cause::kStickiness:
@@ -357,6 +366,8 @@ class Explainer {
       if (p.to.empty() && p.choice == InstancePlacement::Choice::kNone)
         add(list, {Kind::kStart, p.configured});
     }
+    for (const VrrpAgent& agent : vrrp_)
+      for (Change& repair : vrrp_repairs(document_, agent)) add(list, std::move(repair));
   }
 
   // The placement with these changes; nullopt: too many trials.
@@ -574,7 +585,7 @@ class Explainer {
   LocalTime now_;
   std::string resource_;
   const ExplainOptions& options_;
-  std::vector<VrrpAttribute> vrrp_ = vrrp_attributes(document_);
+  std::vector<VrrpAgent> vrrp_ = placing_vrrp_agents(document_);
   Plan plan_;
   const Reasons* why_ = nullptr;
   Explanation result_;

@@ -31,6 +31,11 @@ struct Change {
     kQuorum,
     kProperty,  // id: name, value
     kFencing,   // A fencing device is configured.
+    // Of a vrrp-track or vrrp-notify. id: resource, node
+    kRepairTracked,    // The tracker fails there.
+    kTrackerPasses,    // It has no result there yet.
+    kRepairInterface,  // One that the notifier watches.
+    kListened,
   };
   Kind kind = Kind::kRemoveConstraint;
   std::string id = {}, node = {}, value = {};

@@ -5,6 +5,7 @@
 #include "cib/reading/nodes.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/analysis/vrrp/agents.h"
 
 namespace systole::pengine {
 namespace {
@@ -180,6 +181,11 @@ void apply(const Change& change, cib::Document& d) {
       remove_pairs(node_of(d, change.node), health);
       return remove_pairs(cib::node_state(d, change.node).child("transient_attributes"), health);
     }
+    case Kind::kRepairTracked:
+    case Kind::kTrackerPasses:
+    case Kind::kRepairInterface:
+    case Kind::kListened:
+      return end_vrrp_condition(d, change.id, change.node);
     case Kind::kQuorum:
       return inject_quorum(d, true);
     case Kind::kProperty:

@@ -100,6 +100,8 @@ class Surveyor {
         base_{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false} {}
 
   Survey go() {
+    if (end_listening(base_.document))
+      result_.assumptions.emplace("the nodes that are listening for another MASTER have finished that");
     settle(base_, now_, options_.votes);
     result_.assumptions.merge(base_.assumptions);
     base_ = base_.copy();
@@ -334,11 +336,11 @@ class Surveyor {
     if (std::ranges::any_of(row_.layers, [](const Situation& s) { return s.doubts.notice; }))
       result_.assumptions.emplace(
           "the cluster learns of each failure, although some resources have no monitor");
-    for (const VrrpAttribute& attribute : vrrp_attributes(base_.document))
-      if (!attribute.delayed)
+    for (const VrrpAgent& agent : placing_vrrp_agents(base_.document))
+      if (agent.kind != VrrpAgent::Kind::kTimer)
         result_.assumptions.insert(fmt::format(
             "{} keeps its value when {} fails; ask about that failure to see which services follow it",
-            attribute.name, attribute.resource));
+            agent.name, agent.resource));
     for (const Target& t : targets_) casualty({{Fault::Kind::kResource, t.id}}, row_.of[t.id], {});
   }
 

@@ -9,6 +9,7 @@
 #include "report/status/resource_tree.h"
 #include "report/status/roll_words.h"
 #include "report/status/status_words.h"
+#include "report/status/vrrp_words.h"
 
 namespace systole::cli {
 namespace {
@@ -34,6 +35,7 @@ class Text {
     if (o_.nodes) nodes();
     if (o_.resources) resources();
     if (o_.resources) replication();
+    if (o_.resources) vrrp();
     if (o_.attributes) attributes();
     if (o_.operations || o_.timing)
       operations();
@@ -253,6 +255,14 @@ class Text {
              2);
       }
     }
+  }
+
+  void vrrp() {
+    const auto conditions = shown_vrrp_conditions(data_);
+    if (!conditions.empty()) heading("Virtual Routers");
+    for (const pengine::VrrpCondition& each : conditions)
+      item(coloured(printable(vrrp_condition_text(each)),
+                    each.state == pengine::VrrpCondition::State::kFault ? kRed : kYellow));
   }
 
   void attributes() {

@@ -9,6 +9,7 @@
 #include "report/status/replication_words.h"
 #include "report/status/resource_tree.h"
 #include "report/status/status_words.h"
+#include "report/status/vrrp_words.h"
 
 namespace systole::cli {
 namespace {
@@ -34,6 +35,7 @@ class Tree {
     if (o_.nodes) nodes();
     if (o_.resources) resources();
     if (o_.resources) replication();
+    if (o_.resources) vrrp();
     if (has(o_.attributes)) attributes();
     if (has(o_.operations || o_.failcounts)) history(has(o_.operations));
     if (o_.failures) failures();
@@ -169,6 +171,10 @@ class Tree {
     if (o_.format != StatusFormat::kJson) return;
     for (const pengine::ReplicatedDatabase& database : shown_databases(data_))
       add_replication(root_, database);
+  }
+  void vrrp() {
+    if (o_.format != StatusFormat::kJson) return;
+    for (const pengine::VrrpCondition& each : shown_vrrp_conditions(data_)) add_vrrp_condition(root_, each);
   }
 
   void resource(xml_node parent, const ResourceStatus& r) {

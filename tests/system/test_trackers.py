@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """The agent vrrp-track, and how the tools show and predict the nodes that it or vrrp-notify holds back."""
 import contextlib
+import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -9,9 +11,21 @@ import tempfile
 from pathlib import Path
 
 from harness import expect, main, wait_for
+from imported_pair import ImportedPair
+from test_virtual_router import cib_file
 from tools.doc_links import ROOT
 
 PATIENCE = 60
+ROUTER = """primitive ip ocf:systole:IPaddr2 params ip=192.0.2.1 op monitor interval=10s
+primitive check ocf:systole:vrrp-track params name=up script=/bin/true op monitor interval=1s
+clone checks check
+primitive notify ocf:systole:vrrp-notify params name=ready fault_attributes=up interfaces=eth0
+clone notifiers notify meta promotable=true
+location prefers ip 100: n1
+location needs-up ip rule -inf: not_defined up or up eq 0
+location needs-ready ip rule -inf: not_defined ready or ready eq 0
+property stonith-enabled=false
+"""
 
 
 class LoneTracker:
@@ -80,5 +94,85 @@ def agent(suite):
                 os.kill(int((tracker.folder / "pid").read_text()), signal.SIGKILL)
 
 
+def answers_on_file(suite):
+    back, listened = "ip +moves +n2 -> n1", "notify sets ready to 1 on n1, after it has listened"
+    with cib_file() as cib:
+        def conditions():
+            return [tuple(each.values()) for each in json.loads(cib.run("crm", "status", "json")).get("vrrp", [])]
+        with suite.step("what-if gives the address to a node that returns or leaves standby, after its listening"):
+            cib.load(ROUTER)
+            cib.simulate("--node-up", "n2", "--node-down", "n1")
+            for name in ("up", "ready"):
+                cib.publish("n2", name, "1")
+            cib.simulate()
+            cib.run("crm", "whatif", "n1 returns", says=[back, listened])
+            cib.run("crm", "node", "standby", "n1")
+            cib.simulate("--node-up", "n1")
+            cib.run("crm", "whatif", "n1 online", says=[back, listened])
+        with suite.step("a node that listens is shown, and can take over"):
+            cib.run("crm", "node", "online", "n1")
+            cib.simulate()
+            cib.publish("n1", "ready", "0")
+            expect(conditions() == [("n1", "notify", "listening", "the node attribute up must be set first")], conditions())
+            cib.publish("n1", "up", "1")
+            cib.run("crm", "status", says=[r"n1 is listening for another MASTER \(notify\)\n"])
+            cib.run("crm", "explain", "ip", says=["if notify has finished listening on n1, it is on n1"])
+            cib.run("crm", "whatif", "n2 dies", says=[back])
+            expect(not re.search(r"n2 dies.*\bip\b", said := cib.run("crm", "whatif", "--all-single")), said)
+            expect("WARNING" not in (said := cib.call("crm", "node", "standby", "n2").stderr), said)
+            cib.run("crm", "node", "online", "n2")
+        with suite.step("a node whose link has failed is in FAULT, and cannot take over"):
+            cib.publish("n1", "ready-reason", "eth0 has no carrier")
+            expect(conditions() == [("n1", "notify", "fault", "eth0 has no carrier")], conditions())
+            said = cib.run("crm", "explain", "ip", says=["in FAULT: eth0 has no carrier", "interfaces that notify watches are up on n1"])
+            expect("configure delete needs" not in said, said)
+            cib.run("crm", "whatif", "n2 dies", says=["ip +stops"])
+            cib.run("crm", "whatif", "--all-single", says=[r"n2 dies.*\bip\b"])
+        with suite.step("a notifier that stops takes the address with it"):
+            cib.run("crm", "whatif", "notify fails for good on n2", says=["ip +stops"])
+
+
+def imported_pair(suite):
+    with suite.laboratory(2, two_node=True) as lab:
+        if lab.loopback:
+            return suite.skip("imported_pair", "the nodes have no namespaces of their own")
+        pair, words = ImportedPair(lab), "the script exited with 3: service: connection refused"
+        with suite.step("the commands of health convert an import of release 0.3.0, move nothing and run no script"):
+            pair.load()
+            pair.convert()
+        with suite.step("a changed tracker or notifier moves nothing and runs no script"):
+            before = pair.disturbances()
+            pair.shell("crm -w resource param service set script 'sleep 0.5; /srv/check service' && "
+                       "crm -w resource param link-eth0 set fall 2 && crm -w resource param notify-DB set notify_stop /bin/true")
+            expect(pair.disturbances() == before, pair.disturbances())
+        with suite.step("a failed weighted script is a note"):
+            pair.shell("touch /srv/proxy-broken")
+            found = wait_for(lambda: [each for each in pair.findings("vrrp-fault").values() if "refused" in each["text"]], PATIENCE, "it")
+            expect([(each["grade"], each["object"]) for each in found] == [("note", "proxy")], found)
+            pair.shell("crm cluster health --skip=host --ignore=fencing-disabled; code=$?; rm /srv/proxy-broken; exit $code")
+        with suite.step("status, health and explain show both nodes in FAULT, with the script's exit code and last words"):
+            for node in lab.names:
+                lab.write(node, "/srv/service-broken", "")
+            pair.wait_holders(DB="")
+            wait_for(lambda: all(f"{node} is in FAULT (service): {words}" in pair.cluster.text("n1") for node in lab.names),
+                     PATIENCE, "FAULT in the status", 0.2, lambda: pair.cluster.text("n1"))
+            fault, outages = pair.findings("vrrp-fault")["service"], pair.findings("not-running")
+            expect(fault["grade"] == "wrong" and words in fault["text"], fault)
+            expect(outages["ip-10.77.0.100"]["follows"] == "resource/vrrp-fault/service", outages)
+            said = pair.shell("crm explain DB")
+            expect(words in said and "what service checks is repaired on n1" in said and "configure delete" not in said, said)
+        with suite.step("the repaired node is BACKUP before it is MASTER, and the other still fails health"):
+            pair.shell("rm /srv/service-broken")
+            wait_for(lambda: pair.scripts("n1", "DB")[-3:] == ["FAULT", "BACKUP", "MASTER"], PATIENCE, "its scripts", last=pair.log.read_text)
+            pair.wait_holders(DB="n1")
+            done = pair.cluster.crm("n1", "cluster", "health", "--skip=host", "--ignore=fencing-disabled", check=False)
+            expect(done.returncode == 1 and "n2 is in FAULT" in done.stdout and "n1 is in FAULT" not in done.stdout, done)
+        with suite.step("the check before a stop of the notifier names the address"):
+            done = pair.cluster.crm("n1", "resource", "stop", "notify-DB-clone")
+            expect("ip-10.77.0.100 will be stopped" in done.stderr, done)
+            pair.wait_holders(DB="")
+            return None
+
+
 if __name__ == "__main__":
-    main("trackers", agent)
+    main("trackers", agent, answers_on_file, imported_pair)

@@ -45,6 +45,8 @@ class ReasonFilter {
       filter(node.ways);
       for (pengine::Reason& reason : node.reasons) {
         for (std::string* id : {&reason.resource, &reason.id, &reason.other}) rename(*id);
+        if (reason.cause == pengine::Cause::kLocation && !reason.delayed && hides_vrrp_reasons_)
+          reason.other.clear();
         if (reason.failure && !keep(*reason.failure)) reason.failure.reset();
       }
     }
@@ -76,6 +78,7 @@ class ReasonFilter {
   }
 
   const Sight& sight_;
+  bool hides_vrrp_reasons_ = sight_.hides_vrrp_reasons();
 };
 
 }  // namespace

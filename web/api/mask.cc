@@ -84,7 +84,9 @@ cib::Document Mask::masked(const cib::Document& document) {
 
 void Mask::hide_in_exit_reasons(cib::Document& document) {
   crm::walk(document.section("status"), [&](pugi::xml_node element) {
-    pugi::xml_attribute reason = element.attribute("exit-reason");
+    // The agent vrrp-track quotes its script in the node attribute NAME-reason.
+    const bool quotes_script = std::string_view(element.attribute("name").value()).ends_with("-reason");
+    pugi::xml_attribute reason = element.attribute(quotes_script ? "value" : "exit-reason");
     if (*reason.value() != '\0') reason.set_value(text(reason.value()).c_str());
   });
 }

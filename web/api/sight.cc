@@ -8,6 +8,7 @@
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/replication.h"
+#include "pengine/analysis/vrrp/agents.h"
 
 namespace systole::web {
 namespace {
@@ -150,6 +151,15 @@ pengine::ClusterStatus Sight::shown(pengine::ClusterStatus status) const {
   return status;
 }
 
+bool Sight::hides_vrrp_reasons() const {
+  for (const pengine::VrrpAgent& agent : pengine::vrrp_agents(whole()))
+    for (const pugi::xml_node state : cib::all_node_states(whole()))
+      if (const std::string node = state.attribute("uname").value();
+          pengine::vrrp_condition(whole(), agent, node) != pengine::vrrp_condition(readable(), agent, node))
+        return true;
+  return false;
+}
+
 cli::Findings Sight::shown(cli::Findings findings) const {
   if (!restricted()) return findings;
   cli::Findings kept{{cli::Finding::Grade::kNote, "access",
@@ -162,9 +172,11 @@ cli::Findings Sight::shown(cli::Findings findings) const {
     std::erase_if(finding.fixes, [this](const cli::Fix& fix) { return hides(fix.object); });
     if (is_revealing(finding.follows)) finding.follows.clear();
     if (from_cib && finding.kind != cli::Finding::Kind::kUnclean) {
-      // The findings of a replicated database quote its agent's reports.
-      const bool quotes = !cib::replication::read(whole(), finding.object)
-                               .has_same_reports(cib::replication::read(readable(), finding.object));
+      // The findings of a replicated database quote its agent's reports, and those of a tracker its script.
+      const bool quotes = finding.kind == cli::Finding::Kind::kVrrpFault
+                              ? hides_vrrp_reasons()
+                              : !cib::replication::read(whole(), finding.object)
+                                     .has_same_reports(cib::replication::read(readable(), finding.object));
       const bool is_roll = finding.kind == cli::Finding::Kind::kRoll;
       const auto reveals = [&](const std::string& text) { return quotes || is_revealing(text); };
       if (reveals(finding.text) && finding.grade != cli::Finding::Grade::kWrong && !is_roll) continue;

@@ -36,6 +36,7 @@ class Sight {
   bool is_hidden_name(std::string_view word) const;
   // Whether a sentence may tell of something hidden. It errs on the side of yes.
   bool is_revealing(std::string_view text) const;
+  bool hides_vrrp_reasons() const;  // Why a node is in FAULT, in the words of a tracker's script.
   std::string told(std::string text) const { return is_revealing(text) ? kHidden : std::move(text); }
 
   pengine::ClusterStatus shown(pengine::ClusterStatus status) const;

@@ -65,6 +65,23 @@ TEST_F(SightTest, AHiddenCauseOfAnOutageIsNotNamed) {
   preview({{"action", "start"}, {"resource", "web"}});
 }
 
+TEST_F(SightTest, TheWordsOfATrackersScriptAreMaskedOrHidden) {
+  crm("-F configure primitive db Db params password=hunter22");
+  crm("-F configure primitive check ocf:systole:vrrp-track params name=up script=true");
+  crm("configure location needs web rule -inf: up eq 0");
+  crm("node status-attr node3 set up 0");
+  crm("node status-attr node3 set up-reason 'hunter22 was refused'");
+  settle();
+  const auto answers = [this] {
+    return std::vector{get("health").dump(), get("overview").dump(),
+                       get("explanation", {{"resource", "web"}}).dump()};
+  };
+  EXPECT_THAT(answers(), testing::Each(HasSubstr("****** was refused")));
+  become_dave(std::string(kTeam) +
+              " read ref:check read ref:needs deny xpath:\"//nvpair[@name='up-reason']\"");
+  EXPECT_THAT(answers(), testing::Each(Not(HasSubstr("was refused"))));
+}
+
 TEST_F(SightTest, AHiddenStateIsUnknown) {
   become_dave("write ref:web");
   EXPECT_EQ(row("web")["state"], "unknown");

@@ -101,12 +101,14 @@ bool run_status(Shell& shell, const Invocation& call) {
 }
 
 bool run_health(Shell& shell, const Invocation& call) {
-  constexpr std::string_view kSkip = "--skip=";
+  constexpr std::string_view kSkip = "--skip=", kIgnore = "--ignore=";
   bool json = false;
-  Words skipped;
+  Words skipped, ignored;
   for (const std::string& word : call.args) {
     if (word.starts_with(kSkip) && word != kSkip)
       std::ranges::copy(split(word.substr(kSkip.size()), ","), std::back_inserter(skipped));
+    else if (word.starts_with(kIgnore) && word != kIgnore)
+      std::ranges::copy(split(word.substr(kIgnore.size()), ","), std::back_inserter(ignored));
     else if (word == "--output-as=json" || word == "--output-as=text")
       json = word.ends_with("json");
     else
@@ -117,6 +119,10 @@ bool run_health(Shell& shell, const Invocation& call) {
   if (!skipped.empty())
     return shell.error(fmt::format("'{}' cannot be skipped: the choices are failover, host and secrets",
                                    cli::printable(skipped.front())));
+  for (const std::string& name : ignored)
+    if (!cli::Finding::kind_named(name))
+      return shell.error(fmt::format(
+          "--ignore: '{}' is not a kind of finding; --output-as=json shows the kinds", cli::printable(name)));
   auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
   auto info = (*session)->info(true);
@@ -127,8 +133,11 @@ bool run_health(Shell& shell, const Invocation& call) {
   auto document = (*session)->document();
   if (!document) return shell.error(document.error());
 
-  const auto findings =
+  auto findings =
       cli::gather_health(shell.context(), **session, std::move(*info), *document, of_host, checks);
+  for (cli::Finding& each : findings)
+    if (each.grade == cli::Finding::Grade::kWrong && std::ranges::count(ignored, each.kind_name()) > 0)
+      each.grade = cli::Finding::Grade::kNote;
   shell.out(json ? cli::json_line({{"findings", cli::findings_json(findings)}}) : cli::health_text(findings));
   const auto wrong = std::count_if(findings.begin(), findings.end(),
                                    [](const auto& f) { return f.grade == cli::Finding::Grade::kWrong; });
@@ -345,7 +354,7 @@ constexpr Command kCommands[] = {
      .run = run_rotate_key},
     {.name = "status", .usage = "", .brief = "membership, quorum, links", .help = "", .run = run_status},
     {.name = "health",
-     .usage = "[--output-as=text|json] [--skip=CHECK,...]",
+     .usage = "[--output-as=text|json] [--skip=CHECK,...] [--ignore=KIND,...]",
      .brief = "what is wrong, and what to do about it",
      .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, resources, single failures, "
              "and this host's clock, disk, "
@@ -353,7 +362,8 @@ constexpr Command kCommands[] = {
              "  --skip=failover  do not try single failures\n"
              "  --skip=secrets   do not compare the members' secrets, nor the keys of remote nodes\n"
              "  --skip=host      do not check this host's disk, files and programs, nor the secrets and "
-             "those keys",
+             "those keys\n"
+             "  --ignore=KIND    findings of this kind, such as fencing-disabled, are only notes",
      .run = run_health},
     {.name = "test-alert",
      .usage = "[--all] [ALERT]",

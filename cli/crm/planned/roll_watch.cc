@@ -29,7 +29,7 @@ bool tells_of_failures(const cli::Finding& finding) {
 
 std::vector<std::string> damage_among(const cli::Findings& objections) {
   constexpr std::array kKinds{Kind::kNotRunning,  Kind::kNoPrimary,    Kind::kNoTakeover, Kind::kWritesWait,
-                              Kind::kReplication, Kind::kMissingAgent, Kind::kKeptOff};
+                              Kind::kReplication, Kind::kMissingAgent, Kind::kKeptOff,    Kind::kVrrpFault};
   std::vector<std::string> identities;
   for (const cli::Finding& each : objections)
     if (each.grade == cli::Finding::Grade::kWrong && std::ranges::count(kKinds, each.kind) > 0)

@@ -2,108 +2,94 @@
 
 #include <algorithm>
 
-#include "cib/document/configuration_index.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
-#include "cib/reading/vrrp_track.h"
-#include "pengine/xml.h"
 
 namespace systole::pengine {
 namespace {
 
 constexpr int kMostAttributeRounds = 10;
 
-std::set<std::string> rules_reading(const cib::Document& document, const std::string& name) {
-  std::set<std::string> ids;
-  for (const auto& rule : document.section("constraints").select_nodes("rsc_location/rule")) {
-    const auto reads = [&](pugi::xml_node part) {
-      return name == part.attribute("attribute").value() || name == part.attribute("score-attribute").value();
-    };
-    if (reads(rule.node()) || rule.node().find_node(reads)) ids.insert(rule.node().attribute("id").value());
-  }
-  return ids;
+bool has_listened_anywhere(const Situation& s, const VrrpAgent& notifier, const Service& service) {
+  return std::ranges::any_of(service.nodes, [&](const std::string& node) {
+    return cib::transient_value(cib::node_state(s.document, node), notifier.name) == notifier.good_value;
+  });
 }
 
 // Returns whether the attribute has changed on the node.
-bool follow_attribute(Situation& s, const VrrpAttribute& attribute, const std::string& node, bool runs,
-                      Delays delays) {
-  const bool stopped = std::ranges::any_of(s.steps, [&](const SimulatedStep& step) {
-    return step.name == "stop" && step.node == node &&
-           cib::without_instance(step.resource) == attribute.resource;
-  });
-  if (!runs) return stopped && publish(s.document, attribute, node, "");
-  if (!cib::transient_value(cib::node_state(s.document, node), attribute.name).empty()) {
-    if (stopped && !attribute.delayed)
-      s.assumptions.insert(fmt::format(
-          "{} sets {} on {} again before the cluster misses it; otherwise the services that need it move",
-          attribute.resource, attribute.name, node));
-    return false;
-  }
-  if (attribute.delayed && delays == Delays::kGoOn) return false;
-  s.doubts.delay |= attribute.delayed;
-  s.assumptions.insert(fmt::format("{} sets {} to {} on {}, {}", attribute.resource, attribute.name,
-                                   attribute.good_value, node,
-                                   attribute.delayed ? "after its delay" : "because it finds no fault"));
-  return publish(s.document, attribute, node, attribute.good_value);
+bool follow_notifier(Situation& s, const VrrpAgent& notifier, const std::string& node, Delays delays) {
+  if (is_in_fault(s.document, notifier, node)) return publish(s.document, notifier, node, "0");
+  if (delays == Delays::kGoOn || !awaited_attribute(s.document, notifier, node).empty()) return false;
+  if (!publish(s.document, notifier, node, notifier.good_value)) return false;
+  s.assumptions.insert(fmt::format("{} sets {} to {} on {}, after it has listened for another MASTER",
+                                   notifier.resource, notifier.name, notifier.good_value, node));
+  return true;
 }
 
-bool follow_attributes(Situation& s, const std::vector<VrrpAttribute>& attributes, LocalTime now,
-                       Delays delays) {
+// Returns whether the attribute has changed on the node.
+bool follow_attribute(Situation& s, const VrrpAgent& agent, const Service& service, const std::string& node,
+                      Delays delays) {
+  const bool is_timer = agent.kind == VrrpAgent::Kind::kTimer;
+  const bool stopped = std::ranges::any_of(s.steps, [&](const SimulatedStep& step) {
+    return step.name == "stop" && step.node == node && cib::without_instance(step.resource) == agent.resource;
+  });
+  if (std::ranges::count(service.nodes, node) == 0) return stopped && publish(s.document, agent, node, "");
+  const bool is_set = !cib::transient_value(cib::node_state(s.document, node), agent.name).empty();
+  if (is_set && stopped && !is_timer)
+    s.assumptions.insert(fmt::format(
+        "{} sets {} on {} again before the cluster misses it; otherwise the services that need it move",
+        agent.resource, agent.name, node));
+  if (agent.kind == VrrpAgent::Kind::kNotifier) return follow_notifier(s, agent, node, delays);
+  if (is_set || (is_timer && delays == Delays::kGoOn)) return false;
+  s.doubts.delay |= is_timer;
+  s.assumptions.insert(fmt::format("{} sets {} to {} on {}, {}", agent.resource, agent.name, agent.good_value,
+                                   node, is_timer ? "after its delay" : "because it finds no fault"));
+  return publish(s.document, agent, node, agent.good_value);
+}
+
+bool follow_attributes(Situation& s, const std::vector<VrrpAgent>& agents, LocalTime now, Delays delays) {
   bool changed = false;
   for (const Service& service : services_of(s.document, now)) {
-    const auto attribute = std::ranges::find(attributes, service.id, &VrrpAttribute::resource);
-    if (attribute == attributes.end()) continue;
-    for (const pugi::xml_node state : cib::all_node_states(s.document)) {
-      const std::string node = state.attribute("uname").value();
-      changed |= follow_attribute(s, *attribute, node, std::ranges::count(service.nodes, node) > 0, delays);
-    }
+    const auto agent = std::ranges::find(agents, service.id, &VrrpAgent::resource);
+    if (agent == agents.end()) continue;
+    // Without a MASTER, nothing comes to rest before the listening has ended.
+    const bool all_listen =
+        agent->kind == VrrpAgent::Kind::kNotifier && !has_listened_anywhere(s, *agent, service);
+    for (const pugi::xml_node state : cib::all_node_states(s.document))
+      changed |= follow_attribute(s, *agent, service, state.attribute("uname").value(),
+                                  all_listen ? Delays::kEnd : delays);
   }
   return changed;
 }
 
-}  // namespace
-
-std::vector<VrrpAttribute> vrrp_attributes(const cib::Document& document) {
-  std::vector<VrrpAttribute> found;
-  cib::ConfigurationIndex index(document.section("configuration"));
-  for (const pugi::xml_node primitive : cib::primitives_in(document.section("resources"))) {
-    const std::string_view type = index.agent_part(primitive, "type");
-    if (type != "vrrp-track" && type != "vrrp-preempt") continue;
-    std::map<std::string_view, std::string> given;
-    for (const pugi::xml_node owner : {primitive, index.template_of(primitive)})
-      for (const auto& pair : index.pairs(owner, "instance_attributes")) given.emplace(pair.name, pair.value);
-    if (given["name"].empty()) continue;
-    const bool weighted = !given["file"].empty() && !given["weight"].empty() && given["weight"] != "0";
-    if (auto rules = rules_reading(document, given["name"]); !rules.empty())
-      found.push_back({primitive.attribute("id").value(), given["name"], cib::healthy_track_value(weighted),
-                       type == "vrrp-preempt", std::move(rules)});
-  }
-  return found;
+// Empty if the value speaks for itself.
+std::string meaning_of_value(const cib::Document& document, const VrrpAgent& agent, const std::string& node) {
+  const auto condition = vrrp_condition(document, agent, node);
+  if (!condition)
+    return agent.kind == VrrpAgent::Kind::kNotifier && is_in_fault(document, agent, node)
+               ? "the node is in FAULT"
+               : "";
+  if (condition->state == VrrpCondition::State::kLowered) return condition->reason;
+  const bool is_fault = condition->state == VrrpCondition::State::kFault;
+  return fmt::format("the node is {}{}{}", is_fault ? "in FAULT" : "listening for another MASTER",
+                     condition->reason.empty() ? "" : ": ", condition->reason);
 }
 
-bool publish(cib::Document& document, const VrrpAttribute& attribute, const std::string& node,
-             const std::string& value) {
-  const pugi::xml_node state = cib::node_state(document, node);
-  if (!state || cib::transient_value(state, attribute.name) == value) return false;
-  pugi::xml_node all = state.child("transient_attributes");
-  while (const pugi::xml_node old = cib::pair_in_sets(all, attribute.name)) old.parent().remove_child(old);
-  if (value.empty()) return true;
-  if (!all) all = element(state, "transient_attributes", {{"id", state.attribute("id").value()}});
-  const std::string id = fmt::format("what-if-{}-{}", node, attribute.resource);
-  if (!all.child("instance_attributes")) element(all, "instance_attributes", {{"id", id}});
-  element(all.child("instance_attributes"), "nvpair",
-          {{"id", id + "-value"}, {"name", attribute.name}, {"value", value}});
-  return true;
+}  // namespace
+
+std::vector<VrrpAgent> placing_vrrp_agents(const cib::Document& document) {
+  std::vector<VrrpAgent> agents = vrrp_agents(document);
+  std::erase_if(agents, [](const VrrpAgent& agent) { return agent.rules.empty() && !agent.bans; });
+  return agents;
 }
 
 void settle_with_vrrp(Situation& s, LocalTime now, const Votes& votes, Delays delays) {
   settle(s, now, votes);
-  const std::vector<VrrpAttribute> attributes = vrrp_attributes(s.document);
-  if (attributes.empty()) return;
+  const std::vector<VrrpAgent> agents = placing_vrrp_agents(s.document);
+  if (agents.empty()) return;
   for (int i = 0; i < kMostAttributeRounds && s.settled; ++i) {
     // A delay ends only when everything else has come to rest.
-    if (!follow_attributes(s, attributes, now, Delays::kGoOn) &&
-        !follow_attributes(s, attributes, now, delays))
+    if (!follow_attributes(s, agents, now, Delays::kGoOn) && !follow_attributes(s, agents, now, delays))
       return;
     const int earlier = s.rounds;
     settle(s, now, votes);
@@ -112,26 +98,44 @@ void settle_with_vrrp(Situation& s, LocalTime now, const Votes& votes, Delays de
   s.settled = false;
 }
 
-std::string vrrp_values_read(const cib::Document& document, const std::vector<VrrpAttribute>& attributes,
+std::string vrrp_values_read(const cib::Document& document, const std::vector<VrrpAgent>& agents,
                              const std::string& rule, const std::string& node) {
   std::vector<std::string> values;
-  for (const VrrpAttribute& attribute : attributes) {
-    if (!attribute.rules.contains(rule)) continue;
-    const std::string_view value = cib::transient_value(cib::node_state(document, node), attribute.name);
-    values.push_back(fmt::format("the node attribute {}, which {} sets, is {}", attribute.name,
-                                 attribute.resource, value.empty() ? "not set" : value));
+  for (const VrrpAgent& agent : agents) {
+    if (!agent.rules.contains(rule)) continue;
+    const std::string_view value = cib::transient_value(cib::node_state(document, node), agent.name);
+    const std::string meaning = meaning_of_value(document, agent, node);
+    values.push_back(fmt::format("the node attribute {}, which {} sets, is {}{}", agent.name, agent.resource,
+                                 value.empty() ? "not set" : value,
+                                 meaning.empty() ? "" : " (" + meaning + ")"));
   }
   return fmt::format("{}", fmt::join(values, "; "));
 }
 
+std::vector<Change> vrrp_repairs(const cib::Document& document, const VrrpAgent& agent) {
+  std::vector<Change> repairs;
+  if (agent.kind == VrrpAgent::Kind::kTimer) return repairs;
+  for (const pugi::xml_node entry : document.section("nodes").children("node")) {
+    const std::string node = entry.attribute("uname").value();
+    const auto condition = vrrp_condition(document, agent, node);
+    if (!condition && !cib::transient_value(cib::node_state(document, node), agent.name).empty()) continue;
+    const bool is_broken = condition && condition->state != VrrpCondition::State::kListening;
+    const auto kind = agent.kind == VrrpAgent::Kind::kTracker
+                          ? (is_broken ? Change::Kind::kRepairTracked : Change::Kind::kTrackerPasses)
+                          : (is_broken ? Change::Kind::kRepairInterface : Change::Kind::kListened);
+    repairs.push_back({kind, agent.resource, node});
+  }
+  return repairs;
+}
+
 void add_delayed_moves(const cib::Document& document, LocalTime now, const Reasons& why,
-                       const VrrpAttribute& attribute, std::vector<InstanceExplanation>& instances) {
-  const auto timer = std::ranges::find(why.placements, attribute.resource, &InstancePlacement::resource);
-  if (timer == why.placements.end() || timer->to.empty()) return;
+                       const VrrpAgent& timer, std::vector<InstanceExplanation>& instances) {
+  const auto place = std::ranges::find(why.placements, timer.resource, &InstancePlacement::resource);
+  if (place == why.placements.end() || place->to.empty()) return;
   cib::Document later = document.clone();
   bool changed = false;
-  for (const NodeVerdict& v : timer->nodes)
-    changed |= publish(later, attribute, v.node, v.node == timer->to ? attribute.good_value : "");
+  for (const NodeVerdict& v : place->nodes)
+    changed |= publish(later, timer, v.node, v.node == place->to ? timer.good_value : "");
   if (!changed) return;
   const Plan plan = schedule(later, {.now = now, .reasons = true});
   const auto& places = plan.reasons->placements;
@@ -143,8 +147,8 @@ void add_delayed_moves(const cib::Document& document, LocalTime now, const Reaso
     here->reasons.push_back({.resource = then->resource,
                              .node = then->to,
                              .cause = Cause::kLocation,
-                             .id = *attribute.rules.begin(),
-                             .other = attribute.resource,
+                             .id = *timer.rules.begin(),
+                             .other = timer.resource,
                              .delayed = true});
   }
 }

@@ -1,0 +1,69 @@
+#!/usr/bin/env python3
+"""A keepalived pair that release 0.3.0 has imported is upgraded, converted as health says, and rolled."""
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+
+from harness import expect, main  # noqa: E402
+from imported_pair import CONFIGURATION, PATIENCE, ImportedPair  # noqa: E402
+from lab import previous_release  # noqa: E402
+
+
+def start_old(suite, lab):
+    pair = ImportedPair(lab)
+    with suite.step("the previous release imports the pair as the fixture has it, and runs it"):
+        for node in lab.names:
+            previous_release.install(lab, node)
+            lab.start(node)
+        lab.write("n1", "/srv/keepalived.conf", CONFIGURATION.with_suffix(".conf").read_text())
+        expect((text := pair.shell("crm import keepalived /srv/keepalived.conf --nodes n1,n2")) == CONFIGURATION.read_text(), text)
+        pair.load()
+    return pair
+
+
+def upgrade(pair, node):
+    previous_release.install(pair.lab, node, previous=False)
+    expect(pair.lab.stop(node, PATIENCE) == 0, f"the daemon on {node} ended with an error")
+    pair.lab.start(node)
+    pair.cluster.wait_online(*pair.lab.names, seconds=PATIENCE)
+
+
+def node_by_node(suite):
+    with suite.laboratory(2, two_node=True, start=False, daemon=previous_release.DAEMON) as lab:
+        pair = start_old(suite, lab)
+        with suite.step("the addresses go from one release to the other"):
+            upgrade(pair, "n1")
+            pair.wait_holders(DB="n1", WEB="n2", GATE="n1")
+            upgrade(pair, "n2")
+            pair.wait_holders(DB="n1", WEB="n1", GATE="n1")
+        with suite.step("the commands of health move nothing and run no script"):
+            pair.convert()
+        with suite.step("a roll takes no node out while the other one listens"):
+            pair.shell("crm resource param notify-DB set advert_int 5")
+            # The command has the name of the other node, whose attribute is 1 only after its listening.
+            ask = "attrd_updater -Q -n vrrp-DB -N $([ $(uname -n) = n1 ] && echo n2 || echo n1) >>/run/lab/asked"
+            pair.shell(f"crm cluster roll --ignore fencing-disabled --prove 0 --run '{ask}'")
+            asked = pathlib.Path(lab.shared("asked")).read_text()
+            expect(asked.count('value="1"') == 2, asked)
+            expect("listening" not in (status := pair.cluster.text("n1")), status)
+            pair.wait_holders(DB="n1", GATE="n1")
+
+
+def in_maintenance(suite):
+    with suite.laboratory(2, two_node=True, start=False, daemon=previous_release.DAEMON) as lab:
+        pair = start_old(suite, lab)
+        with suite.step("the resources that the old agents have started go on under the new ones"):
+            pair.shell("crm -w configure property maintenance-mode=true")
+            told = pair.log.read_text()
+            for node in lab.names:
+                upgrade(pair, node)
+            pair.shell("crm_resource --wait && crm -w configure property maintenance-mode=false")
+            pair.wait_holders(DB="n1", WEB="n2", GATE="n1")
+            expect(pair.log.read_text() == told, pair.log.read_text())
+        with suite.step("the commands of health move nothing and run no script"):
+            pair.convert()
+
+
+if __name__ == "__main__":
+    main("imported-pair", node_by_node, in_maintenance)
