@@ -10,6 +10,7 @@ Without a name it runs the default parts, which compile the code once. docs/desi
   all             every part
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
   postgresql      random faults against PostgreSQL under our agent; it takes options too: ./dev test postgresql --help
+  keepalived      random faults against an imported pair, beside Debian's keepalived: ./dev test keepalived --help
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
   release         the test before a release, with a record of what has passed: ./dev test release --help
   built NAME      the unit suites that are built in build/NAME, as by a cross build
@@ -32,8 +33,8 @@ DEFAULT = ["layout", "models", "sim", "unit", "conformance", "differential-few",
 LINT = ["fmt", "lint"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
 NAMED = [*LINT, "asan-core", "unit-long", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web",
-         "replicas", "differential", "tutorials", "roll", "chaos", "postgresql", "upgrade", "portable", "asan", "tsan",
-         "deadlines", "mutants", "fuzz", *BUILDS]
+         "replicas", "differential", "tutorials", "roll", "chaos", "postgresql", "keepalived", "upgrade", "portable", "asan",
+         "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -200,6 +201,14 @@ class Plan:
                 Job("postgresql-administrator", [*campaign, "--administrator"], results.of_script, 2 * 3600)]
         self.add("postgresql", jobs, mutant, at_once=1)
 
+    def keepalived(self) -> None:
+        campaign = [sys.executable, "tests/keepalived/main.py"]
+        jobs = [*(job_of(path, "keepalived-") for path in scripts_in("keepalived")),
+                *(Job(f"keepalived-{name}", [*campaign, "--mutant", name, "--first", "1"], results.of_script)
+                  for name in ("no-backup", "no-listening")),
+                Job("keepalived", campaign, results.of_script)]
+        self.add("keepalived", jobs, self.programs(), at_once=1)
+
     def portable(self) -> None:
         package = Job("build-portable", ["./dev", "package", "--portable"], results.of_build, 2 * 3600)
         packages = self.add(package.name, [package], self.programs())
@@ -238,6 +247,8 @@ def plan_parts(parts: list[str]) -> Plan:
     plan.chaos(parts)
     if "postgresql" in parts:
         plan.postgresql()
+    if "keepalived" in parts:
+        plan.keepalived()
     if "portable" in parts:
         plan.portable()
     if "conformance" in parts:

@@ -45,11 +45,15 @@ def parse(arguments: argparse.ArgumentParser) -> argparse.Namespace:
     return options
 
 
+def first_seed(options: argparse.Namespace) -> int:
+    return random.SystemRandom().randrange(10**6, 10**9) if options.first is None else options.first
+
+
 def seeds(options: argparse.Namespace, rounds: int) -> list[int]:
     """`rounds` is the default of --rounds."""
     if options.seed:
         return list(dict.fromkeys(options.seed))
-    first = random.SystemRandom().randrange(10**6, 10**9) if options.first is None else options.first
+    first = first_seed(options)
     drawn = list(range(first, first + (options.rounds or rounds)))
     print(f"The seeds are {drawn[0]} to {drawn[-1]}.")
     return drawn
@@ -98,6 +102,15 @@ def conclude(passed: int, failed: Sequence[str], skipped: Sequence[str] = ()) ->
         print(f"skipped: {reason}")
     print(f"{passed} passed, {len(failed)} failed, {len(skipped)} skipped")
     return 1 if failed else 0
+
+
+def conclude_mutant(name: str, caught: int, rounds: int) -> int:
+    """As conclude(), for rounds with a known mistake. One that finds it is enough."""
+    found = f"with {name}, {caught} of {rounds} rounds find the mistake"
+    if not caught:
+        return conclude(0, [found])
+    print(f"ok   {found}")
+    return conclude(1, [])
 
 
 def main(name: str, options: argparse.Namespace, campaign: Callable[[argparse.Namespace], int]) -> NoReturn:

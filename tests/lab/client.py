@@ -266,7 +266,7 @@ class Lab:
 
     def unplug(self, node, net=None):
         """As cut(), but the node sees that its link has no carrier."""
-        self.ask("cut", node=node, net=net, unplugged=True)
+        return self.ask("cut", node=node, net=net, unplugged=True)
 
     def slow(self, node, milliseconds):
         """All that the node sends and hears takes so much longer, until heal()."""

@@ -153,10 +153,7 @@ def main(options: argparse.Namespace) -> int:
     if options.mutant:
         _, signs = MUTATIONS[options.mutant]
         caught = sum(any(each.offence in signs for each in result.violations) for result in results)
-        found = f"with {options.mutant}, {caught} of {len(results)} rounds find the mistake"
-        if caught:
-            print(f"ok   {found}")
-        return campaigns.conclude(1, []) if caught else campaigns.conclude(0, [found])
+        return campaigns.conclude_mutant(options.mutant, caught, len(results))
     hits = sum((result.hits for result in results), collections.Counter())
     print(f"{sum(result.rows for result in results)} rows were acknowledged. Power losses and freezes during a "
           + ", a ".join(f"{work.value}: {hits[work]}" for work in Work))

@@ -1,0 +1,1 @@
+"""An imported pair beside Debian's keepalived: ./dev test keepalived."""
