@@ -132,6 +132,25 @@ TEST_F(Import, NopreemptNeedsStateBackup) {
   EXPECT_THAT(reports, HasSubstr("k:7: nopreempt has no effect"));
 }
 
+TEST_F(Import, NopreemptInOneFileProtectsOnlyTheOtherNode) {
+  const auto file = [&](const std::string& more) {
+    return "vrrp_script w {\nscript /bin/true\nweight -20\n}\n" +
+           instance("A", "192.0.2.9", "track_script {\nw\n}\n" + more);
+  };
+  const auto imported = [&](const std::string& first, const std::string& second) {
+    return run(Format::kKeepalived,
+               {{"1", file("priority 100\n" + first)}, {"2", file("priority 90\n" + second)}}, "a,b");
+  };
+  EXPECT_THAT(imported("nopreempt", ""),
+              AllOf(HasSubstr("resource-stickiness=0"),
+                    HasSubstr("10000: #uname eq a and vrrp-A-state eq MASTER and track-w eq 1\n"),
+                    HasSubstr("10000: #uname eq b and vrrp-A-state eq MASTER\n")));
+  EXPECT_THAT(imported("", "nopreempt"), AllOf(HasSubstr("10000: #uname eq a and vrrp-A-state eq MASTER\n"),
+                                               Not(HasSubstr("stays-on-b"))));
+  EXPECT_THAT(imported("nopreempt", "nopreempt"),
+              AllOf(HasSubstr("resource-stickiness=10000"), Not(HasSubstr("stays-on"))));
+}
+
 TEST_F(Import, TrackersBecomeRules) {
   const std::string text = keepalived(
       "vrrp_script s {\nscript \"/bin/check http://h/?a=1&b=$2\"\n}\nvrrp_track_process p {\nprocess "

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "base/paths.h"
+#include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "ipc/systole.pb.h"
 #include "pengine/analysis/cluster_status.h"
@@ -22,6 +23,14 @@ Attributes attributes_of(const cib::Document& document, const std::string& node)
   return attributes;
 }
 
+bool is_in_maintenance(const cib::Document& document, const std::string& node) {
+  const auto is_set = [](pugi::xml_node owner, const char* name) {
+    return cib::parse_boolean(cib::pair_in_sets(owner, name).attribute("value").value()).value_or(false);
+  };
+  return is_set(document.section("crm_config"), "maintenance-mode") ||
+         is_set(document.section("nodes").find_child_by_attribute("uname", node.c_str()), "maintenance");
+}
+
 }  // namespace
 
 struct ClusterLink::Reading {
@@ -30,6 +39,7 @@ struct ClusterLink::Reading {
 
   ClusterView view() const {
     ClusterView view;
+    view.in_maintenance = is_in_maintenance(document, status.local_node());
     for (const ipc::Status::Member& node : status.nodes()) {
       if (node.name() == status.local_node())
         view.own = attributes_of(document, node.name());

@@ -16,6 +16,7 @@ using Attributes = std::map<std::string, std::string>;
 struct ClusterView {
   Attributes own;
   std::map<std::string, Attributes> others;
+  bool in_maintenance = false;  // The cluster or this node.
 };
 
 class ClusterLink {

@@ -142,7 +142,9 @@ class Keeper {
     step();
   }
 
+  // In a maintenance the addresses stay where they are, so work on the network must not run scripts.
   void look_at_links() {
+    if (view_ && view_->in_maintenance) return;
     const auto fault = link_fault(router_.settings().interfaces);
     if (!fault) return log(fault.error().message);
     link_fault_ = *fault;
@@ -178,7 +180,9 @@ class Keeper {
         continue;
       }
       const Lock lock(mutex_);
+      const bool was_in_maintenance = view_ && view_->in_maintenance;
       view_ = std::move(*view);
+      if (was_in_maintenance) look_at_links();
       // The cluster forgets the attributes of a node that it has lost.
       for (auto& [name, value] : written_)
         if (value != value_in(view_->own, name)) value.reset();

@@ -1,6 +1,6 @@
 // systole-vrrp: the part of the agent vrrp-notify that talks to its keeper, and starts one if there is none.
 //
-//   systole-vrrp ACTION STATE_FILE
+//   VRRP_STATE_FILE=FILE systole-vrrp ACTION
 //   systole-vrrp tracked NAME VALUE SOCKET...
 #include <fcntl.h>
 #include <sys/socket.h>
@@ -106,9 +106,10 @@ Ocf run(std::span<char*> words) {
       if (const auto keeper = connect_to(socket, kTrackerWaits)) ask(*keeper, "tracked", result);
     return Ocf::kSuccess;
   }
-  if (words.size() != 2)
+  const std::string state_file = variable_in(own_environment(), "VRRP_STATE_FILE");
+  if (words.size() != 1 || state_file.empty())
     return refuse(Ocf::kInvalidArguments, "only the agent ocf:systole:vrrp-notify runs this program");
-  return act(words[0], words[1]);
+  return act(words[0], state_file);
 }
 
 }  // namespace

@@ -117,22 +117,22 @@ struct DirectorFile {
   std::vector<std::string> words;
 };
 
-// Nodes share the first file, unless their own says something else. Nothing: a node has no virtual servers.
+// All nodes read the first file's path, because the others are usually copies that only this host has.
+// Nothing: a node has no virtual servers.
 std::string add_director(Translation& translation, const std::vector<std::optional<DirectorFile>>& files) {
   const DirectorFile& first =
       **std::ranges::find_if(files, [](const auto& file) { return file.has_value(); });
   NodeVersions versions(files.size());
+  const std::string path = translation.absolute(first.path);
   translation.note(first.path, "the director reads the virtual servers from {}; keep that file on every node",
-                   shown(translation.absolute(first.path)));
+                   shown(path));
   for (std::size_t i = 0; i < files.size(); ++i) {
     if (!files[i]) continue;
-    const bool is_own = files[i]->words != first.words;
-    const std::string path = translation.absolute(is_own ? files[i]->path : first.path);
-    if (is_own) {
-      translation.warn(files[i]->path,
-                       "the virtual servers differ from those of {}, so this file's node reads {}; put the "
-                       "file at that path there",
-                       first.path, shown(path));
+    if (files[i]->words != first.words) {
+      translation.warn(
+          files[i]->path,
+          "the virtual servers differ from those of {}; on its own node, this file must be at {}", first.path,
+          shown(path));
     }
     versions[i] = {
         "director",

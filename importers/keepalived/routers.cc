@@ -105,8 +105,9 @@ class RouterWriter {
     std::vector<std::string> members;
     members.reserve(parts.size());
     for (const NamedPrimitive& member : parts) members.push_back(add(member));
-    crm_.add_group(group, members,
-                   {{"resource-stickiness", std::to_string(preempts(views) ? 0 : kNoPreemptStickiness)}});
+    const bool by_holder = !delays && preemption_depends_on_holder(views);
+    const int stickiness = preempts(views) || by_holder ? 0 : kNoPreemptStickiness;
+    crm_.add_group(group, members, {{"resource-stickiness", std::to_string(stickiness)}});
     const Priorities priorities =
         each_node_ ? priorities_by_files(views) : priorities_by_first_file(group, views);
     place(group, priorities, 1);
@@ -117,6 +118,7 @@ class RouterWriter {
     const std::vector<Followed> trackers = add_trackers(views);
     const std::string ready = add_notifiers(group, views, priorities, trackers);
     follow(group, ready, trackers, 1);
+    if (by_holder) keep_with_holders(group, views, ready, trackers);
     if (delays) follow(add_preempt_timer(group, views, priorities), ready, trackers, 2);
   }
 
@@ -146,11 +148,43 @@ class RouterWriter {
     return members;
   }
 
-  // Only the node with the highest priority could take the addresses back.
-  static bool preempts(const Views& views) {
+  static const Router* preferred_of(const Views& views) {
     return std::ranges::max(views, {},
-                            [](const Router* view) { return view == nullptr ? -1 : view->priority; })
-        ->preempts;
+                            [](const Router* view) { return view == nullptr ? -1 : view->priority; });
+  }
+
+  // Without weights, only the node with the highest priority could take the addresses back.
+  static bool preempts(const Views& views) { return preferred_of(views)->preempts; }
+
+  // With a weight any node may rise above the holder, and only some of them have nopreempt.
+  static bool preemption_depends_on_holder(const Views& views) {
+    bool differs = false, weighs = false;
+    for (const Router* view : views) {
+      if (view == nullptr) continue;
+      differs |= view->preempts != preempts(views);
+      weighs |= std::ranges::any_of(view->trackers, [](const Tracker& each) { return each.weight != 0; });
+    }
+    return differs && weighs;
+  }
+
+  // A stickiness is the same on all nodes, so rules on the state take its place. The preferred node gets one
+  // too while its trackers pass, so that it wins a healed split.
+  void keep_with_holders(const std::string& group, const Views& views, const std::string& ready,
+                         const std::vector<Followed>& trackers) {
+    for (std::size_t i = 0; i < views.size(); ++i) {
+      const bool has_rival = std::ranges::any_of(views, [&](const Router* other) {
+        return other != nullptr && other != views[i] && other->preempts;
+      });
+      if (views[i] == nullptr || (has_rival && views[i] != preferred_of(views))) continue;
+      const std::string& node = translation_.nodes()[i].name;
+      std::string rule =
+          fmt::format("{}: #uname eq {} and {}-state eq MASTER", kNoPreemptStickiness, node, ready);
+      for (const Followed& tracker : trackers) {
+        if (!has_rival || tracker.weight == 0) continue;
+        rule += fmt::format(" and {} eq {}", tracker.attribute, cib::healthy_track_value(tracker.scales));
+      }
+      crm_.add_rule(group, "stays-on-" + node, rule);
+    }
   }
 
   static Seconds longest_delay(const Views& views) {

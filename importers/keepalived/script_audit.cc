@@ -161,10 +161,11 @@ class ScriptAudit {
 
   void report(Use use, const std::string& where) {
     if (const Replacement* replacement = replacement_of(use)) {
-      translation_.error(place_,
-                         "{} {}. On every node, let a script run `{{ {} || COMMAND; }}` in its place, which "
-                         "works before and after the switch",
-                         where, replacement->harm, replacement->command);
+      translation_.error(
+          place_,
+          "{} {}. On every node, let a script run `{{ {} || COMMAND; }}` in its place, which "
+          "works before and after the switch. At the switch, run `systemctl mask --now keepalived`",
+          where, replacement->harm, replacement->command);
     } else if (use == Use::kLooksFor && role_ == ScriptRole::kCheck) {
       translation_.error(place_, "{} looks for keepalived's process, which will not run; remove that test",
                          where);

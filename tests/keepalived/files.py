@@ -48,7 +48,7 @@ def keepalived_conf(setup: Setup, node: str) -> str:
     for network, name in enumerate(instances(setup)):
         text += _block(f"vrrp_instance {name}", f"state {'MASTER' if preferred and setup.state_master else 'BACKUP'}",
                        f"interface eth{network}", f"virtual_router_id {7 + network}", f"priority {HIGH if preferred else LOW}",
-                       f"advert_int {setup.advert_int}", "" if setup.preempt else "nopreempt",
+                       f"advert_int {setup.advert_int}", "" if setup.preempt or (setup.backup_preempts and not preferred) else "nopreempt",
                        _block("virtual_ipaddress", f"{ADDRESSES[name]}/24"), "" if setup.sync_group else tracked,
                        *hooks(name, LOWER_HEARD))
     return text

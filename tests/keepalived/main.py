@@ -78,7 +78,7 @@ def take(step: Step, pairs: tuple[Pair, Pair], earlier: Scene | None, interrupte
 def play(plan: Plan, options: argparse.Namespace, driver: campaigns.Driver) -> Result:
     result, began, scene = Result(plan), time.monotonic(), None
     try:
-        mutate = MUTANTS[options.mutant].edit if options.mutant else str
+        mutate = MUTANTS[options.mutant].edit if options.mutant else None
         with both_pairs(f"keepalived-{plan.seed}", plan.setup, mutate, options.control) as pairs:
             try:
                 for step in plan.steps:

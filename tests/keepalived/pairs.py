@@ -22,6 +22,7 @@ PATIENCE = 60
 SLOW_PORT, STUTTER = 1.8, 1.3  # In advertisement intervals.
 _LINK_NEWS = 1.2  # Seconds after which the kernel has reported a change of a carrier.
 _CONF = "/etc/corosync/corosync.conf"
+Mutation = Callable[[Lab, str], str]  # Edits what the import has written.
 
 
 def laboratory(product: AddressKeeper, title: str) -> Lab:
@@ -154,7 +155,7 @@ class ImportedPair(Pair):
     """Under Systole. A reload imports the changed files, and loads the result over the running configuration."""
     product = SYSTOLE
 
-    def __init__(self, lab: Lab, setup: Setup, mutate: Callable[[str], str]) -> None:
+    def __init__(self, lab: Lab, setup: Setup, mutate: Mutation | None) -> None:
         self.mutate, self.imported, self.loaded = mutate, "", False
         super().__init__(lab, setup)
         lab.write("n2", _CONF, pathlib.Path(lab.disk("n1", _CONF)).read_text())
@@ -164,8 +165,8 @@ class ImportedPair(Pair):
             self.lab.write("n1", f"/srv/{node}.conf", files.keepalived_conf(self.setup, node))
         nodes = ",".join(f"{node}={self.lab.address(node)}" for node in NODES)
         ring = [] if self.loaded else ["--corosync-conf", _CONF]
-        self.imported = self.mutate(self.cluster.crm("n1", "--force", "import", "keepalived", "/srv/n1.conf", "/srv/n2.conf",
-                                                     "--nodes", nodes, *ring).stdout)
+        text = self.cluster.crm("n1", "--force", "import", "keepalived", "/srv/n1.conf", "/srv/n2.conf", "--nodes", nodes, *ring).stdout
+        self.imported = self.mutate(self.lab, text) if self.mutate else text
 
     def reload(self, node: str = "n1") -> None:
         self.lab.exec(node, "crm", "configure", "load", "update", "-", input=self.imported, check=True)
@@ -183,7 +184,7 @@ class ImportedPair(Pair):
 
 
 @contextlib.contextmanager
-def both_pairs(title: str, setup: Setup, mutate: Callable[[str], str], control: bool) -> Iterator[tuple[Pair, Pair]]:
+def both_pairs(title: str, setup: Setup, mutate: Mutation | None, control: bool) -> Iterator[tuple[Pair, Pair]]:
     """keepalived's and Systole's, with their daemons stopped. In a control, both are keepalived's."""
     with laboratory(KEEPALIVED, f"{title}-a") as theirs, laboratory(KEEPALIVED if control else SYSTOLE, f"{title}-b") as ours:
         with (contextlib.closing(Pair(theirs, setup)) as first,

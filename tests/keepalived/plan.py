@@ -53,6 +53,7 @@ class Step:
 class Setup:
     preferred: str = "n1"  # It has the higher priority.
     preempt: bool = True
+    backup_preempts: bool = False  # Only the preferred node's file has nopreempt.
     state_master: bool = False  # In the preferred node's file.
     weight: int = 0  # Of a second tracker, if there is one.
     sync_group: bool = False  # With a second instance, on eth1.
@@ -72,9 +73,9 @@ class Setup:
         return dataclasses.replace(self, preferred=preferred, revision=self.revision + 1)
 
     def __str__(self) -> str:
-        words = [f"{self.preferred} preferred", "preemption" if self.preempt else "nopreempt", "state MASTER" * self.state_master,
-                 f"weight {self.weight}" * bool(self.weight), "sync group" * self.sync_group, f"advert_int {self.advert_int}",
-                 f"scripts of {self.script_seconds} s" * bool(self.script_seconds)]
+        words = [f"{self.preferred} preferred", "preemption" if self.preempt else "nopreempt" + " there" * self.backup_preempts,
+                 "state MASTER" * self.state_master, f"weight {self.weight}" * bool(self.weight), "sync group" * self.sync_group,
+                 f"advert_int {self.advert_int}", f"scripts of {self.script_seconds} s" * bool(self.script_seconds)]
         return ", ".join(filter(None, words))
 
 
@@ -140,6 +141,7 @@ def draw(seed: int) -> Plan:
     setup = Setup(preferred=dice.choice(NODES), preempt=preempt, state_master=preempt and dice.random() < 0.4,
                   weight=dice.choice([0, 0, 0, -WEIGHT, WEIGHT]), sync_group=dice.random() < 0.3,
                   advert_int=2 if dice.random() < 0.1 else 1, script_seconds=dice.choice([0, 0.1, 0.1, 2]))
+    setup = dataclasses.replace(setup, backup_preempts=not preempt and dice.random() < 0.4)
     author, hang = _Author(dice, setup), dice.random() < 0.15
     author.end()
     author.end()

@@ -144,9 +144,10 @@ def real_server_that_stops_keepalived(suite):
         with suite.step("the import refuses the script that stops keepalived"):
             own = DIRECTOR.format(vip=VIP).replace("  sorry_server 10.77.0.22 80\n", "")
             own = own.replace("TCP_CHECK", "notify_down /run/leave\nTCP_CHECK")
+            lab.guests["a"].write("/etc/a.conf", own.replace("priority 100", "priority 150"))
+            for name, path in (("a", "/etc/b.conf"), ("b", "/etc/a.conf")):  # Each node has its own file at the first path.
+                lab.guests[name].write(path, own.replace("10.77.0.21", "10.77.0.22"))
             for node in lab.guests.values():
-                node.write("/etc/a.conf", own.replace("priority 100", "priority 150"))
-                node.write("/etc/b.conf", own.replace("10.77.0.21", "10.77.0.22"))
                 node.write("/run/leave", "#!/bin/sh\npkill keepalived\n")
             refused = lab.guests["a"].shell("crm import keepalived /etc/a.conf /etc/b.conf --nodes a=10.77.0.11,b=10.77.0.12", check=False)
             equal((refused.returncode, 'line 2 of "/run/leave" stops keepalived' in refused.stdout), (1, True))

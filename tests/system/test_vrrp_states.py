@@ -101,10 +101,16 @@ def chores(suite, lab, pair):
             wait_for(lambda node=node, old=old: pair.keeper(node) not in ("", old), PATIENCE, "a new keeper", 0.2)
         pair.wait_ready("n2")
         pair.rests("n1")
-    with suite.step("neither a refresh nor a restart of the daemons in a maintenance runs a script"):
+    with suite.step("a check with pgrep -f does not find the resource's name in the keeper's arguments"):
+        expect("notify" not in (words := lab.exec("n1", "cat", f"/proc/{pair.keeper('n1')}/cmdline", check=True).stdout), words)
+    with suite.step("a refresh runs no script, and in a maintenance neither does a lost carrier or a restart of the daemons"):
         pair.cluster.crm("n1", "-w", "resource", "refresh")
         pair.rests("n1")
         pair.cluster.load("n1", "property maintenance-mode=true")
+        pair.rests("n1")
+        cable = lab.unplug("n1")
+        time.sleep(1.2)  # The kernel reports a carrier at most once a second.
+        lab.heal(cable)
         for node in lab.names:
             lab.stop(node)
             lab.start(node)

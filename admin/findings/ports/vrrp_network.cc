@@ -58,7 +58,8 @@ class VrrpNetworks {
       if (interface.empty() || interface == "lo" || std::ranges::all_of(info_.links, uses_it)) continue;
       // A link of the ring on that interface is a better test, and has its own finding.
       const bool is_watched = std::ranges::any_of(info_.links, uses_it);
-      if (is_watched || !report_silence(interface)) note_other_way(interface, is_watched);
+      if (is_watched || !report_silence(interface))
+        note_other_way(interface, is_watched, interfaces.size() > 1);
     }
     return std::move(findings_);
   }
@@ -107,7 +108,7 @@ class VrrpNetworks {
     return findings_.size() > before;
   }
 
-  void note_other_way(const std::string& interface, bool is_watched) {
+  void note_other_way(const std::string& interface, bool is_watched, bool is_one_of_several) {
     findings_.push_back(
         {.grade = Finding::Grade::kNote,
          .area = "links",
@@ -115,10 +116,13 @@ class VrrpNetworks {
              "the ring has another way than {}, so a holder that is cut off from that network keeps its "
              "addresses while it has a carrier{}",
              interface, is_watched ? "" : ". Only root's health check on another node can see that")),
-         .remedy =
-             printable(fmt::format("for a failover in that case, give each node only its address on {} in "
-                                   "corosync.conf, and restart the cluster",
-                                   interface)),
+         .remedy = is_one_of_several
+                       ? "with addresses on several networks, only a tracker that pings a host there causes "
+                         "a failover"
+                       : printable(fmt::format(
+                             "for a failover in that case, give each node only its address on {} in "
+                             "corosync.conf, and restart the cluster",
+                             interface)),
          .object = interface});
   }
 
@@ -132,10 +136,7 @@ class VrrpNetworks {
 }  // namespace
 
 bool replaces_vrrp(const cib::Document& document) {
-  return !document.section("resources")
-              .select_node(".//*[@type='vrrp-notify' or @type='vrrp-track']")
-              .node()
-              .empty();
+  return !document.section("resources").select_node(".//*[@type='vrrp-notify']").node().empty();
 }
 
 Findings vrrp_network_findings(const cib::Document& document, LocalTime now, const ClusterInfo& info,

@@ -6,6 +6,8 @@
 #include <set>
 
 #include "base/shell_quoted.h"
+#include "base/text.h"
+#include "cib/reading/nodes.h"
 #include "pengine/analysis/vrrp/agents.h"
 #include "report/format/output.h"
 #include "report/status/vrrp_words.h"
@@ -68,6 +70,34 @@ Finding vrrp_fault_finding(const cib::Document& document, const VrrpConditions& 
       .object = id};
 }
 
+// A running keeper remembers the value of a deleted tracker, so the harm would show only after a restart.
+Findings unset_attribute_findings(const cib::Document& document, const pengine::ClusterStatus& status) {
+  const std::vector<pengine::VrrpAgent> agents = pengine::vrrp_agents(document);
+  Findings findings;
+  for (const pengine::VrrpAgent& notifier : agents) {
+    if (notifier.name.empty()) continue;
+    for (const std::string& name : split(notifier.parameter("fault_attributes"))) {
+      const auto lacks_it = [&](const pengine::NodeStatus& node) {
+        const pugi::xml_node state = cib::node_state(document, node.name);
+        return node.online && !cib::transient_value(state, notifier.name).empty() &&
+               cib::transient_value(state, name).empty();
+      };
+      if (std::ranges::count(agents, name, &pengine::VrrpAgent::name) > 0 ||
+          std::ranges::none_of(status.nodes, lacks_it))
+        continue;
+      findings.push_back(
+          {Finding::Grade::kWrong, "resource",
+           printable(fmt::format("{} waits for the node attribute {}, which no tracker sets, so a node that "
+                                 "starts cannot take the addresses",
+                                 notifier.resource, name)),
+           printable(fmt::format("take it out of the parameter fault_attributes: crm configure edit {}",
+                                 shell_quoted(notifier.resource))),
+           Finding::Kind::kVrrpFault, notifier.resource + ":" + name});
+    }
+  }
+  return findings;
+}
+
 // The scheduler finds no way for it, or for what it needs.
 bool finds_no_way(const pengine::Outage& outage) {
   return outage.state == pengine::Outage::State::kImpossible ||
@@ -96,7 +126,7 @@ std::vector<std::size_t> outages_ending_with(const VrrpConditions& conditions, c
 Findings vrrp_fault_findings(const cib::Document& document, const pengine::ClusterStatus& status) {
   VrrpConditions conditions = pengine::vrrp_conditions(document, status);
   std::erase_if(conditions, [](const auto& each) { return each.state == VrrpState::kListening; });
-  Findings findings;
+  Findings findings = unset_attribute_findings(document, status);
   if (conditions.empty()) return findings;
   for (const VrrpConditions& cause : by_cause(document, conditions))
     findings.push_back(vrrp_fault_finding(document, cause));
@@ -127,7 +157,9 @@ void trace_outages_to_vrrp(const cib::Document& document, const pengine::Cluster
           "{} {}: {}", finding.object, outages[i].of_primary ? "has no primary" : "is down", finding.cause));
     }
   };
-  const VrrpConditions listening = in_state(all, VrrpState::kListening);
+  VrrpConditions listening = in_state(all, VrrpState::kListening);
+  // One with a reason waits for an attribute, and not just for its time.
+  std::erase_if(listening, [](const pengine::VrrpCondition& each) { return !each.reason.empty(); });
   trace(listening, [&](Finding& outage) {
     outage.grade = Finding::Grade::kNote;
     outage.remedy = "wait: that ends by itself";

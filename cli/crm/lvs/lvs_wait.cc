@@ -102,7 +102,8 @@ void warn_of_different_copies(Shell& shell, const DirectorResource& director,
   for (const auto& [digest, same] : nodes) sides.push_back(fmt::format("{}", fmt::join(same, ", ")));
   std::ranges::sort(sides);
   shell.warn(fmt::format(
-      "{} is not the same on {}, so {} may change at a failover: copy the right file and reload again",
+      "{} is not the same on {}, so {} may change at a failover; unless you intend that, copy "
+      "the right file and reload again",
       cli::printable(director.parameter("configfile")), fmt::join(sides, " as on "), director.id));
 }
 
