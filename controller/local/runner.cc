@@ -459,6 +459,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed, std:
   note_result(action, op, executed);
   op.idle_since_boot = is_unused(action, op.rc);
   const ResourceRecord& record = records_[op.resource];
+  op.stays_promoted = task_of(action) == Task::kReload && !bad && record.promoted && !record.unfinished;
   const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started = changes_role(task_of(action)) && record.has_parameters();

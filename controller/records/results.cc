@@ -29,9 +29,11 @@ pugi::xml_node only_child(pugi::xml_node parent, const char* name) {
   return parent.append_child(name);
 }
 
-// A finished reload leaves the resource started with other parameters.
+// A finished reload leaves the resource in its role, with other parameters. Its entry replaces that of the
+// start or the promotion.
 std::string_view recorded_task(const Recorded& op) {
   if (op.task != "reload" && op.task != "reload-agent") return op.task;
+  if (op.stays_promoted) return "promote";
   return op.status == static_cast<int>(lrmd::OpStatus::kDone) ? "start" : "monitor";
 }
 

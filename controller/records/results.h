@@ -65,6 +65,7 @@ struct Recorded {
   std::int64_t shutdown_lock = 0;  // Unix seconds, of a stop: since when the resource waits for its node.
   // Of a monitor that could not tell: see pengine::is_idle_since_boot().
   bool idle_since_boot = false;
+  bool stays_promoted = false;   // It is a successful reload of a promoted resource.
   std::string interrupted = {};  // The action that a crash has interrupted, if this failure stands for it.
   bool degraded = false;         // `rc` is the healthy counterpart of what the agent returned.
   std::string obstacle = {};     // The cause of this failure, if that can pass: lrmd/passing_failures.h.

@@ -106,6 +106,12 @@ TEST(History, AReloadLeavesTheResourceStarted) {
   EXPECT_EQ(value(history_entries(op("reload-agent", 0)).at(0), "operation"), "start");
 }
 
+TEST(History, AReloadLeavesAPromotedResourcePromoted) {
+  Recorded reload = op("reload-agent", 0);
+  reload.stays_promoted = true;
+  EXPECT_EQ(value(history_entries(reload).at(0), "operation"), "promote");
+}
+
 TEST(History, AFailedReloadCanBeToldFromAFailedStart) {
   EXPECT_EQ(value(history_entries(op("reload-agent", 1)).at(0), "failed-reload"), "true");
   EXPECT_EQ(value(history_entries(op("start", 1)).at(0), "failed-reload"), "(absent)");

@@ -91,9 +91,12 @@ def faults(suite, lab, pair):
 
 
 def chores(suite, lab, pair):
-    with suite.step("a changed parameter runs no script"):
+    with suite.step("changed parameters run no script and no second promotion, even if they cut each other's transitions short"):
+        promotions = lab.log("n1").count("promote of notify")
+        lab.exec("n1", "sh", "-ec", "for i in $(seq 10); do crm resource param notify set notify_stop true$i; done", check=True)
         pair.cluster.crm("n1", "-w", "resource", "param", "notify", "set", "notify_stop", "true")
         pair.rests("n1")
+        expect(lab.log("n1").count("promote of notify") == promotions > 0, "the MASTER was promoted again")
     with suite.step("a keeper that is killed is replaced, and no script runs"):
         for node in lab.names:
             old = pair.keeper(node)
