@@ -59,10 +59,13 @@ class Comparison {
 
   // Most changes end here, after one run of the scheduler.
   bool is_harmless(const pengine::Plan& plan) {
+    // The stop of such an agent deletes the attribute that a service needs, even if it was asked for.
+    const std::vector<pengine::VrrpAgent> agents = pengine::placing_vrrp_agents(after_);
     const auto takes_down = [&](const pengine::Decision& step) {
-      const ServiceState& state = present_[cib::configured_id(step.resource)];
-      return state.wanted && state.active &&
-             (step.action == "Stop" || step.action == "Demote" || step.blocked);
+      const std::string id(cib::configured_id(step.resource));
+      const ServiceState& state = present_[id];
+      return (state.wanted || std::ranges::count(agents, id, &pengine::VrrpAgent::resource) > 0) &&
+             state.active && (step.action == "Stop" || step.action == "Demote" || step.blocked);
     };
     const auto lacks_primary = [&](const auto& each) { return asks_in_vain(each.second, plan, each.first); };
     return plan.fence.empty() && std::ranges::none_of(plan.decisions, takes_down) &&

@@ -47,7 +47,8 @@ std::map<std::string, Peer> peers_in(const ClusterView& view, const Settings& se
   for (const auto& [node, attributes] : view.others) {
     peers[node] = {state_from(value_in(attributes, settings.name + "-state")),
                    attributes.contains(settings.name + "-script"), tracked_in(attributes, settings),
-                   value_in(attributes, settings.name + "-yielded")};
+                   value_in(attributes, settings.name + "-yielded"),
+                   attributes.contains(settings.name + "-reason")};
   }
   return peers;
 }
@@ -115,7 +116,7 @@ class Keeper {
     for (const Change& change : router_.advance(now())) {
       log(change.outlasted_rival ? "another MASTER has given way"
                                  : fmt::format("entering {} {}", name_of(change.state), link_fault_));
-      scripts_.add(change, environment_, now(), router_.skew());
+      scripts_.add(change, environment_, now(), router_.patience(change));
       store_state();
     }
     while (const auto script = scripts_.take(now(), router_.is_peer_busy()))

@@ -40,6 +40,12 @@ int Router::priority_with(const Tracked& tracked) const {
 
 Duration Router::skew() const { return settings_.skew_unit * (256 - priority_with(tracked_)) / 256; }
 
+// A master without a link cannot say that it gives up, so keepalived's backup waits for its silence.
+Duration Router::patience(const Change& change) const {
+  const bool is_mute = std::ranges::any_of(peers_, [](const auto& peer) { return peer.second.lost_link; });
+  return change.state == State::kMaster && is_mute && is_peer_busy() ? master_down() : skew();
+}
+
 bool Router::has_other_master() const {
   return std::ranges::any_of(peers_, [](const auto& peer) { return peer.second.state == State::kMaster; });
 }

@@ -20,6 +20,7 @@ struct Peer {
   bool runs_script = false;
   Tracked tracked;
   std::string yielded = {};  // It changes whenever the node gives way to a second MASTER.
+  bool lost_link = false;
 };
 
 // A node has entered `state`, or has stayed MASTER while a rival gave way.
@@ -54,6 +55,8 @@ class Router {
   bool is_peer_busy() const;
   // How long a backup lets pass after the master has given up (RFC 5798, 6.1).
   Duration skew() const;
+  // How long the scripts for this change may wait for others.
+  Duration patience(const Change& change) const;
 
  private:
   int priority_with(const Tracked& tracked) const;

@@ -137,6 +137,14 @@ TEST_F(RouterTest, ScriptsGetThePriorityWithItsWeights) {
   EXPECT_EQ(router_.advance(now_).at(0).priority, 68);
 }
 
+TEST_F(RouterTest, MasterWaitsLongerForAFormerHolderThatHasLostALink) {
+  for (const bool lost_link : {false, true}) {
+    router_.see({{"other", {.state = kFault, .runs_script = true, .tracked = {}, .lost_link = lost_link}}});
+    EXPECT_EQ(router_.patience({kMaster}) > 3 * router_.settings().interval, lost_link);
+    EXPECT_EQ(router_.patience({kBackup}), router_.skew());
+  }
+}
+
 TEST_F(RouterTest, AnOrderlyStopRunsOnlyStop) {
   become_master();
   router_.demote(true, now_);
@@ -210,8 +218,9 @@ TEST(ScriptQueue, ASlowScriptHoldsUpTheNextOnlyForTheSkewTime) {
   queue.add({kFault}, scripts, now, Milliseconds(500));
   queue.add({kMaster}, scripts, now, Milliseconds(500));
   EXPECT_EQ(queue.take(now, true).value().hook, "notify_fault");
+  EXPECT_FALSE(queue.take(now, false));
+  EXPECT_EQ(queue.take(now + Milliseconds(20), false).value().change.state, kFault);
   EXPECT_FALSE(queue.take(now + Milliseconds(499), false));
-  EXPECT_EQ(queue.take(now + Milliseconds(600), false).value().change.state, kFault);
   EXPECT_EQ(queue.take(now + Milliseconds(600), false).value().change.state, kMaster);
   EXPECT_EQ(queue.next_deadline(), std::nullopt);
 }

@@ -1,5 +1,7 @@
 #include "agents/vrrp/script_queue.h"
 
+#include <utility>
+
 #include "base/text.h"
 
 namespace systole::agents::vrrp {
@@ -15,10 +17,12 @@ void ScriptQueue::add(const Change& change, const Environment& environment, Time
       change.outlasted_rival
           ? std::vector<std::string>{"notify_master_rx_lower_pri"}
           : std::vector<std::string>{"notify_" + lower_case(name_of(change.state)), "notify"};
+  bool is_second = false;
   for (const std::string& hook : hooks) {
     if (variable_in(environment, "OCF_RESKEY_" + hook).empty()) continue;
     const Time after_last = waiting_.empty() ? now : waiting_.back().latest + kHeadStart;
-    waiting_.push_back({{hook, change}, std::max(now + patience, after_last)});
+    waiting_.push_back(
+        {{hook, change}, std::max(now + patience, after_last), std::exchange(is_second, true)});
   }
 }
 
@@ -29,6 +33,7 @@ std::optional<Script> ScriptQueue::take(Time now, bool peer_busy) {
   if (waits && now < next.latest) return std::nullopt;
   waiting_.pop_front();
   ++running_;
+  if (!waiting_.empty() && waiting_.front().is_second) waiting_.front().latest = now + kHeadStart;
   return next.script;
 }
 

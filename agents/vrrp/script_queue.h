@@ -28,6 +28,7 @@ class ScriptQueue {
   struct Waiting {
     Script script;
     Time latest;
+    bool is_second = false;  // keepalived starts the two scripts of one change side by side.
   };
   std::deque<Waiting> waiting_;
   int running_ = 0;

@@ -126,6 +126,7 @@ def answers_on_file(suite):
             cib.run("crm", "whatif", "n2 dies", says=[f"ip-{ADDRESS} +stops"])
         with suite.step("during the delay, explain tells of the move, and the loss of the holder still counts"):
             cib.publish("n1", "track-chk", "1")
+            cib.publish("n1", "vrrp-gateway", "1")
             cib.simulate()
             cib.run("crm_attribute", "-N", "n2", "-l", "reboot", "-n", "preempts-gateway", "-D")
             cib.run("crm", "explain", "gateway", says=["is to move to n1 after the delay of gateway-delay", "the delay off"])

@@ -66,8 +66,8 @@ TEST_F(SightTest, AHiddenCauseOfAnOutageIsNotNamed) {
 }
 
 TEST_F(SightTest, TheWordsOfATrackersScriptAreMaskedOrHidden) {
-  crm("-F configure primitive db Db params password=hunter22");
-  crm("-F configure primitive check ocf:systole:vrrp-track params name=up script=true");
+  crm("configure primitive db Db params password=hunter22");
+  crm("configure\nprimitive check ocf:systole:vrrp-track params name=up script=true\ncommit force\n");
   crm("configure location needs web rule -inf: up eq 0");
   crm("node status-attr node3 set up 0");
   crm("node status-attr node3 set up-reason 'hunter22 was refused'");
