@@ -231,9 +231,11 @@ TEST_F(Import, NodesWithOtherVirtualServersKeepTheirOwnFile) {
     return instance("A", "192.0.2.9", "") + "virtual_server 192.0.2.9 3306 {\nreal_server " + server +
            " 3306 {\n}\n}\n";
   };
-  EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.2")), HasSubstr("#uname eq b configfile=/etc/2 "));
-  EXPECT_THAT(reports, HasSubstr("this file's node reads \"/etc/2\""));
-  EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.1")), Not(HasSubstr("/etc/2")));
+  EXPECT_THAT(pair(file("192.0.2.1"), file("192.0.2.2")),
+              AllOf(HasSubstr("configfile=/etc/1 "), Not(HasSubstr("/etc/2"))));
+  EXPECT_THAT(reports, HasSubstr("on its own node, this file must be at \"/etc/1\""));
+  pair(file("192.0.2.1"), file("192.0.2.1"));
+  EXPECT_THAT(reports, Not(HasSubstr("on its own node")));
 }
 
 TEST_F(Import, ScriptsThatStopKeepalivedAreFoundWhereverTheyAreNamed) {

@@ -1,3 +1,4 @@
+#include "pengine/analysis/vrrp/agents.h"
 #include "web/testing/api_test_support.h"
 
 namespace systole::web {
@@ -69,17 +70,20 @@ TEST_F(SightTest, TheWordsOfATrackersScriptAreMaskedOrHidden) {
   crm("configure primitive db Db params password=hunter22");
   crm("configure\nprimitive check ocf:systole:vrrp-track params name=up script=true\ncommit force\n");
   crm("configure location needs web rule -inf: up eq 0");
-  crm("node status-attr node3 set up 0");
-  crm("node status-attr node3 set up-reason 'hunter22 was refused'");
+  pengine::VrrpAgent attribute;
+  for (const auto& [name, value] : {std::pair("up", "0"), std::pair("up-reason", "hunter22 cannot log in")}) {
+    attribute.name = name;
+    pengine::publish(cluster_.document, attribute, "node3", value);
+  }
   settle();
   const auto answers = [this] {
     return std::vector{get("health").dump(), get("overview").dump(),
                        get("explanation", {{"resource", "web"}}).dump()};
   };
-  EXPECT_THAT(answers(), testing::Each(HasSubstr("****** was refused")));
+  EXPECT_THAT(answers(), testing::Each(HasSubstr("****** cannot log in")));
   become_dave(std::string(kTeam) +
               " read ref:check read ref:needs deny xpath:\"//nvpair[@name='up-reason']\"");
-  EXPECT_THAT(answers(), testing::Each(Not(HasSubstr("was refused"))));
+  EXPECT_THAT(answers(), testing::Each(Not(HasSubstr("cannot log in"))));
 }
 
 TEST_F(SightTest, AHiddenStateIsUnknown) {
