@@ -159,9 +159,9 @@ TEST_F(Import, TrackersBecomeRules) {
       instance("A", "192.0.2.9",
                "track_script {\ns\nnone\n}\ntrack_process {\np\n}\ntrack_file {\nf weight 3\n}"));
   EXPECT_THAT(text, AllOf(HasSubstr(R"(script='/bin/check '"'"'http://h/?a=1&b=$2'"'"'' )"),
-                          HasSubstr("rule -inf: not_defined track-s or track-s eq 0\n"),
-                          HasSubstr("rule 7: track-p eq 1\n"), HasSubstr("file=/run/f weight=3"),
-                          HasSubstr("rule track-f: defined track-f\n")));
+                          HasSubstr("rule -inf: track-s eq 0\n"),
+                          HasSubstr("rule 7: not_defined track-p or track-p eq 1\n"),
+                          HasSubstr("file=/run/f weight=3"), HasSubstr("rule track-f: defined track-f\n")));
   EXPECT_THAT(reports, HasSubstr("\"none\" is not defined"));
 }
 

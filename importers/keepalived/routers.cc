@@ -143,6 +143,13 @@ class RouterWriter {
                              shown(first.name), first.place);
         }
       }
+      // A director's checks must not come from an address that its real servers have too.
+      for (std::optional<NamedPrimitive>& version : versions) {
+        if (!version || director_.empty()) continue;
+        Pairs& parameters = version->primitive.params;
+        if (parameters.get("ip").find(':') != std::string::npos && parameters.get("preferred_lft").empty())
+          parameters.set("preferred_lft", "0");
+      }
       members.push_back(join_versions(translation_, versions));
     }
     return members;
@@ -341,11 +348,8 @@ class RouterWriter {
 
   void follow(const std::string& resource, const std::string& ready, const std::vector<Followed>& trackers,
               int factor) {
-    const auto need = [&](const std::string& name, const std::string& attribute, const char* healthy) {
-      translation_.set_healthy_value(attribute, healthy);
-      crm_.add_rule(resource, "needs-" + name, fmt::format("-inf: not_defined {0} or {0} eq 0", attribute));
-    };
-    need("vrrp", ready, "1");
+    translation_.set_healthy_value(ready, "1");
+    crm_.add_rule(resource, "needs-vrrp", fmt::format("-inf: not_defined {0} or {0} eq 0", ready));
     std::set<std::pair<std::string, std::int64_t>> seen;
     for (const auto& [name, attribute, weight, scales] : trackers) {
       if (!seen.emplace(attribute, weight).second) continue;
@@ -353,10 +357,16 @@ class RouterWriter {
         for (int i = 0; i < factor; ++i)
           crm_.add_rule(resource, "follows-" + name, fmt::format("{0}: defined {0}", attribute));
       } else if (weight != 0) {
+        // Until its first result, a tracker leaves the priority as the file has it.
+        const std::string unknown = weight < 0 ? fmt::format("not_defined {} or ", attribute) : "";
         crm_.add_rule(resource, "follows-" + name,
-                      fmt::format("{}: {} eq 1", std::abs(weight) * factor, attribute));
+                      fmt::format("{}: {}{} eq 1", std::abs(weight) * factor, unknown, attribute));
       }
-      if (weight == 0 || scales) need(name, attribute, cib::healthy_track_value(scales));
+      if (weight != 0 && !scales) continue;
+      // A notifier that starts waits for the first result. A tracker that is added later must not stop the
+      // addresses until it has one.
+      translation_.set_healthy_value(attribute, cib::healthy_track_value(scales));
+      crm_.add_rule(resource, "needs-" + name, fmt::format("-inf: {} eq 0", attribute));
     }
   }
 

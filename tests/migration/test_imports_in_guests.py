@@ -71,7 +71,7 @@ def import_and_start(lab, arguments, net):
     eventually(lambda: view(first).online, ["a", "b"])
     # Shell agents take many times longer in a guest. Without Debian's IPaddr2, the name stands for Systole's.
     text = lab.share / "text"
-    first.write("/run/text", re.sub(r"(timeout|interval)=\d+s", r"\1=400s", text.read_text()))
+    first.write("/run/text", re.sub(r"(timeout|interval)=(\d+)s", lambda old: f"{old[1]}={400 + int(old[2])}s", text.read_text()))
     first.shell(f"{AGENTS} crm configure load update /run/text")
     return first, second
 

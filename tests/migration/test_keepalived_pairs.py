@@ -65,6 +65,36 @@ def nodes_that_differ(suite):
             expect(shell(lab, "n2", "ip route") == before, shell(lab, "n2", "ip route"))
 
 
+def changed_trackers(suite):
+    scripts = "".join(f'vrrp_script {name} {{\nscript /srv/check\ninterval 10\n{more}\n}}\n'
+                      for name, more in (("plain", ""), ("weighted", "weight -60")))
+    with suite.laboratory(2, start=False) as lab:
+        told = pathlib.Path(lab.shared("told"))
+
+        def reload(tracked):
+            write_files(lab, [f"notify /srv/note\n{tracked}"] * 2, scripts)
+            shell(lab, "n1", f"crm import {' '.join(FILES)} n1,n2 >/srv/new.crm; crm -w configure load update /srv/new.crm")
+        with suite.step("a pair runs without trackers"):
+            for node, seconds in zip(lab.names, (5, 0)):
+                lab.write(node, "/srv/note", '#!/bin/sh\necho "$(uname -n) $3" >>/run/lab/told\n', 0o755)
+                lab.write(node, "/srv/check", f"#!/bin/sh\nsleep {seconds}\n", 0o755)
+            write_files(lab, ["notify /srv/note"] * 2)
+            cluster = import_and_start(lab, *FILES, "n1,n2")
+            wait_for(lambda: told.exists() and "n1 MASTER" in told.read_text(), PATIENCE, "MASTER")
+            before = told.read_text()
+        with suite.step("trackers that are added run no script, although they are slow on the holder"):
+            reload("track_script {\nplain\nweighted\n}")
+            expect(told.read_text() == before and "stop of ip-" not in lab.log("n1"), told.read_text())
+        with suite.step("the guide's commands remove them, and a node that starts then takes the address"):
+            reload("")
+            for name, rule in (("plain", "needs"), ("weighted", "follows")):
+                shell(lab, "n1", f"crm configure delete site-{rule}-{name}; crm -w resource stop {name}-clone; "
+                                 f"crm configure delete {name}-clone {name}")
+            expect(told.read_text() == before and "stop of ip-" not in lab.log("n1"), told.read_text())
+            shell(lab, "n1", "crm -w node standby n1; crm node online n1")
+            wait_holder(cluster, "n1")
+
+
 def route_agent(suite):
     with suite.laboratory(1, start=False) as lab:
         def agent(action, code=0, **parameters):
@@ -196,5 +226,5 @@ def networks_without_a_link(suite):
 
 
 if __name__ == "__main__":
-    main("keepalived-pairs", nodes_that_differ, route_agent, scripts_that_stop_keepalived, ring_on_the_instances_network,
-         ring_with_two_links, networks_without_a_link)
+    main("keepalived-pairs", nodes_that_differ, changed_trackers, route_agent, scripts_that_stop_keepalived,
+         ring_on_the_instances_network, ring_with_two_links, networks_without_a_link)

@@ -60,12 +60,12 @@ Finding vrrp_fault_finding(const cib::Document& document, const VrrpConditions& 
   const std::string repair =
       is_tracker(pengine::vrrp_agents(document), id)
           ? fmt::format("repair what {} checks (crm configure show {})", id, shell_quoted(id))
-          : "bring the interface up";
+          : "look at the interface, its cable and its switch port";
   return {
       .grade = in_state(cause, VrrpState::kFault).empty() ? Finding::Grade::kNote : Finding::Grade::kWrong,
       .area = "resource",
       .text = printable(fmt::format("{}", fmt::join(texts, "; "))),
-      .remedy = printable(repair + "; the node then returns without a command"),
+      .remedy = printable(repair + "; the cluster notices the repair without a command"),
       .kind = Finding::Kind::kVrrpFault,
       .object = id};
 }
