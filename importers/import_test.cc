@@ -272,8 +272,7 @@ TEST_F(Import, WhatAScriptDoesWithKeepalivedIsToldApart) {
   for (const char* script :
        {"# systemctl stop keepalived", "echo 'would stop keepalived; kill it' >>/var/log/keepalived.log",
         "pkill -F /etc/keepalived/nginx.pid", "check || { crm node standby || systemctl stop keepalived; }",
-        "{ setsid -w sh -c 'crm -w node standby && crm node online' >/dev/null 2>&1 || service keepalived "
-        "restart; }"})
+        "{ setsid -w sh -c 'crm -w node standby && crm node online' || service keepalived restart; }"})
     EXPECT_EQ(errors_of(script), "") << script;
 }
 

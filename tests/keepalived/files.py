@@ -35,7 +35,8 @@ def keepalived_conf(setup: Setup, node: str) -> str:
         return [f'{hook} "{NOTE} {owner} {hook} {node}-{setup.revision}"' for hook in (*_HOOKS, *more)]
 
     def tracker(name: str, fault: Fault, *more: str) -> str:
-        return _block(f"vrrp_script {name}", f'script "{CHECK} {BROKEN[fault]}"', "interval 1", f"timeout {5 + setup.revision}", *more)
+        return _block(f"vrrp_script {name}", f'script "{CHECK} {BROKEN[fault]}"', "interval 1", f"timeout {5 + setup.revision}",
+                      *more)
 
     text = _block("global_defs", "script_user root") + tracker("service", Fault.TRACKER)
     if setup.weight:
@@ -48,7 +49,8 @@ def keepalived_conf(setup: Setup, node: str) -> str:
     for network, name in enumerate(instances(setup)):
         text += _block(f"vrrp_instance {name}", f"state {'MASTER' if preferred and setup.state_master else 'BACKUP'}",
                        f"interface eth{network}", f"virtual_router_id {7 + network}", f"priority {HIGH if preferred else LOW}",
-                       f"advert_int {setup.advert_int}", "" if setup.preempt or (setup.backup_preempts and not preferred) else "nopreempt",
+                       f"advert_int {setup.advert_int}", "" if setup.preempt
+                       or (setup.backup_preempts and not preferred) else "nopreempt",
                        _block("virtual_ipaddress", f"{ADDRESSES[name]}/24"), "" if setup.sync_group else tracked,
                        *hooks(name, LOWER_HEARD))
     return text

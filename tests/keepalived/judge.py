@@ -126,7 +126,8 @@ class Difference:
         return f"{self.kind.value}: {self.text}"
 
 
-def _unequal(kind: Kind, what: object, theirs: tuple[str, ...], ours: tuple[str, ...], series: Series | None = None) -> Iterator[Difference]:
+def _unequal(kind: Kind, what: object, theirs: tuple[str, ...], ours: tuple[str, ...],
+             series: Series | None = None) -> Iterator[Difference]:
     if theirs != ours:
         yield Difference(kind, f"{what}: {' '.join(theirs) or 'none'} under keepalived, {' '.join(ours) or 'none'} under Systole",
                          series, theirs, ours)
@@ -196,7 +197,8 @@ def differences(scene: Scene) -> list[Difference]:
     for name, holders in theirs.holders.items():
         found += _unequal(Kind.HOLDERS, f"the address of {name}", holders, ours.holders[name])
     for (node, name), moves in theirs.moves.items():
-        found += _unequal(Kind.MOVES, f"the address of {name} on {node}", moves, ours.moves[node, name], Series(node, name, "address"))
+        found += _unequal(Kind.MOVES, f"the address of {name} on {node}", moves, ours.moves[node, name],
+                          Series(node, name, "address"))
     for series in sorted({script.series for script in theirs.scripts + ours.scripts}):
         if (series.node, series.hooks) == (winner_of_split(scene), LOWER_HEARD):
             continue

@@ -46,8 +46,9 @@ def parse() -> argparse.Namespace:
     arguments = campaigns.parser("keepalived", __doc__, f"{ROUNDS}, or {MUTANT_ROUNDS} with --mutant", jobs_per_core=5)
     add = arguments.add_mutually_exclusive_group().add_argument
     add("--mutant", choices=MUTANTS, metavar="M",
-        help=f"put this mistake into the import, skip the seeds in which it cannot show, and pass if a round finds it: {', '.join(MUTANTS)}")
-    add("--control", action="store_true", help="run keepalived in Systole's place too, to show that the judge raises no false alarm")
+        help=f"put this mistake into the import, use seeds in which it can show, and pass if it is found: {', '.join(MUTANTS)}")
+    add("--control", action="store_true",
+        help="run keepalived in Systole's place too, to show that the judge raises no false alarm")
     return campaigns.parse(arguments)
 
 
@@ -123,7 +124,8 @@ def describe(result: Result, mutant: str | None) -> list[str]:
         return [f"{'seen' if caught else 'miss'} {summary}", result.problem, *seen, logs]
     if result.passed:
         return [f"ok   {summary}", logs]
-    return [f"FAIL {summary}", result.problem, *story(result.scenes), f"replay: ./dev test keepalived --seed {result.plan.seed}", logs]
+    return [f"FAIL {summary}", result.problem, *story(result.scenes), f"replay: ./dev test keepalived --seed {result.plan.seed}",
+            logs]
 
 
 def main(options: argparse.Namespace) -> int:
@@ -135,7 +137,8 @@ def main(options: argparse.Namespace) -> int:
         return campaigns.conclude_mutant(options.mutant, sum(bool(catches(each, options.mutant)) for each in results), len(results))
     scenes = [scene for result in results for scene in result.scenes]
     used = collections.Counter(rule for scene in scenes for rule in {rule_for(scene, each) for each in differences(scene)} if rule)
-    print(f"{len(scenes)} steps were compared, in which keepalived ran {sum(len(scene.theirs.scripts) for scene in scenes)} scripts. "
+    scripts = sum(len(scene.theirs.scripts) for scene in scenes)
+    print(f"{len(scenes)} steps were compared, in which keepalived ran {scripts} scripts. "
           f"Steps with an accepted difference: {', '.join(f'{count} {rule}' for rule, count in used.most_common()) or 'none'}.")
     failed = [result.plan.title() for result in results if not result.passed]
     return campaigns.conclude(len(results) - len(failed), failed)

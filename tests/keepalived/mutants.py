@@ -1,5 +1,6 @@
 """Known mistakes, which are put back by editing what the import has written."""
 import dataclasses
+import itertools
 import pathlib
 import re
 import subprocess
@@ -45,8 +46,8 @@ class Mutant:
         return step.node == setup.preferred and not step.others and self.occasion(setup, step)
 
     def may_show_in(self, plan: Plan) -> bool:
-        setup = plan.setup
-        return any(self._may_show(setup := setup.after(step), step) for step in plan.steps)
+        setups = list(itertools.accumulate(plan.steps, Setup.after, initial=plan.setup))
+        return any(map(self._may_show, setups[1:], plan.steps))
 
     def shows(self, scene: Scene, difference: Difference) -> bool:
         return self._may_show(scene.setup, scene.step) and self.sign(difference)

@@ -59,7 +59,8 @@ class Pair:
 
     def outcome(self) -> Outcome:
         """Of the latest step, so far. At a power loss the lab takes the carrier first, and a node may live to report that."""
-        scripts = tuple(each for each in scripts_in(self.trace.read_text()) if each.began >= self.began and each.node in self.address_logs)
+        scripts = tuple(each for each in scripts_in(self.trace.read_text()) if each.began >= self.began
+                        and each.node in self.address_logs)
         addresses = {name: files.ADDRESSES[name] for name in files.instances(self.setup)}
         return Outcome(self.began, scripts, {name: tuple(self.cluster.holders(address)) for name, address in addresses.items()},
                        {(node, name): log.changes(address) for node, log in self.address_logs.items()
@@ -67,7 +68,7 @@ class Pair:
                        frozenset(name for name, address in addresses.items() if self._answers(address)))
 
     def _answers(self, address: str) -> bool:
-        """To the lab's client, which remembers a hardware address from step to step. Nothing listens, so a refusal is the answer."""
+        """To the lab's client, which remembers a hardware address between steps. Nothing listens, so a refusal is the answer."""
         with kernel.in_network_of(self.lab.pid(HOST)), socket.socket() as client:
             client.settimeout(0.5)
             return client.connect_ex((address, 9)) == errno.ECONNREFUSED
@@ -165,7 +166,8 @@ class ImportedPair(Pair):
             self.lab.write("n1", f"/srv/{node}.conf", files.keepalived_conf(self.setup, node))
         nodes = ",".join(f"{node}={self.lab.address(node)}" for node in NODES)
         ring = [] if self.loaded else ["--corosync-conf", _CONF]
-        text = self.cluster.crm("n1", "--force", "import", "keepalived", "/srv/n1.conf", "/srv/n2.conf", "--nodes", nodes, *ring).stdout
+        text = self.cluster.crm("n1", "--force", "import", "keepalived", "/srv/n1.conf", "/srv/n2.conf", "--nodes", nodes,
+                                *ring).stdout
         self.imported = self.mutate(self.lab, text) if self.mutate else text
 
     def reload(self, node: str = "n1") -> None:

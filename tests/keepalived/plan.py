@@ -119,7 +119,8 @@ class _Author:
         self.lasting[node, fault] = network
 
     def end(self) -> None:
-        node, fault = self.dice.choice([(node, fault) for node, fault in self.lasting if fault in ABSENCES or not self.absent(node)])
+        node, fault = self.dice.choice([(node, fault) for node, fault in self.lasting if fault in ABSENCES
+                                        or not self.absent(node)])
         slow = fault is Fault.POWER and self.dice.random() < 0.7
         self.add(Act.SLOW_BOOT if slow else Act.END, node, fault, self.lasting.pop((node, fault)))
 

@@ -52,7 +52,8 @@ def recoveries(suite):
     ours = outcome(RETURN, "n1")
     judge("a new MASTER that the client does not reach is found", dataclasses.replace(ours, reached=frozenset()), Kind.UNREACHED)
     judge("a MASTER script without the address is found",
-          dataclasses.replace(ours, scripts=tuple(dataclasses.replace(each, saw_address=False) for each in ours.scripts)), Kind.NO_ADDRESS)
+          dataclasses.replace(ours, scripts=tuple(dataclasses.replace(each, saw_address=False) for each in ours.scripts)),
+          Kind.NO_ADDRESS)
 
 
 def overlaps(suite):
@@ -64,7 +65,8 @@ def overlaps(suite):
 
 def first_priorities(suite):
     def judge(sentence, step, priority, *kinds):
-        verdict(suite, sentence, scene(step, outcome("0 n1 BACKUP 210", "n2"), outcome(f"0 n1 BACKUP {priority}", "n2"), weight=60), *kinds)
+        verdict(suite, sentence, scene(step, outcome("0 n1 BACKUP 210", "n2"), outcome(f"0 n1 BACKUP {priority}", "n2"), weight=60),
+                *kinds)
 
     judge("the first script may lack the weight", Step(Act.END, "n1", Fault.STOP), 150)
     judge("it may have no other priority", Step(Act.END, "n1", Fault.STOP), 100, Kind.ARGUMENTS)
@@ -74,7 +76,8 @@ def first_priorities(suite):
 def splits(suite):
     def judge(sentence, ours, *kinds, **moves):
         theirs = outcome("0 n1 LOWER -; 0 n2 BACKUP 100; 0.1 n1 LOWER -", "n1")
-        verdict(suite, sentence, scene(Step(Act.END, "n1", Fault.CUT), theirs, outcome(ours, "n1", **moves), before="n1 n2"), *kinds)
+        verdict(suite, sentence, scene(Step(Act.END, "n1", Fault.CUT), theirs, outcome(ours, "n1", **moves), before="n1 n2"),
+                *kinds)
 
     judge("the winner of a split is told once", "0 n2 BACKUP 100; 1 n1 LOWER -")
     judge("the winner may restart the address once", "0 n2 BACKUP 100; 1 n1 LOWER -", n1="removed added")

@@ -70,7 +70,8 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
     bin_dir = binaries()
     nodes += [{"name": f"r{i}", "id": count + i, "addresses": [address(net, count + i) for net in range(nets)],
                "remote": remote_daemon or [f"{files.LAB_BIN}/systole-remote"]} for i in range(1, remotes + 1)]
-    return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
+    return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {},
+            "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
             "links": list(links or range(nets)), "software": software, "release": release, "layers": list(layers), "hidden": [],
             "losing_disks": losing_disks,

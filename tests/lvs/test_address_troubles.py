@@ -19,7 +19,8 @@ def flapping(suite):
         if not pair:
             return
         with suite.step("the address and its service move to the node that has a carrier, and back when the carrier returns"):
-            pair.cluster.load("n1", MONITORED, "primitive app ocf:pacemaker:Dummy", "group site vip app", "location home site 100: n1")
+            pair.cluster.load("n1", MONITORED, "primitive app ocf:pacemaker:Dummy", "group site vip app",
+                              "location home site 100: n1")
             pair.settle("n1")
             pair.unplug("n1")
             pair.settle("n2")
@@ -53,7 +54,8 @@ def restarted_in_place(suite):
         if not pair:
             return
         with suite.step("clearing the failure of an address that runs there again restarts nothing"):
-            pair.cluster.load("n1", MONITORED, "primitive app ocf:pacemaker:Dummy", "group site vip app", "location only site -inf: n2")
+            pair.cluster.load("n1", MONITORED, "primitive app ocf:pacemaker:Dummy", "group site vip app",
+                              "location only site -inf: n2")
             pair.settle("n1")
             pair.unplug("n1")
             wait_for(lambda: "monitor of vip on n1 failed" in pair.lab.log("n1"), PATIENCE, "the failure")
@@ -113,7 +115,8 @@ def repeated_deletion(suite):
         with suite.step("an address that is deleted again and again restarts five times at once, and then after a pause"):
             pair.cluster.load("n1", f"{VIP} op monitor interval=1h", HOME)
             pair.settle("n1")
-            enemy = pair.lab.spawn("n1", "sh", "-c", f"while :; do ip address delete {ADDRESS}/24 dev eth0 2>/dev/null; sleep 1; done")
+            enemy = pair.lab.spawn("n1", "sh", "-c",
+                                   f"while :; do ip address delete {ADDRESS}/24 dev eth0 2>/dev/null; sleep 1; done")
             try:
                 wait_for(lambda: "was deleted 6 times" in pair.lab.log("n1"), PATIENCE, "the warning")
                 starts = pair.starts()
@@ -155,7 +158,8 @@ def macvlan_parent(suite):
         settings = "ip -o link | wc -l; cat /proc/sys/net/ipv4/conf/[eu]*/arp_ignore /proc/sys/net/ipv4/conf/[eu]*/arp_announce"
         before = pair.shell("n1", settings)
         with suite.step("with a macvlan as nic, only the virtual MAC address answers for the address"):
-            pair.cluster.load("n1", f"{VIP} nic=upper cidr_netmask=24 virtual_mac={MAC} op monitor interval=1s", "location only vip -inf: n2")
+            pair.cluster.load("n1", f"{VIP} nic=upper cidr_netmask=24 virtual_mac={MAC} op monitor interval=1s",
+                              "location only vip -inf: n2")
             pair.settle("n1")
             with neighbour_of(pair.lab) as client:
                 pair.shell("host", "ip neighbour flush all")
@@ -163,8 +167,10 @@ def macvlan_parent(suite):
                 expect({claim.mac for claim in client.claims(ADDRESS)} == {MAC}, client.claims(ADDRESS))
         with suite.step("the stop leaves no interface and no setting"):
             pair.shell("n1", "crm -w resource stop vip")
-            expect(pair.shell("n1", settings) == before and not pair.cluster.view("n1").failures, pair.shell("n1", "ip link; crm status"))
+            expect(pair.shell("n1", settings) == before and not pair.cluster.view("n1").failures,
+                   pair.shell("n1", "ip link; crm status"))
 
 
 if __name__ == "__main__":
-    main("address-troubles", flapping, restarted_in_place, whole_switch, lost_network, repeated_deletion, remote_node, macvlan_parent)
+    main("address-troubles", flapping, restarted_in_place, whole_switch, lost_network, repeated_deletion, remote_node,
+         macvlan_parent)

@@ -189,4 +189,5 @@ def script_on_each_node(suite):
 
 if __name__ == "__main__":
     subprocess.run([TESTS / "testbeds" / "install-packages", "cluster-glue"], check=True)
-    main("cman-placement", exclusive_services, unequal_services, failed_members, changed_interval, random_clusters, script_on_each_node)
+    main("cman-placement", exclusive_services, unequal_services, failed_members, changed_interval, random_clusters,
+         script_on_each_node)

@@ -149,7 +149,8 @@ def real_server_that_stops_keepalived(suite):
                 lab.guests[name].write(path, own.replace("10.77.0.21", "10.77.0.22"))
             for node in lab.guests.values():
                 node.write("/run/leave", "#!/bin/sh\npkill keepalived\n")
-            refused = lab.guests["a"].shell("crm import keepalived /etc/a.conf /etc/b.conf --nodes a=10.77.0.11,b=10.77.0.12", check=False)
+            refused = lab.guests["a"].shell("crm import keepalived /etc/a.conf /etc/b.conf --nodes a=10.77.0.11,b=10.77.0.12",
+                                            check=False)
             equal((refused.returncode, 'line 2 of "/run/leave" stops keepalived' in refused.stdout), (1, True))
         with suite.step("with the advised command, each director has its own real server"):
             for node in lab.guests.values():

@@ -52,7 +52,8 @@ def nodes_that_differ(suite):
                 lab.write(node, "/srv/note", '#!/bin/sh\necho "$1" >/srv/noted\n', 0o755)
                 shell(lab, node, "ip route replace default via 10.77.0.201; ip route add 192.0.2.0/24 via 10.77.0.200")
             before = shell(lab, "n2", "ip route")
-            write_files(lab, (own.format(peer="n2", interface="eth0", metric=50), own.format(peer="n1", interface="ens3", metric=60)),
+            write_files(lab, (own.format(peer="n2", interface="eth0", metric=50),
+                              own.format(peer="n1", interface="ens3", metric=60)),
                         interfaces=("eth0", "ens3"))
             cluster = import_and_start(lab, *FILES, "n1,n2")
             expect_master("n1", "n2", "default via 10.77.0.200 dev eth0 proto 83 metric 50")
@@ -159,7 +160,8 @@ def scripts_that_stop_keepalived(suite):
 
 
 def wait_ready(lab, node):
-    wait_for(lambda: 'value="1"' in lab.exec(node, "attrd_updater", "-Q", "-n", "vrrp-site").stdout, PATIENCE, f"{node} to listen", 0.2)
+    wait_for(lambda: 'value="1"' in lab.exec(node, "attrd_updater", "-Q", "-n", "vrrp-site").stdout, PATIENCE, f"{node} to listen",
+             0.2)
 
 
 def links_of(lab, node):
@@ -181,7 +183,8 @@ def ring_on_the_instances_network(suite):
             lab.cut("n1", net=0)
             wait_holder(cluster, "n1", "n2")
         with suite.step("after the cut the better node keeps the address, and runs notify_master_rx_lower_pri"):
-            wait_for(lambda: 'value="MASTER"' in lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-site-state").stdout, PATIENCE, "MASTER")
+            wait_for(lambda: 'value="MASTER"' in lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-site-state").stdout, PATIENCE,
+                     "MASTER")
             lab.heal()
             won = {node: pathlib.Path(lab.disk(node, "/srv/won")) for node in lab.names}
             wait_for(won["n1"].exists, PATIENCE, "the winner's script")

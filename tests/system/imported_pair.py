@@ -56,7 +56,8 @@ class ImportedPair:
         def offered():
             remedies = [each["remedy"] for each in self.findings("outdated-import").values()]
             return len(remedies) == len(ADDRESSES) and all(before in each for each in remedies) and remedies
-        return [each.partition(before)[2] for each in wait_for(offered, PATIENCE, before, 0.2, lambda: self.findings("outdated-import"))]
+        return [each.partition(before)[2]
+                for each in wait_for(offered, PATIENCE, before, 0.2, lambda: self.findings("outdated-import"))]
 
     def convert(self):
         """Pastes the commands of health."""

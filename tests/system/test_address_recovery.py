@@ -83,7 +83,8 @@ def obstacles(suite, pair):
         pair.shell("n1", "crm resource start vip")
         pair.wait_count("INFINITY", "n1", "n2")
         time.sleep(2)
-        expect(pair.lab.log("n2").count(f"start of vip on n2 failed: rc 1 {ADDRESS}") == 1 and not pair.cluster.holders(ADDRESS), pair.lab.log("n2"))
+        expect(pair.lab.log("n2").count(f"start of vip on n2 failed: rc 1 {ADDRESS}") == 1 and not pair.cluster.holders(ADDRESS),
+               pair.lab.log("n2"))
         pair.shell("host", f"ip address delete {ADDRESS}/24 dev eth0")
         pair.cluster.wait_running("vip", seconds=PATIENCE)
 

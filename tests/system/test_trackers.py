@@ -75,7 +75,8 @@ def agent(suite):
     with suite.step("a reload applies a file's new weight at once"), lone_tracker() as tracker:
         (path := tracker.folder / "number").write_text("2\n")
         tracker.expect("start", ["tracked up 274", "-n up -U 274"], file=path, weight=10)
-        tracker.expect("reload-agent", ["tracked up 234", "-n up -U 234", "-p -n up-reason -U the file holds 2"], file=path, weight=-10)
+        tracker.expect("reload-agent", ["tracked up 234", "-n up -U 234", "-p -n up-reason -U the file holds 2"], file=path,
+                       weight=-10)
     with suite.step("the last words are short and plain"):
         for script, words in ((r"printf '\033[31mred\033[0m\ta\377b $(id) *'; false", "exited with 1: red ab $(id) *"),
                               ("printf 'x%.0s' {1..5000}; false", "exited with 1: " + "x" * 200), ("exit 9", "exited with 9"),
@@ -124,7 +125,8 @@ def answers_on_file(suite):
         with suite.step("a node whose link has failed is in FAULT, and cannot take over"):
             cib.publish("n1", "ready-reason", "eth0 has no carrier")
             expect(conditions() == [("n1", "notify", "fault", "eth0 has no carrier")], conditions())
-            said = cib.run("crm", "explain", "ip", says=["in FAULT: eth0 has no carrier", "interfaces that notify watches are up on n1"])
+            said = cib.run("crm", "explain", "ip",
+                           says=["in FAULT: eth0 has no carrier", "interfaces that notify watches are up on n1"])
             expect("configure delete needs" not in said, said)
             cib.run("crm", "whatif", "n2 dies", says=["ip +stops"])
             cib.run("crm", "whatif", "--all-single", says=[r"n2 dies.*\bip\b"])
@@ -147,7 +149,8 @@ def imported_pair(suite):
             expect(pair.disturbances() == before, pair.disturbances())
         with suite.step("a failed weighted script is a note"):
             pair.shell("touch /srv/proxy-broken")
-            found = wait_for(lambda: [each for each in pair.findings("vrrp-fault").values() if "refused" in each["text"]], PATIENCE, "it")
+            found = wait_for(lambda: [each for each in pair.findings("vrrp-fault").values() if "refused" in each["text"]], PATIENCE,
+                             "it")
             expect([(each["grade"], each["object"]) for each in found] == [("note", "proxy")], found)
             pair.shell("crm cluster health --skip=host --ignore=fencing-disabled; code=$?; rm /srv/proxy-broken; exit $code")
         with suite.step("status, health and explain show both nodes in FAULT, with the script's exit code and last words"):
@@ -163,7 +166,8 @@ def imported_pair(suite):
             expect(words in said and "what service checks is repaired on n1" in said and "configure delete" not in said, said)
         with suite.step("the repaired node is BACKUP before it is MASTER, and the other still fails health"):
             pair.shell("rm /srv/service-broken")
-            wait_for(lambda: pair.scripts("n1", "DB")[-3:] == ["FAULT", "BACKUP", "MASTER"], PATIENCE, "its scripts", last=pair.log.read_text)
+            wait_for(lambda: pair.scripts("n1", "DB")[-3:] == ["FAULT", "BACKUP", "MASTER"], PATIENCE, "its scripts",
+                     last=pair.log.read_text)
             pair.wait_holders(DB="n1")
             done = pair.cluster.crm("n1", "cluster", "health", "--skip=host", "--ignore=fencing-disabled", check=False)
             expect(done.returncode == 1 and "n2 is in FAULT" in done.stdout and "n1 is in FAULT" not in done.stdout, done)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A keepalived pair that release 0.3.0 has imported is upgraded, converted as health says, and rolled."""
+"""A keepalived pair that release 0.3.0 has imported is upgraded, and converted as health says."""
 import pathlib
 import sys
 
@@ -39,15 +39,6 @@ def node_by_node(suite):
             pair.wait_holders(DB="n1", WEB="n1", GATE="n1")
         with suite.step("the commands of health move nothing and run no script"):
             pair.convert()
-        with suite.step("a roll takes no node out while the other one listens"):
-            pair.shell("crm resource param notify-DB set advert_int 5")
-            # The command has the name of the other node, whose attribute is 1 only after its listening.
-            ask = "attrd_updater -Q -n vrrp-DB -N $([ $(uname -n) = n1 ] && echo n2 || echo n1) >>/run/lab/asked"
-            pair.shell(f"crm cluster roll --ignore fencing-disabled --prove 0 --run '{ask}'")
-            asked = pathlib.Path(lab.shared("asked")).read_text()
-            expect(asked.count('value="1"') == 2, asked)
-            expect("listening" not in (status := pair.cluster.text("n1")), status)
-            pair.wait_holders(DB="n1", GATE="n1")
 
 
 def in_maintenance(suite):

@@ -6,10 +6,10 @@
 
 #include "base/shell_quoted.h"
 #include "base/text.h"
-#include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
+#include "cib/rules/resolver.h"
 #include "pengine/analysis/vrrp/agents.h"
 #include "report/format/output.h"
 #include "report/status/releases.h"
@@ -124,11 +124,8 @@ class ImportedRouter {
   std::string clone_of(const VrrpAgent& agent) const {
     return cib::is_clone(parent_of(agent)) ? parent_of(agent).attribute("id").value() : "";
   }
-  std::string_view meta_value(pugi::xml_node resource, std::string_view name) const {
-    for (const auto& pair :
-         cib::ConfigurationIndex(document_.section("configuration")).pairs(resource, "meta_attributes"))
-      if (pair.name == name) return pair.value;
-    return {};
+  std::string meta_value(pugi::xml_node resource, std::string_view name) const {
+    return std::string(cib::rules::Resolver::without_rules(document_.root()).meta(resource).get(name));
   }
   std::string unused_id(std::string id) const {
     const auto has_it = [&](pugi::xml_node each) { return id == each.attribute("id").value(); };
