@@ -269,10 +269,13 @@ TEST_F(Import, WhatAScriptDoesWithKeepalivedIsToldApart) {
   EXPECT_THAT(errors_of("systemctl start keepalived"), HasSubstr("{ crm node online ||"));
   EXPECT_THAT(errors_of("systemctl restart keepalived"), HasSubstr("restarts keepalived"));
   EXPECT_THAT(errors_of("killall -0 keepalived"), HasSubstr("looks for keepalived's process"));
+  const char* const advised_restart =
+      "{ setsid -w sh -c 'crm -w node standby && crm node online' >/dev/null 2>&1 || service keepalived "
+      "restart; }";
   for (const char* script :
        {"# systemctl stop keepalived", "echo 'would stop keepalived; kill it' >>/var/log/keepalived.log",
         "pkill -F /etc/keepalived/nginx.pid", "check || { crm node standby || systemctl stop keepalived; }",
-        "{ setsid -w sh -c 'crm -w node standby && crm node online' || service keepalived restart; }"})
+        advised_restart})
     EXPECT_EQ(errors_of(script), "") << script;
 }
 
