@@ -13,6 +13,7 @@
 #include "base/os/descriptors.h"
 #include "base/os/local_socket.h"
 #include "base/text.h"
+#include "base/version_option.h"
 
 namespace systole::agents::vrrp {
 namespace {
@@ -116,6 +117,7 @@ Ocf run(std::span<char*> words) {
 }  // namespace systole::agents::vrrp
 
 int main(int argc, char** argv) {
+  if (systole::answered_version(argc, argv)) return 0;
   return static_cast<int>(
       systole::agents::vrrp::run(std::span(argv, static_cast<std::size_t>(argc)).subspan(1)));
 }

@@ -49,7 +49,7 @@ CASES = {
     "vrrp-track": Case("name=tracked file=/run/absent", {"tracked": ["1"]}),
     "vrrp-preempt": Case("name=due delay=0", {"due": ["1"]}, proof="test -e /run/resource-agents/vrrp-preempt-{id}"),
     "vrrp-notify": Case(sets={"master-{id}": ["1"]}, proof="grep -q MASTER /run/resource-agents/vrrp-notify-{id}", promotes=True),
-    "Route": Case("destination=192.0.2.0/24 device=lo", proof="grep -q '^lo.000200C0' /proc/net/route"),
+    "Route": Case("destination=192.0.2.0/24 device=lo", proof="grep -q '^lo.000200C0' /proc/net/route", not_in_bundle=HOSTS_NETWORK),
     "IPaddr2": Case(f"ip={ADDRESS}", proof=HAS_ADDRESS, not_in_bundle=HOSTS_NETWORK),
     "LVSRealServer": Case(f"ip={ADDRESS}", proof=HAS_ADDRESS, not_in_bundle=HOSTS_NETWORK),
     "LVS": Case(f"ip={ADDRESS} port=80 real_servers=10.77.0.1 check=none", proof=BALANCES, not_in_bundle=HOSTS_NETWORK),
