@@ -5,6 +5,7 @@
 #include "base/paths.h"
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
+#include "cib/rules/resolver.h"
 #include "ipc/systole.pb.h"
 #include "pengine/analysis/cluster_status.h"
 
@@ -24,11 +25,9 @@ Attributes attributes_of(const cib::Document& document, const std::string& node)
 }
 
 bool is_in_maintenance(const cib::Document& document, const std::string& node) {
-  const auto is_set = [](pugi::xml_node owner, const char* name) {
-    return cib::parse_boolean(cib::pair_in_sets(owner, name).attribute("value").value()).value_or(false);
-  };
-  return is_set(document.section("crm_config"), "maintenance-mode") ||
-         is_set(document.section("nodes").find_child_by_attribute("uname", node.c_str()), "maintenance");
+  cib::rules::Resolver resolver(document.root(), local_time(std::chrono::system_clock::now()));
+  return resolver.properties().flag("maintenance-mode") ||
+         cib::is_true(resolver.permanent_attributes(node).get("maintenance"));
 }
 
 }  // namespace

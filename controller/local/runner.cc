@@ -464,7 +464,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed, std:
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started = changes_role(task_of(action)) && record.has_parameters();
   const wire::Action& in_effect = as_started ? *record.started : action;
-  if (as_started) op.started_digest = in_effect.digest();
+  if (as_started || op.stays_promoted) op.started_digest = in_effect.digest();
   std::optional<wire::Action> needs_rules;
   if (active && ReloadRules::concerns(action)) {
     op.restart = reload_rules_.record_for(in_effect);

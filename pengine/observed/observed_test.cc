@@ -339,6 +339,16 @@ TEST_F(Observing, AFormerPrimaryIsPromotedAfterAFailedReloadButNotAfterAFailedSt
   }
 }
 
+TEST_F(Observing, TheReloadOfAPromotedInstanceOutdatesItsMigration) {
+  resources_ = clone(primitive("a", set("instance_attributes", {{"x", "1"}})), {{"promotable", "true"}});
+  AttributeMap configured;
+  configured["x"] = "1";
+  ran("a", "n1", "migrate_from");
+  ran("a", "n1", "promote", {.more = "op-started-digest=\"" + digest(configured) + "\""});
+  read();
+  EXPECT_EQ(state("a:0").active.at(0).change, Change::kNone);
+}
+
 TEST_F(Observing, AChangeOfRoleDoesNotHideNewParameters) {
   resources_ = clone(primitive("a", set("instance_attributes", {{"x", "1"}})), {{"promotable", "true"}});
   AttributeMap configured;

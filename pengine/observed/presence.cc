@@ -187,6 +187,8 @@ class Fold {
         return heal();
       case Task::kPromote:
         change_role(Role::kPromoted);
+        // It may stand for a reload, which outdates the parameters of an earlier migration.
+        if (!entry.text("op-started-digest").empty()) state_.definitive.clear();
         state_.definitive.push_back(&entry);
         return heal();
       case Task::kDemote:
