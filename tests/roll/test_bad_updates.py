@@ -37,10 +37,10 @@ def with_flagged(site, *lines):
 
 def dying_service(suite):
     with bed(suite, 2) as site:
-        site.serve(*STICKY, "rsc_defaults migration-threshold=3", server="op monitor interval=10s")
+        site.serve(*STICKY, "rsc_defaults migration-threshold=3", server="op monitor interval=12s")  # Longer than the address's.
         with suite.step("a service that dies 5 s after its start halts the roll, and returns to the good node"):
             site.forget()
-            site.says("n1", roll("echo 5 >/srv/dies"), "has yet to run for 10s on the updated n2",
+            site.says("n1", roll("echo 5 >/srv/dies"), "server has yet to run for 12s on the updated n2",
                       "monitor of server on n2 failed", code=1)
             site.wait_started("server", "n1")
             site.wait_served("n1")
