@@ -1,31 +1,8 @@
 #include "cli/crm/support/scratch.h"
 
-#include <cstdlib>
-#include <filesystem>
-
 #include "admin/language/text.h"
 
 namespace systole::crm {
-
-ScratchDirectory::ScratchDirectory(const cli::Context& context) {
-  const std::string parent = context.variable("TMPDIR");
-  path_ = (parent.empty() ? "/tmp" : parent) + "/crm.XXXXXX";
-  if (::mkdtemp(path_.data()) == nullptr) path_.clear();
-}
-
-ScratchDirectory::~ScratchDirectory() {
-  std::error_code ignored;
-  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
-}
-
-Result<std::string> ScratchDirectory::write(const std::string& name, std::string_view content) const {
-  if (path_.empty())
-    return fail(Errc::kIo, "Could not make a temporary directory; set $TMPDIR to a writable one");
-  const std::filesystem::path file = std::filesystem::path(path_) / name;
-  std::error_code ignored;  // Writing the file reports it.
-  std::filesystem::create_directories(file.parent_path(), ignored);
-  return cli::write_file(file.string(), content).map([&] { return file.string(); });
-}
 
 Result<ProgramEnd> run_with_input(const cli::Context& context, const Words& argv, std::string_view input) {
   constexpr Duration kLongestRun = Seconds(300);

@@ -7,24 +7,11 @@
 #include "admin/language/words.h"
 #include "admin/session/context.h"
 #include "admin/session/host.h"
+#include "cli/tool/scratch_directory.h"
 
 namespace systole::crm {
 
-// A private directory below $TMPDIR, deleted with all that is in it.
-class ScratchDirectory {
- public:
-  explicit ScratchDirectory(const cli::Context& context);
-  ScratchDirectory(const ScratchDirectory&) = delete;
-  ScratchDirectory& operator=(const ScratchDirectory&) = delete;
-  ~ScratchDirectory();
-
-  // Makes the file, and the directories in its name; the result is its path.
-  Result<std::string> write(const std::string& name, std::string_view content) const;
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;  // Empty: it could not be made.
-};
+using cli::ScratchDirectory;
 
 // Runs a program of $PATH with the caller's environment. Its output may have up to 64 MiB.
 Result<ProgramEnd> run_with_input(const cli::Context& context, const Words& argv,
