@@ -105,7 +105,8 @@ Result<AgentCall> AgentCall::of(cib::rules::Resolver& resolver, pugi::xml_node p
 }
 
 std::string exit_reason_of(const ProgramEnd& end) {
-  const auto at = end.errors.rfind(lrmd::kReasonPrefix);
+  // As for the daemon, it begins a line. A shell's trace has the word in other places too.
+  const auto at = ("\n" + end.errors).rfind(fmt::format("\n{}", lrmd::kReasonPrefix));
   if (at == std::string::npos) return {};
   const std::string rest = end.errors.substr(at + lrmd::kReasonPrefix.size());
   return rest.substr(0, rest.find('\n'));

@@ -2,6 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
 #include <csignal>
 #include <filesystem>
 
@@ -12,6 +16,7 @@ namespace systole::cli {
 namespace {
 
 using ::testing::HasSubstr;
+using ::testing::Not;
 
 class AgentTool : public ::testing::Test {
  protected:
@@ -33,7 +38,8 @@ class AgentTool : public ::testing::Test {
   }
 
   Outcome test(std::vector<std::string> options = {}) {
-    options.insert(options.begin(), {"systole-agent", "test", path_});
+    options.insert(options.begin(),
+                   {"systole-agent", "test", path_, "-o", "logfile=" + directory_ + "/output"});
     return bench_.run(options);
   }
 
@@ -72,10 +78,48 @@ class AgentTool : public ::testing::Test {
     // cat ends with the last process that has inherited descriptor 4.
     return run_isolated({"/bin/sh", "-c", "{ \"$0\" start 4>&1; echo $?; } 2>/dev/null | cat", path_},
                         {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESKEY_program=/bin/touch",
-                         "OCF_RESKEY_arguments=" + directory_ + "/ran"},
+                         "OCF_RESKEY_arguments=" + directory_ + "/ran", "OCF_RESKEY_logfile=/dev/null"},
                         "", Seconds(60))
         .value()
         .output;
+  }
+
+  // Runs one action for the resource that the test uses, with a shell script as its program.
+  ProgramEnd act(const std::string& action, const std::string& timeout = "20000") {
+    return run_isolated(
+               {path_, action},
+               {"PATH=/usr/bin:/bin", "OCF_RESOURCE_INSTANCE=agent-test", "HA_RSCTMP=" + directory_,
+                "OCF_RESKEY_program=" + directory_ + "/program", "OCF_RESKEY_arguments=" + directory_,
+                "OCF_RESKEY_logfile=" + directory_ + "/output", "OCF_RESKEY_CRM_meta_timeout=" + timeout},
+               "", Seconds(60))
+        .value();
+  }
+  void write_program(const std::string& commands) {
+    ASSERT_TRUE(write_file(directory_ + "/program", "#!/bin/sh\n" + commands + "\n", 0755));
+  }
+
+  // The first number in a file of the directory, once it is there.
+  pid_t id_in(const std::string& name) {
+    for (int look = 0; look < 3000; ++look, sleep_for(Milliseconds(10)))
+      if (const auto text = read_file(directory_ + "/" + name); text && text->ends_with('\n'))
+        return std::stoi(*text);
+    throw std::runtime_error(name + " was not written");
+  }
+  static bool runs(pid_t id) {
+    const auto stat = read_file(fmt::format("/proc/{}/stat", id));
+    return stat && !stat->empty() && stat->find(") Z ") == std::string::npos;
+  }
+  static void kill_and_wait(pid_t id) {
+    ASSERT_EQ(::kill(id, SIGKILL), 0);
+    while (runs(id)) sleep_for(Milliseconds(5));
+  }
+
+  // Starts a program whose worker first runs `setup`, and returns the worker.
+  pid_t start_with_worker(const std::string& setup) {
+    write_program(
+        fmt::format(R"(sh -c '{}; echo $$ >"$0/worker"; while :; do sleep 0.1; done' "$1"; exit)", setup));
+    EXPECT_EQ(act("start").code, 0);
+    return id_in("worker");
   }
 
   Bench bench_{"<cib/>"};
@@ -85,7 +129,8 @@ class AgentTool : public ::testing::Test {
 TEST_F(AgentTool, ANewAgentPassesAndIsLeftStopped) {
   const Outcome outcome = test();
   EXPECT_EQ(outcome.code, 0) << outcome.out;
-  EXPECT_THAT(outcome.out, HasSubstr(" 0 failed, 0 with a warning, 0 skipped"));
+  EXPECT_THAT(outcome.out, HasSubstr(" 0 failed, 0 with a warning, "));
+  EXPECT_THAT(outcome.out, HasSubstr("ok       start succeeds after a crash without a stop"));
   EXPECT_FALSE(file_exists(directory_ + "/shop-agent-test.pid"));
 }
 
@@ -96,7 +141,7 @@ TEST_F(AgentTool, AStartThatIsKilledBeforeItWritesThePidRunsNoProgram) {
 }
 
 TEST_F(AgentTool, AStartThatCannotWriteThePidRunsNoProgram) {
-  edit("$!)\" >\"$pidfile\"", "$!)\" >/dev/full");
+  edit("$this_boot\" >\"$pidfile\"", "$this_boot\" >/dev/full");
   EXPECT_EQ(start_touch(), "1\n");
   EXPECT_FALSE(file_exists(directory_ + "/ran"));
 }
@@ -165,13 +210,13 @@ TEST_F(AgentTool, CatchesAStopThatOnlyForgetsTheProcess) {
 }
 
 TEST_F(AgentTool, CatchesASecondStartThatLaunchesACopy) {
-  edit("if ! is_running; then", "if true; then");
+  edit("if ! is_running; then\n    end_processes", "if true; then\n    :");
   expect_one_survivor();
 }
 
 TEST_F(AgentTool, AStopMayWaitForTheProcessIdToDisappear) {
   edit("stop) stop ;;", "stop) stop; while kill -0 \"$pid\"; do sleep 0.1; done ;;");
-  EXPECT_EQ(test().code, 0);
+  EXPECT_EQ(test({"--no-kill"}).code, 0);
 }
 
 TEST_F(AgentTool, NamesWhatIsWrongWithTheFirstLine) {
@@ -212,7 +257,152 @@ TEST_F(AgentTool, CatchesAMonitorThatHidesThePromotedRole) {
 
 TEST_F(AgentTool, ADaemonThatKeepsTheAgentsOutputOpenIsNoTimeout) {
   edit("</dev/null >/dev/null 2>&1 &", "&");
-  EXPECT_EQ(test().code, 0);
+  edit(" >>\"$logfile\" 2>&1", "");
+  EXPECT_EQ(test({"--no-kill"}).code, 0);
+}
+
+TEST_F(AgentTool, ANewAgentEndsTheWorkersOfADeadProgram) {
+  const pid_t worker = start_with_worker(R"(trap "sleep 0.5; touch $0/ended; exit" TERM)");
+  kill_and_wait(id_in("shop-agent-test.pid"));
+  EXPECT_THAT(act("monitor").errors, HasSubstr("has ended, but its workers still run"));
+  EXPECT_EQ(act("stop").code, 0);
+  EXPECT_TRUE(file_exists(directory_ + "/ended"));
+  EXPECT_FALSE(runs(worker));
+  EXPECT_EQ(act("monitor").code, 7);
+}
+
+TEST_F(AgentTool, ANewAgentKillsAWorkerThatIgnoresSigterm) {
+  const pid_t worker = start_with_worker(R"(trap "" TERM)");
+  EXPECT_EQ(act("stop", "600").code, 0);
+  EXPECT_FALSE(runs(worker));
+}
+
+TEST_F(AgentTool, ANewAgentStartsNoCopyBesideOldWorkers) {
+  const pid_t worker = start_with_worker(":");
+  kill_and_wait(id_in("shop-agent-test.pid"));
+  EXPECT_EQ(act("start").code, 0);
+  EXPECT_FALSE(runs(worker));
+}
+
+TEST_F(AgentTool, ANewAgentLeavesASessionAloneThatOnlyHasItsOldPid) {
+  const pid_t worker = start_with_worker(":"), leader = id_in("shop-agent-test.pid");
+  const std::string file = directory_ + "/shop-agent-test.pid", record = read_file(file).value();
+  ASSERT_TRUE(write_file(file, fmt::format("{} 1\n", leader)));  // Another time of start.
+  EXPECT_EQ(act("stop").code, 0);
+  kill_and_wait(leader);
+  ASSERT_TRUE(write_file(file, record.substr(0, record.rfind(' ')) + " another-boot\n"));
+  EXPECT_EQ(act("stop").code, 0);
+  EXPECT_TRUE(runs(worker));
+  ASSERT_TRUE(write_file(file, record));
+}
+
+TEST_F(AgentTool, ANewAgentKeepsTheOutputAndQuotesItsEnd) {
+  ASSERT_TRUE(write_file(directory_ + "/output", "earlier\n"));
+  write_program("echo starting; echo no such port >&2; exit 3");
+  edit("is_healthy() { true; }", "is_healthy() { false; }");
+  EXPECT_THAT(act("start").errors, HasSubstr("ended while it was starting: starting no such port"));
+  EXPECT_EQ(read_file(directory_ + "/output").value(), "earlier\nstarting\nno such port\n");
+}
+
+TEST_F(AgentTool, AnActiveResourceIsLeftAlone) {
+  const pid_t worker = start_with_worker(":");
+  expect_caught("a probe reports a stopped resource");
+  EXPECT_TRUE(runs(worker));
+  EXPECT_EQ(act("monitor").code, 0);
+}
+
+TEST_F(AgentTool, OnlyProcessesOfTheStartAreKilled) {
+  // The monitor that precedes the kill leaves a daemon, and so does this process, which is also the tester's.
+  const pid_t own = ::fork();
+  if (own == 0) ::_exit(::execl("/bin/sleep", "sleep", "60", nullptr));
+  edit("start) start ;;", R"(start) echo >>"$HA_RSCTMP/starts"; start ;;)");
+  edit("monitor) monitor ;;", R"(monitor)
+  if [ -e "$HA_RSCTMP/starts" ] && [ $(wc -l <"$HA_RSCTMP/starts") = 4 ] && is_running; then
+    setsid sleep 60 >/dev/null 2>&1 3>&- & echo $! >"$HA_RSCTMP/other"
+  fi; monitor ;;)");
+  const Outcome outcome = test();
+  EXPECT_THAT(outcome.out, HasSubstr("ok       start succeeds after a crash without a stop"));
+  EXPECT_THAT(outcome.out, HasSubstr("FAILED   no process is left at the end"));
+  for (const pid_t id : {own, id_in("other")}) {
+    ASSERT_TRUE(runs(id));
+    kill_and_wait(id);
+  }
+  ::waitpid(own, nullptr, 0);
+}
+
+TEST_F(AgentTool, WithoutItsProgramTheAgentCannotReachTheHostsProcesses) {
+  edit(
+      "stop) stop ;;",
+      fmt::format(R"(stop) [ -e "$program" ] || ! {{ kill -0 {0} || [ -e /proc/{0} ]; }} || exit 1; stop ;;)",
+                  ::getpid()));
+  const Outcome outcome = test({"--no-kill"});
+  if (outcome.out.find("skipped  a node without the program") != std::string::npos)
+    GTEST_SKIP() << outcome.out;
+  EXPECT_THAT(outcome.out, HasSubstr("ok       stop succeeds without /"));
+}
+
+TEST_F(AgentTool, AHelperThatEndsByItselfIsNotTakenForTheService) {
+  edit("start) start ;;", R"(start) touch "$pidfile.on"; sleep 1.5 >/dev/null 2>&1 3>&- & ;;)");
+  edit("stop) stop ;;", R"(stop) rm -f "$pidfile.on" ;;)");
+  edit("monitor) monitor ;;", R"(monitor) [ -e "$pidfile.on" ] || exit 7 ;;)");
+  const Outcome outcome = test();
+  EXPECT_EQ(outcome.code, 0) << outcome.out;
+  EXPECT_THAT(outcome.out, HasSubstr("skipped  recovery from a crash"));
+}
+
+TEST_F(AgentTool, TheAgentHasTheDaemonsEnvironmentAndNotTheCallers) {
+  bench_.environment["APP_HOME"] = "/srv";
+  bench_.environment["PATH"] = "/home/me/bin";
+  edit("meta-data) metadata ;;", "meta-data) metadata; echo \"[$PWD $(umask) $APP_HOME] $PATH\" >&2 ;;");
+  const Outcome outcome = test({"--metadata-only", "-V"});
+  EXPECT_THAT(outcome.err, HasSubstr("== meta-data returned 0\n[/ 0022 ] "));
+  EXPECT_THAT(outcome.err, Not(HasSubstr("/home/me")));
+}
+
+TEST_F(AgentTool, ATraceIsShownAlsoOfAnActionThatHangs) {
+  edit(R"(name="start" timeout="20s")", R"(name="start" timeout="1s")");
+  edit("start) start ;;", "start) sleep 600 ;;");
+  EXPECT_THAT(test({"-VV"}).err, HasSubstr("+ sleep 600\n"));
+}
+
+TEST_F(AgentTool, TheParametersForTracingAreTaken) {
+  test({"-o", "trace_ra=1", "-o", "trace_file=" + directory_ + "/trace", "-o", "program=/no/such"});
+  EXPECT_THAT(read_file(directory_ + "/trace").value_or(""), HasSubstr("+ exit 5"));
+  EXPECT_EQ(test({"-VV", "-o", "trace_ra=1"}).code, 64);
+}
+
+TEST_F(AgentTool, NamesWhatXmlAndTheSchemaForbid) {
+  const std::vector<std::array<std::string, 3>> cases = {
+      {"Runs a program", "Runs & ends", "line 4, column 28: '&' that does not begin an entity"},
+      {"<?xml", "\n<?xml", "nothing may precede the XML declaration"},
+      {"</resource-agent>", "</resource-agent>done", "something follows the root element"},
+      {"<shortdesc lang=\"en\">Program", "<shortdesc>Program",
+       "<shortdesc> of parameter program lacks the attribute lang"},
+      {"name=\"program\"", R"(name="program" required="yes")",
+       "has required=\"yes\", which is not one of 0, 1"},
+      {"name=\"program\"", R"(name="program" requird="1")",
+       "parameter program has the unknown attribute requird"},
+      {"\"string\"", "\"select\"", "has the type select, but no <option>"},
+      {"<version>1.1</version>", "<shortdesc lang=\"de\"/><version>1.1</version>",
+       "must have <version> before <shortdesc>"},
+      {"<actions>", "<version>1.1</version><actions>", "has a second <version>"},
+      {"<actions>", "<actions><acton/>", "<actions> has the unknown element <acton>"},
+      {"<content type=\"string\"/>", "", "parameter pidfile lacks <content>"}};
+  for (const auto& [from, to, says] : cases) {
+    ASSERT_TRUE(write_file(path_, script_, 0755));
+    edit(from, to);
+    const Outcome outcome = test({"--metadata-only"});
+    EXPECT_EQ(outcome.code, 1) << says;
+    EXPECT_THAT(outcome.out, HasSubstr(says));
+  }
+}
+
+TEST_F(AgentTool, AnAgentOfOcf10IsOnlyWarnedOfTheSchema) {
+  edit("<version>1.1</version>", "<version>1.0</version><author/>");
+  edit("<resource-agent", "<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\">\n<resource-agent");
+  const Outcome outcome = test({"--metadata-only"});
+  EXPECT_EQ(outcome.code, 0);
+  EXPECT_THAT(outcome.out, HasSubstr("WARNING  the metadata follows the schema"));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/agent/first_line.h"
 #include "cli/agent/local_subject.h"
@@ -20,14 +21,18 @@ namespace {
 Manual agent_manual() {
   using T = Option::Takes;
   return {
-      "Writes a new OCF resource agent, or tests one. The test starts and stops the real resource on this "
-      "host.",
+      "Writes a new OCF resource agent, or tests one. The test starts, stops and kills the real resource on "
+      "this host.",
       "new NAME [--promotable] | test PATH|ocf:PROVIDER:TYPE [options]",
       {{"new", {{"promotable", 0, T::kNothing, "", "Add the actions promote and demote"}}},
        {"test",
         {{"option", 'o', T::kValue, "NAME=VALUE", "A parameter of the resource; may be repeated"},
          {"name", 'n', T::kValue, "ID", "The resource's name (default: agent-test)"},
          {"metadata-only", 0, T::kNothing, "", "Check the metadata and start nothing"},
+         {"no-kill", 0, T::kNothing, "", "Do not kill the service to test its recovery"},
+         {"use-daemon", 0, T::kNothing, "",
+          "Let the agent connect to this node's daemon, and so change its cluster"},
+         {"verbose", 'V', T::kNothing, "", "Show what each action prints; twice: also its shell trace"},
          {"output-as", 0, T::kValue, "FORMAT", "text or json"}}}},
       "  systole agent new myservice\n"
       "  systole agent test ./myservice -o program=/usr/bin/myservice -o arguments=--foreground\n"
@@ -121,7 +126,11 @@ Result<Parameters> given_parameters(const Parsed& parsed, const Description& des
   for (const std::string& word : parsed.values("option")) {
     const std::string name = word.substr(0, word.find('='));
     if (name == word) return fail(Errc::kInvalidArgument, "-o {}: write NAME=VALUE", word);
-    if (!name.starts_with("CRM_meta_") && std::ranges::count(description.parameters, name) == 0)
+    const bool of_any_agent =
+        name.starts_with("CRM_meta_") || is_one_of(name, "trace_ra trace_dir trace_file OCF_CHECK_LEVEL");
+    if (name.starts_with("trace_") && of_any_agent && parsed.count("verbose") > 1)
+      return fail(Errc::kInvalidArgument, "-VV shows the trace, so it cannot be used with -o {}", name);
+    if (!of_any_agent && std::ranges::count(description.parameters, name) == 0)
       return fail(Errc::kInvalidArgument, "the agent has no parameter {}{}", name,
                   cib::did_you_mean(name, description.parameters));
     parameters[name] = word.substr(name.size() + 1);
@@ -133,7 +142,7 @@ Result<Parameters> given_parameters(const Parsed& parsed, const Description& des
 }
 
 std::optional<Description> describe(Subject& subject, const std::string& path, const Report& tell) {
-  const auto answer = subject.run("meta-data", {}, kDefaultTimeout);
+  const auto answer = subject.run({"meta-data", {}});
   std::string fault;
   if (!answer)
     fault = answer.error().message;
@@ -151,7 +160,10 @@ int test_agent(Context& context, const Parsed& parsed) {
   const std::string format = parsed.value("output-as", "text");
   const auto path = program_named(context, parsed.operands[1]);
   if (!path) return report(context, path.error());
-  const auto subject = LocalSubject::create(context, *path, parsed.value("name", "agent-test"));
+  using enum LocalSubject::Shows;
+  const auto shows = parsed.count("verbose") > 1 ? kTrace : parsed.has("verbose") ? kOutput : kNothing;
+  const auto subject = LocalSubject::create(
+      context, {*path, parsed.value("name", "agent-test"), shows, parsed.has("use-daemon")});
   if (!subject) return report(context, subject.error());
 
   Verdicts verdicts(*context.console, format == "json");
@@ -160,7 +172,8 @@ int test_agent(Context& context, const Parsed& parsed) {
       description && !parsed.has("metadata-only")) {
     const auto parameters = given_parameters(parsed, *description);
     if (!parameters) return report(context, parameters.error());
-    exercise(**subject, *description, *parameters, tell);
+    exercise(**subject, *description, *parameters,
+             parsed.has("no-kill") ? Killing::kForbidden : Killing::kAllowed, tell);
   }
   return verdicts.finish();
 }

@@ -1,34 +1,48 @@
-// The processes that programs run from here leave behind, also those that detach or change their environment.
+// One run of a program, and the processes that it leaves behind, also those that detach or change their
+// environment.
+//
+// Each run has a process of its own, the keeper, which adopts the run's orphans in place of init and ends
+// with the last of them. So a process is below the keeper if, and only if, this run has created it.
 #pragma once
 
 #include <sys/types.h>
 
 #include <functional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "base/time.h"
+#include "base/os/run_program.h"
 
 namespace systole::cli::agent {
 
-// While it exists, this process adopts its orphaned descendants in place of init. Use it on the main thread.
+struct Process {
+  pid_t id = 0;
+  std::string executable;          // Empty if it cannot be read.
+  std::vector<std::string> words;  // Its command line.
+};
+
+// "PID (COMMAND LINE), …"
+std::string processes_text(const std::vector<Process>& processes);
+
 class Descendants {
  public:
-  Descendants();
+  Descendants() = default;
   Descendants(const Descendants&) = delete;
   Descendants& operator=(const Descendants&) = delete;
-  ~Descendants();
+  ~Descendants();  // What still runs is left to init.
 
-  // Runs `work`, which may start a program and wait for it. Adopted processes that end meanwhile are
-  // collected as init would, because an agent may be waiting for their ids to disappear.
-  static void while_collecting(const std::function<void()>& work);
+  // As run_program(), and at most once. `prepare` is called first, in a process from which only the program
+  // inherits. If that fails, nothing is run.
+  Result<ProgramEnd> run(const ProgramCall& call, const std::function<Result<void>()>& prepare);
 
-  // Those that still run after at most `patience`, each as "PID (COMMAND LINE)".
-  std::vector<std::string> survivors(Milliseconds patience) const;
+  std::vector<Process> running();
+  // Sends SIGKILL to all of them, and returns when they have ended.
+  Result<void> kill();
 
  private:
-  std::set<pid_t> earlier_;  // They were there before, and do not count; nor do their children.
+  bool keeper_runs();
+
+  pid_t keeper_ = 0;  // Zero once it has been waited for, because its id may then be another process's.
 };
 
 }  // namespace systole::cli::agent

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <pugixml.hpp>
 
+#include "base/text.h"
+#include "cli/agent/metadata_schema.h"
 #include "cli/tool/options.h"
 
 namespace systole::cli::agent {
@@ -39,6 +41,7 @@ Faults read_parameters(pugi::xml_node root, Description& description) {
       faults.push_back(
           fmt::format("{} has the content type '{}', not string, integer, boolean or select", name, type));
     description.parameters.push_back(name);
+    description.defaults[name] = content.attribute("default").value();
     if (parameter.attribute("required").as_bool() && *content.attribute("default").value() == 0)
       description.required.push_back(name);
   }
@@ -55,7 +58,8 @@ Faults read_actions(pugi::xml_node root, Description& description) {
       timeout = kDefaultTimeout;
     }
     description.timeouts[name] = std::max(description.timeouts[name], *timeout);
-    if (name == "monitor" && !parse_interval(action.attribute("interval").value()))
+    if (const auto interval = action.attribute("interval");
+        name == "monitor" && interval && !parse_interval(interval.value()))
       faults.emplace_back("monitor has no valid interval (example: 10s)");
   }
   for (const char* name : {"start", "stop", "monitor", "meta-data"})
@@ -73,6 +77,8 @@ Faults doubts_about(pugi::xml_node root, const std::string& file_name, const Des
   if (!has_text(root.child("version"))) faults.emplace_back("<version> does not name the OCF version (1.1)");
   if (!has_text(root.child("longdesc")) && !has_text(root.child("shortdesc")))
     faults.emplace_back("the agent has no description");
+  if (description.offers("monitor") && !root.select_node("actions/action[@name='monitor' and @interval]"))
+    faults.emplace_back("no monitor advises an interval (example: 10s)");
   for (const pugi::xml_node parameter : root.child("parameters").children("parameter")) {
     const char* name = parameter.attribute("name").value();
     if (!has_text(parameter.child("longdesc")) && !has_text(parameter.child("shortdesc")))
@@ -89,18 +95,21 @@ Faults doubts_about(pugi::xml_node root, const std::string& file_name, const Des
 
 std::optional<Description> check_metadata(std::string_view xml, const std::string& file_name,
                                           const Report& report) {
-  pugi::xml_document document;
-  const pugi::xml_parse_result parsed = document.load_buffer(xml.data(), xml.size());
-  const pugi::xml_node root = document.child("resource-agent");
+  const auto document = parse_strictly(xml);
+  const pugi::xml_node root = document ? document->child("resource-agent") : pugi::xml_node();
   Faults syntax;
-  if (!parsed) {
-    const std::string_view before = xml.substr(0, static_cast<std::size_t>(parsed.offset));
-    syntax.push_back(fmt::format("line {}: {}", std::ranges::count(before, '\n') + 1, parsed.description()));
+  if (!document) {
+    syntax.push_back(document.error().message);
   } else if (!root) {
     syntax.emplace_back("the root element is not <resource-agent>");
   }
   report_faults(report, Verdict::Result::kFailed, "the metadata is well-formed XML", syntax);
   if (!syntax.empty()) return std::nullopt;
+
+  // The schema of OCF 1.0 allowed less than nearly every agent uses, so that of 1.1 judges those too.
+  const bool claims_it = trimmed(root.child("version").text().get()) == "1.1";
+  report_faults(report, claims_it ? Verdict::Result::kFailed : Verdict::Result::kWarning,
+                "the metadata follows the schema of OCF 1.1", schema_faults(root));
 
   Description description;
   report_faults(report, Verdict::Result::kFailed, "the parameters are declared correctly",

@@ -14,6 +14,7 @@ namespace systole::cli::agent {
 struct Description {
   std::vector<std::string> parameters;
   std::vector<std::string> required;             // Those without a default.
+  std::map<std::string, std::string> defaults;   // By parameter.
   std::map<std::string, Milliseconds> timeouts;  // By action; the longest, if it is listed several times.
 
   bool offers(const std::string& action) const { return timeouts.contains(action); }

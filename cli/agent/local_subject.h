@@ -1,38 +1,52 @@
-// An agent that runs on this host with the environment that a cluster gives it. The cluster's tools, when the
-// agent calls them, work on a scratch CIB with this one node, so a running cluster is not changed.
+// An agent that runs on this host with the environment that the daemon gives it. The cluster's tools, when
+// the agent calls them, work on a scratch CIB with this one node, so a running cluster is not changed.
 #pragma once
 
+#include <list>
 #include <memory>
 
 #include "admin/session/context.h"
 #include "cli/agent/descendants.h"
 #include "cli/agent/exercise.h"
+#include "cli/tool/scratch_directory.h"
+#include "lrmd/environment.h"
 
 namespace systole::cli::agent {
 
 class LocalSubject final : public Subject {
  public:
-  // `path` is absolute. `instance` is the resource's name.
-  static Result<std::unique_ptr<LocalSubject>> create(const Context& context, std::string path,
-                                                      const std::string& instance);
-  LocalSubject(const LocalSubject&) = delete;
-  LocalSubject& operator=(const LocalSubject&) = delete;
-  ~LocalSubject() override;
+  enum class Shows { kNothing, kOutput, kTrace };  // Of each action, on standard error.
+  struct Settings {
+    std::string path;      // Absolute.
+    std::string instance;  // The resource's name.
+    Shows shows = Shows::kNothing;
+    bool uses_daemon = false;  // An agent that connects to this node's daemon itself may do so.
+  };
 
-  Result<Answer> run(const std::string& action, const Parameters& parameters, Milliseconds timeout) override;
+  static Result<std::unique_ptr<LocalSubject>> create(const Context& context, Settings settings);
+
+  Result<Answer> run(const Call& call) override;
   bool has_promotion_score() override;
-  std::vector<std::string> survivors(Milliseconds patience) override {
-    return descendants_.survivors(patience);
-  }
+  std::vector<Process> survivors(Origin origin, Milliseconds patience) override;
+  Result<void> kill_service() override;
 
  private:
-  LocalSubject(std::string path, std::string scratch)
-      : path_(std::move(path)), scratch_(std::move(scratch)) {}
-  std::string cib_file() const { return scratch_ + "/cib.xml"; }
+  struct Run {
+    Origin origin = Origin::kAnyAction;
+    Descendants descendants;
+  };
 
-  std::string path_, scratch_;
-  std::map<std::string, std::string> environment_;
-  Descendants descendants_;
+  LocalSubject(const Context& context, Settings settings)
+      : context_(context), settings_(std::move(settings)), scratch_(context) {}
+  Result<lrmd::Environment> environment_for(const Call& call, const lrmd::Environment& inherited) const;
+  void show(const Call& call, const Result<ProgramEnd>& end, const std::string& trace) const;
+
+  const Context& context_;
+  Settings settings_;
+  ScratchDirectory scratch_;
+  std::string cib_file_;
+  lrmd::Environment inherited_;
+  std::list<Run> runs_;
 };
 
 }  // namespace systole::cli::agent

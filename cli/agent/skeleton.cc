@@ -7,7 +7,7 @@ namespace {
 
 // Lines that begin with "@P" are written for a promotable agent only.
 constexpr std::string_view kSkeleton = R"sh(#!/bin/sh
-# OCF resource agent @NAME@: runs one foreground process. Adapt the parts marked ADAPT, then check the result with
+# OCF resource agent @NAME@: runs a foreground program and its workers. Adapt the parts marked ADAPT, then check the result with
 #   systole agent test ./@NAME@
 
 OCF_SUCCESS=0 OCF_ERR_GENERIC=1 OCF_ERR_UNIMPLEMENTED=3 OCF_ERR_INSTALLED=5 OCF_ERR_CONFIGURED=6 OCF_NOT_RUNNING=7
@@ -17,6 +17,7 @@ OCF_SUCCESS=0 OCF_ERR_GENERIC=1 OCF_ERR_UNIMPLEMENTED=3 OCF_ERR_INSTALLED=5 OCF_
 program=${OCF_RESKEY_program:-/bin/sleep}
 arguments=${OCF_RESKEY_arguments-infinity}
 pidfile=${OCF_RESKEY_pidfile:-${HA_RSCTMP:-/run/resource-agents}/@NAME@-${OCF_RESOURCE_INSTANCE:-default}.pid}
+logfile=${OCF_RESKEY_logfile:-/var/log/@NAME@-${OCF_RESOURCE_INSTANCE:-default}.log}
 
 metadata() {
   cat <<'XML'
@@ -39,6 +40,11 @@ metadata() {
     <parameter name="pidfile" unique-group="pidfile">
       <longdesc lang="en">Where the process is recorded. The default is named after the resource.</longdesc>
       <shortdesc lang="en">PID file</shortdesc>
+      <content type="string"/>
+    </parameter>
+    <parameter name="logfile">
+      <longdesc lang="en">The program's output is appended here. The default is in /var/log, and named after the resource.</longdesc>
+      <shortdesc lang="en">Log file</shortdesc>
       <content type="string"/>
     </parameter>
   </parameters>
@@ -75,8 +81,39 @@ trace() {
 # When the process began, or nothing if it has ended. This tells it from a later process with the same PID.
 start_time() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | awk '$1 != "Z" { print $20 }'; }
 
-is_running() {
-  [ -f "$pidfile" ] && read -r pid began <"$pidfile" && [ -n "$began" ] && [ "$(start_time "$pid")" = "$began" ]
+this_boot=$(cat /proc/sys/kernel/random/boot_id)
+
+# Sets pid and began, unless the program has not been started since the boot.
+recorded() {
+  [ -f "$pidfile" ] && read -r pid began boot <"$pidfile" && [ -n "$began" ] && [ "${boot:-$this_boot}" = "$this_boot" ]
+}
+
+is_running() { recorded && [ "$(start_time "$pid")" = "$began" ]; }
+
+# The PIDs of the program and its workers. They form a session, which keeps the program's PID also when the program is
+# dead. If a later process has that PID, the session is over. A worker that calls setsid() is not found.
+processes() {
+  recorded || return 0
+  cat /proc/[0-9]*/stat 2>/dev/null | awk -v session="$pid" -v began="$began" '
+    { id = $1; sub(/.*\) /, "") }
+    id == session && $20 != began { over = 1 }
+    (id == session || $4 == session) && ($1 != "Z" || $18 > 1) { found = found " " id }
+    END { if (!over) print found }'
+}
+
+hundredths() { awk '{ printf "%.0f", $1 * 100 }' /proc/uptime; }
+
+# Returns only when all have ended. A failed stop gets the node fenced, so after half of the timeout they are killed.
+# shellcheck disable=SC2086
+end_processes() {
+  signal=TERM
+  kill_at=$(($(hundredths) + ${OCF_RESKEY_CRM_meta_timeout:-20000} / 20))
+  while left=$(processes) || fail $OCF_ERR_GENERIC "cannot list the processes"; [ -n "$left" ]; do
+    [ "$(hundredths)" -lt $kill_at ] || signal=KILL
+    [ -z "$signal" ] || kill -s $signal $left 2>/dev/null
+    signal=
+    sleep 0.1
+  done
 }
 
 # ADAPT: ask the service itself, for example with a request to its port.
@@ -89,6 +126,7 @@ validate() {
 }
 
 monitor() {
+  is_running || [ -z "$(processes)" ] || fail $OCF_ERR_GENERIC "$program has ended, but its workers still run"
   is_running || return $OCF_NOT_RUNNING
   is_healthy || fail $OCF_ERR_GENERIC "$program runs but does not answer"
 @P  # ADAPT: the instance with the highest score is promoted, so prefer the one with the newest data.
@@ -103,38 +141,44 @@ run_when_recorded() {
   while [ ! -s "$pidfile" ] && kill -0 $$; do sleep 0.01; done
   read -r pid _ <"$pidfile" || exit
   [ "$pid" = "$self" ] || exit
+  set -f
   # shellcheck disable=SC2086
-  exec setsid "$program" $arguments
+  exec setsid "$program" $arguments >>"$logfile" 2>&1
 }
+
+# A log that cannot be written does not keep the service down.
+open_log() {
+  (umask 077 && true >>"$logfile") || logfile=$pidfile.log
+  (umask 077 && true >>"$logfile") || logfile=/dev/null
+}
+
+log_size() { if [ -f "$logfile" ]; then wc -c <"$logfile"; else echo 0; fi; }
 
 # Returns only when the service is ready. The cluster ends it when the operation's timeout has passed.
 start() {
   validate
+  mkdir -p "$(dirname "$pidfile")"
+  open_log
+  old_size=$(log_size)
   if ! is_running; then
-    { mkdir -p "$(dirname "$pidfile")" && true >"$pidfile"; } || fail $OCF_ERR_GENERIC "cannot write $pidfile"
+    end_processes # The workers of a program that has crashed.
+    true >"$pidfile" || fail $OCF_ERR_GENERIC "cannot write $pidfile"
 @P    rm -f "$pidfile.promoted"
-    set -f
     run_when_recorded 3>&- </dev/null >/dev/null 2>&1 &
-    echo "$! $(start_time $!)" >"$pidfile" || fail $OCF_ERR_GENERIC "cannot write $pidfile"
+    echo "$! $(start_time $!) $this_boot" >"$pidfile" || fail $OCF_ERR_GENERIC "cannot write $pidfile"
   fi
   while sleep 0.2 && is_running; do
     is_healthy || continue
 @P    crm_attribute --promotion --update 10
     return $OCF_SUCCESS
   done
-  fail $OCF_ERR_GENERIC "$program ended while it was starting"
+  said=$([ ! -f "$logfile" ] || tail -c "+$((old_size + 1))" "$logfile" | tail -n 3 | tr '\n' ' ')
+  fail $OCF_ERR_GENERIC "$program ended while it was starting${said:+: $said}"
 }
 
-# Returns only when the service is down. A failed stop gets the node fenced, so after half of the timeout the
-# process is killed.
+# Returns only when the service is down.
 stop() {
-  tenths=$((${OCF_RESKEY_CRM_meta_timeout:-20000} / 200))
-  ! is_running || kill -s TERM -- "-$pid"
-  while is_running; do
-    tenths=$((tenths - 1))
-    [ $tenths -gt 0 ] || kill -s KILL -- "-$pid"
-    sleep 0.1
-  done
+  end_processes
 @P  crm_attribute --promotion --delete
 @P  rm -f "$pidfile.promoted"
   rm -f "$pidfile"

@@ -5,7 +5,8 @@
 
 namespace systole::cli::agent {
 
-// A complete agent that supervises one foreground process. `name` has only letters, digits, '_', '-' and '.'.
+// A complete agent that supervises a foreground program and its workers. `name` has only letters, digits,
+// '_', '-' and '.'.
 std::string skeleton(const std::string& name, bool promotable);
 
 }  // namespace systole::cli::agent

@@ -6,8 +6,10 @@
 #include "admin/session/local_agents.h"
 #include "admin/session/secret_files.h"
 #include "base/ocf.h"
+#include "base/secrets.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cli/agent/trace.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
 
@@ -33,6 +35,24 @@ void add_run(pugi::xml_node action, const ProgramEnd& ran) {
   set(status, "execution_message", "complete");
   if (const std::string reason = exit_reason_of(ran); !reason.empty()) set(status, "reason", reason);
   if (!ran.output.empty() || !ran.errors.empty()) add_command_output(action, ran);
+}
+
+// With -VV, the agent's trace precedes its errors, unless the caller has named a file for it.
+Result<ProgramEnd> run_traced(const ResourceCall& call, AgentCall agent, const std::string& task,
+                              std::optional<Milliseconds> timeout) {
+  if (call.parsed.count("verbose") < 2 || !call.context.variable("OCF_TRACE_FILE").empty())
+    return run_agent(call.context, agent, task, timeout);
+  Context context = call.context;
+  const agent::Trace trace(context);
+  if (auto ok = trace.request(context.environment, agent.parameters); !ok) return fail(ok.error());
+  auto ran = run_agent(context, agent, task, timeout);
+  const std::string text = without_secrets(
+      without_values(trace.text(), {agent.secrets.begin(), agent.secrets.end()}), agent.parameters);
+  if (ran)
+    ran->errors.insert(0, text);
+  else
+    call.err(printable_lines(text));
+  return ran;
 }
 
 // `resource` is empty for an agent that is only named.
@@ -62,7 +82,7 @@ int run(const ResourceCall& call, const std::string& command, AgentCall agent, c
                                                       : command.substr(std::string_view("force-").size());
   auto timeout = cib::parse_duration(call.parsed.value("timeout"));
   if (timeout == Milliseconds(0)) timeout.reset();
-  const auto ran = run_agent(call.context, agent, task, timeout);
+  const auto ran = run_traced(call, agent, task, timeout);
   if (!ran) return call.answer.fail(ran.error());
   add_run(action, *ran);
   if (call.answer.xml()) return call.answer.finish(ran->code);

@@ -27,6 +27,12 @@ def agents_in_a_cluster(suite):
                 said = lab.exec("n1", "systole", "agent", "test", agent, timeout=PATIENCE)
                 expect(said.returncode == 0 and " 0 with a warning" in said.stdout, said.stdout + said.stderr)
             expect(attribute(lab, "n1", "opa-agent-test") == "", "the test changed the running cluster")
+        with suite.step("an agent under test finds the daemon only with --use-daemon"):
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+            lab.write("n1", "/srv/asks", "#!/bin/sh\ntest -S $SYSTOLE_RUN_DIR/ipc\n")
+            said = lab.exec("n1", "sh", "-c", "chmod +x /srv/asks; for option in '' --use-daemon; do "
+                            "systole agent test /srv/asks -V $option 2>&1 | grep ^==; done")
+            expect(said.stdout == "== meta-data returned 1\n== meta-data returned 0\n", said.stdout)
         with suite.step("the new agent is promoted in a cluster"):
             cluster.wait_online(*lab.names, seconds=PATIENCE)
             cluster.load("n1", "property stonith-enabled=false node-health-strategy=migrate-on-red",
