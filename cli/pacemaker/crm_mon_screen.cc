@@ -17,7 +17,8 @@ constexpr const char* kScreenHelp =
 
 Paint paint(const std::string& line) {
   if (!line.empty() && line[0] != ' ') return Paint::kBold;
-  if (has_any(line, {"FAILED", "UNCLEAN", "OFFLINE", "WITHOUT quorum", "returned '", "NONE", "could not be"}))
+  if (has_any(line, {"FAILED", "UNCLEAN", "OFFLINE", "WITHOUT quorum", "returned '", "NONE", "could not be",
+                     "last-failed="}))
     return Paint::kBad;
   if (has_any(line, {"Stopped", "standby", "maintenance", "unmanaged", "disabled", "DISABLED", "pending",
                      "ing node"})) {

@@ -7,6 +7,7 @@
 
 #include "admin/session/host.h"
 #include "cli/tool/output.h"
+#include "cli/tool/screen_layout.h"
 
 namespace systole::cli {
 namespace {
@@ -48,29 +49,34 @@ class Screen {
   Screen& operator=(const Screen&) = delete;
   ~Screen() { endwin(); }
 
-  void show(const std::string& text, int& top, const LiveView& view) {
-    std::vector<std::pair<std::string, Paint>> lines;
-    for (std::size_t at = 0; at < text.size();) {
-      const std::size_t end = std::min(text.find('\n', at), text.size());
-      const std::string line = text.substr(at, end - at);
-      for (std::string& row : wrapped(line, COLS)) lines.emplace_back(std::move(row), view.paint(line));
-      at = end + 1;
-    }
-    top = std::clamp(top, 0, std::max(0, static_cast<int>(lines.size()) - LINES + 1));
+  void show(const std::vector<ScreenRow>& rows) {
     erase();
-    const auto first = static_cast<std::size_t>(top);
-    for (int row = 0; row < LINES && first + static_cast<std::size_t>(row) < lines.size(); ++row) {
-      const auto& [line, paint] = lines[first + static_cast<std::size_t>(row)];
-      attrset(static_cast<int>(attributes_of(paint)));
-      mvaddstr(row, 0, line.c_str());
+    int number = 0;
+    for (const ScreenRow& row : rows) {
+      attrset(static_cast<int>(attributes_of(row.paint)));
+      move(number++, 0);
+      clrtoeol();  // The row before may have run over.
+      addstr(row.text.c_str());
     }
     attrset(A_NORMAL);
     refresh();
   }
 };
 
+std::vector<ScreenRow> rows_of(const std::string& text,
+                               const std::function<Paint(const std::string&)>& paint) {
+  std::vector<ScreenRow> rows;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    const std::string line = text.substr(at, end - at);
+    for (std::string& row : wrapped(line, COLS)) rows.push_back({std::move(row), paint(line)});
+    at = end + 1;
+  }
+  return rows;
+}
+
 // False: leave.
-bool key_pressed(int key, const LiveView& view, int& top, bool& help) {
+bool key_pressed(int key, const LiveView& view, int page, int& top, bool& help) {
   switch (key) {
     case 'q':
     case 'Q':
@@ -87,10 +93,10 @@ bool key_pressed(int key, const LiveView& view, int& top, bool& help) {
       break;
     case KEY_NPAGE:
     case ' ':
-      top += LINES - 1;
+      top += page;
       break;
     case KEY_PPAGE:
-      top -= LINES - 1;
+      top -= page;
       break;
     case KEY_HOME:
       top = 0;
@@ -126,12 +132,17 @@ int run_live(Context& context, Session& session, const LiveView& view, Duration 
   bool help = false, stale = false;
   WallTime taken = context.now();
   for (;;) {
-    std::string text = trouble.empty() ? "" : "NOT CONNECTED: " + printable(trouble) + "\n\n";
-    text += view.draw(COLS);
-    screen.show(help ? text + view.help : text, top, view);
+    const ScreenLayout layout =
+        lay_out_screen({rows_of(trouble.empty() ? "" : "NOT CONNECTED: " + printable(trouble) + "\n\n",
+                                [](const std::string&) { return Paint::kBad; }),
+                        rows_of(view.draw(COLS), view.paint),
+                        rows_of(help ? view.help : "", [](const std::string&) { return Paint::kPlain; })},
+                       top, LINES);
+    top = layout.top;
+    screen.show(layout.rows);
     for (bool redraw = false; !redraw;) {
       for (int key = getch(); key != ERR; key = getch()) {
-        if (!key_pressed(key, view, top, help)) return 0;
+        if (!key_pressed(key, view, layout.page, top, help)) return 0;
         redraw = true;
       }
       if (redraw) break;
