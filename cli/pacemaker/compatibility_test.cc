@@ -226,6 +226,22 @@ TEST(Compatibility, AnOldNodeListIsFittedToTheCluster) {
             R"(<node id="2" uname="beta"><instance_attributes id="nodes-2"/></node></nodes>)");
 }
 
+TEST(Compatibility, AFailedStartIsListedOnlyWithFailures) {
+  std::string xml(kTwoNodes);
+  xml.replace(xml.find("<status/>"), std::string_view("<status/>").size(), R"(<status>
+<node_state id="1" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="1">
+<lrm_resources><lrm_resource id="d" class="ocf" provider="pacemaker" type="Dummy">
+<lrm_rsc_op id="d_last_failure_0" operation_key="d_start_0" operation="start" call-id="2" rc-code="1"
+ op-status="0" interval="0" transition-key="1:1:0:x" transition-magic="0:1;1:1:0:x"/>
+<lrm_rsc_op id="d_last_0" operation_key="d_stop_0" operation="stop" call-id="3" rc-code="0"
+ op-status="0" interval="0" transition-key="1:2:0:x" transition-magic="0:0;1:2:0:x"/>
+</lrm_resource></lrm_resources></lrm></node_state></status>)");
+  Bench bench(xml);
+  EXPECT_EQ(bench.run({"crm_resource", "-O"}).out, "");  // As Pacemaker's tool.
+  EXPECT_THAT(bench.run({"crm_resource", "-O", "--with-failures"}).out,
+              testing::EndsWith("Stopped: d_start_0 (node=alpha, call=2, rc=1): complete\n"));
+}
+
 TEST(Compatibility, LongLinesAreWrappedAtWords) {
   EXPECT_THAT(wrapped("  * d start on n1 returned 'not configured'", 28),
               ElementsAre("  * d start on n1 returned", "      'not configured'"));

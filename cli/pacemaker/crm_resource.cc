@@ -70,6 +70,7 @@ Manual crm_resource_manual() {
          {"list-cts", 'c', T::kNothing, "", nullptr},
          {"list-operations", 'O', T::kNothing, "",
           "Operations on record without past failures; --resource and --node select"},
+         {"with-failures", 0, T::kNothing, "", "With --list-operations: also failures that led to a stop"},
          {"list-all-operations", 'o', T::kNothing, "", "All operations on record"},
          {"locate", 'W', T::kNothing, "", "Where a resource runs"},
          {"query-xml", 'q', T::kNothing, "", "State and definition, with what its template adds"},
@@ -202,6 +203,8 @@ int run_crm_resource(Context& context) {
   // A word that is dropped could widen a command: `--cleanup -r web n1` would be for all nodes.
   if (!parsed.operands.empty() && command->run != resource_run && command->run != resource_digests)
     return answer.usage(fmt::format("--{} takes no argument \"{}\"", command->key, parsed.operands.front()));
+  if (parsed.has("with-failures") && std::string_view(command->key) != "list-operations")
+    return answer.usage("--with-failures needs --list-operations");
   if (const auto timeout = time_option(parsed, "timeout"); !timeout) return answer.fail(timeout.error());
   if (parsed.has("xml-file")) context.choice.file = parsed.value("xml-file");
   auto session = context.session();

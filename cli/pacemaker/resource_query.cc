@@ -149,7 +149,12 @@ int operations(const ResourceCall& call, const ClusterView& view, bool all) {
       return op.interval_ms == 0 && (op.task == "start" || (op.task == "stop" && op.rc == 0));
     });
     const bool found = !all && last != h.operations.rend();
-    if (found && last->task == "stop") continue;
+    if (found && last->task == "stop") {
+      for (const OperationView& op : view.failures)
+        if (call.parsed.has("with-failures") && op.resource == h.resource && op.node == h.node)
+          print_operation(call, list, view, op);
+      continue;
+    }
     for (auto op = found ? last.base() - 1 : h.operations.begin(); op != h.operations.end(); ++op)
       print_operation(call, list, view, *op);
   }

@@ -204,7 +204,7 @@ bool run_constraints(Shell& shell, const Invocation& call) {
 
 bool run_operations(Shell& shell, const Invocation& call) {
   if (call.args.size() > 2) return shell.usage(call);
-  Words args = {"--list-operations"};
+  Words args = {"--list-operations", "--with-failures"};
   if (!call.args.empty()) args.insert(args.end(), {"--resource", call.args[0]});
   if (call.args.size() == 2) args.insert(args.end(), {"--node", call.args[1]});
   return run_tool(shell, "crm_resource", std::move(args));
@@ -382,7 +382,7 @@ constexpr Command kCommands[] = {
      .minor = true},
     {.name = "operations",
      .usage = "[<rsc> [<node>]]",
-     .brief = "the operations that are active",
+     .brief = "the operations that are active, and failures that led to a stop",
      .help = "",
      .run = run_operations,
      .args = {Arg::kResource, Arg::kNode},
