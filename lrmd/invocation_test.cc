@@ -196,6 +196,16 @@ TEST(LegacyMetadata, IsMadeFromTheInitInfoBlock) {
   EXPECT_TRUE(checked_metadata("heartbeat:x", heartbeat_metadata("x")));
 }
 
+TEST(LegacyMetadata, TakesTheDescriptionOfAScriptForChkconfig) {
+  const auto xml = lsb_metadata("httpd", R"(#!/bin/sh
+# chkconfig: - 85 15
+# description: A web server.  It serves \
+#              pages.
+# processname: httpd
+)");
+  EXPECT_NE(xml.find(">A web server.  It serves pages.</longdesc>"), std::string::npos) << xml;
+}
+
 TEST(Metadata, WhatIsNoMetadataIsRefused) {
   EXPECT_TRUE(checked_metadata("a", "warning: x\n<?xml version=\"1.0\"?><resource-agent/>\nbye"));
   for (const char* output : {"", "usage: agent {start|stop}", "<resource-agent>", "<html/>", "><"}) {

@@ -35,6 +35,27 @@ std::map<std::string, std::string> init_info(std::string_view script) {
   return info;
 }
 
+// The header of chkconfig(8): "# description: words", which go on in the next line after a backslash.
+std::string chkconfig_description(std::string_view script) {
+  constexpr std::string_view kKey = "description:";
+  std::string text;
+  bool goes_on = false;
+  for (std::string_view line : split<std::string_view>(script, "\n")) {
+    if (!line.starts_with('#')) {
+      if (goes_on) break;
+      continue;
+    }
+    line = trimmed(line.substr(1));
+    if (!goes_on && !line.starts_with(kKey)) continue;
+    if (!goes_on) line.remove_prefix(kKey.size());
+    goes_on = line.ends_with('\\');
+    if (goes_on) line.remove_suffix(1);
+    text += fmt::format(" {}", trimmed(line));
+    if (!goes_on) break;
+  }
+  return std::string(trimmed(text));
+}
+
 void add_descriptions(pugi::xml_node parent, std::string_view long_text, std::string_view short_text) {
   for (const auto& [name, text] : {std::pair("longdesc", long_text), std::pair("shortdesc", short_text)}) {
     pugi::xml_node element = parent.append_child(name);
@@ -92,7 +113,8 @@ std::string document(std::string_view type, std::string_view long_text, std::str
 
 std::string lsb_metadata(std::string_view type, std::string_view script) {
   auto info = init_info(script);
-  std::string text = info["Description"].empty() ? info["Short-Description"] : info["Description"];
+  std::string text = info["Description"].empty() ? chkconfig_description(script) : info["Description"];
+  if (text.empty()) text = info["Short-Description"];
   if (text.empty()) text = fmt::format("The init script {}, which has no description.", type);
   for (const char* key : {"Provides", "Required-Start", "Required-Stop", "Should-Start", "Should-Stop",
                           "Default-Start", "Default-Stop"}) {
