@@ -322,6 +322,17 @@ Agent describe_options(cib::OptionScope scope, string_view title) {
   return agent;
 }
 
+std::string format_parameter_info(const AgentParameter& parameter) {
+  std::string type = parameter.type.empty() ? "string" : parameter.type;
+  if (parameter.has_default && !parameter.default_value.empty())
+    type += fmt::format(", [{}]", squeeze(parameter.default_value));
+  if (parameter.deprecated) type += ", deprecated";
+  std::string text = fmt::format("{}{} ({}): {}\n", squeeze(parameter.name), parameter.required ? "*" : "",
+                                 type, parameter.shortdesc);
+  if (!parameter.options.empty()) text += fmt::format("    Allowed: {}\n", join(parameter.options, ", "));
+  return text + paragraphs(parameter.longdesc, "    ");
+}
+
 std::string format_agent_info(const Agent& agent) {
   std::string text = agent.type.empty()        ? agent.shortdesc
                      : agent.shortdesc.empty() ? agent.name()
@@ -329,14 +340,7 @@ std::string format_agent_info(const Agent& agent) {
   text += "\n\n";
   if (const std::string longdesc = paragraphs(agent.longdesc, ""); !longdesc.empty()) text += longdesc + '\n';
   if (!agent.parameters.empty()) text += "Parameters (*: required, []: default):\n\n";
-  for (const auto& p : agent.parameters) {
-    std::string type = p.type.empty() ? "string" : p.type;
-    if (p.has_default && !p.default_value.empty()) type += fmt::format(", [{}]", squeeze(p.default_value));
-    if (p.deprecated) type += ", deprecated";
-    text += fmt::format("{}{} ({}): {}\n", squeeze(p.name), p.required ? "*" : "", type, p.shortdesc);
-    if (!p.options.empty()) text += fmt::format("    Allowed: {}\n", join(p.options, ", "));
-    text += paragraphs(p.longdesc, "    ") + '\n';
-  }
+  for (const auto& p : agent.parameters) text += format_parameter_info(p) + '\n';
   if (agent.actions.empty()) return text;
   text += "Operations' defaults (advisory minimum):\n\n";
   for (const auto& action : agent.actions) {

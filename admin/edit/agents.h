@@ -46,6 +46,7 @@ Result<Agent> parse_metadata(std::string_view xml, std::string_view agent_class,
 // The implemented options of a scope as the parameters of an agent without a name.
 Agent describe_options(cib::OptionScope scope, std::string_view title);
 std::string format_agent_info(const Agent& agent);
+std::string format_parameter_info(const AgentParameter& parameter);  // Its part of that.
 
 struct Checked {
   std::vector<std::string> errors, warnings;

@@ -240,8 +240,8 @@ TEST_F(ChangesTest, AnInteractiveUndoAsksAndBothCommandsComplete) {
   Shell shell(c);
   shell.interactive = true;
   shell.ask_line = [](const std::string&) { return "n"; };
-  EXPECT_EQ(shell.complete("configure commit --"), Words{"--dry-run"});
-  EXPECT_EQ(shell.complete("configure undo 0"), Words{newest_version()});
+  EXPECT_EQ(shell.complete("configure commit --").candidates, Words{"--dry-run"});
+  EXPECT_EQ(shell.complete("configure undo 0").candidates, Words{newest_version()});
   EXPECT_FALSE(shell.run_line("configure undo"));
   EXPECT_THAT(shown(), HasSubstr("primitive web"));
 }

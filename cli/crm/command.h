@@ -22,7 +22,10 @@ struct Invocation {
 enum class Arg : unsigned char {
   kNone,
   kObject,  // Any id of the configuration.
+  kFilter,  // The same, or what selects several: type:primitive.
   kResource,
+  kScore,
+  kOrderKindOrResource,
   kGroup,
   kPrimitive,
   kNode,

@@ -8,14 +8,34 @@
 #include "cli/crm/commands/undo.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm {
 namespace {
 
 using std::string_view;
 
-void add_names(cib::OptionScope scope, string_view suffix, Words& to) {
-  for (auto& name : option_names(scope, suffix)) to.push_back(std::move(name));
+// "name" of the word "name=val"; empty while the name is still being typed.
+string_view name_assigned(string_view word) {
+  return word.find('=') == string_view::npos ? string_view{} : word.substr(0, word.find('='));
+}
+
+template <typename Values>
+void add_values(string_view name, const Values& values, bool boolean, Words& to) {
+  for (const auto& value : values) to.push_back(fmt::format("{}={}", name, value));
+  if (boolean)
+    for (const char* value : {"true", "false"}) to.push_back(fmt::format("{}={}", name, value));
+}
+
+// The options' names, or the values and the help of the one that `word` assigns.
+void add_options(cib::OptionScope scope, string_view suffix, string_view word, Completion& to) {
+  const string_view name = name_assigned(word);
+  if (name.empty()) {
+    for (auto& each : option_names(scope, suffix)) to.candidates.push_back(std::move(each));
+  } else if (const cib::Option* option = cib::find_option(scope, name); option != nullptr && suffix == "=") {
+    add_values(name, option->word_list(), option->type == cib::OptionType::kBoolean, to.candidates);
+    to.help = option_help(scope, name);
+  }
 }
 
 void add_commands(const Level& level, Words& to) {
@@ -49,18 +69,25 @@ void add_agents(Shell& shell, string_view word, Words& to) {
     for (const auto& name : *types) to.push_back(prefix + name);
 }
 
-void add_parameters(Shell& shell, const std::string& agent_name, string_view suffix, Words& to) {
+void add_parameters(Shell& shell, const std::string& agent_name, string_view word, Completion& to) {
   auto object = parse_object({"primitive", "x", agent_name});
   if (!object) return;
   const auto node = object->node();
   const auto& agent = shell.agent(std::string(attr(node, "class")), std::string(attr(node, "provider")),
                                   std::string(attr(node, "type")));
   if (!agent) return;
-  for (const auto& parameter : agent->parameters) to.push_back(parameter.name + std::string(suffix));
+  const string_view name = name_assigned(word);
+  if (name.empty()) {
+    for (const auto& parameter : agent->parameters) to.candidates.push_back(parameter.name + "=");
+  } else if (const AgentParameter* parameter = agent->parameter(name)) {
+    add_values(name, parameter->options, parameter->type == "boolean", to.candidates);
+    to.help = cli::printable_lines(format_parameter_info(*parameter));
+  }
 }
 
 // Inside a primitive: the clause that was begun last says what may come.
-void add_definition(Shell& shell, const Words& words, Words& to) {
+void add_definition(Shell& shell, const Words& words, string_view word, Completion& found) {
+  Words& to = found.candidates;
   string_view clause = "params";
   std::size_t since = 0;
   for (std::size_t i = 2; i < words.size(); ++i)
@@ -70,10 +97,10 @@ void add_definition(Shell& shell, const Words& words, Words& to) {
     for (const char* name : {"monitor", "start", "stop", "promote", "demote"}) to.emplace_back(name);
     return;
   }
-  if (clause == "params" && words.size() > 2) add_parameters(shell, words[2], "=", to);
-  if (clause == "meta") add_names(cib::OptionScope::kResource, "=", to);
-  if (clause == "op") add_names(cib::OptionScope::kOperation, "=", to);
-  if (clause == "op") to.emplace_back("OCF_CHECK_LEVEL=");
+  if (clause == "params" && words.size() > 2) add_parameters(shell, words[2], word, found);
+  if (clause == "meta") add_options(cib::OptionScope::kResource, "=", word, found);
+  if (clause == "op") add_options(cib::OptionScope::kOperation, "=", word, found);
+  if (clause == "op" && name_assigned(word).empty()) to.emplace_back("OCF_CHECK_LEVEL=");
   for (const char* keyword : {"params", "meta", "op", "utilization"}) to.emplace_back(keyword);
 }
 
@@ -87,6 +114,23 @@ void add_objects(Shell& shell, Arg kind, Words& to) {
                         (kind == Arg::kPrimitive && of->keyword == "primitive") ||
                         (kind == Arg::kNode && of->keyword == "node");
     if (wanted) to.push_back(object_id(object));
+  }
+}
+
+// Filters in two steps: first "type:", and then the kinds that the configuration has.
+void add_filters(Shell& shell, string_view word, Words& to) {
+  add_objects(shell, Arg::kObject, to);
+  if (word.find(':') == string_view::npos) {
+    if (!word.empty()) to.insert(to.end(), {"type:", "tag:", "related:"});
+    return;
+  }
+  auto copy = shell.working();
+  if (!copy) return;
+  for (const auto object : Configuration((*copy)->mine.root()).objects()) {
+    const string_view keyword = kind_of(object)->keyword;
+    to.push_back(fmt::format("type:{}", keyword));
+    to.push_back("related:" + object_id(object));
+    if (keyword == "tag") to.push_back("tag:" + object_id(object));
   }
 }
 
@@ -116,7 +160,9 @@ void add_shadows(Shell& shell, Words& to) {
   to.emplace_back("live");
 }
 
-void add_argument(Shell& shell, const Command& command, const Words& words, string_view word, Words& to) {
+void add_argument(Shell& shell, const Command& command, const Words& words, string_view word,
+                  Completion& found) {
+  Words& to = found.candidates;
   // The last kind named holds for all further arguments; a kNone behind it ends them.
   std::size_t named = 0;
   while (named < 4 && command.args[named] != Arg::kNone) ++named;
@@ -133,19 +179,27 @@ void add_argument(Shell& shell, const Command& command, const Words& words, stri
     case Arg::kPrimitive:
     case Arg::kNode:
       return add_objects(shell, command.args[index], to);
+    case Arg::kFilter:
+      return add_filters(shell, word, to);
+    case Arg::kScore:
+      to = {"inf:", "-inf:"};
+      return;
+    case Arg::kOrderKindOrResource:
+      to = {"Mandatory:", "Optional:", "Serialize:"};
+      return add_objects(shell, Arg::kResource, to);
     case Arg::kAgent:
       return add_agents(shell, word, to);
     case Arg::kDefinition:
-      return add_definition(shell, words, to);
+      return add_definition(shell, words, word, found);
     case Arg::kProperty:
-      return add_names(cib::OptionScope::kCluster, command.name == "property" ? "=" : "", to);
+      return add_options(cib::OptionScope::kCluster, command.name == "property" ? "=" : "", word, found);
     case Arg::kMetaAttribute: {
       const bool assigns = command.name == "rsc_defaults" || command.name == "clone" || command.name == "ms";
       if (command.name == "clone" || command.name == "ms") to.emplace_back("meta");
-      return add_names(cib::OptionScope::kResource, assigns ? "=" : "", to);
+      return add_options(cib::OptionScope::kResource, assigns ? "=" : "", word, found);
     }
     case Arg::kOpAttribute:
-      return add_names(cib::OptionScope::kOperation, "=", to);
+      return add_options(cib::OptionScope::kOperation, "=", word, found);
     case Arg::kShadow:
       return add_shadows(shell, to);
     case Arg::kFile:
@@ -187,7 +241,7 @@ void add_argument(Shell& shell, const Command& command, const Words& words, stri
 
 }  // namespace
 
-std::vector<std::string> Shell::complete(std::string_view line) {
+Completion Shell::complete(std::string_view line) {
   const auto blank = line.find_last_of(" \t");
   const string_view word = blank == string_view::npos ? line : line.substr(blank + 1);
   // An open quote: nothing that could be known.
@@ -195,7 +249,8 @@ std::vector<std::string> Shell::complete(std::string_view line) {
   if (!words) return {};
   const Level* level = path_.back();
   std::size_t at = 0;
-  Words candidates;
+  Completion completion;
+  Words& candidates = completion.candidates;
   const Command* command = nullptr;
   while (at < words->size()) {
     const auto found = find_command(*level, (*words)[at]);
@@ -209,11 +264,12 @@ std::vector<std::string> Shell::complete(std::string_view line) {
     add_commands(*level, candidates);
   else
     add_argument(*this, *command, Words(words->begin() + static_cast<std::ptrdiff_t>(at) - 1, words->end()),
-                 word, candidates);
+                 word, completion);
   std::erase_if(candidates, [&](const auto& candidate) { return !candidate.starts_with(word); });
   std::sort(candidates.begin(), candidates.end());
   candidates.erase(std::unique(candidates.begin(), candidates.end()), candidates.end());
-  return candidates;
+  if (!word.ends_with('=')) completion.help.clear();
+  return completion;
 }
 
 }  // namespace systole::crm

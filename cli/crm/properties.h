@@ -15,5 +15,6 @@ std::vector<std::string> option_names(cib::OptionScope scope, std::string_view s
 std::string option_list(cib::OptionScope scope);
 // All that the table says of the options called `name`; empty when there is none.
 std::string option_help(std::string_view name);
+std::string option_help(cib::OptionScope scope, std::string_view name);
 
 }  // namespace systole::crm

@@ -49,6 +49,10 @@ Shell::Shell(cli::Context& context) : Workspace(context), path_{&root_level()} {
 
 void Shell::out(std::string_view text) { context().console->out(text); }
 
+void Shell::page(std::string_view text) {
+  if (!can_ask() || !show_in_pager || !show_in_pager(text)) out(text);
+}
+
 bool Shell::error_in(std::string_view where, std::string_view message) {
   context().console->flush();
   context().console->err(fmt::format("ERROR: {}{}{}\n", where, where.empty() ? "" : ": ", message));

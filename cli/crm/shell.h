@@ -41,6 +41,11 @@ struct EditedStatus {
   Words changes;
 };
 
+struct Completion {
+  Words candidates;  // For the last word.
+  std::string help;  // Of the parameter or option whose value is to follow.
+};
+
 class Shell : public Workspace {
  public:
   explicit Shell(cli::Context& context);
@@ -60,10 +65,11 @@ class Shell : public Workspace {
   // -- For the prompt and completion.
   const Level& level() const { return *path_.back(); }
   std::string prompt() const;
-  std::vector<std::string> complete(std::string_view line_before_cursor);  // Candidates for the last word.
+  Completion complete(std::string_view line_before_cursor);
 
   // -- For commands.
   void out(std::string_view text);
+  void page(std::string_view text);      // The same, but a person sees a long text in the pager.
   bool error(std::string_view message);  // "ERROR: …"; returns false.
   bool error(const Error& e) { return error(e.message); }
   // In a batch, names the line of the word that `words_left` counts from the end of the statement.
@@ -88,6 +94,8 @@ class Shell : public Workspace {
   bool typed = false;  // A person has typed this one command at a prompt.
   // Asks a person; set by the terminal.
   std::function<std::optional<std::string>(const std::string& prompt)> ask_line;
+  // Shows a text that is longer than the window in the pager; set by the terminal. False: it has not.
+  std::function<bool(std::string_view text)> show_in_pager;
   // Runs the person's editor on a text; set by the terminal. None: not possible here.
   std::function<Result<std::string>(const std::string& text)> edit_text;
 

@@ -633,7 +633,10 @@ TEST_F(ShellTest, FiltersOfShow) {
 
 class CompletionTest : public ShellTest {
  protected:
-  std::vector<std::string> complete(const std::string& level, const std::string& line) {
+  Words complete(const std::string& level, const std::string& line) {
+    return completion(level, line).candidates;
+  }
+  Completion completion(const std::string& level, const std::string& line) {
     auto c = context({});
     Shell shell(c);
     if (!level.empty()) shell.run_line(level);
@@ -670,6 +673,30 @@ TEST_F(CompletionTest, AgentsStepByStepAndTheirParameters) {
             (Words{"interval-origin=", "interval="}));
   EXPECT_EQ(complete("configure", "primitive x Dummy meta target"), Words{"target-role="});
   EXPECT_EQ(complete("configure", "property no-q"), Words{"no-quorum-policy="});
+}
+
+TEST_F(CompletionTest, AfterANameComeItsHelpAndItsValues) {
+  const Completion policy = completion("configure", "property no-quorum-policy=");
+  EXPECT_NE(policy.help.find("Default: stop"), std::string::npos) << policy.help;
+  EXPECT_EQ(std::ranges::count(policy.candidates, "no-quorum-policy=freeze"), 1);
+  EXPECT_EQ(complete("configure", "property no-quorum-policy=fr"), Words{"no-quorum-policy=freeze"});
+  EXPECT_EQ(complete("configure", "primitive x Dummy meta is-managed="),
+            (Words{"is-managed=default", "is-managed=false", "is-managed=true"}));
+  const Completion nic = completion("configure", "primitive x ocf:heartbeat:IPaddr2 params nic=");
+  EXPECT_TRUE(nic.help.starts_with("nic (string")) << nic.help;
+  EXPECT_EQ(nic.candidates, Words{});
+  EXPECT_EQ(completion("configure", "property no-quorum-policy").help, "");
+}
+
+TEST_F(CompletionTest, KindsOfOrdersScoresAndFilters) {
+  run_ok("configure primitive d1 Dummy");
+  run_ok("configure tag all d1");
+  EXPECT_EQ(complete("configure", "order o "), (Words{"Mandatory:", "Optional:", "Serialize:", "d1"}));
+  EXPECT_EQ(complete("configure", "colocation c "), (Words{"-inf:", "inf:"}));
+  EXPECT_EQ(complete("configure", "show ty"), Words{"type:"});
+  EXPECT_EQ(complete("configure", "show type:pri"), Words{"type:primitive"});
+  EXPECT_EQ(complete("configure", "show tag:"), Words{"tag:all"});
+  EXPECT_EQ(complete("configure", "edit related:d"), Words{"related:d1"});
 }
 
 TEST_F(CompletionTest, NonsenseHasNoCandidates) {

@@ -17,6 +17,7 @@
 #include <sstream>
 
 #include "admin/session/host.h"
+#include "base/text.h"
 
 extern char** environ;
 
@@ -83,14 +84,24 @@ void print_candidates(const std::vector<std::string>& candidates) {
 unsigned char complete(EditLine* edit, int) {
   const LineInfo* line = el_line(edit);
   const std::string before(line->buffer, line->cursor);
-  auto candidates = editing_of(edit).shell->complete(before);
+  const auto [candidates, help] = editing_of(edit).shell->complete(before);
+  if (!help.empty() && candidates.size() != 1) {
+    const std::string text = "\n" + help;
+    [[maybe_unused]] const auto written = ::write(STDOUT_FILENO, text.data(), text.size());
+    if (!candidates.empty()) print_candidates(candidates);
+    return CC_REDISPLAY;
+  }
   if (candidates.empty()) return CC_ERROR;
   const auto blank = before.find_last_of(" \t");
   const std::string word = blank == std::string::npos ? before : before.substr(blank + 1);
   const std::string common = common_start(candidates);
   std::string more = common.size() > word.size() ? common.substr(word.size()) : std::string{};
   const bool whole = candidates.size() == 1;
-  if (whole && common.back() != '=' && common.back() != ':' && common.back() != '/') more += ' ';
+  // A word such as "ocf:" goes on, but "Mandatory:" does not.
+  const bool goes_on =
+      common.back() == '=' || common.back() == '/' ||
+      (common.back() == ':' && !is_one_of(common, "Mandatory: Optional: Serialize: inf: -inf:"));
+  if (whole && !goes_on) more += ' ';
   if (!more.empty() && el_insertstr(edit, more.c_str()) == -1) return CC_ERROR;
   if (!more.empty()) return CC_REFRESH;
   print_candidates(candidates);
@@ -247,6 +258,36 @@ Result<std::string> edit_in(const std::string& editor, const std::string& text) 
   return edited;
 }
 
+bool fits_window(std::string_view text) {
+  winsize size{};
+  if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row == 0 || size.ws_col == 0) return true;
+  auto rows = std::ranges::count(text, '\n');
+  for (const auto line : split<std::string_view>(text, "\n")) rows += (std::ssize(line) - 1) / size.ws_col;
+  return rows < size.ws_row;
+}
+
+// False: the text has not been shown.
+bool run_pager(Shell& shell, std::string_view text) {
+  const std::string chosen = shell.options().pager;
+  auto words = split_words(chosen.empty() ? "less" : chosen);
+  if (fits_window(text) || !words || words->empty()) return false;
+  auto variables = shell.context().environment;
+  // A rule of sudo for this one command must not give away a shell.
+  if (variables.contains("SUDO_USER")) variables["LESSSECURE"] = "1";
+  Words environment;
+  for (const auto& [name, value] : variables) environment.push_back(fmt::format("{}={}", name, value));
+  shell.context().console->flush();
+  // Control-C is meant for the pager. It would not be the pager's either if it were ignored here.
+  const auto before = ::signal(SIGINT, [](int) {});
+  const auto end = run_program({.words = *words,
+                                .environment = environment,
+                                .input = std::string(text),
+                                .capture = ProgramCall::Capture::kNothing});
+  ::signal(SIGINT, before);
+  if (!end && !chosen.empty()) shell.warn(end.error().message);
+  return end && (end->code == 0 || end->signal == SIGINT);
+}
+
 }  // namespace
 
 bool Terminal::interactive() const { return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1; }
@@ -258,6 +299,7 @@ void Terminal::attach(Shell& shell) {
     shell.edit_text = [&shell](const std::string& text) { return edit_in(shell.options().editor, text); };
   if (!interactive()) return;
   shell.ask_line = read_answer;
+  shell.show_in_pager = [&shell](std::string_view text) { return run_pager(shell, text); };
   shell.typed = is_typed_at_prompt();
 }
 

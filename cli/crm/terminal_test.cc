@@ -136,6 +136,29 @@ TEST_F(TerminalTest, TabCompletesCommandsAndIds) {
   ASSERT_TRUE(comes("stop"));
 }
 
+TEST_F(TerminalTest, TabAfterANameShowsItsHelp) {
+  ASSERT_TRUE(comes("# "));
+  type("configure property no-quorum-policy=\t");
+  ASSERT_TRUE(comes("Default: stop"));
+  ASSERT_TRUE(comes("no-quorum-policy=freeze"));
+  type("\025configure order o Man\tal\t");
+  ASSERT_TRUE(comes("alpha "));
+}
+
+TEST_F(TerminalTest, ALongDescriptionGoesToThePager) {
+  ASSERT_TRUE(comes("# "));
+  type("options pager 'sed s/^/paged:/'\n");
+  ASSERT_TRUE(comes("# "));
+  type("ra info cluster\n");
+  ASSERT_TRUE(comes("paged:Cluster properties"));
+  ASSERT_TRUE(comes("crm(cib.xml)# "));
+  type("options pager /no/such\n");
+  ASSERT_TRUE(comes("# "));
+  type("ra info cluster\n");
+  ASSERT_TRUE(comes("Could not run /no/such"));
+  ASSERT_TRUE(comes("\nCluster properties"));
+}
+
 TEST_F(TerminalTest, LinesAreEditedAndRemembered) {
   ASSERT_TRUE(comes("# "));
   // Control-A: to the beginning; Control-K: drop the rest; up: the line before.

@@ -82,7 +82,7 @@ constexpr Command kCommands[] = {
              "  colocation chain inf: site ( fs1 fs2 ) drbd:Master\n\n"
              "Sets: a b c in sequence, ( a b ) independently of each other.",
      .run = run_define,
-     .args = {Arg::kNone, Arg::kNone, Arg::kResource},
+     .args = {Arg::kNone, Arg::kScore, Arg::kResource},
      .other_names = "collocation"},
     {.name = "order",
      .usage = "<id> [{Mandatory|Optional|Serialize}:] <first>[:<action>] <then>[:<action>] "
@@ -96,7 +96,7 @@ constexpr Command kCommands[] = {
          "Mandatory: the second needs the first. Optional: the order applies only if both actions are due.\n"
          "Serialize: they never run at the same time. [ a b ]: any one of them is enough.",
      .run = run_define,
-     .args = {Arg::kNone, Arg::kNone, Arg::kResource}},
+     .args = {Arg::kNone, Arg::kOrderKindOrResource, Arg::kResource}},
     {.name = "rsc_ticket",
      .usage = "<id> <ticket>: <rsc>[:<role>] [<rsc>[:<role>]...] [loss-policy=stop|demote|fence|freeze]",
      .brief = "resources that need a ticket",
@@ -217,14 +217,14 @@ constexpr Command kCommands[] = {
              "  show related:WebIP   what names it\n  show 'web*'          by pattern\n"
              "  show type:primitive and tag:web\n  show 'obscure:passw*'  with those values hidden",
      .run = run_show,
-     .args = {Arg::kObject}},
+     .args = {Arg::kFilter}},
     {.name = "edit",
      .usage = "[xml] [<id>...]",
      .brief = "change objects in an editor",
      .help = "Opens the objects (all without an id) in $EDITOR; what is saved replaces them, what is taken "
              "out is deleted.",
      .run = run_edit,
-     .args = {Arg::kObject}},
+     .args = {Arg::kFilter}},
     {.name = "filter",
      .usage = "<command> [xml] [<id>... | changed]",
      .brief = "change objects by a program",
@@ -232,7 +232,7 @@ constexpr Command kCommands[] = {
          "Like edit, but a command of /bin/sh reads the objects, one a line, and prints what they become.\n\n"
          "  filter \"sed s/eth0/bond0/\" type:primitive",
      .run = run_filter,
-     .args = {Arg::kNone, Arg::kObject},
+     .args = {Arg::kNone, Arg::kFilter},
      .minor = true},
     {.name = "default-timeouts",
      .usage = "<primitive>...",

@@ -27,7 +27,7 @@ bool parse_bool(const std::string& text, bool& value) {
 constexpr Option kOptions[] = {
     {"editor", "program for `edit`", [](Options& o) { return o.editor; },
      [](Options& o, const std::string& v) { return o.editor = v, true; }},
-    {"pager", "program that shows long output", [](Options& o) { return o.pager; },
+    {"pager", "program that shows a long `ra info`", [](Options& o) { return o.pager; },
      [](Options& o, const std::string& v) { return o.pager = v, true; }},
     {"output", "color, color-always or plain",
      [](Options& o) {
@@ -121,7 +121,7 @@ constexpr Command kCommands[] = {
     {.name = "editor", .usage = "<program>", .brief = "program for `edit`", .help = "", .run = run_set},
     {.name = "pager",
      .usage = "<program>",
-     .brief = "program that shows long output",
+     .brief = "program that shows a long `ra info`",
      .help = "",
      .run = run_set},
     {.name = "output",
@@ -182,7 +182,6 @@ bool set_option(Shell& shell, std::string name, const std::string& value) {
   name = option_name(std::move(name));
   for (const auto& option : kOptions) {
     if (option.name != name) continue;
-    if (name == "pager") shell.warn("paging is not offered: pipe the output to the pager");
     return option.set(shell.options(), value) ||
            shell.error(fmt::format("the value {} is not offered for {}: use {}", value, name, option.brief));
   }

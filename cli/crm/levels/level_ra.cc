@@ -109,7 +109,7 @@ std::optional<Agent> options_of_daemon(std::string_view name) {
 bool run_info(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 3) return shell.usage(call);
   if (const auto options = call.args.size() == 1 ? options_of_daemon(call.args[0]) : std::nullopt) {
-    shell.out(format_agent_info(*options));
+    shell.page(format_agent_info(*options));
     return true;
   }
   auto session = shell.session();
@@ -123,7 +123,7 @@ bool run_info(Shell& shell, const Invocation& call) {
   if (!name) return shell.error(name.error());
   const auto& agent = shell.agent(name->agent_class, name->provider, name->type);
   if (!agent) return shell.error(agent.error());
-  shell.out(format_agent_info(*agent));
+  shell.page(format_agent_info(*agent));
   return true;
 }
 
