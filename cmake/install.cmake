@@ -113,7 +113,7 @@ endforeach()
 # systole: a cluster node.
 foreach(program ${all_programs})
   set(components systole)
-  if(program MATCHES "^(agent_(IPaddr2|LVSRealServer)|systole|systole-(bundle|execd|remote|unit))$")
+  if(program MATCHES "^(agent_(IPaddr2|LVSRealServer|Process)|systole|systole-(bundle|check|execd|remote|unit))$")
     list(APPEND components remote)
   endif()
   foreach(component ${components})

@@ -5,7 +5,6 @@
 #include "controller/messages.pb.h"
 #include "controller/records/digest.h"
 #include "controller/records/properties.h"
-#include "lrmd/address_agent.h"
 
 namespace systole::controller {
 namespace {
@@ -177,8 +176,7 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.exec_ms = to_ms(result.exec_time);
   r.queue_ms = to_ms(result.queue_time);
   r.shutdown_lock = action.shutdown_lock();
-  if (result.output.starts_with(lrmd::kObstaclePrefix) && !waits_for_administrator(action))
-    r.obstacle = result.output.substr(lrmd::kObstaclePrefix.size());
+  if (!waits_for_administrator(action)) r.obstacle = result.obstacle;
   return r;
 }
 

@@ -73,8 +73,11 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   });
   passing_failures_.emplace(as_root_, log_.named("lrmd"), paths_, failures_of(node));
   node.on_operation([this](const controller::Recorded& op) {
-    if (op.node == node_->name() && controller::counts_as(op, false, false))
+    if (op.node != node_->name()) return;
+    if (controller::counts_as(op, false, false))
       passing_failures_->on_failure({op.resource, op.task, Milliseconds(op.interval_ms)}, op.obstacle);
+    else if (op.task == "stop")
+      passing_failures_->on_stopped(op.resource);
   });
   secrets_.emplace(as_root_, log_.named("secrets"), node,
                    controller::secrets::Store::Place{paths_, node.config().totem.cluster_name,

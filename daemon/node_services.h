@@ -17,7 +17,7 @@
 #include "daemon/director_reader.h"
 #include "daemon/host_health.h"
 #include "ipc/peer.h"
-#include "lrmd/passing_failures.h"
+#include "lrmd/watch/passing_failures.h"
 
 namespace systole::daemon {
 

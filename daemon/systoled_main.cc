@@ -337,6 +337,7 @@ void Daemon::start_node() {
   });
   node_->executor().inherit([this] { return agent_environment_.current(); });
   node_->executor().watch_helper([this] { return processes_->is_silent(); });
+  node_->executor().watch_daemons(*helper_);
   node_->fencer().inherit([this] { return agent_environment_.current(); });
   services_->observe(*node_, [this] { return agent_environment_.current(); });
   service_ = std::make_unique<controller::Service>(

@@ -9,14 +9,16 @@
 #include "base/mutation.h"
 #include "base/ocf.h"
 #include "base/text.h"
-#include "lrmd/address_agent.h"
 #include "lrmd/agent_log.h"
 #include "lrmd/agents.h"
+#include "lrmd/health_check.h"
 #include "lrmd/invocation.h"
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
 #include "lrmd/systemd/unit_files.h"
-#include "lrmd/watch.h"
+#include "lrmd/watch/crash_watch.h"
+#include "lrmd/watch/watch.h"
+#include "lrmd/watch/watching_agents.h"
 
 namespace systole::lrmd {
 namespace {
@@ -25,6 +27,8 @@ namespace {
 constexpr Duration kStoodStill = Milliseconds(100);
 // What has not ended so long after SIGKILL cannot be killed (as the process helper has it).
 constexpr Duration kUnkillable = Seconds(5);
+// A health check gets this long even if the agent has used up the operation's time.
+constexpr Duration kLeastForCheck = Seconds(1);
 
 // One operation, from execute() to its only report, or, recurring, to its cancellation.
 struct Job {
@@ -44,9 +48,14 @@ struct Job {
   WallTime changed_at{};
   bool alarmed = false;          // Its next run is due to a watch.
   bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
-  bool of_address = false;       // Our address agent performs it.
+  Watch* own_watch = nullptr;    // Set if one of watching_agents.h performs it.
   std::string subject;           // What that agent offered to watch when it last ran.
   AgentLog output;
+  std::optional<HealthCheck> check;
+
+  // Whether the agent has done the operation, and what runs now belongs to its health check.
+  bool is_checking() const { return check && check->step() != HealthCheck::Step::kAgent; }
+  const Operation& call() const { return is_checking() ? check->monitor() : op; }
 
   bool has_failed() const {
     return reported &&
@@ -78,11 +87,16 @@ struct Executor::State {
         metadata(p, paths, node),
         units(p, log, unit_program(paths), {"has ended", "only monitors notice failed units"}),
         addresses(p, log, address_program(paths), {"was deleted", "only monitors notice deleted addresses"}),
+        programs(p, log, process_program(paths), {"has ended", "only monitors notice programs that end"}),
+        daemons(p, log),
         agents(p, log, paths) {}
 
   void enqueue(const std::string& name, const JobPtr& job);
   void start_next(const std::string& name);
   void begin(const std::string& name, Resource& resource, const JobPtr& job);
+  bool run_agent(const std::string& name, const JobPtr& job);
+  Watch* watch_of(const std::string& program);
+  void go_on_checking(const std::string& name);
   void limit(const std::string& name, Duration time, bool last);
   void kill(const std::string& name);
   void stuck(const std::string& name);
@@ -92,8 +106,9 @@ struct Executor::State {
   void finish(const std::string& name, std::optional<OpResult> result);
   void deliver(const JobPtr& job, OpResult result);
   void schedule_again(const std::string& name, const JobPtr& job);
-  void watch(const std::string& name, const JobPtr& job, Watch& by, const std::string& subject,
-             std::string news);
+  void watch(const std::string& name, const JobPtr& job);
+  void unwatch(const JobPtr& job);
+  void monitor_now(const std::string& name, const JobPtr& job, const std::string& news);
   void drop(const JobPtr& job);
   void hurry(const std::string& name);
   static bool changes(const JobPtr& job) { return !job->recurring && job->op.task != "monitor"; }
@@ -108,7 +123,8 @@ struct Executor::State {
   Paths paths;
   std::string node;
   MetadataCache metadata;
-  Watch units, addresses;
+  Watch units, addresses, programs;
+  CrashWatch daemons;
   SecretProcesses agents;
   std::function<Environment()> inherited = [] { return Environment(); };
   std::function<bool()> silent = [] { return false; };
@@ -138,6 +154,8 @@ bool Executor::is_silent() const { return state_->silent(); }
 
 void Executor::watch_helper(std::function<bool()> silent) { state_->silent = std::move(silent); }
 
+void Executor::watch_daemons(AdoptedProcesses& adopted) { state_->daemons.use(adopted); }
+
 int Executor::execute(Operation operation, Report report) {
   State& s = *state_;
   auto job = std::make_shared<Job>();
@@ -147,7 +165,11 @@ int Executor::execute(Operation operation, Report report) {
   job->op.agent = resolve_class(job->op.agent, s.paths, *s.ports.files);
   job->report = std::move(report);
   const std::string name = job->op.resource;
+  job->check = HealthCheck::of(job->op, s.log.about(s.node, name));
   Resource& resource = s.resources[name];
+  // A stop never waits for a health check.
+  if (job->op.task == "stop" && resource.active && resource.active->is_checking() && resource.process != 0)
+    s.kill(name);
   if (job->recurring) {
     JobPtr& slot = resource.recurring[{job->op.task, job->op.interval.count()}];
     if (slot) s.drop(slot);
@@ -177,7 +199,8 @@ void Executor::cancel(const std::string& resource, const std::string& task, Mill
       found = true;
       s.drop(job->second);
       // It may hang as the last run did, and the recovery would wait for its timeout.
-      if (r->second.active == job->second && job->second->follows_failure && r->second.process != 0)
+      if (r->second.active == job->second && r->second.process != 0 &&
+          (job->second->follows_failure || job->second->is_checking()))
         s.kill(resource);
       std::erase(r->second.queue, job->second);
       std::erase(r->second.delayed, job->second);
@@ -266,8 +289,7 @@ std::vector<std::string> Executor::types(const std::string& agent_class, const s
 void Executor::State::drop(const JobPtr& job) {
   job->cancelled = true;
   job->report = nullptr;
-  units.remove(job->call_id);
-  addresses.remove(job->call_id);
+  unwatch(job);
   ports.timers->cancel(job->timer);
   job->timer = 0;
 }
@@ -321,25 +343,64 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   job->run_at = ports.clock->wall();
   job->follows_failure =
       std::ranges::any_of(resource.recurring, [](const auto& each) { return each.second->has_failed(); });
+  if (job->check) job->check->begin_run();
+  if (run_agent(name, job) && job->op.timeout > Milliseconds::zero()) limit(name, job->op.timeout, false);
+}
+
+// False: it cannot be run, and the job ends on a later turn.
+bool Executor::State::run_agent(const std::string& name, const JobPtr& job) {
   const auto program = find_agent(job->op.agent, paths, *ports.files);
-  if (!program) return fail_to_begin(name, job, program.error());
-  auto spec = invocation(job->op, *program, paths, node, inherited());
-  if (!spec) return fail_to_begin(name, job, spec.error());
-  job->of_address = program->ends_with(kAddressAgent);
-  if (job->of_address) spec->environment.emplace_back(kWatchVariable, "1");
+  auto spec = program.and_then(
+      [&](const std::string& found) { return invocation(job->call(), found, paths, node, inherited()); });
+  if (!spec) {
+    fail_to_begin(name, job, spec.error());
+    return false;
+  }
+  job->own_watch = watch_of(*program);
+  if (job->own_watch != nullptr) spec->environment.emplace_back(kWatchVariable, "1");
   // The DC waits for its first result, and limits itself how many it asks for at once.
   spec->urgent = std::exchange(job->alarmed, false) || !job->reported;
   // A mount that hangs in the kernel can still succeed after SIGKILL, and after a stop that found nothing. A
   // stop that hangs is told at once: its node is to be fenced.
   spec->until_gone = brings_up(job);
-  if (!job->recurring) log.debug("executing {} of {} ({})", job->op.task, name, to_string(job->op.agent));
-  resource.process = agents.start_operation(
-      name, job->op.task, std::move(*spec),
+  if (!job->recurring) log.debug("executing {} of {} ({})", job->call().task, name, to_string(job->op.agent));
+  resources[name].process = agents.start_operation(
+      name, job->call().task, std::move(*spec),
       [this, guard = alive.watch(), name, job](const ProcessResult& process) {
         if (!guard || (mutation("timeout-without-kill") && resources[name].active != job)) return;
         ended(name, process);
       });
-  if (job->op.timeout > Milliseconds::zero()) limit(name, job->op.timeout, false);
+  return true;
+}
+
+Watch* Executor::State::watch_of(const std::string& program) {
+  if (program.ends_with(kAddressAgent)) return &addresses;
+  return program.ends_with(kProcessAgent) ? &programs : nullptr;
+}
+
+// Runs the next step of the active job's health check, or ends the job.
+void Executor::State::go_on_checking(const std::string& name) {
+  Resource& resource = resources[name];
+  const JobPtr job = resource.active;
+  HealthCheck& check = *job->check;
+  const Duration left = job->started + job->op.timeout - ports.clock->now();
+  const bool stop_waits =
+      std::ranges::any_of(resource.queue, [](const JobPtr& next) { return next->op.task == "stop"; });
+  if (job->cancelled || (stop_waits && job->recurring)) return finish(name, std::nullopt);
+  if (stop_waits) check.on_stop();
+  if (left <= Duration::zero() && job->op.timeout > Milliseconds::zero()) check.on_timeout();
+  if (check.step() == HealthCheck::Step::kDone) return finish(name, check.result());
+  resource.timed_out = false;
+  resource.process = 0;
+  if (check.step() == HealthCheck::Step::kCheck) {
+    resource.process = agents.start_device(name, check.invocation(paths, left),
+                                           [this, guard = alive.watch(), name](const ProcessResult& process) {
+                                             if (guard) ended(name, process);
+                                           });
+  } else if (!run_agent(name, job)) {
+    return;
+  }
+  if (job->op.timeout > Milliseconds::zero()) limit(name, std::max(left, kLeastForCheck), false);
 }
 
 // Kills the resource's agent after this time. Time in which nothing ran, as when a virtual machine is
@@ -405,7 +466,10 @@ void Executor::State::limit_wait(const std::string& name, const JobPtr& job) {
 
 void Executor::State::fail_to_begin(const std::string& name, const JobPtr& job, const Error& error) {
   ports.timers->post([this, guard = alive.watch(), name, job, result = not_executed(error)] {
-    if (guard) finish(name, result);
+    if (!guard) return;
+    if (!job->is_checking()) return finish(name, result);
+    job->check->on_agent(result);  // The start has run, although this monitor cannot.
+    go_on_checking(name);
   });
 }
 
@@ -414,13 +478,18 @@ void Executor::State::ended(const std::string& name, ProcessResult process) {
   const JobPtr job = resource.active;
   ports.timers->cancel(resource.timeout);
   resource.timeout = 0;
-  if (job->of_address) job->subject = trimmed(std::exchange(process.output, {}));
   // Nothing is known of the resource then: it is asked again.
   if (job->recurring && resource.timed_out && process.waited > process.ran) {
     log.warning("Retrying {} of {}: this node is overloaded, and the agent waited {} ms to begin",
                 job->op.task, name, to_ms(process.waited));
     return finish(name, std::nullopt);
   }
+  if (job->check && job->check->step() == HealthCheck::Step::kCheck) {
+    if (!job->cancelled) job->check->on_check(process);
+    return go_on_checking(name);
+  }
+  if (job->own_watch != nullptr) job->subject = trimmed(std::exchange(process.output, {}));
+  if (!job->recurring) daemons.note_task(name, job->call().task, job->started);
   constexpr Seconds kMetadataWait{1};
   conclude(name, process, ports.clock->now() + kMetadataWait);
 }
@@ -447,16 +516,17 @@ void Executor::State::conclude(const std::string& name, const ProcessResult& pro
   }
   ports.timers->cancel(std::exchange(resource.timeout, 0));  // Set again if it was cancelled while it waited.
   OpResult result;
-  judge(job->op, process, resource.timed_out, result);
+  judge(job->call(), process, resource.timed_out, result);
   if (const int rc = result.rc; quotes) {  // A Heartbeat script's status is in its words.
-    judge(job->op, masked, resource.timed_out, result);
+    judge(job->call(), masked, resource.timed_out, result);
     result.rc = rc;
   }
   result.queue_time = process.waited;
-  if (!job->cancelled) job->output.record(log, job->op, masked, result, ports.clock->now());
-  if (!job->subject.empty() && result.status == OpStatus::kDone && result.rc != ocf::kOk)
-    result.output = std::string(kObstaclePrefix) + job->subject;
-  finish(name, std::move(result));
+  if (!job->cancelled) job->output.record(log, job->call(), masked, result, ports.clock->now());
+  if (result.status == OpStatus::kDone && result.rc != ocf::kOk) result.obstacle = job->subject;
+  if (!job->check) return finish(name, std::move(result));
+  job->check->on_agent(std::move(result));
+  go_on_checking(name);
 }
 
 // Without a result where there is nothing to report.
@@ -497,31 +567,51 @@ void Executor::State::deliver(const JobPtr& job, OpResult result) {
 }
 
 void Executor::State::schedule_again(const std::string& name, const JobPtr& job) {
-  job->timer = ports.timers->after(job->op.interval, [this, name, job] {
+  const bool runs = finds_running({.rc = job->last_rc, .status = job->last_status});
+  job->alarmed = job->alarmed && runs;
+  job->timer = ports.timers->after(job->alarmed ? Milliseconds::zero() : job->op.interval, [this, name, job] {
     job->timer = 0;
     enqueue(name, job);
   });
+  const bool switched_off = std::ranges::any_of(
+      job->op.meta, [](const auto& each) { return monitor_option_in(each.first) == kMonitorOnCrash; });
+  if (switched_off || !runs) return unwatch(job);
+  watch(name, job);
+}
+
+// While a monitor succeeds, the end of what it monitors brings the next run forward.
+void Executor::State::watch(const std::string& name, const JobPtr& job) {
+  const auto with_news = [&](std::string news) {
+    return [this, name, job, news = std::move(news)] { monitor_now(name, job, news); };
+  };
   if (job->op.agent.agent_class == "systemd") {
     const std::string unit = unit_name(job->op.agent.type);
-    watch(name, job, units, unit, fmt::format("systemd reports that {} is no longer active", unit));
-  } else if (job->of_address) {
-    watch(name, job, addresses, job->subject, "The kernel reports that an address was deleted");
+    units.add(job->call_id, unit,
+              with_news(fmt::format("systemd reports that {} is no longer active", unit)));
+  } else if (job->own_watch == nullptr) {
+    daemons.add(name, job->call_id, std::bind_front(&State::monitor_now, this, name, job));
+  } else if (job->subject.empty()) {
+    unwatch(job);
+  } else {
+    job->own_watch->add(
+        job->call_id, job->subject,
+        with_news(job->own_watch == &addresses ? "The kernel reports that an address was deleted"
+                                               : "The kernel reports that a program has ended"));
   }
 }
 
-// While a monitor succeeds, the end of its subject brings the next run forward.
-void Executor::State::watch(const std::string& name, const JobPtr& job, Watch& by, const std::string& subject,
-                            std::string news) {
-  if (job->last_status != OpStatus::kDone || job->last_rc != ocf::kOk || subject.empty())
-    return by.remove(job->call_id);
-  by.add(job->call_id, subject, [this, name, job, news = std::move(news)] {
-    // A run that is queued or under way sees it, or else renews the watch.
-    if (job->timer == 0) return;
-    log.info("{}; checking {} now", news, name);
-    ports.timers->cancel(std::exchange(job->timer, 0));
-    job->alarmed = true;
-    enqueue(name, job);
-  });
+void Executor::State::unwatch(const JobPtr& job) {
+  for (Watch* each : {&units, &addresses, &programs}) each->remove(job->call_id);
+  daemons.remove(job->op.resource, job->call_id);
+}
+
+void Executor::State::monitor_now(const std::string& name, const JobPtr& job, const std::string& news) {
+  log.info("{}; checking {} now", news, name);
+  job->alarmed = true;
+  // A run that is queued sees it. One that is under way may not, and so it is repeated at once.
+  if (job->timer == 0) return;
+  ports.timers->cancel(std::exchange(job->timer, 0));
+  enqueue(name, job);
 }
 
 }  // namespace systole::lrmd

@@ -9,8 +9,11 @@
 // Repeated runs of recurring operations wait while too many processes begin on this node, so that they do not
 // all begin at once; one that ran out of time by that is tried again, unreported. All else begins at once.
 //
-// A monitor of a systemd unit also runs as soon as systemd signals that the unit is no longer active.
-// Likewise, a monitor of our address agent runs as soon as the address is deleted (address_agent.h).
+// A recurring monitor also runs as soon as its resource seems to have ended: when systemd signals that a unit
+// is no longer active, when the address or the program of one of our agents is gone (watching_agents.h), or
+// when a daemon crashes that another agent has left running (crash_watch.h).
+//
+// A start and a recurring monitor include the resource's health check, if it has one (health_check.h).
 //
 // Sources: OCF Resource Agent API 1.1; LSB core, "Init script actions".
 #pragma once
@@ -28,6 +31,8 @@
 #include "lrmd/environment.h"
 
 namespace systole::lrmd {
+
+class AdoptedProcesses;
 
 struct AgentId {
   std::string agent_class, provider, type;  // "ocf", "heartbeat", "IPaddr2"; provider empty for other classes
@@ -78,7 +83,15 @@ struct OpResult {
   Duration starved{};  // See ProcessResult.
   std::string transition_key;
   bool executed = true;  // False: the agent could not be run, so the result says nothing about the resource.
+  std::string obstacle = {};  // The cause of a failure, if that can pass: see passing_failures.h.
 };
+
+// Whether an agent has answered that its resource runs, in whichever role.
+inline bool finds_running(const OpResult& result) {
+  return result.status == OpStatus::kDone &&
+         (result.rc == ocf::kOk || result.rc == ocf::kRunningPromoted || result.rc == ocf::kDegraded ||
+          result.rc == ocf::kDegradedPromoted);
+}
 
 class Executor {
  public:
@@ -92,6 +105,8 @@ class Executor {
   // `silent` returns, which is WatchedProcesses::is_silent() in a daemon. Default: false.
   bool is_silent() const;
   void watch_helper(std::function<bool()> silent);
+  // Without this, only regular monitors notice the crash of an agent's daemon. It outlives the executor.
+  void watch_daemons(AdoptedProcesses& adopted);
 
   // `report` is called on the main loop: once, or for a recurring operation at its first result and at every
   // change. A second recurring operation with the same (resource, task, interval) replaces the first.

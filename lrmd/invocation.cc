@@ -1,5 +1,6 @@
 #include "lrmd/invocation.h"
 
+#include "base/monitor_options.h"
 #include "lrmd/secrets/secret.h"
 #include "lrmd/systemd/unit_files.h"
 
@@ -51,6 +52,8 @@ Result<void> add_meta(const Operation& operation, Environment& e) {
   const bool stops = operation.task == "stop" || operation.task == "demote";
   std::size_t used = 0;
   for (const auto& [name, value] : operation.meta) {
+    // The service would inherit the password of its health check.
+    if (!monitor_option_in(name).empty()) continue;
     std::string variable = "OCF_RESKEY_" + name;
     // CRM_meta_notify-start-resource cannot be read by a shell.
     std::replace(variable.begin(), variable.end(), '-', '_');

@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <cerrno>
+#include <csignal>
 
 #include "lrmd/execd/helper_codec.h"
 
@@ -78,6 +79,21 @@ Processes::Id RemoteProcesses::start(ProcessSpec spec, std::function<void(Proces
 
 void RemoteProcesses::kill(Id id, int signal) {
   if (state_->running.count(id) != 0) state_->send(encode(KillRequest{id, signal}));
+}
+
+Processes::Id RemoteProcesses::watch(std::vector<Period> periods,
+                                     std::function<void(const ProcessResult&)> crashed) {
+  const Id id = state_->next++;
+  state_->running.emplace(id, [crashed = std::move(crashed)](const ProcessResult& result) {
+    // Otherwise it is the helper that is gone.
+    if (result.end != ProcessResult::End::kFailedToStart) crashed(result);
+  });
+  state_->send(encode(WatchRequest{id, std::move(periods)}));
+  return id;
+}
+
+void RemoteProcesses::unwatch(Id id) {
+  if (state_->running.erase(id) != 0) state_->send(encode(KillRequest{id, SIGKILL}));
 }
 
 void RemoteProcesses::ping(std::function<void()> answered) {

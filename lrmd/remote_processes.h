@@ -5,11 +5,12 @@
 #include <memory>
 
 #include "base/os/asio_runtime.h"
+#include "lrmd/adopted_processes.h"
 #include "lrmd/process_helper.h"
 
 namespace systole::lrmd {
 
-class RemoteProcesses : public Processes {
+class RemoteProcesses : public Processes, public AdoptedProcesses {
  public:
   // Takes the socket over. `lost` is called once when the helper is gone: everything that ran has been
   // reported as kFailedToStart by then, and whatever is started later is so too. The node cannot keep its
@@ -19,6 +20,8 @@ class RemoteProcesses : public Processes {
 
   Id start(ProcessSpec spec, std::function<void(ProcessResult)> done) override;
   void kill(Id id, int signal) override;
+  Id watch(std::vector<Period> periods, std::function<void(const ProcessResult&)> crashed) override;
+  void unwatch(Id id) override;
   // Calls `answered` when the helper has answered, or is found to be gone.
   void ping(std::function<void()> answered);
 

@@ -2,6 +2,7 @@
 
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
+#include "admin/checks/health_checks.h"
 #include "admin/checks/remote_nodes.h"
 #include "admin/checks/validation.h"
 #include "admin/edit/agent_state.h"
@@ -28,6 +29,8 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   Notes notes = judge(workspace, &live, changed, scrutiny.deep);
   if (gravest(notes) == Note::Severity::kRefusal) return notes;
   if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
+  if (!scrutiny.force) append(notes, try_health_checks(workspace, live, changed));
+  append(notes, ignored_health_checks(live, changed));
   drop_blind_predictions(workspace, live, notes);
   append(notes, try_new_remote_nodes(workspace, live, changed));
   append(notes, new_port_collisions(live, changed, local_time(workspace.context().now())));

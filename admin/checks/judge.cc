@@ -1,6 +1,7 @@
 #include "admin/checks/judge.h"
 
 #include "admin/checks/addresses.h"
+#include "admin/checks/health_checks.h"
 #include "admin/checks/metadata.h"
 #include "admin/checks/rule_dates.h"
 #include "admin/checks/shared_sets.h"
@@ -153,6 +154,7 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
 
   append(notes, shared_set_changes(old, after));
   append(notes, redivided_addresses(old, after));
+  append(notes, new_notes(&old, after, health_check_mistakes));
   if (deep) {
     append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
     append(notes, new_notes(&old, after, false_fence_devices));

@@ -16,7 +16,7 @@
 #include "agents/ipaddr/packet.h"
 #include "base/os/fd.h"
 #include "base/text.h"
-#include "lrmd/address_agent.h"
+#include "lrmd/watch/watching_agents.h"
 
 namespace systole::agents {
 namespace {

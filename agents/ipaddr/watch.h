@@ -1,5 +1,5 @@
 // "IPaddr2 watch": the one process that waits, for the daemon, until an address is deleted or can be started
-// again. lrmd/address_agent.h says how the two work together.
+// again. lrmd/watch/watching_agents.h says how the two work together.
 #pragma once
 
 #include <span>

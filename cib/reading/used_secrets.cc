@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "base/monitor_options.h"
 #include "cib/document/configuration_index.h"
 
 namespace systole::cib {
@@ -23,6 +24,9 @@ std::vector<UsedSecret> used_secrets(const Document& document, std::string_view 
         secrets.push_back({resource.attribute("id").value(), std::string(pair.name),
                            index.agent_part(resource, "class") == "stonith"});
       }
+      for (const ConfigurationIndex::Pair& pair : index.pairs(owner, "meta_attributes"))
+        if (pair.name == kHealthCheckPassword && seen.insert(pair.name).second && pair.value == reference)
+          secrets.push_back({resource.attribute("id").value(), std::string(pair.name), false});
     }
   }
   return secrets;

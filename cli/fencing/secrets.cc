@@ -3,6 +3,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/secret_transport.h"
+#include "base/monitor_options.h"
 #include "cli/tool/output.h"
 #include "cli/tool/values.h"
 #include "lrmd/secrets/secret.h"
@@ -36,6 +37,10 @@ Result<void> check_runs_on_members(Session& session, const std::string& primitiv
   return {};
 }
 
+const char* set_element_of(const SecretName& name) {
+  return name.parameter == kHealthCheckPassword ? "meta_attributes" : "instance_attributes";
+}
+
 }  // namespace
 
 Secrets::Secrets(const Paths& paths, Session& session, Warn warn, bool use_cib)
@@ -50,7 +55,7 @@ Result<std::optional<std::string>> Secrets::configured(const SecretName& name) {
   const pugi::xml_node resource = find_resource(*document, name.resource);
   if (std::string_view(resource.name()) != "primitive" || resource.attribute("id").value() != name.resource)
     return fail(Errc::kNotFound, "There is no primitive {}", name.resource);
-  const auto pairs = crm::own_pairs({resource, "instance_attributes", name.parameter});
+  const auto pairs = crm::own_pairs({resource, set_element_of(name), name.parameter});
   if (pairs.size() > 1) {
     return fail(Errc::kInvalidArgument, "Parameter {} of {} is set {} times, but a secret has only one value",
                 name.parameter, name.resource, pairs.size());
@@ -71,7 +76,10 @@ Result<void> Secrets::configure(const SecretName& name, const std::optional<std:
   if (!use_cib_) return {};
   return session_.document().and_then([&](cib::Document document) {
     return ValueChange{session_, local_time(host_now()), warn_}
-        .make(std::move(document), {{.owner = name.resource, .name = name.parameter, .value = value}})
+        .make(std::move(document), {{.owner = name.resource,
+                                     .element = set_element_of(name),
+                                     .name = name.parameter,
+                                     .value = value}})
         .map([](const auto&) {});
   });
 }

@@ -71,6 +71,8 @@ class RequestRules {
         return directors(request.director());
       case ipc::Request::kHostHealth:
         return reads_past("see the health of other hosts");
+      case ipc::Request::kHealthCheck:
+        return tries_check(request.health_check().resource());
       default:
         return unclassified();
     }
@@ -109,6 +111,12 @@ class RequestRules {
     }
     return need(rights_.of(document_.section("status")).read, "see the directors",
                 "read access to the status section");
+  }
+
+  Result<void> tries_check(const std::string& id) const {
+    const pugi::xml_node resource = configured_resource(document_, id);
+    return need(resource && rights_.may_write_all(resource), "try a health check of " + id,
+                "write access to it");
   }
 
   Result<void> administers(std::string_view action) const {

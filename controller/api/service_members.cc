@@ -66,6 +66,7 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     return request.director().except_node() == node.name() ? respond({})
                                                            : host.directors(request.director(), respond);
   if (request.has_test_alert() && host.test_alert) return host.test_alert(request.test_alert(), respond);
+  if (request.has_health_check()) return run_health_check(request.health_check(), respond);
   if (request.has_host_health() && host.host_health) return host.host_health(respond);
   if (request.control().kind() == ipc::ControlRequest::CHECK_REMOTE_KEYS ||
       request.control().kind() == ipc::ControlRequest::RENEW_CONNECTIONS)

@@ -5,6 +5,7 @@
 #include "controller/actions.h"
 #include "controller/local/tasks.h"
 #include "controller/records/configured.h"
+#include "lrmd/health_check.h"
 
 namespace systole::controller {
 namespace {
@@ -482,7 +483,10 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed, std:
     log.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
   }
   if (effects_.finished) effects_.finished(op);
-  if (!failure) failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
+  // A start that has failed by its health check bans the node in any case, because that makes the pause
+  // before the next try. PassingFailures ends the ban.
+  const bool bans = action.start_failure_is_fatal() || op.obstacle == lrmd::kFailedCheck;
+  if (!failure) failure = counts_as(op, bans, action.stop_failure_is_fatal());
   results_.send({std::move(op), std::move(failure), std::move(needs_rules)});
 }
 

@@ -68,7 +68,7 @@ struct Recorded {
   bool stays_promoted = false;   // It is a successful reload of a promoted resource.
   std::string interrupted = {};  // The action that a crash has interrupted, if this failure stands for it.
   bool degraded = false;         // `rc` is the healthy counterpart of what the agent returned.
-  std::string obstacle = {};     // The cause of this failure, if that can pass: lrmd/passing_failures.h.
+  std::string obstacle = {};     // The cause of this failure, if that can pass: see lrmd/watch/.
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };

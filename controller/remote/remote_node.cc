@@ -153,6 +153,7 @@ void RemoteNode::become(const std::string& name) {
   runner_.reset();
   executor_ = std::make_unique<lrmd::Executor>(parts_.ports, parts_.log.named("lrmd"), parts_.paths, name_);
   if (parts_.environment) executor_->inherit(parts_.environment);
+  if (parts_.adopted != nullptr) executor_->watch_daemons(*parts_.adopted);
   Runner::Effects effects;
   effects.record = [this](const std::vector<HistoryUpdate>& results,
                           std::function<void(const Result<void>&)> done) {

@@ -36,6 +36,7 @@ class RemoteNode {
     // These observe, and may be empty.
     std::function<void(const Recorded&)> finished = {};
     std::function<void(const std::string& resource)> failures_erased = {};
+    lrmd::AdoptedProcesses* adopted = nullptr;  // For Executor::watch_daemons().
   };
   enum class Size : std::uint8_t { kSmall, kAny };  // Of an answer.
 

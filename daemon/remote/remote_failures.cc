@@ -16,10 +16,14 @@ RemoteFailures::RemoteFailures(Ports ports, Logger log, const Paths& paths, cont
                       std::set<std::string> all;
                       for (const auto& [counter, count] : counts_) all.insert(counter.resource);
                       return all;
-                    }}) {}
+                    },
+                .longest_pause = lrmd::PassingFailures::kSteadyMost}) {}
 
 void RemoteFailures::on_operation(const controller::Recorded& op) {
-  if (!controller::counts_as(op, false, false)) return;
+  if (!controller::counts_as(op, false, false)) {
+    if (op.task == "stop") passing_.on_stopped(op.resource);
+    return;
+  }
   const Counter counter{op.resource, op.task, Milliseconds(op.interval_ms)};
   passing_.on_failure(counter, op.obstacle);
   ++counts_[counter];

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "controller/remote/remote_node.h"
-#include "lrmd/passing_failures.h"
+#include "lrmd/watch/passing_failures.h"
 
 namespace systole::daemon {
 

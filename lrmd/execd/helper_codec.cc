@@ -5,7 +5,7 @@
 namespace systole::lrmd {
 namespace {
 
-enum : std::uint8_t { kStart = 1, kKill = 2, kEnd = 3, kPing = 4 };
+enum : std::uint8_t { kStart = 1, kKill = 2, kEnd = 3, kPing = 4, kWatch = 5 };
 constexpr std::size_t kMaxItems = 65536;
 
 Bytes framed(Bytes body) {
@@ -44,6 +44,21 @@ StartRequest read_start(Reader& r) {
   return start;
 }
 
+Bytes watch_body(const WatchRequest& watch) {
+  Writer w;
+  w.u8(kWatch).u64(watch.id).u32(static_cast<std::uint32_t>(watch.periods.size()));
+  for (const auto& [from, to] : watch.periods)
+    w.i64(from.time_since_epoch().count()).i64(to.time_since_epoch().count());
+  return w.take();
+}
+
+WatchRequest read_watch(Reader& r) {
+  WatchRequest watch{r.u64(), {}};
+  for (std::size_t n = r.count32(kMaxItems); n > 0 && r.ok(); --n)
+    watch.periods.push_back({Time(Duration(r.i64())), Time(Duration(r.i64()))});
+  return watch;
+}
+
 }  // namespace
 
 bool fits(const ProcessSpec& spec) {
@@ -58,6 +73,7 @@ Bytes encode(const HelperRequest& request) {
   if (const auto* start = std::get_if<StartRequest>(&request)) return framed(start_body(*start));
   if (const auto* ping = std::get_if<PingRequest>(&request))
     return framed(Writer().u8(kPing).u64(ping->id).take());
+  if (const auto* watch = std::get_if<WatchRequest>(&request)) return framed(watch_body(*watch));
   const auto& kill = std::get<KillRequest>(request);
   return framed(Writer().u8(kKill).u64(kill.id).u32(static_cast<std::uint32_t>(kill.signal)).take());
 }
@@ -85,6 +101,8 @@ Result<HelperRequest> decode_request(ByteView body) {
     request = kill;
   } else if (kind == kPing) {
     request = PingRequest{r.u64()};
+  } else if (kind == kWatch) {
+    request = read_watch(r);
   } else {
     r.refuse();
   }

@@ -1,12 +1,13 @@
 // What systoled and its process helper say to each other over a stream socket pair: frames of a length
-// (32 bits, little-endian) and a body. Requests: start a process, signal its group, ping. Report: it has
-// ended.
+// (32 bits, little-endian) and a body. Requests: start a process, signal its group, ping, watch adopted
+// processes. Report: it has ended.
 #pragma once
 
 #include <optional>
 #include <variant>
 
 #include "base/ports.h"
+#include "lrmd/adopted_processes.h"
 
 namespace systole::lrmd {
 
@@ -26,11 +27,16 @@ struct KillRequest {
 struct PingRequest {
   Processes::Id id = 0;
 };
+// The helper answers with an EndReport if a process crashes. A KillRequest with this id only ends the watch.
+struct WatchRequest {
+  Processes::Id id = 0;
+  std::vector<AdoptedProcesses::Period> periods;
+};
 struct EndReport {
   Processes::Id id = 0;
   ProcessResult result;
 };
-using HelperRequest = std::variant<StartRequest, KillRequest, PingRequest>;
+using HelperRequest = std::variant<StartRequest, KillRequest, PingRequest, WatchRequest>;
 
 // With the length before it. The caller has seen to it that it fits into kMaxFrame (see fits()).
 Bytes encode(const HelperRequest& request);

@@ -39,6 +39,16 @@ TEST(HelperCodec, AStartRequestComesOutAsItWentIn) {
   EXPECT_TRUE(got.spec.until_gone);
 }
 
+TEST(HelperCodec, AWatchRequestComesOutAsItWentIn) {
+  const auto back = decode_request(body_of(encode(WatchRequest{9, {{Time(Seconds(1)), Time(Seconds(2))}}})));
+  ASSERT_TRUE(back);
+  const auto& got = std::get<WatchRequest>(*back);
+  EXPECT_EQ(got.id, 9U);
+  ASSERT_EQ(got.periods.size(), 1U);
+  EXPECT_EQ(got.periods[0].from, Time(Seconds(1)));
+  EXPECT_EQ(got.periods[0].to, Time(Seconds(2)));
+}
+
 TEST(HelperCodec, AReportComesOutAsItWentIn) {
   EndReport report{7, {}};
   report.result.end = ProcessResult::End::kSignalled;

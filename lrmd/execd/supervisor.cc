@@ -103,6 +103,7 @@ void Supervisor::turn() {
   if (fds[0].revents != 0 && !exchange_with_daemon(fds[0].revents)) closed_ = true;
   look_again_ = settle();
   start_waiting();
+  settle_watches();
   if (sent_ < outgoing_.size() && !exchange_with_daemon(POLLOUT)) closed_ = true;
 }
 
@@ -141,7 +142,9 @@ void Supervisor::handle(HelperRequest request) {
     return;
   }
   if (const auto* ping = std::get_if<PingRequest>(&request)) return send({ping->id, {}});
+  if (auto* watch = std::get_if<WatchRequest>(&request)) return adoptions_.add(std::move(*watch));
   const auto& order = std::get<KillRequest>(request);
+  adoptions_.remove(order.id);
   if (const auto job = jobs_.find(order.id); job != jobs_.end()) return kill(job->second, order.signal);
   for (auto it = waiting_.begin(); it != waiting_.end(); ++it) {
     if (it->id != order.id) continue;
@@ -167,6 +170,13 @@ void Supervisor::start_waiting() {
     look_again_ = Duration::zero();
   }
   if (look_again_ < Duration::zero() || look_again_ > kRecheckPlaces) look_again_ = kRecheckPlaces;
+}
+
+void Supervisor::settle_watches() {
+  const auto wait = adoptions_.settle(monotonic(), [this](pid_t pid) {
+    return std::ranges::any_of(jobs_, [&](const auto& job) { return job.second.process.pid == pid; });
+  });
+  if (wait && (look_again_ < Duration::zero() || look_again_ > *wait)) look_again_ = *wait;
 }
 
 void Supervisor::start(StartRequest request) {
@@ -203,6 +213,7 @@ void Supervisor::reap() {
   int status = 0;
   for (pid_t pid; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
     guard_.remove(pid);  // Also of a job that was given up as unkillable: the number may be another's next.
+    for (const EndReport& crash : adoptions_.reaped(pid, status)) send(crash);
     for (auto& [id, job] : jobs_) {
       if (job.process.pid != pid || job.reaped) continue;
       job.reaped = true;

@@ -10,6 +10,7 @@
 #include <map>
 
 #include "base/time.h"
+#include "lrmd/execd/adoptions.h"
 #include "lrmd/execd/guard.h"
 #include "lrmd/execd/helper_codec.h"
 #include "lrmd/execd/spawn.h"
@@ -46,6 +47,7 @@ class Supervisor {
   void start(StartRequest request);
   std::size_t places() const;  // How many may begin now.
   void start_waiting();
+  void settle_watches();
   void kill(Job& job, int signal);
   void reap();
   void pump(Job& job);
@@ -64,6 +66,7 @@ class Supervisor {
   std::size_t sent_ = 0;
   std::map<Processes::Id, Job> jobs_;
   std::deque<StartRequest> waiting_;
+  Adoptions adoptions_;
   Usual usual_;
   bool closed_ = false;
   Duration look_again_{-1};

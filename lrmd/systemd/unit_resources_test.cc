@@ -4,7 +4,7 @@
 #include "lrmd/metadata.h"
 #include "lrmd/systemd/test_files.h"
 #include "lrmd/systemd/unit_files.h"
-#include "lrmd/watch.h"
+#include "lrmd/watch/watch.h"
 
 namespace systole::lrmd {
 namespace {
@@ -146,7 +146,7 @@ TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedWithADelay) {
   };
   watch.add(1, "a.service", restart);
   ASSERT_TRUE(world.wait_until([&] { return !logged.empty(); }));
-  EXPECT_EQ(ends, Watch::kBurst);
+  EXPECT_EQ(ends, Backoff::kBurst);
   EXPECT_TRUE(logged.starts_with("a.service has ended 6 times")) << logged;
 }
 

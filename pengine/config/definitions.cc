@@ -1,6 +1,7 @@
 // Definitions: what the configuration says of one resource, with its template and inherited options.
 #include <fmt/format.h>
 
+#include "base/monitor_options.h"
 #include "cib/document/values.h"
 #include "pengine/config/reader.h"
 
@@ -136,6 +137,10 @@ bool is_connection(const Agent& agent) {
 
 void settle_options(Reading& reading, Definition& definition) {
   const Configuration& config = reading.config;
+  // A health check is never inherited: the address in a group would wait for the server that starts after it.
+  std::vector<std::string> own_check;
+  for (const auto& [name, value] : definition.meta)
+    if (is_health_check_option(name)) own_check.push_back(name);
   if (definition.parent) {
     const AttributeMap& inherited = config.definitions[definition.parent].meta;
     if (definition.meta.empty()) definition.meta = inherited;
@@ -146,6 +151,9 @@ void settle_options(Reading& reading, Definition& definition) {
   input.provider = &definition.agent.provider;
   input.agent_type = &definition.agent.type;
   evaluate_sets(reading.resource_defaults, input, definition.meta);
+  definition.meta.erase_if([&](const auto& each) {
+    return is_health_check_option(each.first) && std::ranges::count(own_check, each.first) == 0;
+  });
   definition.settings = read_settings(reading, definition);
   if (definition.cloned && meta_flag(definition.meta, "promotable", false))
     definition.arrangement.promotable = true;

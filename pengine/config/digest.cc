@@ -7,6 +7,7 @@
 
 #include <array>
 
+#include "base/monitor_options.h"
 #include "base/sha256.h"
 #include "pengine/config/operations.h"
 
@@ -74,11 +75,12 @@ std::string op_digest(const std::map<std::string, std::string, std::less<>>& par
 
 std::string operation_digest(const std::map<std::string, std::string, std::less<>>& attributes) {
   auto chosen = attributes;
-  std::erase_if(chosen, [](const auto& a) { return !is_parameter(a.first); });
   const auto interval = attributes.find("CRM_meta_interval");
-  const auto timeout = attributes.find("CRM_meta_timeout");
-  if (interval != attributes.end() && interval->second != "0" && timeout != attributes.end())
-    chosen.insert(*timeout);
+  const bool recurs = interval != attributes.end() && interval->second != "0";
+  std::erase_if(chosen, [&](const auto& a) {
+    return !is_parameter(a.first) &&
+           !(recurs && (a.first == "CRM_meta_timeout" || !monitor_option_in(a.first).empty()));
+  });
   return op_digest(chosen);
 }
 
@@ -91,8 +93,9 @@ std::string digest(const AttributeMap& parameters) { return md5(digest_text(para
 AttributeMap digest_parameters(const Configuration& config, const Call& call, NodeId host) {
   AttributeMap chosen = call_parameters(config, call, host);
   chosen.erase_if([](const auto& each) { return !is_parameter(each.first); });
-  if (call.interval.count() > 0)
-    chosen["CRM_meta_timeout"] = std::to_string(call_timeout(config, call).count());
+  if (call.interval.count() <= 0) return chosen;
+  chosen["CRM_meta_timeout"] = std::to_string(call_timeout(config, call).count());
+  add_monitor_options(config, call, chosen);
   return chosen;
 }
 

@@ -1,5 +1,7 @@
 #include "pengine/config/operations.h"
 
+#include "base/monitor_options.h"
+#include "cib/document/values.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
@@ -107,6 +109,22 @@ AttributeMap call_parameters(const Configuration& config, const Call& call, Node
   if (const Operation* op = find_operation(config.definition(call.resource), call.name, call.interval))
     evaluate_sets(op->parameters, input_for(config, call.resource, call.node), values, true);
   return values;
+}
+
+void add_monitor_options(const Configuration& config, const Call& call, AttributeMap& variables) {
+  // Only the resource's own options count, so that an action and its digest agree.
+  variables.erase_if([](const auto& each) { return !monitor_option_in(each.first).empty(); });
+  const bool monitors = call.name == "monitor" && call.interval.count() > 0;
+  if (!monitors && call.name != "start") return;
+  const Definition& definition = config.definition(call.resource);
+  const Operation* op = monitors ? find_operation(definition, call.name, call.interval) : nullptr;
+  if (op && op->role == Role::kStopped) return;
+  if (monitors && cib::is_false(definition.meta.get(kMonitorOnCrash)))
+    variables[action_variable(kMonitorOnCrash)] = "false";
+  if (definition.meta.get(kHealthCheck).empty()) return;
+  for (const auto& [name, value] : definition.meta)
+    if (is_health_check_option(name) && !value.empty())
+      variables[action_variable(name)] = value == "lrm://" ? kStoredCheckPassword : value;
 }
 
 Milliseconds call_timeout(const Configuration& config, const Call& call) {

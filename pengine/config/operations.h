@@ -32,6 +32,9 @@ AttributeMap call_parameters(const Configuration& config, const Call& call, Node
 // "on-fail"…
 AttributeMap call_options(const Configuration& config, const Call& call);
 Milliseconds call_timeout(const Configuration& config, const Call& call);  // The same "timeout".
+// Adds the resource's options of base/monitor_options.h to the variables of a start or a recurring monitor.
+// The digest of a monitor covers them, so that a change renews the monitor and restarts nothing.
+void add_monitor_options(const Configuration& config, const Call& call, AttributeMap& variables);
 
 enum class OnFail : std::uint8_t {  // In rising order of severity.
   kIgnore,

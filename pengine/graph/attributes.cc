@@ -1,5 +1,6 @@
 #include "pengine/graph/attributes.h"
 
+#include "base/monitor_options.h"
 #include "pengine/graph/names.h"
 #include "pengine/graph/routes.h"
 
@@ -7,13 +8,6 @@ namespace systole::pengine::engine {
 namespace {
 
 constexpr int kNotRunningCode = 7, kPromotedCode = 8;
-
-std::string variable_for(std::string_view option) {
-  std::string name = "CRM_meta_";
-  name += option;
-  std::ranges::replace(name, '-', '_');
-  return name;
-}
 
 void add_clone(const Configuration& config, const Resource& resource, AttributeMap& out) {
   const Arrangement& clone = config.arrangement(resource.clone);
@@ -49,7 +43,8 @@ AttributeMap call_attributes(const Stages& stages, const Call& call, bool downwa
       call_parameters(config, call, provided ? container_host(stages, provided, false) : NodeId());
   const AttributeMap options = call_options(config, call);
   out.reserve(out.size() + options.size() + (config[call.resource].clone ? 12 : 3));
-  for (const auto& [name, value] : options) out[variable_for(name)] = value;
+  for (const auto& [name, value] : options) out[action_variable(name)] = value;
+  add_monitor_options(config, call, out);
   add_surroundings(config, call.resource, out);
   out["CRM_meta_on_node"] = config[call.node].name;
   out["CRM_meta_on_node_uuid"] = config[call.node].id;

@@ -93,6 +93,26 @@ TEST(Graph, AnAgentGetsItsParametersOptionsAndNode) {
   EXPECT_THAT(action(planned(xml, {.attributes = false}), "web_start_0", "n1").attributes, IsEmpty());
 }
 
+TEST(Graph, OnlyTheStartAndTheMonitorsOfItsOwnPrimitiveGetAHealthCheck) {
+  const std::string monitors = R"(<operations><op id="m" name="monitor" interval="10s"/>
+      <op id="off" name="monitor" interval="11s" role="Stopped"/></operations>)";
+  const std::string group = fmt::format(
+      R"(<group id="g"><meta_attributes id="g-meta">{}{}</meta_attributes>{}{}</group>)",
+      R"(<nvpair id="of-group" name="health-check" value="tcp://group:1"/>)", nv("monitor-on-crash", "off"),
+      dummy("ip"),
+      with_meta("web", nv("health-check", "pop3://me@web") + nv("health-check-password", "lrm://"),
+                monitors));
+  const Plan plan = planned(cib(kUnfenced, group, "", online("1") + online("2")));
+  for (const char* key : {"web_start_0", "web_monitor_10000"}) {
+    EXPECT_EQ(value(action(plan, key, "n1"), "CRM_meta_health_check"), "pop3://me@web");
+    EXPECT_EQ(value(action(plan, key, "n1"), "CRM_meta_health_check_password"), "lrm://health-check");
+  }
+  EXPECT_EQ(value(action(plan, "web_monitor_10000", "n1"), "CRM_meta_monitor_on_crash"), "false");
+  EXPECT_EQ(value(action(plan, "ip_start_0", "n1"), "CRM_meta_health_check"), "(none)");
+  EXPECT_EQ(value(action(plan, "web_monitor_0", "n1"), "CRM_meta_health_check"), "(none)");
+  EXPECT_EQ(value(action(plan, "web_monitor_11000", "n2"), "CRM_meta_health_check"), "(none)");
+}
+
 TEST(Graph, AnAnonymousInstanceGoesByItsNameInTheHistory) {
   const Plan plan = planned(cib(kUnfenced, notifying(), located("c", "n2", "-INFINITY"),
                                 online("1", started("d")) + online("2", started("d"))));

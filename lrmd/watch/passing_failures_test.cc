@@ -1,4 +1,4 @@
-#include "lrmd/passing_failures.h"
+#include "lrmd/watch/passing_failures.h"
 
 #include "lrmd/testing/test_world.h"
 

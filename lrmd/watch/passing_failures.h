@@ -1,19 +1,24 @@
-// PassingFailures: takes back this node's failures of an address once their cause has passed.
+// PassingFailures: takes back this node's failures of a resource once their cause has passed.
 //
 // A start or a monitor that fails for lack of a carrier or a network, or because another host has the
-// address, names that obstacle (address_agent.h). It is watched for as long as the failure is counted. When
+// address, names that obstacle (watching_agents.h). It is watched for as long as the failure is counted. When
 // it has gone, the fail count loses what obstacles have added to it, and the DC may use the node again.
 //
 // A flapping link must not take the address back each time. So while the address runs somewhere, each further
 // obstacle must stay away for longer. An address that runs nowhere has nothing to lose, and does not wait.
+//
+// Whether a start would now pass its health check cannot be known without starting the resource. So that
+// failure is taken back after a pause, which begins when the resource has stopped and doubles each time. The
+// pauses are longer while the resource runs on another node, because the DC may move it here for the try.
 #pragma once
 
+#include <deque>
 #include <optional>
 #include <set>
 
 #include "base/paths.h"
 #include "base/timer.h"
-#include "lrmd/watch.h"
+#include "lrmd/watch/watch.h"
 
 namespace systole::lrmd {
 
@@ -22,6 +27,9 @@ class PassingFailures {
   // How long an obstacle must have been gone: at first, the second time within kMemory, and at most.
   static constexpr Duration kSteady = Seconds(1), kSteadyAgain = Seconds(30), kSteadyMost = Seconds(480);
   static constexpr Duration kMemory = Seconds(1800);
+  // The first and the longest pause after a failed health check, if the resource runs nowhere.
+  static constexpr Duration kRetryDown = Seconds(5), kRetryDownMost = Seconds(60);
+  static constexpr Duration kRetryBeside = Seconds(30);  // The first pause if it runs elsewhere.
 
   // What has a fail count of its own.
   struct Counter {
@@ -37,6 +45,7 @@ class PassingFailures {
     std::function<int(const Counter&)> count;  // On this node.
     std::function<void(const Counter&, int, Done)> set_count;
     std::function<std::set<std::string>()> running;  // The resources that run on any node. It is costly.
+    Duration longest_pause = Seconds(3600);          // After a failed check of one of those.
   };
 
   // Goes on with what the previous daemon watched, because fail counts can outlast a daemon.
@@ -45,6 +54,7 @@ class PassingFailures {
   // An operation has failed, and is about to be counted. `obstacle` is empty if the failure has another
   // cause.
   void on_failure(const Counter& counter, const std::string& obstacle);
+  void on_stopped(const std::string& resource);
   void on_change();  // A count may have changed, or what runs.
 
  private:
@@ -58,11 +68,15 @@ class PassingFailures {
     std::string watched;  // The subject in `watch_`; empty: none.
     std::map<Counter, Share> shares;
     std::deque<Time> returns;  // When its obstacles have ended, within kMemory.
+    // Of a failed health check: since when its pause runs, and the tries so far by where the resource ran.
+    std::optional<Time> stopped;
+    std::size_t tries_down = 0, tries_beside = 0;
   };
 
   Blocked& blocked(const std::string& resource);
   bool review_shares(Blocked& blocked);
   void review();
+  Duration pause_left(const std::string& resource, Blocked& blocked, bool runs_elsewhere);
   void passed(const std::string& resource);
   void load();
   void store();
@@ -74,7 +88,7 @@ class PassingFailures {
   std::map<std::string, Blocked> resources_;
   int last_key_ = 0;
   Watch watch_;
-  Timer review_;
+  Timer review_, retry_;
   Lifetime alive_;
 };
 

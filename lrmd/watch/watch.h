@@ -5,7 +5,6 @@
 // subject's first word is its name.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -15,16 +14,12 @@
 #include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
+#include "lrmd/watch/backoff.h"
 
 namespace systole::lrmd {
 
 class Watch {
  public:
-  // A resource that keeps failing would be restarted in a tight loop. After kBurst ends of one name within
-  // kBurstPeriod, each further one is reported after kBurstDelay.
-  static constexpr std::size_t kBurst = 5;
-  static constexpr Duration kBurstPeriod = Seconds(60), kBurstDelay = Seconds(15);
-
   // For the log.
   struct Words {
     const char* ended;      // Follows a name.
@@ -46,7 +41,6 @@ class Watch {
     std::function<void()> ended;
     Timers::Id report = 0;  // Set once the subject has ended.
   };
-  Duration delay_after_end(const std::string& name);
   void update_after(Duration delay);
   void update();
   void ended(const ProcessResult& result);
@@ -56,8 +50,8 @@ class Watch {
   std::string program_;
   Words words_;
   std::map<int, Entry> entries_;
-  std::deque<std::pair<Time, std::string>> recent_ends_;  // Within kBurstPeriod.
-  std::set<std::string> watched_;                         // By the running process.
+  Backoff backoff_;
+  std::set<std::string> watched_;  // By the running process.
   Processes::Id process_ = 0;
   Timers::Id timer_ = 0;
   bool failing_ = false;

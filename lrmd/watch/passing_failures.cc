@@ -1,9 +1,10 @@
-#include "lrmd/passing_failures.h"
+#include "lrmd/watch/passing_failures.h"
 
 #include <limits>
 
 #include "base/text.h"
-#include "lrmd/address_agent.h"
+#include "lrmd/health_check.h"
+#include "lrmd/watch/watching_agents.h"
 
 namespace systole::lrmd {
 namespace {
@@ -12,10 +13,9 @@ constexpr Duration kGatherReviews = Milliseconds(250);
 // A failure is counted a moment after it happens, and a node's counts are missing while it joins.
 constexpr Duration kUncounted = Seconds(60);
 
-Duration steady_after(std::size_t returns) {
-  Duration steady = PassingFailures::kSteadyAgain;
-  while (--returns > 0 && steady < PassingFailures::kSteadyMost) steady *= 2;
-  return steady;
+Duration doubled(Duration first, std::size_t times, Duration most) {
+  for (; times > 0 && first < most; --times) first *= 2;
+  return std::min(first, most);
 }
 
 }  // namespace
@@ -27,7 +27,8 @@ PassingFailures::PassingFailures(Ports ports, Logger log, const Paths& paths, Cl
       cluster_(std::move(cluster)),
       watch_(ports, log_, address_program(paths),
              {"has become possible again", "an address that lacked a carrier or was in use needs a cleanup"}),
-      review_(*ports.timers) {
+      review_(*ports.timers),
+      retry_(*ports.timers) {
   load();
 }
 
@@ -42,6 +43,7 @@ void PassingFailures::on_failure(const Counter& counter, const std::string& obst
   Blocked& entry = blocked(counter.resource);
   if (!obstacle.empty()) {
     entry.obstacle = obstacle;
+    entry.stopped.reset();
     entry.shares.try_emplace(counter, Share{std::numeric_limits<int>::max()});
   } else if (counter.task == "start") {
     // A single failed start counts as infinitely many, so none can be told apart.
@@ -52,6 +54,13 @@ void PassingFailures::on_failure(const Counter& counter, const std::string& obst
     share->second = {others + (obstacle.empty() ? 1 : 0)};
   }
   store();
+  on_change();
+}
+
+void PassingFailures::on_stopped(const std::string& resource) {
+  const auto found = resources_.find(resource);
+  if (found == resources_.end() || found->second.shares.empty()) return;
+  found->second.stopped = ports_.clock->now();
   on_change();
 }
 
@@ -78,31 +87,52 @@ bool PassingFailures::review_shares(Blocked& blocked) {
 
 void PassingFailures::review() {
   std::optional<std::set<std::string>> running;
+  Duration next_retry = Duration::max();
   for (auto& [resource, entry] : resources_) {
-    if (!review_shares(entry)) {
+    if (const bool counts = review_shares(entry); !counts || entry.obstacle == kFailedCheck) {
       watch_.remove(entry.key);
       entry.watched.clear();
+      if (!counts || !entry.stopped) continue;
+      if (!running) running = cluster_.running();
+      next_retry = std::min(next_retry, pause_left(resource, entry, running->contains(resource)));
       continue;
     }
     if (!entry.returns.empty() && !running) running = cluster_.running();
     const bool waits = !entry.returns.empty() && running->contains(resource);
-    const Duration steady = waits ? steady_after(entry.returns.size()) : kSteady;
+    const Duration steady = waits ? doubled(kSteadyAgain, entry.returns.size() - 1, kSteadyMost) : kSteady;
     const std::string subject = fmt::format("{}{}{}", entry.obstacle, kSteadyField, to_ms(steady));
     if (std::exchange(entry.watched, subject) == subject) continue;
     if (waits)
       log_.notice("{} has failed here again; its failure is cleared when the cause has been gone for {} s",
                   resource, steady / Seconds(1));
-    watch_.add(entry.key, subject, [this, name = resource] { passed(name); });
+    watch_.add(entry.key, subject, [this, name = resource] {
+      log_.notice("The cause of the failure of {} on this node has passed; clearing that failure", name);
+      passed(name);
+    });
   }
+  if (next_retry != Duration::max()) retry_.start(next_retry, [this] { review(); });
   std::erase_if(resources_,
                 [](const auto& each) { return each.second.shares.empty() && each.second.returns.empty(); });
+}
+
+// Takes the failure back if its pause is over, and then returns Duration::max().
+Duration PassingFailures::pause_left(const std::string& resource, Blocked& blocked, bool runs_elsewhere) {
+  const Duration pause = runs_elsewhere ? doubled(kRetryBeside, blocked.tries_beside, cluster_.longest_pause)
+                                        : doubled(kRetryDown, blocked.tries_down, kRetryDownMost);
+  const Duration paused = ports_.clock->now() - blocked.stopped.value_or(Time());
+  if (paused < pause) return pause - paused;
+  ++(runs_elsewhere ? blocked.tries_beside : blocked.tries_down);
+  blocked.stopped.reset();
+  log_.notice("{} did not pass its health check on this node {} s ago; clearing that failure for another try",
+              resource, paused / Seconds(1));
+  passed(resource);
+  return Duration::max();
 }
 
 void PassingFailures::passed(const std::string& resource) {
   Blocked& entry = resources_.at(resource);
   entry.watched.clear();
   entry.returns.push_back(ports_.clock->now());
-  log_.notice("The cause of the failure of {} on this node has passed; clearing that failure", resource);
   for (const auto& [counter, share] : std::map(entry.shares)) {
     if (cluster_.count(counter) <= share.others) continue;
     const auto done = [this, alive = alive_.watch(), cleared = counter](const Result<void>& set) {
@@ -110,7 +140,7 @@ void PassingFailures::passed(const std::string& resource) {
       if (!set) {
         log_.warning("The failure of {} was not cleared, and that is tried again: {}", cleared.resource,
                      set.error().message);
-        return on_change();
+        return on_stopped(cleared.resource);
       }
       blocked(cleared.resource).shares.erase(cleared);
       store();
@@ -127,6 +157,7 @@ void PassingFailures::load() {
     if (fields.size() != 5) continue;
     Blocked& entry = blocked(fields[0]);
     entry.obstacle = fields[4];
+    entry.stopped = ports_.clock->now();
     entry.shares[{fields[0], fields[1], Milliseconds(leading_number<std::int64_t>(fields[2]))}] = {
         leading_number<int>(fields[3])};
   }
@@ -141,7 +172,7 @@ void PassingFailures::store() {
   const auto stored =
       text.empty() ? ports_.files->remove(path_) : ports_.files->write_atomic(path_, as_bytes(text), 0600);
   if (!stored && stored.error().code != Errc::kNotFound)
-    log_.warning("After a restart of the daemon, failed addresses may need a cleanup: {}",
+    log_.warning("After a restart of the daemon, failed resources may need a cleanup: {}",
                  stored.error().message);
 }
 

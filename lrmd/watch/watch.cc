@@ -1,4 +1,4 @@
-#include "lrmd/watch.h"
+#include "lrmd/watch/watch.h"
 
 #include <algorithm>
 #include <csignal>
@@ -16,7 +16,11 @@ constexpr Duration kWatchRetry = Seconds(5);
 }  // namespace
 
 Watch::Watch(Ports ports, Logger log, std::string program, Words words)
-    : ports_(ports), log_(std::move(log)), program_(std::move(program)), words_(words) {}
+    : ports_(ports),
+      log_(std::move(log)),
+      program_(std::move(program)),
+      words_(words),
+      backoff_(log_, words.ended) {}
 
 Watch::~Watch() {
   alive_.end();
@@ -84,23 +88,11 @@ void Watch::ended(const ProcessResult& result) {
   for (auto& [key, entry] : entries_) {
     if (entry.report != 0 || lines.find(fmt::format("\n{}\n", entry.subject)) == std::string::npos) continue;
     const auto [delay, is_new] = delays.try_emplace(entry.subject.substr(0, entry.subject.find(' ')));
-    if (is_new) delay->second = delay_after_end(delay->first);
+    if (is_new) delay->second = backoff_.delay_after_end(delay->first, ports_.clock->now());
     entry.report =
         ports_.timers->after(delay->second, [this, own = key] { entries_.extract(own).mapped().ended(); });
   }
   update_after(kGatherChanges);
-}
-
-Duration Watch::delay_after_end(const std::string& name) {
-  const Time now = ports_.clock->now();
-  std::erase_if(recent_ends_, [&](const auto& end) { return now - end.first > kBurstPeriod; });
-  const auto earlier =
-      std::ranges::count_if(recent_ends_, [&](const auto& end) { return end.second == name; });
-  recent_ends_.emplace_back(now, name);
-  if (static_cast<std::size_t>(earlier) < kBurst) return Duration::zero();
-  log_.warning("{} {} {} times within {} s; delaying its check by {} s", name, words_.ended, earlier + 1,
-               kBurstPeriod / Seconds(1), kBurstDelay / Seconds(1));
-  return kBurstDelay;
 }
 
 }  // namespace systole::lrmd

@@ -1,0 +1,20 @@
+// What a commit finds out about the health checks of resources (base/monitor_options.h).
+#pragma once
+
+#include "admin/edit/note.h"
+#include "admin/session/workspace.h"
+#include "cib/document.h"
+
+namespace systole::crm {
+
+// Checks that are invalid, that are set where they have no effect, or that no monitor repeats. Pure.
+Notes health_check_mistakes(const cib::Document& document);
+
+// Tries each new or changed check on the members where its resource runs. One that fails is an error, because
+// it would take a working service down.
+Notes try_health_checks(Workspace& workspace, const cib::Document& before, const cib::Document& after);
+
+// A warning for new or changed checks while a member is too old to run them. Pure.
+Notes ignored_health_checks(const cib::Document& before, const cib::Document& after);
+
+}  // namespace systole::crm

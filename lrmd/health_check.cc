@@ -1,0 +1,150 @@
+#include "lrmd/health_check.h"
+
+#include <cstring>
+
+#include "base/check.h"
+#include "base/secrets.h"
+#include "base/text.h"
+#include "lrmd/invocation.h"
+#include "lrmd/secrets/secret.h"
+
+namespace systole::lrmd {
+namespace {
+
+bool is_promoted(const OpResult& answer) {
+  return answer.rc == ocf::kRunningPromoted || answer.rc == ocf::kDegradedPromoted;
+}
+
+}  // namespace
+
+ProcessSpec check_invocation(const HealthCheckOptions& options, const Paths& paths, Duration patience) {
+  ProcessSpec spec;
+  spec.argv = {paths.tools + "/systole-check", std::to_string(to_ms(patience))};
+  for (const auto& [name, value] : options) spec.environment.emplace_back("OCF_RESKEY_" + name, value);
+  spec.urgent = true;
+  return spec;
+}
+
+CheckAnswer check_answer(const HealthCheckOptions& options, const ProcessResult& process) {
+  const auto clean = [&](const std::string& text) {
+    return printable(trimmed(without_secrets(text.substr(0, text.find('\n')), options)), 400);
+  };
+  switch (process.end) {
+    case ProcessResult::End::kKilledByUs:
+      return {CheckExit::kFailed, ""};
+    case ProcessResult::End::kSignalled:
+      return {CheckExit::kCannotRun, fmt::format("systole-check died of signal {}", process.code)};
+    case ProcessResult::End::kFailedToStart:
+      return {CheckExit::kCannotRun,
+              process.errors.empty()
+                  ? fmt::format("systole-check cannot be executed: {}", std::strerror(process.code))
+                  : clean(process.errors)};
+    case ProcessResult::End::kExited:
+      break;
+  }
+  const auto exit = static_cast<CheckExit>(std::min(process.code, static_cast<int>(CheckExit::kCannotRun)));
+  return {exit, clean(process.output.empty() ? process.errors : process.output)};
+}
+
+std::optional<HealthCheck> HealthCheck::of(const Operation& operation, Logger log) {
+  const bool recurs = operation.interval > Milliseconds::zero();
+  if (operation.task != (recurs ? "monitor" : "start")) return std::nullopt;
+  HealthCheckOptions options;
+  for (const auto& [variable, value] : operation.meta)
+    if (const std::string name = monitor_option_in(variable); is_health_check_option(name))
+      options[name] = value == kStoredCheckPassword ? kSecretReference : value;
+  if (!options.contains(kHealthCheck)) return std::nullopt;
+  return HealthCheck(operation, std::move(options), std::move(log));
+}
+
+HealthCheck::HealthCheck(const Operation& operation, HealthCheckOptions options, Logger log)
+    : log_(std::move(log)),
+      options_(std::move(options)),
+      starts_(operation.task == "start"),
+      monitor_(operation) {
+  // With an interval, because agents excuse in a probe what they call a failure otherwise.
+  monitor_.task = "monitor";
+  monitor_.interval = std::chrono::duration_cast<Milliseconds>(kBetweenMonitors);
+  monitor_.meta.erase("CRM_meta_name");
+  if (const auto given = options_.find(kHealthCheckFailures); given != options_.end())
+    most_failures_ = std::max(1, number_from<int>(given->second).value_or(kUsualFailures));
+}
+
+void HealthCheck::begin_run() {
+  step_ = Step::kAgent;
+  reason_.clear();
+}
+
+ProcessSpec HealthCheck::invocation(const Paths& paths, Duration left) const {
+  // It is to end with its reason before the timeout kills it.
+  const Duration patience = std::clamp<Duration>(left / 2, Milliseconds(250), kBetweenMonitors);
+  return check_invocation(options_, paths, starts_ ? patience : Duration::zero());
+}
+
+void HealthCheck::on_agent(OpResult answer) {
+  check(step_ == Step::kAgent || step_ == Step::kMonitor, "an agent has answered that was not asked");
+  const bool runs = finds_running(answer);
+  if (step_ == Step::kAgent) {
+    result_ = std::move(answer);
+    step_ = runs ? Step::kCheck : Step::kDone;
+  } else if (runs || answer.status != OpStatus::kDone) {
+    step_ = Step::kCheck;
+  } else {
+    fail_start("before the resource failed", answer.exit_reason);
+  }
+}
+
+void HealthCheck::on_check(const ProcessResult& process) {
+  check(step_ == Step::kCheck, "a health check has answered that was not asked");
+  const CheckAnswer answer = check_answer(options_, process);
+  const bool was_unrunnable = std::exchange(unrunnable_, answer.exit == CheckExit::kCannotRun);
+  result_.exec_time += process.ran;
+  step_ = Step::kDone;
+  if (unrunnable_) {
+    if (!was_unrunnable)
+      log_.warning("The health check of {} cannot be run: {}", monitor_.resource, answer.reason);
+    if (starts_) return;
+    result_.rc = is_promoted(result_) ? ocf::kDegradedPromoted : ocf::kDegraded;
+    result_.exit_reason = "its health check cannot be run: " + answer.reason;
+  } else if (answer.exit == CheckExit::kPassed) {
+    if (std::exchange(failures_, 0) > 0)
+      log_.notice("The health check of {} passes again", monitor_.resource);
+  } else {
+    if (!answer.reason.empty() || reason_.empty())
+      reason_ = answer.reason.empty() ? "No answer" : answer.reason;
+    if (starts_)
+      step_ = Step::kMonitor;
+    else
+      count_failure();
+  }
+}
+
+void HealthCheck::count_failure() {
+  if (failures_ < most_failures_ && ++failures_ < most_failures_)
+    return log_.warning("The health check of {} has failed ({} of {} in a row): {}", monitor_.resource,
+                        failures_, most_failures_, reason_);
+  result_.rc = is_promoted(result_) ? ocf::kFailedPromoted : ocf::kGenericError;
+  result_.exit_reason =
+      fmt::format("its health check has failed{}: {}",
+                  failures_ > 1 ? fmt::format(" {} times in a row", failures_) : "", reason_);
+}
+
+void HealthCheck::on_timeout() {
+  if (starts_ && step_ != Step::kDone && !reason_.empty())
+    fail_start(fmt::format("within {:g} s", static_cast<double>(monitor_.timeout.count()) / 1000));
+}
+
+void HealthCheck::on_stop() {
+  if (starts_ && step_ != Step::kDone) fail_start("before it was to stop");
+}
+
+void HealthCheck::fail_start(std::string_view when, std::string_view more) {
+  step_ = Step::kDone;
+  result_.rc = ocf::kGenericError;
+  result_.obstacle = kFailedCheck;
+  result_.exit_reason = fmt::format("its health check did not pass {}", when);
+  if (const std::string_view why = more.empty() ? reason_ : more; !why.empty())
+    result_.exit_reason += fmt::format(": {}", why);
+}
+
+}  // namespace systole::lrmd

@@ -1,0 +1,128 @@
+// Health checks through the real executor. Scripts stand for the agent and for systole-check.
+#include "lrmd/health_check.h"
+
+#include "lrmd/testing/test_world.h"
+
+namespace systole::lrmd {
+namespace {
+
+class HealthCheckTest : public testing::Test {
+ protected:
+  HealthCheckTest() {
+    Paths paths;
+    paths.ocf_root = world.dir + "/ocf";
+    paths.tools = world.dir;
+    const std::string preamble = "cd " + world.dir + "\nPATH=/usr/bin:/bin\n";
+    world.script("ocf/resource.d/test/A",
+                 preamble +
+                     "echo $1 >>calls; env >>seen\n"
+                     "[ -e $1 ] && echo ocf-exit-reason:it is gone >&2 && exit $(cat $1)\n"
+                     "exit 0\n");
+    // Each line of "answers" is the exit code of one check. The last one stays.
+    world.script("systole-check",
+                 preamble +
+                     "echo check >>calls; code=$(head -n 1 answers); sed -i '1{$!d}' answers\n"
+                     "[ $code = hang ] && exec sleep 600\n"
+                     "echo 'refused hunter2'; exit $code\n");
+    executor = std::make_unique<Executor>(world.ports(), Logger(), paths, "n1");
+  }
+
+  int ask(const std::string& task, Milliseconds interval = {}, Milliseconds timeout = Seconds(20)) {
+    return executor->execute({.resource = "r",
+                              .agent = {"ocf", "test", "A"},
+                              .task = task,
+                              .interval = interval,
+                              .timeout = timeout,
+                              .meta = {{"CRM_meta_health_check", "pop3://me@host"},
+                                       {"CRM_meta_health_check_password", "hunter2"}}},
+                             [this](const OpResult& result) { results.push_back(result); });
+  }
+  bool has_results(std::size_t count) {
+    return world.wait_until([&] { return results.size() >= count; });
+  }
+  bool is_checking() {
+    return world.wait_until([&] { return world.read("calls").ends_with("check\n"); });
+  }
+
+  TestWorld world;
+  std::unique_ptr<Executor> executor;
+  std::vector<OpResult> results;
+};
+
+TEST_F(HealthCheckTest, AStartEndsWhenTheCheckPassesAndTheAgentNeverSeesItsOptions) {
+  world.write("answers", "1\n1\n0\n");
+  ask("start");
+  ASSERT_TRUE(has_results(1));
+  EXPECT_EQ(results[0].rc, ocf::kOk);
+  EXPECT_EQ(world.read("calls"), "start\ncheck\nmonitor\ncheck\nmonitor\ncheck\n");
+  EXPECT_EQ(world.read("seen").find("health"), std::string::npos);
+}
+
+TEST_F(HealthCheckTest, OnlyAStartThatFailsByItsCheckHasAnObstacle) {
+  world.write("answers", "1\nhang\n");
+  ask("start", {}, Seconds(2));
+  ASSERT_TRUE(has_results(1));
+  EXPECT_EQ(results[0].status, OpStatus::kDone);
+  EXPECT_EQ(results[0].rc, ocf::kGenericError);
+  EXPECT_EQ(results[0].exit_reason, "its health check did not pass within 2 s: refused ***");
+  EXPECT_EQ(results[0].obstacle, kFailedCheck);
+  world.write("calls", "");
+  world.write("start", "1");
+  ask("start");
+  ASSERT_TRUE(has_results(2));
+  EXPECT_EQ(results[1].rc, ocf::kGenericError);
+  EXPECT_EQ(results[1].obstacle, "");
+  EXPECT_EQ(world.read("calls"), "start\n");
+}
+
+TEST_F(HealthCheckTest, AStartDoesNotWaitForAServiceThatHasDied) {
+  world.write("answers", "1\n");
+  world.write("monitor", "7");
+  ask("start", {}, Seconds(600));
+  ASSERT_TRUE(has_results(1));
+  EXPECT_EQ(results[0].exit_reason, "its health check did not pass before the resource failed: it is gone");
+}
+
+TEST_F(HealthCheckTest, AProbeAndAStopRunNoCheckAndWaitForNone) {
+  world.write("answers", "hang\n");
+  ask("monitor");
+  ask("start", {}, Seconds(600));
+  ASSERT_TRUE(is_checking());
+  ask("stop");
+  ASSERT_TRUE(has_results(3));
+  EXPECT_EQ(world.read("calls"), "monitor\nstart\ncheck\nstop\n");
+  EXPECT_EQ(results[0].rc, ocf::kOk);
+  EXPECT_EQ(results[1].obstacle, kFailedCheck);
+  EXPECT_EQ(results[2].rc, ocf::kOk);
+  ask("monitor", Seconds(10), Seconds(600));
+  ASSERT_TRUE(is_checking());
+  executor->cancel("r", "monitor", Seconds(10), nullptr);
+  ask("demote");
+  ASSERT_TRUE(has_results(4));
+  EXPECT_EQ(results[3].task, "demote");
+}
+
+TEST_F(HealthCheckTest, AMonitorFailsInItsRoleAfterThreeFailedChecksInARow) {
+  world.write("answers", "1\n1\n0\n1\n1\n1\nhang\n");
+  world.write("monitor", "8");
+  ask("monitor", Milliseconds(1));
+  ASSERT_TRUE(has_results(2));
+  EXPECT_EQ(results[0].rc, ocf::kRunningPromoted);
+  EXPECT_EQ(results[1].rc, ocf::kFailedPromoted);
+  EXPECT_EQ(results[1].exit_reason, "its health check has failed 3 times in a row: refused ***");
+  EXPECT_EQ(results[1].obstacle, "");
+  EXPECT_EQ(world.read("answers"), "hang\n");
+}
+
+TEST_F(HealthCheckTest, ACheckThatCannotBeRunTakesNothingDownAndIsNoPlainSuccess) {
+  world.write("answers", "2\n");
+  ask("start");
+  ask("monitor", Seconds(10));
+  ASSERT_TRUE(has_results(2));
+  EXPECT_EQ(results[0].rc, ocf::kOk);
+  EXPECT_EQ(results[1].rc, ocf::kDegraded);
+  EXPECT_EQ(results[1].exit_reason, "its health check cannot be run: refused ***");
+}
+
+}  // namespace
+}  // namespace systole::lrmd

@@ -1,0 +1,28 @@
+// What the daemon and our agents IPaddr2 and Process tell each other beyond OCF. Pure.
+//
+// If kWatchVariable is set, the agent prints at most one line, which is a subject for "AGENT watch" (see
+// watch.h). After a monitor that succeeds, the subject ends when the address is deleted or the program ends.
+// After a start or a monitor of an address that fails, it is the obstacle that caused the failure, and it
+// ends when the obstacle is gone.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/paths.h"
+
+namespace systole::lrmd {
+
+inline constexpr const char* kWatchVariable = "SYSTOLE_WATCHES";
+// Appended to an obstacle, with the milliseconds for which it must have been gone without a break.
+inline constexpr std::string_view kSteadyField = "/steady=";
+
+inline constexpr std::string_view kAddressAgent = "/systole/IPaddr2", kProcessAgent = "/systole/Process";
+inline std::string address_program(const Paths& paths) {
+  return paths.own_agents + std::string(kAddressAgent);
+}
+inline std::string process_program(const Paths& paths) {
+  return paths.own_agents + std::string(kProcessAgent);
+}
+
+}  // namespace systole::lrmd
