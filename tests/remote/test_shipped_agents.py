@@ -41,6 +41,7 @@ class Case:
 
 CASES = {
     "Dummy": Case(proof="test -e /run/resource-agents/Dummy-{id}.state"),
+    "Process": Case("command=sleep arguments=617 start_wait=100ms", proof="grep -qs 'sleep.617.$' /proc/[0-9]*/cmdline"),
     "Stateful": Case(sets={"master-{id}": ["10"]}, promotes=True),
     "ping": Case("host_list=127.0.0.1 multiplier=100", {"pingd": ["100"]}),
     "HealthCPU": Case(sets={"#health-cpu": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),

@@ -29,6 +29,7 @@ PARTS_OF = {
     "agents/ipaddr/*": "keepalived lvs migration",
     "agents/lvs/*": "lvs",
     "agents/postgresql/*": "postgresql roll tutorials",
+    "agents/process/*": "chaos",
     "agents/scripts/*": "migration storage",
     "agents/shared_address/*": "lvs migration",
     "agents/shims/*": "servers",

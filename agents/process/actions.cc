@@ -1,0 +1,211 @@
+#include "agents/process/actions.h"
+
+#include <poll.h>
+#include <sys/resource.h>
+
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <thread>
+
+#include "agents/process/keeper.h"
+#include "agents/process/record.h"
+#include "base/os/child_end.h"
+#include "lrmd/watch/watching_agents.h"
+
+namespace systole::agents::process {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+// After the last of its descendants, a keeper waits up to a second for its log.
+constexpr Duration kKeeperEnds = Milliseconds(1500);
+constexpr Duration kEndIsRecorded = Milliseconds(250);
+
+Ocf refuse(Ocf code, std::string_view reason) {
+  exit_reason(reason);
+  return code;
+}
+
+Ocf refuse_parameters(const Error& error) {
+  return refuse(error.code == Errc::kNotFound ? Ocf::kNotInstalled : Ocf::kNotConfigured, error.message);
+}
+
+Milliseconds action_timeout() {
+  const unsigned given = number_parameter("CRM_meta_timeout", 0, std::numeric_limits<int>::max());
+  return Milliseconds(given > 0 ? given : 20'000);
+}
+
+std::string describe(const std::vector<ProcessStat>& processes) {
+  constexpr std::size_t kMostNamed = 5;
+  std::vector<std::string> names;
+  for (const ProcessStat& each : std::span(processes).first(std::min(processes.size(), kMostNamed)))
+    names.push_back(fmt::format("{} ({})", each.pid, each.name));
+  return fmt::format("{}{}", fmt::join(names, ", "), processes.size() > kMostNamed ? " and more" : "");
+}
+
+std::string record_path(std::string name) {
+  std::error_code ignored;
+  std::filesystem::create_directories(state_directory(), ignored);
+  std::ranges::replace(name, '/', '_');
+  return fmt::format("{}/Process-{}", state_directory(), name);
+}
+
+class Instance {
+ public:
+  explicit Instance(std::string name) : name_(std::move(name)), path_(record_path(name_)), family_(path_) {}
+
+  Ocf start() {
+    if (running_program()) return Ocf::kSuccess;
+    const auto program = read_program();
+    if (!program) return refuse_parameters(program.error());
+    if (program->start_wait >= action_timeout())
+      return refuse(Ocf::kNotConfigured, "start_wait must be shorter than the timeout of the start");
+    // What a crash has left must not run beside the new program.
+    const auto started = end_all((action_timeout() - program->start_wait) / 2).and_then([&] {
+      return launch(*program, family_, name_, path_);
+    });
+    if (started) return Ocf::kSuccess;
+    for (const std::string& line : split(load_record(path_).last_output, "\r\n")) say("> " + line);
+    return refuse(Ocf::kGeneric, started.error().message);
+  }
+
+  Ocf stop() {
+    const auto ended = end_all(action_timeout());
+    return ended ? Ocf::kSuccess : refuse(Ocf::kGeneric, ended.error().message);
+  }
+
+  Ocf monitor() {
+    if (const auto program = running_program()) {
+      if (std::getenv(lrmd::kWatchVariable) != nullptr)
+        fmt::print("{} {} {}\n", name_, program->pid, program->began.count());
+      return Ocf::kSuccess;
+    }
+    const Record record = record_with_end();
+    auto left = family_.members();
+    if (!left) return refuse(Ocf::kGeneric, left.error().message);
+    std::erase_if(*left, [&](const ProcessStat& each) { return each.pid == record.keeper; });
+    if (left->empty())
+      return record.program == 0 ? Ocf::kNotRunning
+                                 : refuse(Ocf::kNotRunning, "the program " + record.describe_end());
+    if (!record.status)
+      return refuse(Ocf::kGeneric,
+                    fmt::format("the program's keeper or its file {} is gone. Still running: {}", path_,
+                                describe(*left)));
+    return refuse(Ocf::kGeneric, fmt::format("the program has left {} behind, and {}", describe(*left),
+                                             record.describe_end()));
+  }
+
+ private:
+  // The mark shows that the ids in the record have not gone to other processes.
+  std::optional<ProcessStat> running_program() const {
+    const Record record = load_record(path_);
+    if (record.keeper <= 0 || record.status || !family_.has_mark(record.keeper)) return std::nullopt;
+    const auto program = process_stat(record.program);
+    return program && program->parent == record.keeper && !program->ended ? program : std::nullopt;
+  }
+
+  // A monitor that the program's end has brought forward may come before the keeper has recorded that.
+  Record record_with_end() const {
+    const auto latest = SteadyClock::now() + kEndIsRecorded;
+    for (;;) {
+      Record record = load_record(path_);
+      if (record.keeper <= 0 || record.status || SteadyClock::now() > latest) return record;
+      if (!family_.has_mark(record.keeper)) return load_record(path_);
+      std::this_thread::sleep_for(Milliseconds(2));
+    }
+  }
+
+  // Succeeds when it has seen that no process is left. The keeper is spared as long as it has descendants,
+  // because it adopts what they start meanwhile.
+  Result<void> end_all(Duration time) {
+    const auto began = SteadyClock::now();
+    const auto kill_at = began + time - std::min<Duration>(Seconds(5), time / 4);
+    const auto give_up_at = began + time - std::min<Duration>(Milliseconds(500), time / 10);
+    const pid_t keeper = load_record(path_).keeper;
+    auto last_seen = began;  // A process other than the keeper.
+    bool asked = false, killed = false;
+    // One list can miss a process that forks and ends while it is read, so two must be empty.
+    for (int empty_lists = 0; empty_lists < 2;) {
+      const auto left = family_.members();
+      if (!left) return fail(left.error());
+      empty_lists = left->empty() ? empty_lists + 1 : 0;
+      if (left->empty()) continue;
+      const auto now = SteadyClock::now();
+      if (now >= give_up_at) return fail(Errc::kTimeout, "these processes do not end: {}", describe(*left));
+      if (left->size() > 1 || left->front().pid != keeper) last_seen = now;
+      if (now >= kill_at && last_seen == now && !std::exchange(killed, true))
+        say(fmt::format("Killing what has not ended within {} ms: {}", to_ms(now - began), describe(*left)));
+      for (const ProcessStat& each : *left) {
+        const bool is_keeper = each.pid == keeper;
+        if (is_keeper ? now - last_seen > std::min(kKeeperEnds, time / 20) : now >= kill_at)
+          send_signal(each, SIGKILL);
+        if (asked) continue;
+        if (!is_keeper) send_signal(each, read_stop_signal().value_or(SIGTERM));
+        send_signal(each, SIGCONT);
+      }
+      asked = true;
+      std::this_thread::sleep_for(std::clamp<Duration>((now - began) / 4, Milliseconds(1), Milliseconds(50)));
+    }
+    ::unlink(path_.c_str());
+    return {};
+  }
+
+  std::string name_, path_;
+  Family family_;
+};
+
+Ocf act(std::string_view action) {
+  if (action == "validate-all") {
+    const auto program = read_program();
+    return program ? Ocf::kSuccess : refuse_parameters(program.error());
+  }
+  const char* name = std::getenv("OCF_RESOURCE_INSTANCE");
+  Instance instance(name != nullptr && *name != '\0' ? name : "default");
+  return action == "start" ? instance.start() : action == "stop" ? instance.stop() : instance.monitor();
+}
+
+}  // namespace
+
+Agent process_agent() {
+  return {
+      .name = "Process",
+      .summary = "Runs a program that stays in the foreground",
+      .description =
+          "Runs any program that stays in the foreground, and sends its output to the log. If the program "
+          "ends, the monitor runs at once. A stop ends the program and all its descendants, and waits for "
+          "them.",
+      .parameters = program_parameters(),
+      .act = act,
+      .timeout = 20};
+}
+
+Ocf watch_programs(std::span<char*> subjects) {
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    files.rlim_cur = files.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
+  std::vector<ProcessStat> programs;
+  std::vector<Fd> handles;
+  std::vector<pollfd> ends;
+  for (const char* subject : subjects) {
+    const std::vector<std::string> words = split(subject);
+    if (words.size() != 3) return refuse(Ocf::kInvalidArguments, "only the daemon runs the action watch");
+    programs.push_back(
+        {.pid = leading_number<pid_t>(words[1]), .began = Duration(leading_number<std::int64_t>(words[2]))});
+    const Fd& handle = handles.emplace_back(child_end(programs.back().pid));
+    if (const int error = errno; !handle.open() && is_running(programs.back()))
+      return refuse(Ocf::kGeneric, fmt::format("cannot watch a process: {}", std::strerror(error)));
+    ends.push_back({handle.get(), POLLIN, 0});
+  }
+  // A program may have ended, and its id may have been taken, before it was opened.
+  std::vector<bool> gone(programs.size());
+  for (std::size_t i = 0; i < programs.size(); ++i) gone[i] = !is_running(programs[i]);
+  if (::poll(ends.data(), ends.size(), std::count(gone.begin(), gone.end(), true) > 0 ? 0 : -1) < 0)
+    return refuse(Ocf::kGeneric, fmt::format("cannot wait for processes: {}", std::strerror(errno)));
+  for (std::size_t i = 0; i < programs.size(); ++i)
+    if (gone[i] || ends[i].revents != 0) fmt::print("{}\n", subjects[i]);
+  return Ocf::kSuccess;
+}
+
+}  // namespace systole::agents::process

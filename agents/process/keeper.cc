@@ -1,0 +1,190 @@
+#include "agents/process/keeper.h"
+
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+
+#include <csignal>
+#include <cstring>
+
+#include "agents/process/record.h"
+#include "base/os/descriptors.h"
+#include "base/os/log_writer.h"
+
+namespace systole::agents::process {
+namespace {
+
+constexpr std::size_t kKeptOutput = 2048, kLongestLoggedLine = 4096, kPipeSize = 65536;
+// What the keeper writes to the agent when the program runs. Anything else is an error. It closes the pipe
+// when the program has ended.
+constexpr std::string_view kLaunched = "\n";
+
+struct Pipe {
+  Fd from, to;
+};
+
+Result<Pipe> make_pipe() {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+    return fail(Errc::kIo, "cannot make a pipe: {}", std::strerror(errno));
+  return Pipe{Fd(ends[0]), Fd(ends[1])};
+}
+
+void tell(const Fd& pipe, std::string_view text) {
+  [[maybe_unused]] const ssize_t written = ::write(pipe.get(), text.data(), text.size());
+}
+
+// What one write has put there. Empty at the end, or if a pipe that does not block has nothing.
+std::string hear(const Fd& pipe) {
+  std::string text(kPipeSize, '\0');
+  const ssize_t size = ::read(pipe.get(), text.data(), text.size());
+  text.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
+  return text;
+}
+
+void set_all_signals(void (*handler)(int)) {
+  for (int number = 1; number < NSIG; ++number)
+    if (number != SIGCHLD) std::signal(number, handler);
+}
+
+Result<pid_t> spawn_program(const Program& program, const Fd& output) {
+  auto failure = make_pipe();
+  if (!failure) return fail(failure.error());
+  const pid_t child = ::fork();
+  if (child < 0) return fail(Errc::kIo, "cannot start a process: {}", std::strerror(errno));
+  if (child == 0) {
+    ::setsid();  // A script's `kill 0` must not reach the keeper.
+    sigset_t none;
+    ::sigemptyset(&none);
+    ::sigprocmask(SIG_SETMASK, &none, nullptr);
+    set_all_signals(SIG_DFL);
+    ::dup2(output.get(), STDOUT_FILENO);
+    ::dup2(output.get(), STDERR_FILENO);
+    tell(failure->to, become(program));
+    ::_exit(127);
+  }
+  failure->to.reset();
+  const std::string error = hear(failure->from);
+  return error.empty() ? Result<pid_t>(child) : fail(Errc::kIo, "{}", error);
+}
+
+// The lines go to syslog under the resource's name, or to the daemon's file if SYSTOLE_LOG names one. A log
+// that stands still loses lines, and holds up neither the program nor the keeper.
+class OutputLog {
+ public:
+  explicit OutputLog(std::string name) : name_(std::move(name)) {
+    program_invocation_short_name = name_.data();
+    const std::string node = parameter("CRM_meta_on_node", "-");
+    const char* file = std::getenv("SYSTOLE_LOG");
+    try {
+      if (file != nullptr && *file != '\0') writer_.emplace(LogTargets{.file = file, .journal = ""}, node);
+    } catch (const std::exception&) {
+      writer_.reset();
+    }
+    if (!writer_) writer_.emplace(LogTargets{.syslog = true, .journal = ""}, node);
+    writer_->start();
+    log_ = Logger(writer_->sink(), "output");
+  }
+
+  void add(std::string_view text) {
+    last_.append(text);
+    last_.erase(0, last_.size() - std::min(last_.size(), kKeptOutput));
+    for (const char character : text) {
+      // The program must not be able to write terminal codes into the log.
+      if (character != '\n' && character != '\r')
+        line_ += static_cast<unsigned char>(character) < ' ' && character != '\t' ? '?' : character;
+      if (character == '\n' || line_.size() == kLongestLoggedLine) end_line();
+    }
+  }
+  void end_line() {
+    if (!line_.empty()) log_.info("{}", std::exchange(line_, {}));
+  }
+  const std::string& last() const { return last_; }
+
+ private:
+  std::string name_, line_, last_;
+  std::optional<LogWriter> writer_;
+  Logger log_;
+};
+
+// Returns when no descendant is left.
+void keep(Record record, const std::string& path, OutputLog& log, Fd output, const Fd& signals, Fd agent) {
+  ::fcntl(output.get(), F_SETFL, O_NONBLOCK);
+  for (bool has_children = true; has_children;) {
+    std::array<pollfd, 2> ready{{{signals.get(), POLLIN, 0}, {output.get(), POLLIN, 0}}};
+    ::poll(ready.data(), ready.size(), -1);
+    if (ready[1].revents == POLLHUP) output.reset();
+    if (ready[0].revents != 0) hear(signals);
+    pid_t child = 0;
+    for (int status = 0; (child = ::waitpid(-1, &status, WNOHANG)) > 0;)
+      if (child == record.program && !record.status) record.status = status;
+    has_children = child == 0;
+    log.add(hear(output));  // After the reaping, so that it has the last words of those that have ended.
+    if (!record.status || !agent.open()) continue;
+    record.last_output = log.last();
+    (void)store(record, path);  // Without it the monitor still finds the program gone.
+    agent.reset();
+  }
+  log.end_line();
+}
+
+Result<void> run_keeper(const Program& program, const Family& family, const std::string& name,
+                        const std::string& path, Fd& agent) {
+  // Until it has the mark, it stays in the agent's process group. So if the start is killed, the keeper
+  // either dies with it or is found by the stop.
+  if (auto joined = family.join(); !joined) return joined;
+  const int nothing = ::open("/dev/null", O_RDWR);
+  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
+  if (::setsid() < 0 || ::chdir("/") != 0 || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0 ||
+      !close_descriptors_but(agent.get(), STDERR_FILENO + 1))
+    return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(errno));
+  ::prctl(PR_SET_NAME, "systole-keeper");
+  set_all_signals(SIG_IGN);
+  std::signal(SIGCHLD, SIG_DFL);
+  sigset_t children;
+  ::sigemptyset(&children);
+  ::sigaddset(&children, SIGCHLD);
+  ::sigprocmask(SIG_BLOCK, &children, nullptr);
+  const Fd signals(::signalfd(-1, &children, SFD_CLOEXEC));
+  auto output = make_pipe();
+  if (!output || !signals.open())
+    return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(errno));
+  const auto started = spawn_program(program, output->to);
+  if (!started) return fail(started.error());
+  output->to.reset();
+  const Record record{.keeper = ::getpid(), .program = *started};
+  // Without a record the start fails. The keeper stays for the stop that follows.
+  const auto stored = store(record, path);
+  tell(agent, stored ? kLaunched : stored.error().message);
+  OutputLog log(name);
+  keep(record, path, log, std::move(output->from), signals, std::move(agent));
+  return {};
+}
+
+}  // namespace
+
+Result<void> launch(const Program& program, const Family& family, const std::string& name,
+                    const std::string& record) {
+  auto pipe = make_pipe();
+  if (!pipe) return fail(pipe.error());
+  const pid_t keeper = ::fork();
+  if (keeper < 0) return fail(Errc::kIo, "cannot start a process: {}", std::strerror(errno));
+  if (keeper == 0) {
+    pipe->from.reset();
+    if (const auto kept = run_keeper(program, family, name, record, pipe->to); !kept)
+      tell(pipe->to, kept.error().message);
+    ::_exit(0);
+  }
+  pipe->to.reset();
+  if (const std::string answer = hear(pipe->from); answer != kLaunched)
+    return fail(Errc::kIo, "{}", answer.empty() ? "the program's keeper was killed" : answer);
+  pollfd closed{pipe->from.get(), POLLIN, 0};
+  if (::poll(&closed, 1, static_cast<int>(program.start_wait.count())) == 0) return {};
+  const Record ended = load_record(record);
+  return fail(Errc::kIo, "{}{} {}",
+              ended.status == 0 ? "the program must stay in the foreground, but " : "while it was starting, ",
+              program.words.front(), ended.describe_end());
+}
+
+}  // namespace systole::agents::process

@@ -1,0 +1,10 @@
+// The program Process: one action, by its first argument.
+#include "agents/process/actions.h"
+
+int main(int argc, char** argv) {
+  namespace process = systole::agents::process;
+  const auto words = std::span(argv, static_cast<std::size_t>(argc)).subspan(1);
+  if (words.size() > 1 && std::string_view(words[0]) == "watch")
+    return static_cast<int>(process::watch_programs(words.subspan(1)));
+  return systole::agents::run_agent(process::process_agent(), words);
+}

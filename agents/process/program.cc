@@ -1,0 +1,195 @@
+#include "agents/process/program.h"
+
+#include <grp.h>
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <cstring>
+#include <map>
+
+#include "balancer/config/values.h"
+#include "base/os/exec_arguments.h"
+#include "base/text.h"
+#include "cib/document/values.h"
+
+namespace systole::agents::process {
+namespace {
+
+using Variables = std::map<std::string, std::string>;
+
+constexpr const char* kUsualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+Result<std::vector<std::string>> words_of(const char* name) {
+  try {
+    return balancer::command_words(parameter(name));
+  } catch (const balancer::Refusal&) {
+    return fail(Errc::kInvalidArgument, "the parameter {} lacks a closing quote", name);
+  }
+}
+
+// The value may be secret, so the message does not quote it.
+Result<Variables> given_variables() {
+  const auto words = words_of("environment");
+  if (!words) return fail(words.error());
+  Variables variables;
+  std::size_t number = 0;
+  for (const std::string& word : *words) {
+    ++number;
+    const std::size_t equals = word.find('=');
+    if (equals == 0 || equals == std::string::npos)
+      return fail(Errc::kInvalidArgument,
+                  "word {} of the parameter environment is not NAME=VALUE; quote a value that has blanks",
+                  number);
+    variables[word.substr(0, equals)] = word.substr(equals + 1);
+  }
+  return variables;
+}
+
+bool can_be_executed(const std::string& path) {
+  struct stat file{};
+  return ::stat(path.c_str(), &file) == 0 && S_ISREG(file.st_mode) && (file.st_mode & 0111) != 0;
+}
+
+Result<std::string> find_command(const std::string& command, const std::string& search_path) {
+  if (command.starts_with('/') && can_be_executed(command)) return command;
+  if (command.find('/') == std::string::npos)
+    for (const std::string& directory : split(search_path, ":"))
+      if (const std::string path = fmt::format("{}/{}", directory, command);
+          path.starts_with('/') && can_be_executed(path))
+        return path;
+  if (const std::size_t blank = command.find(' '); blank != std::string::npos)
+    return fail(Errc::kNotFound, "there is no program \"{}\"; give its arguments in the parameter arguments",
+                command);
+  if (!command.starts_with('/'))
+    return fail(Errc::kNotFound, "there is no program {} in {}", command, search_path);
+  return fail(Errc::kNotFound, "{} {}", command,
+              ::access(command.c_str(), F_OK) == 0 ? "is not an executable file" : "does not exist");
+}
+
+// Also adds the variables that a login would set.
+Result<void> read_account(Program& program, Variables& variables) {
+  const std::string user_name = parameter("user"), group_name = parameter("group");
+  const passwd* user = user_name.empty() ? ::getpwuid(::geteuid()) : ::getpwnam(user_name.c_str());
+  if (const auto number = number_from<uid_t>(user_name); user == nullptr && number)
+    user = ::getpwuid(*number);
+  if (user == nullptr && user_name.empty() && group_name.empty()) return {};
+  if (user == nullptr) return fail(Errc::kNotFound, "the user {} does not exist", parameter("user", "root"));
+  const std::string name = user->pw_name;
+  variables.insert({{"USER", name}, {"LOGNAME", name}, {"HOME", user->pw_dir}, {"SHELL", user->pw_shell}});
+  Program::Account account{user->pw_uid, user->pw_gid, {}};
+  if (!group_name.empty()) {
+    const group* found = ::getgrnam(group_name.c_str());
+    const auto id = found != nullptr ? found->gr_gid : number_from<gid_t>(group_name);
+    if (!id) return fail(Errc::kNotFound, "the group {} does not exist", group_name);
+    account.group = *id;
+  }
+  if (account.user == ::geteuid() && account.group == ::getegid()) return {};
+  int count = 0;
+  while (::getgrouplist(name.c_str(), account.group, account.groups.data(), &count) < 0)
+    account.groups.resize(static_cast<std::size_t>(count));
+  account.groups.resize(static_cast<std::size_t>(count));
+  program.account = std::move(account);
+  return {};
+}
+
+// What does not depend on the node.
+Result<Program> read_settings() {
+  const std::string command = parameter("command");
+  if (command.empty())
+    return fail(Errc::kInvalidArgument, "the parameter command is missing; name the program");
+  if (const std::string first = command.substr(0, command.find(' '));
+      first.find('/') != std::string::npos && !first.starts_with('/'))
+    return fail(Errc::kInvalidArgument, "the command {} is a relative path; give its whole path", command);
+  Program program{.directory = parameter("directory", "/")};
+  if (!program.directory.starts_with('/'))
+    return fail(Errc::kInvalidArgument, "the directory {} is a relative path; give its whole path",
+                program.directory);
+  const auto wait = cib::parse_duration(parameter("start_wait", "1s"));
+  if (!wait || *wait < Milliseconds(0))
+    return fail(Errc::kInvalidArgument, "start_wait is \"{}\", which is no duration such as 3s or 200ms",
+                parameter("start_wait"));
+  program.start_wait = *wait;
+  if (const auto signal = read_stop_signal(); !signal) return fail(signal.error());
+  auto arguments = words_of("arguments");
+  if (!arguments) return fail(arguments.error());
+  program.words = std::move(*arguments);
+  program.words.insert(program.words.begin(), command);
+  return program;
+}
+
+}  // namespace
+
+std::vector<AgentParameter> program_parameters() {
+  return {
+      {{"command", "string", "", "Program",
+        "The whole path of the program, or its name in the standard directories. It must stay in the "
+        "foreground."},
+       true},
+      {{"arguments", "string", "", "Arguments",
+        "Blanks separate them, and quotes and backslashes work as in a shell. Nothing is expanded, because "
+        "no "
+        "shell reads them."}},
+      {{"user", "string", "root", "User", "The program runs as this user, with that user's groups."}},
+      {{"group", "string", "", "Group", "The program's primary group. By default it is the user's."}},
+      {{"directory", "string", "/", "Working directory", "The directory in which the program starts."}},
+      {{"environment", "string", "", "Environment variables",
+        "A list of NAME=VALUE, written like the arguments. The program also gets PATH, HOME, USER, LOGNAME, "
+        "SHELL and LANG, and nothing else."}},
+      {{"stop_signal", "string", "TERM", "Stop signal",
+        "A stop sends this signal to the program and all its descendants. Those that remain get KILL 5 s "
+        "before the stop would time out, or after three quarters of a timeout below 20 s."}},
+      {{"start_wait", "string", "1s", "Time that a start waits",
+        "The start fails if the program ends within this time. A health check is the better way to wait "
+        "until "
+        "it is ready."}},
+  };
+}
+
+Result<int> read_stop_signal() {
+  static const std::map<std::string, int> kSignals{{"term", SIGTERM}, {"int", SIGINT},    {"quit", SIGQUIT},
+                                                   {"hup", SIGHUP},   {"usr1", SIGUSR1},  {"usr2", SIGUSR2},
+                                                   {"kill", SIGKILL}, {"winch", SIGWINCH}};
+  const std::string given = parameter("stop_signal", "TERM"), name = lower_case(given);
+  for (const auto& [known, number] : kSignals)
+    if (name == known || name == "sig" + known || name == std::to_string(number)) return number;
+  return fail(Errc::kInvalidArgument,
+              "stop_signal is \"{}\"; use TERM, INT, QUIT, HUP, USR1, USR2, WINCH or KILL", given);
+}
+
+Result<Program> read_program() {
+  auto program = read_settings();
+  if (!program) return program;
+  auto variables = given_variables();
+  if (!variables) return fail(variables.error());
+  if (const auto known = read_account(*program, *variables); !known) return fail(known.error());
+  const char* language = std::getenv("LANG");
+  variables->insert({{"PATH", kUsualPath}, {"LANG", language != nullptr ? language : "C.UTF-8"}});
+  for (const auto& [name, value] : *variables)
+    program->environment.push_back(fmt::format("{}={}", name, value));
+  const auto path = find_command(program->words.front(), variables->at("PATH"));
+  if (!path) return fail(path.error());
+  program->words.front() = *path;
+  if (struct stat place{}; ::stat(program->directory.c_str(), &place) != 0 || !S_ISDIR(place.st_mode))
+    return fail(Errc::kNotFound, "the directory {} does not exist", program->directory);
+  return program;
+}
+
+std::string become(Program program) {
+  if (const auto& account = program.account;
+      account && (::setgroups(account->groups.size(), account->groups.data()) != 0 ||
+                  ::setgid(account->group) != 0 || ::setuid(account->user) != 0))
+    return fmt::format("cannot become the user {}: {}", parameter("user", "root"), std::strerror(errno));
+  if (::chdir(program.directory.c_str()) != 0)
+    return fmt::format("cannot enter the directory {}: {}", program.directory, std::strerror(errno));
+  ::execve(program.words.front().c_str(), pointers_to(program.words).data(),
+           pointers_to(program.environment).data());
+  const int error = errno;
+  return fmt::format("cannot execute {}: {}{}", program.words.front(), std::strerror(error),
+                     error == ENOEXEC  ? "; a script needs a first line such as #!/bin/sh"
+                     : error == ENOENT ? "; the interpreter in its first line is missing"
+                                       : "");
+}
+
+}  // namespace systole::agents::process

@@ -1,0 +1,38 @@
+// The program that a Process resource runs, as its parameters describe it.
+#pragma once
+
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agents/agent.h"
+#include "base/time.h"
+
+namespace systole::agents::process {
+
+struct Program {
+  struct Account {
+    uid_t user = 0;
+    gid_t group = 0;
+    std::vector<gid_t> groups;
+  };
+  std::vector<std::string> words;        // The first is an absolute path.
+  std::vector<std::string> environment;  // NAME=VALUE; all that it gets.
+  std::string directory;
+  std::optional<Account> account;  // Nothing: the agent's.
+  Milliseconds start_wait{0};
+};
+
+std::vector<AgentParameter> program_parameters();
+
+// From the agent's environment. kInvalidArgument: a parameter is wrong on every node. kNotFound: this node
+// lacks the program, the directory, the user or the group.
+Result<Program> read_program();
+Result<int> read_stop_signal();
+
+// Replaces this process, or returns why it cannot.
+std::string become(Program program);
+
+}  // namespace systole::agents::process

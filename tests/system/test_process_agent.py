@@ -1,0 +1,234 @@
+#!/usr/bin/env python3
+"""ocf:systole:Process by itself: what its program gets, and that a stop ends every descendant and nothing else."""
+import contextlib
+import os
+import pathlib
+import pwd
+import signal
+import subprocess
+import tempfile
+import time
+
+from harness import binaries, expect, main, wait_for
+
+AGENT = str(pathlib.Path(binaries()).parent / "resource.d/systole/Process")
+# Each worker holds the file "alive" open, so the test sees it whatever the agent believes. One ends slowly, one ignores
+# the signal, and one has left its parent, its session and its environment.
+WORKERS = """exec 9>>alive
+perl -e '$SIG{TERM} = sub { select undef, undef, undef, 0.3; open F, ">ended-slowly"; exit }; open F, ">slow"; sleep 600' &
+(setsid env -i /bin/sh -c 'echo >escaped; exec /bin/sleep 600' &)
+[ -z "$1" ] || (trap '' TERM; echo >deaf; exec sleep 600) &
+wait
+"""
+
+
+class Place:
+    def __init__(self, folder):
+        self.folder = pathlib.Path(folder)
+        self.folder.chmod(0o777)
+        self.names = set()
+
+    def script(self, text, name="program"):
+        (self.folder / name).write_text("#!/bin/sh\n" + text)
+        (self.folder / name).chmod(0o755)
+        return str(self.folder / name)
+
+    def act(self, action, code, name="app", timeout=20000, **parameters):
+        self.names.add(name)
+        given = {"directory": self.folder, "start_wait": "50ms", "CRM_meta_timeout": timeout, **parameters}
+        variables = {"HA_RSCTMP": str(self.folder / "state"), "OCF_RESOURCE_INSTANCE": name, "PRIVATE": "1", "SYSTOLE_WATCHES": "1",
+                     "SYSTOLE_LOG": str(self.folder / "log"), **{f"OCF_RESKEY_{key}": str(value) for key, value in given.items()}}
+        done = subprocess.run([AGENT, action], env=variables, capture_output=True, text=True, timeout=60, check=False)
+        expect(done.returncode == code, f"{action} returned {done.returncode}, not {code}: {done.stderr}")
+        return done.stdout + done.stderr
+
+    def text(self, name):
+        return wait_for(lambda: (self.folder / name).exists() and (self.folder / name).read_text(), 30, name)
+
+    def record(self, name="app"):
+        return self.folder / "state" / f"Process-{name}"
+
+    def pids(self, name="app"):
+        """The keeper's and the program's."""
+        return [int(word) for word in self.record(name).read_text().split()[2:4]]
+
+    def workers(self):
+        found = []
+        for link in pathlib.Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                if os.readlink(link / "fd/9") == str(self.folder / "alive"):
+                    found.append(int(link.name))
+        return found
+
+    def start_workers(self, deaf=False):
+        signs = [self.folder / name for name in ("slow", "escaped", "deaf")[:3 if deaf else 2]]
+        for sign in (*signs, self.folder / "ended-slowly"):
+            sign.unlink(missing_ok=True)
+        self.act("start", 0, command=self.script(WORKERS), arguments="deaf" if deaf else "")
+        wait_for(lambda: all(sign.exists() for sign in signs), 30, "the workers")
+
+
+@contextlib.contextmanager
+def fresh_place():
+    with tempfile.TemporaryDirectory(prefix="systole-process-") as folder:
+        place = Place(folder)
+        try:
+            yield place
+        finally:
+            for name in list(place.names):
+                place.act("stop", 0, name, stop_signal="KILL")
+
+
+def has_ended(pid):
+    try:
+        return pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()[0] == "Z"
+    except OSError:
+        return True
+
+
+def kill(pid):
+    os.kill(pid, signal.SIGKILL)
+    wait_for(lambda: has_ended(pid), 30, f"the end of {pid}")
+
+
+def launching(suite):
+    with fresh_place() as place:
+        with suite.step("arguments and variables arrive as they were written, and nothing of the agent's environment"):
+            program = place.script('printf "<%s>" "$@" "$A" "$B" "$PWD" "$PRIVATE$OCF_RESKEY_command" >seen; exec sleep 600')
+            place.act("monitor", 7, command=program)
+            place.act("start", 0, command=program, arguments="""'a b' $(id) "*" ; '' c\\ d""", environment="A='1 2' B=$HOME")
+            expect(place.text("seen") == f"<a b><$(id)><*><;><><c d><1 2><$HOME><{place.folder}><>", place.text("seen"))
+        with suite.step("a second start changes nothing, and a monitor offers the program to be watched"):
+            pids = place.pids()
+            place.act("start", 0, command=program)
+            expect(place.pids() == pids and place.act("monitor", 0).startswith(f"app {pids[1]} "), place.record().read_text())
+        with suite.step("both of its streams reach the log under the resource's name, and the stop sends stop_signal"):
+            chatty = place.script("trap 'echo by QUIT; exit' QUIT; echo one; printf '\\033two\\n' >&2\n"
+                                  "while :; do sleep 0.05; done")
+            place.act("start", 0, "chatty", command=chatty)
+            wait_for(lambda: "two" in place.text("log"), 30, "the output")
+            place.act("stop", 0, "chatty", stop_signal="SIGQUIT")
+            lines = [line for line in place.text("log").splitlines() if " chatty[" in line and "Quit" not in line]
+            expect([line.split("info: ")[1] for line in lines] == ["one", "?two", "by QUIT"], place.text("log"))
+        if os.geteuid() != 0:
+            return suite.skip("a program runs as another user", "that needs root")
+        with suite.step("a program runs as its user, without root's groups, and is stopped"):
+            nobody = pwd.getpwnam("nobody")
+            place.act("start", 0, "modest", user="nobody", command=place.script("echo $(id -u; id -G) $USER >user; exec sleep 600"))
+            expect(place.text("user") == f"{nobody.pw_uid} {nobody.pw_gid} nobody\n", place.text("user"))
+            program = place.pids("modest")[1]
+            place.act("stop", 0, "modest")
+            expect(has_ended(program), "it runs")
+    return None
+
+
+def refusals(suite):
+    with fresh_place() as place:
+        with suite.step("a failed start quotes the program's last lines, and the monitor says how it ended"):
+            program = place.script("seq 100; echo 'port 80 is in use' >&2; exit 3")
+            said = place.act("start", 1, command=program, start_wait="19s")
+            expect("exited with status 3. Its last output: 99 | 100 | port 80 is in use\n" in said, said)
+            expect("exited with status 3" in place.act("monitor", 7), "no reason")
+        with suite.step("a program that makes itself a daemon is told to stay in the foreground, and its daemon is stopped"):
+            said = place.act("start", 1, command=place.script("exec 9>>alive; setsid sleep 600 &"), start_wait="19s")
+            expect("must stay in the foreground" in said and "has left" in place.act("monitor", 1), said)
+            place.act("stop", 0)
+            expect(not place.workers(), place.workers())
+        (place.folder / "text").write_text("touch by-shell\n")
+        (place.folder / "text").chmod(0o755)
+        for code, words, parameters in (
+                (6, "command is missing", {"command": ""}), (6, "relative path", {"command": "./program"}),
+                (5, "does not exist", {"command": "/nowhere/app"}), (5, "parameter arguments", {"command": "/bin/sleep 5"}),
+                (5, "user nemo does not", {"user": "nemo"}), (5, "group nemo does not", {"group": "nemo"}),
+                (5, "directory /nowhere", {"directory": "/nowhere"}), (6, "closing quote", {"arguments": "'a"}),
+                (6, "word 2 of", {"environment": "A=1 hunter2"}), (6, "stop_signal is", {"stop_signal": "STOP"}),
+                (6, "no duration", {"start_wait": "soon"}), (6, "shorter than", {"start_wait": "20s"}),
+                (1, "needs a first line", {"command": place.folder / "text"})):
+            with suite.step(f"a start says '{words}', while the probe and the stop succeed"):
+                given = {"command": "sleep", "arguments": "600", **parameters}
+                said = place.act("start", code, **given)
+                expect(words in said and "hunter2" not in said and not (place.folder / "by-shell").exists(), said)
+                place.act("monitor", 7, **given)
+                place.act("stop", 0, **given)
+
+
+def stopping(suite):
+    def stop_ends_all(timeout=20000):
+        place.act("stop", 0, timeout=timeout)
+        expect(not place.workers(), f"these still run: {place.workers()}")
+        place.act("monitor", 7)
+        place.act("monitor", 0, "neighbour")
+    with fresh_place() as place, fresh_place() as other_node:
+        place.act("start", 0, "neighbour", command="sleep", arguments="600")
+        other_node.act("start", 0, command="sleep", arguments="600")
+        with suite.step("a stop waits for a slow worker, and ends one that has left the session and the environment"):
+            place.start_workers()
+            stop_ends_all()
+            expect((place.folder / "ended-slowly").exists(), "the slow worker was killed")
+        with suite.step("when the program is dead, the monitor fails, and a stop kills a worker that ignores the signal"):
+            place.start_workers(deaf=True)
+            kill(place.pids()[1])
+            expect("died of signal 9" in place.act("monitor", 1), "no reason")
+            stop_ends_all(timeout=3000)
+        with suite.step("the same when the keeper is killed too, and its file is lost"):
+            place.start_workers()
+            for pid in place.pids():
+                kill(pid)
+            place.act("monitor", 1)
+            place.record().unlink()
+            place.act("monitor", 1)
+            stop_ends_all()
+        with suite.step("a stop continues suspended processes, so that they end in order"):
+            place.start_workers()
+            for pid in (*place.workers(), place.pids()[0]):
+                os.kill(pid, signal.SIGSTOP)
+            stop_ends_all()
+            expect((place.folder / "ended-slowly").exists(), "the slow worker was killed")
+        with suite.step("a start without a stop first ends what a crash has left"):
+            place.start_workers()
+            kill(place.pids()[1])
+            left = place.workers()
+            place.start_workers()
+            expect(left and not set(left) & set(place.workers()), left)
+            stop_ends_all()
+        with suite.step("a stop catches a worker that keeps handing over to a new process"):
+            hopper = "$SIG{TERM} = 'IGNORE'; for (1 .. 5000) { fork and exit; select undef, undef, undef, 0.002 }"
+            place.act("start", 0, command=place.script('exec 9>>alive; perl -e "$1"; exec sleep 600'),
+                      arguments=f'"{hopper}"')
+            stop_ends_all(timeout=3000)
+        with suite.step("a file whose ids now belong to other processes gets none of them a signal"):
+            place.record().write_text(place.record("neighbour").read_text())
+            place.act("monitor", 7)
+            stop_ends_all()
+            other_node.act("monitor", 0)
+
+
+def watching(suite):
+    def switches(pid):
+        return [line for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines() if line.startswith("voluntary")]
+
+    def subject(number, pid):
+        ticks = int(pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()[19])
+        return f"r{number} {pid} {ticks * 10**9 // os.sysconf('SC_CLK_TCK')}"
+    with suite.step("one process watches 1,000 programs without waking, and names the one that ends"):
+        programs = [subprocess.Popen(["sleep", "600"]) for _ in range(1000)]
+        try:
+            subjects = [subject(number, program.pid) for number, program in enumerate(programs)]
+            with subprocess.Popen([AGENT, "watch", *subjects], stdout=subprocess.PIPE, text=True) as watcher:
+                def sleeps():
+                    before = switches(watcher.pid)
+                    time.sleep(1.5)
+                    return switches(watcher.pid) == before and len(os.listdir(f"/proc/{watcher.pid}/fd")) > 1000
+                try:
+                    wait_for(sleeps, 30, "a watcher that sleeps")
+                finally:
+                    programs[617].kill()
+                expect(watcher.communicate(timeout=30)[0] == subjects[617] + "\n", "it named another")
+        finally:
+            for program in programs:
+                program.kill()
+                program.wait()
+
+
+if __name__ == "__main__":
+    main("process-agent", launching, refusals, stopping, watching)
