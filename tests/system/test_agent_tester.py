@@ -35,6 +35,7 @@ PLANTED = {
 # Our other agents are in test_agent_tools.py, or need a kernel's modules or a database.
 OWN = {
     "Dummy": "",
+    "Process": "command=sleep arguments=600 start_wait=100ms",
     "ping": "host_list=127.0.0.1 attempts=1",
     "IPaddr2": "ip=10.77.0.100",
     "LVSRealServer": "ip=10.77.0.101",

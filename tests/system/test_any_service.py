@@ -207,8 +207,8 @@ def passwords(suite):
             cluster.crm("n1", "resource", "secret", "mail", "stash", "health-check-password")
             cluster.idle("n1")
             cluster.crm("n1", "-w", "resource", "meta", "mail", "set", "health-check-failures", "1")
-            expect("hunter" not in nodes.shell("n1", "cibadmin -Q") and nodes.starts("mail") == 1 and not cluster.view("n1").failures,
-                   cluster.text("n1"))
+            expect("hunter" not in nodes.shell("n1", "cibadmin -Q") and nodes.starts("mail") == 1
+                   and not cluster.view("n1").failures, cluster.text("n1"))
             cluster.crm("n1", "resource", "secret", "mail", "set", "health-check-password", "hunter5")
             nodes.wait(lambda: "its health check has failed: " in lab.log("n1"), "a refused login")
             expect("hunter" not in lab.log("n1") + nodes.shell("n1", "cibadmin -Q"), lab.log("n1"))
