@@ -6,6 +6,9 @@ Basic authentication or a session. Every request is logged to standard output. I
   --conflict     409 for a reset to the state that the system already has
   --slow-off S   "PoweringOff" for S seconds after ForceOff, while the node still runs
   --latency S    every answer takes S seconds
+  --lag S        PowerState shows a reset only after S seconds, and a reset to the true state gets 409
+  --settle S     On gets 409 for S seconds after ForceOff
+  --done STATUS  the status of a reset that is carried out
 A test that runs the class RedfishBmc in its own process can set further quirks.
 """
 import argparse
@@ -94,7 +97,8 @@ class RedfishBmc(http.server.ThreadingHTTPServer):
         self.systems = {"1": self.power}
         self.password, self.basic, self.slots = "secret", True, 16
         self.conflict = None  # The status for a reset to the present state.
-        self.slow_off = self.latency = 0.0
+        self.slow_off = self.latency = self.lag = self.settle = 0.0
+        self.done, self.switched_at = 204, float("-inf")
         self.overrides = {}  # Properties of each system.
         self.intercept = lambda request: None  # May return (status, body, headers) in place of the answer.
         self.log = lambda line: None
@@ -120,7 +124,8 @@ class RedfishBmc(http.server.ThreadingHTTPServer):
         self.log(f"{client_address[0]} broke off")
 
     def state(self, name):
-        return "PoweringOff" if name in self.going_off else "On" if self.systems[name]("status") else "Off"
+        shown = self.systems[name]("status") != (time.monotonic() - self.switched_at < self.lag)
+        return "PoweringOff" if name in self.going_off else "On" if shown else "Off"
 
     def answer(self, request, body):
         path = request.path.rstrip("/")
@@ -170,6 +175,9 @@ class RedfishBmc(http.server.ThreadingHTTPServer):
     def reset(self, name, wanted):
         if not wanted:
             return refusal(400, "ActionParameterNotSupported")
+        needless = self.lag and self.systems[name]("status") == (wanted == "On")
+        if needless or wanted == "On" and time.monotonic() - self.switched_at < self.settle:
+            return refusal(409, "GeneralError")
         if self.conflict and self.state(name) in (wanted, "PoweringOff"):
             return refusal(self.conflict, "NoOperation")
         if wanted == "Off" and self.slow_off:
@@ -177,7 +185,8 @@ class RedfishBmc(http.server.ThreadingHTTPServer):
             threading.Timer(self.slow_off, self.finish_off, [name]).start()
         else:
             self.systems[name](wanted.lower())
-        return 204, None, {}
+        self.switched_at = time.monotonic()
+        return refusal(self.done, "GeneralError") if self.done >= 400 else (self.done, None, {})
 
     def finish_off(self, name):
         self.systems[name]("off")
@@ -192,7 +201,9 @@ def main():
     parser.add_argument("--command", required=True)
     parser.add_argument("--conflict", action="store_const", const=409)
     parser.add_argument("--slow-off", type=float, default=0)
-    parser.add_argument("--latency", type=float, default=0)
+    for name in ("--latency", "--lag", "--settle"):
+        parser.add_argument(name, type=float, default=0)
+    parser.add_argument("--done", type=int, default=204)
     parser.add_argument("node")
     args = parser.parse_args()
 
@@ -201,6 +212,7 @@ def main():
 
     bmc = RedfishBmc(args.cert, args.address, args.port, power)
     bmc.conflict, bmc.slow_off, bmc.latency = args.conflict, args.slow_off, args.latency
+    bmc.lag, bmc.settle, bmc.done = args.lag, args.settle, args.done
     bmc.log = lambda line: print(f"{time.time():.3f} {args.node} {line}\n", end="", flush=True)
     bmc.log("listens")
     bmc.serve_forever()

@@ -36,6 +36,9 @@ class RedfishLab:
         return [f"{words[3][1:]} {words[6]}" for words in self._lines()
                 if len(words) == 8 and words[1] == node and float(words[0]) >= since]
 
+    def failed_logins(self, node):
+        return sum(request.endswith(" 401") for request in self.requests(node, 0))
+
     def orders(self, since=0.0):
         """As PowerLab.orders(), with the time of the answer. The log does not tell "on" from "off"."""
         return [Order(float(words[0]), "bmc", words[1], "reset") for words in self._lines()

@@ -66,12 +66,14 @@ class ScriptedBmc(Server):
     lost_requests        kinds of messages of which the first does not arrive
     lost_answers         kinds of messages of which the first is carried out, but its answer does not arrive
     slots                how many sessions it can hold, open or not; none ever expires
+    refusals             for kinds of requests, the completion codes with which the first ones are refused
     silent_on_suites     it does not answer a proposal of a cipher suite that it lacks
     """
 
     def __init__(self, kg=None, forge=None, slow=None, overlapping=False, lost_requests=(), lost_answers=(), slots=4,
-                 silent_on_suites=False):
+                 silent_on_suites=False, refusals=None):
         super().__init__()
+        self.refusals = refusals or {}
         self.kg, self.forge, self.slow, self.overlapping, self.slots = kg, forge, slow or {}, overlapping, slots
         self.lost_requests, self.lost_answers, self.silent_on_suites = set(lost_requests), set(lost_answers), silent_on_suites
         self.on, self.sessions, self.current, self.received = True, {}, Session(), collections.Counter()
@@ -203,6 +205,8 @@ class ScriptedBmc(Server):
     def respond(self, message, data=None):
         """The response to an IPMI request; `data` begins with the completion code."""
         command = command_of(message)
+        if data is None and self.refusals.get(command):
+            data = bytes([self.refusals[command].pop(0)])
         if data is None:
             if command == "control":
                 self.on = message[6] == 1

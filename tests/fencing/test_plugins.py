@@ -5,16 +5,18 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import xml.etree.ElementTree as ET
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
 
 from harness import binaries, expect, main, wait_for  # noqa: E402
-from devices import LOOPBACK, Device, Relay, udp_socket  # noqa: E402
+from devices import LOOPBACK, Device, Relay, Server, udp_socket  # noqa: E402
 from power_lab import install_devices  # noqa: E402
 from scripted_bmc import COMMANDS, SETUP, ScriptedBmc, frame  # noqa: E402
 
-ON, FAILED, OFF = 0, 1, 2
+ON, FAILED, OFF, LOGIN_REFUSED = 0, 1, 2, 3
+BY_FENCER = {"SYSTOLE_FENCE_TIME_MS": "600000"}
 SECRETS = ("secret", "hunter2", "private")
 LOGIN = {"ipmi": "username=admin password=secret", "pdu": ""}
 V3 = "snmp_version=3 username=admin password=authsecret snmp_auth_prot=SHA snmp_priv_prot=AES snmp_priv_passwd=privsecret"
@@ -25,11 +27,11 @@ LOGIN_MESSAGES = {"lanplus=1": ("capabilities", "open_session", "rakp1", "rakp3"
                   "lanplus=0": ("capabilities", "challenge", "activate", "privilege")}
 
 
-def call(kind, port, options, code, *texts):
+def call(kind, port, options, code, *texts, **environment):
     """Runs a plugin as the fencer does, and checks its exit code and that it prints `texts` and no secret."""
     lines = f"ip={LOOPBACK} ipport={port} nodename=n1 off_time=0 shell_timeout=20 login_timeout=20 {LOGIN[kind]} {options}"
     result = subprocess.run([f"{binaries()}/systole-fence-{kind}"], input="\n".join(lines.split()), text=True, timeout=120,
-                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False, env=os.environ | environment)
     expect(result.returncode == code and all(text in result.stdout for text in texts) and "Sanitizer" not in result.stdout,
            f"{options}: exit {result.returncode}, expected {code} and {texts}: {result.stdout}")
     expect(not any(secret in result.stdout for secret in SECRETS), f"{options}: a secret was printed: {result.stdout}")
@@ -239,6 +241,49 @@ def session_slots(suite):
             ("-o off --power-wait=600", "control", {}), ("-o reboot --off-time=600", "control", {})])
 
 
+class RefusingPdu(Server):
+    """Stands before a PDU, and answers the first requests of SNMP 2c to switch with these error statuses."""
+
+    def __init__(self, port, statuses):
+        super().__init__()
+        self.device, self.statuses = (LOOPBACK, port), statuses
+
+    def answer(self, request):
+        kind = request.index(b"private") + len(b"private")
+        if request[kind] == 0xA3 and self.statuses:
+            status = kind + 4 + request[kind + 3] + 2  # After the header of the request, and its number.
+            return [request[:kind] + b"\xa2" + request[kind + 1:status] + bytes([self.statuses.pop(0)]) + request[status + 1:]]
+        with udp_socket() as upstream:
+            upstream.settimeout(60)
+            upstream.sendto(request, self.device)
+            return [upstream.recv(65536)]
+
+
+def passing_refusals(suite):
+    busy, wrong_state, no_privilege, general_error, no_access = 0xC0, 0xD5, 0xD4, 5, 6
+    with suite.step("a BMC that is busy, or refuses in its present state, is asked again"):
+        side_by_side(switches_off, [("", {"refusals": {name: [code]}}) for name, code in (
+            ("privilege", busy), ("status", busy), ("control", busy), ("control", wrong_state))])
+    with suite.step("a BMC without a free slot is asked for longer than login_timeout"), ScriptedBmc(slots=0) as bmc:
+        threading.Timer(1.5, setattr, (bmc, "slots", 1)).start()
+        call("ipmi", bmc.port, "action=off login_timeout=0.5", 0, **BY_FENCER)
+    with suite.step("a missing privilege and a wrong password give way at once"):
+        with ScriptedBmc(refusals={"control": [no_privilege]}) as bmc:
+            call("ipmi", bmc.port, "action=off", FAILED, "privlvl", **BY_FENCER)
+            call("ipmi", bmc.port, "action=off cipher=3", FAILED, "cipher", **BY_FENCER)
+            for wrong in ("password=hunter2", "username=nobody"):
+                call("ipmi", bmc.port, f"action=off {wrong}", LOGIN_REFUSED, **BY_FENCER)
+            expect(bmc.on and bmc.received["rakp1"] == 3, f"{bmc.received}")
+    with suite.step("a PDU's general error may pass; a missing right and a wrong password do not"), Device("pdu", "n1") as device:
+        with RefusingPdu(device.port, [no_access]) as refusing:
+            call("pdu", refusing.port, "action=off plug=1 snmp_version=2c", FAILED, "may write", **BY_FENCER)
+        call("pdu", device.port, f"action=off plug=1 {V3} password=hunter2hunter2", LOGIN_REFUSED, **BY_FENCER)
+        expect(not device.history(), f"{device.history()}")
+        with RefusingPdu(device.port, [general_error]) as refusing:
+            call("pdu", refusing.port, "action=off plug=1 snmp_version=2c", 0, **BY_FENCER)
+            expect(not refusing.statuses and device.state("n1") == "off", f"{device.history()}")
+
+
 def pdu(suite):
     table = ".1.3.6.1.4.1.318.1.1.4.4.2.1"
     custom = f"state_oid={table}.3 state_on=1 state_off=2 control_oid={table}.3 control_on=1 control_off=2 name_oid={table}.4"
@@ -288,4 +333,4 @@ def pdu(suite):
 
 
 if __name__ == "__main__":
-    main("plugins", protocol, ipmi, suite_17, slow_bmc, session_slots, pdu)
+    main("plugins", protocol, ipmi, suite_17, slow_bmc, session_slots, passing_refusals, pdu)

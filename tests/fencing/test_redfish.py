@@ -8,10 +8,12 @@ import json
 import os
 import pathlib
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
 import time
+import warnings
 import xml.etree.ElementTree as ET
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
@@ -23,7 +25,7 @@ from power_lab import TESTBEDS  # noqa: E402
 from redfish_bmc import RESET, ROOT, SESSIONS, SYSTEMS, RedfishBmc, Switch, link, make_certificate, refusal  # noqa: E402
 from redfish_lab import RedfishLab  # noqa: E402
 
-ON, FAILED, OFF = 0, 1, 2
+ON, FAILED, OFF, LOGIN_REFUSED = 0, 1, 2, 3
 SYSTEM = SYSTEMS + "/1"
 PEER = "/usr/sbin/fence_redfish"
 
@@ -169,7 +171,7 @@ def resets(suite):
     for code in (400, 403, 409, 500):
         with suite.step(f"a reset that is refused with {code} succeeds only for a system that is off"), bench() as b:
             b.answer(SYSTEM + RESET, code, {"error": {"code": "Base.1.8.GeneralError", "message": "secret is wrong"}})
-            b.call("action=off", FAILED, f"{code} (Base.1.8.GeneralError)")
+            b.call("action=off power_timeout=0.1", FAILED, f"{code} (Base.1.8.GeneralError)")
             b.bmc.power.on = False
             b.call("action=off", 0)
     with bench(slow_off=1, conflict=409) as b:
@@ -184,6 +186,46 @@ def resets(suite):
             same(b.bmc.state("1"), "On")
     with suite.step("the monitor fails for a system that cannot be reset"), bench(overrides={"Actions": {}}) as b:
         b.call("action=monitor", FAILED, "ComputerSystem.Reset")
+
+
+def refuses(b, path, code, seconds):
+    end = time.monotonic() + seconds
+    b.bmc.intercept = lambda request: refusal(code, "GeneralError") if request.path == path and time.monotonic() < end else None
+
+
+def passing_refusals(suite):
+    with suite.step("a BMC that reports an error and switches all the same is read until it is off"), bench(done=500, lag=1.5) as b:
+        b.call("action=off", 0)
+    for path, code, basic in ((SYSTEM + RESET, 409, True), (SYSTEM + RESET, 503, True), (SYSTEM, 503, True),
+                              (SESSIONS, 503, False)):
+        with suite.step(f"a request for {path} that gets {code} for a while is repeated"), bench(basic=basic) as b:
+            refuses(b, path, code, 0.5)
+            got = b.call("action=off", 0)
+            expect(not b.bmc.power.on and (basic or got.count("GET basic") == 2), f"{got}")
+    with suite.step("on is repeated while the BMC settles"), bench(settle=1.5) as b:
+        b.call("action=reboot", 0, "Rebooted")
+    with suite.step("the wait ends with the fencer's time, or with a shorter power_timeout, and names the refusal"), bench() as b:
+        refuses(b, SYSTEM + RESET, 409, 600)
+        b.call("action=off", FAILED, "still on after 1.", "409", SYSTOLE_FENCE_TIME_MS="2000")
+        b.call("action=off power_timeout=0.3", FAILED, "still on after 0.", SYSTOLE_FENCE_TIME_MS="600000")
+    with suite.step("a refused user, path or login gives way at once; only the fencer gets a status for the login"), bench() as b:
+        for code in (403, 404):
+            refuses(b, SYSTEM + RESET, code, 600)
+            expect(len(b.call("action=off", FAILED, str(code), SYSTOLE_FENCE_TIME_MS="600000")) < 7, "it went on asking")
+        b.bmc.intercept = lambda request: None
+        same(b.call("action=off password=hunter2", LOGIN_REFUSED, SYSTOLE_FENCE_TIME_MS="600000"), ["POST basic", "POST"])
+        b.call("action=off password=hunter2", FAILED)
+    with suite.step("a plugin whose host has stood still does not repeat its command"), bench() as b:
+        refuses(b, SYSTEM + RESET, 503, 2)
+        # The long pause makes sure that the plugin is stopped between two requests.
+        stall = 'exec 3<&0; "$0" <&3 & sleep 0.8; kill -STOP $!; sleep 3; kill -CONT $!; wait $!'
+        b.call("action=off stonith_status_sleep=5", FAILED, "stood still", wrapper=["sh", "-c", stall])
+        expect(b.bmc.power.on, "it was switched off")
+    with suite.step("a BMC that has only TLS 1.1 is named as such"), bench() as b, warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)
+        b.bmc.context.minimum_version = b.bmc.context.maximum_version = ssl.TLSVersion.TLSv1_1
+        b.bmc.context.set_ciphers("DEFAULT:@SECLEVEL=0")
+        b.call("action=status", FAILED, "TLS handshake failed", "protocol", "TLS 1.2 or later")
 
 
 def systems(suite):
@@ -405,5 +447,5 @@ def in_a_cluster(suite):
 
 
 if __name__ == "__main__":
-    main("redfish", parameters, requests, false_off, resets, systems, sessions, state_files, other_hosts, beside_fence_redfish,
-         in_a_cluster)
+    main("redfish", parameters, requests, false_off, resets, passing_refusals, systems, sessions, state_files, other_hosts,
+         beside_fence_redfish, in_a_cluster)

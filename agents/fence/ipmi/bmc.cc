@@ -87,8 +87,11 @@ class Bmc : public PowerDevice {
     if (const auto connected = link_.connect(*endpoint); !connected)
       return failed_step("connecting", connected.error(), "ip and the route to it");
     termination_.defer();
-    return session_.open(login_);
+    auto opened = session_.open(login_);
+    login_refused_ = !opened && opened.error().code == Errc::kDenied;
+    return opened;
   }
+  bool login_refused() const override { return login_refused_; }
 
   Result<void> monitor() override {
     if (bmc_host(options_).empty()) return monitor_without_bmc();
@@ -113,6 +116,7 @@ class Bmc : public PowerDevice {
 
  private:
   static std::string_view remedy(const Error& cause, std::string_view otherwise) {
+    if (may_pass(cause)) return "the BMC";
     return cause.code == Errc::kTimeout ? "the BMC and its network, or raise shell_timeout" : otherwise;
   }
 
@@ -132,6 +136,7 @@ class Bmc : public PowerDevice {
   Termination termination_;  // Outlives the session.
   Link link_;
   Session session_;
+  bool login_refused_ = false;
 };
 
 }  // namespace

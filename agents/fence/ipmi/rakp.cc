@@ -36,7 +36,9 @@ std::string setup_status_text(std::uint8_t status) {
 }
 
 Error refusal(std::uint8_t status) {
-  return {means_no_slot(status) ? Errc::kUnavailable : Errc::kDenied, setup_status_text(status)};
+  const bool credentials = status == 0x0c || status == 0x0d || status == kInvalidIntegrityValue;
+  const Errc kind = credentials ? Errc::kDenied : Errc::kInvalidArgument;
+  return {means_no_slot(status) ? Errc::kUnavailable : kind, setup_status_text(status)};
 }
 
 // A cipher suite that is proposed to the BMC.
@@ -158,7 +160,7 @@ class Handshake {
       reasons += fmt::format("{}cipher suite {}: {}", reasons.empty() ? "" : "; ", proposal.suite.id,
                              proposal.refused->message);
     }
-    return fail(Errc::kDenied, "{}", reasons);
+    return fail(Errc::kInvalidArgument, "{}", reasons);
   }
 
   Result<void> exchange_nonces() {

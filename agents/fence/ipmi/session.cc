@@ -1,5 +1,8 @@
 #include "agents/fence/ipmi/session.h"
 
+#include <algorithm>
+#include <array>
+
 namespace systole::fence::ipmi {
 namespace {
 
@@ -17,9 +20,21 @@ bool lacks_slot(const Request& request, std::uint8_t code) {
   return request.command == kActivateSession && code >= 0x81 && code <= 0x83;
 }
 
+bool lacks_user(const Request& request, std::uint8_t code) {
+  return request.function == kApplication && request.command == kGetChallenge &&
+         (code == 0x81 || code == 0x82);
+}
+
+// The BMC is busy, starting or being updated, could not reach a part of itself, is in another state, or does
+// not say why it has failed (specification, table 5-2).
+bool is_passing(std::uint8_t code) {
+  constexpr std::array<std::uint8_t, 10> kPassing{0xc0, 0xc3, 0xce, 0xcf, 0xd0, 0xd1, 0xd2, 0xd3, 0xd5, 0xff};
+  return std::ranges::count(kPassing, code) != 0;
+}
+
 const char* completion_text(const Request& request, std::uint8_t code) {
   const std::uint8_t command = request.function == kApplication ? request.command : 0;
-  if (command == kGetChallenge && (code == 0x81 || code == 0x82)) return "unknown user";
+  if (lacks_user(request, code)) return "unknown user";
   if (lacks_slot(request, code)) return "no free session";
   if (command == kActivateSession && code == 0x86) return "privilege level not allowed";
   if (command == kSetPrivilege && (code == 0x80 || code == 0x81)) return "privilege level not allowed";
@@ -99,8 +114,12 @@ Result<std::vector<Bytes>> Session::call_for_all(const Request& request, std::si
   if (!data.empty()) return data;
   const std::uint8_t code = responses.front().completion;
   if (code == 0) return fail(Errc::kParse, "the BMC's answer is too short");
-  return fail(lacks_slot(request, code) ? Errc::kUnavailable : Errc::kConflict,
-              "the BMC answered \"{}\" (completion code {:#04x})", completion_text(request, code), code);
+  const Errc kind = lacks_slot(request, code)   ? Errc::kUnavailable
+                    : lacks_user(request, code) ? Errc::kDenied
+                    : is_passing(code)          ? Errc::kConflict
+                                                : Errc::kInvalidArgument;
+  return fail(kind, "the BMC answered \"{}\" (completion code {:#04x})", completion_text(request, code),
+              code);
 }
 
 Result<Bytes> Session::call(const Request& request, std::size_t least, Milliseconds limit) {
@@ -114,7 +133,9 @@ Result<Bytes> Session::capabilities(const Login& login) {
   if (!login.lanplus.value_or(true)) return ask(kThisChannel);
   auto answer = ask(kThisChannel | kExtended);
   // A BMC that knows only IPMI 1.5 rejects the extended question.
-  return !answer && answer.error().code == Errc::kConflict ? ask(kThisChannel) : answer;
+  const bool rejected =
+      !answer && (answer.error().code == Errc::kInvalidArgument || answer.error().code == Errc::kConflict);
+  return rejected ? ask(kThisChannel) : answer;
 }
 
 Result<void> Session::open(const Login& login) {
@@ -130,7 +151,8 @@ Result<void> Session::open(const Login& login) {
     close(channel_);
     if (done.error().code == Errc::kUnavailable) {
       // Another node's monitor holds its session only for a moment.
-      if (monotonic_now() + wait > end || !link_.pause(wait)) return done;
+      if (monotonic_now() + wait > end) return fail(Error{Errc::kConflict, done.error().message});
+      if (!link_.pause(wait)) return done;
       wait *= 2;
     } else if (done.error().code == Errc::kCancelled || !link_.take_repeated() ||
                std::exchange(restarted, true)) {

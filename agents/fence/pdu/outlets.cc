@@ -87,8 +87,11 @@ class Outlets : public PowerDevice {
     const auto opened = snmp_.open(*endpoint, *credentials, timeout_option(options_, "login_timeout"),
                                    timeout_option(options_, "shell_timeout"));
     if (!opened) return failed("connecting", opened.error(), "ip and ipport");
-    return find_model().and_then([this] { return find_outlets(); });
+    auto found = find_model();  // SNMP has no login, but this sends the first request.
+    login_refused_ = !found && found.error().code == Errc::kDenied;
+    return found.and_then([this] { return find_outlets(); });
   }
+  bool login_refused() const override { return login_refused_; }
 
   Result<void> monitor() override {
     // Opening has read the outlet table already.
@@ -155,6 +158,7 @@ class Outlets : public PowerDevice {
         cause.code, "{}: {}. Check {}{}", step, cause.message,
         silent                        ? fmt::format("ip, ipport, snmp_version, {}", login)
         : cause.code == Errc::kDenied ? std::string(login)
+        : may_pass(cause)             ? std::string("the PDU")
                                       : std::string(remedy),
         cause.code == Errc::kTimeout ? ". If the PDU is slow, raise login_timeout and shell_timeout" : "");
   }
@@ -226,6 +230,7 @@ class Outlets : public PowerDevice {
   Model model_;
   Snmp snmp_;
   std::set<Number> outlets_;
+  bool login_refused_ = false;
 };
 
 }  // namespace

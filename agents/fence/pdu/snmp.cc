@@ -114,12 +114,29 @@ Error library_error(int status, int code, Milliseconds limit) {
   return {denied ? Errc::kDenied : Errc::kUnavailable, net_snmp().snmp_api_errstring(code)};
 }
 
+Errc refusal_code(long status) {
+  switch (status) {
+    case SNMP_ERR_NOSUCHNAME:
+      return Errc::kNotFound;
+    case SNMP_ERR_AUTHORIZATIONERROR:
+      return Errc::kDenied;
+    // These may pass. Version 1 says badValue in place of inconsistentValue.
+    case SNMP_ERR_BADVALUE:
+    case SNMP_ERR_INCONSISTENTVALUE:
+    case SNMP_ERR_GENERR:
+    case SNMP_ERR_RESOURCEUNAVAILABLE:
+    case SNMP_ERR_COMMITFAILED:
+    case SNMP_ERR_UNDOFAILED:
+      return Errc::kConflict;
+    default:
+      return Errc::kInvalidArgument;
+  }
+}
+
 Result<std::vector<Variable>> variables_of(const netsnmp_pdu& answer) {
   if (answer.command != SNMP_MSG_RESPONSE) return fail(Errc::kParse, "the answer is not a response");
   if (answer.errstat != SNMP_ERR_NOERROR) {
-    const Errc code = answer.errstat == SNMP_ERR_NOSUCHNAME           ? Errc::kNotFound
-                      : answer.errstat == SNMP_ERR_AUTHORIZATIONERROR ? Errc::kDenied
-                                                                      : Errc::kConflict;
+    const Errc code = refusal_code(answer.errstat);
     return fail(code, "the PDU answered \"{}\"", net_snmp().snmp_errstring(static_cast<int>(answer.errstat)));
   }
   std::vector<Variable> variables;
@@ -149,6 +166,7 @@ Result<void> Snmp::open(const Endpoint& endpoint, const Credentials& credentials
                         Milliseconds limit) {
   limit_ = first_limit;
   later_limit_ = limit;
+  if (session_ != nullptr) return {};  // It was opened for an earlier try.
   start_library();
   Credentials own = credentials;  // The library takes pointers to mutable text, and copies it.
   std::string peer = endpoint.ipv6 ? fmt::format("udp6:[{}]:{}", endpoint.address, endpoint.port)

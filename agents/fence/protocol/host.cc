@@ -4,11 +4,14 @@
 #include <netdb.h>
 
 #include <array>
+#include <cstdlib>
 #include <cstring>
 #include <memory>
 
+#include "base/fence_plugin.h"
 #include "base/os/fd.h"
 #include "base/os/run_program.h"
+#include "base/text.h"
 
 namespace systole::fence {
 namespace {
@@ -27,6 +30,12 @@ Result<std::string> first_line_of_script(const std::string& command) {
 Milliseconds timeout_option(const Options& options, const std::string& name) {
   const Milliseconds limit = options.time(name);
   return limit == Milliseconds::zero() || options.flag("disable_timeout") ? std::chrono::hours(24) : limit;
+}
+
+std::optional<Milliseconds> fencers_time() {
+  const char* text = std::getenv(kFenceTimeVariable);
+  const auto time = number_from<std::uint32_t>(text == nullptr ? "" : text);
+  return time ? std::optional(Milliseconds(*time)) : std::nullopt;
 }
 
 std::string seconds_text(Duration time) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fstream>
+#include <optional>
 #include <string>
 
 #include "agents/fence/protocol/options.h"
@@ -12,6 +13,8 @@ inline Time monotonic_now() { return std::chrono::steady_clock::now(); }
 
 // A timeout parameter. The value 0 and disable_timeout leave the limit to the fencer.
 Milliseconds timeout_option(const Options& options, const std::string& name);
+// The time that Systole's fencer has given this call. Nothing if another program has started the plugin.
+std::optional<Milliseconds> fencers_time();
 // "2.5 s"
 std::string seconds_text(Duration time);
 

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "base/fence_plugin.h"
 #include "base/version.h"
 
 namespace systole::fence {
@@ -52,11 +53,13 @@ class Call {
         action_(options.text("action")) {}
 
   int run() {
-    if (action_ == "off" || action_ == "reboot") std::this_thread::sleep_for(options_.time("delay"));
-    const auto code = device_.open().and_then([this] { return act(); });
+    const bool cuts = action_ == "off" || action_ == "reboot";
+    if (cuts) std::this_thread::sleep_for(options_.time("delay"));
+    const auto opened = cuts || action_ == "on" ? power_.open() : device_.open();
+    const auto code = opened.and_then([this] { return act(); });
     if (code) return *code;
     report(fmt::format("Action {} failed", action_), code.error());
-    return kExitFailure;
+    return device_.login_refused() && fencers_time() ? kExitLoginRefused : kExitFailure;
   }
 
  private:
@@ -150,7 +153,8 @@ std::vector<Parameter> with_common_parameters(std::vector<Parameter> own) {
       {{"delay", "", 0, kSeconds, "0", "Wait before off and reboot"},
        {"login_timeout", "", 0, kSeconds, "5", "Time limit for each answer while connecting"},
        {"shell_timeout", "", 0, kSeconds, "3", "Time limit for each later answer, including retransmissions"},
-       {"power_timeout", "", 0, kSeconds, "20", "Time limit for the power state to change after a command"},
+       {"power_timeout", "", 0, kSeconds, "20",
+        "Time limit for the power state to change. Unset in a cluster: the fencer's timeout"},
        {"disable_timeout", "", 0, kBoolean, "",
         "Lift these three limits, so that only the fencer's timeout applies"},
        {"power_wait", "", 0, kSeconds, "0", "Wait between a power command and the first reading"},

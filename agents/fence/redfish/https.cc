@@ -122,6 +122,7 @@ void Https::set_connection_options() {
   // Do not wait for a name lookup that hangs. Before version 7.87, the resolver's own timeout ends the wait.
   libcurl().curl_easy_setopt(curl_.get(), CURLOPT_QUICK_EXIT, 1L);
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(timeout_option(options_, "login_timeout").count()));
+  set(CURLOPT_ERRORBUFFER, details_.data());
   set(CURLOPT_WRITEFUNCTION, append_to_body);
   set(CURLOPT_HEADERFUNCTION, ResponseHeaders::on_line);
   if (options_.given("ssl_ca_file")) {
@@ -179,6 +180,7 @@ Result<Response> Https::send_once(const Request& request, Milliseconds limit) {
 }
 
 tl::unexpected<Error> Https::failure(CURLcode code, Duration took) const {
+  const char* cause = details_.front() != '\0' ? details_.data() : libcurl().curl_easy_strerror(code);
   switch (code) {
     case CURLE_OPERATION_TIMEDOUT:
       return fail(
@@ -194,12 +196,15 @@ tl::unexpected<Error> Https::failure(CURLcode code, Duration took) const {
       return fail(Errc::kDenied, "the BMC's certificate has another key. Check ip and ssl_pin");
     case CURLE_SSL_CACERT_BADFILE:
       return fail(Errc::kIo, "the trusted certificates could not be read. Check ssl_ca_file on this node");
+    case CURLE_SSL_CONNECT_ERROR:
+      return fail(Errc::kIo,
+                  "the TLS handshake failed ({}). Check ipport, and that the BMC offers TLS 1.2 or later",
+                  cause);
     case CURLE_WRITE_ERROR:
       return fail(Errc::kParse, "the answer exceeds {} bytes. Check redfish_uri and systems_uri",
                   kMostBodyBytes);
     default:
-      return fail(Errc::kIo, "{}. Check ip, ipport, and that Redfish is enabled",
-                  libcurl().curl_easy_strerror(code));
+      return fail(Errc::kIo, "{}. Check ip, ipport, and that Redfish is enabled", cause);
   }
 }
 

@@ -1,6 +1,8 @@
 // HTTPS to one BMC, and to no other host: it uses no proxy, and follows no link or redirect that leads away.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <memory>
 #include <string>
 
@@ -23,6 +25,12 @@ struct Response {
   bool cached = false;          // The header Age shows that a cache has held it.
 
   bool succeeded() const { return status >= 200 && status < 300; }
+  // Whether a refusal may pass. All may but those of the user, the path or the method: BMCs answer a reset
+  // that does not suit their present state with various codes, mostly 409 or 400.
+  bool may_pass() const {
+    constexpr std::array kLasting{401L, 403L, 404L, 405L, 410L, 501L};
+    return status >= 400 && std::ranges::count(kLasting, status) == 0;
+  }
 };
 
 // Whether the text is printable ASCII without blanks, and so fit for a request line, a header and a message.
@@ -55,7 +63,8 @@ class Https {
 
   const Options& options_;
   Trace& trace_;
-  std::string origin_;  // "https://192.0.2.1:443"
+  std::string origin_;                           // "https://192.0.2.1:443"
+  std::array<char, CURL_ERROR_SIZE> details_{};  // Of libcurl's last error. It outlives the handle.
   std::unique_ptr<CURL, void (*)(CURL*)> curl_{nullptr, libcurl().curl_easy_cleanup};
   CURLcode setup_ = CURLE_OK;  // No request is sent if libcurl has refused an option.
   Duration slowest_{};

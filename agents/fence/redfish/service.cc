@@ -1,5 +1,6 @@
 #include "agents/fence/redfish/service.h"
 
+#include "agents/fence/protocol/power.h"
 #include "base/text.h"
 
 namespace systole::fence::redfish {
@@ -12,10 +13,12 @@ constexpr std::uint64_t kMostOpenSessions = 2;
 constexpr std::chrono::minutes kLoginPause{10};
 // From the start of the call. The early power query waits 10 s for an answer.
 constexpr Seconds kTendWithin{8};
-constexpr long kUnauthorized = 401, kForbidden = 403;
+constexpr long kBadRequest = 400, kUnauthorized = 401, kForbidden = 403;
 
 Result<Json> document_of(const Response& response, const std::string& path) {
   if (response.status != 200) {
+    if (response.may_pass())
+      return fail(Errc::kConflict, "{} for {}. Check the BMC", refusal_text(response), path);
     const bool missing = response.status == 404 || response.status == 410;
     return fail(missing ? Errc::kNotFound : Errc::kUnavailable, "{} for {}. Check {}", refusal_text(response),
                 path, missing ? "redfish_uri and systems_uri" : "the BMC and the user's rights");
@@ -102,16 +105,18 @@ Result<Response> Service::send(Request request) {
     log_out();
   }
   if (login_error_) return fail(*login_error_);
-  if (!kept_.needs_session) {
+  if (!kept_.needs_session && !basic_refused_) {
     Request basic = request;
     basic.user = options_.text("username");
     basic.password = password_;
     auto response = https_.send(std::move(basic), time_limit());
     if (!response || response->status != kUnauthorized) return response;
+    basic_refused_ = true;
   }
   log_out();
   const auto logged_in = log_in();
-  kept_.needs_session = logged_in.has_value();
+  if (logged_in || !may_pass(logged_in.error())) kept_.needs_session = logged_in.has_value();
+  login_refused_ = login_error_.has_value();
   state_.save();
   if (!logged_in) return fail(logged_in.error());
   return send_in_session(std::move(request));
@@ -121,6 +126,7 @@ Result<void> Service::log_in() {
   if (kept_.sessions_path.empty()) {
     const auto root = https_.send({"GET", options_.text("redfish_uri")}, time_limit());
     if (!root) return fail(root.error());
+    if (root->may_pass()) return fail(Errc::kConflict, "logging in, {}. Check the BMC", refusal_text(*root));
     learn_sessions_path(parse_json(root->body));
   }
   const std::string path = std::exchange(kept_.sessions_path, {});  // After a failure it is looked up again.
@@ -131,6 +137,11 @@ Result<void> Service::log_in() {
   const Json login{{"UserName", options_.text("username")}, {"Password", password_}};
   const auto response = https_.send({"POST", path, json_text(login)}, time_limit());
   if (!response) return fail(response.error());
+  // Some BMCs answer a wrong password with 400.
+  if (response->may_pass() && response->status != kBadRequest) {
+    return fail(Errc::kConflict, "logging in, {}. Check the BMC, and that a session is free",
+                refusal_text(*response));
+  }
   if (!response->succeeded() || !is_plain_word(response->token)) {
     login_error_ = {Errc::kDenied,
                     fmt::format("logging in, {}. Check username and password, and that a session is free",

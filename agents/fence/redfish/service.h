@@ -33,6 +33,9 @@ class Service {
   Result<Json> get_root();
   Result<std::string> path_of(const std::string& link) const { return https_.path_of(link); }
 
+  // Whether a request has failed because the BMC took the password in neither way.
+  bool login_refused() const { return login_refused_; }
+
   // From now on requests prove the password, which a kept session does not.
   void prove_password();
   // For a moment when nothing is urgent. Opens a session for later calls if there is none. After
@@ -57,6 +60,8 @@ class Service {
   Time began_ = monotonic_now();
   std::optional<Time> deadline_;      // Of tend_session().
   std::optional<Error> login_error_;  // A refused login is not repeated, because that can lock the account.
+  bool basic_refused_ = false;        // Nor is Basic authentication.
+  bool login_refused_ = false;
   bool proving_ = false;
   bool new_session_ = false;  // This call has opened the session, and not yet decided to keep it.
 };

@@ -39,6 +39,7 @@ class ComputerSystem : public PowerDevice {
         service_(options, trace, state_) {}
 
   Result<void> open() override { return bmc_host(options_).empty() ? Result<void>() : service_.open(); }
+  bool login_refused() const override { return service_.login_refused(); }
 
   // Checks what a node needs that has nothing kept: the password, and the way to the system.
   Result<void> monitor() override {
@@ -72,8 +73,8 @@ class ComputerSystem : public PowerDevice {
     if (!sent) return in_step(step, sent.error());
     // Also 202, which promises a task: only the power state decides.
     if (sent->succeeded()) return {};
-    // BMCs refuse a reset to the present state with various codes, mostly 409 or 400.
-    return failed_step(step, {Errc::kConflict, refusal_text(*sent)},
+    if (sent->may_pass()) return failed_step(step, {Errc::kConflict, refusal_text(*sent)}, "the BMC");
+    return failed_step(step, {Errc::kInvalidArgument, refusal_text(*sent)},
                        "the BMC, and that the user may switch power");
   }
 
