@@ -7,6 +7,7 @@
 #include "base/shell_quoted.h"
 #include "base/text.h"
 #include "base/unix_time.h"
+#include "cib/fencing/power_reading.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -63,15 +64,61 @@ Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::
                                    last.exit_reason.empty() ? "" : ": " + last.exit_reason);
     const bool needed = dependents.contains(id);
     if (needed) text += fmt::format(", and has no other way to fence {}", fmt::join(dependents.at(id), ", "));
-    Finding& finding = findings.emplace_back(Finding{
-        needed || untried.empty() ? Finding::Grade::kWrong : Finding::Grade::kNote,
-        "fencing",
-        printable(text),
-        printable("crm fencing check tests it; when it works: crm resource cleanup " + shell_quoted(id)),
-        Finding::Kind::kDeviceFailed,
-        id,
-        {{Fix::Kind::kEdit, id}, {Fix::Kind::kCleanup, id}}});
+    Finding& finding = findings.emplace_back(
+        Finding{needed || untried.empty() ? Finding::Grade::kWrong : Finding::Grade::kNote,
+                "fencing",
+                printable(text),
+                "repair it or its parameters; crm fencing check tests it, and ends this if it works",
+                Finding::Kind::kDeviceFailed,
+                id,
+                {{Fix::Kind::kEdit, id}, {Fix::Kind::kCleanup, id}}});
     if (last.time > 0) finding.since = from_epoch_seconds(last.time);
+  }
+  return findings;
+}
+
+Findings early_query_findings(const pengine::FencingPaths& paths) {
+  using cib::fencing::PowerReading;
+  const cib::fencing::Registry& registry = paths.registry();
+  const auto is_undecided = [&](const std::string& id) {
+    const cib::fencing::Device& device = registry.devices.at(id);
+    return !device.early_query && cib::fencing::power_reading(device) == PowerReading::kUnknown;
+  };
+  std::map<std::string, std::set<std::string>> undecided;  // By agent.
+  for (const auto& [node, number] : registry.nodes) {
+    std::vector<std::string> asked;
+    for (const cib::fencing::Level& level : cib::fencing::levels_for(registry, {}, node)) {
+      asked.insert(asked.end(), level.devices.begin(), level.devices.end());
+      if (level.index != 0) break;
+    }
+    const bool could_be_asked = std::ranges::all_of(asked, [&](const std::string& id) {
+      return registry.devices.contains(id) &&
+             (is_undecided(id) || cib::fencing::allows_early_query(registry.devices.at(id)));
+    });
+    for (const std::string& id : asked)
+      if (could_be_asked && is_undecided(id)) undecided[registry.devices.at(id).type].insert(id);
+  }
+  Findings findings;
+  for (const auto& [agent, devices] : undecided) {
+    findings.push_back(
+        {Finding::Grade::kNote, "fencing",
+         printable(
+             fmt::format("a power loss is noticed only after the ring's timeout: the early power query does "
+                         "not ask {}, because {} might read a paused machine as off",
+                         fmt::join(devices, ", "), agent)),
+         printable(
+             fmt::format("if it does not: crm resource param {} set pcmk_early_query true; false ends this "
+                         "note too",
+                         devices.size() == 1 ? shell_quoted(*devices.begin()) : "DEVICE"))});
+  }
+  for (const auto& [id, device] : registry.devices) {
+    if (!device.early_query.value_or(false) || cib::fencing::allows_early_query(device)) continue;
+    findings.push_back(
+        {Finding::Grade::kNote, "fencing",
+         printable(
+             fmt::format("pcmk_early_query has no effect for {}, whose state is not a node's power", id)),
+         printable(fmt::format("crm resource param {} delete pcmk_early_query", shell_quoted(id))),
+         Finding::Kind::kBadOption, id});
   }
   return findings;
 }

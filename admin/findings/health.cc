@@ -40,6 +40,7 @@
 #include "admin/state/figures.h"
 #include "admin/state/votes.h"
 #include "base/mutation.h"
+#include "cib/rules/properties.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 
@@ -179,6 +180,10 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
            ? "by watchdog"
            : fmt::format("{} device{} without a recorded failure; crm fencing check tests devices",
                          devices.size(), devices.size() == 1 ? "" : "s"));
+  // Corosync does not report silent members, so there is no early power query over it.
+  if (status.properties.fencing && !info_.engine &&
+      cib::ClusterProperties(in_.document->root(), now).flag("stonith-early-query"))
+    append(findings_, early_query_findings(paths));
 }
 
 // The daemon's forecast takes every device to work, but it knows what the devices have listed.

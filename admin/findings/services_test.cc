@@ -650,6 +650,22 @@ TEST_F(Verdicts, ASilenceIsANoteUntilItsEnd) {
   expect_wrong({"bad-option a"});
 }
 
+TEST_F(Verdicts, AnAgentThatTheEarlyQueryDoesNotKnowIsANoteUntilSomeoneDecides) {
+  const auto use = [this](const std::string& agent, const std::string& more = "") {
+    configure(fmt::format("primitive pdu stonith:{} params pcmk_host_list=n1,n2,n3 {}", agent, more));
+    return text();
+  };
+  EXPECT_THAT(use("fence_vmware_rest"), AllOf(HasSubstr("does not ask pdu, because fence_vmware_rest might"),
+                                              HasSubstr("crm resource param pdu set pcmk_early_query true")));
+  expect_wrong({});
+  for (const char* agent : {"fence_ipmilan", "fence_virsh", "fence_scsi"})
+    EXPECT_THAT(use(agent), Not(HasSubstr("pcmk_early_query"))) << agent;
+  for (const char* decision : {"pcmk_early_query=true", "pcmk_early_query=false"})
+    EXPECT_THAT(use("fence_vmware_rest", decision), Not(HasSubstr("pcmk_early_query"))) << decision;
+  EXPECT_THAT(use("fence_scsi", "pcmk_early_query=true"),
+              HasSubstr("pcmk_early_query has no effect for pdu"));
+}
+
 TEST_F(Verdicts, ADeviceThatFailedToStartIsStillTried) {
   configure("primitive app Dummy\nlocation home app 10: n1\nlocation away pdu 10: n2");
   settle({{"pdu", "start", "n2", 0, 1}});

@@ -219,6 +219,9 @@ constexpr Option kFencingOptions[] = {
     {"pcmk_delay_base", kDelays, "0s", "Fixed delay before fencing"},
     {"pcmk_delay_max", kDuration, "0s", "Upper limit of a random delay before fencing"},
     {"pcmk_action_limit", kInteger, "1", "Most actions at once on the device; -1: no limit"},
+    {"pcmk_early_query", kBoolean, "",
+     "Whether the early power query may ask the device; by default only if its agent is known to read no "
+     "paused machine as off"},
     {"pcmk_reboot_action", kText, "reboot", "The agent's action for a reboot"},
     {"pcmk_reboot_timeout", kTimeout, "", "How long a reboot may take; by default stonith-timeout"},
     {"pcmk_reboot_retries", kCount, "2", "Retries of a failed reboot"},
@@ -227,14 +230,20 @@ constexpr Option kFencingOptions[] = {
     {"pcmk_off_retries", kCount, "2", "Retries of a failed power-off"},
     {"pcmk_on_action", kText, "on", "The agent's action for powering on and unfencing"},
     {"pcmk_on_timeout", kTimeout, "", "How long powering on may take"},
-    {"pcmk_on_retries", kCount, "2", "Retries of a failed power-on"},
+    {"pcmk_on_retries", kCount, "2",
+     "Retries of a failed unfencing. If it is set, also of the power-on in a reboot, which is otherwise "
+     "repeated "
+     "for two minutes"},
     {"pcmk_list_action", kText, "list", "The agent's action for listing nodes"},
     {"pcmk_list_timeout", kTimeout, "20s", "How long listing may take"},
     {"pcmk_list_retries", kCount, "2", "Retries of a failed listing"},
     {"pcmk_monitor_action", kText, "monitor", "The agent's action for checking the device"},
     {"pcmk_monitor_timeout", kTimeout, "",
      "How long that check may take; by default the operation's timeout"},
-    {"pcmk_monitor_retries", kCount, "2", "Retries of a failed check, also when the device starts"},
+    {"pcmk_monitor_retries", kCount, "2",
+     "Retries of a failed check, also when the device starts. Unless it is set, there are none for a device "
+     "that "
+     "has already failed"},
     {"pcmk_status_action", kText, "status", "The agent's action for asking about one node"},
     {"pcmk_status_timeout", kTimeout, "", "How long that question may take"},
     {"pcmk_status_retries", kCount, "2", "Retries of that question with pcmk_host_check=status"},

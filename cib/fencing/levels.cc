@@ -85,7 +85,7 @@ ObstacleWords words_for(const Obstacle& obstacle, const std::set<std::string>& n
       break;
   }
   return {fmt::format("has failed on {}", fmt::join(nodes, ", ")),
-          fmt::format("repair {0} (crm fencing check tests it), then: crm resource cleanup {0}", device)};
+          fmt::format("repair {}; crm fencing check tests it", device)};
 }
 
 }  // namespace

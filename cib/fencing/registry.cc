@@ -90,6 +90,8 @@ void read_special(const std::string& name, const std::string& value, Device& dev
     read_delay_base(value, device);
   } else if (name == "pcmk_delay_max") {
     device.delay_max = parse_duration(value).value_or(Milliseconds::zero());
+  } else if (name == "pcmk_early_query") {
+    device.early_query = is_true(value);
   } else if (name == "pcmk_action_limit") {
     const int limit = number_from<int>(value).value_or(1);
     device.action_limit = limit == 0 ? 1 : limit;

@@ -41,6 +41,7 @@ struct Device {
   std::map<std::string, Milliseconds> timeouts;     // pcmk_off_timeout
   std::map<std::string, unsigned> retries;          // pcmk_off_retries
   int action_limit = 1;                             // pcmk_action_limit; -1: none.
+  std::optional<bool> early_query;                  // pcmk_early_query
   int priority = 0;
   bool unfences = false;               // Meta attribute provides=unfencing.
   std::set<std::string> banned_nodes;  // By location constraints of -INFINITY: not run there.

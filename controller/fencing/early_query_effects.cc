@@ -1,4 +1,5 @@
 // Connects the early power query to this node's fencer, ring and cluster properties.
+#include "cib/fencing/power_reading.h"
 #include "controller/node_state.h"
 #include "controller/records/properties.h"
 
@@ -14,7 +15,7 @@ std::vector<stonith::PowerSwitch> power_switches_of(const stonith::Fencer& fence
   for (const stonith::PlannedLevel& level : fencer.plan(target, "off", "*")) {
     for (const stonith::Step& step : level.steps) {
       const stonith::Device& device = fencer.registry().devices.at(step.device);
-      if (!stonith::reads_power(device, fencer.facts(device)) || stonith::loses_migrated_guests(device))
+      if (!stonith::reads_power(device, fencer.facts(device)) || !cib::fencing::allows_early_query(device))
         return {};
       switches.push_back(stonith::power_switch(device, target));
     }

@@ -10,12 +10,12 @@ constexpr unsigned kMostBmcs = 8;  // With the second switch, that fills the nin
 constexpr std::string_view kBmcPrefix = "bmc-of-";
 
 std::string device_xml(const std::string& id, const std::string& type,
-                       const std::map<std::string, std::string>& parameters) {
+                       std::map<std::string, std::string> parameters) {
+  parameters.try_emplace("pcmk_early_query", "true");
   std::string pairs;
   for (const auto& [name, value] : parameters)
     pairs += fmt::format(R"(<nvpair id="{0}-{1}" name="{1}" value="{2}"/>)", id, name, value);
-  if (!pairs.empty())
-    pairs = fmt::format(R"(<instance_attributes id="{}-params">{}</instance_attributes>)", id, pairs);
+  pairs = fmt::format(R"(<instance_attributes id="{}-params">{}</instance_attributes>)", id, pairs);
   return fmt::format(R"(<primitive id="{0}" class="stonith" type="{1}">{2}<operations>)"
                      R"(<op id="{0}-mon" name="monitor" interval="60s"/></operations></primitive>)",
                      id, type, pairs);
@@ -28,7 +28,7 @@ void add_switch(FencingSetup& setup, const std::string& id, const std::string& t
     setup.outlets[type][outlet] = node;
     parameters["pcmk_host_map"] += fmt::format("{}{}:{}", i == 1 ? "" : ";", node, outlet);
   }
-  setup.resources += device_xml(id, type, parameters);
+  setup.resources += device_xml(id, type, std::move(parameters));
 }
 
 std::string levels_xml(const std::string& id, const std::string& target,
@@ -74,7 +74,7 @@ Wiring draw_wiring(SeededRandom& random, Wiring wiring, unsigned nodes) {
 
 std::string bmc_xml(const std::string& node, std::map<std::string, std::string> parameters) {
   parameters.insert({{"ip", std::string(kBmcPrefix) + node}, {"pcmk_host_list", node}});
-  return device_xml("fencing-" + node, "fence_sim_bmc", parameters);
+  return device_xml("fencing-" + node, "fence_sim_bmc", std::move(parameters));
 }
 
 FencingSetup set_up_fencing(const Wiring& wiring, unsigned nodes) {

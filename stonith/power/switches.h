@@ -23,7 +23,5 @@ PowerSwitch power_switch(const Device& device, const std::string& target);
 // Whether the status "off" of `device` means that the machine has no power. It does not for storage and
 // network fencing, poison pills and watchdogs, nor for an agent whose metadata is unknown.
 bool reads_power(const Device& device, const AgentFacts& facts);
-// Whether `device` may read a guest as off because it has migrated to another hypervisor.
-bool loses_migrated_guests(const Device& device);
 
 }  // namespace systole::stonith

@@ -35,16 +35,6 @@ TEST(PowerSwitches, AgentsWhoseOffIsNotPowerAreNot) {
   EXPECT_FALSE(reads_power(storage, power_agent_facts()));
 }
 
-TEST(PowerSwitches, AnAgentThatAsksOneHypervisorLosesMigratedGuests) {
-  EXPECT_TRUE(loses_migrated_guests(device_of_type("fence_virsh")));
-  Device device = device_of_type("fence_vmware_rest");
-  EXPECT_FALSE(loses_migrated_guests(device));
-  device.parameters["missing_as_off"] = "1";
-  EXPECT_TRUE(loses_migrated_guests(device));
-  device.parameters["missing_as_off"] = "false";
-  EXPECT_FALSE(loses_migrated_guests(device));
-}
-
 TEST(PowerSwitches, ADoubtfulStatusActionIsNeverRun) {
   Device device = device_of_type("fence_ipmilan");
   EXPECT_FALSE(reads_power(device, AgentFacts{}));

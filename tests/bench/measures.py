@@ -19,7 +19,8 @@ DEFAULT_TOKEN = 3650  # Of both products, with three nodes.
 
 def _service(cluster):
     nodes = " ".join(cluster.lab.names)
-    cluster.load("n1", f'primitive fencing stonith:fence_bench params pcmk_host_list="{nodes}" op monitor interval=60s',
+    cluster.load("n1", f'primitive fencing stonith:fence_bench params pcmk_host_list="{nodes}" pcmk_early_query=true '
+                 "op monitor interval=60s",
                  f"primitive vip ocf:systole:IPaddr2 params ip={VIP} op monitor interval=10s",
                  "primitive app ocf:systole:Dummy op monitor interval=10s", "group service vip app",
                  "rsc_defaults resource-stickiness=100")

@@ -15,7 +15,7 @@ def longest_survived(product: Manager, token: int | None, count: int, limit: flo
         lab, victim = cluster.lab, cluster.lab.names[-1]
         # With the delay, the paused one of two nodes cannot win the race.
         cluster.load("n1", f'primitive switch stonith:fence_bench params pcmk_host_list="{" ".join(lab.names)}" '
-                     'pcmk_delay_base="n1:5s"')
+                     'pcmk_delay_base="n1:5s" pcmk_early_query=true')
         cluster.wait_running("switch")
         cluster.idle("n1")
         first = round(limit / 2 / STEP)

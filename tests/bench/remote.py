@@ -68,7 +68,8 @@ def _bring_back(cluster: Cluster, product: Manager, node: str) -> None:
 def _recovery(report: Any, product: Manager) -> None:
     with product.cluster("remote", None, remotes=FEW) as cluster:
         lab = cluster.lab
-        lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(lab.names + lab.remotes)}"',
+        lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(lab.names + lab.remotes)}" '
+                 "pcmk_early_query=true",
                  "rsc_defaults resource-stickiness=100"]
         for node in lab.remotes:
             product.start_remote(lab, node)

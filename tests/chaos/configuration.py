@@ -38,7 +38,8 @@ def resources(plan: Plan, device: dict[str, object]) -> str:
     store = _service(STORE, 1, 1, plan.promotion, _monitor(MONITOR_INTERVAL - 1, 'role="Promoted"'), interval=interval[STORE])
     promotable = _pairs("meta_attributes", TOPS[STORE], {"promotable": "true", "notify": "true"})
     remote = _primitive("r1", "ocf:pacemaker:remote", {"server": "r1"}, _monitor()) if plan.shape.remote else ""
-    return (_primitive("fencing", "stonith:fence_chaos", {"pcmk_host_list": " ".join(plan.hosts.nodes), **device}) + remote
+    switch = {"pcmk_host_list": " ".join(plan.hosts.nodes), "pcmk_early_query": "true", **device}
+    return (_primitive("fencing", "stonith:fence_chaos", switch) + remote
             + f'<group id="{TOPS[DB]}">{address}{db}</group>'
             + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
             + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>')

@@ -34,7 +34,8 @@ def outcomes(product, count, fault):
         lab, victim = cluster.lab, cluster.lab.names[-1]
         # The delay decides the race of two nodes on both products.
         cluster.load("n1", f'primitive switch stonith:fence_bench params pcmk_host_list="{" ".join(lab.names)}" '
-                     'pcmk_delay_base="n1:5s"', "primitive web ocf:systole:Dummy params state=/run/web op monitor interval=60s",
+                     'pcmk_delay_base="n1:5s" pcmk_early_query=true',
+                     "primitive web ocf:systole:Dummy params state=/run/web op monitor interval=60s",
                      f"location here web 100: {victim}")
         cluster.wait_running("web", victim, seconds=90)
         time.sleep(3)
@@ -96,7 +97,7 @@ def cut_beside_a_remote_node(suite):
         lab = cluster.lab
         with suite.step("a member is cut off for longer than the timeout of its remote node's connection, and nobody is fenced"):
             products.SYSTOLE.start_remote(lab, "r1")
-            cluster.load("n1", 'primitive switch stonith:fence_bench params pcmk_host_list="n1 n2 n3 r1"',
+            cluster.load("n1", 'primitive switch stonith:fence_bench params pcmk_host_list="n1 n2 n3 r1" pcmk_early_query=true',
                          "primitive r1 ocf:pacemaker:remote op monitor interval=10s timeout=3s", "location through r1 inf: n3",
                          "primitive web ocf:systole:Dummy params state=/run/web", "location here web 100: r1")
             cluster.wait_running("web", "r1")

@@ -82,7 +82,7 @@ def accounts_with(user: str) -> dict[str, bytes]:
 
 def configuration(service: Service, layout: Layout) -> list[str]:
     members, remotes = [f"n{i + 1}" for i in range(layout.members)], [f"r{i + 1}" for i in range(layout.remotes)]
-    lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(members + remotes)}"',
+    lines = [f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(members + remotes)}" pcmk_early_query=true',
              "op_defaults timeout=120s", "rsc_defaults resource-stickiness=100"]
     for node, holder in zip(remotes, itertools.cycle(reversed(members))):
         lines += [f"primitive {node} ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s timeout=20s",
