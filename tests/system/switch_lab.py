@@ -8,6 +8,7 @@ from harness import Cluster, files
 PASSWORD = "0pen s3same"
 # /run/lab/wire.DEVICE.OUTLET names the node on an outlet, if that is not the node of the same name. An empty file is an
 # outlet with nothing on it. /run/lab/dead.DEVICE, or dead.DEVICE.NODE for one caller, makes the device unreachable.
+# With single.DEVICE it has only one session, which lasts half a second, and with off-only.DEVICE it refuses "on".
 SWITCH = f"""#!/bin/sh
 while IFS='=' read -r key value; do
     case $key in action) action=$value ;; port) port=$value ;; name) name=$value ;; password) password=$value ;; esac
@@ -23,6 +24,12 @@ fi
 if [ -e "/run/lab/dead.$name" ] || [ -e "/run/lab/dead.$name.$(uname -n)" ]; then echo "no route to $name" >&2; exit 1; fi
 [ "$password" = '{PASSWORD}' ] || {{ echo "login with $password refused" >&2; exit 1; }}
 [ "$action" != monitor ] || exit 0
+if [ -e "/run/lab/single.$name" ]; then
+    mkdir "/run/lab/session.$name" || {{ : >/run/lab/turned-away; exit 1; }}
+    sleep 0.5
+    rmdir "/run/lab/session.$name"
+fi
+if [ "$action" = on ] && [ -e "/run/lab/off-only.$name" ]; then echo "not now" >&2; exit 1; fi
 wire=/run/lab/wire.$name.$port
 [ -e "$wire" ] || exec /run/lab/power "$action" "$port"
 [ ! -s "$wire" ] || exec /run/lab/power "$action" "$(cat "$wire")"
@@ -41,6 +48,11 @@ SECRETS = "/var/lib/pacemaker/lrm/secrets"
 
 def device(name, hosts, more=f"password='{PASSWORD}'"):
     return f"primitive {name} stonith:fence_switch params name={name} pcmk_host_list='{hosts}' {more}"
+
+
+def on_terminal(command):
+    """The words that run a shell command as a person would."""
+    return ["script", "--quiet", "--return", "--command", command, "/dev/null"]
 
 
 class SwitchLab(Cluster):
