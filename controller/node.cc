@@ -398,7 +398,7 @@ std::string Node::State::dc_name() const {
 }
 
 void Node::State::leave_ring() {
-  fencer.on_quorum(false);  // It has no say any more: others take over what it is at.
+  fencer.on_left();
   connections.close_all();
   watchdog.leave(runner.anything_active());
   crashes.note_orderly_end();
@@ -447,7 +447,7 @@ Result<void> Node::start() {
   };
   handler.dismissed = [&s](membership::Dismissal why) {
     s.ring_stalled = true;
-    s.fencer.on_quorum(false);
+    s.fencer.on_left();
     s.shutdown.go_dismissed(why);
   };
   handler.space = [&s] { s.bus.on_space(); };

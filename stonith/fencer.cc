@@ -22,7 +22,9 @@ Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::s
       roster(context, devices.registry()),
       orders(context),
       race(context, roster, devices, times, effects.lacks_carrier),
-      executions(context, roster, devices),
+      returns(context, roster, orders, devices,
+              [this](Outcome failure) { context.send(Ended{origin.next_id(), std::move(failure)}); }),
+      executions(context, roster, devices, returns),
       origin({context, roster, orders, executions, devices, history, race}) {}
 
 Fencer::State::~State() {
@@ -66,6 +68,11 @@ void Fencer::on_stalled(bool stalled) {
   if (stalled) state_->executions.on_quorum_lost();
 }
 
+void Fencer::on_left() {
+  state_->returns.on_left();
+  on_quorum(false);
+}
+
 void Fencer::name_member(const NodeLife& member, const std::string& name) {
   state_->roster.name_member(member, name);
 }
@@ -84,6 +91,7 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   }
   s.race.on_view(before.size() > 1);
   s.orders.clear();
+  s.returns.on_view();
   const std::set<RequestId> spared = s.executions.on_view();
   const auto stayed = [&](const NodeLife& member) { return std::ranges::count(before, member) != 0; };
   if (!std::ranges::all_of(view.members, stayed)) {
@@ -122,10 +130,22 @@ void Fencer::device_operation(const std::string& resource, const std::string& ta
 }
 
 std::uint64_t Fencer::query(const std::string& device, const std::string& action, const std::string& target,
-                            Milliseconds timeout, std::function<void(const DeviceReply&)> done) {
+                            Milliseconds timeout, std::function<void(const DeviceReply&)> done,
+                            bool by_person) {
   state_->devices.evaluate_rules();
-  return state_->devices.query(device, action, target, timeout, std::move(done));
+  return state_->devices.query(device, action, target, timeout, std::move(done), by_person);
 }
+
+void Fencer::try_device(const std::string& device, std::function<void(int rc, std::string reason)> done) {
+  state_->devices.evaluate_rules();
+  state_->devices.try_device(device, registry().timeout, std::move(done));
+}
+
+void Fencer::set_failed_devices(std::set<std::string> devices) {
+  state_->devices.set_failed(std::move(devices));
+}
+
+void Fencer::allow_login(const std::string& device) { state_->devices.runner().allow_login(device); }
 
 void Fencer::set_miswired(std::set<std::pair<std::string, std::string>> pairs) {
   state_->devices.runner().set_miswired(std::move(pairs));
@@ -177,6 +197,7 @@ Result<void> Fencer::check_invariants() const {
   return s.history.check_invariants()
       .and_then([&] { return s.orders.check_invariants(); })
       .and_then([&] { return s.race.check_invariants(); })
+      .and_then([&] { return s.returns.check_invariants(); })
       .and_then([&] { return s.executions.check_invariants(); })
       .and_then([&] { return s.origin.check_invariants(); });
 }

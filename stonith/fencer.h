@@ -58,6 +58,9 @@ struct Request {
   // Every member learns these. They decide nothing.
   FenceCause cause{};
   FenceRequester requester{};
+  // For a test: the devices of the level to begin with, as Outcome::device names them. Empty: the first
+  // level. An executor with release 0.3.0 does not learn it.
+  std::string first_level{};
   bool operator==(const Request&) const = default;
 };
 
@@ -74,7 +77,9 @@ struct Attempt {
 struct Outcome {
   Request request;
   bool succeeded = false;
-  std::string device, executed_by;  // Names; empty if none could.
+  // Names; empty if none could. A failed "on" that has them is no request, but the end of a reboot: that
+  // device has not switched the node on again.
+  std::string device, executed_by;
   std::string reason;               // Why it failed, per device tried.
   WallTime completed{};
   std::vector<Attempt> attempts;  // Every failure, in order, also if a later level succeeded.
@@ -168,6 +173,8 @@ class Fencer {
   // While the membership does not answer, nothing is cut on the strength of its last quorum: the target may
   // be in the partition that has quorum by now.
   void on_stalled(bool stalled);
+  // This node has no say any more, and hears of no further orders: others take over what it is at.
+  void on_left();
   // What to turn to when no device has fenced a node; null: nothing. It must outlive its use.
   void set_fallback(Fallback* fallback);
   // Every message of the fencer's channel, this node's own too, in the total order.
@@ -190,9 +197,16 @@ class Fencer {
 
   // Runs "status" for `target`, "monitor" or "list" on a device from this node. It goes before the device's
   // monitor and yields to fencing; `timeout` includes the time it waits. `done` is called once, on a later
-  // turn, unless the returned id is cancelled.
+  // turn, unless the returned id is cancelled. A device that has refused the login is asked only `by_person`.
   std::uint64_t query(const std::string& device, const std::string& action, const std::string& target,
-                      Milliseconds timeout, std::function<void(const DeviceReply&)> done);
+                      Milliseconds timeout, std::function<void(const DeviceReply&)> done,
+                      bool by_person = false);
+  // Checks a device as its start would, without starting it.
+  void try_device(const std::string& device, std::function<void(int rc, std::string reason)> done);
+  // Devices that are known to have failed on some member. By default, their failed check is not repeated.
+  void set_failed_devices(std::set<std::string> devices);
+  // The device may take the password now that it has refused: the next check logs in again.
+  void allow_login(const std::string& device);
   // Pairs of a node and a device that is known to switch something else. It fails to fence that node.
   void set_miswired(std::set<std::pair<std::string, std::string>> pairs);
   bool is_miswired(const std::string& node, const std::string& device) const;

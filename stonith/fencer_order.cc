@@ -32,6 +32,7 @@ void Fencer::State::on(NodeId, const Order& order) {
   if (order.view != roster.view().id || history.has_ended(order.id)) return;
   const OpenOrders::Entry* entry = orders.admit(order);
   if (entry == nullptr) return;
+  returns.on_order(order.request);
   if (cuts(order.request.action) && effects.ordered) effects.ordered(order.request);
   const Executions::Terms terms = origin.on_order(order.id, entry->merged.has_value());
   if (!entry->merged && order.executor == context.self.node)
@@ -41,6 +42,7 @@ void Fencer::State::on(NodeId, const Order& order) {
 void Fencer::State::on(NodeId, const Waiting& waiting) {
   if (waiting.view != roster.view().id || history.has_ended(waiting.id)) return;
   orders.note(waiting);
+  if (waiting.request.action == "off") returns.keep_off(waiting.request.target);
   if (waiting.wait == Wait::kWatchdog && effects.ordered) effects.ordered(waiting.request);
 }
 
@@ -62,6 +64,7 @@ void Fencer::State::on(NodeId, const Ended& message) {
   }
   const Outcome outcome = history.record(message).outcome;
   const Request& request = outcome.request;
+  if (outcome.succeeded && request.action == "off") returns.keep_off(request.target);
   if (cuts(request.action)) {
     // Who ordered it knows no device of a shot that failed: it may have been cut off all the same.
     // A target that has just come back has seen no order, but the other members may have carried some out.
@@ -127,14 +130,18 @@ void Fencer::State::on(NodeId, const Confirmed& message) {
   if (history.has_ended(message.id)) return;
   context.log.about(target).notice("{} is off: {}", target, message.outcome.reason);
   history.record({message.id, message.outcome});
+  returns.keep_off(target);
   finish(message.id, message.outcome, [&](const RequestId&, const Request& request, bool) {
     return request.target == target && cuts(request.action);
   });
 }
 
 void Fencer::State::on(NodeId, const HistoryPage& page) {
-  for (const auto& entry : page.entries)
-    if (!history.has_ended(entry.id)) history.record(entry);
+  for (const auto& entry : page.entries) {
+    if (history.has_ended(entry.id)) continue;
+    const Outcome outcome = history.record(entry).outcome;
+    if (outcome.request.action == "off") returns.keep_off(outcome.request.target, outcome.completed);
+  }
 }
 
 }  // namespace systole::stonith

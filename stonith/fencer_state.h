@@ -41,6 +41,7 @@ struct Fencer::State {
   DeviceTimes times;
   OpenOrders orders;
   Race race;
+  PowerReturns returns;
   Executions executions;
   Origin origin;
   std::deque<Bytes> outbox;  // What the ring has not taken yet.

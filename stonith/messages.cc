@@ -155,7 +155,8 @@ Background background(Reader& r) {
           text(r),
           {fence_cause_kind(text(r)), text(r), text(r)},
           {text(r), text(r), text(r)},
-          r.u8() == 1};
+          r.u8() == 1,
+          r.done() ? std::string() : text(r)};
 }
 
 Message order_or_extension(Reader& outer) {
@@ -211,7 +212,9 @@ struct Encoder {
     for (const std::string* name :
          {&m.cause.resource, &m.cause.operation, &m.requester.program, &m.requester.user, &m.requester.node})
       payload.text(beginning(*name, 255));
-    (*this)(extension(kBackground, payload.u8(m.withdrawn ? 1 : 0).take()));
+    payload.u8(m.withdrawn ? 1 : 0);
+    if (!m.first_level.empty()) put(payload, m.first_level);
+    (*this)(extension(kBackground, payload.take()));
   }
   void operator()(const Unknown&) const { (*this)(extension(kNoExtension, {})); }
   void operator()(const Order& m) const {
@@ -265,8 +268,12 @@ Subject subject_of(Message& message) {
 std::optional<Background> background_of(const Subject& subject) {
   const Request* request = subject.request;
   if (request == nullptr || !request->cause.known()) return {};
-  return Background{subject.id, request->origin, request->cause, request->requester,
-                    subject.outcome != nullptr && subject.outcome->withdrawn};
+  return Background{subject.id,
+                    request->origin,
+                    request->cause,
+                    request->requester,
+                    subject.outcome != nullptr && subject.outcome->withdrawn,
+                    request->first_level};
 }
 
 Bytes encode(const Message& message) {

@@ -87,6 +87,7 @@ struct Background {
   FenceCause cause;
   FenceRequester requester;
   bool withdrawn = false;
+  std::string first_level{};  // Request::first_level
   bool operator==(const Background&) const = default;
 };
 // An extension of a newer version.

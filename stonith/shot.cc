@@ -6,6 +6,13 @@
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {
+namespace {
+
+std::string level_name(const std::vector<std::string>& devices) {
+  return fmt::format("{}", fmt::join(devices, ","));
+}
+
+}  // namespace
 
 Shot::Shot(World world, Registry registry, Lists lists, Request request, std::function<void(Result)> done)
     : world_(std::move(world)),
@@ -27,6 +34,10 @@ void Shot::begin() {
 void Shot::plan() {
   levels_ = select_levels(registry_, lists_, request_.target, request_.action,
                           [this](const Device& device) { return world_.runner->known_facts(device); });
+  const auto is_first = [this](const Level& level) {
+    return request_.first_level.empty() || request_.first_level == level_name(level.devices);
+  };
+  levels_.erase(levels_.begin(), std::ranges::find_if(levels_, is_first));
   phase_ = Phase::kTrying;
   if (levels_.empty()) failures_.push_back(fmt::format("no configured device can fence {}", request_.target));
   try_level();
@@ -224,7 +235,7 @@ void Shot::level_failed(const std::string& device, const std::string& why) {
 
 void Shot::succeed() {
   const auto keep = shared_from_this();
-  Result result{true, fmt::format("{}", fmt::join(levels_[level_].devices, ",")), "", attempts_};
+  Result result{true, level_name(levels_[level_].devices), "", attempts_};
   if (took_ && cuts_power())
     result.took = std::chrono::ceil<Milliseconds>(std::max(*took_, Duration::zero()));
   finish(std::move(result));
@@ -234,26 +245,14 @@ void Shot::succeed() {
 // The node is off, and everybody knows, or it was not to be. Now power again, for a reboot.
 void Shot::give_back(const std::function<void()>& done) {
   const auto left = std::make_shared<std::size_t>(to_give_back_.size());
-  for (const auto& device : std::exchange(to_give_back_, {})) {
-    give_back(device, retries_of(registry_.devices.at(device), "on"), [left, done] {
+  for (const std::string& id : std::exchange(to_give_back_, {})) {
+    const bool only_feed = std::ranges::none_of(levels_, [&](const Level& level) {
+      return level.devices.size() > 1 && std::ranges::count(level.devices, id) != 0;
+    });
+    world_.give_back(registry_.devices.at(id), only_feed, [left, done] {
       if (--*left == 0 && done) done();
     });
   }
-}
-
-void Shot::give_back(const std::string& id, unsigned tries_left, const std::function<void()>& done) {
-  const Device& device = registry_.devices.at(id);
-  const auto limit = device.timeouts.find("on");
-  world_.runner->run(device, "on", request_.target,
-                     limit == device.timeouts.end() ? request_.timeout : limit->second,
-                     [self = shared_from_this(), id, tries_left, done](const DeviceRunner::Answer& answer) {
-                       if (answer.succeeded()) return done();
-                       if (tries_left > 0) return self->give_back(id, tries_left - 1, done);
-                       self->world_.log.about(self->request_.target)
-                           .warning("{} may be off, and device {} could not turn it on again: {}",
-                                    self->request_.target, id, answer.words);
-                       done();
-                     });
 }
 
 // Calls `then` on a later turn, once the agents' metadata is read or has taken too long.
@@ -314,7 +313,7 @@ void Shot::ask_for_host(const Device& device, unsigned tries_left, Next next) {
   run(device, [this, &device, tries_left, asked, next = std::move(next)](const DeviceRunner::Answer& answer) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     if (exited && (answer.code == kStatusOn || answer.code == kStatusOff)) return next(true, "");
-    if (tries_left == 0 || !exited || !worth_repeating(asked, device.retries.contains("status")))
+    if (tries_left == 0 || !worth_repeating(device, answer, asked, device.retries.contains("status")))
       return next(false, "does not know the node: status " + answer.words);
     after(kRetryPause, [this, &device, tries_left, next] { ask_for_host(device, tries_left - 1, next); });
   });
@@ -368,7 +367,8 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     unclear_.erase(device.id);
     if (!exited) unclear_.insert(device.id);
-    const bool repeats = tries_left > 0 && exited && worth_repeating(measured_from_, has_own_retries(device));
+    const bool repeats =
+        tries_left > 0 && worth_repeating(device, answer, measured_from_, has_own_retries(device));
     measure();
     if (!answer.succeeded()) {
       took_.reset();
@@ -409,9 +409,11 @@ bool Shot::has_own_retries(const Device& device) const {
 
 // A BMC that has lost power with its host stays silent. The next level is there for that case, so it does not
 // wait for more of the same, unless the number of retries is configured.
-bool Shot::worth_repeating(Time asked, bool configured) const {
+bool Shot::worth_repeating(const Device& device, const DeviceRunner::Answer& answer, Time asked,
+                           bool configured) const {
+  if (answer.kind != DeviceRunner::Answer::Kind::kExited || answer.login_refused) return false;
   const Time now = world_.ports.clock->now();
-  if (now + kRetryPause >= step_end_) return false;
+  if (now + (is_power_plugin(device.type) ? kLeastPluginTime : kRetryPause) >= step_end_) return false;
   const bool silent = now - asked >= kSilence;
   return !silent || level_ + 1 == levels_.size() || configured;
 }

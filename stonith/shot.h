@@ -39,6 +39,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
     // Whether others decide by now, who may be cutting this power themselves.
     std::function<bool()> outvoted;
     std::function<void(Milliseconds)> delayed;  // A configured delay begins.
+    // PowerReturns::begin(). It may be called after the result.
+    std::function<void(const Device&, bool only_feed, std::function<void()> tried)> give_back;
     bool device_delays = true;  // False: those of the first level have passed already, the agents' own too.
     Milliseconds patience = kPatience;  // With a device that has fallen silent, if another level follows.
   };
@@ -62,6 +64,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
   static constexpr Milliseconds kTick{500}, kStandstill{1500};
   static constexpr Seconds kLastReading{10};  // For all devices, in conclude().
   static constexpr Seconds kSilence{5};       // An agent that fails after so long has probably had no answer.
+  // Our own plugins use up nearly all their time themselves. Another call needs more than they leave.
+  static constexpr Milliseconds kLeastPluginTime{1500};
   static constexpr int kReadBacks = 3;
 
  private:
@@ -93,7 +97,6 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void leave_unclear();
   void finish(Result result);
   void give_back(const std::function<void()>& done = {});
-  void give_back(const std::string& device, unsigned tries_left, const std::function<void()>& done);
 
   void with_facts(const std::vector<const Device*>& devices, std::function<void()> then);
   void use(const Device& device, Next next);
@@ -107,7 +110,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void after(Duration delay, std::function<void()> then);
   Milliseconds time_for(const Device& device, const Step& step);
   bool has_own_retries(const Device& device) const;
-  bool worth_repeating(Time asked, bool configured) const;
+  bool worth_repeating(const Device& device, const DeviceRunner::Answer& answer, Time asked,
+                       bool configured) const;
   void measure();
   void tick();
   void note_standstill();

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/shell_quoted.h"
+#include "base/unix_time.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
 #include "report/status/fencing_words.h"
@@ -59,6 +60,31 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool may_run, c
                  .remedy = may_run || event.action == "on" ? check : unfenced_remedy(target, next),
                  .kind = Finding::Kind::kFencingFailed,
                  .object = event.target};
+}
+
+// `runs`: the node has power from another feed, or someone has switched it on.
+Finding left_off_finding(const FenceEvent& event, bool runs) {
+  const std::string node = shell_quoted(event.target);
+  return {runs ? Finding::Grade::kNote : Finding::Grade::kWrong,
+          "fencing",
+          printable(
+              fmt::format("{} was switched off for a reboot, and device {} has not switched it on again: {}",
+                          event.target, event.device, event_remark(event))),
+          printable(runs ? fmt::format(
+                               "check that it has power from that device, then: crm fencing cleanup {}", node)
+                         : fmt::format("switch it on by hand, or with: stonith_admin --unfence {}", node)),
+          Finding::Kind::kDeviceFailed,
+          event.device,
+          {{Fix::Kind::kEdit, event.device}},
+          from_epoch_seconds(event.completed)};
+}
+
+// Any later success ends the matter: the node was switched on, was rebooted again, or is to be off.
+bool is_overtaken(const FenceEvent& left_off, const std::vector<FenceEvent>& events) {
+  return std::ranges::any_of(events, [&](const FenceEvent& other) {
+    const bool replaces = other.succeeded || (other.left_off() && other.device == left_off.device);
+    return replaces && other.target == left_off.target && other.completed_ms > left_off.completed_ms;
+  });
 }
 
 }  // namespace
@@ -173,25 +199,27 @@ Finding miswiring_finding(const FenceEvent& event) {
 std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info,
                                       const std::vector<pengine::NodeStatus>& nodes) {
   std::vector<Finding> findings;
+  // A guest ends with its container or its host, so it never waits for a confirmation of its own.
+  const auto may_run = [&](const std::string& target) {
+    if (const ClusterInfo::Node* node = info.find(target)) return node->member;
+    const auto state = std::ranges::find(nodes, target, &pengine::NodeStatus::name);
+    return state != nodes.end() &&
+           (state->kind == pengine::NodeStatus::Kind::kGuest || (state->online && !state->unclean));
+  };
   std::map<std::string, const FenceEvent*> last;
   for (const FenceEvent& event : events) {
     if (event.pending()) findings.push_back(pending_finding(event));
     if (!event.miswired.empty()) findings.push_back(miswiring_finding(event));
-    if (event.pending() || !event.instead_of.empty()) continue;
+    if (event.left_off() && !is_overtaken(event, events))
+      findings.push_back(left_off_finding(event, may_run(event.target)));
+    if (event.pending() || event.left_off() || !event.instead_of.empty()) continue;
     const auto found = last.find(event.target);
     // Newest first, so of two in one second the first counts.
     if (found == last.end() || found->second->completed < event.completed) last[event.target] = &event;
   }
   for (const auto& [target, event] : last) {
-    const ClusterInfo::Node* node = info.find(target);
     if (!event->miswired.empty()) continue;
-    // A guest ends with its container or its host, so it never waits for a confirmation of its own.
-    const auto state = std::ranges::find(nodes, target, &pengine::NodeStatus::name);
-    const bool may_run = node != nullptr
-                             ? node->member
-                             : state != nodes.end() && (state->kind == pengine::NodeStatus::Kind::kGuest ||
-                                                        (state->online && !state->unclean));
-    if (auto finding = finding_of_event(*event, may_run, pending_fencing(events, target)))
+    if (auto finding = finding_of_event(*event, may_run(target), pending_fencing(events, target)))
       findings.push_back(std::move(*finding));
   }
   return findings;

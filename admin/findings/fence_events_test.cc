@@ -152,6 +152,27 @@ TEST(FenceEventsTest, AMiswiredDeviceIsWrongWhateverHappenedLater) {
   EXPECT_THAT(findings[0].remedy, testing::EndsWith("crm fencing cleanup n2"));
 }
 
+TEST(FenceEventsTest, ANodeThatWasNotSwitchedOnAgainIsWrongUntilALaterSuccess) {
+  const auto event = [](const char* action, bool succeeded, const char* device, std::int64_t second) {
+    FenceEvent made{
+        .target = "n1", .action = action, .device = device, .succeeded = succeeded, .completed = second};
+    made.completed_ms = second * 1000;
+    return made;
+  };
+  const FenceEvent left_off = event("on", false, "bmc", 220), reboot = event("reboot", true, "bmc", 100);
+  const std::vector<Finding> findings = history_findings({left_off, reboot}, {});
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);
+  EXPECT_EQ(findings[0].identity(), "fencing/device-failed/bmc");
+  EXPECT_THAT(findings[0].text,
+              testing::HasSubstr("n1 was switched off for a reboot, and device bmc has not"));
+  for (const char* action : {"on", "off", "reboot"})
+    EXPECT_TRUE(history_findings({event(action, true, "", 230), left_off, reboot}, {}).empty()) << action;
+  // It does not hide that the fencing itself has failed.
+  EXPECT_TRUE(has_finding(history_findings({left_off, event("reboot", false, "", 100)}, {}),
+                          Finding::Kind::kFencingFailed, "n1"));
+}
+
 TEST(FenceEventsTest, AFencingThatItsTargetSurvivedIsNotARecentOne) {
   FenceEvent event{.target = "n1", .action = "off", .succeeded = true, .completed = 100};
   EXPECT_TRUE(fenced_since({event}, "n1", "off", 100));

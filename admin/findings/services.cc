@@ -27,7 +27,7 @@ std::vector<pengine::FencingRecord> fencing_records(const std::vector<FenceEvent
   using enum pengine::FencingRecord::State;
   std::vector<pengine::FencingRecord> records;
   for (const FenceEvent& event : events) {
-    if (event.called_off || event.withdrawn || !event.instead_of.empty()) continue;
+    if (event.called_off || event.withdrawn || !event.instead_of.empty() || event.left_off()) continue;
     records.push_back({event.target, event.action == "on",
                        event.pending()                      ? kPending
                        : event.succeeded && !event.survived ? kSucceeded

@@ -122,6 +122,14 @@ std::set<std::pair<std::string, std::string>> FenceHistory::miswired() const {
   return all;
 }
 
+std::vector<std::pair<WallTime, ipc::FenceOutcome>> FenceHistory::failed_power_ons() const {
+  std::vector<std::pair<WallTime, ipc::FenceOutcome>> found;
+  for (const auto& [key, event] : events_)
+    if (event.action() == "on" && !event.succeeded() && !event.device().empty())
+      found.emplace_back(WallTime(Duration(key.completed)), event);
+  return found;
+}
+
 bool FenceHistory::add(WallTime completed, const ipc::FenceOutcome& event) {
   const Key key = key_of(completed, event);
   // An event that keeps a device out of use does not age, or the failures that it causes would push it out.

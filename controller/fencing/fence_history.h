@@ -27,6 +27,8 @@ class FenceHistory {
   std::vector<ipc::FenceOutcome> events() const;                            // Newest first.
   bool survived(WallTime completed, const ipc::FenceOutcome& event) const;  // As far as it is known here.
   std::set<std::pair<std::string, std::string>> miswired() const;           // Node and device, of all events.
+  // The ends of reboots in which a device did not switch its node on again (stonith::Outcome::device).
+  std::vector<std::pair<WallTime, ipc::FenceOutcome>> failed_power_ons() const;
 
   // The stored format (docs/reference/stored-formats.md); the same in parts that each fit into a message.
   std::string text() const;

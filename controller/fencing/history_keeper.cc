@@ -147,8 +147,26 @@ bool HistoryKeeper::survived(const stonith::Outcome& outcome) const {
   return history_.survived(outcome.completed, to_event(outcome));
 }
 
+// A node that joins has power. Only if it has several feeds can one of them still be off.
+void HistoryKeeper::withdraw_failed_power_ons() {
+  bool changed = false;
+  for (const auto& [completed, event] : history_.failed_power_ons()) {
+    const auto* configured = node_.config().find(event.target());
+    if (configured == nullptr ||
+        std::ranges::count(node_.view().members, configured->id, &NodeLife::node) == 0)
+      continue;
+    const auto is_one_of_several = [device = event.device()](const stonith::PlannedLevel& level) {
+      return level.steps.size() > 1 && std::ranges::count(level.steps, device, &stonith::Step::device) != 0;
+    };
+    if (std::ranges::none_of(node_.fencer().plan(event.target(), "off", "*"), is_one_of_several))
+      changed |= history_.withdraw(completed, event);
+  }
+  if (changed) store();
+}
+
 void HistoryKeeper::on_view() {
   refresh();
+  withdraw_failed_power_ons();
   digests_.clear();
   speaks_ = false;
   if (node_.view().members.size() > 1)

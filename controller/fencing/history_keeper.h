@@ -41,6 +41,7 @@ class HistoryKeeper {
 
  private:
   void load();
+  void withdraw_failed_power_ons();
   void on_digest(NodeId sender, const std::string& digest);
   void send(Shared kind, std::string_view body);
   void store(Stored done = {});

@@ -159,6 +159,8 @@ struct FenceEvent {
 
   bool confirmed() const { return cause.kind == FenceCause::Kind::kConfirmation; }
   bool pending() const { return completed == 0; }
+  // It is no request, but the end of a reboot: `device` has not switched the target on again.
+  bool left_off() const { return action == "on" && !succeeded && !pending() && !device.empty(); }
 };
 
 // Whether status shows the event unasked: it is pending, it or a level of it failed, or its target survived.

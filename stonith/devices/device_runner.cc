@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "base/fence_plugin.h"
 #include "lrmd/invocation.h"
 #include "stonith/watchdog/fallback.h"
 #include "stonith/watchdog/metadata.h"
@@ -38,6 +39,11 @@ std::string words_of(const ProcessResult& result) {
   return said;
 }
 
+// With port_as_ip, one device stands for a BMC for each node, and each has its own accounts.
+std::string login_place(const Device& device, const std::string& target) {
+  return device.parameters.contains("port_as_ip") ? target : "";
+}
+
 }  // namespace
 
 DeviceRunner::DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name)
@@ -65,12 +71,19 @@ DeviceRunner::Id DeviceRunner::run(const Device& device, const std::string& acti
 }
 
 DeviceRunner::Id DeviceRunner::query(const Device& device, const std::string& action,
-                                     const std::string& target, Milliseconds timeout, Done done) {
-  return submit(Rank::kQuery, device, action, target, timeout, std::move(done));
+                                     const std::string& target, Milliseconds timeout, Done done,
+                                     bool by_person) {
+  return submit(Rank::kQuery, device, action, target, timeout, std::move(done), by_person);
+}
+
+DeviceRunner::Id DeviceRunner::restore(const Device& device, const std::string& action,
+                                       const std::string& target, Milliseconds timeout, Done done) {
+  return submit(Rank::kRestore, device, action, target, timeout, std::move(done));
 }
 
 DeviceRunner::Id DeviceRunner::submit(Rank rank, const Device& device, const std::string& action,
-                                      const std::string& target, Milliseconds timeout, Done done) {
+                                      const std::string& target, Milliseconds timeout, Done done,
+                                      bool by_person) {
   auto job = std::make_shared<Job>();
   job->id = ++last_;
   job->device = device;
@@ -79,6 +92,7 @@ DeviceRunner::Id DeviceRunner::submit(Rank rank, const Device& device, const std
   job->done = std::move(done);
   job->timeout = timeout;
   job->rank = rank;
+  job->by_person = by_person;
   jobs_[job->id] = job;
   give_time(job, rank == Rank::kQuery ? timeout : timeout + kTurnMost);
   enqueue(lanes_[device.id], job);
@@ -113,10 +127,11 @@ void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
 }
 
 // A BMC has few sessions, and keeps that of a killed agent for a minute. An agent that switches power gets no
-// time, because it could still give its order.
+// time, because it could still give its order. Our own plugins give none after the signal.
 void DeviceRunner::end_agent(const JobPtr& job) {
-  const bool reads = job->rank != Rank::kAction || job->action == "status";
-  if (!reads) return agents_.kill(job->process, SIGKILL);
+  const bool reads = job->rank < Rank::kRestore || job->action == "status";
+  const bool obeys = job->rank == Rank::kRestore && is_power_plugin(job->device.type);
+  if (!reads && !obeys) return agents_.kill(job->process, SIGKILL);
   if (job->kill_timer != 0) return;
   agents_.kill(job->process, SIGTERM);
   job->kill_timer = ports_.timers->after(kLogout, [this, job] { agents_.kill(job->process, SIGKILL); });
@@ -158,7 +173,7 @@ bool DeviceRunner::make_room(Lane& lane, const Job& job) {
   for (const auto& running : lane.running) {
     if (running->rank >= job.rank || running->set_aside) continue;
     running->set_aside = true;
-    if (running->rank == Rank::kCheck && jobs_.count(running->id) != 0)
+    if (running->rank != Rank::kQuery && jobs_.count(running->id) != 0)
       give_time(running, running->timeout + kTurnMost);
     end_agent(running);
     break;
@@ -167,6 +182,7 @@ bool DeviceRunner::make_room(Lane& lane, const Job& job) {
 }
 
 void DeviceRunner::start(Lane& lane, const JobPtr& job) {
+  if (auto refusal = standing_refusal(*job)) return answer_later(job, std::move(*refusal));
   Result<AgentProgram> program = AgentProgram{};
   if (!job->device.type.starts_with("fence_"))
     program = find_program(job->device.type, paths_, *ports_.files);
@@ -179,13 +195,18 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
   job->started = ports_.clock->now();
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
-  job->process =
-      agents_.start_device(job->device.id, with_environment(std::move(*spec), paths_, inherited_()),
-                           [this, alive = alive_.watch(), job](ProcessResult result) {
-                             if (!alive) return;
-                             hide_secrets(job->device, result);
-                             ended(job, result);
-                           });
+  ProcessSpec call = with_environment(std::move(*spec), paths_, inherited_());
+  if (is_power_plugin(job->device.type)) {
+    const Milliseconds time =
+        job->rank == Rank::kRestore ? std::min<Milliseconds>(job->timeout, kRestoreTry) : job->timeout;
+    call.environment.emplace_back(kFenceTimeVariable, std::to_string(time.count()));
+  }
+  job->process = agents_.start_device(job->device.id, std::move(call),
+                                      [this, alive = alive_.watch(), job](ProcessResult result) {
+                                        if (!alive) return;
+                                        hide_secrets(job->device, result);
+                                        ended(job, result);
+                                      });
 }
 
 void DeviceRunner::hide_secrets(const Device& device, ProcessResult& result) const {
@@ -196,6 +217,30 @@ void DeviceRunner::hide_secrets(const Device& device, ProcessResult& result) con
   // After a success the output is a list of outlets, which is parsed.
   if (result.end != ProcessResult::End::kExited || result.code != 0)
     result.output = without_secrets(std::move(result.output), device.parameters, declared);
+}
+
+std::optional<DeviceRunner::Answer> DeviceRunner::standing_refusal(const Job& job) {
+  if (job.rank == Rank::kAction || job.by_person || !is_power_plugin(job.device.type)) return {};
+  const auto& refusals = refusals_[job.device.id];
+  const auto found = refusals.find(login_place(job.device, job.target));
+  if (found == refusals.end() || found->second.parameters != job.device.parameters ||
+      ports_.clock->now() - found->second.at >= kLoginPause)
+    return {};
+  return Answer{
+      .kind = Answer::Kind::kFailed,
+      .output = {},
+      .words = "was not run, so that the account is not locked. The last login " + found->second.words,
+      .login_refused = true};
+}
+
+void DeviceRunner::note_login(const Job& job, const Answer& answer) {
+  const std::string place = login_place(job.device, job.target);
+  if (answer.login_refused) {
+    refusals_[job.device.id][place] = {job.device.parameters, ports_.clock->now(), answer.words};
+  } else if (answer.kind == Answer::Kind::kExited && (answer.code == 0 || answer.code == kStatusOff)) {
+    if (const auto found = refusals_.find(job.device.id); found != refusals_.end())
+      found->second.erase(place);
+  }
 }
 
 void DeviceRunner::note_pace(const Job& job, bool answered) {
@@ -227,16 +272,19 @@ void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
   note_pace(*job, result.end == ProcessResult::End::kExited &&
                       (result.code == kStatusOn || result.code == kStatusOff));
   ports_.timers->cancel(std::exchange(job->kill_timer, 0));
+  Answer a;
+  a.kind = result.end == ProcessResult::End::kExited ? Answer::Kind::kExited : Answer::Kind::kFailed;
+  a.code = result.code;
+  a.output = result.output;
+  a.cut = result.output_truncated;
+  a.words = words_of(result);
+  a.login_refused =
+      a.kind == Answer::Kind::kExited && a.code == kExitLoginRefused && is_power_plugin(job->device.type);
+  note_login(*job, a);
   const bool waiting_for_it = jobs_.count(job->id) != 0;
   if (job->set_aside && waiting_for_it) {
     enqueue(lane, job);
   } else if (waiting_for_it) {
-    Answer a;
-    a.kind = result.end == ProcessResult::End::kExited ? Answer::Kind::kExited : Answer::Kind::kFailed;
-    a.code = result.code;
-    a.output = result.output;
-    a.cut = result.output_truncated;
-    a.words = words_of(result);
     answer(job, a);
   }
   if (alive_) next(device);

@@ -2,12 +2,17 @@
 // (pcmk_action_limit); an action that cuts or gives power does not wait behind a check of the device, which
 // is set aside and run again. An answer that comes after its time never counts; the time begins when the
 // agent is run, except for a query.
+//
+// Devices lock an account after a few failed logins, and then cannot fence. So after one of our plugins has
+// reported a refused login, only a fencing and a person's question reach that device for kLoginPause, unless
+// its parameters change. All else gets the refusal as its answer.
 #pragma once
 
 #include <deque>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "base/lifetime.h"
 #include "base/log.h"
@@ -27,10 +32,15 @@ class DeviceRunner {
     std::string output;  // Standard output.
     std::string words;   // For a person, what went wrong: "ended with 1: no route to host".
     bool cut = false;    // The agent printed more than was kept.
+    bool login_refused = false;  // Only our own plugins tell that.
     bool succeeded() const { return kind == Kind::kExited && code == 0; }
   };
   using Done = std::function<void(const Answer&)>;
   using Id = std::uint64_t;
+
+  static constexpr std::chrono::hours kLoginPause{1};
+  // One call of restore() lets a plugin repeat a refused command for so long.
+  static constexpr Seconds kRestoreTry{20};
 
   DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name);
   ~DeviceRunner();
@@ -42,7 +52,10 @@ class DeviceRunner {
          Done done);
   // The same for a question that must be answered soon: `timeout` includes the time it waits.
   Id query(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
-           Done done);
+           Done done, bool by_person = false);
+  // The same for what gives a node its power back after a fencing. It is set aside for any other fencing.
+  Id restore(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
+             Done done);
   Id refuse(std::string why, Done done);      // Fails in the same way, without running anything.
   void cancel(Id id);                         // Ends its agent if it runs.
   bool has(const std::string& action) const;  // Running or waiting.
@@ -57,19 +70,21 @@ class DeviceRunner {
   bool take_silence(const std::string& device);
 
   // As Fencer has them.
+  void allow_login(const std::string& device) { refusals_.erase(device); }
   void set_miswired(std::set<std::pair<std::string, std::string>> pairs) { miswired_ = std::move(pairs); }
   bool is_miswired(const std::string& node, const std::string& device) const {
     return miswired_.contains({node, device});
   }
 
  private:
-  enum class Rank { kCheck, kQuery, kAction };  // A higher one sets a lower one aside.
+  enum class Rank { kCheck, kQuery, kRestore, kAction };  // A higher one sets a lower one aside.
   struct Job {
     Id id = 0;
     Device device;
     std::string action, target;
     Done done;
     Rank rank = Rank::kAction;
+    bool by_person = false;
     bool set_aside = false;
     Processes::Id process = 0;
     Timers::Id timer = 0, kill_timer = 0;
@@ -80,6 +95,11 @@ class DeviceRunner {
     Duration answered{},
         unanswered{};  // The last reading of the power state, and the longest failed one since.
   };
+  struct Refusal {
+    std::map<std::string, std::string> parameters;
+    Time at;
+    std::string words;
+  };
   using JobPtr = std::shared_ptr<Job>;
   struct Lane {
     std::deque<JobPtr> waiting;
@@ -87,13 +107,15 @@ class DeviceRunner {
   };
 
   Id submit(Rank rank, const Device& device, const std::string& action, const std::string& target,
-            Milliseconds timeout, Done done);
+            Milliseconds timeout, Done done, bool by_person = false);
   static void enqueue(Lane& lane, const JobPtr& job);
   void give_time(const JobPtr& job, Milliseconds time);
   void end_agent(const JobPtr& job);
   void next(const std::string& device);
   bool make_room(Lane& lane, const Job& job);
   void start(Lane& lane, const JobPtr& job);
+  std::optional<Answer> standing_refusal(const Job& job);
+  void note_login(const Job& job, const Answer& answer);
   void note_pace(const Job& job, bool answered);
   void ended(const JobPtr& job, const ProcessResult& result);
   void hide_secrets(const Device& device, ProcessResult& result) const;
@@ -111,6 +133,7 @@ class DeviceRunner {
   std::map<std::string, AgentFacts> facts_;  // By type.
   std::map<std::string, Lane> lanes_;        // By device.
   std::map<std::string, Pace> paces_;        // By device.
+  std::map<std::string, std::map<std::string, Refusal>> refusals_;  // By device, then by login_place().
   std::map<Id, JobPtr> jobs_;
   std::set<std::pair<std::string, std::string>> miswired_;
   Id last_ = 0;

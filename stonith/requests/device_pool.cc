@@ -112,23 +112,25 @@ std::string DevicePool::why_not_asked(const std::string& id, const std::string& 
 
 DeviceRunner::Id DevicePool::query(const std::string& id, const std::string& action,
                                    const std::string& target, Milliseconds timeout,
-                                   std::function<void(const DeviceReply&)> done) {
+                                   std::function<void(const DeviceReply&)> done, bool by_person) {
   if (const std::string why = why_not_asked(id, action, target); !why.empty()) {
     return runner_.refuse(why, [done = std::move(done)](const DeviceRunner::Answer& answer) {
       done({.reason = answer.words});
     });
   }
-  return runner_.query(registry_.devices.at(id), action, action == "status" ? target : "", timeout,
-                       [action, done = std::move(done)](const DeviceRunner::Answer& answer) {
-                         done(reply_to(action, answer));
-                       });
+  return runner_.query(
+      registry_.devices.at(id), action, action == "status" ? target : "", timeout,
+      [action, done = std::move(done)](const DeviceRunner::Answer& answer) {
+        done(reply_to(action, answer));
+      },
+      by_person);
 }
 
 void DevicePool::ask(const Device& device, const std::string& action, Milliseconds timeout,
                      DeviceRunner::Done done) {
   const auto own = device.timeouts.find(action);
   ask_until(context_.now() + (own == device.timeouts.end() ? timeout : own->second), device, action,
-            retries_of(device, action), std::move(done));
+            retries_of(device, action, failed_.contains(device.id) ? 0 : kDefaultRetries), std::move(done));
 }
 
 void DevicePool::ask_until(Time end, const Device& device, const std::string& action, unsigned tries_left,
@@ -143,8 +145,8 @@ void DevicePool::ask_until(Time end, const Device& device, const std::string& ac
   };
   const auto left = std::max(std::chrono::round<Milliseconds>(end - context_.now()), Milliseconds(1));
   runner_.run(device, action, "", left, [=, this, id = device.id](const Answer& answer) {
-    if (answer.succeeded() || answer.kind != Answer::Kind::kExited || tries_left == 0 ||
-        context_.now() + kCheckPause >= end)
+    if (answer.succeeded() || answer.kind != Answer::Kind::kExited || answer.login_refused ||
+        tries_left == 0 || context_.now() + kCheckPause >= end)
       return done(answer);
     context_.log.info("fencing device {}: {} {}; trying again", id, action, answer.words);
     context_.ports.timers->after(kCheckPause, [repeat, answer] { repeat(answer); });
@@ -183,38 +185,47 @@ void DevicePool::refresh_list(const Device& device) {
   });
 }
 
+void DevicePool::answer_later(OperationDone done, int rc, std::string reason) {
+  context_.ports.timers->post(
+      [guard = alive_.watch(), done = std::move(done), rc, reason = std::move(reason)] {
+        if (guard) done(rc, reason);
+      });
+}
+
 void DevicePool::operation(const std::string& resource, const std::string& task, Milliseconds timeout,
                            OperationDone done) {
   evaluate_rules();
-  const auto later = [&](int rc, std::string reason) {
-    context_.ports.timers->post([guard = alive_.watch(), done, rc, reason = std::move(reason)] {
-      if (guard) done(rc, reason);
-    });
-  };
   if (task == "stop") {
     started_.erase(resource);
-    return later(ocf::kOk, "");
+    return answer_later(std::move(done), ocf::kOk, "");
   }
-  if (task == "monitor" && started_.count(resource) == 0) return later(ocf::kNotRunning, "");
+  if (task == "monitor" && started_.count(resource) == 0)
+    return answer_later(std::move(done), ocf::kNotRunning, "");
   if (task != "start" && task != "monitor") {
-    return later(ocf::kUnimplemented, fmt::format("a fencing device has no action \"{}\"", task));
+    return answer_later(std::move(done), ocf::kUnimplemented,
+                        fmt::format("a fencing device has no action \"{}\"", task));
   }
+  try_device(resource, timeout, [this, task, resource, done = std::move(done)](int rc, std::string reason) {
+    if (task == "start" && rc == ocf::kOk) started_.insert(resource);
+    done(rc, std::move(reason));
+  });
+}
+
+void DevicePool::try_device(const std::string& resource, Milliseconds timeout, OperationDone done) {
   const auto found = registry_.devices.find(resource);
   if (found == registry_.devices.end()) {
-    return later(ocf::kNotConfigured, fmt::format("{} is not configured as a fencing device", resource));
+    return answer_later(std::move(done), ocf::kNotConfigured,
+                        fmt::format("{} is not configured as a fencing device", resource));
   }
   const Device device = found->second;
-  if (!device.defect.empty()) return later(ocf::kNotConfigured, device.defect);
-  if (device.type == kWatchdogAgent) {
-    started_.insert(resource);
-    return later(ocf::kOk, "");
-  }
+  if (!device.defect.empty()) return answer_later(std::move(done), ocf::kNotConfigured, device.defect);
+  if (device.type == kWatchdogAgent) return answer_later(std::move(done), ocf::kOk, "");
   if (device.type != kTestAgent) {
     const auto program = find_program(device.type, paths_, *context_.ports.files);
-    if (!program) return later(ocf::kNotInstalled, program.error().message);
+    if (!program) return answer_later(std::move(done), ocf::kNotInstalled, program.error().message);
   }
   check_device(device, timeout,
-               [this, guard = alive_.watch(), task, resource, device, done](int rc, std::string reason) {
+               [this, guard = alive_.watch(), device, done = std::move(done)](int rc, std::string reason) {
                  if (!guard) return;
                  const std::string why = unassigned(device, runner_.known_facts(device));
                  const bool used = std::ranges::any_of(registry_.levels, [&](const Level& level) {
@@ -222,7 +233,6 @@ void DevicePool::operation(const std::string& resource, const std::string& task,
                  });
                  if (rc == ocf::kOk && !why.empty() && !used)
                    return done(ocf::kNotConfigured, fmt::format("{} {}", device.id, why));
-                 if (task == "start" && rc == ocf::kOk) started_.insert(resource);
                  if (rc == ocf::kOk) refresh_list(device);
                  done(rc, std::move(reason));
                });

@@ -37,10 +37,14 @@ class DevicePool {
 
   // See Fencer::query() and Fencer::device_operation().
   DeviceRunner::Id query(const std::string& id, const std::string& action, const std::string& target,
-                         Milliseconds timeout, std::function<void(const DeviceReply&)> done);
+                         Milliseconds timeout, std::function<void(const DeviceReply&)> done,
+                         bool by_person = false);
   using OperationDone = std::function<void(int rc, std::string reason)>;
   void operation(const std::string& resource, const std::string& task, Milliseconds timeout,
                  OperationDone done);
+  // See Fencer::try_device() and Fencer::set_failed_devices().
+  void try_device(const std::string& resource, Milliseconds timeout, OperationDone done);
+  void set_failed(std::set<std::string> devices) { failed_ = std::move(devices); }
 
  private:
   std::string why_not_asked(const std::string& id, const std::string& action,
@@ -50,6 +54,7 @@ class DevicePool {
   void ask(const Device& device, const std::string& action, Milliseconds timeout, DeviceRunner::Done done);
   void ask_until(Time end, const Device& device, const std::string& action, unsigned tries_left,
                  DeviceRunner::Done done);
+  void answer_later(OperationDone done, int rc, std::string reason);
   void refresh_list(const Device& device);
   void take_list(const Device& device, const DeviceRunner::Answer& answer);
   void check_device(const Device& device, Milliseconds timeout, OperationDone done);
@@ -62,7 +67,7 @@ class DevicePool {
   Registry registry_;
   std::map<std::string, Registry> elsewhere_;  // As the other nodes see it, if there are rules.
   Lists lists_;
-  std::set<std::string> started_;
+  std::set<std::string> started_, failed_;
   Lifetime alive_;
 };
 

@@ -79,6 +79,10 @@ Shot::World Executions::world_of(Key key, const Terms& terms, Wait wait) {
             const Execution& execution = running_.at(key);
             context_.send(Waiting{execution.latest, roster_.view().id, execution.request, wait, time});
           },
+          [this, request = running_.at(key).request](const Device& device, bool only_feed,
+                                                     std::function<void()> tried) {
+            returns_.begin(request, device, only_feed, std::move(tried));
+          },
           !terms.served_device_delays,
           terms.patience};
 }

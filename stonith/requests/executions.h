@@ -4,6 +4,7 @@
 #include <map>
 
 #include "stonith/requests/device_pool.h"
+#include "stonith/requests/power_returns.h"
 #include "stonith/requests/roster.h"
 #include "stonith/shot.h"
 
@@ -19,8 +20,8 @@ class Executions {
     Milliseconds patience = kPatience;  // Start::patience
   };
 
-  Executions(const Context& context, const Roster& roster, DevicePool& devices)
-      : context_(context), roster_(roster), devices_(devices) {}
+  Executions(const Context& context, const Roster& roster, DevicePool& devices, PowerReturns& returns)
+      : context_(context), roster_(roster), devices_(devices), returns_(returns) {}
   ~Executions();
   Executions(const Executions&) = delete;
   Executions& operator=(const Executions&) = delete;
@@ -63,6 +64,7 @@ class Executions {
   const Context& context_;
   const Roster& roster_;
   DevicePool& devices_;
+  PowerReturns& returns_;
   std::map<Key, Execution> running_;
   std::vector<Telling> telling_;
   Key next_key_ = 1;

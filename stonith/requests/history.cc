@@ -71,6 +71,7 @@ void History::add_background(const Subject& subject) const {
   if (known == backgrounds_.end() || known->second.origin != subject.request->origin) return;
   subject.request->cause = known->second.cause;
   subject.request->requester = known->second.requester;
+  subject.request->first_level = known->second.first_level;
   if (subject.outcome != nullptr)
     subject.outcome->withdrawn = known->second.withdrawn && !subject.outcome->succeeded;
 }

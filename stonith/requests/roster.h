@@ -31,6 +31,7 @@ class Roster {
   const membership::View& view() const { return view_; }
   std::size_t nodes() const { return configured_.empty() ? registry_.nodes.size() : configured_.size(); }
   bool quorate() const { return quorate_; }
+  bool stalled() const { return stalled_; }
   // No other partition can fence while this one has quorum.
   bool fences_alone() const { return sole_quorum_ && !registry_.ignores_quorum; }
   bool slept() const { return slept_; }  // This node, shortly before the view came about.

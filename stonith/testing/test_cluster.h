@@ -8,6 +8,7 @@
 #include <deque>
 #include <queue>
 
+#include "base/fence_plugin.h"
 #include "cib/document.h"
 #include "stonith/fencer.h"
 
@@ -106,6 +107,8 @@ struct Behaviour {
   std::string list{};                      // Answer to the action list.
   std::string complaint = "out of order";  // Of a power action that fails.
   std::map<std::string, int> failing_reads{};  // As `fails`, for status, monitor and list.
+  Time refuses_on_until{};                     // As a BMC does after "off".
+  std::string password{};                      // Another one ends each action as a plugin's refused login.
 };
 
 struct Plant {
@@ -117,6 +120,7 @@ struct Plant {
   bool metadata_hangs = false, ignores_sigterm = false;
   std::vector<int> signals;         // That the agents got.
   std::vector<std::string> others;  // The same of status, monitor, list.
+  std::vector<std::string> refused;  // The same of all actions that had a wrong password.
 };
 
 class FakeProcesses : public Processes {
@@ -191,13 +195,18 @@ class FakeProcesses : public Processes {
         return exit_after(id, Milliseconds(20), 0, "<resource-agent>" + found->second + "</resource-agent>");
       std::string actions =
           R"(<action name="off"/><action name="on"/><action name="reboot"/><action name="monitor"/>)";
-      if (program.ends_with("fake")) actions += R"(<action name="status"/><action name="list"/>)";
+      if (program.ends_with("fake") || program.ends_with("redfish"))
+        actions += R"(<action name="status"/><action name="list"/>)";
       return exit_after(
           id, Milliseconds(20), 0,
           R"(<resource-agent name="x"><parameters><parameter name="port"/></parameters><actions>)" + actions +
               "</actions></resource-agent>");
     }
     const std::string call = node_ + " " + o["name"] + " " + action + (target.empty() ? "" : " " + target);
+    if (o["password"] != b.password && !b.password.empty()) {
+      plant_.refused.push_back(call);
+      return exit_after(id, b.time, kExitLoginRefused, "wrong password");
+    }
     if (action == "status" || action == "monitor" || action == "list") {
       plant_.others.push_back(call);
       if (b.failing_reads[action]-- > 0) return exit_after(id, b.time, 1, b.complaint);
@@ -207,6 +216,7 @@ class FakeProcesses : public Processes {
     plant_.calls.push_back(call);
     plant_.last_order = o;
     if (b.hangs) return;
+    if (action == "on" && time_.now() < b.refuses_on_until) return exit_after(id, b.time, 1, b.complaint);
     if (b.fails > 0) {
       --b.fails;
       return exit_after(id, b.time, 1, b.complaint);

@@ -1,0 +1,110 @@
+// What the fencer does after one of our plugins has reported a refused login.
+#include <gmock/gmock.h>
+
+#include "base/ocf.h"
+#include "stonith/devices/device_runner.h"
+#include "stonith/testing/test_cluster.h"
+
+namespace systole::stonith {
+namespace {
+
+class RefusedLogin : public testing::Test {
+ protected:
+  RefusedLogin() {
+    cluster_.files.programs.insert(fmt::format("{}/systole-fence-redfish", Paths{}.tools));
+    cluster_.plant.devices["bmc"].password = "right";
+  }
+  void configure(const std::string& password, const std::string& type = "redfish") {
+    const std::string xml = fmt::format(
+        R"(<cib><configuration><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/><node id="3" uname="n3"/>)"
+        "</nodes><resources>{}</resources></configuration><status/></cib>",
+        device("bmc", {{"pcmk_host_list", "n3"}, {"password", password}}, type));
+    for (auto& [id, node] : cluster_.nodes) node->fencer->configure(cib::Document::parse(xml).value());
+    cluster_.time.run(Seconds(1));
+  }
+  Fencer& fencer() { return *cluster_.nodes[1]->fencer; }
+  bool starts() {
+    int code = -1;
+    fencer().device_operation("bmc", "start", Seconds(20), [&](int rc, const std::string&) { code = rc; });
+    cluster_.time.run(Seconds(21));
+    return code == ocf::kOk;
+  }
+  DeviceReply status(bool by_person) {
+    DeviceReply reply;
+    fencer().query(
+        "bmc", "status", "n3", Seconds(10), [&](const DeviceReply& given) { reply = given; }, by_person);
+    cluster_.time.run(Seconds(11));
+    return reply;
+  }
+  std::size_t logins() const { return cluster_.plant.refused.size(); }
+
+  TestCluster cluster_{3, ""};
+};
+
+TEST_F(RefusedLogin, ChecksAndQueriesLogInOnceAnHour) {
+  configure("wrong");
+  EXPECT_FALSE(starts());
+  EXPECT_FALSE(starts());
+  EXPECT_THAT(status(false).reason, testing::HasSubstr("not locked. The last login ended with 3"));
+  cluster_.time.run(DeviceRunner::kLoginPause - Seconds(100));
+  EXPECT_FALSE(starts());
+  EXPECT_EQ(logins(), 1U);
+  cluster_.time.run(Seconds(100));
+  EXPECT_FALSE(starts());
+  EXPECT_EQ(logins(), 2U);
+}
+
+TEST_F(RefusedLogin, ACorrectedPasswordIsUsedAtOnce) {
+  configure("wrong");
+  EXPECT_FALSE(starts());
+  configure("right");
+  EXPECT_TRUE(starts());
+}
+
+TEST_F(RefusedLogin, AFencingAlwaysTriesButOnlyOnceOnEachMember) {
+  configure("wrong");
+  EXPECT_FALSE(starts());
+  cluster_.view({1, 2});
+  cluster_.fence(1, cluster_.request("n3"));
+  cluster_.time.run(Seconds(5));
+  EXPECT_THAT(cluster_.plant.refused,
+              testing::ElementsAre("n1 bmc monitor", "n1 bmc off n3", "n2 bmc off n3"));
+  cluster_.plant.devices["bmc"].password = "wrong";
+  cluster_.fence(1, cluster_.request("n3"));
+  cluster_.time.run(Seconds(5));
+  EXPECT_TRUE(cluster_.answers.at(1).succeeded);
+  EXPECT_TRUE(starts());
+}
+
+TEST_F(RefusedLogin, APersonMayAskAndSoMayTheCheckAfterACleanup) {
+  configure("wrong");
+  EXPECT_FALSE(starts());
+  fencer().allow_login("bmc");
+  EXPECT_FALSE(starts());
+  EXPECT_EQ(logins(), 2U);
+  cluster_.plant.devices["bmc"].password = "wrong";
+  EXPECT_FALSE(status(false).succeeded);
+  EXPECT_TRUE(status(true).succeeded);
+  EXPECT_TRUE(status(false).succeeded);
+}
+
+TEST_F(RefusedLogin, AnotherAgentsCheckIsRepeatedOnlyUntilItHasFailedSomewhere) {
+  configure("wrong", "fence_fake");
+  EXPECT_FALSE(starts());
+  EXPECT_EQ(logins(), 3U);
+  fencer().set_failed_devices({"bmc"});
+  EXPECT_FALSE(starts());
+  EXPECT_EQ(logins(), 4U);
+}
+
+TEST_F(RefusedLogin, OnlyOurPluginsAreToldTheirTime) {
+  configure("right");
+  EXPECT_TRUE(starts());
+  EXPECT_EQ(cluster_.plant.last_environment[kFenceTimeVariable], "20000");
+  configure("right", "fence_fake");
+  EXPECT_TRUE(starts());
+  EXPECT_FALSE(cluster_.plant.last_environment.contains(kFenceTimeVariable));
+}
+
+}  // namespace
+}  // namespace systole::stonith
