@@ -34,11 +34,13 @@ Result<void> all_members_did(const ipc::Response& response, const std::string& w
 }
 
 Result<void> fence_node(Session& session, const std::string& target, const std::string& action,
-                        Milliseconds timeout, Milliseconds delay, FenceAsker asker) {
+                        Milliseconds timeout, Milliseconds delay, FenceAsker asker,
+                        const std::string& first_level) {
   ipc::Request request = fence_request(ipc::FenceRequest::FENCE, target, timeout);
   request.mutable_fence()->set_action(action);
   request.mutable_fence()->set_by_person(asker != FenceAsker::kProgram && !run_by_agent());
   request.mutable_fence()->set_test(asker == FenceAsker::kTest);
+  request.mutable_fence()->set_first_level(first_level);
   request.mutable_fence()->set_delay_ms(
       static_cast<std::int32_t>(std::clamp<Milliseconds>(delay, Milliseconds(-1), kFencerDecides).count()));
   return session.ask_daemon(request, kFencerDecides).map([](const ipc::Response&) {});

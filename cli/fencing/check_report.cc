@@ -92,7 +92,8 @@ class CheckJudge {
     area_ = "cluster";
     for (const Finding& each : device_failure_findings(*paths_, *document_))
       if (asked_.contains(each.object))
-        note(each.text, "if it reads well above: crm resource cleanup " + shell_quoted(each.object));
+        note(each.text,
+             "the failure is cleaned up in a moment on each member that reads the device well above");
     for (const Finding& each : shared_machine_findings(*paths_))
       if (std::ranges::any_of(each.fixes, [this](const Fix& fix) { return asked_.contains(fix.object); }))
         wrong(each.text, each.remedy);

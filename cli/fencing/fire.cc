@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "admin/findings/fence_events.h"
 #include "admin/session/fence_requests.h"
@@ -34,6 +35,28 @@ bool only_fabric(const ipc::FenceCheck::Target& target, const std::string& used)
     for (const ipc::FenceCheck::Device& device : level.devices())
       if (device.fabric()) std::erase(others, device.id());
   return !used.empty() && others.empty();
+}
+
+Result<std::string> level_devices(const ipc::FenceCheck::Target& target, unsigned number) {
+  if (number < 1 || std::cmp_greater(number, target.levels_size())) {
+    return fail(Errc::kNotFound, "{} has no fencing level {}; it has {}", target.node(), number,
+                target.levels_size());
+  }
+  std::vector<std::string> ids;
+  for (const ipc::FenceCheck::Device& device : target.levels(static_cast<int>(number) - 1).devices())
+    ids.push_back(device.id());
+  return fmt::format("{}", fmt::join(ids, ","));
+}
+
+Result<void> check_membership_rests(const std::vector<pengine::NodeStatus>& nodes) {
+  for (const pengine::NodeStatus& node : nodes) {
+    const bool leaves = node.online && node.shutdown;
+    if (node.kind != pengine::NodeStatus::Kind::kMember || !(node.pending || leaves)) continue;
+    return fail(Errc::kUnavailable,
+                "{} is {} the cluster, which could hide swapped outlets. Run the test when that has ended",
+                node.name, leaves ? "leaving" : "joining");
+  }
+  return {};
 }
 
 std::vector<std::string> lost_members(const ClusterInfo& before, const ClusterInfo& after) {
@@ -72,6 +95,12 @@ std::vector<Finding> judge_fire(const FireObservation& seen) {
   }
   for (const std::string& attempt : seen.event.failed_attempts)
     found(Finding::Grade::kWrong, attempt, "check this device; a later one succeeded");
+  if (!seen.first_level.empty() && device != seen.first_level && seen.event.failed_attempts.empty()) {
+    found(Finding::Grade::kWrong,
+          fmt::format("{} was not tested: {} fenced {} with {}", seen.first_level, seen.event.executed_by,
+                      seen.target, device),
+          "test again when no other request is open and all members run this release");
+  }
   if (findings.empty())
     found(Finding::Grade::kGood,
           fmt::format("{} fenced {} from {}, and no other node went down", device, seen.target,
@@ -80,12 +109,15 @@ std::vector<Finding> judge_fire(const FireObservation& seen) {
   return findings;
 }
 
-Result<std::vector<Finding>> fire(Session& session, const ipc::FenceCheck& check) {
+Result<std::vector<Finding>> fire(Session& session, const ipc::FenceCheck& check,
+                                  const std::string& first_level) {
   const auto before = session.info();
   if (!before) return fail(before.error());
   FireObservation seen;
   seen.target = check.targets(0).node();
-  const auto fenced = fence_node(session, seen.target, check.action(), {}, {}, FenceAsker::kTest);
+  seen.first_level = first_level;
+  const auto fenced =
+      fence_node(session, seen.target, check.action(), {}, {}, FenceAsker::kTest, first_level);
   if (!fenced) seen.failure = fenced.error().message;
   auto lost = await_loss(session, *before, Milliseconds(check.detection_ms()) + Seconds(2));
   if (!lost) return fail(lost.error());

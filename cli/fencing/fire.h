@@ -12,6 +12,7 @@ struct FireObservation {
   FenceEvent event;
   std::vector<std::string> lost;  // Members that left or restarted, the target included.
   bool fabric = false;            // The device cuts the node's access, not its power.
+  std::string first_level = {};   // The devices that were to be tested; empty: those of the first level.
 };
 std::vector<Finding> judge_fire(const FireObservation& seen);  // Pure.
 
@@ -21,7 +22,14 @@ bool only_fabric(const ipc::FenceCheck::Target& target, const std::string& used)
 // The members that have left or restarted.
 std::vector<std::string> lost_members(const ClusterInfo& before, const ClusterInfo& after);
 
-// `check` is of this target alone.
-Result<std::vector<Finding>> fire(Session& session, const ipc::FenceCheck& check);
+// The devices of the level with this number in the check, from 1, as an event names them. kNotFound.
+Result<std::string> level_devices(const ipc::FenceCheck::Target& target, unsigned number);
+
+// Fails while a cluster node joins or leaves. The members could not tell what the test has switched off.
+Result<void> check_membership_rests(const std::vector<pengine::NodeStatus>& nodes);
+
+// `check` is of this target alone. `first_level` is from level_devices(), or empty.
+Result<std::vector<Finding>> fire(Session& session, const ipc::FenceCheck& check,
+                                  const std::string& first_level = "");
 
 }  // namespace systole::cli

@@ -88,6 +88,7 @@ void Service::State::observe() {
     const auto self = weak.lock();
     if (!self) return;
     self->for_remotes.reset();
+    self->device_retries.on_change(change);
     if (change.configuration || change.op == nullptr) self->remote_rights.reset();
     if (change.configuration || change.op == nullptr)
       for (auto& entry : self->subscribers)

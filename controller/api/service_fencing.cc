@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
+#include "controller/fencing/second_readings.h"
 #include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/remote_states.h"
@@ -73,11 +74,13 @@ void Service::State::query_device(const ipc::FenceRequest& body, const Reply& re
     return reply(fail(Errc::kNotFound, "there is no fencing device {}", body.device()));
   const Milliseconds timeout(body.timeout_ms() > 0 ? std::min(body.timeout_ms(), kTimeoutMostMs)
                                                    : kDefaultTimeoutMs);
-  node.fencer().query(body.device(), "monitor", "", timeout,
-                      [reply, device = body.device()](const stonith::DeviceReply& said) {
-                        if (said.succeeded) return reply(Result<void>());
-                        reply(fail(Errc::kIo, "Query of device {} failed: {}", device, said.reason));
-                      });
+  node.fencer().query(
+      body.device(), "monitor", "", timeout,
+      [reply, device = body.device()](const stonith::DeviceReply& said) {
+        if (said.succeeded) return reply(Result<void>());
+        reply(fail(Errc::kIo, "Query of device {} failed: {}", device, said.reason));
+      },
+      true);
 }
 
 NodeId Service::State::target_id(const stonith::Request& request) const {
@@ -158,6 +161,9 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       request.by_administrator = body.by_person();
       reply.arm();
       const bool test = body.test() && request.action != "on";
+      request.first_level = body.first_level();
+      if (!test && !request.first_level.empty())
+        return reply(fail(Errc::kInvalidArgument, "only a test can begin with a later level"));
       if (const auto announced = test ? wiring.announce_test(request, ports.clock->wall()) : Result<void>();
           !announced)
         return reply(announced);
@@ -204,7 +210,16 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
         return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
       Request request;
       *request.mutable_fence() = body;
-      return ask_members(request, reply);
+      if (body.kind() == ipc::FenceRequest::CLEAN_HISTORY) return ask_members(request, reply);
+      // The members' answers must be in before the caller gives up.
+      return survey_devices(
+          poll, *ports.clock, request, reply.timeout() * 9 / 10,
+          [this, target = body.target(), reply](const Result<MemberPoll::Answers>& answers) {
+            if (!answers) return reply(fail(answers.error()));
+            Response with;
+            *with.mutable_fence_check() = assemble_check(node, target, *answers);
+            reply(std::move(with));
+          });
     }
     case ipc::FenceRequest::HOST:
       return host_state(body.target(), reply);

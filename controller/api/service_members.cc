@@ -59,7 +59,12 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     return check_secret(*ports.processes, node.paths(), request.secret(), respond);
   if (request.has_secret() && host.change_secret && ipc::SecretRequest::Kind_IsValid(request.secret().kind()))
     return host.change_secret(request.secret(),
-                              [respond](const Result<void>& changed) { respond(response_of(changed)); });
+                              [weak = weak_from_this(), respond,
+                               resource = request.secret().resource()](const Result<void>& changed) {
+                                if (const auto self = weak.lock(); self && changed)
+                                  self->device_retries.try_soon(resource);
+                                respond(response_of(changed));
+                              });
   if (request.has_input() && host.inputs && ipc::InputRequest::Kind_IsValid(request.input().kind()))
     return share_inputs(request.input(), respond);
   if (request.has_director() && host.directors)
@@ -80,7 +85,14 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     ports.timers->post([respond, outcome] { respond(outcome); });
     return;
   }
-  if (body.kind() == ipc::FenceRequest::CHECK) return read_devices(node, *ports.clock, body, respond);
+  if (body.kind() == ipc::FenceRequest::CHECK) {
+    return read_devices(node, *ports.clock, body,
+                        [weak = weak_from_this(), respond](const Response& response) {
+                          if (const auto self = weak.lock())
+                            self->device_retries.on_readings(response.fence_check());
+                          respond(response);
+                        });
+  }
   if (body.kind() == ipc::FenceRequest::CLEAN_HISTORY)
     return fence_history.clean(body.target(),
                                [respond](const Result<void>& stored) { respond(response_of(stored)); });
@@ -89,15 +101,10 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
 
 void Service::State::ask_members(const Request& request, const Reply& reply) {
   // The members' answers must be in before the caller gives up.
-  poll.ask(request, reply.timeout() * 9 / 10,
-           [this, request, reply](const Result<MemberPoll::Answers>& answers) {
-             if (!answers) return reply(fail(answers.error()));
-             if (request.fence().kind() != ipc::FenceRequest::CHECK)
-               return reply(summarize_answers(*answers, node.name()));
-             Response response;
-             *response.mutable_fence_check() = assemble_check(node, request.fence().target(), *answers);
-             reply(std::move(response));
-           });
+  poll.ask(request, reply.timeout() * 9 / 10, [this, reply](const Result<MemberPoll::Answers>& answers) {
+    if (!answers) return reply(fail(answers.error()));
+    reply(summarize_answers(*answers, node.name()));
+  });
 }
 
 void Service::State::directors(const ipc::DirectorRequest& body, const Reply& reply) {

@@ -11,6 +11,7 @@
 #include "controller/access/request_rights.h"
 #include "controller/api/service.h"
 #include "controller/api/startup_gate.h"
+#include "controller/fencing/device_retries.h"
 #include "controller/fencing/down_hosts.h"
 #include "controller/fencing/wiring_watch.h"
 #include "ipc/systole.pb.h"
@@ -201,6 +202,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   MemberPoll poll;
   HistoryKeeper fence_history;
   WiringWatch wiring;
+  DeviceRetries device_retries{ports, log, node};
   DownHosts down_hosts;
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::optional<cib::Document> for_remotes;           // remote_view(), until the next change.

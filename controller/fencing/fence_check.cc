@@ -34,14 +34,16 @@ class DeviceSurvey : public std::enable_shared_from_this<DeviceSurvey> {
   DeviceSurvey(Node& node, const Clock& clock, MemberPoll::Respond respond)
       : node_(node), clock_(clock), respond_(std::move(respond)) {}
 
-  void add(const std::string& name, const stonith::Plan& plan, Milliseconds limit) {
+  // `only`: the devices to read; empty: all.
+  void add(const std::string& name, const stonith::Plan& plan, Milliseconds limit,
+           const std::set<std::string>& only) {
     Check::Target& target = *response_.mutable_fence_check()->add_targets();
     target.set_node(name);
     Check::Level& all = *target.add_levels();
     std::set<std::string> seen;
     for (const stonith::PlannedLevel& level : plan) {
       for (const stonith::Step& step : level.steps) {
-        if (!seen.insert(step.device).second) continue;
+        if (!seen.insert(step.device).second || (!only.empty() && !only.contains(step.device))) continue;
         Check::Device& device = *all.add_devices();
         device.set_id(step.device);
         queues_[step.device].push_back({name, std::min(step.status_timeout, limit), device.add_readings()});
@@ -77,18 +79,20 @@ class DeviceSurvey : public std::enable_shared_from_this<DeviceSurvey> {
       return next(id);
     }
     const bool status = action == "status";
-    node_.fencer().query(id, action, status ? query.target : "", query.timeout,
-                         [self = shared_from_this(), id, query, status,
-                          began = clock_.now()](const stonith::DeviceReply& reply) {
-                           const bool off = reply.power == stonith::DeviceReply::Power::kOff;
-                           query.reading->set_state(!reply.succeeded ? Check::Reading::FAILED
-                                                    : !status        ? Check::Reading::REACHABLE
-                                                    : off            ? Check::Reading::OFF
-                                                                     : Check::Reading::ON);
-                           query.reading->set_message(reply.reason);
-                           query.reading->set_took_ms(check_ms(self->clock_.now() - began));
-                           self->next(id);
-                         });
+    node_.fencer().query(
+        id, action, status ? query.target : "", query.timeout,
+        [self = shared_from_this(), id, query, status,
+         began = clock_.now()](const stonith::DeviceReply& reply) {
+          const bool off = reply.power == stonith::DeviceReply::Power::kOff;
+          query.reading->set_state(!reply.succeeded ? Check::Reading::FAILED
+                                   : !status        ? Check::Reading::REACHABLE
+                                   : off            ? Check::Reading::OFF
+                                                    : Check::Reading::ON);
+          query.reading->set_message(reply.reason);
+          query.reading->set_took_ms(check_ms(self->clock_.now() - began));
+          self->next(id);
+        },
+        true);
   }
 
   // Empty if the device can only be tested by fencing.
@@ -288,17 +292,19 @@ std::map<std::string, bool> remote_nodes(Node& node) {
 
 void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& request,
                   const MemberPoll::Respond& respond) {
+  if (!request.only_member().empty() && request.only_member() != node.name()) return respond({});
+  const std::set<std::string> only(request.only_devices().begin(), request.only_devices().end());
   constexpr Seconds kDefaultLimit{20};
   const Milliseconds limit = request.timeout_ms() > 0 ? Milliseconds(request.timeout_ms()) : kDefaultLimit;
   const std::string action = configured_fence_action(node);
   const auto survey = std::make_shared<DeviceSurvey>(node, clock, respond);
   for (const auto& target : node.config().nodes) {
     if (request.target().empty() || request.target() == target.name)
-      survey->add(target.name, node.fencer().plan(target.name, action), limit);
+      survey->add(target.name, node.fencer().plan(target.name, action), limit, only);
   }
   for (const auto& [name, connected] : remote_nodes(node))
     if (request.target().empty() || request.target() == name)
-      survey->add(name, node.fencer().plan(name, action), limit);
+      survey->add(name, node.fencer().plan(name, action), limit, only);
   survey->start();
 }
 

@@ -77,6 +77,7 @@ Result<void> WiringWatch::announce_test(const stonith::Request& request, WallTim
   test.set_target(request.target);
   test.set_action(request.action);
   test.set_origin(request.origin);
+  test.set_first_level(request.first_level);
   test.set_began_ns(now.time_since_epoch().count());
   test.set_view_sequence(node_.view().id.sequence);
   for (const WiredLevel& level : wired_levels(node_.fencer(), request.target, request.action))
@@ -99,7 +100,8 @@ void WiringWatch::on_message(NodeId sender, Shared kind, ByteView body) {
     watch.held_levels.assign(test.held_levels().begin(), test.held_levels().end());
   watch.only_witness = *life == node_.self() && view.members.size() == 2;
   if (const auto levels = wired_levels(node_.fencer(), test.target(), test.action()); !levels.empty()) {
-    const WiredLevel& first = levels.front();
+    const auto chosen = std::ranges::find(levels, test.first_level(), &WiredLevel::name);
+    const WiredLevel& first = chosen != levels.end() ? *chosen : levels.front();
     watch.devices = first.devices;
     watch.proves_power_off = first.proves_power_off || std::ranges::count(watch.held_levels, first.name) != 0;
   }

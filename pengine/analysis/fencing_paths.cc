@@ -45,26 +45,35 @@ std::set<std::string> living_nodes(const cib::Document& document) {
   return names;
 }
 
+std::vector<DeviceFailure> device_failures(const cib::Document& document,
+                                           const std::map<std::string, cib::fencing::Device>& devices) {
+  const std::set<std::string> living = living_nodes(document);
+  std::vector<DeviceFailure> failures;
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    const std::string node = state.attribute("uname").value();
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
+      const std::string_view instance = history.attribute("id").value();
+      const std::string id(cib::without_instance(instance));
+      if (!living.contains(node) || !devices.contains(id)) continue;
+      auto failure = device_failure(history);
+      if (!failure) continue;
+      failure->device = id;
+      failure->node = node;
+      failures.push_back(std::move(*failure));
+    }
+  }
+  return failures;
+}
+
 FencingPaths::FencingPaths(const cib::Document& document, LocalTime now)
     : registry_(cib::fencing::parse_registry(document.root(), "", now)), living_(living_nodes(document)) {
   for (const auto& [id, device] : registry_.devices) names_.push_back(id);
   if (registry_.has_rules)
     for (const auto& [node, id] : registry_.nodes)
       by_executor_[node] = cib::fencing::parse_registry(document.root(), node, now);
-  for (const pugi::xml_node state : document.section("status").children("node_state")) {
-    const std::string node = state.attribute("uname").value();
-    if (has_armed_watchdog(state)) watchdogs_.insert(node);
-    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
-      const std::string_view instance = history.attribute("id").value();
-      const std::string id(cib::without_instance(instance));
-      if (!living_.contains(node) || !registry_.devices.contains(id)) continue;
-      auto failure = device_failure(history);
-      if (!failure) continue;
-      failure->device = id;
-      failure->node = node;
-      failures_.push_back(std::move(*failure));
-    }
-  }
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    if (has_armed_watchdog(state)) watchdogs_.insert(state.attribute("uname").value());
+  failures_ = device_failures(document, registry_.devices);
 }
 
 bool FencingPaths::is_device(const std::string& id) const {

@@ -15,6 +15,9 @@ struct DeviceFailure {
   std::string device, node, operation, exit_reason;
   std::int64_t time = 0;  // Unix seconds; 0: unknown.
 };
+// Those of `devices` on living nodes.
+std::vector<DeviceFailure> device_failures(const cib::Document& document,
+                                           const std::map<std::string, cib::fencing::Device>& devices);
 
 class FencingPaths {
  public:

@@ -10,6 +10,7 @@ from .jobs import ROOT, Job
 
 # These scripts are long and mostly wait, and their scenarios share nothing. So each scenario is a job.
 DIVIDED = ("tests/clients/test_health_alerts.py", "tests/fencing/test_two_node_races.py", "tests/migration/test_pgsql.py",
+           "tests/fencing/test_slow_bmcs.py", "tests/system/test_failed_devices.py",
            "tests/postgresql/test_hardships.py", "tests/postgresql/test_sickness.py",
            "tests/replicas/*", "tests/roll/test_bad_updates.py", "tests/roll/test_drills.py",
            "tests/roll/test_interruptions.py", "tests/system/test_corosync_provider.py", "tests/system/test_incidents.py",

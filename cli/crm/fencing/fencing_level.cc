@@ -3,6 +3,7 @@
 
 #include "admin/findings/fence_events.h"
 #include "admin/session/fence_requests.h"
+#include "base/text.h"
 #include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
 #include "cli/fencing/check_report.h"
@@ -17,12 +18,14 @@ struct FencingArguments {
   std::string node;  // Empty: all.
   bool json = false, fire = false;
   Milliseconds timeout{20000};
+  std::optional<unsigned> level;  // With which --fire begins.
 };
 
 Result<FencingArguments> fencing_arguments(const Invocation& call,
                                            const std::vector<std::string_view>& allowed) {
   using Takes = cli::Option::Takes;
-  std::vector<cli::Option> options{{"output-as", 0, Takes::kValue}, {"timeout", 0, Takes::kValue}, {"fire"}};
+  std::vector<cli::Option> options{
+      {"output-as", 0, Takes::kValue}, {"timeout", 0, Takes::kValue}, {"fire"}, {"level", 0, Takes::kValue}};
   std::erase_if(options,
                 [&](const cli::Option& option) { return std::ranges::count(allowed, option.key) == 0; });
   const auto parsed = cli::parse_options({"", "", {{"", options}}, ""}, call.args);
@@ -33,11 +36,14 @@ Result<FencingArguments> fencing_arguments(const Invocation& call,
   if ((format != "text" && format != "json") || !timeout || *timeout <= Milliseconds::zero()) return usage;
   const std::string node = parsed->operands.empty() || parsed->operands[0] == "*" ? "" : parsed->operands[0];
   if (parsed->has("fire") && node.empty()) return usage;
-  return FencingArguments{node, format == "json", parsed->has("fire"), *timeout};
+  const auto level = number_from<unsigned>(parsed->value("level", ""));
+  if (parsed->has("level") && (!level || !parsed->has("fire"))) return usage;
+  return FencingArguments{node, format == "json", parsed->has("fire"), *timeout, level};
 }
 
 Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& session,
-                                                    const ipc::FenceCheck& check) {
+                                                    const ipc::FenceCheck& check,
+                                                    std::optional<unsigned> level) {
   const std::string& node = check.targets(0).node();
   if (check.targets(0).remote())
     return fail(Errc::kUnsupported,
@@ -46,6 +52,8 @@ Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& 
     return fail(Errc::kUnavailable, "{} is not a member, so nobody would see whether it goes down", node);
   if (session.local_node() == node)
     return fail(Errc::kInvalidArgument, "This is {}: run the test on another node, which can watch it", node);
+  const auto first_level = level ? cli::level_devices(check.targets(0), *level) : std::string();
+  if (!first_level) return fail(first_level.error());
   const std::string question = fmt::format(
       "Really {} {}? Its resources will fail over, and with swapped outlets another node loses power, "
       "possibly this one",
@@ -54,14 +62,20 @@ Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& 
   if (shell.can_ask() ? !shell.confirm(question) : !shell.options().force)
     return fail(Errc::kDenied,
                 "{} was not fenced: this test really cuts its power. To consent, run `crm -F fencing check "
-                "--fire {}`",
-                node, node);
+                "--fire {}{}`",
+                node, node, level ? fmt::format(" --level {}", *level) : "");
+  // After the question, which may have taken a while.
+  const auto rests = session.document().and_then([&](const cib::Document& document) {
+    return cli::check_membership_rests(
+        pengine::cluster_status(document, local_time(shell.context().now())).nodes);
+  });
+  if (!rests) return fail(rests.error());
   shell.context().console->err(fmt::format("Fencing {} and watching which nodes go down...\n", node));
-  return cli::fire(session, check);
+  return cli::fire(session, check, *first_level);
 }
 
 bool run_fencing_check(Shell& shell, const Invocation& call) {
-  const auto arguments = fencing_arguments(call, {"output-as", "timeout", "fire"});
+  const auto arguments = fencing_arguments(call, {"output-as", "timeout", "fire", "level"});
   if (!arguments) return shell.error(arguments.error());
   const auto session = shell.session();
   if (!session) return shell.error(session.error());
@@ -79,7 +93,7 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
     shell.context().console->err("Outlets were not compared with other nodes'. For that, name no node.\n");
   if (arguments->fire && !check->targets().empty()) {
     shell.context().console->flush();
-    const auto fired = fire_with_consent(shell, **session, *check);
+    const auto fired = fire_with_consent(shell, **session, *check, arguments->level);
     if (!fired) return shell.error(fired.error());
     if (!arguments->json) shell.out(cli::health_text(*fired));
     findings.insert(findings.end(), fired->begin(), fired->end());
@@ -110,13 +124,14 @@ bool run_fencing_cleanup(Shell& shell, const Invocation& call) {
 
 constexpr Command kFencingCommands[] = {
     {.name = "check",
-     .usage = "[[--fire] <node>] [--timeout <seconds>] [--output-as=text|json]",
+     .usage = "[[--fire [--level <number>]] <node>] [--timeout <seconds>] [--output-as=text|json]",
      .brief = "which devices can fence each node, and from where",
      .help = "Every member asks every device for the power state of its nodes, for at most 20 s each. "
              "Nothing is\n"
              "switched, unless --fire is given: then the node is really fenced, to see that it and no other "
              "goes down.\n"
-             "  check\n  check --fire node2",
+             "With --level, that test begins with the level of this number.\n"
+             "  check\n  check --fire node2\n  check --fire node2 --level 2",
      .run = run_fencing_check,
      .args = {Arg::kNode}},
     {.name = "history",
