@@ -225,7 +225,7 @@ def passing_refusals(suite):
         warnings.simplefilter("ignore", DeprecationWarning)
         b.bmc.context.minimum_version = b.bmc.context.maximum_version = ssl.TLSVersion.TLSv1_1
         b.bmc.context.set_ciphers("DEFAULT:@SECLEVEL=0")
-        b.call("action=status", FAILED, "TLS handshake failed", "protocol", "TLS 1.2 or later")
+        b.call("action=status", FAILED, "TLS handshake failed (", "SSL routines", "TLS 1.2 or later")
 
 
 def systems(suite):
