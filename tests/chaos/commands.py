@@ -11,7 +11,7 @@ from configuration import TOPS
 from lab.client import LabError
 from machines import Machines
 from plan import Command, Step
-from records import CACHE, STORE, What
+from records import APP, CACHE, STORE, What
 
 PATIENCE = 20  # Seconds after which the administrator gives a command up.
 QUERY = ("cibadmin", "--query", "--scope", "configuration")
@@ -89,8 +89,10 @@ class Administrator:
         """A new parameter restarts the resource."""
         note = self.machines.journal.note
         note("-", What.ASKED, Command.RECONFIGURE.value, resource)
-        self.run(["crm_resource", "--resource", resource, "--set-parameter", "generation", "--parameter-value",
-                  str(next(self.numbers))], via, lambda _: note("-", What.SETTLED, Command.RECONFIGURE.value, resource))
+        number = next(self.numbers)
+        name, value = ("environment", f"GENERATION={number}") if resource == APP else ("generation", str(number))
+        self.run(["crm_resource", "--resource", resource, "--set-parameter", name, "--parameter-value", value], via,
+                 lambda _: note("-", What.SETTLED, Command.RECONFIGURE.value, resource))
 
     def undo(self, setting: Setting, node: str) -> None:
         """Waits for the answer."""

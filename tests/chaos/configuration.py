@@ -1,9 +1,9 @@
 """The cluster's configuration for a plan. It is the same XML for both products."""
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Plan
-from records import ADDRESS, CACHE, DB, FOREIGN, STORE
+from records import ADDRESS, APP, CACHE, DB, FOREIGN, STORE
 
 SERVICE_ADDRESS = "10.77.0.100"
-TOPS = {DB: "group", STORE: "stores", CACHE: "caches"}  # What commands name.
+TOPS = {DB: "group", STORE: "stores", CACHE: "caches", APP: APP}  # What commands name.
 TICKS = 5  # Of node/server, in a second.
 
 
@@ -30,6 +30,12 @@ def _service(name: str, recovery: float, drain: float, promotion: float = 0, *op
                       _monitor(interval), *operations)
 
 
+def _app(plan: Plan) -> str:
+    if not plan.app:
+        return ""
+    return _primitive(APP, "ocf:systole:Process", {"command": "/run/lab/chaos/app", "arguments": plan.app.linger}, _monitor())
+
+
 def resources(plan: Plan, device: dict[str, object]) -> str:
     """`device` has further parameters for the fence device."""
     address = _primitive(ADDRESS, "ocf:chaos:Address", {"ip": SERVICE_ADDRESS}, _monitor())
@@ -42,7 +48,7 @@ def resources(plan: Plan, device: dict[str, object]) -> str:
     return (_primitive("fencing", "stonith:fence_chaos", switch) + remote
             + f'<group id="{TOPS[DB]}">{address}{db}</group>'
             + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
-            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>')
+            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>' + _app(plan))
 
 
 def health_alert(agent: str) -> str:
@@ -58,6 +64,7 @@ def configuration(plan: Plan, properties: dict[str, str], device: dict[str, obje
             + f"<resources>{resources(plan, device)}</resources><constraints>"
             + f'<rsc_location id="group-home" rsc="{TOPS[DB]}" node="{plan.group_home}" score="50"/>'
             + f'<rsc_location id="primary-home" rsc="{TOPS[STORE]}" role="Promoted" node="{plan.primary_home}" score="5"/>'
+            + f'<rsc_location id="app-home" rsc="{APP}" node="{plan.group_home}" score="50"/>' * bool(plan.app)
             + "</constraints><rsc_defaults>" + _pairs("meta_attributes", "defaults", {"resource-stickiness": 100})
             + "</rsc_defaults><op_defaults>" + _pairs("meta_attributes", "operations", {"timeout": f"{ACTION_TIMEOUT}s"})
             + f"</op_defaults>{alerts}</configuration>")

@@ -3,8 +3,8 @@ import dataclasses
 import random
 from collections.abc import Callable
 
-from plan import (BOOT, BRIEF, HALF_TIME, MIXED, SECONDS, SICKNESSES, SILENCES, Anchor, Command, Fault, Plan, Step, Target, Trigger,
-                  tolerated)
+from plan import (BOOT, BRIEF, HALF_TIME, MIXED, SECONDS, SICKNESSES, SILENCES, Anchor, App, Command, Fault, Plan, Step, Target,
+                  Trigger, tolerated)
 from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
@@ -162,3 +162,8 @@ def draw(seed: int, shape: Shape | None = None, kind: str | None = None) -> Plan
     several = {MIXED: mixed_steps, BRIEF: brief_steps}
     steps = several[kind](dice) if kind in several else KINDS[kind](dice, 1) + KINDS[kind](dice, 1 + HALF_TIME)
     return Plan(seed, shape, kind, *settings, tuple(sorted(steps, key=lambda step: step.at)))
+
+
+def with_app(plan: Plan, broken_stop: str = "") -> Plan:
+    """It has dice of its own, so that the rest of the plan is the same without it. The longest linger ends only by SIGKILL."""
+    return dataclasses.replace(plan, app=App(random.Random(f"app {plan.seed}").choice([1, 2, 4, 600]), broken_stop))

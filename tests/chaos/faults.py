@@ -13,11 +13,13 @@ from lab.products import Manager
 from machines import Machines
 from plan import FAILOVER, TOKEN, Fault, Plan, Step, tolerated
 from products import victims
-from records import DB, What
+from records import APP, DB, What
 
 Mend = Callable[[], object]
 HELD = (Fault.POWER, Fault.HANG, Fault.CRASH_LOOP, Fault.DEAD_COROSYNC)  # The other nodes must take the services over.
 SPOILED = {Fault.HANGING_DISK: "hang", Fault.FAILING_DISK: "eio", Fault.READ_ONLY_DISK: "readonly"}  # As the lab calls them.
+# What dies of the program together with a killed service. The step's number chooses.
+APP_VICTIMS = ((), ("main",), ("keeper",), ("main",), ("keeper",), ("keeper", "main"))
 NAME_LENGTH = 15  # Of a process, as the kernel keeps it.
 
 
@@ -34,7 +36,7 @@ class Faults:
 
     def strike(self, step: Step, node: str) -> None:
         inflict = {Fault.POWER: self._cut_power, Fault.HANG: self._freeze, Fault.CRASH_LOOP: self._crash_loop,
-                   Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_service,
+                   Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_services,
                    Fault.STUCK_EXECUTOR: self._suspend, Fault.SLEEPING_COROSYNC: self._suspend,
                    Fault.DEAD_COROSYNC: self._kill_corosync, Fault.VOTELESS: self._cut_from_arbitrator,
                    **dict.fromkeys(SPOILED, self._spoil_disk),
@@ -195,6 +197,16 @@ class Faults:
             self.machines.journal.note(node, What.STRUCK, step.act.value, step.resource)
             process.send(victims, signal.SIGKILL)
             self.machines.journal.note(node, What.ENDED, step.resource)
+
+    def _kill_services(self, step: Step, node: str) -> None:
+        """The program is hit wherever it runs. Its workers are spared, so that the agent has to find them."""
+        self._kill_service(step, node)
+        for host in filter(self.truth.awake, self.truth.hosts(APP)):
+            roles, found = APP_VICTIMS[step.number % len(APP_VICTIMS)], self.machines.app(host)
+            if victims := [pid for role in roles for pid in found[role]]:
+                self.machines.journal.note(host, What.STRUCK, step.act.value, APP)
+                self.machines.journal.note(host, What.KILLED, APP, " ".join(roles))
+                process.send(victims, signal.SIGKILL)
 
     def _sabotage(self, step: Step, node: str) -> Mend:
         """A start or a promotion is hit wherever it happens."""

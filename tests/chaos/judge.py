@@ -12,7 +12,7 @@ from causes import Causes, interruptions
 from contact import LEAVING, Contact
 from health import Health
 from plan import ACTION_TIMEOUT, KILLS, MONITOR_INTERVAL, TOKEN, Fault
-from records import ADDRESS, CACHE, DB, STORE, Record, What
+from records import ADDRESS, APP, CACHE, DB, STORE, Record, What
 from shapes import Shape
 from spans import blows, deadline
 from truth import Truth
@@ -21,6 +21,7 @@ from truth import Truth
 class Offence(enum.Enum):
     TWO_COPIES = "two copies"
     TWO_PRIMARIES = "two primaries"
+    LEFT_RUNNING = "left running"
     LOST_CHANGE = "lost change"
     REFUSED_CHANGE = "refused change"
     LEFT_DOWN = "left down"
@@ -43,8 +44,8 @@ class Offence(enum.Enum):
 
 
 # These fail a round even if the machine stalled.
-INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LOST_CHANGE, Offence.CRASHED, Offence.WRONG_CONFIGURATION,
-               Offence.FOREIGN_SERVICE)
+INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LEFT_RUNNING, Offence.LOST_CHANGE, Offence.CRASHED,
+               Offence.WRONG_CONFIGURATION, Offence.FOREIGN_SERVICE)
 
 
 class Outcome(enum.Enum):
@@ -108,6 +109,18 @@ def doubles(evidence: Evidence) -> Iterator[Violation]:
                 yield Violation(offence, record.time, f"{name} on {' and '.join(nodes)}")
 
 
+def stray_processes(evidence: Evidence) -> Iterator[Violation]:
+    """The program's locks show every process of a copy, also when its main process has ended. Each copy is told once."""
+    texts = {What.BESIDE: (Offence.TWO_COPIES, "{0} was started on {1} beside a process of its copy on {2}"),
+             What.SURVIVED: (Offence.LEFT_RUNNING, "a process of {0} has survived a successful stop on {1}")}
+    told: set[tuple[What, str]] = set()
+    for record in evidence.records:
+        if record.what in texts and (record.what, record.detail) not in told:
+            told.add((record.what, record.detail))
+            offence, text = texts[record.what]
+            yield Violation(offence, record.time, text.format(record.subject, record.node, record.detail.partition(".")[0]))
+
+
 def barred(nodes: list[str], records: list[Record], now: float) -> set[str]:
     """The services that failed to start, or to be promoted, on every node. They may wait for a cleanup.
 
@@ -136,7 +149,7 @@ def barred(nodes: list[str], records: list[Record], now: float) -> set[str]:
                 failed.discard((*place, running.pop(place).detail))
     overdue = [place for place, began in running.items() if now - began.time >= limit]
     places = {(node, DB if resource == ADDRESS else resource) for node, resource in [*(each[:2] for each in failed), *overdue]}
-    return {service for service in (DB, STORE, CACHE) if all((node, service) in places for node in nodes)}
+    return {service for service in (DB, STORE, CACHE, APP) if all((node, service) in places for node in nodes)}
 
 
 def awaited(truth: Truth, node: str, fault: Fault) -> set[str]:
@@ -148,7 +161,8 @@ def unmanaged(truth: Truth, challenged: float, now: float) -> list[str]:
     """The copies that the cluster does not monitor, and those that it has not restarted when told to at `challenged`."""
     return [f"{resource} on {node} is not monitored" for resource, copies in truth.copies.items() for node, copy in copies.items()
             if copy.monitored < max(challenged, now - 3 * MONITOR_INTERVAL)] + [
-        f"{CACHE} on {node} ignores a new parameter" for node, copy in truth.copies[CACHE].items() if copy.since < challenged]
+        f"{resource} on {node} ignores a new parameter" for resource in (CACHE, APP)
+        for node, copy in truth.copies[resource].items() if copy.since < challenged]
 
 
 def left_down(evidence: Evidence) -> Iterator[Violation]:
@@ -328,9 +342,9 @@ def fencings(evidence: Evidence) -> int:
     return count
 
 
-CHECKS = (doubles, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes, lost_changes, lies,
-          sick_members, broken_promises, troubled_past)
-UNFINISHED_CHECKS = (doubles, crashes, troubled_past)  # What a round that has broken off can still prove.
+CHECKS = (doubles, stray_processes, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes,
+          lost_changes, lies, sick_members, broken_promises, troubled_past)
+UNFINISHED_CHECKS = (doubles, stray_processes, crashes, troubled_past)  # What a round that has broken off can still prove.
 
 
 def judge(evidence: Evidence, finished: bool = True) -> Verdict:

@@ -1,4 +1,5 @@
 """The running lab of a round, and its clock. Like a real machine, a node starts its daemons some seconds after it got power."""
+import collections
 import contextlib
 import heapq
 import itertools
@@ -10,15 +11,23 @@ import threading
 import time
 from collections.abc import Callable
 
+import locks
 from journal import Journal
 from lab import process
 from lab.client import Lab, LabError
 from plan import BOOT
-from records import OBSERVATIONS, Record, What
+from records import APP, OBSERVATIONS, Record, What
 from shapes import Shape
 from truth import Truth
 
 TICK = 0.1
+
+
+def _first_argument(script: int) -> str:
+    try:
+        return "".join(pathlib.Path(f"/proc/{script}/cmdline").read_text().split("\0")[2:3])
+    except OSError:
+        return ""
 
 
 class Machines:
@@ -26,7 +35,8 @@ class Machines:
         self.lab, self.shape, self.interrupted = lab, shape, interrupted
         self.folder = pathlib.Path(lab.shared("chaos"))
         shutil.copytree(pathlib.Path(__file__).with_name("node"), self.folder)
-        (self.folder / "sabotage").mkdir()
+        for name in ("sabotage", *locks.FOLDERS):
+            (self.folder / name).mkdir()
         (self.folder / "records").touch()
         (self.folder / "records").chmod(0o666)  # The alert agent has no privileges.
         os.mkfifo(self.folder / "silent")
@@ -65,11 +75,19 @@ class Machines:
                 raise LabError("the test was interrupted")
 
     def read(self) -> None:
+        self._notice_killed_app()
         for record in self.journal.news():
             self._follow(record)
             self.truth.apply(record)
             for listener in list(self.listeners):
                 listener(record)
+
+    def _notice_killed_app(self) -> None:
+        """A main process that gets SIGKILL cannot write down its end."""
+        for node in self.truth.hosts(APP):
+            with locks.main_has_ended(self.folder, node) as ended:
+                if ended:
+                    self.journal.note(node, What.ENDED, APP)
 
     def _follow(self, record: Record) -> None:
         node, what = record.node, record.what
@@ -123,9 +141,14 @@ class Machines:
 
     def server(self, node: str, resource: str) -> list[int]:
         """The process of a service, if it lives."""
-        def arguments(pid: int) -> list[bytes]:
-            try:
-                return pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
-            except OSError:
-                return []
-        return [pid for pid in self.processes(node) if process.name(pid) == "server" and arguments(pid)[2:3] == [resource.encode()]]
+        return [pid for pid in self.processes(node) if process.name(pid) == "server" and _first_argument(pid) == resource]
+
+    def app(self, node: str) -> dict[str, list[int]]:
+        """The living processes of the program by their roles: "main", "keeper", and the names of the workers."""
+        found = collections.defaultdict(list)
+        for pid in filter(process.has_memory, self.processes(node)):
+            if (name := process.name(pid)) == "systole-keeper":
+                found["keeper"].append(pid)
+            elif name == "app" and (role := _first_argument(pid)):
+                found["main" if role.isdigit() else role].append(pid)
+        return found

@@ -5,6 +5,7 @@ The exit status is 1 if a round on Systole has failed, if none has passed, if a 
 a kind of fault ends worse than under Pacemaker.
 """
 import argparse
+import dataclasses
 import itertools
 import json
 import pathlib
@@ -15,19 +16,24 @@ sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
-from draw import KINDS, draw, fits  # noqa: E402
+from draw import KINDS, draw, fits, with_app  # noqa: E402
 from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for  # noqa: E402
 from draw_past import EVENTS, draw_with_past, first_shapes  # noqa: E402
 from draw_sickness import STORIES, draw_with_sickness, shapes_for  # noqa: E402
 from judge import Outcome  # noqa: E402
 from lab import campaigns  # noqa: E402
 from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
-from plan import BRIEF, MIXED, Plan  # noqa: E402
-from products import lacks  # noqa: E402
+from plan import BRIEF, BROKEN_STOPS, MIXED, Plan  # noqa: E402
+from products import has_process_agent, lacks  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 
 ROUNDS = 20
 ANY = "any"  # The value of --past, --sick and --chores that leaves the choice to the seed.
+
+
+def runs_app(options: argparse.Namespace) -> bool:
+    """Beside Pacemaker, both products do without the program, so that they have the same work."""
+    return not options.peer and has_process_agent()
 
 
 def parse() -> argparse.Namespace:
@@ -42,8 +48,9 @@ def parse() -> argparse.Namespace:
         help=f"draw a sickness for every round instead of the other faults; or only this one: {', '.join(STORIES)}")
     add("--chores", nargs="?", const=ANY, choices=[ANY, *CHORE_STORIES], metavar="STORY",
         help=f"draw an administrator's chores for every round, some beside faults; or only this story: {', '.join(CHORE_STORIES)}")
-    add("--mutant", choices=MUTANTS, metavar="M",
-        help=f"with --chores, switch a safeguard of the roll off, which the judge must notice: {', '.join(MUTANTS)}")
+    add("--mutant", choices=[*MUTANTS, *BROKEN_STOPS], metavar="M",
+        help=f"a mistake that the judge must notice: a broken stop of the program ({', '.join(BROKEN_STOPS)}), "
+             f"or with --chores a roll without a safeguard ({', '.join(MUTANTS)})")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)
@@ -65,19 +72,27 @@ def parse() -> argparse.Namespace:
         arguments.error("--chores cannot be combined with --past, --sick, --peer or --kind")
     if options.chores and not stories_for(SHAPES.get(options.shape), None if options.chores == ANY else options.chores):
         arguments.error("these chores do not fit the shape")
-    if options.mutant and not options.chores:
-        arguments.error("--mutant needs --chores")
+    if options.mutant in MUTANTS and not options.chores:
+        arguments.error(f"--mutant {options.mutant} needs --chores")
+    if options.mutant in BROKEN_STOPS and not runs_app(options):
+        arguments.error(f"--mutant {options.mutant} needs the agent ocf:systole:Process, and cannot be combined with --peer")
     return options
 
 
-def plan_of(seed: int, options: argparse.Namespace) -> Plan:
+def without_app(seed: int, options: argparse.Namespace) -> Plan:
     if options.chores:
-        return draw_with_chores(seed, SHAPES.get(options.shape), None if options.chores == ANY else options.chores, options.mutant)
+        return draw_with_chores(seed, SHAPES.get(options.shape), None if options.chores == ANY else options.chores,
+                                options.mutant if options.mutant in MUTANTS else None)
     if options.sick:
         return draw_with_sickness(seed, SHAPES.get(options.shape), None if options.sick == ANY else options.sick)
     if options.past:
         return draw_with_past(seed, SHAPES.get(options.shape), options.kind, None if options.past == ANY else options.past)
     return draw(seed, SHAPES.get(options.shape), options.kind)
+
+
+def plan_of(seed: int, options: argparse.Namespace) -> Plan:
+    plan = without_app(seed, options)
+    return with_app(plan, options.mutant if options.mutant in BROKEN_STOPS else "") if runs_app(options) else plan
 
 
 def describe(result: Result, options: argparse.Namespace) -> list[str]:
@@ -95,10 +110,11 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
         elif options.sick:
             chosen += f" --sick {options.sick}"
         elif options.chores:
-            chosen += f" --chores {options.chores}" + f" --mutant {options.mutant}" * bool(options.mutant)
-        elif result.plan != draw(result.plan.seed, SHAPES.get(options.shape)):
+            chosen += f" --chores {options.chores}"
+        elif dataclasses.replace(result.plan, app=None) != draw(result.plan.seed, SHAPES.get(options.shape)):
             chosen += f" --kind {result.plan.kind}"
-        lines.append(f"replay: ./dev test chaos --seed {result.plan.seed}{chosen}{'' if ours else ' --peer'}")
+        chosen += f" --mutant {options.mutant}" * bool(options.mutant) + " --peer" * options.peer
+        lines.append(f"replay: ./dev test chaos --seed {result.plan.seed}{chosen}")
     return [*lines, f"logs: {result.logs}" if result.logs else ""]
 
 
@@ -145,6 +161,8 @@ def main(options: argparse.Namespace) -> int:
     products = [SYSTOLE, PEER] if options.peer else [SYSTOLE]
     if options.peer:
         PEER.fetch()
+    elif not runs_app(options):
+        print("These programs lack the agent ocf:systole:Process, so the rounds run without it.")
     plans = [plan_of(seed, options) for seed in campaigns.seeds(options, ROUNDS)]
     skipped = [f"seed {plan.seed} ({plan.shape.name}) on {product.name}: {reason}"
                for plan in plans for product in products if (reason := lacks(product, plan.shape))]

@@ -65,6 +65,7 @@ SICK_DISKS = (Fault.HANGING_DISK, Fault.FAILING_DISK, Fault.READ_ONLY_DISK)
 OF_COROSYNC = (Fault.DEAD_COROSYNC, Fault.SLEEPING_COROSYNC)
 SICKNESSES = (*SICK_DISKS, Fault.STUCK_EXECUTOR, *OF_COROSYNC)  # Only draw_sickness.py draws them.
 SEPARATIONS = (*SILENCES, *OF_COROSYNC)  # The other nodes do not hear the node.
+BROKEN_STOPS = ("main-only", "group-only")  # The mutants of node/Process. They end the main process, or its process group.
 BY_COMMAND = "by-command"  # The detail of a RESTART that a chore has made.
 
 
@@ -128,6 +129,13 @@ class Step:
 
 
 @dataclasses.dataclass(frozen=True)
+class App:
+    """The program with workers that ocf:systole:Process runs."""
+    linger: int  # Seconds for which its slow worker outlives SIGTERM.
+    broken_stop: str = ""  # One of BROKEN_STOPS.
+
+
+@dataclasses.dataclass(frozen=True)
 class Plan:
     seed: int
     shape: Shape
@@ -145,6 +153,7 @@ class Plan:
     # Chores in their order. A fault among them strikes `at` seconds after the chore before it has ended.
     agenda: tuple[Task | Step, ...] = ()
     intervals: dict[str, float] = dataclasses.field(default_factory=dict)  # Of the monitors that do not have the usual one.
+    app: App | None = None
 
     def has(self, faults: tuple[Fault, ...]) -> bool:
         return any(step.act in faults for step in self.steps)

@@ -1,10 +1,11 @@
 """What a round needs beyond the lab's products: their units, their equal chances, and the processes that a fault kills."""
 import contextlib
+import os
 import shlex
 from collections.abc import Iterator
 
 from lab import files
-from lab.client import Lab
+from lab.client import Lab, binaries
 from lab.files import LAB_BIN
 from lab.products import PEER, Manager
 from plan import SICK_DISKS, TOKEN, Fault, Plan
@@ -18,6 +19,11 @@ HERE = "/run/lab/chaos"  # Where the nodes see the files of node/.
 def lacks(product: Manager, shape: Shape) -> str:
     """Why it cannot run the shape, or nothing."""
     return "the lab has no corosync-qnetd" if product is PEER and shape.arbitrator else ""
+
+
+def has_process_agent() -> bool:
+    """Releases up to 0.3.0 lack it."""
+    return os.path.exists(f"{os.path.dirname(binaries())}/resource.d/systole/Process")
 
 
 def device(product: Manager, shape: Shape) -> dict[str, object]:

@@ -2,8 +2,8 @@
 import dataclasses
 import enum
 
-# The resources of every round: a group of the first two, a promotable clone, and a clone.
-ADDRESS, DB, STORE, CACHE = RESOURCES = "address", "db", "store", "cache"
+# The resources of a round: a group of the first two, a promotable clone, a clone, and a program that not every round has.
+ADDRESS, DB, STORE, CACHE, APP = RESOURCES = "address", "db", "store", "cache", "app"
 FOREIGN = "trial"  # Each id in the configuration of a foreign host begins with it.
 TWIN = "twin"  # The node in the records of a second host with a member's name and address. ON names that member.
 
@@ -17,6 +17,9 @@ class What(enum.Enum):
     DEMOTING = "demoting"
     DRAINING = "draining"
     ENDED = "ended"
+    # About the program. The detail names a copy of it, as NODE.TIME, of which a process still lives.
+    BESIDE = "beside"  # A new copy has found it.
+    SURVIVED = "survived"  # It was found after a stop that the agent called a success.
     # From an agent. The subject is its resource, and the detail its action.
     BEGAN = "began"
     SUCCEEDED = "succeeded"
@@ -37,6 +40,7 @@ class What(enum.Enum):
     # From the test. The subject is a fault, and the detail the other end of a cut.
     STRUCK = "struck"
     MENDED = "mended"
+    KILLED = "killed"  # For whoever reads the records: the detail says which processes of the program a fault has hit.
     DUE = "due"  # The fault has been held for the whole time that a failover may take.
     # From the test, about a command or a change.
     COMMANDED = "commanded"

@@ -10,6 +10,7 @@ from commands import QUERY, Administrator, leftovers
 from configuration import SERVICE_ADDRESS, configuration, health_alert
 from faults import Faults
 from judge import Evidence, barred, unmanaged
+from lab import files
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View
 from lab.products import Manager
@@ -17,13 +18,14 @@ from machines import Machines
 from memory import WHOLE
 from monitoring import Monitoring
 from past import Chronicle
-from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, SICKNESSES, Anchor, Fault, Plan, Step
+from plan import ACTION_TIMEOUT, FAILOVER, HALF_TIME, MIXED, SECONDS, SICKNESSES, Anchor, Fault, Plan, Step
 from products import HERE, device
-from records import ADDRESS, CACHE, DB, STORE, Record, What
+from records import ADDRESS, APP, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
 
 SETUP_PATIENCE = 120
 PATIENCE = 60  # Seconds for each of the three stages of the recovery.
+APP_ROLES = ("main", "plain", "escaped", "slow")
 QUIET = 3  # Seconds without an action after which a cluster seems to have done what it will.
 
 
@@ -60,6 +62,9 @@ class Round:
         """The status only tells when to load the configuration."""
         if self.chronicle:
             self.chronicle.prepare()
+        if self.plan.app and self.plan.app.broken_stop:
+            files.write(str(self.machines.folder / "broken-stop"), self.plan.app.broken_stop)
+        self.truth.has_app = bool(self.plan.app)
         shape, end = self.machines.shape, time.time() + SETUP_PATIENCE
         while True:
             self._pause(1)
@@ -158,14 +163,16 @@ class Round:
             self.machines.run_until(lambda: not self.truth.lacking(), 10)
 
     def _challenge(self) -> bool:
-        """Services also run on under a cluster that is stuck. One that is not restarts the clone for a new parameter."""
+        """Services also run on under a cluster that is stuck. One that is not restarts the clone and the program when told to."""
         def done() -> bool:
             return not self.truth.lacking() and not unmanaged(self.truth, began, time.time())
 
         began = time.time()
         self.journal.note("-", What.CHALLENGED)
-        self.administrator.reconfigure(CACHE, next(self.turns))
-        return self.machines.run_until(lambda: done() and self._quiet(), PATIENCE / 3)
+        via = next(self.turns)
+        for resource in (CACHE, APP) if self.plan.app else (CACHE,):
+            self.administrator.reconfigure(resource, via)
+        return self.machines.run_until(lambda: done() and self._quiet(), PATIENCE / 3 + ACTION_TIMEOUT * bool(self.plan.app))
 
     def recover(self) -> None:
         """A fencing can still come after all seemed well, so the stages may be repeated."""
@@ -182,6 +189,7 @@ class Round:
         nodes, before = self.plan.shape.nodes, self.machines.last_change
         found = {name: [node for node in nodes if self.machines.server(node, name)] for name in (DB, STORE, CACHE)}
         found[ADDRESS] = Cluster(self.lab).holders(SERVICE_ADDRESS)
+        found[APP] = [node for node in nodes if all(self.machines.app(node)[role] for role in APP_ROLES)]
         self.machines.read()
         for name, hosts in found.items():
             if hosts != self.truth.hosts(name) and self.machines.last_change == before and self._quiet(1):
@@ -214,7 +222,7 @@ class Round:
         records = [record for record in self.journal.so_far() if record.what is not What.MONITORED and record.subject != WHOLE]
         (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
         past = self.plan.past.lines() if self.plan.past else []
-        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda)
+        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda, *filter(None, [self.plan.app]))
         (folder / "plan").write_text("".join(f"{line}\n" for line in lines))
         for node in self.plan.hosts.nodes:
             for program in {"systole", "corosync", self.product.log}:

@@ -2,6 +2,7 @@
 """The chaos test's judge, plans and table, on made-up records. Each verdict must fire, and must spare its innocent neighbour."""
 import argparse
 import dataclasses
+import fcntl
 import math
 import os
 import pathlib
@@ -13,15 +14,16 @@ from unittest import mock
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 
+import locks  # noqa: E402
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
 from chores import Chore, Task, Update  # noqa: E402
-from draw import KINDS, draw  # noqa: E402
+from draw import KINDS, draw, with_app  # noqa: E402
 from draw_chores import CHORE_STORIES, draw_with_chores  # noqa: E402
 from draw_past import CALM, EVENTS, draw_with_past  # noqa: E402
 from draw_sickness import STORIES, draw_with_sickness  # noqa: E402
 from events import Disk  # noqa: E402
-from faults import Faults  # noqa: E402
+from faults import APP_VICTIMS, Faults  # noqa: E402
 from harness import Suite, expect, main  # noqa: E402
 from journal import Journal  # noqa: E402
 from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
@@ -176,6 +178,48 @@ def services(suite: Suite) -> None:
     check(suite, "a copy has no monitor", Offence.UNMANAGED, "", without="n1 monitored db")
     check(suite, "a copy is not restarted for a new parameter", Offence.UNMANAGED, "", without="n2 ended cache")
     check(suite, "a member does not answer", Offence.UNMANAGED, "", has={"n1": ""})
+
+
+def programs(suite: Suite) -> None:
+    def judged(sentence: str, wanted: list[Offence], story: str, ending: str = "") -> None:
+        with suite.step(f"{' and '.join(each.value for each in wanted) or 'no violation'}: {sentence}"):
+            found = verdict("; ".join(filter(None, ["-5 n1 serving app", story, ending or renewed])))
+            expect([each.offence for each in found.violations] == wanted, found)
+    renewed = "90 n1 ended app; 90 n2 ended app; 91 n1 serving app; 92 n1 monitored app"
+    killed, beside = "1 n1 struck service-crash app; 1.1 n1 ended app", "3 n2 beside app n1.17.5"
+    judged("the program runs", [], "")
+    judged("it is killed and restarted", [], f"{killed}; 3 n1 serving app")
+    judged("it is restarted after its keeper was killed", [], "1 n1 struck service-crash app; 4 n1 ended app; 5 n1 serving app")
+    judged("it is restarted because another service was killed", [Offence.NEEDLESS_STOP],
+           "1 n1 struck service-crash db; 4 n1 ended app; 5 n1 serving app")
+    judged("it starts beside a worker on another node", [Offence.TWO_COPIES], f"{killed}; {beside}; 3 n2 serving app")
+    judged("it starts twice beside one worker on its own node", [Offence.TWO_COPIES],
+           f"{killed}; 3 n1 beside app n1.17.5; 3 n1 serving app; 91 n1 beside app n1.17.5")
+    judged("a worker survives a stop", [Offence.LEFT_RUNNING], f"{killed}; 2 n1 survived app n1.17.5; 3 n1 serving app")
+    judged("it is missing at the end", [Offence.LEFT_DOWN], killed, "92 n1 monitored app")
+    judged("it returns only after a cleanup", [Offence.LEFT_DOWN], f"{killed}; 80 - cleaned")
+    judged("it had failed to start on every node", [],
+           f"{killed}; 2 n1 began app start; 3 n2 began app start; 4 n3 began app start; 80 - cleaned")
+    judged("health passes while it is down", [Offence.FALSE_VERDICT], f"{killed}; 20 n2 passed 0.1")
+    judged("it has no monitor", [Offence.UNMANAGED], "", "90 n1 ended app; 91 n1 serving app")
+    judged("it is not restarted for a new parameter", [Offence.UNMANAGED], "", "92 n1 monitored app")
+    with suite.step("a stray process fails a round even if the machine stalled"):
+        for story in (beside, "2 n1 survived app n1.17.5"):
+            expect(verdict(story, stall=TOKEN + 1).outcome is Outcome.FAILED, story)
+    with suite.step("the program changes nothing else in a plan, and 100 seeds kill its main process, its keeper, both and none"):
+        drawn = [with_app(draw(seed)) for seed in range(1000, 1100)]
+        expect(all(dataclasses.replace(plan, app=None) == draw(plan.seed) for plan in drawn), "the plans differ")
+        numbers = [step.number for plan in drawn for step in plan.steps if step.act is Fault.SERVICE]
+        expect({APP_VICTIMS[number % len(APP_VICTIMS)] for number in numbers} == {*APP_VICTIMS}, numbers)
+    with suite.step("a main process has ended when its lock is free"), tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(name)
+        (folder / "mains").mkdir()
+        with open(folder / "mains" / "n1", "wb") as held:
+            fcntl.flock(held, fcntl.LOCK_EX)
+            with locks.main_has_ended(folder, "n1") as ended:
+                expect(not ended, "it has ended while it holds the lock")
+        with locks.main_has_ended(folder, "n1") as ended:
+            expect(ended, "it still lives")
 
 
 def failovers(suite: Suite) -> None:
@@ -873,6 +917,6 @@ def plans(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("chaos-judge", doubles, services, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts, alerts,
-         configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, sick_disks, sick_programs,
+    main("chaos-judge", doubles, services, programs, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts,
+         alerts, configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, sick_disks, sick_programs,
          announcements, rolls, marks_and_confirmations, needs_programs=False)

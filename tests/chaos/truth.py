@@ -3,7 +3,7 @@ import collections
 import dataclasses
 
 from plan import Fault
-from records import ADDRESS, CACHE, DB, STATES, STORE, Record, What
+from records import ADDRESS, APP, CACHE, DB, STATES, STORE, Record, What
 from shapes import EVERY_SHAPE
 
 
@@ -20,6 +20,7 @@ class Truth:
     def __init__(self, nodes: list[str]) -> None:
         self.nodes = nodes
         self.copies: dict[str, dict[str, Copy]] = collections.defaultdict(dict)  # By resource and node.
+        self.has_app = False  # A round that has the program begins only when it has served.
         self.off: set[str] = set()
         self.frozen: set[str] = set()
         self.isolations: collections.Counter[str] = collections.Counter()
@@ -48,6 +49,7 @@ class Truth:
         elif what in STATES:
             copy = self.copies[record.subject].setdefault(node, Copy(record.time))
             copy.state = what
+            self.has_app |= record.subject == APP
             copy.leads = what in (What.PROMOTING, What.PRIMARY) or (copy.leads and what is not What.SERVING)
         elif what is What.MONITORED and node in self.copies[record.subject]:
             self.copies[record.subject][node].monitored = record.time
@@ -68,13 +70,13 @@ class Truth:
                 if copy.state in (states or (What.SERVING, What.PRIMARY)) and self.awake(node) and not self.isolations[node]}
 
     def unserved(self) -> list[str]:
-        """Which of the group, the primary and the clone no client can use."""
+        """Which of the group, the primary, the clone and the program no client can use."""
         served = {DB: self.answering(ADDRESS) & self.answering(DB), STORE: self.answering(STORE, What.PRIMARY),
-                  CACHE: self.answering(CACHE)}
+                  CACHE: self.answering(CACHE), **({APP: self.answering(APP)} if self.has_app else {})}
         return [resource for resource, nodes in served.items() if not nodes]
 
     def lacking(self) -> list[str]:
         """All that is missing from a whole cluster, in which the clones run on every node."""
-        names = {DB: "the group", STORE: "the primary", CACHE: "the clone"}
+        names = {DB: "the group", STORE: "the primary", CACHE: "the clone", APP: "the program"}
         return [names[resource] for resource in self.unserved()] + [
             f"{resource} on {node}" for resource in (STORE, CACHE) for node in self.nodes if node not in self.answering(resource)]

@@ -5,13 +5,13 @@ import math
 from collections.abc import Iterator
 
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, SICK_DISKS, Fault
-from records import ADDRESS, CACHE, DB, STORE, TWIN, Record, What
+from records import ADDRESS, APP, CACHE, DB, STORE, TWIN, Record, What
 from shapes import Shape
 from spans import blows
 from truth import Truth
 
 Lies = Iterator[tuple[float, str]]
-SERVICES = (DB, STORE, CACHE)
+SERVICES = (DB, STORE, CACHE, APP)
 OUTAGE_KINDS = ("not-running", "no-primary", "blocked")
 SICK = "node-sick"
 BLIND_KINDS = ("no-quorum", "no-dc")  # The node cannot know how the services are, and says so.

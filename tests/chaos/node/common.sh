@@ -14,3 +14,11 @@ has_update() {
 
 # pause SECONDS: waits on a pipe that nobody writes to.
 pause() { read -r -t "$1" <>$here/silent || true; }
+
+# living_copies NODE: the copies of the program `app` of which any process is left. An empty NODE stands for all.
+living_copies() {
+  local file
+  for file in "$here/copies/${1:+$1.}"*; do
+    [ ! -e "$file" ] || flock --shared --nonblock "$file" true || echo "${file##*/}"
+  done
+}
