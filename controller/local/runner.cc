@@ -542,7 +542,11 @@ void Runner::report_interrupted(const std::string& resource, bool in_crash_loop)
   records_.change(resource, [](ResourceRecord& record) { record.unseen = false; });
   const auto report_as = [&](const wire::Action& action, std::optional<Failure> failure) {
     lrmd::OpResult result = as_unknown({}, *interrupted);
-    result.call_id = executor_.take_call_id();
+    // A cleanup can come during the stop that recovers it. A later call id would hide that stop's result, for
+    // which the DC waits.
+    const InFlight* change = next_change(resource);
+    result.call_id =
+        change != nullptr && change->call_id > 0 ? change->call_id - 1 : executor_.take_call_id();
     result.transition_key = unasked_key(action);
     result.changed_at = ports_.clock->wall();
     Recorded op = to_recorded(action, result);

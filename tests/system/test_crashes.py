@@ -103,6 +103,22 @@ def during_a_stop_without_fencing(suite):
             expect(copies(lab) == ["begin n1", "end n1", "begin n2"], copies(lab))
 
 
+def cleanup_during_the_repeated_stop(suite):
+    with suite.laboratory(2, token=2000, two_node=True) as lab:
+        cluster = install(lab, flush=6)
+        with suite.step("a cleanup during the stop that follows a crash does not keep the service down"):
+            cluster.load("n2", "property stonith-enabled=false", *SERVICE)
+            cluster.wait_running("db", "n1")
+            cluster.crm("n2", "node", "standby", "n1")
+            wait_for(lambda: has(lab, "n1", "/run/db.told"), 20, "the stop on n1")
+            stops = sum(lab.log(node).count("info: db_stop_0 on n1") for node in lab.names)
+            crash(lab, "n1")
+            wait_for(lambda: sum(lab.log(node).count("info: db_stop_0 on n1") for node in lab.names) > stops, 20, "a second stop")
+            lab.exec("n2", "crm_resource", "--cleanup", check=True)
+            cluster.wait_running("db", "n2", seconds=40, asking="n2")
+            expect(copies(lab) == ["begin n1", "end n1", "begin n2"], copies(lab))
+
+
 def fenced_from_storage(suite):
     with suite.laboratory(3, token=2000) as lab:
         cluster = install(lab)
@@ -180,5 +196,5 @@ def loop_over_corosync(suite):
 
 
 if __name__ == "__main__":
-    main("crashes", during_a_start, during_a_stop_without_fencing, fenced_from_storage, fenced_from_storage_while_alone,
-         loop_over_corosync)
+    main("crashes", during_a_start, during_a_stop_without_fencing, cleanup_during_the_repeated_stop, fenced_from_storage,
+         fenced_from_storage_while_alone, loop_over_corosync)
