@@ -44,6 +44,23 @@ std::string describe(const std::vector<ProcessStat>& processes) {
   return fmt::format("{}{}", fmt::join(names, ", "), processes.size() > kMostNamed ? " and more" : "");
 }
 
+void ask_to_end(const std::vector<ProcessStat>& processes, pid_t keeper) {
+  for (const ProcessStat& each : processes) {
+    if (each.pid != keeper) send_signal(each, read_stop_signal().value_or(SIGTERM));
+    send_signal(each, SIGCONT);
+  }
+}
+
+// A process that keeps handing over to a new one is caught by its group. The program has a session of its
+// own, so no other process can be in such a group.
+void kill_all_but(const std::vector<ProcessStat>& processes, pid_t keeper) {
+  for (const ProcessStat& each : processes) {
+    if (each.pid == keeper) continue;
+    if (each.group > 1 && each.group != keeper && each.group != ::getpgrp()) ::kill(-each.group, SIGKILL);
+    send_signal(each, SIGKILL);
+  }
+}
+
 std::string record_path(std::string name) {
   std::error_code ignored;
   std::filesystem::create_directories(state_directory(), ignored);
@@ -116,36 +133,37 @@ class Instance {
     }
   }
 
-  // Succeeds when it has seen that no process is left. The keeper is spared as long as it has descendants,
-  // because it adopts what they start meanwhile.
+  // Succeeds when it has seen that no process is left. The keeper is never killed: a list of processes can
+  // miss one that forks and ends meanwhile, but the keeper knows from the kernel whether it has descendants.
   Result<void> end_all(Duration time) {
     const auto began = SteadyClock::now();
     const auto kill_at = began + time - std::min<Duration>(Seconds(5), time / 4);
     const auto give_up_at = began + time - std::min<Duration>(Milliseconds(500), time / 10);
     const pid_t keeper = load_record(path_).keeper;
-    auto last_seen = began;  // A process other than the keeper.
+    auto last_seen = began;  // Anything but a keeper that only finishes its log.
     bool asked = false, killed = false;
-    // One list can miss a process that forks and ends while it is read, so two must be empty.
     for (int empty_lists = 0; empty_lists < 2;) {
       const auto left = family_.members();
       if (!left) return fail(left.error());
-      empty_lists = left->empty() ? empty_lists + 1 : 0;
-      if (left->empty()) continue;
       const auto now = SteadyClock::now();
-      if (now >= give_up_at) return fail(Errc::kTimeout, "these processes do not end: {}", describe(*left));
-      if (left->size() > 1 || left->front().pid != keeper) last_seen = now;
-      if (now >= kill_at && last_seen == now && !std::exchange(killed, true))
-        say(fmt::format("Killing what has not ended within {} ms: {}", to_ms(now - began), describe(*left)));
-      for (const ProcessStat& each : *left) {
-        const bool is_keeper = each.pid == keeper;
-        if (is_keeper ? now - last_seen > std::min(kKeeperEnds, time / 20) : now >= kill_at)
-          send_signal(each, SIGKILL);
-        if (asked) continue;
-        if (!is_keeper) send_signal(each, read_stop_signal().value_or(SIGTERM));
-        send_signal(each, SIGCONT);
+      const bool logs = left->size() == 1 && left->front().pid == keeper && !family_.has_mark(keeper);
+      if (left->empty() || (logs && (now - last_seen > kKeeperEnds || now >= give_up_at))) {
+        ++empty_lists;
+        continue;
       }
-      asked = true;
-      std::this_thread::sleep_for(std::clamp<Duration>((now - began) / 4, Milliseconds(1), Milliseconds(50)));
+      empty_lists = 0;
+      if (!logs) last_seen = now;
+      if (now >= give_up_at) return fail(Errc::kTimeout, "these processes do not end: {}", describe(*left));
+      if (!std::exchange(asked, true)) ask_to_end(*left, keeper);
+      if (now >= kill_at && !logs) {
+        if (!std::exchange(killed, true))
+          say(fmt::format("Killing what has not ended within {} ms: {}", to_ms(now - began),
+                          describe(*left)));
+        kill_all_but(*left, keeper);
+      }
+      std::this_thread::sleep_for(
+          killed ? Milliseconds(2)
+                 : std::clamp<Duration>((now - began) / 4, Milliseconds(1), Milliseconds(50)));
     }
     ::unlink(path_.c_str());
     return {};

@@ -40,6 +40,11 @@ Result<void> Family::join() const {
               std::strerror(errno));
 }
 
+void Family::leave() {
+  const rlimit64 unlimited{RLIM64_INFINITY, RLIM64_INFINITY};
+  ::setrlimit64(RLIMIT_LOCKS, &unlimited);
+}
+
 bool Family::has_mark(pid_t pid) const {
   if (rlimit64 limit{}; ::prlimit64(pid, RLIMIT_LOCKS, nullptr, &limit) == 0) return limit.rlim_cur == mark_;
   if (errno == ESRCH) return false;
@@ -48,9 +53,10 @@ bool Family::has_mark(pid_t pid) const {
 }
 
 Result<std::vector<ProcessStat>> Family::members() {
-  const auto ids = process_ids();
+  auto ids = process_ids();
   if (!ids || std::ranges::count(*ids, ::getpid()) == 0)
     return fail(Errc::kIo, "cannot list the processes of this node: is /proc mounted?");
+  std::ranges::reverse(*ids);  // The newest are the likeliest to be gone before they are read.
   if (known_.empty() && std::ranges::none_of(*ids, [this](pid_t pid) { return has_mark(pid); }))
     return known_;
   std::multimap<pid_t, ProcessStat> children;

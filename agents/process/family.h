@@ -20,6 +20,7 @@ class Family {
   explicit Family(const std::string& record);
 
   Result<void> join() const;  // Marks this process and what it starts from now on.
+  static void leave();        // Takes the mark off this process.
   bool has_mark(pid_t pid) const;
   // The living processes that have the mark or were among the last result, and their descendants.
   Result<std::vector<ProcessStat>> members();

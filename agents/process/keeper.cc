@@ -7,10 +7,12 @@
 
 #include <csignal>
 #include <cstring>
+#include <map>
 
 #include "agents/process/record.h"
 #include "base/os/descriptors.h"
 #include "base/os/log_writer.h"
+#include "base/secrets.h"
 
 namespace systole::agents::process {
 namespace {
@@ -69,16 +71,21 @@ Result<pid_t> spawn_program(const Program& program, const Fd& output) {
   return error.empty() ? Result<pid_t>(child) : fail(Errc::kIo, "{}", error);
 }
 
-// The lines go to syslog under the resource's name, or to the daemon's file if SYSTOLE_LOG names one. A log
-// that stands still loses lines, and holds up neither the program nor the keeper.
+// Empty: the lines go to syslog, under the resource's name.
+std::string output_file(const std::string& name) {
+  if (const char* file = std::getenv("SYSTOLE_LOG"); file != nullptr && *file != '\0') return file;
+  return ::access("/dev/log", F_OK) == 0 ? "" : fmt::format("/var/log/systole-{}.log", name);
+}
+
+// A log that stands still loses lines, and holds up neither the program nor the keeper.
 class OutputLog {
  public:
   explicit OutputLog(std::string name) : name_(std::move(name)) {
     program_invocation_short_name = name_.data();
     const std::string node = parameter("CRM_meta_on_node", "-");
-    const char* file = std::getenv("SYSTOLE_LOG");
+    const std::string file = output_file(name_);
     try {
-      if (file != nullptr && *file != '\0') writer_.emplace(LogTargets{.file = file, .journal = ""}, node);
+      if (!file.empty()) writer_.emplace(LogTargets{.file = file, .journal = ""}, node);
     } catch (const std::exception&) {
       writer_.reset();
     }
@@ -88,8 +95,6 @@ class OutputLog {
   }
 
   void add(std::string_view text) {
-    last_.append(text);
-    last_.erase(0, last_.size() - std::min(last_.size(), kKeptOutput));
     for (const char character : text) {
       // The program must not be able to write terminal codes into the log.
       if (character != '\n' && character != '\r')
@@ -98,12 +103,19 @@ class OutputLog {
     }
   }
   void end_line() {
-    if (!line_.empty()) log_.info("{}", std::exchange(line_, {}));
+    if (line_.empty()) return;
+    const std::string line = without_secrets(std::exchange(line_, {}), parameters_);
+    log_.info("{}", line);
+    last_.append(line).append("\n");
+    last_.erase(0, last_.size() - std::min(last_.size(), kKeptOutput));
   }
   const std::string& last() const { return last_; }
 
  private:
   std::string name_, line_, last_;
+  // Those in which a password may stand.
+  std::map<std::string, std::string> parameters_{{"arguments", parameter("arguments")},
+                                                 {"environment", parameter("environment")}};
   std::optional<LogWriter> writer_;
   Logger log_;
 };
@@ -122,6 +134,7 @@ void keep(Record record, const std::string& path, OutputLog& log, Fd output, con
     has_children = child == 0;
     log.add(hear(output));  // After the reaping, so that it has the last words of those that have ended.
     if (!record.status || !agent.open()) continue;
+    log.end_line();
     record.last_output = log.last();
     (void)store(record, path);  // Without it the monitor still finds the program gone.
     agent.reset();
@@ -150,6 +163,10 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
   auto output = make_pipe();
   if (!output || !signals.open())
     return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(errno));
+  // Many programs open /dev/stdout anew, which only the pipe's owner may do.
+  if (program.account && ::fchown(output->to.get(), program.account->user, program.account->group) != 0)
+    return fail(Errc::kDenied, "cannot become the user {}: {}", parameter("user", "root"),
+                std::strerror(errno));
   const auto started = spawn_program(program, output->to);
   if (!started) return fail(started.error());
   output->to.reset();
@@ -159,6 +176,7 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
   tell(agent, stored ? kLaunched : stored.error().message);
   OutputLog log(name);
   keep(record, path, log, std::move(output->from), signals, std::move(agent));
+  Family::leave();  // That tells a stop that nothing is left, even if the log's disk hangs.
   return {};
 }
 
@@ -166,6 +184,8 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
 
 Result<void> launch(const Program& program, const Family& family, const std::string& name,
                     const std::string& record) {
+  if (const std::string file = output_file(name); !file.empty() && std::getenv("SYSTOLE_LOG") == nullptr)
+    say(fmt::format("This host has no syslog, so the program's output goes to {}", file));
   auto pipe = make_pipe();
   if (!pipe) return fail(pipe.error());
   const pid_t keeper = ::fork();

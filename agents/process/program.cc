@@ -59,9 +59,11 @@ Result<std::string> find_command(const std::string& command, const std::string& 
       if (const std::string path = fmt::format("{}/{}", directory, command);
           path.starts_with('/') && can_be_executed(path))
         return path;
-  if (const std::size_t blank = command.find(' '); blank != std::string::npos)
-    return fail(Errc::kNotFound, "there is no program \"{}\"; give its arguments in the parameter arguments",
-                command);
+  if (const std::size_t blank = command.find(' ');
+      blank != std::string::npos && find_command(command.substr(0, blank), search_path))
+    return fail(Errc::kInvalidArgument,
+                "the command is only the program, {}; put the rest into the parameter arguments",
+                command.substr(0, blank));
   if (!command.starts_with('/'))
     return fail(Errc::kNotFound, "there is no program {} in {}", command, search_path);
   return fail(Errc::kNotFound, "{} {}", command,
@@ -129,8 +131,7 @@ std::vector<AgentParameter> program_parameters() {
        true},
       {{"arguments", "string", "", "Arguments",
         "Blanks separate them, and quotes and backslashes work as in a shell. Nothing is expanded, because "
-        "no "
-        "shell reads them."}},
+        "no shell reads them."}},
       {{"user", "string", "root", "User", "The program runs as this user, with that user's groups."}},
       {{"group", "string", "", "Group", "The program's primary group. By default it is the user's."}},
       {{"directory", "string", "/", "Working directory", "The directory in which the program starts."}},
@@ -142,8 +143,7 @@ std::vector<AgentParameter> program_parameters() {
         "before the stop would time out, or after three quarters of a timeout below 20 s."}},
       {{"start_wait", "string", "1s", "Time that a start waits",
         "The start fails if the program ends within this time. A health check is the better way to wait "
-        "until "
-        "it is ready."}},
+        "until it is ready."}},
   };
 }
 

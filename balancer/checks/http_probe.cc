@@ -28,6 +28,7 @@ std::string request_target(const std::string& path) {
 
 // `reference` may be relative to `base`.
 std::optional<HttpRequest> parse_url(const std::string& base, const std::string& reference = {}) {
+  if (!libcurl().loaded()) return std::nullopt;
   const std::unique_ptr<CURLU, void (*)(CURLU*)> url(libcurl().curl_url(), libcurl().curl_url_cleanup);
   for (const std::string* text : {&base, &reference})
     if (!text->empty() &&
@@ -197,7 +198,11 @@ ProbePtr http_probe(Context& context, const Check& check) {
 }
 
 Result<void> validate_http(const Check& check) {
-  if (auto loaded = libcurl().loaded(); !loaded) return loaded;
+  // A plain request does without libcurl, which takes longer to load than the check takes, and which a bundle
+  // lacks. Without it no redirect is followed.
+  const bool is_plain = check.dialect == Dialect::kOwn && check.kind == CheckKind::kHttp && !check.tls &&
+                        check.http.urls.size() == 1 && !is_absolute_url(check.http.urls.front().path);
+  if (auto loaded = is_plain ? Result<void>() : libcurl().loaded(); !loaded) return loaded;
   for (const CheckUrl& url : check.http.urls) {
     if (!first_request(check, url))
       return fail(Errc::kInvalidConfig, "The request \"{}\" is not a valid URL", url.path);

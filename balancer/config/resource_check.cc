@@ -24,6 +24,7 @@ constexpr std::array kSchemes = std::to_array<Scheme>({
     {"tcp", "simpletcp", 0, "request expect"},
     {"pgsql postgresql postgres", "pgsql", 5432, "path login password request"},
     {"mysql mariadb", "mysql", 3306, "path login password request"},
+    {"redis", "simpletcp", 6379, "login password"},
     {"dns", "dns", 53, "path expect"},
     {"ftp", "ftp", 21, "path login password expect"},
     {"imap", "imap", 143, "login password"},
@@ -90,6 +91,13 @@ std::string without_escapes(std::string_view text) {
   return plain;
 }
 
+// Quoted for one of Redis's inline commands, whatever characters it has.
+std::string redis_word(std::string_view text) {
+  std::string word = "\"";
+  for (const char byte : text) word += fmt::format("\\x{:02x}", static_cast<unsigned char>(byte));
+  return word + '"';
+}
+
 class ResourceCheckReader {
  public:
   explicit ResourceCheckReader(const HealthCheckOptions& options) : options_(options) {}
@@ -132,11 +140,12 @@ class ResourceCheckReader {
       if (name == kHealthCheck) continue;
       const std::string suffix = name.substr(kHealthCheck.size() + 1);
       if (!is_one_of(suffix, "expect failures host password request status timeout"))
-        refuse("there is no option {}", shown(name));
+        refuse("there is no option {}{}", shown(name),
+               suffix == "interval" ? "; the check runs at the interval of the monitor" : "");
       if (!is_one_of(suffix, takes) && !is_one_of(suffix, "failures timeout"))
         refuse("{} has no effect on the check {}; remove it", name, kind);
     }
-    if (address.login.empty() && (kind.ends_with("sql") || !option("password").empty()))
+    if (address.login.empty() && (kind.ends_with("sql") || (kind != "redis" && !option("password").empty())))
       refuse("{}: the URL needs a user, as in {}://monitor@127.0.0.1", kHealthCheck, kind);
   }
 
@@ -154,6 +163,11 @@ class ResourceCheckReader {
     } else if (check.kind == CheckKind::kPgsql || check.kind == CheckKind::kMysql) {
       check.database = name;
       check.request = option("request").empty() ? "SELECT 1" : option("request");
+    } else if (address.scheme.names == "redis") {
+      const std::string user = check.login.empty() ? "" : redis_word(check.login) + " ";
+      const std::string login =
+          check.password.empty() ? "" : fmt::format("AUTH {}{}\r\n", user, redis_word(check.password));
+      set_exchange(check, login + "PING\r\n", "^\\+PONG", "");
     } else if (check.kind == CheckKind::kSimpleTcp) {
       set_exchange(check, option("request"), option("expect"), "");
       if (check.request.empty() && check.receive.empty()) check.kind = CheckKind::kConnect;

@@ -52,6 +52,12 @@ TEST(ResourceCheck, ATcpCheckOnlyConnectsUnlessItHasADialogue) {
   EXPECT_EQ(check.receive, "PONG");
 }
 
+TEST(ResourceCheck, ARedisCheckLogsInWithAnyPassword) {
+  EXPECT_EQ(check_of("redis://127.0.0.1")->request, "PING\r\n");
+  EXPECT_EQ(check_of("redis://127.0.0.1", {{"password", "a \""}})->request,
+            "AUTH \"\\x61\\x20\\x22\"\r\nPING\r\n");
+}
+
 TEST(ResourceCheck, RefusesWhatItWouldIgnoreOrMisread) {
   const std::vector<std::tuple<std::string, HealthCheckOptions, std::string>> cases{
       {"127.0.0.1:80", {}, "not a URL"},

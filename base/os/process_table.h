@@ -19,7 +19,7 @@
 namespace systole {
 
 struct ProcessStat {
-  pid_t pid = 0, parent = 0;
+  pid_t pid = 0, parent = 0, group = 0;
   bool ended = false;  // All its threads have ended, and it waits to be reaped.
   // Since the boot, in whole clock ticks. Together with the id it names one process, although ids are reused.
   Duration began{};
@@ -46,7 +46,8 @@ inline std::string process_file(pid_t pid, const char* name) {
 
 // Nothing if the process is gone. The fields are those of proc(5).
 inline std::optional<ProcessStat> process_stat(pid_t pid) {
-  constexpr std::size_t kState = 0, kParent = 1, kThreads = 17, kStartTime = 19;  // Counted after the name.
+  constexpr std::size_t kState = 0, kParent = 1, kGroup = 2, kThreads = 17,
+                        kStartTime = 19;  // Counted after the name.
   const std::string text = process_file(pid, "stat");
   const std::size_t opening = text.find('('), closing = text.rfind(')');
   if (opening == std::string::npos || closing == std::string::npos) return std::nullopt;
@@ -55,6 +56,7 @@ inline std::optional<ProcessStat> process_stat(pid_t pid) {
   const Duration tick = Duration(Seconds(1)) / ::sysconf(_SC_CLK_TCK);
   return ProcessStat{.pid = pid,
                      .parent = leading_number<pid_t>(fields[kParent]),
+                     .group = leading_number<pid_t>(fields[kGroup]),
                      .ended = is_one_of(fields[kState], "Z X") && leading_number<int>(fields[kThreads]) <= 1,
                      .began = tick * leading_number<std::int64_t>(fields[kStartTime]),
                      .name = text.substr(opening + 1, closing - opening - 1)};

@@ -16,6 +16,7 @@
 
 #include "admin/session/host.h"
 #include "base/os/fd.h"
+#include "base/os/process_table.h"
 #include "base/text.h"
 
 namespace systole::cli::agent {
@@ -82,17 +83,10 @@ Result<ProgramEnd> receive_end(const Fd& pipe) {
 
 // The processes that have not ended, by their parents.
 std::multimap<pid_t, pid_t> running_children() {
-  constexpr std::size_t kState = 0, kParent = 1, kThreads = 17;  // Counted from behind the name.
   std::multimap<pid_t, pid_t> children;
-  for (const std::string& name : list_folder("/proc")) {
-    const auto id = number_from<pid_t>(name);
-    if (!id) continue;
-    const std::string stat = read_file("/proc/" + name + "/stat").value_or("");
-    const auto fields = split<std::string_view>(std::string_view(stat).substr(stat.rfind(')') + 1));
-    // A process whose first thread has ended is shown as a zombie, although its other threads run.
-    if (fields.size() > kThreads && (fields[kState] != "Z" || fields[kThreads] != "1"))
-      children.emplace(number_from<pid_t>(fields[kParent]).value_or(0), *id);
-  }
+  for (const pid_t id : process_ids().value_or(std::vector<pid_t>()))
+    if (const auto process = process_stat(id); process && !process->ended)
+      children.emplace(process->parent, id);
   return children;
 }
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "admin/session/agent_call.h"
 #include "base/ocf.h"
 #include "base/text.h"
 #include "cli/tool/output.h"
-#include "lrmd/invocation.h"
 
 namespace systole::cli::agent {
 namespace {
@@ -35,10 +35,7 @@ struct Step {
 
 // The exit reason, or else the last line on standard error.
 std::string last_words(std::string_view errors) {
-  if (const auto at = errors.rfind(lrmd::kReasonPrefix); at != std::string_view::npos) {
-    errors.remove_prefix(at + lrmd::kReasonPrefix.size());
-    return std::string(errors.substr(0, errors.find('\n')));
-  }
+  if (std::string reason = exit_reason_of({.errors = std::string(errors)}); !reason.empty()) return reason;
   errors = errors.substr(0, errors.find_last_not_of('\n') + 1);
   return std::string(errors.substr(errors.rfind('\n') + 1));
 }
@@ -123,8 +120,9 @@ class Exercise {
     if (!answer) {
       const bool killed = answer.error().code == Errc::kTimeout;
       tell({Grade::kFailed, check,
-            killed ? fmt::format("{} was killed after its timeout of {} ms. {}", step.action, timeout.count(),
-                                 step.consequence)
+            killed ? fmt::format(
+                         "{} was killed after its timeout of {} ms. {} -VV shows where a shell agent waits.",
+                         step.action, timeout.count(), step.consequence)
                    : answer.error().message});
       return false;
     }

@@ -19,6 +19,7 @@
 #include "lrmd/invocation.h"
 #include "lrmd/remote_keys.h"
 #include "lrmd/replica_keys.h"
+#include "lrmd/watch/watching_agents.h"
 
 namespace systole::daemon {
 namespace {
@@ -73,6 +74,7 @@ Result<void> link_tools(const fs::path& tools, const fs::path& links, bool helpe
     if (!error) fs::create_symlink(target, links / name, error);
   };
   link("systole-execd", helper_is_dynamic ? kTop / "run" : kTop / "programs/systole-execd");
+  if (!error) link("systole-check", kTop / "run");
   for (fs::directory_iterator it(tools, error), end; !error && it != end; it.increment(error)) {
     std::error_code other;
     if (it->is_symlink(other) && fs::equivalent(it->path(), tools / "systole", other))
@@ -83,8 +85,8 @@ Result<void> link_tools(const fs::path& tools, const fs::path& links, bool helpe
   return {};
 }
 
-// Our compiled agents configure the host's network, and could not load their libraries in the container. A
-// script that says so takes their place.
+// Our compiled agents could not load their libraries in the container. A script takes their place, which runs
+// Process with the host's libraries, and says of the others why they belong on the host.
 void replace_compiled_agents(Files& files, const Paths& paths, Mounts& mounts) {
   const fs::path provider = fs::path(paths.own_agents) / "systole";
   for (const std::string& name : files.list(provider).value_or(std::vector<std::string>{})) {
@@ -108,8 +110,9 @@ Result<Mounts> prepare(const Paths& paths, const std::string& node) {
        {kTop / "run", fs::path("/usr/sbin/pacemaker-remoted"), fs::path("/usr/sbin/pacemaker_remoted")})
     mounts[name] = tools / "systole-in-bundle";
   replace_compiled_agents(*files, paths, mounts);
-  for (const char* program : {"systole-remote", "systole"})
-    if (const auto added = add_program(tools / program, mounts); !added) return fail(added.error());
+  for (const fs::path& program : {tools / "systole-remote", tools / "systole", tools / "systole-check",
+                                  fs::path(lrmd::process_program(paths))})
+    if (const auto added = add_program(program, mounts); !added) return fail(added.error());
   const auto helper = add_program(tools / "systole-execd", mounts);
   if (!helper) return fail(helper.error());
   return files->make_directory(own / "bin", 0755)

@@ -64,7 +64,10 @@ Result<void> fill_secrets(ProcessSpec& spec, const SecretValues& values) {
 
 void hide_secrets(std::string& text, const SecretValues& values) {
   std::vector<std::string_view> secrets;
-  for (const auto& [name, value] : values) secrets.emplace_back(value);
+  for (const auto& [name, value] : values) {
+    secrets.emplace_back(value);
+    std::ranges::copy(secrets_of("", value, {}), std::back_inserter(secrets));  // As in "A=1 PASSWORD=…".
+  }
   text = without_values(std::move(text), std::move(secrets));
 }
 

@@ -73,6 +73,8 @@ nodes that keep Corosync, as shared file systems need.
 Summary:        Remote node for Systole clusters
 Requires(post,preun): systemd
 Conflicts:      %{name}
+# Health checks load these libraries on demand.
+Recommends:     libcurl.so.4%{bits}, libmariadb.so.3%{bits}, libpq.so.5%{bits}, (openldap or libldap-2_4-2)
 Recommends:     resource-agents
 
 %description remote

@@ -41,7 +41,8 @@ class Case:
 
 CASES = {
     "Dummy": Case(proof="test -e /run/resource-agents/Dummy-{id}.state"),
-    "Process": Case("command=sleep arguments=617 start_wait=100ms", proof="grep -qs 'sleep.617.$' /proc/[0-9]*/cmdline"),
+    # The host of a bundle sees its processes, and so the proof is the agent's file.
+    "Process": Case("command=sleep arguments=600 start_wait=100ms", proof="test -e /run/resource-agents/Process-{id}"),
     "Stateful": Case(sets={"master-{id}": ["10"]}, promotes=True),
     "ping": Case("host_list=127.0.0.1 multiplier=100", {"pingd": ["100"]}),
     "HealthCPU": Case(sets={"#health-cpu": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),
@@ -150,6 +151,12 @@ def shipped_agents(suite):
             refusals = "".join(f'; not on {place.node}: "{case.refusal(place)}"' for place in PLACES if case.refusal(place))
             with suite.step(name + refusals):
                 try_agent(site, agents, name, case)
+        with suite.step("a health check runs on the remote node and in the bundles"):
+            site.cluster.load("n1", *(f"{line} op start timeout=2s meta health-check=http://127.0.0.1:9/"
+                                      for line in primitives(agents, "Dummy")))
+            wait_for(lambda: site.cluster.text("n1").count("did not pass within 2 s: Connection refused") == 3,
+                     PATIENCE, "three failed starts", 0.2, lambda: site.cluster.text("n1"))
+            site.cluster.load("n1", *(line + " meta target-role=Stopped" for line in primitives(agents, "Dummy")))
         with suite.step("remote: a connection stays off remote nodes, and explain says so"):
             site.cluster.load("n1", "primitive r2 ocf:pacemaker:remote params server=127.0.0.1",
                               "location r2-place r2 resource-discovery=exclusive inf: r1")

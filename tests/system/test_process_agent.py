@@ -114,7 +114,8 @@ def launching(suite):
             return suite.skip("a program runs as another user", "that needs root")
         with suite.step("a program runs as its user, without root's groups, and is stopped"):
             nobody = pwd.getpwnam("nobody")
-            place.act("start", 0, "modest", user="nobody", command=place.script("echo $(id -u; id -G) $USER >user; exec sleep 600"))
+            place.act("start", 0, "modest", user="nobody", command=place.script(
+                "set -e; echo hello >/dev/stderr; echo $(id -u; id -G) $USER >user; exec sleep 600"))
             expect(place.text("user") == f"{nobody.pw_uid} {nobody.pw_gid} nobody\n", place.text("user"))
             program = place.pids("modest")[1]
             place.act("stop", 0, "modest")
@@ -129,6 +130,11 @@ def refusals(suite):
             said = place.act("start", 1, command=program, start_wait="19s")
             expect("exited with status 3. Its last output: 99 | 100 | port 80 is in use\n" in said, said)
             expect("exited with status 3" in place.act("monitor", 7), "no reason")
+        with suite.step("a password that the program prints is hidden in the log and in the reason"):
+            said = place.act("start", 1, command=place.script('printf "no login with $DB_PASSWORD"; exit 1'), start_wait="19s",
+                             environment="A=1 DB_PASSWORD=hunter2")
+            place.act("stop", 0)
+            expect("no login with ***" in said and "no login with ***" in place.text("log"), said + place.text("log"))
         with suite.step("a program that makes itself a daemon is told to stay in the foreground, and its daemon is stopped"):
             said = place.act("start", 1, command=place.script("exec 9>>alive; setsid sleep 600 &"), start_wait="19s")
             expect("must stay in the foreground" in said and "has left" in place.act("monitor", 1), said)
@@ -138,7 +144,7 @@ def refusals(suite):
         (place.folder / "text").chmod(0o755)
         for code, words, parameters in (
                 (6, "command is missing", {"command": ""}), (6, "relative path", {"command": "./program"}),
-                (5, "does not exist", {"command": "/nowhere/app"}), (5, "parameter arguments", {"command": "/bin/sleep 5"}),
+                (5, "does not exist", {"command": "/nowhere/app"}), (6, "parameter arguments", {"command": "/bin/sleep 5"}),
                 (5, "user nemo does not", {"user": "nemo"}), (5, "group nemo does not", {"group": "nemo"}),
                 (5, "directory /nowhere", {"directory": "/nowhere"}), (6, "closing quote", {"arguments": "'a"}),
                 (6, "word 2 of", {"environment": "A=1 hunter2"}), (6, "stop_signal is", {"stop_signal": "STOP"}),
