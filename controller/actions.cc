@@ -5,6 +5,7 @@
 #include "controller/messages.pb.h"
 #include "controller/records/digest.h"
 #include "controller/records/properties.h"
+#include "lrmd/health_check.h"
 
 namespace systole::controller {
 namespace {
@@ -177,6 +178,7 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.queue_ms = to_ms(result.queue_time);
   r.shutdown_lock = action.shutdown_lock();
   if (!waits_for_administrator(action)) r.obstacle = result.obstacle;
+  if (r.obstacle == lrmd::kFailedCheck) r.exit_reason += " (the cluster tries again by itself)";
   return r;
 }
 

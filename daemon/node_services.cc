@@ -6,6 +6,7 @@
 #include "cib/document/values.h"
 #include "controller/health/trial.h"
 #include "controller/records/attributes.h"
+#include "daemon/retry_forecast.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
 #include "lrmd/remote_keys.h"
@@ -40,7 +41,12 @@ lrmd::PassingFailures::Cluster failures_of(controller::Node& node) {
                   for (const pengine::ResourceStatus* one : top.primitives())
                     if (!one->nodes.empty() && !one->failed && !one->on_unclean) names.insert(one->name());
                 return names;
-              }};
+              },
+          .forecast =
+              [&node](const std::string& resource) {
+                return forecast_retry(node.cib().document(), node.local_now(), resource, node.name());
+              },
+          .longest_pause = Seconds(3600)};
 }
 
 }  // namespace

@@ -87,6 +87,10 @@ void HealthCheck::on_agent(OpResult answer) {
   if (step_ == Step::kAgent) {
     result_ = std::move(answer);
     step_ = runs ? Step::kCheck : Step::kDone;
+    // Many programs exit when their backend is down. It must not matter whether they do so within start_wait.
+    if (starts_ && monitor_.agent == AgentId{"ocf", "systole", "Process"} &&
+        result_.status == OpStatus::kDone && result_.rc == ocf::kGenericError)
+      result_.obstacle = kFailedCheck;
   } else if (runs || answer.status != OpStatus::kDone) {
     step_ = Step::kCheck;
   } else {
@@ -103,9 +107,7 @@ void HealthCheck::on_check(const ProcessResult& process) {
   if (unrunnable_) {
     if (!was_unrunnable)
       log_.warning("The health check of {} cannot be run: {}", monitor_.resource, answer.reason);
-    if (starts_) return;
-    result_.rc = is_promoted(result_) ? ocf::kDegradedPromoted : ocf::kDegraded;
-    result_.exit_reason = "its health check cannot be run: " + answer.reason;
+    if (!starts_) degrade("its health check cannot be run: " + answer.reason);
   } else if (answer.exit == CheckExit::kPassed) {
     if (std::exchange(failures_, 0) > 0)
       log_.notice("The health check of {} passes again", monitor_.resource);
@@ -120,13 +122,26 @@ void HealthCheck::on_check(const ProcessResult& process) {
 }
 
 void HealthCheck::count_failure() {
-  if (failures_ < most_failures_ && ++failures_ < most_failures_)
-    return log_.warning("The health check of {} has failed ({} of {} in a row): {}", monitor_.resource,
-                        failures_, most_failures_, reason_);
+  if (failures_ < most_failures_ && ++failures_ < most_failures_) {
+    log_.warning("The health check of {} has failed ({} of {} in a row): {}", monitor_.resource, failures_,
+                 most_failures_, reason_);
+    return degrade(fmt::format("{} fails, and the resource is recovered after {} failures in a row: {}",
+                               subject(), most_failures_, reason_));
+  }
   result_.rc = is_promoted(result_) ? ocf::kFailedPromoted : ocf::kGenericError;
   result_.exit_reason =
-      fmt::format("its health check has failed{}: {}",
+      fmt::format("{} has failed{}: {}", subject(),
                   failures_ > 1 ? fmt::format(" {} times in a row", failures_) : "", reason_);
+}
+
+void HealthCheck::degrade(std::string reason) {
+  result_.rc = is_promoted(result_) ? ocf::kDegradedPromoted : ocf::kDegraded;
+  result_.exit_reason = std::move(reason);
+}
+
+std::string HealthCheck::subject() const {
+  const std::string url = without_secrets(options_.find(kHealthCheck)->second, options_);
+  return "its health check " + printable(beginning(url, 200), 200);
 }
 
 void HealthCheck::on_timeout() {
@@ -135,14 +150,19 @@ void HealthCheck::on_timeout() {
 }
 
 void HealthCheck::on_stop() {
-  if (starts_ && step_ != Step::kDone) fail_start("before it was to stop");
+  if (!starts_ || step_ == Step::kDone) return;
+  // It is neither a success, on which other starts could follow, nor a failure that counts against the node.
+  step_ = Step::kDone;
+  result_.status = OpStatus::kCancelled;
+  result_.rc = ocf::kGenericError;
+  result_.exit_reason = "it was to stop before its health check had passed";
 }
 
 void HealthCheck::fail_start(std::string_view when, std::string_view more) {
   step_ = Step::kDone;
   result_.rc = ocf::kGenericError;
   result_.obstacle = kFailedCheck;
-  result_.exit_reason = fmt::format("its health check did not pass {}", when);
+  result_.exit_reason = fmt::format("{} did not pass {}", subject(), when);
   if (const std::string_view why = more.empty() ? reason_ : more; !why.empty())
     result_.exit_reason += fmt::format(": {}", why);
 }

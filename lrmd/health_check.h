@@ -4,7 +4,7 @@
 // A start: when the agent has succeeded, the check is tried until it passes or the start's time is over.
 // Every few seconds the agent's monitor is asked, so that a service that has died is not waited for.
 // A recurring monitor: when the agent has found the resource running, the check is run once. The monitor
-// fails when health-check-failures checks in a row have failed.
+// fails when health-check-failures checks in a row have failed, and is "degraded" before that.
 // A check that cannot be run says nothing about the resource, and so the result is "degraded".
 #pragma once
 
@@ -56,6 +56,8 @@ class HealthCheck {
  private:
   HealthCheck(const Operation& operation, HealthCheckOptions options, Logger log);
   void count_failure();
+  void degrade(std::string reason);
+  std::string subject() const;
   void fail_start(std::string_view when, std::string_view more = {});
 
   Logger log_;

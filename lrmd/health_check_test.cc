@@ -64,7 +64,7 @@ TEST_F(HealthCheckTest, OnlyAStartThatFailsByItsCheckHasAnObstacle) {
   ASSERT_TRUE(has_results(1));
   EXPECT_EQ(results[0].status, OpStatus::kDone);
   EXPECT_EQ(results[0].rc, ocf::kGenericError);
-  EXPECT_EQ(results[0].exit_reason, "its health check did not pass within 2 s: refused ***");
+  EXPECT_EQ(results[0].exit_reason, "its health check pop3://me@host did not pass within 2 s: refused ***");
   EXPECT_EQ(results[0].obstacle, kFailedCheck);
   world.write("calls", "");
   world.write("start", "1");
@@ -80,7 +80,8 @@ TEST_F(HealthCheckTest, AStartDoesNotWaitForAServiceThatHasDied) {
   world.write("monitor", "7");
   ask("start", {}, Seconds(600));
   ASSERT_TRUE(has_results(1));
-  EXPECT_EQ(results[0].exit_reason, "its health check did not pass before the resource failed: it is gone");
+  EXPECT_EQ(results[0].exit_reason,
+            "its health check pop3://me@host did not pass before the resource failed: it is gone");
 }
 
 TEST_F(HealthCheckTest, AProbeAndAStopRunNoCheckAndWaitForNone) {
@@ -92,7 +93,7 @@ TEST_F(HealthCheckTest, AProbeAndAStopRunNoCheckAndWaitForNone) {
   ASSERT_TRUE(has_results(3));
   EXPECT_EQ(world.read("calls"), "monitor\nstart\ncheck\nstop\n");
   EXPECT_EQ(results[0].rc, ocf::kOk);
-  EXPECT_EQ(results[1].obstacle, kFailedCheck);
+  EXPECT_EQ(results[1].status, OpStatus::kCancelled);
   EXPECT_EQ(results[2].rc, ocf::kOk);
   ask("monitor", Seconds(10), Seconds(600));
   ASSERT_TRUE(is_checking());
@@ -106,11 +107,14 @@ TEST_F(HealthCheckTest, AMonitorFailsInItsRoleAfterThreeFailedChecksInARow) {
   world.write("answers", "1\n1\n0\n1\n1\n1\nhang\n");
   world.write("monitor", "8");
   ask("monitor", Milliseconds(1));
-  ASSERT_TRUE(has_results(2));
-  EXPECT_EQ(results[0].rc, ocf::kRunningPromoted);
-  EXPECT_EQ(results[1].rc, ocf::kFailedPromoted);
-  EXPECT_EQ(results[1].exit_reason, "its health check has failed 3 times in a row: refused ***");
-  EXPECT_EQ(results[1].obstacle, "");
+  ASSERT_TRUE(has_results(4));
+  EXPECT_EQ(results[0].rc, ocf::kDegradedPromoted);
+  EXPECT_EQ(results[1].rc, ocf::kRunningPromoted);
+  EXPECT_EQ(results[2].rc, ocf::kDegradedPromoted);
+  EXPECT_EQ(results[3].rc, ocf::kFailedPromoted);
+  EXPECT_EQ(results[3].exit_reason,
+            "its health check pop3://me@host has failed 3 times in a row: refused ***");
+  EXPECT_EQ(results[3].obstacle, "");
   EXPECT_EQ(world.read("answers"), "hang\n");
 }
 

@@ -7,6 +7,7 @@
 #include "admin/checks/validation.h"
 #include "admin/edit/agent_state.h"
 #include "admin/edit/merge.h"
+#include "admin/language/xml.h"
 
 namespace systole::crm {
 namespace {
@@ -30,6 +31,9 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   if (gravest(notes) == Note::Severity::kRefusal) return notes;
   if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
   if (!scrutiny.force) append(notes, try_health_checks(workspace, live, changed));
+  // Other agents may take long to validate, or need what only their start provides.
+  if (workspace.live() && !same_tree(live.section("resources"), changed.section("resources")))
+    append(notes, validate_new_resources(workspace, live, changed, "ocf:systole:Process"));
   append(notes, ignored_health_checks(live, changed));
   drop_blind_predictions(workspace, live, notes);
   append(notes, try_new_remote_nodes(workspace, live, changed));

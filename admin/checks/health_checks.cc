@@ -81,6 +81,14 @@ bool has_recurring_monitor(cib::ConfigurationIndex& index, pugi::xml_node primit
          std::ranges::any_of(index.operations(index.template_of(primitive)), recurs);
 }
 
+// A node's own address passes the trial, and then fails wherever else the resource is to start.
+bool moves_with_resource(const cib::Document& document, const std::string& host) {
+  return host == "localhost" || host == "::1" || host.starts_with("127.") ||
+         document.section("resources").find_node([&](pugi::xml_node pair) {
+           return attr(pair, "value") == host;
+         });
+}
+
 // For a resource that runs on no member. This finds a wrong regular expression and a missing library.
 Notes validate_check_here(const Paths& paths, const std::string& id, const HealthCheckOptions& options) {
   const ProcessSpec spec = lrmd::check_invocation(options, paths);
@@ -141,6 +149,12 @@ Notes health_check_mistakes(const cib::Document& document) {
       notes.push_back(
           check_note(options.contains(kHealthCheck) ? Note::Severity::kError : Note::Severity::kWarning, id,
                      check.error().message));
+    else if (!moves_with_resource(document, check->address))
+      notes.push_back(
+          check_note(Note::Severity::kWarning, id,
+                     fmt::format("its health check asks {} on whichever node the resource runs; unless "
+                                 "that address moves with the resource, write 127.0.0.1",
+                                 check->address)));
     else if (!has_recurring_monitor(index, primitive))
       notes.push_back(
           check_note(Note::Severity::kWarning, id,
@@ -184,6 +198,17 @@ Notes try_health_checks(Workspace& workspace, const cib::Document& before, const
     notes.push_back({Note::Severity::kWarning, Note::Kind::kValidation, "",
                      fmt::format("Only {} of {} health checks were tried", kMostCheckTrials, checks.size())});
   return notes;
+}
+
+Notes try_check_password(cli::Session& session, const std::string& id, const std::string& password) {
+  const auto document = session.document();
+  HealthCheckOptions options = document ? checks_in(*document)[id] : HealthCheckOptions();
+  options[std::string(kHealthCheckPassword)] = password;
+  if (!balancer::read_resource_check(options)) return {};
+  Words members;
+  for (const Place& place : places_of(pengine::cluster_status(*document, local_time(cli::host_now())), id))
+    if (place.note.empty()) members.push_back(place.node);
+  return members.empty() ? Notes() : try_on_members(session, id, options, members);
 }
 
 Notes ignored_health_checks(const cib::Document& before, const cib::Document& after) {

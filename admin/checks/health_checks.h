@@ -14,6 +14,9 @@ Notes health_check_mistakes(const cib::Document& document);
 // it would take a working service down.
 Notes try_health_checks(Workspace& workspace, const cib::Document& before, const cib::Document& after);
 
+// The same for a password that is about to be stored as a secret.
+Notes try_check_password(cli::Session& session, const std::string& id, const std::string& password);
+
 // A warning for new or changed checks while a member is too old to run them. Pure.
 Notes ignored_health_checks(const cib::Document& before, const cib::Document& after);
 

@@ -10,6 +10,7 @@
 #include "base/secrets.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "report/format/output.h"
 #include "report/status/resource_tree.h"
@@ -155,10 +156,16 @@ Notes validate_changes(Workspace& workspace, const cib::Document& before, const 
   return notes;
 }
 
-Notes validate_new_resources(Workspace& workspace, const cib::Document& before, const cib::Document& after) {
+Notes validate_new_resources(Workspace& workspace, const cib::Document& before, const cib::Document& after,
+                             std::string_view only_agent) {
   Validation validation(workspace, before, after);
   std::vector<pugi::xml_node> added = cli::primitives_in(after.section("resources"));
-  std::erase_if(added, [&](pugi::xml_node primitive) { return !validation.is_new(primitive); });
+  std::erase_if(added, [&](pugi::xml_node primitive) {
+    return !validation.is_new(primitive) ||
+           (!only_agent.empty() && cib::agent_name(after, primitive) != only_agent);
+  });
+  if (!only_agent.empty() && (added.empty() || !would_accept(**workspace.session(), before, after)))
+    return {};
   added.resize(std::min(added.size(), kMostValidations));
   Notes notes;
   for (const pugi::xml_node primitive : added) {

@@ -9,8 +9,9 @@ namespace systole::crm {
 // Parameters can make an agent run anything, so none is run unless the cluster would allow the change.
 Notes validate_changes(Workspace& workspace, const cib::Document& before, const cib::Document& after);
 
-// Warnings about the first OCF resources that are new. Call it only for a change that the cluster would
-// accept.
-Notes validate_new_resources(Workspace& workspace, const cib::Document& before, const cib::Document& after);
+// Warnings about the first OCF resources that are new, or about those of one agent. Without an agent, call it
+// only for a change that the cluster would accept.
+Notes validate_new_resources(Workspace& workspace, const cib::Document& before, const cib::Document& after,
+                             std::string_view only_agent = {});
 
 }  // namespace systole::crm

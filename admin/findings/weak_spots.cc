@@ -54,7 +54,7 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
     return Finding{Finding::Grade::kNote,
                    "resource",
                    printable(fmt::format("{} is degraded on {}{}", id, node, reason)),
-                   "the cluster does not recover it: repair the service, and its next monitor clears this",
+                   "that alone causes no recovery: repair the service, and its next monitor clears this",
                    Finding::Kind::kDegraded,
                    id};
   return Finding{

@@ -1,5 +1,6 @@
 #include "cli/fencing/secrets.h"
 
+#include "admin/checks/health_checks.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/secret_transport.h"
@@ -119,6 +120,12 @@ Result<void> Secrets::set(const SecretName& name, const std::string& value) {
     if (auto usable = check_runs_on_members(session_, name.resource); !usable) return usable;
   }
   if (auto safe = check_secret_transport(session_); !safe) return safe;
+  if (use_cib_ && name.parameter == kHealthCheckPassword && *before != value) {
+    for (const crm::Note& note : crm::try_check_password(session_, name.resource, value)) {
+      if (note.severity == crm::Note::Severity::kError) return fail(Errc::kInvalidArgument, "{}", note.text);
+      warn_(note.text);
+    }
+  }
   // The files come first: agents run as soon as the CIB changes.
   if (auto stored = on_members(Action::kSet, name, value); !stored) return stored;
   if (*before == lrmd::kSecretReference) return {};

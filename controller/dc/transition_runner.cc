@@ -1,6 +1,7 @@
 #include "controller/dc/transition_runner.h"
 
 #include "base/check.h"
+#include "base/monitor_options.h"
 #include "base/mutation.h"
 #include "base/ocf.h"
 #include "base/secrets.h"
@@ -18,6 +19,7 @@ constexpr int kBatch = 128;                     // Actions in one message,
 constexpr std::size_t kBatchBytes = 256 << 10;  // and as many bytes, but for a single one.
 constexpr Seconds kFenceRetryMost{60};
 constexpr Milliseconds kAtOnce{10};
+constexpr Milliseconds kCheckAwaited{500};  // So long a start with a health check may hold up the next plan.
 
 std::string make_uuid(Random& random) {
   std::uint8_t b[16];
@@ -134,6 +136,30 @@ void TransitionRunner::withdraw_waits() {
   }
 }
 
+// While a backend is down, some start nearly always waits for its health check, and the next plan may have to
+// recover a lost node. So an aborted transition leaves such starts running. The next plan finds them pending
+// and asks for them again, as a new DC would. True: it has left one.
+bool TransitionRunner::stop_awaiting_checks() {
+  if (!transition_->aborted()) return false;
+  bool left = false;
+  for (const auto& [index, timer] : checking_) {
+    if (timer != 0 || !transition_->in_flight(index)) continue;
+    const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
+    const std::string key = to_string(TransitionKey{action.id, transition_->id(), ocf::kOk, uuid_});
+    // A plan that did not see the start could start the resource on a second node.
+    if (!node_state(replica_.document(), std::string_view(action.node)).find_node([&](pugi::xml_node entry) {
+          return key == entry.attribute("transition-key").value();
+        }))
+      continue;
+    transition_->abort(Transition::kAbortAll, transition_->abort_reason());
+    transition_->take_back(index);
+    ports_.timers->cancel(patience_[index]);
+    patience_.erase(index);
+    left = true;
+  }
+  return left;
+}
+
 void TransitionRunner::rest(bool held) {
   check(!transition_, "the DC rests only between transitions");
   // A plan that is held up may have notifications in it, which stay owed.
@@ -148,13 +174,14 @@ void TransitionRunner::note_owed(std::optional<cib::Op> change) {
 void TransitionRunner::abort(std::string why) {
   if (!transition_) return;
   transition_->abort(Transition::kAbortAll, std::move(why));
-  if (waits_.empty()) return;
+  if (!stop_awaiting_checks() && waits_.empty()) return;
   withdraw_waits();
   transition_->hold_resources(false);
   run();  // Notifications that an abort does not stop.
 }
 
 void TransitionRunner::run() {
+  stop_awaiting_checks();
   wire::ActionBatch batch;
   for (;;) {
     const std::vector<int> start = transition_->next();
@@ -237,6 +264,11 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
     return;
   }
   await(index, Duration::zero());
+  if (action.task != "start" || !sent.meta().contains(action_variable(kHealthCheck))) return;
+  checking_[index] = ports_.timers->after(kCheckAwaited, [this, index] {
+    checking_[index] = 0;
+    if (stop_awaiting_checks()) run();
+  });
 }
 
 void TransitionRunner::await(int index, Duration longer) {
@@ -478,6 +510,7 @@ bool TransitionRunner::runs_agent_at(std::string_view patch) const {
 void TransitionRunner::drop() {
   for (const auto& [index, timer] : patience_) ports_.timers->cancel(timer);
   patience_.clear();
+  for (const auto& [index, timer] : std::exchange(checking_, {})) ports_.timers->cancel(timer);
   withdraw_waits();
   transition_.reset();
 }

@@ -89,6 +89,7 @@ class TransitionRunner {
   void wait_for(const std::string& node, stonith::Grace grace);
   void end_wait(const std::string& node);
   void withdraw_waits();
+  bool stop_awaiting_checks();
   void note_owed(std::optional<cib::Op> change);
   void run();
   void send(wire::ActionBatch batch);
@@ -121,6 +122,8 @@ class TransitionRunner {
   NotificationLedger notifications_;
   Time begun_{};
   std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
+  // Starts in flight that include a health check. The timer is 0 once the start has taken long.
+  std::map<int, Timers::Id> checking_;
   std::map<std::string, Wait> waits_;   // For awaited nodes.
   std::set<std::string> retried_;       // Nodes whose fencing has failed, and that wait for `retry_`.
   Timers::Id retry_ = 0;

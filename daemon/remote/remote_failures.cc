@@ -16,8 +16,7 @@ RemoteFailures::RemoteFailures(Ports ports, Logger log, const Paths& paths, cont
                       std::set<std::string> all;
                       for (const auto& [counter, count] : counts_) all.insert(counter.resource);
                       return all;
-                    },
-                .longest_pause = lrmd::PassingFailures::kSteadyMost}) {}
+                    }}) {}
 
 void RemoteFailures::on_operation(const controller::Recorded& op) {
   if (!controller::counts_as(op, false, false)) {

@@ -1,4 +1,4 @@
-// RemoteFailures: takes back a remote node's failures of an address once their cause has passed.
+// RemoteFailures: takes back a remote node's failures of a resource once their cause has passed.
 //
 // A remote node has no CIB and may not clean up, but it may set its own fail counts. They are dropped when
 // its daemon restarts, so it knows them by counting. The failed action stays in the history.

@@ -13,11 +13,6 @@ constexpr Duration kGatherReviews = Milliseconds(250);
 // A failure is counted a moment after it happens, and a node's counts are missing while it joins.
 constexpr Duration kUncounted = Seconds(60);
 
-Duration doubled(Duration first, std::size_t times, Duration most) {
-  for (; times > 0 && first < most; --times) first *= 2;
-  return std::min(first, most);
-}
-
 }  // namespace
 
 PassingFailures::PassingFailures(Ports ports, Logger log, const Paths& paths, Cluster cluster)
@@ -43,7 +38,7 @@ void PassingFailures::on_failure(const Counter& counter, const std::string& obst
   Blocked& entry = blocked(counter.resource);
   if (!obstacle.empty()) {
     entry.obstacle = obstacle;
-    entry.stopped.reset();
+    entry.pauses.on_failure();
     entry.shares.try_emplace(counter, Share{std::numeric_limits<int>::max()});
   } else if (counter.task == "start") {
     // A single failed start counts as infinitely many, so none can be told apart.
@@ -60,7 +55,7 @@ void PassingFailures::on_failure(const Counter& counter, const std::string& obst
 void PassingFailures::on_stopped(const std::string& resource) {
   const auto found = resources_.find(resource);
   if (found == resources_.end() || found->second.shares.empty()) return;
-  found->second.stopped = ports_.clock->now();
+  found->second.pauses.on_stopped(ports_.clock->now());
   on_change();
 }
 
@@ -87,14 +82,12 @@ bool PassingFailures::review_shares(Blocked& blocked) {
 
 void PassingFailures::review() {
   std::optional<std::set<std::string>> running;
-  Duration next_retry = Duration::max();
+  std::vector<std::string> retries;
   for (auto& [resource, entry] : resources_) {
     if (const bool counts = review_shares(entry); !counts || entry.obstacle == kFailedCheck) {
       watch_.remove(entry.key);
       entry.watched.clear();
-      if (!counts || !entry.stopped) continue;
-      if (!running) running = cluster_.running();
-      next_retry = std::min(next_retry, pause_left(resource, entry, running->contains(resource)));
+      if (counts && entry.pauses.has_begun()) retries.push_back(resource);
       continue;
     }
     if (!entry.returns.empty() && !running) running = cluster_.running();
@@ -110,23 +103,27 @@ void PassingFailures::review() {
       passed(name);
     });
   }
-  if (next_retry != Duration::max()) retry_.start(next_retry, [this] { review(); });
+  if (!retries.empty()) review_retries(retries, running ? *running : cluster_.running());
   std::erase_if(resources_,
                 [](const auto& each) { return each.second.shares.empty() && each.second.returns.empty(); });
 }
 
-// Takes the failure back if its pause is over, and then returns Duration::max().
-Duration PassingFailures::pause_left(const std::string& resource, Blocked& blocked, bool runs_elsewhere) {
-  const Duration pause = runs_elsewhere ? doubled(kRetryBeside, blocked.tries_beside, cluster_.longest_pause)
-                                        : doubled(kRetryDown, blocked.tries_down, kRetryDownMost);
-  const Duration paused = ports_.clock->now() - blocked.stopped.value_or(Time());
-  if (paused < pause) return pause - paused;
-  ++(runs_elsewhere ? blocked.tries_beside : blocked.tries_down);
-  blocked.stopped.reset();
-  log_.notice("{} did not pass its health check on this node {} s ago; clearing that failure for another try",
-              resource, paused / Seconds(1));
+// A forecast runs the scheduler, so each review makes only the one that has been due for longest.
+void PassingFailures::review_retries(const std::vector<std::string>& waiting,
+                                     const std::set<std::string>& running) {
+  const auto look_at = [&](const std::string& name) {
+    return resources_.at(name).pauses.next_look(running.contains(name));
+  };
+  const std::string& resource = *std::ranges::min_element(waiting, {}, look_at);
+  const Time now = ports_.clock->now();
+  if (now < look_at(resource)) return retry_.start(look_at(resource) - now, [this] { review(); });
+  on_change();
+  if (!resources_.at(resource).pauses.decide(cluster_.forecast(resource), running.contains(resource), now,
+                                             cluster_.longest_pause))
+    return;
+  log_.notice("{} did not pass its health check on this node; clearing that failure for another try",
+              resource);
   passed(resource);
-  return Duration::max();
 }
 
 void PassingFailures::passed(const std::string& resource) {
@@ -157,7 +154,7 @@ void PassingFailures::load() {
     if (fields.size() != 5) continue;
     Blocked& entry = blocked(fields[0]);
     entry.obstacle = fields[4];
-    entry.stopped = ports_.clock->now();
+    entry.pauses.on_stopped(ports_.clock->now());
     entry.shares[{fields[0], fields[1], Milliseconds(leading_number<std::int64_t>(fields[2]))}] = {
         leading_number<int>(fields[3])};
   }

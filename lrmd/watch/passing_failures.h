@@ -7,9 +7,7 @@
 // A flapping link must not take the address back each time. So while the address runs somewhere, each further
 // obstacle must stay away for longer. An address that runs nowhere has nothing to lose, and does not wait.
 //
-// Whether a start would now pass its health check cannot be known without starting the resource. So that
-// failure is taken back after a pause, which begins when the resource has stopped and doubles each time. The
-// pauses are longer while the resource runs on another node, because the DC may move it here for the try.
+// A start that has failed by its health check is taken back after a pause instead (retry_pauses.h).
 #pragma once
 
 #include <deque>
@@ -18,6 +16,7 @@
 
 #include "base/paths.h"
 #include "base/timer.h"
+#include "lrmd/watch/retry_pauses.h"
 #include "lrmd/watch/watch.h"
 
 namespace systole::lrmd {
@@ -27,9 +26,6 @@ class PassingFailures {
   // How long an obstacle must have been gone: at first, the second time within kMemory, and at most.
   static constexpr Duration kSteady = Seconds(1), kSteadyAgain = Seconds(30), kSteadyMost = Seconds(480);
   static constexpr Duration kMemory = Seconds(1800);
-  // The first and the longest pause after a failed health check, if the resource runs nowhere.
-  static constexpr Duration kRetryDown = Seconds(5), kRetryDownMost = Seconds(60);
-  static constexpr Duration kRetryBeside = Seconds(30);  // The first pause if it runs elsewhere.
 
   // What has a fail count of its own.
   struct Counter {
@@ -45,7 +41,9 @@ class PassingFailures {
     std::function<int(const Counter&)> count;  // On this node.
     std::function<void(const Counter&, int, Done)> set_count;
     std::function<std::set<std::string>()> running;  // The resources that run on any node. It is costly.
-    Duration longest_pause = Seconds(3600);          // After a failed check of one of those.
+    // These two are for failed health checks. The first is very costly.
+    std::function<Retry(const std::string& resource)> forecast = [](const auto&) { return Retry::kLater; };
+    Duration longest_pause = kSteadyMost;
   };
 
   // Goes on with what the previous daemon watched, because fail counts can outlast a daemon.
@@ -68,15 +66,13 @@ class PassingFailures {
     std::string watched;  // The subject in `watch_`; empty: none.
     std::map<Counter, Share> shares;
     std::deque<Time> returns;  // When its obstacles have ended, within kMemory.
-    // Of a failed health check: since when its pause runs, and the tries so far by where the resource ran.
-    std::optional<Time> stopped;
-    std::size_t tries_down = 0, tries_beside = 0;
+    RetryPauses pauses;
   };
 
   Blocked& blocked(const std::string& resource);
   bool review_shares(Blocked& blocked);
   void review();
-  Duration pause_left(const std::string& resource, Blocked& blocked, bool runs_elsewhere);
+  void review_retries(const std::vector<std::string>& waiting, const std::set<std::string>& running);
   void passed(const std::string& resource);
   void load();
   void store();

@@ -21,7 +21,7 @@ class MovedClock : public Clock, public Timers {
   }
   void post(std::function<void()> task) override { after({}, std::move(task)); }
   void run_all() {
-    while (!due_.empty()) {
+    for (const Time end = now_ + Seconds(86400); !due_.empty() && now_ < end;) {
       const auto next = due_.extract(due_.begin());
       now_ = next.key().first;
       next.mapped()();
@@ -41,11 +41,13 @@ class RetryPausesTest : public testing::Test {
     paths.run = world.dir;
     const auto set_count = [this](const auto&, int value, const PassingFailures::Done& done) {
       count = value;
+      cleared = clock.now();
       done({});
     };
-    failures.emplace(Ports{.clock = &clock, .timers = &clock, .files = world.files.get()}, Logger(), paths,
-                     PassingFailures::Cluster{[this](const auto&) { return count; }, set_count,
-                                              [this] { return running; }});
+    failures.emplace(
+        Ports{.clock = &clock, .timers = &clock, .files = world.files.get()}, Logger(), paths,
+        PassingFailures::Cluster{[this](const auto&) { return count; }, set_count, [this] { return running; },
+                                 [this](const auto&) { return retry; }, Seconds(3600)});
   }
   void fail_start(std::string_view obstacle = kFailedCheck) {
     failures->on_failure({"app", "start", {}}, std::string(obstacle));
@@ -59,7 +61,7 @@ class RetryPausesTest : public testing::Test {
       fail_start();
       failures->on_stopped("app");
       clock.run_all();
-      each = count == 0 ? (clock.now() - stopped) / Seconds(1) : -1;
+      each = count == 0 ? (cleared - stopped) / Seconds(1) : -1;
     }
     return seconds;
   }
@@ -67,16 +69,29 @@ class RetryPausesTest : public testing::Test {
   TestWorld world;
   MovedClock clock;
   int count = 0;
+  Time cleared;
   std::set<std::string> running;
+  Retry retry = Retry::kSoon;
   std::optional<PassingFailures> failures;
 };
 
-TEST_F(RetryPausesTest, GrowToAMinuteWhileTheServiceIsDownAndToAnHourWhileItRunsElsewhere) {
+TEST_F(RetryPausesTest, GrowToAMinuteOrToAnHourIfOtherResourcesWouldMove) {
   EXPECT_THAT(pauses(6), testing::ElementsAre(5, 10, 20, 40, 60, 60));
+  retry = Retry::kLater;
+  EXPECT_THAT(pauses(8), testing::ElementsAre(60, 120, 240, 480, 960, 1920, 3600, 3600));
+}
+
+TEST_F(RetryPausesTest, AWorkingServiceIsNeverMovedForATryButTheBanEndsAtOnceWhenItIsDown) {
   running = {"app"};
-  EXPECT_THAT(pauses(9), testing::ElementsAre(30, 60, 120, 240, 480, 960, 1920, 3600, 3600));
+  retry = Retry::kNotNow;
+  EXPECT_THAT(pauses(1), testing::ElementsAre(-1));
+  const Time down = clock.now();
   running.clear();
-  EXPECT_LE(pauses(1).front(), 60);
+  retry = Retry::kSoon;
+  failures->on_change();
+  clock.run_all();
+  EXPECT_EQ(count, 0);
+  EXPECT_LT(cleared - down, Seconds(1));
 }
 
 TEST_F(RetryPausesTest, TheBanStaysUntilTheStopAndAfterAnotherCause) {

@@ -65,7 +65,7 @@ class Nodes:
         for node in lab.names + lab.remotes:
             self.shell(node, "install -D /run/lab/daemon /usr/lib/ocf/resource.d/local/daemon")
         self.cluster.wait_online(*lab.names, seconds=PATIENCE)
-        self.cluster.load("n1", "property stonith-enabled=false", "rsc_defaults resource-stickiness=100")
+        self.cluster.load("n1", "property stonith-enabled=false")
 
     def shell(self, node, command):
         return self.lab.exec(node, "sh", "-ec", command, check=True).stdout
@@ -160,7 +160,7 @@ def checks(suite):
         lab, cluster = nodes.lab, nodes.cluster
         with suite.step("a commit tries a check where the resource runs, and refuses one that fails or is wrong"):
             nodes.apply(f"{APP} op monitor interval=500ms op start timeout=2s", "location far app 10: n2",
-                        "primitive after ocf:pacemaker:Dummy", "group all app after")
+                        "primitive before ocf:pacemaker:Dummy", "primitive after ocf:pacemaker:Dummy", "group all before app after")
             cluster.wait_running("app", "n2")
             for words, url in (("does not pass this health check there: Connection refused", "http://127.0.0.1:8081/"),
                                ("it is not a URL", "8080"), ("there is no check \"exec\"", "exec:///bin/true")):
@@ -168,6 +168,11 @@ def checks(suite):
             nodes.refused("set it under `meta` of the primitive", "resource", "meta", "all", "set", "health-check", URL)
             nodes.refused("set it under `meta` of the primitive", "configure", "primitive", "other", "ocf:pacemaker:Dummy",
                           "op", "monitor", "interval=10s", f"health-check={URL}")
+        with suite.step("it warns of a check on one node's own address, and of a command with arguments"):
+            said = cluster.crm("n1", "resource", "meta", "app", "set", "health-check", f"tcp://{lab.address('n2')}:8080").stderr
+            said += cluster.crm("n1", "configure", "primitive", "other", "ocf:systole:Process", "params", "command=sleep 5",
+                                "meta", "target-role=Stopped").stderr
+            expect("write 127.0.0.1" in said and "put the rest into the parameter arguments" in said, said)
         with suite.step("adding and changing a check restarts nothing"):
             program = nodes.program("n2")
             for name, value in (("health-check", URL), ("health-check-expect", "served by n[12]"), ("health-check-failures", "4")):
@@ -176,17 +181,56 @@ def checks(suite):
             expect((nodes.program("n2"), nodes.starts("app"), nodes.starts("after")) == (program, 1, 1), cluster.text("n1"))
         with suite.step("the resource fails at the stated number of checks, and its next start fails on both nodes"):
             nodes.backend(False)
-            nodes.wait(lambda: "start of app on n1 failed: rc 1 its health check did not pass within 2 s: HTTP status 503"
+            nodes.wait(lambda: f"start of app on n1 failed: rc 1 its health check {URL} did not pass within 2 s: HTTP status 503"
                        in lab.log("n1"), "a failed start on n1")
             expect(re.findall(r"has failed \((\d) of 4", lab.log("n2")) == ["1", "2", "3"]
-                   and "its health check has failed 4 times in a row: HTTP status 503" in lab.log("n2"), lab.log("n2"))
-        with suite.step("the start is tried again, and what is ordered after it waits"):
-            nodes.wait(lambda: lab.log("n2").count("start of app on n2 failed: rc 1") >= 2, "another try")
-            expect(nodes.starts("after") == 1, cluster.text("n1"))
+                   and f"its health check {URL} has failed 4 times in a row: HTTP status 503" in lab.log("n2"), lab.log("n2"))
+        with suite.step("the start is tried again where its group is, which is not moved for that, and what follows it waits"):
+            nodes.wait(lambda: lab.log("n1").count("start of app on n1 failed: rc 1") >= 3, "two more tries")
+            expect((nodes.starts("before"), nodes.starts("after")) == (2, 1), lab.log("n1"))
         with suite.step("when the backend returns, the service does, without a command and without a stop that failed"):
             nodes.backend(True)
             cluster.wait_running("after", seconds=PATIENCE)
             expect(not any(f"stop of app on {node} failed" in lab.log(node) for node in lab.names), cluster.text("n1"))
+
+
+def retries(suite):
+    with running_nodes(suite, 2, two_node=True) as nodes:
+        if not nodes:
+            return
+        with suite.step("a working service is not moved for a try on the node that it prefers, but goes there when it must"):
+            nodes.backend(False, "n2")
+            nodes.apply(f"{APP} op monitor interval=1h op start timeout=1s meta health-check={URL}", "location far app 10: n2")
+            nodes.cluster.wait_running("app", "n1")
+            time.sleep(7)  # The first pause is 5 s.
+            expect(nodes.lab.log("n2").count("start of app on n2") == 1 and nodes.starts("app") == 1, nodes.lab.log("n2"))
+            nodes.backend(True, "n2")
+            nodes.cluster.crm("n1", "-F", "node", "standby", "n1")
+            nodes.cluster.wait_running("app", "n2")
+        with suite.step("a program that exits at once while its backend is down is tried again too"):
+            nodes.backend(False)
+            nodes.apply("primitive hasty ocf:systole:Process params command=sh start_wait=3s "
+                        "arguments=\"-c 'test ! -e /run/lab/down && exec /run/lab/server 8081'\" "
+                        "op monitor interval=1h meta health-check=http://127.0.0.1:8081/")
+            expect("hasty_start_0" in nodes.cluster.view("n1").failures, nodes.cluster.text("n1"))
+            nodes.backend(True)
+            nodes.wait(lambda: nodes.starts("hasty") == 1, "its start")
+        with suite.step("a start that waits for its check holds up no recovery, and what follows it still waits"):
+            nodes.cluster.idle("n1")
+            nodes.cluster.load("n1", "primitive slow ocf:systole:Process params command=sleep arguments=600 start_wait=0 "
+                               "op monitor interval=1h op start timeout=1h meta health-check=tcp://127.0.0.1:9",
+                               "primitive next ocf:pacemaker:Dummy", "group line slow next")
+            nodes.wait(lambda: nodes.lab.exec("n2", "test", "-e", "/run/resource-agents/Process-slow").returncode == 0, "its start")
+            program = nodes.program("n2", "slow")
+            for starts in (3, 4):
+                nodes.shell("n2", f"kill -KILL {nodes.program('n2')}")
+                nodes.wait(lambda: nodes.starts("app") == starts, "a recovery")  # pylint: disable=cell-var-from-loop
+            expect((nodes.program("n2", "slow"), nodes.starts("next")) == (program, 0), nodes.cluster.text("n1"))
+        with suite.step("a stop ends that start at once, and that is no failure"):
+            nodes.cluster.crm("n1", "-w", "resource", "stop", "line")
+            expect(not any("slow" in failure for failure in nodes.cluster.view("n1").failures) and nodes.starts("next") == 0
+                   and "fail-count-slow" not in nodes.shell("n1", "cibadmin -Q"), nodes.cluster.text("n1"))
+            nodes.shell("n2", f"test ! -e /proc/{program}")
 
 
 def passwords(suite):
@@ -209,9 +253,9 @@ def passwords(suite):
             cluster.crm("n1", "-w", "resource", "meta", "mail", "set", "health-check-failures", "1")
             expect("hunter" not in nodes.shell("n1", "cibadmin -Q") and nodes.starts("mail") == 1
                    and not cluster.view("n1").failures, cluster.text("n1"))
-            cluster.crm("n1", "resource", "secret", "mail", "set", "health-check-password", "hunter5")
-            nodes.wait(lambda: "its health check has failed: " in lab.log("n1"), "a refused login")
-            expect("hunter" not in lab.log("n1") + nodes.shell("n1", "cibadmin -Q"), lab.log("n1"))
+        with suite.step("a wrong secret is tried first too"):
+            said = nodes.refused("does not pass", "resource", "secret", "mail", "set", "health-check-password", "hunter5")
+            expect("hunter" not in said + lab.log("n1"), said + lab.log("n1"))
 
 
 def remote(suite):
@@ -235,4 +279,4 @@ def remote(suite):
 
 
 if __name__ == "__main__":
-    main("any-service", crashes, checks, passwords, remote)
+    main("any-service", crashes, checks, retries, passwords, remote)
