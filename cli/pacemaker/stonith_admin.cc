@@ -46,7 +46,7 @@ Manual stonith_admin_manual() {
          {"broadcast", 'b', T::kNothing, "", "No effect: every node has the same history"},
          {"cleanup", 'c', T::kNothing, "", "With --history: remove these events on all nodes"},
          {"tag", 'T', T::kValue, "NAME",
-          "A program asks, as is assumed without a terminal: on two nodes it waits like the cluster"},
+          "A program asks: on two nodes its request waits like the cluster's own"},
          {"tolerance", 0, T::kValue, "SECONDS", "Do nothing if it was done within this time"},
          {"delay", 'y', T::kValue, "SECONDS",
           "Wait before fencing, on top of the devices' delays; -1: no delay at all"},
@@ -98,10 +98,7 @@ Result<void> fence(Context& context, Session& session, const Parsed& parsed, con
     if (!events) return fail(events.error());
     if (fenced_since(*events, node, action, epoch_seconds(context.now() - *tolerance))) return {};
   }
-  // A script may run on both sides of a split. If neither of its requests waited, both nodes would end up
-  // off.
-  const bool unattended = parsed.has("tag") || !context.console->terminal();
-  const FenceAsker asker = unattended ? FenceAsker::kProgram : FenceAsker::kPerson;
+  const FenceAsker asker = parsed.has("tag") ? FenceAsker::kProgram : FenceAsker::kPerson;
   if (*delay != Milliseconds(0) || asker == FenceAsker::kProgram)
     return fence_node(session, node, action, *timeout, *delay, asker);
   const auto outcomes = session.fence(node, action, *timeout);

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
 
 from harness import FENCING, expect, main, own_ring, wait_for  # noqa: E402
-from switch_lab import PASSWORD, SECRETS, SwitchLab, device, on_terminal, switch_lab  # noqa: E402
+from switch_lab import PASSWORD, SECRETS, SwitchLab, device, switch_lab  # noqa: E402
 
 PATIENCE = 90
 
@@ -140,10 +140,9 @@ def two_nodes(suite):
             expect("--confirm" not in said and "crm cluster start" not in said, said)
         with suite.step("a program's request waits too, and a person's does not"):
             for command in ("stonith_admin --tag drbd --fence n1", "env OCF_RESOURCE_INSTANCE=db stonith_admin --fence n1"):
-                expect(site.run("n2", *on_terminal(f"timeout 2 {command}"))[0] != 0, f"{command} did not wait")
-            says(site, "n2", "timeout 2 stonith_admin --fence n1", succeeds=False)
+                says(site, "n2", f"timeout 2 {command}", succeeds=False)
             expect(not site.switched_off(), f"switched off: {site.switched_off()}")
-            expect(site.run("n2", *on_terminal("stonith_admin --fence n1"))[0] == 0, "the person's request failed")
+            says(site, "n2", "stonith_admin --fence n1", succeeds=True)
             expect(site.switched_off() == ["n1"], f"switched off: {site.switched_off()}")
 
 

@@ -12,7 +12,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness import expect, main, wait_for  # noqa: E402
 from lab import previous_release  # noqa: E402
 from pair import LAB, NODES, PATIENCE, SERVICE_NET, Fencing, Pair, other  # noqa: E402
-from switch_lab import on_terminal  # noqa: E402
 
 HEAD_START, CONFIGURED = "(stonith-head-start)", "configured delay"
 LATE = 3.5  # Seconds that a slow BMC takes. The default head start covers 4.
@@ -161,7 +160,7 @@ def fencing_a_member(suite):
     with case(suite, "an administrator has n2 fence n1: it succeeds without a wait, and n1 is switched off once", "n1",
               Fencing(n1=slow)) as pair:
         pair.begin()
-        pair.lab.exec("n2", *on_terminal("stonith_admin --reboot n1"), check=True, timeout=PATIENCE)
+        pair.lab.exec("n2", "stonith_admin", "--reboot", "n1", check=True, timeout=PATIENCE)
         expect_fenced(pair, "n1")
         expect_waits(pair, "n2")
         expect_only_success(pair, "n2")
@@ -182,7 +181,7 @@ def fencing_a_member(suite):
         pair.hang()
         wait_for(lambda: waits(pair, "n2"), PATIENCE, "n2 waiting", 0.2)
         expect_waits(pair, "n2", (HEAD_START, 3600))
-        pair.lab.exec("n2", *on_terminal("stonith_admin --reboot n1"), check=True, timeout=PATIENCE)
+        pair.lab.exec("n2", "stonith_admin", "--reboot", "n1", check=True, timeout=PATIENCE)
         expect_fenced(pair, "n1")
 
 

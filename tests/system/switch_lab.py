@@ -50,11 +50,6 @@ def device(name, hosts, more=f"password='{PASSWORD}'"):
     return f"primitive {name} stonith:fence_switch params name={name} pcmk_host_list='{hosts}' {more}"
 
 
-def on_terminal(command):
-    """The words that run a shell command as a person would."""
-    return ["script", "--quiet", "--return", "--command", command, "/dev/null"]
-
-
 class SwitchLab(Cluster):
     def put(self, name, text=""):
         files.write(self.lab.shared(name), text, 0o755)
