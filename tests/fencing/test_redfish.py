@@ -7,6 +7,7 @@ import hashlib
 import json
 import os
 import pathlib
+import signal
 import socket
 import ssl
 import subprocess
@@ -221,11 +222,52 @@ def passing_refusals(suite):
         stall = 'exec 3<&0; "$0" <&3 & sleep 0.8; kill -STOP $!; sleep 3; kill -CONT $!; wait $!'
         b.call("action=off stonith_status_sleep=5", FAILED, "stood still", wrapper=["sh", "-c", stall])
         expect(b.bmc.power.on, "it was switched off")
+    with suite.step("nor does it if the host stood still during a reading"), bench() as b:
+        def stall_in_reading(request):
+            if request.path == SYSTEM and len(b.resets()) == 1:
+                pid = int((b.directory / "pid").read_text())
+                os.kill(pid, signal.SIGSTOP)
+                time.sleep(2.5)
+                os.kill(pid, signal.SIGCONT)
+            return refusal(503, "GeneralError") if request.path.endswith(RESET) and len(b.resets()) == 1 else None
+        b.bmc.intercept = stall_in_reading
+        b.call("action=off", FAILED, "stood still", wrapper=["sh", "-c", f'echo $$ >{b.directory}/pid; exec "$0"'])
+        same(len(b.resets()), 1)
+    with suite.step("a slow reading is no standstill"), bench() as b:
+        def slow_reading(request):
+            if len(b.resets()) == 1 and request.path == SYSTEM:
+                time.sleep(2.5)
+            return refusal(503, "GeneralError") if request.path.endswith(RESET) and len(b.resets()) == 1 else None
+        b.bmc.intercept = slow_reading
+        b.call("action=off", 0)
     with suite.step("a BMC that has only TLS 1.1 is named as such"), bench() as b, warnings.catch_warnings():
         warnings.simplefilter("ignore", DeprecationWarning)
         b.bmc.context.minimum_version = b.bmc.context.maximum_version = ssl.TLSVersion.TLSv1_1
         b.bmc.context.set_ciphers("DEFAULT:@SECLEVEL=0")
         b.call("action=status", FAILED, "TLS handshake failed (", "SSL routines", "TLS 1.2 or later")
+
+
+def logins(suite):
+    for code, name, status in ((401, "NoValidSession", LOGIN_REFUSED), (400, "GeneralError", LOGIN_REFUSED),
+                               (400, "CreateLimitReachedForResource", FAILED), (401, "SessionLimitExceeded", FAILED),
+                               (403, "SessionLimitExceeded", FAILED), (404, "ResourceMissingAtURI", FAILED)):
+        with suite.step(f"a login that gets {code} {name} exits with {status}"), bench(basic=False) as b:
+            b.answer(SESSIONS, *refusal(code, name)[:2])
+            b.call("action=status", status, name, SYSTOLE_FENCE_TIME_MS="600000")
+    with suite.step("a BMC that offers no login has not refused the password"), bench(basic=False) as b:
+        b.answer(ROOT, 200, {"Systems": link(SYSTEMS)})
+        b.call("action=status", FAILED, "offers no login", SYSTOLE_FENCE_TIME_MS="600000")
+    with suite.step("a fencing logs in three times, seconds apart, if Basic is refused and the login is busy"), bench() as b:
+        times = []
+
+        def busy_login(request):
+            if request.path != SESSIONS:
+                return None
+            times.append(time.monotonic())
+            return refusal(429, "GeneralError")
+        b.bmc.intercept = busy_login
+        b.call("action=off password=hunter2", FAILED, "429", "username and password", SYSTOLE_FENCE_TIME_MS="600000")
+        expect(len(times) == 3 and times[1] - times[0] >= 5 and times[2] - times[1] >= 5, f"{times}")
 
 
 def systems(suite):
@@ -447,5 +489,5 @@ def in_a_cluster(suite):
 
 
 if __name__ == "__main__":
-    main("redfish", parameters, requests, false_off, resets, passing_refusals, systems, sessions, state_files, other_hosts,
-         beside_fence_redfish, in_a_cluster)
+    main("redfish", parameters, requests, false_off, resets, passing_refusals, logins, systems, sessions, state_files,
+         other_hosts, beside_fence_redfish, in_a_cluster)

@@ -13,8 +13,6 @@ constexpr Milliseconds kFirstPause{5};
 constexpr Milliseconds kFirstRepeat{1000}, kLongestRepeat{4000};
 // The plugin ends so much before the fencer's timeout, so that it can log out and say what the device said.
 constexpr Milliseconds kTimeToReport{1000};
-// If a pause takes so much longer than it should, this host has stood still.
-constexpr Milliseconds kStandstill{1500};
 
 std::vector<std::string> feeds_that_are(bool on, const std::vector<Feed>& feeds) {
   std::vector<std::string> names;
@@ -46,9 +44,8 @@ Time PowerSwitch::end_of_wait() const {
 // The fencer gives no order after its host has stood still, because the other nodes may have taken the target
 // back meanwhile. A command that the plugin repeats would get round that, so the decision goes back to it.
 Result<void> PowerSwitch::pause_before_command(Duration time) {
-  const Time began = monotonic_now();
   if (auto waited = device_.pause(time); !waited) return waited;
-  if (monotonic_now() - began < std::max(time, Duration::zero()) + kStandstill) return {};
+  if (!watch_.stood_still()) return {};
   return fail(Errc::kCancelled, "this host has stood still, so the refused request is not repeated");
 }
 
@@ -102,7 +99,7 @@ Result<void> PowerSwitch::on() {
   if (auto drained = device_.pause(options_.time("off_time")); !drained) return drained;
   for (int attempt = 1;; ++attempt) {
     auto done = switch_to(true);
-    if (done || device_.login_refused() || attempt >= options_.integer("retry_on")) return done;
+    if (done || device_.login_given_up() || attempt >= options_.integer("retry_on")) return done;
     trace_.note(done.error().message);
   }
 }
@@ -134,7 +131,7 @@ Result<void> PowerSwitch::await(bool on, Result<void> sent) {
       // A device may be silent while it switches, so a failed reading is repeated too. But one that stays
       // silent has probably lost its own power, and must not use up the time of the next level.
       const bool gone = now - answered >= timeout_option(options_, "power_timeout");
-      if (gone || now >= end || device_.login_refused()) return fail(feeds.error());
+      if (gone || now >= end || device_.login_given_up()) return fail(feeds.error());
       trace_.note(feeds.error().message);
     }
     if (now >= end) return fail(not_reached(on, sent, *feeds, now - began));

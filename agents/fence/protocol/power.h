@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agents/fence/protocol/host.h"
+#include "agents/fence/protocol/standstill.h"
 
 namespace systole::fence {
 
@@ -35,6 +36,8 @@ class PowerDevice {
   virtual Result<void> open() = 0;
   // Whether the device has refused the credentials. Each further login brings a locked account nearer.
   virtual bool login_refused() const = 0;
+  // Whether this call logs in no more, for that or another reason. All further requests fail.
+  virtual bool login_given_up() const { return login_refused(); }
   // Whether the device works, with or without a node.
   virtual Result<void> monitor() = 0;
   // All feeds of the node. A state that is neither on nor off is an error.
@@ -80,6 +83,7 @@ class PowerSwitch {
   const Options& options_;
   Trace& trace_;
   std::optional<Time> latest_;  // Shortly before the fencer ends this call.
+  StandstillWatch watch_;
 };
 
 }  // namespace systole::fence

@@ -13,6 +13,10 @@ constexpr std::uint64_t kMostOpenSessions = 2;
 constexpr std::chrono::minutes kLoginPause{10};
 // From the start of the call. The early power query waits 10 s for an answer.
 constexpr Seconds kTendWithin{8};
+// A login that fails as if the BMC were busy may count against the account all the same.
+constexpr Seconds kBetweenFailedLogins{5};
+// In one call, after Basic authentication was refused, so that the password may well be wrong.
+constexpr unsigned kMostFailedLogins = 3;
 constexpr long kBadRequest = 400, kUnauthorized = 401, kForbidden = 403;
 
 Result<Json> document_of(const Response& response, const std::string& path) {
@@ -31,6 +35,20 @@ Result<Json> document_of(const Response& response, const std::string& path) {
   return document;
 }
 
+std::string message_id(const Response& response) {
+  const Json document = parse_json(response.body);
+  const Json& details = value_at(document, {"error", "@Message.ExtendedInfo"});
+  const std::string id =
+      details.is_array() && !details.empty() ? text_at(details.front(), {"MessageId"}) : "";
+  return id.empty() ? text_at(document, {"error", "code"}) : id;
+}
+
+// The status of these messages differs between BMCs.
+bool lacks_session(const Response& response) {
+  const std::string id = message_id(response);
+  return id.ends_with("SessionLimitExceeded") || id.ends_with("CreateLimitReachedForResource");
+}
+
 }  // namespace
 
 std::string shown_word(const std::string& word) {
@@ -38,10 +56,7 @@ std::string shown_word(const std::string& word) {
 }
 
 std::string refusal_text(const Response& response) {
-  const Json document = parse_json(response.body);
-  const Json& details = value_at(document, {"error", "@Message.ExtendedInfo"});
-  std::string id = details.is_array() && !details.empty() ? text_at(details.front(), {"MessageId"}) : "";
-  if (id.empty()) id = text_at(document, {"error", "code"});
+  const std::string id = message_id(response);
   return fmt::format("the BMC answers {}{}", response.status, id.empty() ? "" : " (" + shown_word(id) + ")");
 }
 
@@ -116,33 +131,48 @@ Result<Response> Service::send(Request request) {
   log_out();
   const auto logged_in = log_in();
   if (logged_in || !may_pass(logged_in.error())) kept_.needs_session = logged_in.has_value();
-  login_refused_ = login_error_.has_value();
   state_.save();
   if (!logged_in) return fail(logged_in.error());
   return send_in_session(std::move(request));
 }
 
 Result<void> Service::log_in() {
+  if (login_failure_ && monotonic_now() < next_login_) return fail(*login_failure_);
+  if (auto found = find_login(); !found) return found;
+  auto done = post_login();
+  if (done || login_error_) return done;
+  login_failure_ = done.error();
+  next_login_ = monotonic_now() + kBetweenFailedLogins;
+  if (++failed_logins_ < kMostFailedLogins || !basic_refused_) return done;
+  login_error_ = {Errc::kDenied, done.error().message + ". Also check username and password"};
+  return fail(*login_error_);
+}
+
+Result<void> Service::find_login() {
   if (kept_.sessions_path.empty()) {
     const auto root = https_.send({"GET", options_.text("redfish_uri")}, time_limit());
     if (!root) return fail(root.error());
     if (root->may_pass()) return fail(Errc::kConflict, "logging in, {}. Check the BMC", refusal_text(*root));
     learn_sessions_path(parse_json(root->body));
   }
+  if (!kept_.sessions_path.empty()) return {};
+  login_error_ = {Errc::kDenied, "the BMC offers no login. Check username, password and redfish_uri"};
+  return fail(*login_error_);
+}
+
+Result<void> Service::post_login() {
   const std::string path = std::exchange(kept_.sessions_path, {});  // After a failure it is looked up again.
-  if (path.empty()) {
-    login_error_ = {Errc::kDenied, "the BMC offers no login. Check username, password and redfish_uri"};
-    return fail(*login_error_);
-  }
   const Json login{{"UserName", options_.text("username")}, {"Password", password_}};
   const auto response = https_.send({"POST", path, json_text(login)}, time_limit());
   if (!response) return fail(response.error());
-  // Some BMCs answer a wrong password with 400.
-  if (response->may_pass() && response->status != kBadRequest) {
+  // Some BMCs answer a wrong password with 400 or 403. That is believed if they have refused it in both ways.
+  const bool doubtful = response->status == kBadRequest || response->status == kForbidden;
+  if (lacks_session(*response) || (response->may_pass() && !doubtful)) {
     return fail(Errc::kConflict, "logging in, {}. Check the BMC, and that a session is free",
                 refusal_text(*response));
   }
   if (!response->succeeded() || !is_plain_word(response->token)) {
+    login_refused_ = response->status == kUnauthorized || (doubtful && basic_refused_);
     login_error_ = {Errc::kDenied,
                     fmt::format("logging in, {}. Check username and password, and that a session is free",
                                 refusal_text(*response))};

@@ -33,8 +33,9 @@ class Service {
   Result<Json> get_root();
   Result<std::string> path_of(const std::string& link) const { return https_.path_of(link); }
 
-  // Whether a request has failed because the BMC took the password in neither way.
+  // Whether a request has failed because the BMC has refused the password, and not for want of a session.
   bool login_refused() const { return login_refused_; }
+  bool login_given_up() const { return login_error_.has_value(); }
 
   // From now on requests prove the password, which a kept session does not.
   void prove_password();
@@ -46,6 +47,8 @@ class Service {
   Result<Response> send(Request request);
   Result<Response> send_in_session(Request request);
   Result<void> log_in();
+  Result<void> find_login();
+  Result<void> post_login();
   void log_out();
   void keep_or_log_out();
   void learn_sessions_path(const Json& root);
@@ -62,6 +65,9 @@ class Service {
   std::optional<Error> login_error_;  // A refused login is not repeated, because that can lock the account.
   bool basic_refused_ = false;        // Nor is Basic authentication.
   bool login_refused_ = false;
+  std::optional<Error> login_failure_;  // Of the last failed login. It is the answer until `next_login_`.
+  Time next_login_{};
+  unsigned failed_logins_ = 0;
   bool proving_ = false;
   bool new_session_ = false;  // This call has opened the session, and not yet decided to keep it.
 };

@@ -40,6 +40,7 @@ class ComputerSystem : public PowerDevice {
 
   Result<void> open() override { return bmc_host(options_).empty() ? Result<void>() : service_.open(); }
   bool login_refused() const override { return service_.login_refused(); }
+  bool login_given_up() const override { return service_.login_given_up(); }
 
   // Checks what a node needs that has nothing kept: the password, and the way to the system.
   Result<void> monitor() override {
