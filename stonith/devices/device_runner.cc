@@ -1,5 +1,7 @@
 #include "stonith/devices/device_runner.h"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -18,6 +20,9 @@ constexpr std::size_t kMostPlugins = 1024;
 // For an agent that only reads to log out of its device. An order may be waiting behind it.
 constexpr Milliseconds kLogout{200};
 constexpr Seconds kLeastSilence{2};
+// Before a login of restore(), by the number of its refused ones. They span most of the time in which "on" is
+// repeated.
+constexpr std::array kRestorePauses{Seconds(0), Seconds(5), Seconds(30), Seconds(60)};
 
 std::string words_of(const ProcessResult& result) {
   std::string_view text = result.errors.empty() ? result.output : result.errors;
@@ -219,12 +224,25 @@ void DeviceRunner::hide_secrets(const Device& device, ProcessResult& result) con
     result.output = without_secrets(std::move(result.output), device.parameters, declared);
 }
 
+// A failed device is checked by all members. Only those that have checked it before do so early, which keeps
+// the logins with a changed password few. When one succeeds, its cleanup lets the others log in.
+Duration DeviceRunner::login_pause(const Job& job, const Refusal& refusal) {
+  if (job.rank == Rank::kRestore && refusal.restores < kRestorePauses.size())
+    return kRestorePauses.at(refusal.restores);
+  const Acceptance& last = acceptances_[job.device.id][login_place(job.device, job.target)];
+  const bool has_worked =
+      last.parameters == job.device.parameters && (last.by_check || job.rank != Rank::kCheck);
+  const bool first = refusal.others + std::min(refusal.restores, 1U) == 1;
+  if (has_worked && first) return kFirstLoginPause;
+  return kLoginPause;
+}
+
 std::optional<DeviceRunner::Answer> DeviceRunner::standing_refusal(const Job& job) {
   if (job.rank == Rank::kAction || job.by_person || !is_power_plugin(job.device.type)) return {};
   const auto& refusals = refusals_[job.device.id];
   const auto found = refusals.find(login_place(job.device, job.target));
   if (found == refusals.end() || found->second.parameters != job.device.parameters ||
-      ports_.clock->now() - found->second.at >= kLoginPause)
+      ports_.clock->now() - found->second.at >= login_pause(job, found->second))
     return {};
   return Answer{
       .kind = Answer::Kind::kFailed,
@@ -236,10 +254,18 @@ std::optional<DeviceRunner::Answer> DeviceRunner::standing_refusal(const Job& jo
 void DeviceRunner::note_login(const Job& job, const Answer& answer) {
   const std::string place = login_place(job.device, job.target);
   if (answer.login_refused) {
-    refusals_[job.device.id][place] = {job.device.parameters, ports_.clock->now(), answer.words};
+    Refusal& refusal = refusals_[job.device.id][place];
+    if (refusal.parameters != job.device.parameters) refusal = {job.device.parameters, {}, {}};
+    refusal.at = ports_.clock->now();
+    refusal.words = answer.words;
+    ++(job.rank == Rank::kRestore ? refusal.restores : refusal.others);
   } else if (answer.kind == Answer::Kind::kExited && (answer.code == 0 || answer.code == kStatusOff)) {
     if (const auto found = refusals_.find(job.device.id); found != refusals_.end())
       found->second.erase(place);
+    if (!is_power_plugin(job.device.type)) return;
+    Acceptance& last = acceptances_[job.device.id][place];
+    if (last.parameters != job.device.parameters) last = {job.device.parameters};
+    last.by_check = last.by_check || job.rank == Rank::kCheck;
   }
 }
 

@@ -5,7 +5,9 @@
 //
 // Devices lock an account after a few failed logins, and then cannot fence. So after one of our plugins has
 // reported a refused login, only a fencing and a person's question reach that device for kLoginPause, unless
-// its parameters change. All else gets the refusal as its answer.
+// its parameters change. All else gets the refusal as its answer. But a BMC that restarts may refuse the
+// right password. So the first pause is short if the same parameters have worked, and restore() has a few
+// more logins.
 #pragma once
 
 #include <deque>
@@ -39,6 +41,7 @@ class DeviceRunner {
   using Id = std::uint64_t;
 
   static constexpr std::chrono::hours kLoginPause{1};
+  static constexpr std::chrono::minutes kFirstLoginPause{2};
   // One call of restore() lets a plugin repeat a refused command for so long.
   static constexpr Seconds kRestoreTry{20};
 
@@ -99,6 +102,11 @@ class DeviceRunner {
     std::map<std::string, std::string> parameters;
     Time at;
     std::string words;
+    unsigned restores = 0, others = 0;  // The refused calls of restore(), and all other ones.
+  };
+  struct Acceptance {
+    std::map<std::string, std::string> parameters;
+    bool by_check = false;
   };
   using JobPtr = std::shared_ptr<Job>;
   struct Lane {
@@ -114,6 +122,7 @@ class DeviceRunner {
   void next(const std::string& device);
   bool make_room(Lane& lane, const Job& job);
   void start(Lane& lane, const JobPtr& job);
+  Duration login_pause(const Job& job, const Refusal& refusal);
   std::optional<Answer> standing_refusal(const Job& job);
   void note_login(const Job& job, const Answer& answer);
   void note_pace(const Job& job, bool answered);
@@ -133,7 +142,8 @@ class DeviceRunner {
   std::map<std::string, AgentFacts> facts_;  // By type.
   std::map<std::string, Lane> lanes_;        // By device.
   std::map<std::string, Pace> paces_;        // By device.
-  std::map<std::string, std::map<std::string, Refusal>> refusals_;  // By device, then by login_place().
+  std::map<std::string, std::map<std::string, Refusal>> refusals_;        // By device, then by login_place().
+  std::map<std::string, std::map<std::string, Acceptance>> acceptances_;  // Likewise.
   std::map<Id, JobPtr> jobs_;
   std::set<std::pair<std::string, std::string>> miswired_;
   Id last_ = 0;

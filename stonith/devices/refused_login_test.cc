@@ -36,6 +36,18 @@ class RefusedLogin : public testing::Test {
     cluster_.time.run(Seconds(11));
     return reply;
   }
+  // The device takes "off", and then refuses the login.
+  void reboot_until_refused() {
+    configure("right");
+    cluster_.view({1, 2});
+    fencer().on_quorum(true, true);
+    cluster_.plant.devices["bmc"].refuses_on_until = cluster_.time.now() + Seconds(1);
+    cluster_.fence(1, cluster_.request("n3", "reboot"));
+    cluster_.time.run(Milliseconds(500));
+    ASSERT_TRUE(is_off());
+    cluster_.plant.devices["bmc"].password = "another";
+  }
+  bool is_off() const { return cluster_.plant.off.contains("bmc n3"); }
   std::size_t logins() const { return cluster_.plant.refused.size(); }
 
   TestCluster cluster_{3, ""};
@@ -52,6 +64,49 @@ TEST_F(RefusedLogin, ChecksAndQueriesLogInOnceAnHour) {
   cluster_.time.run(Seconds(100));
   EXPECT_FALSE(starts());
   EXPECT_EQ(logins(), 2U);
+}
+
+TEST_F(RefusedLogin, OnlyTheFirstPauseIsShortForAPasswordThatHasWorked) {
+  configure("right");
+  EXPECT_TRUE(starts());
+  cluster_.plant.devices["bmc"].password = "another";
+  EXPECT_FALSE(starts());
+  cluster_.plant.devices["bmc"].password = "right";
+  EXPECT_FALSE(starts());
+  cluster_.time.run(DeviceRunner::kFirstLoginPause);
+  EXPECT_TRUE(starts());
+  cluster_.plant.devices["bmc"].password = "another";
+  for (int i = 0; i < 10; ++i) {
+    EXPECT_FALSE(starts());
+    cluster_.time.run(DeviceRunner::kFirstLoginPause);
+  }
+  EXPECT_EQ(logins(), 3U);
+}
+
+TEST_F(RefusedLogin, AMemberThatHasOnlyQueriedQueriesEarlyButDoesNotCheck) {
+  configure("right");
+  EXPECT_TRUE(status(false).succeeded);
+  cluster_.plant.devices["bmc"].password = "another";
+  EXPECT_FALSE(status(false).succeeded);
+  cluster_.plant.devices["bmc"].password = "right";
+  cluster_.time.run(DeviceRunner::kFirstLoginPause);
+  EXPECT_FALSE(starts());
+  EXPECT_TRUE(status(false).succeeded);
+}
+
+TEST_F(RefusedLogin, ANodeGetsPowerAfterItsBmcHasRefusedTheLoginForAMinuteAndAHalf) {
+  reboot_until_refused();
+  cluster_.time.run(Seconds(90));
+  EXPECT_TRUE(is_off());
+  cluster_.plant.devices["bmc"].password = "right";
+  cluster_.time.run(Seconds(30));
+  EXPECT_FALSE(is_off());
+}
+
+TEST_F(RefusedLogin, TheRepeatedOnLogsInFourTimes) {
+  reboot_until_refused();
+  cluster_.time.run(Seconds(600));
+  EXPECT_EQ(logins(), 4U);
 }
 
 TEST_F(RefusedLogin, ACorrectedPasswordIsUsedAtOnce) {
