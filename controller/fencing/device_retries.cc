@@ -18,9 +18,12 @@ constexpr Milliseconds kCleanupEnds{500};
 }  // namespace
 
 Seconds retry_pause(unsigned round, bool tells_refusals) {
-  const Seconds longest = std::chrono::minutes(tells_refusals ? 5 : 30);
-  Seconds pause{tells_refusals ? 10 : 20};
-  for (; round > 0 && pause < longest; --round) pause *= tells_refusals ? 2 : 3;
+  // With a wrong password, three nodes have logged in up to seven times before the first try. OpenBMC locks
+  // an account at ten failures in 15 minutes, so only one try falls into that time.
+  if (!tells_refusals) return std::chrono::minutes(round == 0 ? 1 : round == 1 ? 15 : 30);
+  const Seconds longest = std::chrono::minutes(5);
+  Seconds pause{10};
+  for (; round > 0 && pause < longest; --round) pause *= 2;
   return std::min(pause, longest);
 }
 

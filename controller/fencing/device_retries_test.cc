@@ -14,7 +14,7 @@ TEST(DeviceRetryPauses, TheyGrowFasterForAnAgentThatMayHaveAWrongPassword) {
     return seconds;
   };
   EXPECT_THAT(pauses(true), testing::ElementsAre(10, 20, 40, 80, 160, 300, 300));
-  EXPECT_THAT(pauses(false), testing::ElementsAre(20, 60, 180, 540, 1620, 1800, 1800));
+  EXPECT_THAT(pauses(false), testing::ElementsAre(60, 900, 1800, 1800, 1800, 1800, 1800));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "cib/fencing/power_reading.h"
 #include "controller/node_state.h"
 #include "controller/records/properties.h"
+#include "pengine/analysis/fencing_paths.h"
 
 namespace systole::controller {
 namespace {
@@ -48,6 +49,15 @@ stonith::EarlyQuery::Effects Node::State::early_query_effects() {
   effects.switches = [this](const std::string& target) { return power_switches_of(fencer, target); };
   effects.ask = [this](const std::string& device, const std::string& target, Milliseconds timeout,
                        std::function<void(const stonith::EarlyQuery::Reading&)> done) {
+    // Its password may be wrong, and each check would bring a locked account nearer.
+    const auto failed_here = [&](const pengine::DeviceFailure& failure) {
+      return failure.device == device && failure.node == name;
+    };
+    if (std::ranges::any_of(pengine::device_failures(replica.document(), fencer.registry().devices),
+                            failed_here)) {
+      parts.ports.timers->post([done = std::move(done)] { done({.problem = "has failed on this node"}); });
+      return;
+    }
     fencer.query(
         device, "status", target, timeout,
         [done = std::move(done)](const stonith::DeviceReply& reply) { done(power_reading_of(reply)); });

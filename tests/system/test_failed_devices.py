@@ -65,7 +65,7 @@ def recovery(suite):
             site.crm("n1", "resource", "start", "bmc")
             await_health(site, "device bmc has failed on n1, n2, n3")
             site.crm("n1", "resource", "secret", "bmc", "set", "password", PASSWORD)
-            site.wait_running("bmc", seconds=12)  # The first pause has 20 s.
+            site.wait_running("bmc", seconds=12)  # The first pause has 60 s.
         with suite.step("the check ends a failure on the members that read the device, and only there"):
             site.put("dead.bmc")
             site.crm("n1", "resource", "restart", "bmc", check=False)
