@@ -232,8 +232,7 @@ constexpr Option kFencingOptions[] = {
     {"pcmk_on_timeout", kTimeout, "", "How long powering on may take"},
     {"pcmk_on_retries", kCount, "2",
      "Retries of a failed unfencing. If it is set, also of the power-on in a reboot, which is otherwise "
-     "repeated "
-     "for two minutes"},
+     "repeated for two minutes"},
     {"pcmk_list_action", kText, "list", "The agent's action for listing nodes"},
     {"pcmk_list_timeout", kTimeout, "20s", "How long listing may take"},
     {"pcmk_list_retries", kCount, "2", "Retries of a failed listing"},
@@ -242,8 +241,7 @@ constexpr Option kFencingOptions[] = {
      "How long that check may take; by default the operation's timeout"},
     {"pcmk_monitor_retries", kCount, "2",
      "Retries of a failed check, also when the device starts. Unless it is set, there are none for a device "
-     "that "
-     "has already failed"},
+     "that has already failed"},
     {"pcmk_status_action", kText, "status", "The agent's action for asking about one node"},
     {"pcmk_status_timeout", kTimeout, "", "How long that question may take"},
     {"pcmk_status_retries", kCount, "2", "Retries of that question with pcmk_host_check=status"},
