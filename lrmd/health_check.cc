@@ -20,7 +20,12 @@ bool is_promoted(const OpResult& answer) {
 ProcessSpec check_invocation(const HealthCheckOptions& options, const Paths& paths, Duration patience) {
   ProcessSpec spec;
   spec.argv = {paths.tools + "/systole-check", std::to_string(to_ms(patience))};
-  for (const auto& [name, value] : options) spec.environment.emplace_back("OCF_RESKEY_" + name, value);
+  for (const auto& [name, value] : options) {
+    // In a bundle a shell stands in between, which drops names with a hyphen. A secret is found by its name.
+    std::string variable = "OCF_RESKEY_" + name;
+    if (value != kSecretReference) std::ranges::replace(variable, '-', '_');
+    spec.environment.emplace_back(std::move(variable), value);
+  }
   spec.urgent = true;
   return spec;
 }

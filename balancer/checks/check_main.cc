@@ -30,7 +30,8 @@ HealthCheckOptions options_in_environment() {
     const std::string_view text = *entry;
     const std::size_t equals = text.find('=');
     if (!text.starts_with(kPrefix) || equals == text.npos) continue;
-    const std::string_view name = text.substr(kPrefix.size(), equals - kPrefix.size());
+    std::string name(text.substr(kPrefix.size(), equals - kPrefix.size()));
+    std::ranges::replace(name, '_', '-');
     if (is_health_check_option(name)) options.emplace(name, text.substr(equals + 1));
   }
   return options;

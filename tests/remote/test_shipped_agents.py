@@ -152,7 +152,7 @@ def shipped_agents(suite):
             with suite.step(name + refusals):
                 try_agent(site, agents, name, case)
         with suite.step("a health check runs on the remote node and in the bundles"):
-            site.cluster.load("n1", *(f"{line} op start timeout=2s meta health-check=http://127.0.0.1:9/"
+            site.cluster.load("n1", *(f"{line} op start timeout=2s meta target-role=Started health-check=http://127.0.0.1:9/"
                                       for line in primitives(agents, "Dummy")))
             wait_for(lambda: site.cluster.text("n1").count("did not pass within 2 s: Connection refused") == 3,
                      PATIENCE, "three failed starts", 0.2, lambda: site.cluster.text("n1"))
