@@ -124,6 +124,8 @@ Node::State::State(Parts p)
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
       watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
                 parts.membership, &bus, &replica, [this] { return parts.local_now(); }}),
+      sbd({parts.ports, parts.log.named("sbd"), parts.self, name, parts.sbd, &parts.config, parts.membership,
+           &bus, &replica, &runner, [this] { return parts.local_now(); }, [this] { shutdown.leave(); }}),
       start_state({parts.ports, log, parts.paths, parts.config, name, parts.settings.start_state, replica,
                    [this] { return !shutdown.left() && joining.has_reported(); },
                    [this] { return majority.held(quorum) || majority.held_for_changes(quorum); }}),
@@ -131,8 +133,9 @@ Node::State::State(Parts p)
                start_state, parts.settings.action_limit}),
       shutdown({parts.ports, log, name, parts.config, replica, runner, own_stop,
                 [this] { return parts.local_now(); }, [this] { return has_dc(); }, [this] { leave_ring(); },
-                [this] { return fencer.gives_power(); }, parts.stopped}) {
+                [this] { return fencer.gives_power() || sbd.is_leaving(); }, parts.stopped}) {
   fencer.set_fallback(&watchdog);
+  fencer.set_sbd(&sbd);
   bus.receive(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_message(s, m); });
   bus.receive_told(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_told(s, m); });
   bus.receive(Channel::kFencer, [this](NodeId s, ByteView m) { fencer.on_message(s, m); });
@@ -207,6 +210,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   if (lost_quorum) log_quorum(log, quorum);
   provider.on_membership(parts.config.provider, quorum);
   watchdog.on_view(view, quorum);
+  sbd.on_view(view, quorum);
   engine.on_view(view, quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   fencer.on_view(view, names, std::exchange(delays, ring.delays) != ring.delays);
@@ -259,6 +263,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   provider.on_membership(parts.config.provider, quorum);
   joining.note_quorum(quorum.quorate);
   watchdog.on_quorum(quorum);
+  sbd.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   crashes.note_running(time_to_be_fenced());
   engine.on_quorum(quorum);
@@ -299,6 +304,7 @@ void Node::State::leave_for_older_daemon() {
 void Node::State::configure_parts() {
   fencer.configure(replica.document());
   watchdog.configure();
+  sbd.configure(fencer.registry());
   sick.configure();
   crashes.note_running(time_to_be_fenced());
   runner.note_left_alone(parts.local_now());
@@ -401,6 +407,7 @@ void Node::State::leave_ring() {
   fencer.on_left();
   connections.close_all();
   watchdog.leave(runner.anything_active());
+  sbd.leave();
   crashes.note_orderly_end();
   joining.on_leaving(parts.local_now());
   parts.membership->leave();
@@ -424,6 +431,7 @@ Result<void> Node::start() {
   s.sick.start();
   s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));
   s.fencer.configure(s.replica.document());
+  s.sbd.configure(s.fencer.registry());
   membership::Membership::Handler handler;
   handler.view = [&s](const membership::View& v, const membership::Quorum& q) { s.on_view(v, q); };
   handler.quorum = [&s](const membership::Quorum& q) { s.on_quorum(q); };
@@ -453,6 +461,7 @@ Result<void> Node::start() {
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {
     s.watchdog.on_transitional(surviving);
+    s.sbd.on_transitional(surviving);
     s.end_view_of_connections();
     s.replica.on_transitional(surviving);
     for (const auto& observer : s.view_end_observers) observer();

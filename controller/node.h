@@ -24,6 +24,7 @@
 #include "membership/membership.h"
 #include "pengine/scheduler.h"
 #include "stonith/fencer.h"
+#include "stonith/sbd/ports.h"
 #include "stonith/watchdog/device.h"
 
 namespace systole::ipc {
@@ -80,6 +81,7 @@ class Node {
     std::function<bool(const std::vector<std::string>&)> lacks_carrier;
     std::function<void()> stopped;  // The orderly shutdown is complete: the program may exit.
     stonith::LocalWatchdog watchdog;
+    stonith::sbd::Local sbd;  // A guard must have armed its watchdog, and outlive the node.
     lrmd::HostSettings settings;
     Dialer* dialer = nullptr;  // Null: connections to remote nodes fail.
   };

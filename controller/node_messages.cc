@@ -39,6 +39,7 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
     case wire::Message::kRecheck:
       return engine.recheck("it was requested");
     case wire::Message::kWatchdog:
+      sbd.on_message(sender, message.watchdog());
       return watchdog.on_message(sender, message.watchdog());
     case wire::Message::kGraces:
       return engine.on_graces(message.graces());

@@ -13,6 +13,7 @@
 #include "controller/clocks.h"
 #include "controller/dc/dc.h"
 #include "controller/dc/engine.h"
+#include "controller/fencing/sbd_fencing.h"
 #include "controller/fencing/watchdog_fencing.h"
 #include "controller/joining.h"
 #include "controller/local/crash_record.h"
@@ -94,6 +95,7 @@ struct Node::State {
   Dampener dampener;
   Engine engine;
   WatchdogFencing watchdog;
+  SbdFencing sbd;
   StartState start_state;
   Joining joining;
   OwnStop own_stop{own_stop_parts()};

@@ -33,7 +33,7 @@ class Shutdown {
     std::function<LocalTime()> local_now;
     std::function<bool()> has_dc;       // There is one, and it has taken this node in.
     std::function<void()> leave_ring;   // Called once.
-    std::function<bool()> gives_power;  // stonith::Fencer::gives_power()
+    std::function<bool()> gives_power;  // stonith::Fencer::gives_power(), or SbdFencing::is_leaving()
     std::function<void()> stopped;      // The program may exit. May be empty.
   };
   explicit Shutdown(Parts parts) : parts_(std::move(parts)) {}

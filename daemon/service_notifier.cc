@@ -14,6 +14,7 @@ std::string status_line(const ServiceNotifier::State& state) {
   if (state.stopping) return "Stopping this node's resources and leaving the cluster";
   if (state.awaits_fencing)
     return "Staying out of the cluster after a crash, so that this node can be fenced";
+  if (state.awaits_disks) return "Waiting for the SBD disks and the watchdog";
   if (state.delayed) return "Waiting after the boot, as SBD_DELAY_START says";
   if (state.members == 0) return "Looking for the other nodes";
   return fmt::format("{} {}, {} quorum, {}", state.members, state.members == 1 ? "member" : "members",

@@ -18,6 +18,7 @@ class ServiceNotifier {
     std::string dc;  // Empty: none.
     bool awaits_fencing = false;
     bool delayed = false;  // By SBD_DELAY_START.
+    bool awaits_disks = false;
   };
 
   // Removes NOTIFY_SOCKET from the environment, so that no child inherits it. Call it before any thread

@@ -24,6 +24,7 @@
 #include "controller/api/service.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/fencing/device_removal.h"
+#include "controller/fencing/sbd_fencing.h"
 #include "controller/local/crash_record.h"
 #include "controller/node.h"
 #include "controller/records/results.h"
@@ -42,6 +43,7 @@
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
 #include "daemon/watchdog/linux_watchdog.h"
+#include "daemon/watchdog/sbd_host.h"
 #include "daemon/worker_scheduler.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
@@ -62,6 +64,7 @@ namespace {
 static_assert(std::string_view(lrmd::kAgentFeatureSet) == controller::kNodeFeatureSet);
 
 constexpr Duration kStatusInterval = Seconds(1);
+constexpr Duration kDiskPatience = Seconds(5);  // Then the log says why the node has not joined.
 
 int complain(const Error& error) {
   std::fprintf(stderr, "systoled: %s\n", error.message.c_str());
@@ -76,7 +79,7 @@ Level level_of(const membership::ClusterConfig& config) {
 class Daemon {
  public:
   Daemon(Paths paths, Setup setup, Logger log, lrmd::HelperHandle helper, std::unique_ptr<Files> files,
-         ServiceNotifier notifier, stonith::LocalWatchdog watchdog)
+         ServiceNotifier notifier, stonith::LocalWatchdog watchdog, std::unique_ptr<SbdHost> sbd)
       : paths_(std::move(paths)),
         setup_(std::move(setup)),
         files_(std::move(files)),
@@ -84,7 +87,8 @@ class Daemon {
         log_(std::move(log)),
         notifier_(std::move(notifier)),
         watchdog_(std::move(watchdog)),
-        agent_environment_(paths_, process_environment(), log_.named("lrmd")) {
+        agent_environment_(paths_, process_environment(), log_.named("lrmd")),
+        sbd_host_(std::move(sbd)) {
     const auto end = [this] {
       exit_ = 1;
       runtime_.stop();
@@ -105,7 +109,12 @@ class Daemon {
   void stay_away(const controller::Absence& absence);
   void wait_after_boot(Duration time);
   void join_late();
+  bool join_or_end();
+  void join_when_guarded();
   bool awaits_fencing() const { return !absence_reason_.empty(); }  // While there is no node.
+  bool may_run_resources() const {
+    return awaits_fencing() || (guard_ && guard_->found_services());
+  }  // Likewise.
   std::string why_absent();
   Result<void> join();
   Result<void> start_ring();
@@ -127,6 +136,8 @@ class Daemon {
   lrmd::HostSettings settings_ = lrmd::host_settings(process_environment());
   AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
+  std::unique_ptr<SbdHost> sbd_host_;
+  std::unique_ptr<stonith::sbd::Guard> guard_;  // Null unless this daemon reads SBD slots.
   std::unique_ptr<lrmd::RemoteProcesses> helper_;
   std::unique_ptr<lrmd::WatchedProcesses> processes_;
   std::optional<NodeList> node_list_;
@@ -145,6 +156,7 @@ class Daemon {
   std::unique_ptr<boost::asio::signal_set> signals_;
   Time absent_until_{};  // These two count while there is no node.
   std::string absence_reason_;
+  bool disks_overdue_ = false;  // The wait for them has outlasted an ordinary start.
   bool asked_to_stop_ = false;
   int exit_ = 0;
 };
@@ -164,12 +176,15 @@ Result<void> Daemon::start() {
     stay_away({std::max(absence->time, delay), absence->reason});
   else if (delay > Duration::zero())
     wait_after_boot(delay);
+  else if (sbd_host_->settings().read_by_daemon)
+    join_when_guarded();
   else
     return join();
   return {};
 }
 
 std::string Daemon::why_absent() {
+  if (guard_) return "this node stays out of the cluster: " + guard_->why_waiting();
   return fmt::format(
       "this node stays out of the cluster for up to {} s, {}",
       std::chrono::ceil<Seconds>(absent_until_ - runtime_.clock().now()).count(),
@@ -193,10 +208,33 @@ void Daemon::wait_after_boot(Duration time) {
 }
 
 void Daemon::join_late() {
+  if (sbd_host_->settings().read_by_daemon) return join_when_guarded();
+  join_or_end();
+}
+
+bool Daemon::join_or_end() {
   const auto joined = join();
-  if (joined) return;
+  if (joined) return true;
   exit_ = complain(joined.error());
   runtime_.stop();
+  return false;
+}
+
+void Daemon::join_when_guarded() {
+  guard_ = std::make_unique<stonith::sbd::Guard>(stonith::sbd::Guard::Parts{
+      .ports = {&runtime_.clock(), &runtime_.timers(), random_.get(), &runtime_.network(), files_.get()},
+      .log = log_.named("sbd"),
+      .name = setup_.name,
+      .record_path = paths_.run + "/sbd",
+      .disks = sbd_host_->disks(runtime_.timers()),
+      .resetter = sbd_host_.get(),
+      .has_services = controller::has_recorded_services(*files_, paths_),
+      .starts_clean = sbd_host_->settings().starts_clean});
+  guard_->start([this] { return join_or_end(); });
+  runtime_.timers().after(kDiskPatience, [this] {
+    disks_overdue_ = !node_;
+    if (disks_overdue_) log_.warning("{}", why_absent());
+  });
 }
 
 Result<void> Daemon::join() {
@@ -286,6 +324,7 @@ void Daemon::start_node() {
   parts.zone = local_time;
   parts.lacks_carrier = std::bind_front(&Carriers::all_lost, &carriers_);
   parts.watchdog = watchdog_;
+  parts.sbd = {sbd_host_->disks(runtime_.timers()), guard_.get()};
   parts.settings = settings_;
   parts.dialer = &dialer_;
   parts.ring_host.load = [this](ConfigReader::Done done) { config_reader_->read(std::move(done)); };
@@ -322,6 +361,7 @@ void Daemon::start_node() {
   parts.stopped = [this] {
     // After a failure, systemd starts the next daemon, whose incarnation is high enough.
     if (ring_->status().dismissal == membership::Dismissal::kOutdated && !asked_to_stop_) exit_ = 1;
+    if (guard_ && guard_->gave_up() && !asked_to_stop_) exit_ = 1;  // The next one waits for the disks.
     services_->finish([this] {
       service_->stopped();
       // A turn later, so that who asked still gets the answer.
@@ -354,7 +394,10 @@ Result<void> Daemon::start_api() {
     ipc::Response refusal;
     refusal.set_id(request.id());
     // The tools take kUnavailable for a node that runs no resources.
-    refusal.set_error(static_cast<int>(awaits_fencing() ? Errc::kConflict : Errc::kUnavailable) + 1);
+    refusal.set_error(static_cast<int>(awaits_fencing() || (disks_overdue_ && may_run_resources())
+                                           ? Errc::kConflict
+                                           : Errc::kUnavailable) +
+                      1);
     refusal.set_message(why_absent());
     server_->send(from, refusal);
   };
@@ -367,7 +410,7 @@ Result<void> Daemon::start_api() {
 
 void Daemon::on_signal(int signal) {
   if (!node_ && signal == SIGHUP) return log_.warning("Ignoring SIGHUP: {}", why_absent());
-  if (!node_ && !awaits_fencing()) return runtime_.stop();
+  if (!node_ && !may_run_resources()) return runtime_.stop();
   if (!node_) {
     log_.error("Ending without having joined the cluster; this node's resources keep running");
     exit_ = 1;
@@ -392,6 +435,7 @@ void Daemon::on_signal(int signal) {
 }
 
 void Daemon::notify_systemd() {
+  if (!node_ && guard_) return notifier_.update({.awaits_disks = true});
   if (!node_) return notifier_.update({.awaits_fencing = awaits_fencing(), .delayed = !awaits_fencing()});
   const controller::NodeStatus status = node_->status();
   notifier_.update({.stopping = status.shutting_down,
@@ -502,6 +546,12 @@ int start(const std::string& helper_program, const std::string& user) {
       files->list(paths.started()).value_or(std::vector<std::string>()).empty())
     return 0;
   if (!setup) return complain(setup.error());
+  auto sbd_settings = lrmd::sbd_settings(process_environment());
+  if (!sbd_settings) return complain(sbd_settings.error());
+  if (sbd_settings->read_by_daemon && setup->name.size() > stonith::sbd::kLongestName) {
+    return complain({Errc::kInvalidConfig, fmt::format("an SBD slot holds a node name of at most {} bytes",
+                                                       stonith::sbd::kLongestName)});
+  }
   const auto identity = choose_identity(user, host_accounts());
   if (!identity) return complain(identity.error());
   if (auto made = make_folders(*files, paths, *identity); !made) return complain(made.error());
@@ -514,6 +564,7 @@ int start(const std::string& helper_program, const std::string& user) {
     watchdog = std::make_unique<LinuxWatchdog>(
         settings.device, settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout));
   }
+  auto sbd = std::make_unique<SbdHost>(std::move(*sbd_settings));  // So are its openers.
   const auto writer = open_log(paths, *setup, *identity);
   if (!writer) return complain(writer.error());
   Logger log((*writer)->sink(), "systoled", level_of(setup->config));
@@ -525,7 +576,7 @@ int start(const std::string& helper_program, const std::string& user) {
   std::signal(SIGPIPE, SIG_IGN);
   std::optional<Daemon> daemon;
   daemon.emplace(paths, std::move(*setup), log, *helper, std::move(files), std::move(notifier),
-                 stonith::LocalWatchdog{watchdog.get(), settings.missing, settings.timeout});
+                 stonith::LocalWatchdog{watchdog.get(), settings.missing, settings.timeout}, std::move(sbd));
   if (const auto started = daemon->start(); !started) return complain(started.error());
   const int exit_status = daemon->run();
   daemon.reset();  // Its threads write the state files.

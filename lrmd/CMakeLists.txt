@@ -1,7 +1,7 @@
 # Finding, describing and judging agents. The tools use it too, so it has no event loop and no libsystemd.
 component(lrmd_agents
   SOURCES agents.cc environment.cc health_check.cc host_settings.cc invocation.cc legacy_metadata.cc remote_keys.cc
-          replica_keys.cc secret_copies.cc watchdog_settings.cc
+          replica_keys.cc sbd_settings.cc secret_copies.cc watchdog_settings.cc
           systemd/unit_files.cc verdict.cc
   USES base
   LINKS PkgConfig::PUGIXML)

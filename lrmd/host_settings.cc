@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "base/text.h"
+#include "lrmd/sbd_settings.h"
 #include "lrmd/watchdog_settings.h"
 
 namespace systole::lrmd {
@@ -59,7 +60,10 @@ std::optional<int> parse_boot_delay(std::string_view value, const Environment& e
   return 2 * static_cast<int>(timeout.count());
 }
 
-bool sbd_has_disk(const Environment& environment) { return !value_in(environment, "SBD_DEVICE").empty(); }
+bool reads_own_slots(const Environment& environment) { return !value_in(environment, kOwnSbdDisks).empty(); }
+bool sbd_has_disk(const Environment& environment) {
+  return !value_in(environment, "SBD_DEVICE").empty() && !reads_own_slots(environment);
+}
 
 Effect works_if(bool valid, std::string effect, std::string_view allowed) {
   if (valid) return {Fate::kWorks, std::move(effect)};
@@ -68,6 +72,12 @@ Effect works_if(bool valid, std::string effect, std::string_view allowed) {
 
 Effect effect_for_sbd(std::string_view name, std::string_view value, const Environment& environment) {
   if (sbd_has_disk(environment)) return {Fate::kWorks, "it is left to sbd, which has a disk"};
+  if (reads_own_slots(environment)) {
+    if (name == "SBD_WATCHDOG_DEV") return {Fate::kWorks, "Systole uses it for the watchdog"};
+    if (name == "SBD_STARTMODE") return {Fate::kWorks, "it says whether a node that was fenced joins again"};
+    if (name == "SBD_DEVICE") return {Fate::kNeedless, "SYSTOLE_SBD_DEVICE names the disks"};
+    if (name == "SBD_WATCHDOG_TIMEOUT") return {Fate::kNeedless, "the timeout on the disks counts"};
+  }
   if (is_among(name, {"SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT"})) {
     const WatchdogSettings watchdog = watchdog_settings(environment);
     if (watchdog.device.empty()) return {Fate::kLost, watchdog.missing};

@@ -2,6 +2,7 @@
 
 #include "base/directories.h"
 #include "base/text.h"
+#include "lrmd/sbd_settings.h"
 
 namespace systole::lrmd {
 namespace {
@@ -21,7 +22,9 @@ WatchdogSettings watchdog_settings(const Environment& environment) {
   const std::int64_t seconds = number_from<std::int64_t>(timeout).value_or(0);
   if (seconds >= kShortestWatchdogTimeout && seconds <= kLongestWatchdogTimeout)
     settings.timeout = Seconds(seconds);
-  if (!value("SBD_DEVICE").empty()) {
+  if (!value(kOwnSbdDisks).empty()) {
+    settings.missing = "SYSTOLE_SBD_DEVICE is set, so the watchdog guards this node's slots";
+  } else if (!value("SBD_DEVICE").empty()) {
     settings.missing = "SBD_DEVICE is set, so the watchdog belongs to sbd";
   } else if (device.empty() || device == "/dev/null") {
     settings.missing =

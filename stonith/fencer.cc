@@ -57,6 +57,8 @@ void Fencer::set_nodes(std::set<NodeId> configured) { state_->roster.set_nodes(s
 
 void Fencer::set_fallback(Fallback* fallback) { state_->origin.set_fallback(fallback); }
 
+void Fencer::set_sbd(sbd::Sender* sender) { state_->devices.runner().set_sbd(sender); }
+
 void Fencer::on_quorum(bool quorate, bool sole) {
   const bool lost = state_->roster.quorate() && !quorate;
   state_->roster.set_quorum(quorate, sole);

@@ -32,6 +32,9 @@
 namespace systole::stonith {
 
 class Fallback;
+namespace sbd {
+class Sender;
+}
 
 // Time that a lost node gets to come back before it is fenced. It ends early if the node reads as off.
 struct Grace {
@@ -177,6 +180,7 @@ class Fencer {
   void on_left();
   // What to turn to when no device has fenced a node; null: nothing. It must outlive its use.
   void set_fallback(Fallback* fallback);
+  void set_sbd(sbd::Sender* sender);  // Likewise, for devices of the type sbd.
   // Every message of the fencer's channel, this node's own too, in the total order.
   void on_message(NodeId sender, ByteView message);
 

@@ -235,7 +235,7 @@ TEST(Devices, StartMonitorAndStopAreAnsweredAsAnAgentWould) {
   EXPECT_EQ(perform("u", "start"), ocf::kNotConfigured);
   EXPECT_EQ(c.nodes[1]->fencer->types(),
             (std::vector<std::string>{"fence_board", "fence_dump", "fence_fabric", "fence_fake", "fence_keys",
-                                      "fence_pill", "fence_plain", "fence_test"}));
+                                      "fence_pill", "fence_plain", "fence_test", "sbd"}));
 }
 
 TEST(Devices, MetadataIsTheAgentsOwn) {

@@ -42,7 +42,7 @@ LAYERS = {
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",
     "report": "format status availability",
     "lrmd": "execd secrets systemd watch",
-    "stonith": "watchdog devices power requests",
+    "stonith": "watchdog sbd devices power requests",
     "qdevice": "votes qnetd net disk",
     "controller": "records attributes sickness inputs local remote dc alerts fencing secrets availability health access api",
     "balancer": "config checks ipvs director",
@@ -50,7 +50,7 @@ LAYERS = {
     "cli": "tool fencing agent pacemaker corosync crm",
     "cli/crm": "support bootstrap commands fencing takeover import availability lvs planned levels",
     "web": "http access api history metrics console server",
-    "sim": "world ring cluster faults fencing checks predictions health past",
+    "sim": "world ring cluster faults fencing checks predictions health past sbd",
 }
 # Headers that lower subdirectories may include all the same.
 SHARED = {

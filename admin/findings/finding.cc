@@ -60,6 +60,7 @@ const char* Finding::kind_name() const {
                                      "fencing-failed",
                                      "device-failed",
                                      "miswired",
+                                     "sbd",
                                      "bad-option",
                                      "disk-full",
                                      "bad-file",

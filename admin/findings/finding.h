@@ -100,6 +100,7 @@ struct Finding {
     kFencingFailed,
     kDeviceFailed,
     kMiswired,
+    kSbd,
     kBadOption,
     kDiskFull,
     kBadFile,

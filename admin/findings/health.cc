@@ -10,6 +10,7 @@
 #include "admin/findings/config/configuration.h"
 #include "admin/findings/config/idle_constraints.h"
 #include "admin/findings/config/options.h"
+#include "admin/findings/config/sbd_disks.h"
 #include "admin/findings/dropped_changes.h"
 #include "admin/findings/failed_resources.h"
 #include "admin/findings/fence_devices.h"
@@ -160,6 +161,10 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
          std::array{unfenceable_node_findings(*in_.document, now),
                     device_failure_findings(paths, *in_.document), shared_machine_findings(paths)})
       for (Finding& each : found) add(std::move(each));
+  std::vector<std::string> members;
+  for (const ClusterInfo::Node& node : info_.nodes)
+    if (node.member) members.push_back(node.name);
+  for (Finding& each : sbd_disk_findings(*in_.document, now, members)) findings_.push_back(std::move(each));
   for (const pengine::NodeStatus& node : status.nodes)
     if (!paths.doubts(node.name).empty()) doubted_.insert(node.name);
   for (const pengine::NodeStatus& node : status.nodes) {

@@ -2,6 +2,7 @@
 
 #include "admin/session/host.h"
 #include "base/os/asio_runtime.h"
+#include "cib/fencing/sbd_report.h"
 #include "lrmd/agents.h"
 #include "lrmd/glue_plugins.h"
 #include "lrmd/legacy_metadata.h"
@@ -32,7 +33,7 @@ constexpr std::string_view kFencePluginPrefix = "systole-fence-", kGlueAdapter =
 std::string glue_adapter(const Paths& paths) { return fmt::format("{}/{}", paths.tools, kGlueAdapter); }
 
 std::vector<std::string> fence_agents(const Paths& paths) {
-  std::vector<std::string> names{"fence_test"};
+  std::vector<std::string> names{"fence_test", std::string(cib::fencing::kSbdAgent)};
   if (is_executable(glue_adapter(paths))) merge(names, lrmd::glue_plugins(*posix_files()));
   for (const std::string& file : agents_in(paths.fence_agents)) {
     if (file.starts_with("fence_")) names.push_back(file);
@@ -135,6 +136,7 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
                 "\"{}:{}:{}\" is not an agent's name: use class:provider:type or class:type", agent_class,
                 provider, type);
   }
+  if (fence && type == cib::fencing::kSbdAgent) return std::string(cib::fencing::kSbdMetadata);
   const auto program = local_agent_program(paths, agent_class, provider, type);
   if (!program) return fail(program.error());
   if (local_class(paths, agent_class, type) == "systemd") return lrmd::unit_metadata(type, *posix_files());

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "cib/fencing/sbd_report.h"
 
 namespace systole::cib::fencing {
 namespace {
@@ -49,6 +50,11 @@ std::string why_out_of_reach(const Registry& registry, const Lists& lists, const
         mapped, target);
   }
   if (device.host_check == HostCheck::kNone) return {};
+  // Only a host list can say that the program sbd reads a slot on a remote node, which has no node id.
+  if (device.type == kSbdAgent && !device.lists_hosts()) {
+    const auto node = registry.nodes.find(target);
+    if (node != registry.nodes.end() && raw(node->second) == 0) return "cannot fence a remote node";
+  }
 
   const auto found = lists.find(device.id);
   const std::set<std::string> none;

@@ -6,11 +6,13 @@
 #include <array>
 #include <set>
 
+#include "admin/findings/config/sbd_disks.h"
 #include "admin/findings/fence_devices.h"
 #include "admin/findings/outage.h"
 #include "admin/session/plain_answers.h"
 #include "base/shell_quoted.h"
 #include "base/text.h"
+#include "cib/fencing/sbd_report.h"
 #include "cli/tool/output.h"
 #include "report/format/json_line.h"
 #include "report/status/fencing_words.h"
@@ -195,7 +197,10 @@ class CheckJudge {
     for (const auto& [message, members] : failures) {
       const std::string text =
           fmt::format("{} fails from {}: {}", device.id(), fmt::join(members, ", "), message);
-      if (holder.empty())
+      if (device.agent() == cib::fencing::kSbdAgent)
+        wrong(text, fmt::format("check the disks, and that the daemon of {} or sbd reads its slots",
+                                target.node()));
+      else if (holder.empty())
         wrong(text,
               fmt::format("check its address and credentials, and that it knows {} as {}; pcmk_host_map "
                           "gives a node another name",
@@ -335,7 +340,12 @@ OrderedJson target_json(const FenceCheck& check, const FenceCheck::Target& targe
 
 std::vector<Finding> check_findings(const ipc::FenceCheck& check, const cib::Document* document,
                                     LocalTime now) {
-  return CheckJudge(check, document, now).run();
+  std::vector<Finding> findings = CheckJudge(check, document, now).run();
+  std::vector<std::string> members;
+  for (const ipc::NodeAnswer& member : check.members())
+    if (member.state() != ipc::NodeAnswer::ABSENT) members.push_back(member.node());
+  if (document != nullptr) append(findings, sbd_disk_findings(*document, now, members));
+  return findings;
 }
 
 bool any_wrong(const std::vector<Finding>& findings) {

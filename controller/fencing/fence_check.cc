@@ -80,7 +80,7 @@ class DeviceSurvey : public std::enable_shared_from_this<DeviceSurvey> {
     }
     const bool status = action == "status";
     node_.fencer().query(
-        id, action, status ? query.target : "", query.timeout,
+        id, action, query.target, query.timeout,
         [self = shared_from_this(), id, query, status,
          began = clock_.now()](const stonith::DeviceReply& reply) {
           const bool off = reply.power == stonith::DeviceReply::Power::kOff;

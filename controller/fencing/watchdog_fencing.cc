@@ -6,6 +6,7 @@
 #include "controller/bus.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/dc.h"
+#include "controller/fencing/probes.h"
 #include "controller/fencing/watchdog_policy.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
@@ -88,20 +89,8 @@ void WatchdogFencing::on_probe(Time sent) {
   waiter_.step();
 }
 
-Bytes WatchdogFencing::encoded(wire::Watchdog::Kind kind, const NodeLife& life) const {
-  wire::Message message;
-  wire::Watchdog& body = *message.mutable_watchdog();
-  body.set_kind(kind);
-  body.set_node(raw(life.node));
-  body.set_incarnation(raw(life.incarnation));
-  body.set_sent_ms(to_ms(parts_.ports.clock->now() - Time{}));
-  const std::string bytes = message.SerializeAsString();
-  return {bytes.begin(), bytes.end()};
-}
-
-// A probe that cannot be sent is one that does not return; an order that is lost ends in a timeout.
 void WatchdogFencing::send(wire::Watchdog::Kind kind, const NodeLife& life) {
-  (void)parts_.bus->multicast(Channel::kController, encoded(kind, life), membership::Delivery::kSafe);
+  send_watchdog_message(*parts_.bus, kind, life, parts_.ports.clock->now());
 }
 
 void WatchdogFencing::leave(bool active) {
@@ -112,10 +101,7 @@ void WatchdogFencing::leave(bool active) {
   const bool released =
       contact_.reaches_all() && std::string_view(own.attribute("expected").value()) == "down";
   feeder_.leave(!active || released);
-  for (const NodeLife& member : view_.members) {
-    if (member != parts_.self)
-      parts_.bus->tell(Channel::kController, member.node, encoded(wire::Watchdog::FAREWELL, parts_.self));
-  }
+  say_farewell(*parts_.bus, view_, parts_.self);
 }
 
 // --- This node's watchdog ---------------------------------------------------------------------------------
@@ -139,12 +125,7 @@ void WatchdogFencing::tick() {
   if (busy || asked_ || writing_ || !joined()) tick_later();
 }
 
-// From then on every member's CIB knows this incarnation, and none counts on the promise of an earlier one.
-bool WatchdogFencing::joined() const {
-  const cib::Document& document = parts_.replica->document();
-  return parts_.replica->synced() && known_life(document, parts_.name) == parts_.self &&
-         std::string_view(node_state(document, parts_.self.node).attribute("join").value()) == "member";
-}
+bool WatchdogFencing::joined() const { return has_joined(*parts_.replica, parts_.name, parts_.self); }
 
 Milliseconds WatchdogFencing::pause() const {
   return stonith::ring_pause(*parts_.config, parts_.membership->status().patience);

@@ -71,7 +71,6 @@ class WatchdogFencing final : public stonith::Fallback {
   void publish_report();
   void publish_have_watchdog();
   void submit(cib::Op op);
-  Bytes encoded(wire::Watchdog::Kind kind, const NodeLife& life) const;
   void send(wire::Watchdog::Kind kind, const NodeLife& life);
   bool joined() const;
   Milliseconds pause() const;

@@ -55,6 +55,10 @@ ResourceRecord::State ResourceRecord::state() const {
   return has_parameters() ? State::kActive : State::kUnknown;
 }
 
+bool may_be_active_service(const ResourceRecord& record) {
+  return record.may_be_active() && !(record.started && is_built_in(*record.started));
+}
+
 bool ResourceRecord::may_be_promoted() const {
   return promoted || (unfinished && changes_role(task_of(*unfinished)));
 }

@@ -73,6 +73,9 @@ struct ResourceRecord {
   Result<void> check_invariants() const;
 };
 
+// Fencing devices and connections end with the daemon, so they do not count.
+bool may_be_active_service(const ResourceRecord& record);
+
 // Whether a monitor with this result has found its resource running.
 bool finds_running(int rc, lrmd::OpStatus status);
 

@@ -98,6 +98,7 @@ class Runner {
   const ResourceRecord& record(const std::string& resource) const { return records_[resource]; }
   std::vector<std::string> services() const;  // Started or found resources, except devices and connections.
   bool has_services() const { return !services().empty(); }
+  bool may_run_services() const { return !records_.names(may_be_active_service).empty(); }
   // No operation is under way and no result waits.
   bool quiet() const;
   // Whether a stop is under way, and within its timeout.

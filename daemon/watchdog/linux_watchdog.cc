@@ -6,15 +6,25 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 
 namespace systole::daemon {
 namespace {
 
+bool is_ipmi(const watchdog_info& info) {
+  return std::string(std::begin(info.identity), std::ranges::find(info.identity, 0)) == "IPMI";
+}
+
+// Source: the kernel's Documentation/driver-api/ipmi.rst. The other actions reset the host or cut its power.
+bool has_no_action(const std::string& parameter) {
+  std::string action;
+  return std::ifstream(parameter) >> action && action == "none";
+}
+
 // Whether the timer goes on when the device is closed without a "V". Linux's ipmi_watchdog behaves so, but
 // reports no options at all.
 bool outlasts_its_user(const watchdog_info& info) {
-  const std::string identity(std::begin(info.identity), std::ranges::find(info.identity, 0));
-  return (info.options & WDIOF_MAGICCLOSE) != 0 || identity == "IPMI";
+  return (info.options & WDIOF_MAGICCLOSE) != 0 || is_ipmi(info);
 }
 
 }  // namespace
@@ -30,6 +40,12 @@ Result<Milliseconds> LinuxWatchdog::arm() {
   if (ioctl_(opened->get(), WDIOC_GETSUPPORT, &info) != 0)
     return fail(Errc::kInvalidConfig, "{} is not a watchdog; correct SBD_WATCHDOG_DEV", opener_.path());
   device_ = std::move(*opened);
+  if (is_ipmi(info) && has_no_action(ipmi_action_)) {
+    close_cleanly();
+    return fail(Errc::kInvalidConfig,
+                "ipmi_watchdog is loaded with action=none, so {} resets nothing; load it with action=reset",
+                opener_.path());
+  }
   auto timeout = outlasts_its_user(info)
                      ? set_up()
                      : fail(Errc::kUnsupported, "the driver of {} stops the timer when the daemon is killed",

@@ -14,13 +14,19 @@ class LinuxWatchdog final : public stonith::WatchdogDevice {
   using Ioctl = std::function<int(int fd, unsigned long request, void* argument)>;
 
   // Forks a DeviceOpener. The device is not touched before arm(). Tests give an `ioctl` that imitates a
-  // driver.
-  LinuxWatchdog(std::string path, Seconds timeout, Ioctl ioctl = system_ioctl)
-      : opener_(std::move(path)), timeout_(timeout), ioctl_(std::move(ioctl)) {}
+  // driver, and a file in place of the parameter `action` of ipmi_watchdog.
+  LinuxWatchdog(std::string path, Seconds timeout, Ioctl ioctl = system_ioctl,
+                std::string ipmi_action = "/sys/module/ipmi_watchdog/parameters/action")
+      : opener_(std::move(path)),
+        timeout_(timeout),
+        ioctl_(std::move(ioctl)),
+        ipmi_action_(std::move(ipmi_action)) {}
 
   Result<Milliseconds> arm() override;
   void feed() override;
   Result<void> disarm() override;
+  void ask_for(Seconds timeout) { timeout_ = timeout; }  // At the next arm().
+  void end_host(Ending how) { opener_.end_host(how); }
 
  private:
   static int system_ioctl(int fd, unsigned long request, void* argument);
@@ -30,6 +36,7 @@ class LinuxWatchdog final : public stonith::WatchdogDevice {
   DeviceOpener opener_;
   Seconds timeout_;
   Ioctl ioctl_;
+  std::string ipmi_action_;
   Fd device_;
 };
 

@@ -17,6 +17,8 @@ namespace {
 
 constexpr int kOpenerSocket = 3;
 constexpr int kOpenerPatienceMs = 1000;
+constexpr int kPowerOffPatienceMs = 2000;  // No watchdog has a shorter timeout.
+constexpr char kOpenRequest = '?';
 
 // An errno, and with 0 a file descriptor.
 struct OpenerReply {
@@ -60,12 +62,25 @@ void reply_with_device(const char* path) {
   ::sendmsg(kOpenerSocket, &reply.message, MSG_NOSIGNAL);
 }
 
+// Unlike reboot(2), sysrq's reset calls no driver, so nothing can stop the watchdog and then hang. A
+// power-off does call them, so a reset follows it if this process still runs.
+void trigger(char request, const char* watchdog) {
+  struct stat status{};
+  if (::stat(watchdog, &status) != 0 || !S_ISCHR(status.st_mode)) return;
+  const Fd sysrq(::open("/proc/sysrq-trigger", O_WRONLY | O_CLOEXEC));
+  if (::write(sysrq.get(), &request, 1) != 1) return;
+  ::poll(nullptr, 0, kPowerOffPatienceMs);
+  const char reset = static_cast<char>(Ending::kReset);
+  [[maybe_unused]] const ssize_t written = ::write(sysrq.get(), &reset, 1);
+}
+
 [[noreturn]] void serve_open_requests(int socket, const char* path) {
   ::dup2(socket, kOpenerSocket);
   if (!close_descriptors_but(kOpenerSocket, 0)) ::_exit(1);  // The daemon reports that this process is gone.
   ::prctl(PR_SET_NAME, "watchdog-opener");
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, SIG_IGN);
-  for (char request = 0; ::recv(kOpenerSocket, &request, 1, 0) == 1;) reply_with_device(path);
+  for (char request = 0; ::recv(kOpenerSocket, &request, 1, 0) == 1;)
+    request == kOpenRequest ? reply_with_device(path) : trigger(request, path);
   ::_exit(0);
 }
 
@@ -85,11 +100,16 @@ DeviceOpener::DeviceOpener(std::string path) : path_(std::move(path)) {
   if (::fork() == 0) serve_open_requests(theirs.get(), path_.c_str());
 }
 
+void DeviceOpener::end_host(Ending how) {
+  const char request = static_cast<char>(how);
+  ::send(socket_.get(), &request, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
 Result<Fd> DeviceOpener::open() {
   const auto gone = [this] {
     return fail(Errc::kIo, "the process that opens {} is not running; restart the daemon", path_);
   };
-  if (!asked_ && ::send(socket_.get(), "o", 1, MSG_NOSIGNAL | MSG_DONTWAIT) != 1) return gone();
+  if (!asked_ && ::send(socket_.get(), &kOpenRequest, 1, MSG_NOSIGNAL | MSG_DONTWAIT) != 1) return gone();
   pollfd answer{socket_.get(), POLLIN, 0};
   asked_ = ::poll(&answer, 1, kOpenerPatienceMs) <= 0;
   if (asked_) return fail(Errc::kTimeout, "{} did not open within {} ms", path_, kOpenerPatienceMs);

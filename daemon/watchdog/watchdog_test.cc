@@ -1,7 +1,10 @@
 #include <gmock/gmock.h>
 #include <linux/watchdog.h>
 
+#include <fstream>
+
 #include "daemon/watchdog/linux_watchdog.h"
+#include "lrmd/sbd_settings.h"
 #include "lrmd/watchdog_settings.h"
 
 namespace systole::daemon {
@@ -17,12 +20,34 @@ TEST(WatchdogSettings, ThereIsADeviceOnlyIfOneIsNamedAndSbdHasNoDisk) {
       {{{"SBD_WATCHDOG_DEV", "/dev/null"}}, "names no device"},
       {{{"SBD_WATCHDOG_DEV", "dog"}}, "absolute"},
       {{device, {"SBD_DEVICE", "/dev/sdb"}}, "belongs to sbd"},
+      {{device, {"SYSTOLE_SBD_DEVICE", "/dev/sdb"}}, "guards this node's slots"},
       {{device, {"SBD_WATCHDOG_TIMEOUT", "5x"}}, "SBD_WATCHDOG_TIMEOUT=5x"},
       {{device, {"SBD_WATCHDOG_TIMEOUT", "1"}}, "from 2 to"}};
   for (const auto& [environment, why] : refused) {
     EXPECT_EQ(lrmd::watchdog_settings(environment).device, "");
     EXPECT_THAT(lrmd::watchdog_settings(environment).missing, testing::HasSubstr(why));
   }
+}
+
+TEST(SbdSettings, TheDaemonReadsSlotsOnlyOnItsOwnVariable) {
+  const lrmd::Environment::value_type dog{"SBD_WATCHDOG_DEV", "/dev/dog"},
+      theirs{"SBD_DEVICE", "/dev/a;/dev/b"};
+  const lrmd::SbdSettings as_before = lrmd::sbd_settings({dog, theirs}).value();
+  EXPECT_FALSE(as_before.read_by_daemon);
+  EXPECT_THAT(as_before.disks, testing::ElementsAre("/dev/a", "/dev/b"));
+  EXPECT_TRUE(lrmd::sbd_settings({{"SBD_DEVICE", "nonsense"}})) << "that is sbd's business";
+  const lrmd::SbdSettings own =
+      lrmd::sbd_settings({dog, theirs, {"SYSTOLE_SBD_DEVICE", "/dev/c"}, {"SBD_STARTMODE", "clean"}}).value();
+  EXPECT_TRUE(own.read_by_daemon && own.starts_clean);
+  EXPECT_THAT(own.disks, testing::ElementsAre("/dev/c"));
+  const std::vector<std::pair<lrmd::Environment, const char*>> refused{
+      {{{"SYSTOLE_SBD_DEVICE", "/dev/a"}}, "names no watchdog"},
+      {{dog, {"SYSTOLE_SBD_DEVICE", "/a;/b;/c;/d"}}, "one to three"},
+      {{dog, {"SYSTOLE_SBD_DEVICE", "/a;/a"}}, "named twice"},
+      {{dog, {"SYSTOLE_SBD_DEVICE", "sdb"}}, "absolute"},
+      {{dog, {"SYSTOLE_SBD_DEVICE", "/a"}, {"SBD_STARTMODE", "never"}}, "neither always nor clean"}};
+  for (const auto& [environment, why] : refused)
+    EXPECT_THAT(lrmd::sbd_settings(environment).error().message, testing::HasSubstr(why));
 }
 
 // On a busy machine the process that opens the device may be late.
@@ -35,9 +60,9 @@ Result<Milliseconds> arm_patiently(LinuxWatchdog& watchdog) {
 // A driver whose timer starts with the first keepalive, as that of ipmi_watchdog does.
 struct Driver {
   Result<Milliseconds> arm() {
-    LinuxWatchdog watchdog("/dev/null", Seconds(7), [this](int, unsigned long request, void* argument) {
-      return ioctl(request, argument);
-    });
+    LinuxWatchdog watchdog(
+        "/dev/null", Seconds(7),
+        [this](int, unsigned long request, void* argument) { return ioctl(request, argument); }, action_file);
     return arm_patiently(watchdog);
   }
 
@@ -59,6 +84,7 @@ struct Driver {
   unsigned options = 0;
   bool works = true, counting = false;
   int timeout = 10;
+  std::string action_file{};  // The parameter of ipmi_watchdog.
 };
 
 TEST(LinuxWatchdog, ADriverMustKeepCountingWhenTheDaemonIsKilled) {
@@ -72,6 +98,18 @@ TEST(LinuxWatchdog, ADriverMustKeepCountingWhenTheDaemonIsKilled) {
     ASSERT_FALSE(armed) << driver.identity;
     EXPECT_THAT(armed.error().message, testing::HasSubstr("stops the timer"));
   }
+}
+
+TEST(LinuxWatchdog, AnIpmiWatchdogThatResetsNothingIsRefused) {
+  const std::string file = fmt::format("{}/ipmi-action-{}", testing::TempDir(), ::getpid());
+  std::ofstream(file) << "power_cycle\n";
+  EXPECT_TRUE((Driver{.identity = "IPMI", .action_file = file}.arm()));
+  std::ofstream(file) << "none\n";
+  const auto armed = Driver{.identity = "IPMI", .action_file = file}.arm();
+  EXPECT_TRUE((Driver{.identity = "iTCO_wdt", .options = WDIOF_MAGICCLOSE, .action_file = file}.arm()));
+  ::unlink(file.c_str());
+  ASSERT_FALSE(armed);
+  EXPECT_THAT(armed.error().message, testing::HasSubstr("action=none"));
 }
 
 TEST(LinuxWatchdog, ATimerThatDoesNotStartIsRefused) {

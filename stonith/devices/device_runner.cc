@@ -123,8 +123,8 @@ void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
   ports_.timers->cancel(job->timer);
   job->timer = ports_.timers->after(time, [this, job, time] {
     job->timer = 0;
-    const bool runs = job->process != 0;
-    if (runs) end_agent(job);
+    const bool runs = job->process != 0 || job->device.type == kSbdAgent;
+    if (job->process != 0) end_agent(job);
     answer(job, {Answer::Kind::kTimedOut, 0, "",
                  runs ? fmt::format("did not answer within {} ms", time.count())
                       : fmt::format("was not run within {} ms: the device was busy", time.count())});
@@ -164,7 +164,7 @@ void DeviceRunner::next(const std::string& device) {
     if (jobs_.count(job->id) != 0) {
       if (!make_room(lane, *job)) return;
       lane.waiting.pop_front();
-      start(lane, job);
+      job->device.type == kSbdAgent ? start_sbd(job) : start(lane, job);
     } else {
       lane.waiting.pop_front();
     }
@@ -212,6 +212,33 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
                                         hide_secrets(job->device, result);
                                         ended(job, result);
                                       });
+}
+
+// It has no process, and takes no place in its lane: each order mostly waits.
+void DeviceRunner::start_sbd(const JobPtr& job) {
+  const Device& device = job->device;
+  const auto refuse = [&](std::string why) {
+    answer_later(job, {Answer::Kind::kFailed, 0, "", std::move(why)});
+  };
+  if (sbd_ == nullptr) return refuse("is not available here");
+  if (job->action == "monitor" && !device.parameters.empty())
+    return refuse(fmt::format("takes no parameter {}: the nodes name their disks in SYSTOLE_SBD_DEVICE",
+                              device.parameters.begin()->first));
+  if (job->rank != Rank::kQuery) give_time(job, job->timeout);
+  const auto renamed = device.action_names.find(job->action);
+  const bool plain = renamed == device.action_names.end() || renamed->second.empty();
+  const std::string& action = plain ? job->action : renamed->second;
+  // The wait goes by the target's membership, so the slot must be that node's own.
+  if (!job->target.empty() && device.port_of(job->target) != job->target)
+    return refuse("cannot use pcmk_host_map: a slot has the name of its node");
+  if ((action == "monitor") != (job->action == "monitor"))
+    return refuse(fmt::format("cannot run {} in place of {}", action, job->action));
+  const auto wanted = [this, alive = alive_.watch(), id = job->id] { return alive && jobs_.contains(id); };
+  sbd_->run({action, job->target, job->timeout, wanted}, [this, wanted, job](const Result<void>& result) {
+    if (!wanted()) return;
+    if (result) return answer(job, {Answer::Kind::kExited, 0, "", ""});
+    answer(job, {Answer::Kind::kFailed, 0, "", "failed: " + result.error().message});
+  });
 }
 
 void DeviceRunner::hide_secrets(const Device& device, ProcessResult& result) const {
@@ -336,6 +363,7 @@ void DeviceRunner::metadata(const std::string& type, std::function<void(Result<s
     });
   };
   if (type == kTestAgent) return later(test_metadata());
+  if (type == kSbdAgent) return later(std::string(cib::fencing::kSbdMetadata));
   if (type == kWatchdogAgent) return later(std::string(kWatchdogMetadata));
   const auto program = find_program(type, paths_, *ports_.files);
   if (!program) return later(fail(program.error()));

@@ -23,6 +23,7 @@
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
 #include "stonith/devices/agent.h"
+#include "stonith/sbd/ports.h"
 
 namespace systole::stonith {
 
@@ -49,6 +50,7 @@ class DeviceRunner {
   ~DeviceRunner();
 
   void inherit(std::function<lrmd::Environment()> source) { inherited_ = std::move(source); }  // As Fencer's.
+  void set_sbd(sbd::Sender* sender) { sbd_ = sender; }
 
   // `done` is called once, not from inside; never after cancel().
   Id run(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
@@ -123,6 +125,7 @@ class DeviceRunner {
   bool make_room(Lane& lane, const Job& job);
   void start(Lane& lane, const JobPtr& job);
   Duration login_pause(const Job& job, const Refusal& refusal);
+  void start_sbd(const JobPtr& job);
   std::optional<Answer> standing_refusal(const Job& job);
   void note_login(const Job& job, const Answer& answer);
   void note_pace(const Job& job, bool answered);
@@ -136,6 +139,7 @@ class DeviceRunner {
   Paths paths_;
   std::string node_name_;
   lrmd::SecretProcesses agents_;
+  sbd::Sender* sbd_ = nullptr;
   std::function<lrmd::Environment()> inherited_ = [] { return lrmd::Environment(); };
   // By AgentProgram::plugin: a cache holds one answer for each program, and the adapter has many.
   std::map<std::string, lrmd::MetadataCache> metadata_;

@@ -87,6 +87,7 @@ std::vector<std::string> DevicePool::types() const {
                          fmt::format("{}{}", kPluginPrefix, kGlueAdapter)) != 0)
     std::ranges::copy(lrmd::glue_plugins(*context_.ports.files), std::back_inserter(found));
   found.emplace_back(kTestAgent);
+  found.emplace_back(kSbdAgent);
   std::sort(found.begin(), found.end());
   found.erase(std::unique(found.begin(), found.end()), found.end());
   return found;
@@ -118,8 +119,9 @@ DeviceRunner::Id DevicePool::query(const std::string& id, const std::string& act
       done({.reason = answer.words});
     });
   }
+  const bool of_target = action == "status" || registry_.devices.at(id).type == kSbdAgent;
   return runner_.query(
-      registry_.devices.at(id), action, action == "status" ? target : "", timeout,
+      registry_.devices.at(id), action, of_target ? target : "", timeout,
       [action, done = std::move(done)](const DeviceRunner::Answer& answer) {
         done(reply_to(action, answer));
       },
@@ -220,7 +222,7 @@ void DevicePool::try_device(const std::string& resource, Milliseconds timeout, O
   const Device device = found->second;
   if (!device.defect.empty()) return answer_later(std::move(done), ocf::kNotConfigured, device.defect);
   if (device.type == kWatchdogAgent) return answer_later(std::move(done), ocf::kOk, "");
-  if (device.type != kTestAgent) {
+  if (device.type != kTestAgent && device.type != kSbdAgent) {
     const auto program = find_program(device.type, paths_, *context_.ports.files);
     if (!program) return answer_later(std::move(done), ocf::kNotInstalled, program.error().message);
   }

@@ -15,8 +15,8 @@ constexpr Milliseconds kAwakeTick{500};
 constexpr Milliseconds kPromptRequest = Milliseconds(kHeadStartMargin) / 2;
 
 // These agents wait until the node must have reset itself or has sent word, long after it has stopped.
-constexpr std::array<std::string_view, 4> kWaitingAgents{"external/sbd", "fence_kdump", "fence_sanlock",
-                                                         "fence_sbd"};
+constexpr std::array<std::string_view, 5> kWaitingAgents{"external/sbd", "fence_kdump", "fence_sanlock",
+                                                         "fence_sbd", kSbdAgent};
 
 }  // namespace
 

@@ -27,6 +27,8 @@ class Contact {
   bool proves() const { return !changing_ && sound(); }
   // Whether every node that could count on this node's watchdog gets what is delivered safely now.
   bool reaches_all() const { return sound() && !(changing_ && lost_somebody_); }
+  bool is_changing() const { return changing_; }
+  bool has_shut_down(NodeId node) const { return shut_down_.contains(node); }
 
  private:
   bool others_shut_down() const;

@@ -38,7 +38,8 @@ std::optional<Result<void>> ResetWaiter::verdict(const Job& job) const {
   if (job.lost && present) return fail(Errc::kCancelled, "{} has rejoined the cluster", name);
   if (!quorate_since_)
     return fail(Errc::kNoQuorum, "without quorum the watchdog of {} cannot be relied on", name);
-  if (!present && contact_ && *contact_ >= *quorate_since_ + job.target.wait) return Result<void>();
+  const Time begin = std::max(*quorate_since_, job.target.not_before);
+  if (!present && contact_ && *contact_ >= begin + job.target.wait) return Result<void>();
   if (clock_.now() < job.deadline) return std::nullopt;
   if (present) return fail(Errc::kTimeout, "{} was ordered to let its watchdog expire and still runs", name);
   return fail(Errc::kTimeout, "the membership kept changing during the wait for the watchdog of {}", name);

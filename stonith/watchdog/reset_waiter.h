@@ -22,6 +22,7 @@ class ResetWaiter {
     std::string name;
     NodeLife life;
     Milliseconds wait{};  // At least its promise's reset_within().
+    Time not_before{};    // The wait begins no earlier.
   };
   using Done = std::function<void(Result<void>)>;
   // `order_reset` sends the order to a member.

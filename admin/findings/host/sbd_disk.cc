@@ -3,6 +3,7 @@
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"
 #include "base/text.h"
+#include "lrmd/sbd_settings.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -29,12 +30,13 @@ std::string sbd_fencing_device(const cib::Document& document) {
 
 Findings lone_sbd_disk_findings(const std::string& settings) {
   const std::vector<std::string> disks = split(sbd_setting(settings, "SBD_DEVICE"), "; \t");
-  if (disks.size() != 1) return {};
+  if (disks.size() != 1 || !sbd_setting(settings, lrmd::kOwnSbdDisks).empty()) return {};
   return {{Finding::Grade::kNote, "fencing",
            fmt::format("sbd's only disk, {}, is a single point of failure: sbd cannot watch Systole, so it "
                        "resets every node that loses the disk, even while the cluster is healthy",
                        printable(disks.front())),
-           fmt::format("name three disks on separate storage in SBD_DEVICE in {}, or fence by other means",
+           fmt::format("let Systole read the disk (see the guide \"Watchdog and shared-disk fencing\"), or "
+                       "name three disks on separate storage in SBD_DEVICE in {}",
                        kSbdSettings)}};
 }
 
