@@ -9,14 +9,13 @@
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
+#include "lrmd/sbd_settings.h"
 
 namespace systole::crm::bootstrap {
 namespace {
 
 constexpr auto kFlag = cli::Option::Takes::kNothing, kValued = cli::Option::Takes::kValue;
 
-constexpr const char* kInsteadOfSbd =
-    "Set up SBD or the watchdog after init: see the guide \"Watchdog and shared-disk fencing\"";
 constexpr const char* kInsteadOfStorage =
     "Configure storage as resources after init: crm configure primitive ...";
 constexpr const char* kInsteadOfAdminIp =
@@ -28,9 +27,6 @@ constexpr const char* kInsteadOfStage =
 
 // An option or stage of crmsh that is not implemented. Their `help` says what to use instead.
 constexpr cli::Option kRefusedInitOptions[] = {
-    {"enable-sbd", 'S', kFlag, "", kInsteadOfSbd},
-    {"sbd-device", 's', kValued, "DEVICE", kInsteadOfSbd},
-    {"watchdog", 'w', kValued, "WATCHDOG", kInsteadOfSbd},
     {"multicast", 'U', kFlag, "",
      "Init configures unicast. For multicast, set transport: udp and mcastaddr in corosync.conf on all "
      "nodes, then "
@@ -40,7 +36,6 @@ constexpr cli::Option kRefusedInitOptions[] = {
     {"cluster-lvm2", 'C', kFlag, "", kInsteadOfStorage},
     {"mount-point", 'm', kValued, "MOUNT", kInsteadOfStorage},
 };
-constexpr cli::Option kRefusedJoinOptions[] = {{"watchdog", 'w', kValued, "WATCHDOG", kInsteadOfSbd}};
 
 // Each of these needs --qnetd-hostname.
 constexpr cli::Option kArbitratorOptions[] = {
@@ -58,7 +53,6 @@ constexpr std::pair<std::string_view, const char*> kRefusedStages[] = {
     {"csync2", "Systole does not use csync2: init, join and remove copy corosync.conf themselves"},
     {"corosync", kInsteadOfStage},
     {"cluster", kInsteadOfStage},
-    {"sbd", kInsteadOfSbd},
     {"ocfs2", kInsteadOfStorage},
     {"vgfs", kInsteadOfStorage},
     {"admin", kInsteadOfAdminIp},
@@ -66,6 +60,9 @@ constexpr std::pair<std::string_view, const char*> kRefusedStages[] = {
 
 constexpr cli::Option kYesOption{"yes", 'y'}, kQuietOption{"quiet", 'q'};
 constexpr cli::Option kInterfaceOption{"interface", 'i', kValued, "IF"};
+constexpr cli::Option kWatchdogOption{"watchdog", 'w', kValued, "WATCHDOG"};
+constexpr cli::Option kSbdOptions[] = {
+    {"enable-sbd", 'S'}, {"sbd-device", 's', kValued, "DEVICE"}, kWatchdogOption};
 constexpr cli::Option kClusterNodeOption{"cluster-node", 'c', kValued, "HOST"};
 
 Result<cli::Parsed> read_arguments(const std::vector<std::string>& args, std::vector<cli::Option> options,
@@ -136,6 +133,45 @@ Result<std::optional<ArbitratorChoice>> read_arbitrator(const cli::Parsed& parse
   return choice;
 }
 
+Result<std::string> read_watchdog(const cli::Parsed& parsed) {
+  const std::string watchdog = parsed.value("watchdog");
+  const bool is_path =
+      watchdog.starts_with('/') && watchdog.find_first_of(" \t\r\n\"'\\$`") == std::string::npos;
+  if (!parsed.has("watchdog") || is_path || is_plain_name(watchdog)) return watchdog;
+  return fail(Errc::kInvalidArgument,
+              "Invalid watchdog \"{}\": give the path of a device, or the name of a driver",
+              cli::printable(watchdog));
+}
+
+Result<std::optional<SbdChoice>> read_sbd(const cli::Parsed& parsed) {
+  if (parsed.has("enable-sbd") && parsed.has("sbd-device"))
+    return fail(Errc::kInvalidArgument, "Give either -s for disks, or -S for the watchdog alone");
+  if (!parsed.has("enable-sbd") && !parsed.has("sbd-device")) {
+    if (parsed.has("watchdog")) return fail(Errc::kInvalidArgument, "Option -w needs -s or -S");
+    return std::nullopt;
+  }
+  const auto watchdog = read_watchdog(parsed);
+  if (!watchdog) return fail(watchdog.error());
+  SbdChoice choice{{}, *watchdog};
+  for (const std::string& list : parsed.values("sbd-device"))
+    std::ranges::copy(split(list, ";"), std::back_inserter(choice.disks));
+  if (const auto fit = lrmd::check_sbd_disks(choice.disks); !fit && parsed.has("sbd-device"))
+    return fail(Errc::kInvalidArgument, "Invalid -s: {}", cli::printable(fit.error().message));
+  return choice;
+}
+
+Result<ParsedCommand> parse_sbd_stage(const cli::Parsed& parsed, std::span<const cli::Option> cluster_options,
+                                      const std::optional<SbdChoice>& choice) {
+  if (!choice) return fail(Errc::kInvalidArgument, "Stage sbd needs -s DEVICE, or -S for the watchdog alone");
+  if (parsed.has("qnetd-hostname"))
+    return fail(Errc::kInvalidArgument, "Stage sbd does not take --qnetd-hostname");
+  for (const cli::Option& option : cluster_options)
+    if (parsed.has(option.key))
+      return fail(Errc::kInvalidArgument, "Stage sbd does not take --{}", option.key);
+  return ParsedCommand{flags_of(parsed),
+                       [choice](Operation& op) { return set_up_sbd_in_cluster(op, *choice); }};
+}
+
 // `cluster_options`: those that only the whole of init takes.
 Result<ParsedCommand> parse_qdevice_stage(const cli::Parsed& parsed,
                                           std::span<const cli::Option> cluster_options,
@@ -163,10 +199,17 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
                                    {"qnetd-hostname", 0, kValued, "HOST"}};
   std::ranges::copy(cluster_options, std::back_inserter(options));
   std::ranges::copy(kArbitratorOptions, std::back_inserter(options));
+  std::ranges::copy(kSbdOptions, std::back_inserter(options));
   const auto parsed = read_arguments(args, std::move(options), kRefusedInitOptions);
   if (!parsed) return fail(parsed.error());
   const auto arbitrator = read_arbitrator(*parsed);
   if (!arbitrator) return fail(arbitrator.error());
+  const auto sbd = read_sbd(*parsed);
+  if (!sbd) return fail(sbd.error());
+  if (parsed->operands == std::vector<std::string>{"sbd"})
+    return parse_sbd_stage(*parsed, cluster_options, *sbd);
+  if (parsed->operands == std::vector<std::string>{"qdevice"} && *sbd)
+    return fail(Errc::kInvalidArgument, "Stage qdevice takes neither -s nor -S");
   if (parsed->operands == std::vector<std::string>{"qdevice"})
     return parse_qdevice_stage(*parsed, cluster_options, *arbitrator);
   if (auto plain = refuse_stages(*parsed); !plain) return fail(plain.error());
@@ -174,6 +217,7 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
                       {parsed->values("interface"), parsed->has("ipv6"), parsed->has("multi-heartbeats")},
                       {}};
   request.arbitrator = *arbitrator;
+  request.sbd = *sbd;
   if (parsed->has("name") && request.name.empty())
     return fail(Errc::kInvalidArgument, "The cluster name is empty");
   if (parsed->has("provider")) {
@@ -195,15 +239,16 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
 }
 
 Result<ParsedCommand> parse_join(const std::vector<std::string>& args) {
-  const auto parsed = read_arguments(args, {kYesOption, kQuietOption, kInterfaceOption, kClusterNodeOption},
-                                     kRefusedJoinOptions);
+  const auto parsed =
+      read_arguments(args, {kYesOption, kQuietOption, kInterfaceOption, kClusterNodeOption, kWatchdogOption});
   if (!parsed) return fail(parsed.error());
   if (auto plain = refuse_stages(*parsed); !plain) return fail(plain.error());
   if (parsed->count("cluster-node") != 1)
     return fail(Errc::kInvalidArgument, "Name one node of the cluster: crm cluster join -c HOST");
+  if (const auto watchdog = read_watchdog(*parsed); !watchdog) return fail(watchdog.error());
   return ParsedCommand{flags_of(*parsed), [given = *parsed](Operation& op) {
                          return join_cluster(op, without_root(given.value("cluster-node")),
-                                             given.values("interface"));
+                                             given.values("interface"), given.value("watchdog"));
                        }};
 }
 

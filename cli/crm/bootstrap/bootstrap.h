@@ -8,6 +8,7 @@
 
 #include "cli/crm/bootstrap/addresses.h"
 #include "cli/crm/bootstrap/operation.h"
+#include "cli/crm/bootstrap/sbd/setup.h"
 
 namespace systole::crm::bootstrap {
 
@@ -18,15 +19,16 @@ struct InitRequest {
   std::optional<membership::Provider> provider = {};  // Empty: that of the existing cluster, or the ring.
   std::optional<Milliseconds> token = {};  // Empty: that of the existing cluster, or by the platform.
   std::optional<ArbitratorChoice> arbitrator = {};
+  std::optional<SbdChoice> sbd = {};
 };
 Result<void> init_cluster(Operation& op, const InitRequest& request);
 
-// Joins the local host to the cluster of the host `contact`.
+// Joins the local host to the cluster of the host `contact`. `watchdog`: as in copy_sbd().
 Result<void> join_cluster(Operation& op, const std::string& contact,
-                          const std::vector<std::string>& interfaces);
+                          const std::vector<std::string>& interfaces, const std::string& watchdog);
 // The part of init_cluster() and join_cluster() that adds one machine, which has passed check_new_node().
 Result<void> add_node(Operation& op, Machine& machine, Machine& contact,
-                      const std::vector<std::string>& interfaces);
+                      const std::vector<std::string>& interfaces, const std::string& watchdog);
 
 // Makes the host `server` a remote node. `name`: empty for its host name.
 Result<void> add_remote(Operation& op, const std::string& server, const std::string& name);

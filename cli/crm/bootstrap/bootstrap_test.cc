@@ -326,12 +326,11 @@ TEST_F(BootstrapTest, StopsAndStartsNodes) {
 }
 
 TEST_F(BootstrapTest, WhatIsNotImplementedIsRefusedByName) {
-  expect_refusal("n1", {"init", "-y", "-s", "/dev/sdb"}, "-s/--sbd-device is not supported");
+  expect_refusal("n1", {"init", "-y", "-o", "/dev/sdb"}, "-o/--ocfs2-device is not supported");
   expect_refusal("n1", {"init", "-y", "-A", "10.0.0.9"}, "IPaddr2");
   expect_refusal("n1", {"init", "-y", "csync2"}, "Stage csync2 is not supported");
   expect_refusal("n1", {"init", "-y", "web"}, "Unexpected argument");
   expect_refusal("n1", {"init", "-y", "-n", "a\ntoken: 1"}, "Invalid cluster name");
-  expect_refusal("n1", {"join", "-y", "-c", "n2", "-w", "softdog"}, "--watchdog is not supported");
   expect_refusal("n1", {"join", "-y"}, "-c HOST");
 }
 

@@ -36,7 +36,9 @@ struct FakeMachine {
   std::string installation;               // Of its arbitrator. Another one accepts other certificates.
   bool refuses_nodes = false, withholds_vote = false;  // Its arbitrator does.
   std::string loaded_ca;                               // By the running daemon.
-  Time absent_until{};                                 // Its daemon runs, but does not answer yet.
+  std::map<std::string, std::string> disks;  // Paths, and the names of the site's disks to which they lead.
+  std::set<std::string> watchdogs{"/dev/watchdog"};
+  Time absent_until{};  // Its daemon runs, but does not answer yet.
 };
 
 class FakeSite final : public Environment {
@@ -142,7 +144,9 @@ class FakeSite final : public Environment {
   Result<std::string> random_bytes(std::size_t) override { return fmt::format("key{:016}", ++keys_); }
   void info(const std::string& message) override { output += message + "\n"; }
   void warn(const std::string& message) override { output += "WARNING: " + message + "\n"; }
-  Result<void> confirm(const std::string&) override { return fail(Errc::kCancelled, "Cancelled"); }
+  Result<void> confirm(const std::string&) override {
+    return agrees ? Result<void>() : fail(Errc::kCancelled, "Cancelled");
+  }
   Result<void> approve(const std::vector<std::string>& nodes, Switch what) override {
     output += fmt::format("checked {} nodes{}\n", nodes.size(),
                           what == Switch::kStopQuorum ? " for lost quorum" : "");
@@ -150,6 +154,9 @@ class FakeSite final : public Environment {
   }
 
   std::map<std::string, FakeMachine> machines;
+  std::map<std::string, SbdDiskState> disks;
+  bool agrees = false;                                     // To every question.
+  std::int64_t sbd_timeout = 0, watchdog_timeout = 0;      // In the CIB; 0: not there.
   std::map<std::string, std::set<std::string>> cib_nodes;  // By cluster key.
   std::set<std::string> lost, busy, had_quorum;
   std::map<std::string, std::string> connections;  // The host of each remote node.
@@ -352,6 +359,30 @@ class FakeHost final : public Host {
     machine_.files.erase(path);
     if (content) machine_.files[path] = *content;
     site_.on_key_change();
+    return {};
+  }
+  Result<SbdDiskState> sbd_disk(const std::string& path) override {
+    if (!machine_.disks.contains(path)) return fail(Errc::kNotFound, "{} cannot be opened", path);
+    return site_.disks.at(machine_.disks.at(path));
+  }
+  Result<void> write_sbd_header(const std::string& path, const SbdHeaderChange& change) override {
+    SbdDiskState& disk = site_.disks.at(machine_.disks.at(path));
+    if (!change.random.empty()) disk = {SbdDiskState::Content::kSbd, "uuid of " + machine_.disks.at(path)};
+    disk.watchdog = change.watchdog;
+    disk.msgwait = change.msgwait;
+    return {};
+  }
+  Result<std::string> find_watchdog(const std::string& name) override {
+    if (name == "softdog") return "/dev/watchdog1";
+    if (machine_.watchdogs.contains(name)) return name;
+    return fail(Errc::kNotFound, "there is no watchdog {}", name);
+  }
+  Result<void> add_sbd_device(std::int64_t timeout) override {
+    site_.sbd_timeout = timeout;
+    return {};
+  }
+  Result<void> ask_for_watchdog(std::int64_t timeout) override {
+    site_.watchdog_timeout = timeout;
     return {};
   }
   Result<void> enlist(const std::string&) override { return fail(Errc::kUnsupported, "no rolls"); }

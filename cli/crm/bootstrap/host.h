@@ -89,6 +89,21 @@ struct Endpoint {
   auto fields() { return std::tie(address, port); }
 };
 
+struct SbdDiskState {
+  enum class Content { kBlank, kSbd, kOther };
+  Content content = Content::kOther;
+  std::string uuid{};                      // The rest is set only with kSbd.
+  std::int64_t watchdog = 0, msgwait = 0;  // Seconds.
+  std::vector<std::string> nodes{};        // The names of the slots.
+  auto fields() { return std::tie(content, uuid, watchdog, msgwait, nodes); }
+};
+
+struct SbdHeaderChange {
+  std::int64_t watchdog = 0, msgwait = 0;  // Seconds.
+  std::string random;  // 16 bytes for a new UUID, with which the disk is formatted. Empty: its slots stay.
+  auto fields() { return std::tie(watchdog, msgwait, random); }
+};
+
 enum class ServiceAction { kStart, kStop, kEnable, kDisable };
 // kRequire makes kCorosyncRequirement, and kRelease removes it. kNothing fails only on a host with a release
 // that lacks these actions.
@@ -150,6 +165,15 @@ class Host {
   virtual Result<void> write_remote_key(const std::string& path, const FileContent& content,
                                         const std::string& model) = 0;
   virtual Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) = 0;
+
+  // -- SBD. kUnsupported: the host has release 0.3.0 or an earlier one.
+  virtual Result<SbdDiskState> sbd_disk(const std::string& path) = 0;  // Fails for a disk that is mounted.
+  virtual Result<void> write_sbd_header(const std::string& path, const SbdHeaderChange& change) = 0;
+  // The device's path. A driver is loaded first. kNotFound: there is no such watchdog.
+  virtual Result<std::string> find_watchdog(const std::string& device_or_driver) = 0;
+  // These two leave the CIB as it is if it has such a device, or such a timeout. The times are in seconds.
+  virtual Result<void> add_sbd_device(std::int64_t timeout) = 0;
+  virtual Result<void> ask_for_watchdog(std::int64_t timeout) = 0;
 
   // -- Rolls and drills. kUnsupported: the host has release 0.2.0.
   virtual Result<void> enlist(const std::string& job) = 0;  // Stores a roll's job, and starts kRollUnit.

@@ -158,14 +158,27 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
 
   const auto conf = configure_first_node(op, here, *others, request);
   if (!conf) return fail(conf.error());
+  const auto before = here.host->daemon();
+  if (!before) return fail(before.error());
+  if (request.sbd && !before->running) {
+    auto ready = (request.arbitrator ? conf->with_arbitrator(*request.arbitrator) : *conf)
+                     .and_then([&](const ConfFile& planned) {
+                       return prepare_sbd(op, here, planned, 1 + others->size(), *request.sbd);
+                     });
+    if (!ready) return ready;
+  }
   if (auto started = start_node(op, here, *conf); !started) return started;
   if (auto voted = wait_for_arbitrator(op, here, *conf); !voted) return voted;
   if (auto formed = wait_until_formed(op, here, *conf); !formed) return formed;
   if (auto enabled = set_enabled(op, here, true); !enabled) return enabled;
   for (Machine* other : *others)
-    if (auto added = add_node(op, *other, here, {}); !added) return added;
+    if (auto added = add_node(op, *other, here, {}, ""); !added) return added;
   if (request.arbitrator) {
     if (auto set = set_arbitrator(op, *request.arbitrator); !set) return set;
+  }
+  if (request.sbd) {
+    auto set = before->running ? set_up_sbd_in_cluster(op, *request.sbd) : enable_sbd(op, here, *request.sbd);
+    if (!set) return set;
   }
 
   const auto cib = here.host->cib();
@@ -173,7 +186,7 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
   if (auto checked = warn_of_enabled_units(op, here, *cib); !checked) return checked;
   op.info(fmt::format("Cluster {} is running. To add a node, run on it: systole crm cluster join -c {}",
                       cli::printable(conf->config().totem.cluster_name), here.name()));
-  advise_on_fencing(op, *cib, here.name());
+  if (!request.sbd) advise_on_fencing(op, *cib, here.name());
   return {};
 }
 

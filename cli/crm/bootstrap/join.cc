@@ -133,8 +133,8 @@ Result<void> wait_until_joined(Operation& op, Machine& contact, const ConfFile& 
               joined.error().message, conf.config().port_of(first_link(conf.config().nodes.front())), kUnit);
 }
 
-Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluster,
-                      const ConfiguredNode& node) {
+Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluster, const ConfiguredNode& node,
+                      const std::string& watchdog) {
   const auto change =
       plan_change(op, cluster, node.name, {}, [&](const ConfFile& conf) { return conf.with_node(node); });
   if (!change) return fail(change.error());
@@ -146,6 +146,7 @@ Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluste
   op.info("Adding " + plan);
 
   Machine& contact = *cluster.contact;
+  if (auto copied = copy_sbd(op, machine, contact, change->conf, watchdog); !copied) return copied;
   const bool listed = cluster.conf.config().find(node.name) != nullptr;
   if (change->conf.config().quorum.device_votes) {
     auto ready = read_certificates(contact).and_then([&](const Certificates& certificates) {
@@ -167,7 +168,7 @@ Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluste
 }  // namespace
 
 Result<void> add_node(Operation& op, Machine& machine, Machine& contact,
-                      const std::vector<std::string>& interfaces) {
+                      const std::vector<std::string>& interfaces, const std::string& watchdog) {
   if (machine.name() == contact.name())
     return fail(Errc::kExists,
                 "Both hosts are named {}. Give each a unique name: hostnamectl set-hostname NAME",
@@ -180,7 +181,11 @@ Result<void> add_node(Operation& op, Machine& machine, Machine& contact,
   if (auto unattached = check_unattached(machine, *cluster, *node); !unattached) return unattached;
   const bool member = cluster->is_member(node->name);
   if (!member) {
-    if (auto joined = bring_in(op, machine, *cluster, *node); !joined) return joined;
+    if (auto joined = bring_in(op, machine, *cluster, *node, watchdog); !joined) return joined;
+  } else if (!watchdog.empty()) {
+    op.warn(fmt::format(
+        "{} is a member already, so its watchdog was not changed. For that, run: crm cluster init sbd",
+        node->name));
   }
   if (auto enabled = set_enabled(op, machine, true); !enabled) return enabled;
   op.info(fmt::format("{} {} cluster {}", node->name, member ? "is already a member of" : "has joined",
@@ -189,7 +194,7 @@ Result<void> add_node(Operation& op, Machine& machine, Machine& contact,
 }
 
 Result<void> join_cluster(Operation& op, const std::string& contact,
-                          const std::vector<std::string>& interfaces) {
+                          const std::vector<std::string>& interfaces, const std::string& watchdog) {
   const auto here = op.local();
   if (!here) return fail(here.error());
   op.info(fmt::format("Checking {}", (*here)->name()));
@@ -203,7 +208,7 @@ Result<void> join_cluster(Operation& op, const std::string& contact,
     return fail(Errc::kInvalidArgument,
                 "{} is this host. Give -c a node of the cluster, and make sure that host names are unique",
                 contact);
-  if (auto added = add_node(op, **here, **member, interfaces); !added) return added;
+  if (auto added = add_node(op, **here, **member, interfaces, watchdog); !added) return added;
   const auto cib = (*member)->host->cib();
   if (!cib) return fail(cib.error());
   advise_on_fencing(op, *cib, (*here)->name());

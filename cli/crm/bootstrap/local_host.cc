@@ -15,6 +15,8 @@
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/keys/key_file.h"
 #include "cli/crm/bootstrap/network.h"
+#include "cli/crm/bootstrap/sbd/fencing_ops.h"
+#include "cli/crm/bootstrap/sbd/local_disk.h"
 #include "cli/crm/bootstrap/state_directory.h"
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/support/faults.h"
@@ -202,6 +204,20 @@ class LocalHost final : public Host {
     return named(lrmd::renew_replica_keys(context_.paths, key_path, node));
   }
 
+  Result<SbdDiskState> sbd_disk(const std::string& path) override { return named(examine_sbd_disk(path)); }
+  Result<void> write_sbd_header(const std::string& path, const SbdHeaderChange& change) override {
+    return named(bootstrap::write_sbd_header(path, change));
+  }
+  Result<std::string> find_watchdog(const std::string& device_or_driver) override {
+    return named(bootstrap::find_watchdog(device_or_driver));
+  }
+  Result<void> add_sbd_device(std::int64_t timeout) override {
+    return change_cib(sbd_device_op, Seconds(timeout));
+  }
+  Result<void> ask_for_watchdog(std::int64_t timeout) override {
+    return change_cib(watchdog_timeout_op, Seconds(timeout));
+  }
+
   Result<void> enlist(const std::string& job) override {
     return named(cli::write_file(roll_job_path(context_.paths), job)
                      .and_then([] { return control_service(kRollUnit, ServiceAction::kEnable); })
@@ -217,6 +233,14 @@ class LocalHost final : public Host {
   Result<T> named(Result<T> result) const {
     if (!result) result.error().message.insert(0, name_ + ": ");
     return result;
+  }
+
+  Result<void> change_cib(std::optional<cib::Op> (*op_for)(const cib::Document&, Seconds), Seconds timeout) {
+    const auto session = context_.cluster();
+    const auto document = session.and_then([](const auto& open) { return open->document(); });
+    if (!document) return named<void>(fail(document.error()));
+    const auto op = op_for(*document, timeout);
+    return op ? named((*session)->cib(*op).map([](const auto&) {})) : Result<void>();
   }
 
   Result<void> require_stopped() {

@@ -66,6 +66,19 @@ class RemoteHost final : public Host {
   Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) override {
     return call<void>("renew_replica_keys", key_path, node);
   }
+  Result<SbdDiskState> sbd_disk(const std::string& path) override {
+    return call<SbdDiskState>("sbd_disk", path);
+  }
+  Result<void> write_sbd_header(const std::string& path, const SbdHeaderChange& change) override {
+    return call<void>("write_sbd_header", path, change);
+  }
+  Result<std::string> find_watchdog(const std::string& device_or_driver) override {
+    return call<std::string>("find_watchdog", device_or_driver);
+  }
+  Result<void> add_sbd_device(std::int64_t timeout) override { return call<void>("add_sbd_device", timeout); }
+  Result<void> ask_for_watchdog(std::int64_t timeout) override {
+    return call<void>("ask_for_watchdog", timeout);
+  }
   Result<void> enlist(const std::string& job) override { return call<void>("enlist", job); }
   Result<void> cut_off(unsigned seconds) override { return call<void>("cut_off", seconds); }
   Result<void> kill_service(const std::string& primitive) override {
@@ -170,6 +183,11 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "remote_key_path") return run_method(host, &Host::remote_key_path, in);
   if (method == "write_remote_key") return run_method(host, &Host::write_remote_key, in);
   if (method == "renew_replica_keys") return run_method(host, &Host::renew_replica_keys, in);
+  if (method == "sbd_disk") return run_method(host, &Host::sbd_disk, in);
+  if (method == "write_sbd_header") return run_method(host, &Host::write_sbd_header, in);
+  if (method == "find_watchdog") return run_method(host, &Host::find_watchdog, in);
+  if (method == "add_sbd_device") return run_method(host, &Host::add_sbd_device, in);
+  if (method == "ask_for_watchdog") return run_method(host, &Host::ask_for_watchdog, in);
   if (method == "enlist") return run_method(host, &Host::enlist, in);
   if (method == "cut_off") return run_method(host, &Host::cut_off, in);
   if (method == "kill_service") return run_method(host, &Host::kill_service, in);

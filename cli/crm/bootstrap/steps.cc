@@ -4,6 +4,7 @@
 
 #include "admin/session/environment_files.h"
 #include "cli/crm/bootstrap/corosync_steps.h"
+#include "lrmd/sbd_settings.h"
 #include "membership/crypto/key.h"
 
 namespace systole::crm::bootstrap {
@@ -207,11 +208,12 @@ Result<void> stop_node(Operation& op, Machine& machine) {
   return stop_together(op, {&machine});
 }
 
-lrmd::HostSettings host_settings_of(Machine& machine) {
-  return lrmd::host_settings(cli::read_daemon_environment([&](const std::string& path) {
-    return machine.host->read(path).value_or(FileContent()).value_or("");
-  }));
+lrmd::Environment environment_of(Machine& machine) {
+  return cli::read_daemon_environment(
+      [&](const std::string& path) { return machine.host->read(path).value_or(FileContent()).value_or(""); });
 }
+
+lrmd::HostSettings host_settings_of(Machine& machine) { return lrmd::host_settings(environment_of(machine)); }
 
 Result<void> start_together(Operation& op, const std::vector<Machine*>& machines) {
   if (auto asked = request_all(op, machines, ServiceAction::kStart); !asked) return asked;
@@ -219,6 +221,11 @@ Result<void> start_together(Operation& op, const std::vector<Machine*>& machines
     auto started = op.wait_for(fmt::format("the daemon on {} to start", machine->name()),
                                kStartLimit + host_settings_of(*machine).boot_delay,
                                [&] { return has_started(*machine); });
+    if (!started && started.error().code == Errc::kTimeout &&
+        !environment_of(*machine)[lrmd::kOwnSbdDisks].empty())
+      return fail(Errc::kTimeout,
+                  "{}. It may be waiting for its SBD disks or its watchdog. The end of its log:\n{}",
+                  started.error().message, machine->host->service_log().value_or("(not available)"));
     if (!started) return started;
   }
   return {};

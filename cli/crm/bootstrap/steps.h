@@ -42,6 +42,7 @@ Result<void> set_enabled(Operation& op, Machine& machine, bool enabled);
 Result<void> start_node(Operation& op, Machine& machine, const ConfFile& conf);
 Result<void> stop_node(Operation& op, Machine& machine);
 
+lrmd::Environment environment_of(Machine& machine);  // What its daemon gets at the next start.
 lrmd::HostSettings host_settings_of(Machine& machine);
 
 // Without undo. All machines are asked before the first is waited for.

@@ -181,7 +181,7 @@ bool run_rotate_key(Shell& shell, const Invocation& call) {
 constexpr Command kCommands[] = {
     {.name = "init",
      .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I] [--provider corosync] [--token MS] "
-              "[--qnetd-hostname HOST] [qdevice]",
+              "[-s DEVICE]... [-S] [-w WATCHDOG] [--qnetd-hostname HOST] [qdevice | sbd]",
      .brief = "create a cluster on this node",
      .help = "Checks this host, writes corosync.conf and the cluster key, and starts and enables "
              "systole.service.\n"
@@ -196,6 +196,11 @@ constexpr Command kCommands[] = {
              "  --token MS              totem.token (default: by the platform; longer in a cloud)\n"
              "  -y, --yes               do not ask\n"
              "  -q, --quiet             print only warnings and errors\n\n"
+             "Without a power switch, nodes are fenced through shared disks or by their watchdogs. With the\n"
+             "stage sbd, the running cluster is set up for that.\n\n"
+             "  -s, --sbd-device DEVICE  a shared disk, up to three; it is formatted if it is blank\n"
+             "  -S, --enable-sbd         the watchdog alone; needs three nodes, or two and an arbitrator\n"
+             "  -w, --watchdog WATCHDOG  its device, or its driver (default: /dev/watchdog)\n\n"
              "An arbitrator is set up over ssh as root, on a host with the package systole-qnetd. With the\n"
              "stage qdevice, the running cluster gets one, or its quorum device is replaced. Options\n"
              "that are not given then keep their values, except for the port of another host.\n\n"
@@ -210,13 +215,14 @@ constexpr Command kCommands[] = {
              "  crm cluster init qdevice -y --qnetd-hostname qnetd",
      .run = bootstrap::run_bootstrap},
     {.name = "join",
-     .usage = "[-y] [-q] -c HOST [-i IF]...",
+     .usage = "[-y] [-q] -c HOST [-i IF]... [-w WATCHDOG]",
      .brief = "add this node to a cluster",
      .help = "Needs ssh as root from this host to all nodes of the cluster. Checks names, clocks, ports and "
              "services\n"
              "first. It can be run again. A failure undoes its changes on all nodes.\n\n"
              "  -c, --cluster-node HOST  a running node of the cluster\n"
              "  -i, --interface IF       the interface or address of a link; once for each link\n"
+             "  -w, --watchdog WATCHDOG  this node's device or driver, if it differs from that of HOST\n"
              "  -y, --yes                do not ask\n"
              "  -q, --quiet              print only warnings and errors\n\n"
              "  crm cluster join -y -c node1",

@@ -24,9 +24,8 @@ constexpr std::string_view kInsteadOfSessions =
 
 constexpr NotOffered kNotOffered[] = {
     {"", "sbd",
-     "for a watchdog alone, name it in " SYSTOLE_ENVIRONMENT_FILE " and run `crm configure property "
-     "stonith-watchdog-timeout=TIME`; for a shared disk, use the program `sbd` and a primitive of the type "
-     "stonith:fence_sbd"},
+     "`crm cluster init sbd` sets up shared disks (-s) or the watchdog alone (-S), and `crm fencing check` "
+     "shows them"},
     {"", "script", "write the objects into a file, and read it with `crm configure load update FILE`"},
     {"", "template", "use `crm configure rsc_template`, or a file with `crm configure load update FILE`"},
     {"cluster", "crash_test", "use `crm cluster drill` with `kill RESOURCE`, `fence NODE` or `cut NODE`"},

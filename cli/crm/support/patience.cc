@@ -20,6 +20,15 @@ Milliseconds corosync_patience(std::string_view text, const membership::ClusterC
   return ring_patience(theirs);
 }
 
+Milliseconds longest_exclusion(std::string_view text, const membership::ClusterConfig& config) {
+  // The daemons' own group over Corosync waits longer for a process, and at least 5 s.
+  if (config.provider == membership::Provider::kCorosync)
+    return std::max<Milliseconds>(corosync_patience(text, config) + Seconds(2), Seconds(5)) +
+           Milliseconds(500);
+  const membership::RingParameters ring = membership::ring_parameters(config);
+  return std::chrono::ceil<Milliseconds>(ring.longest_wait() + ring.consensus);
+}
+
 std::string patience_text(Milliseconds patience) {
   return fmt::format("{}.{} s", patience.count() / 1000, patience.count() % 1000 / 100);
 }
