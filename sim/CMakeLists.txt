@@ -16,7 +16,7 @@ if(TARGET pengine)
   component(sim_cluster
     SOURCES admin.cc admin_ring.cc bundles.cc campaign.cc jobs.cc remotes.cc run_seed.cc shrink.cc workload.cc stacks.cc
     TESTS cluster_sim_test.cc quorum_device_test.cc
-    DIRECTORIES cluster faults fencing checks past
+    DIRECTORIES cluster faults fencing checks past sbd
     USES controller qdevice pengine stonith lrmd cib membership sim_ring sim_world base)
   component(sim_predictions DIRECTORIES predictions USES sim_cluster)
   if(TARGET sim_predictions_test)

@@ -119,6 +119,14 @@ constexpr Mutation kMutations[] = {
      "", false, Profile::kPast},
     {"sick-disk-awaited", "a change needs the disk of a sick member, although the others have quorum",
      Arena::kCluster, "", false, Profile::kSick},
+    {"sbd-no-wait", "a fencing through shared disks succeeds as soon as its message is written",
+     Arena::kCluster, "", false, Profile::kSbd},
+    {"sbd-quorum-suffices", "a node of two_node lives on without its disks although it has lost the other",
+     Arena::kCluster, "", false, Profile::kSbd},
+    {"sbd-restart-clears", "a daemon that restarts clears the message in its slot", Arena::kCluster, "",
+     false, Profile::kSbd},
+    {"sbd-slot-kept", "a daemon that leaves services running does not retire its slots", Arena::kCluster, "",
+     false, Profile::kSbd},
     {"outage-unreported", "health passes while a service that has not failed can run nowhere",
      Arena::kCluster, "", true},
     {"old-failure-is-outage", "health fails for a service that has recovered", Arena::kCluster, "", true},
@@ -143,6 +151,7 @@ bool try_mutation(const Mutation& mutation, unsigned jobs) {
     by += fmt::format("{}{} ({})", by.empty() ? "" : ", ", checker, count);
   const char* story = mutation.profile == Profile::kPast   ? "past"
                       : mutation.profile == Profile::kSick ? "sick"
+                      : mutation.profile == Profile::kSbd  ? "sbd"
                                                            : mutation.scenario;
   std::printf("%-6s %-31s in %zu of %llu seeds%s%s: %s\n", result.failures.empty() ? "MISSED" : "caught",
               mutation.name, result.failures.size(), static_cast<unsigned long long>(result.seeds),

@@ -2,6 +2,7 @@
 
 #include "sim/past/run_past.h"
 #include "sim/run.h"
+#include "sim/sbd/run_sbd.h"
 
 namespace systole::sim {
 namespace {
@@ -150,6 +151,7 @@ void Run::rest() {
 
 SeedResult run_seed(std::uint64_t seed, const SeedOptions& options) {
   if (options.profile == Profile::kPast && options.scenario.empty()) return run_past(seed, options);
+  if (options.profile == Profile::kSbd && options.scenario.empty()) return run_sbd(seed, options);
   Run run(seed, options, draw(seed, options));
   run.go();
   return run.result();

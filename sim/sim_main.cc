@@ -188,9 +188,10 @@ void add_options(CLI::App& app, Arguments& a) {
          "quorum device in every cluster; stacks: mixed, with a database, file server or virtual machines; "
          "remote: mixed, with remote nodes, a guest node or a bundle; past: hosts are reused, wiped, "
          "restored, "
-         "cloned, added and removed; sick: disks hang or fail, and executors are stuck")
+         "cloned, added and removed; sick: disks hang or fail, and executors are stuck; sbd: fencing through "
+         "shared disks, which are lost and hang")
       ->check(CLI::IsMember(
-          {"mixed", "dense", "long", "device", "elections", "stacks", "remote", "past", "sick"}))
+          {"mixed", "dense", "long", "device", "elections", "stacks", "remote", "past", "sick", "sbd"}))
       ->capture_default_str();
   std::vector<std::string> names;
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
@@ -231,6 +232,7 @@ int main(int argc, char** argv) {
                  : a.profile == "remote"    ? Profile::kRemote
                  : a.profile == "past"      ? Profile::kPast
                  : a.profile == "sick"      ? Profile::kSick
+                 : a.profile == "sbd"       ? Profile::kSbd
                                             : Profile::kMixed;
   if (a.health) judge_health(seed);
   if (a.ring) a.campaign.arena = Arena::kRing;
@@ -249,6 +251,10 @@ int main(int argc, char** argv) {
   }
   if (a.health && seed.profile == Profile::kPast) {
     std::fprintf(stderr, "--health cannot judge the profile past: leave one of them out\n");
+    return 2;
+  }
+  if ((a.health || a.shrink || !to_options(seed.drop).empty()) && seed.profile == Profile::kSbd) {
+    std::fprintf(stderr, "the profile sbd has no --health, and its stories cannot be reduced\n");
     return 2;
   }
   if ((a.mutate || !a.mutation.empty()) && !mutations_built()) {

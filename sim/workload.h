@@ -27,6 +27,7 @@ enum class Profile {
                // decide.
   kStacks,     // As kMixed, and every cluster of 2 to 8 nodes has one of the shapes below.
   kRemote,     // As kMixed, with 2 to 5 members, and remote nodes, a guest node or a bundle with a primitive.
+  kSbd,        // No power switch, but shared disks and watchdogs (sbd/run_sbd.h).
   kPast,       // Several chapters, in which disks, nodes and names change (past/story.h).
   kSick,       // 2 to 4 nodes whose disks hang or fail, or whose executors are stuck.
 };

@@ -2,7 +2,7 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, which compile the code once. docs/design/testing.md describes each part.
-  default parts   layout models sim unit conformance differential-few system remote browser readme chaos-few
+  default parts   layout models sim unit conformance differential-few system remote browser readme chaos-few sbd-few
   CI adds         fmt lint
   further parts   unit-long servers fencing lvs clients migration storage corosync web replicas differential asan-core asan
                   tsan deadlines mutants fuzz tutorials roll upgrade portable
@@ -11,6 +11,7 @@ Without a name it runs the default parts, which compile the code once. docs/desi
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
   postgresql      random faults against PostgreSQL under our agent; it takes options too: ./dev test postgresql --help
   keepalived      random faults against an imported pair, beside Debian's keepalived: ./dev test keepalived --help
+  sbd             random faults against virtual machines that fence through shared disks: ./dev test sbd --help
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
   release         the test before a release, with a record of what has passed: ./dev test release --help
   built NAME      the unit suites that are built in build/NAME, as by a cross build
@@ -29,12 +30,12 @@ from tools.scenarios import job_of, jobs_of, scenarios_of
 from tools.touched import SUBJECTS, Scripts
 
 DEFAULT = ["layout", "models", "sim", "unit", "conformance", "differential-few", "system", "remote", "browser", "readme",
-           "chaos-few"]
+           "chaos-few", "sbd-few"]
 LINT = ["fmt", "lint"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
 NAMED = [*LINT, "asan-core", "unit-long", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web",
-         "replicas", "differential", "tutorials", "roll", "chaos", "postgresql", "keepalived", "upgrade", "portable", "asan",
-         "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
+         "replicas", "differential", "tutorials", "roll", "chaos", "postgresql", "keepalived", "sbd", "upgrade", "portable",
+         "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -157,6 +158,7 @@ class Plan:
         jobs = [Job("sim-seeds", [*campaign, "--seeds", str(seeds)]),
                 Job("sim-remote", [*campaign, "--profile", "remote", "--seeds", str(seeds // 4)]),
                 Job("sim-past", [*campaign, "--profile", "past", "--seeds", str(seeds // 4)]),
+                Job("sim-sbd", [*campaign, "--profile", "sbd", "--seeds", str(seeds // 4)]),
                 Job("sim-health", [program, "--health", "--seeds", str(seeds // 6)]),
                 Job("sim-sick", [program, "--profile", "sick", "--health", "--seeds", str(seeds // 6)]),
                 Job("sim-restless", [*campaign, "--scenario", "never-rests", "--seeds", "1"]),
@@ -209,6 +211,12 @@ class Plan:
                 Job("keepalived", campaign, results.of_script)]
         self.add("keepalived", jobs, self.programs(), at_once=1)
 
+    def sbd(self, whole: bool) -> None:
+        jobs = [job_of("tests/sbd/test_disks.py", "sbd-", "" if whole else "outage_and_fencing")]
+        if whole:
+            jobs.append(Job("sbd", [sys.executable, "tests/sbd/main.py"], results.of_script, 2 * 3600))
+        self.add("sbd", jobs, self.programs(), at_once=1)
+
     def portable(self) -> None:
         package = Job("build-portable", ["./dev", "package", "--portable"], results.of_build, 2 * 3600)
         packages = self.add(package.name, [package], self.programs())
@@ -249,6 +257,8 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.postgresql()
     if "keepalived" in parts:
         plan.keepalived()
+    if "sbd" in parts or "sbd-few" in parts:
+        plan.sbd("sbd" in parts)
     if "portable" in parts:
         plan.portable()
     if "conformance" in parts:

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "controller/bus.h"
 #include "controller/dc/follower.h"
+#include "controller/fencing/sbd_fencing.h"
 #include "controller/local/crash_record.h"
 #include "controller/records/attributes.h"
 #include "membership/crypto/key.h"
@@ -149,6 +150,8 @@ Cluster::Cluster(World& world, ClusterShape shape)
                   ? make_arbitrator(world_, config_, shape_.device_changes)
                   : make_shared_disk(world_, config_);
   }
+  if (shape_.sbd.disks > 0)
+    sbd_ = std::make_unique<SbdWorld>(world_, shape_.sbd, std::bind_front(&Cluster::reset_host, this));
   if (shape_.newcomer) {
     machines_.back()->awaited = true;
     for (auto& m : machines_) (void)m->ring_files->copy_conf({config_.totem.token, 1, shape_.nodes - 1});
@@ -224,6 +227,7 @@ Cluster::Machine* Cluster::dc() {
 
 void Cluster::boot(Machine& m) {
   if (m.node || m.awaited || !real_.powered(m.name)) return;
+  if (m.guard && !m.guarded) return;
   if (m.disk.faults.hangs) return boot_after(m, Seconds(1));  // A start waits for its first write.
   disturb();
   if (!m.host->up()) m.host->boot();
@@ -233,6 +237,7 @@ void Cluster::boot(Machine& m) {
     world_.trace(fmt::format("{} stays away: {}", m.name, absence->reason));
     return boot_after(m, absence->time + Milliseconds(1));
   }
+  if (sbd_ && !m.guard) return make_guard(m, ports);
   if (shape_.labels_quorum_state) {
     const auto claimed = membership::claim_quorum_state(*ports.files, Paths().state, m.id,
                                                         m.ring_files->config(), world_.logger(m.name));
@@ -258,6 +263,27 @@ void Cluster::boot(Machine& m) {
     crash_daemon(m);
     boot_after(m, kRestart);
   }
+}
+
+void Cluster::make_guard(Machine& m, const Ports& ports) {
+  m.sbd = sbd_->attach(*m.host);
+  m.guard = std::make_unique<stonith::sbd::Guard>(stonith::sbd::Guard::Parts{
+      ports, world_.logger(m.name).named("sbd"), m.name, Paths().run + "/sbd", m.sbd.disks,
+      m.sbd.resetter.get(), controller::has_recorded_services(*ports.files, {})});
+  m.guard->start([this, &m] {
+    m.guarded = true;
+    boot_after(m, Duration::zero());
+    return true;
+  });
+}
+
+// Virtual machines are back within seconds, and servers within minutes.
+void Cluster::reset_host(const std::string& name) {
+  Machine& m = machine(name);
+  world_.trace(fmt::format("WORLD {} is reset", name));
+  tell([&](Observer& o) { o.on_reset(m); });
+  crash_host(m);
+  boot_after(m, world_.random().between(Seconds(2), Seconds(40)));
 }
 
 WatchedRing::Observer Cluster::watch(Machine& m) {
@@ -375,6 +401,7 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
     };
   m.dialer = remotes_->dialer(*m.host);
   parts.dialer = m.dialer.get();
+  parts.sbd = {m.sbd.disks, m.guard.get()};
   parts.stopped = [this, &m, life = m.life] {
     world_.after(Duration::zero(), [this, &m, life] {
       if (!m.alive() || m.life != life) return;
@@ -402,6 +429,9 @@ void Cluster::stop_life(Machine& m) {
   const bool was_alive = m.alive();
   m.host->crash();
   m.node.reset();
+  m.guard.reset();
+  m.guarded = false;
+  m.sbd = {};
   m.device_ring.reset();
   m.device_processes.reset();
   m.watch.reset();
@@ -417,12 +447,13 @@ void Cluster::stop_life(Machine& m) {
 void Cluster::crash_host(Machine& m) {
   m.disk.power_lost = true;
   stop_life(m);
+  if (sbd_) sbd_->on_power_lost(m.name);
   m.host->lose_power();
   real_.host_lost(m.name);
 }
 
 void Cluster::crash_daemon(Machine& m) {
-  if (!m.alive()) return;
+  if (!m.alive() && !m.guard) return;
   stop_life(m);
   m.host->boot();
 }

@@ -15,6 +15,7 @@
 #include "sim/cluster/quorum_device.h"
 #include "sim/cluster/remote_hosts.h"
 #include "sim/cluster/ring_files.h"
+#include "sim/cluster/sbd_world.h"
 #include "sim/cluster/sim_helper.h"
 #include "sim/cluster/sim_journal.h"
 #include "sim/cluster/watched_ring.h"
@@ -44,6 +45,7 @@ struct ClusterShape {
   bool boots = true;      // False: the caller prepares the disks, and starts the daemons.
   bool labels_quorum_state = false;  // As systoled does. It matters only where disks or names change.
   bool has_helpers = false;          // Programs run through a process helper, which can get stuck.
+  SbdShape sbd;
 };
 
 // By the document.
@@ -69,6 +71,9 @@ class Cluster {
     std::unique_ptr<Processes> device_processes;       // On ring time, as the device; null: there is none.
     std::unique_ptr<qdevice::DeviceRing> device_ring;  // The ring with it.
     std::unique_ptr<controller::Dialer> dialer;
+    SbdWorld::Attachment sbd;
+    std::unique_ptr<stonith::sbd::Guard> guard;  // With SBD disks, a daemon has one before it has its node.
+    bool guarded = false;                        // The guard has armed the watchdog.
     std::unique_ptr<controller::Node> node;
     NodeLife life;          // Of the daemon: the present one, or the last.
     Time born{};            // When it began.
@@ -94,6 +99,7 @@ class Cluster {
     virtual ~Observer() = default;
     virtual void on_boot(Machine&) {}
     virtual void on_end(Machine&) {}  // The daemon's life is over.
+    virtual void on_reset(Machine&) {}     // By its watchdog or by a message in its SBD slot.
     virtual void on_new_disk(Machine&) {}  // Between two lives: what the node had stored is gone.
     virtual void on_transitional(Machine&, const membership::View&) {}
     virtual void on_view(Machine&, const membership::View&) {}
@@ -132,6 +138,7 @@ class Cluster {
   Machine* machine(NodeId id);
   Machine* dc();  // Who is one and can act, as far as a machine says so itself.
   SimDevice* device() { return device_.get(); }  // Null: there is none.
+  SbdWorld* sbd() { return sbd_.get(); }         // Likewise.
 
   void observe(Observer* observer) { observers_.push_back(observer); }
   void forget_observers();
@@ -154,6 +161,8 @@ class Cluster {
  private:
   void add_stand_in(const std::string& name, Host* host);
   void stop_life(Machine& m);
+  void make_guard(Machine& m, const Ports& ports);
+  void reset_host(const std::string& name);
   void make_node(Machine& m, const Ports& ports, membership::RingState state);
   void make_device(Machine& m, const membership::ClusterConfig& config, const Logger& log);
   void make_watch(Machine& m, const Logger& log);
@@ -173,6 +182,7 @@ class Cluster {
   ClusterWorld real_;
   membership::ClusterConfig config_;
   std::unique_ptr<SimDevice> device_;
+  std::unique_ptr<SbdWorld> sbd_;
   std::vector<std::unique_ptr<Machine>> machines_;
   std::vector<std::unique_ptr<Machine>> stand_ins_;
   std::optional<RemoteHosts> remotes_;
