@@ -4,9 +4,11 @@
 
 #include "base/mutation.h"
 #include "base/text.h"
+#include "cib/reading/resources.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "pengine/analysis/left_alone.h"
 #include "stonith/sbd/delivery.h"
 #include "stonith/watchdog/promise.h"
 
@@ -16,6 +18,26 @@ namespace {
 using stonith::sbd::Guard, stonith::sbd::Message;
 
 constexpr const char* kSbdPidFile = "/run/sbd.pid";
+
+// Whether an administrator may have started a service on `node` by hand, of which there is no record.
+bool is_any_service_left_alone(const cib::Document& document, LocalTime now, const std::string& node) {
+  if (property_is(document, "maintenance-mode", false, now)) return true;
+  std::vector<std::string> services;
+  for (const pugi::xml_node top : document.section("resources").children()) {
+    if (!cib::is_resource(top)) continue;
+    // The names are those of histories. A name that no resource has is ignored.
+    const std::string top_id = top.attribute("id").value();
+    if (top.child("podman")) services.push_back(top_id + "-podman-0");
+    if (top.child("docker")) services.push_back(top_id + "-docker-0");
+    for (const pugi::xml_node primitive : cib::primitives_in(top)) {
+      if (cib::agent_part(document, primitive, "class") == "stonith") continue;
+      const std::string id = primitive.attribute("id").value();
+      services.push_back(id);
+      if (primitive != top) services.push_back(id + ":0");  // In a globally unique clone.
+    }
+  }
+  return !pengine::left_alone(document, now, node, services).empty();
+}
 
 }  // namespace
 
@@ -138,6 +160,7 @@ cib::fencing::SbdReport::Survival SbdFencing::survival() const {
 // A probe that is under way may still find a service.
 void SbdFencing::give_up() {
   if (has_run_services_ || parts_.runner->may_run_services() || !parts_.runner->quiet()) return;
+  if (is_any_service_left_alone(parts_.replica->document(), parts_.local_now(), parts_.name)) return;
   parts_.log.error("This node has run no service, so it leaves the cluster and waits for its SBD disks");
   parts_.leave_cluster();
 }
@@ -147,13 +170,14 @@ void SbdFencing::leave() {
   parts_.ports.timers->cancel(timer_);
   if (parts_.local.guard == nullptr) return;
   const cib::Document& document = parts_.replica->document();
+  if (is_any_service_left_alone(document, parts_.local_now(), parts_.name))
+    return parts_.local.guard->leave(Guard::Leaving::kServicesStay);
   // A fencing sets `expected` too, but erases the incarnation.
   const pugi::xml_node own = node_state(document, parts_.self.node);
   const bool released =
       own.attribute("incarnation") && std::string_view(own.attribute("expected").value()) == "down";
-  const bool meant = released || property_is(document, "maintenance-mode", false, parts_.local_now());
   parts_.local.guard->leave(!parts_.runner->may_run_services() ? Guard::Leaving::kIdle
-                            : meant                            ? Guard::Leaving::kServicesStay
+                            : released                         ? Guard::Leaving::kServicesStay
                                                                : Guard::Leaving::kUnsafe);
 }
 

@@ -181,6 +181,31 @@ TEST_F(SharedDiskFencing, OnlyANodeThatHasLeftServicesRunningCannotBeFencedAfter
   EXPECT_TRUE(site_->outcomes.at(0).succeeded);
 }
 
+TEST_F(SharedDiskFencing, InMaintenanceANodeWithoutARecordedServiceRetiresItsSlotsToo) {
+  form(3, 1);
+  const std::string idle = holder_ == "n3" ? "n2" : "n3";
+  site_->set_maintenance(other_, true);
+  site_->run_for(Seconds(2));
+  stop(idle);
+  EXPECT_TRUE(site_->disks().sight(0, idle).retired);
+  EXPECT_FALSE(fence(idle).succeeded) << "a service may have been started there by hand";
+  site_->start(idle);
+  const auto taken_back = [&] { return site_->disks().sight(0, idle).can_be_fenced(); };
+  ASSERT_TRUE(site_->run_until(taken_back, Seconds(60)));
+  EXPECT_TRUE(site_->disks().is_armed(idle));
+  EXPECT_TRUE(site_->machine(idle).guard->found_services());
+  EXPECT_EQ(site_->resets, Names());
+}
+
+TEST_F(SharedDiskFencing, InMaintenanceNoNodeEscapesItsReset) {
+  form(3, 1, Seconds(10));
+  site_->set_maintenance(other_, true);
+  site_->run_for(Seconds(2));
+  lose_all(Path::kFails);
+  site_->run_for(Seconds(120));
+  EXPECT_THAT(site_->resets, testing::UnorderedElementsAre("n1", "n2", "n3"));
+}
+
 TEST_F(SharedDiskFencing, ADaemonThatCannotRetireItsSlotsLeavesTheWatchdogRunning) {
   form(3, 1);
   site_->set_maintenance(other_, true);

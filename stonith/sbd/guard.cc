@@ -120,6 +120,8 @@ void Guard::set_name(std::size_t disk, const Sight& sight) {
     if (sight.slot && !sight.retired) write(*sight.slot, retired_name(parts_.name));
     return;
   }
+  // A service that was started by hand has no record, so only the retired slot tells of it.
+  if (phase_ == Phase::kWaiting && sight.retired && !first_since_boot_) parts_.has_services = true;
   const std::optional<unsigned> slot = sight.slot ? sight.slot : sight.free;
   const bool unguarded = phase_ == Phase::kWaiting && parts_.has_services;
   if (slot && !sight.can_be_fenced() && !unguarded) write(*slot, parts_.name);
