@@ -3,14 +3,47 @@
 #include "cib/fencing/registry.h"
 #include "cib/fencing/sbd_report.h"
 #include "cib/fencing/watchdog_timeout.h"
+#include "cib/reading/resources.h"
 
 namespace systole::crm::bootstrap {
+namespace {
+
+// Raises those timeouts of `device` that are shorter than `timeout`. It has `inherited` where it sets none.
+std::optional<cib::Op> longer_timeouts_op(const cib::Document& document, const cib::fencing::Device& device,
+                                          Milliseconds inherited, Seconds timeout) {
+  const pugi::xml_node primitive = cib::find_resource(document, device.id);
+  std::map<std::string, std::string> pairs;  // By the id of their set.
+  for (const char* action : {"off", "reboot"}) {
+    const auto own = device.timeouts.find(action);
+    if ((own != device.timeouts.end() ? own->second : inherited) >= timeout) continue;
+    const std::string name = fmt::format("pcmk_{}_timeout", action);
+    const pugi::xml_node known =
+        primitive.select_node(fmt::format("instance_attributes/nvpair[@name='{}']", name).c_str()).node();
+    const std::string set =
+        known ? known.parent().attribute("id").value() : device.id + "-instance_attributes";
+    pairs[set] +=
+        fmt::format(R"(<nvpair id="{}" name="{}" value="{}s"/>)",
+                    known ? known.attribute("id").value() : set + "-" + name, name, timeout.count());
+  }
+  if (pairs.empty()) return {};
+  std::string sets;
+  for (const auto& [id, content] : pairs)
+    sets += fmt::format(R"(<instance_attributes id="{}">{}</instance_attributes>)", id, content);
+  cib::Op op;
+  op.kind = cib::Op::Kind::kModify;
+  op.section = "resources";
+  op.xml = fmt::format(R"(<primitive id="{}">{}</primitive>)", device.id, sets);
+  return op;
+}
+
+}  // namespace
 
 std::optional<cib::Op> sbd_device_op(const cib::Document& document, Seconds timeout) {
   const cib::fencing::Registry registry = cib::fencing::parse_registry(document.root());
   for (const auto* devices : {&registry.devices, &registry.stopped})
     for (const auto& [id, device] : *devices)
-      if (device.type == cib::fencing::kSbdAgent) return {};
+      if (device.type == cib::fencing::kSbdAgent)
+        return longer_timeouts_op(document, device, registry.timeout, timeout);
   std::string parameters;
   if (registry.timeout < timeout) {
     parameters = R"(<instance_attributes id="stonith-sbd-instance_attributes">)";

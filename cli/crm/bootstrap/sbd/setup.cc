@@ -23,8 +23,14 @@ using Content = SbdDiskState::Content;
 
 constexpr const char* kWatchdogDriverFile = "/etc/modules-load.d/systole-watchdog.conf";
 constexpr const char* kWatchdogVariable = "SBD_WATCHDOG_DEV";
+constexpr const char* kTimeoutVariable = "SBD_WATCHDOG_TIMEOUT";
+constexpr std::int64_t kMsgwaitsPerFencing = 3;  // A member has to leave the view before the wait begins.
 constexpr std::size_t kUuidBytes = 16;
 constexpr std::size_t kLeastPlannedNodes = 3;  // So that the timeouts still do when a small cluster grows.
+
+// How far a cluster has come. That decides when msgwait can be raised without outgrowing the device's
+// timeouts.
+enum class SbdStage : std::uint8_t { kNewCluster, kDisksUnnamed, kDisksNamed };
 
 Milliseconds pause_of(const ConfFile& conf, std::size_t nodes) {
   membership::ClusterConfig config = conf.config();
@@ -64,6 +70,14 @@ bool names_watchdog(Machine& machine) {
   return cli::parse_environment(text.value_or("")).contains(kWatchdogVariable);
 }
 
+// Whether somebody has set this variable. The value `packaged` counts only in Systole's file.
+bool has_chosen(Machine& machine, const char* name, std::string_view packaged) {
+  const FileContent text = machine.host->read(SYSTOLE_ENVIRONMENT_FILE).value_or(FileContent());
+  if (cli::parse_environment(text.value_or("")).contains(name)) return true;
+  const std::string value = environment_of(machine)[name];
+  return !value.empty() && value != packaged && value != "/dev/null";
+}
+
 Result<void> refuse_sbd_service(Machine& machine) {
   const auto unit = machine.host->unit("sbd.service");
   if (!unit) return fail(unit.error());
@@ -75,7 +89,8 @@ Result<void> refuse_sbd_service(Machine& machine) {
 }
 
 // Returns whether the daemon has to restart for it.
-Result<bool> write_settings(Operation& op, Machine& machine, const SbdChoice& choice) {
+Result<bool> write_settings(Operation& op, Machine& machine, const SbdChoice& choice,
+                            const std::string& timeout = {}) {
   auto environment = environment_of(machine);
   std::string watchdog = choice.watchdog.empty() ? environment[kWatchdogVariable] : choice.watchdog;
   if (watchdog.empty()) watchdog = "/dev/watchdog";
@@ -86,6 +101,7 @@ Result<bool> write_settings(Operation& op, Machine& machine, const SbdChoice& ch
       return fail(kept.error());
   }
   std::map<std::string, std::string> variables{{kWatchdogVariable, *device}};
+  if (!timeout.empty()) variables[kTimeoutVariable] = timeout;
   if (!choice.disks.empty()) variables[lrmd::kOwnSbdDisks] = fmt::format("{}", fmt::join(choice.disks, ";"));
   const auto text = machine.host->read(SYSTOLE_ENVIRONMENT_FILE);
   if (!text) return fail(text.error());
@@ -114,9 +130,10 @@ Result<void> ask_before_overwriting(Operation& op, Machine& machine, const std::
 
 // The slots stay, so this is safe while nodes read them.
 Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& conf, const std::string& path,
-                            const SbdDiskState& disk, std::size_t nodes) {
+                            const SbdDiskState& disk, std::size_t nodes, SbdStage stage) {
   const Milliseconds pause = pause_of(conf, nodes);
-  if (has_enough_time(disk, pause)) return {};
+  // While a node has yet to name the disks, the command has to be run again, and raises msgwait then.
+  if (has_enough_time(disk, pause) || stage == SbdStage::kDisksUnnamed) return {};
   const Seconds watchdog = std::max(Seconds(disk.watchdog), sbd::kLeastWatchdog);
   const Seconds msgwait = std::max(Seconds(disk.msgwait), sbd::msgwait_for(watchdog, pause));
   const auto is_foreign = [&conf](const std::string& name) {
@@ -134,13 +151,18 @@ Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& con
   const std::string plan =
       fmt::format("msgwait on {} from {} s to {} s", path, disk.msgwait, msgwait.count());
   if (auto agreed = op.confirm("Raise " + plan); !agreed) return agreed;
+  // The device comes first, because it refuses to fence while its timeout is shorter than msgwait.
+  if (stage == SbdStage::kDisksNamed) {
+    if (auto fitted = machine.host->add_sbd_device(kMsgwaitsPerFencing * msgwait.count()); !fitted)
+      return fitted;
+  }
   op.info("Raising " + plan);
   return machine.host->write_sbd_header(path, {watchdog.count(), msgwait.count(), ""});
 }
 
 // All disks are examined, and all questions answered, before the first is formatted.
 Result<void> prepare_disks(Operation& op, Machine& machine, const ConfFile& conf, std::size_t nodes,
-                           const std::vector<std::string>& disks) {
+                           const std::vector<std::string>& disks, SbdStage stage) {
   std::vector<SbdDiskState> states;
   for (const std::string& path : disks) {
     auto state = machine.host->sbd_disk(path);
@@ -154,7 +176,8 @@ Result<void> prepare_disks(Operation& op, Machine& machine, const ConfFile& conf
   for (std::size_t i = 0; i < disks.size(); ++i) {
     if (states[i].content == Content::kSbd) {
       op.info(fmt::format("{} is an SBD disk already; keeping its slots", disks[i]));
-      if (auto raised = raise_timeouts(op, machine, conf, disks[i], states[i], nodes); !raised) return raised;
+      if (auto raised = raise_timeouts(op, machine, conf, disks[i], states[i], nodes, stage); !raised)
+        return raised;
       continue;
     }
     auto formatted =
@@ -196,7 +219,8 @@ Result<void> prepare_sbd(Operation& op, Machine& first, const ConfFile& planned,
                          const SbdChoice& choice) {
   return refuse_sbd_service(first)
       .and_then([&] { return write_settings(op, first, choice); })
-      .and_then([&](bool) { return prepare_disks(op, first, planned, nodes, choice.disks); })
+      .and_then(
+          [&](bool) { return prepare_disks(op, first, planned, nodes, choice.disks, SbdStage::kNewCluster); })
       .and_then([&] { return compare_disks(first, first, choice.disks); })
       .map([](const auto&) {});
 }
@@ -207,7 +231,7 @@ Result<void> copy_sbd(Operation& op, Machine& machine, Machine& contact, const C
   SbdChoice choice{split(theirs[lrmd::kOwnSbdDisks], "; \t"), watchdog};
   const bool has_watchdog = theirs["SBD_DEVICE"].empty() && names_watchdog(contact);
   if (choice.disks.empty() && watchdog.empty() && !has_watchdog) return {};
-  if (watchdog.empty() && !names_watchdog(machine)) {
+  if (watchdog.empty() && !has_chosen(machine, kWatchdogVariable, "/dev/watchdog")) {
     const auto driver = contact.host->read(kWatchdogDriverFile);
     if (!driver) return fail(driver.error());
     choice.watchdog = *driver ? std::string(trimmed(**driver)) : theirs[kWatchdogVariable];
@@ -222,7 +246,9 @@ Result<void> copy_sbd(Operation& op, Machine& machine, Machine& contact, const C
         "The SBD disks' msgwait is too short for this cluster, so a node that loses them is reset. "
         "To raise it, run: crm cluster init sbd -s '{}'",
         fmt::join(choice.disks, ";")));
-  const auto written = write_settings(op, machine, choice);
+  // With disks, their headers have the timeout.
+  const bool takes_timeout = choice.disks.empty() && !has_chosen(machine, kTimeoutVariable, "5");
+  const auto written = write_settings(op, machine, choice, takes_timeout ? theirs[kTimeoutVariable] : "");
   // A node of a cluster without disks may be left without a watchdog, and health says so.
   const bool optional = choice.disks.empty() && watchdog.empty();
   if (written || !optional || written.error().code != Errc::kNotFound) return written.map([](bool) {});
@@ -234,11 +260,10 @@ Result<void> enable_sbd(Operation& op, Machine& member, const SbdChoice& choice)
   if (!choice.disks.empty()) {
     const auto disks = compare_disks(member, member, choice.disks);
     if (!disks) return fail(disks.error());
-    // A member has to leave the view before the wait for msgwait begins.
-    const std::int64_t timeout = 3 * std::ranges::max(*disks, {}, &SbdDiskState::msgwait).msgwait;
-    return op.step("Adding the fencing device stonith:sbd, unless there is one").and_then([&] {
-      return member.host->add_sbd_device(timeout);
-    });
+    const std::int64_t timeout =
+        kMsgwaitsPerFencing * std::ranges::max(*disks, {}, &SbdDiskState::msgwait).msgwait;
+    return op.step("Adding the fencing device stonith:sbd, or checking the timeouts of the one there is")
+        .and_then([&] { return member.host->add_sbd_device(timeout); });
   }
   const auto conf = read_conf(member);
   if (!conf || !*conf) return conf.map([](const auto&) {});
@@ -262,6 +287,8 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
   const auto cluster = here.and_then([&](Machine* local) { return open_cluster(op, *local); });
   if (!cluster) return fail(cluster.error());
   std::vector<Machine*> machines;
+  SbdStage stage = SbdStage::kDisksNamed;
+  bool has_watchdog_alone = false;
   for (const ConfiguredNode& node : cluster->conf.config().nodes) {
     const auto machine = op.reach(cluster->conf, node);
     if (auto free = machine.and_then([](Machine* each) { return refuse_sbd_service(*each); }); !free)
@@ -273,10 +300,17 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
           Errc::kExists,
           "{} uses the SBD disks {}. To change them, see the guide \"Watchdog and shared-disk fencing\"",
           node.name, cli::printable(fmt::format("{}", fmt::join(present, ";"))));
+    if (present.empty()) stage = SbdStage::kDisksUnnamed;
+    has_watchdog_alone |= present.empty() && has_chosen(**machine, kWatchdogVariable, "");
     machines.push_back(*machine);
   }
+  if (has_watchdog_alone && !choice.disks.empty())
+    op.warn(
+        "If stonith-watchdog-timeout is set, it no longer fences a node that has restarted with SBD disks. "
+        "Such a node cannot be fenced until all have restarted and you have run this command again. Then set "
+        "stonith-watchdog-timeout to 0");
   if (auto agreed = op.confirm("Set up SBD on all nodes"); !agreed) return agreed;
-  if (auto ready = prepare_disks(op, **here, cluster->conf, 0, choice.disks); !ready) return ready;
+  if (auto ready = prepare_disks(op, **here, cluster->conf, 0, choice.disks, stage); !ready) return ready;
   std::vector<std::string> outdated;
   for (Machine* machine : machines) {
     const auto changed = compare_disks(*machine, **here, choice.disks).and_then([&](const auto&) {
@@ -285,7 +319,13 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
     if (!changed) return fail(changed.error());
     if (*changed) outdated.push_back(machine->name());
   }
-  if (outdated.empty()) return enable_sbd(op, **here, choice);
+  if (outdated.empty()) {
+    // Only the files have been compared, and a daemon reads them when it starts.
+    op.warn(
+        "A daemon that has not restarted since its SBD settings were written still has the old ones, and SBD "
+        "cannot fence its node. Check every node with: crm cluster health");
+    return enable_sbd(op, **here, choice);
+  }
   op.warn(fmt::format(
       "The daemons on {} still have their old settings. Restart them one at a time (crm cluster restart "
       "NODE), and then run this command again",

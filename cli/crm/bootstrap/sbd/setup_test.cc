@@ -1,7 +1,9 @@
 #include <gmock/gmock.h>
 
 #include "base/directories.h"
+#include "cib/fencing/registry.h"
 #include "cli/crm/bootstrap/fake_site.h"
+#include "cli/crm/bootstrap/sbd/fencing_ops.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -88,7 +90,34 @@ TEST_F(BootstrapSbd, ARunningClusterGetsItsDeviceOnlyAfterItsSettings) {
   EXPECT_EQ(site.sbd_timeout, 0);
   ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
   EXPECT_EQ(site.sbd_timeout, 57);
+  EXPECT_THAT(site.output, testing::HasSubstr("A daemon that has not restarted"));
   expect_refusal("n1", {"init", "sbd", "-y", "-s", "/dev/b"}, "uses the SBD disks /dev/a");
+}
+
+TEST_F(BootstrapSbd, ARunningClustersMsgwaitIsRaisedOnlyTogetherWithTheDevicesTimeouts) {
+  site.disks["a"] = {Content::kSbd, "old", 5, 10, {"n1"}};
+  ASSERT_EQ(site.run("n1", {"init", "-y", "-N", "n2"}), "");
+  ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
+  EXPECT_EQ(site.disks["a"].msgwait, 10);
+  ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
+  EXPECT_GT(site.disks["a"].msgwait, 10);
+  EXPECT_EQ(site.sbd_timeout, 3 * site.disks["a"].msgwait);
+}
+
+TEST(SbdDeviceOp, AnExistingDevicesTimeoutsAreRaisedAndNeverLowered) {
+  auto document = cib::Document::parse(
+      R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>)"
+      R"(<crm_config/><nodes/><resources><primitive id="pill" class="stonith" type="sbd">)"
+      R"(<instance_attributes id="own"><nvpair id="off" name="pcmk_off_timeout" value="30s"/>)"
+      R"(</instance_attributes></primitive></resources><constraints/></configuration><status/></cib>)");
+  ASSERT_TRUE(document);
+  const auto op = sbd_device_op(*document, Seconds(90));
+  ASSERT_TRUE(op);
+  ASSERT_TRUE(cib::apply(*document, *op));
+  const cib::fencing::Registry registry = cib::fencing::parse_registry(document->root());
+  for (const char* action : {"off", "reboot"})
+    EXPECT_EQ(registry.devices.at("pill").timeouts.at(action), Seconds(90)) << action;
+  EXPECT_FALSE(sbd_device_op(*document, Seconds(70)));
 }
 
 TEST_F(BootstrapSbd, OptionsThatContradictEachOtherAreRefused) {
