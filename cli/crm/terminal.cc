@@ -99,8 +99,8 @@ unsigned char complete(EditLine* edit, int) {
   const bool whole = candidates.size() == 1;
   // A word such as "ocf:" goes on, but "Mandatory:" does not.
   const bool goes_on =
-      common.back() == '=' || common.back() == '/' ||
-      (common.back() == ':' && !is_one_of(common, "Mandatory: Optional: Serialize: inf: -inf:"));
+      common.ends_with('=') || common.ends_with('/') ||
+      (common.ends_with(':') && !is_one_of(common, "Mandatory: Optional: Serialize: inf: -inf:"));
   if (whole && !goes_on) more += ' ';
   if (!more.empty() && el_insertstr(edit, more.c_str()) == -1) return CC_ERROR;
   if (!more.empty()) return CC_REFRESH;

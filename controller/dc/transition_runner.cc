@@ -8,9 +8,11 @@
 #include "cib/document/fail_counts.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
+#include "controller/records/configured.h"
 #include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
 namespace {
@@ -52,6 +54,15 @@ void follow_known(Recorded& op, pugi::xml_node node_state) {
     op.call_id = std::max(op.call_id, known.attribute("call-id").as_int());
     op.changed = std::max<std::int64_t>(op.changed, known.attribute("last-rc-change").as_llong() + 1);
   }
+}
+
+bool is_unmanaged(const cib::Document& document, LocalTime now, const std::string& resource) {
+  const pengine::ClusterStatus status = pengine::cluster_status(document, now);
+  return std::ranges::any_of(status.resources, [&](const pengine::ResourceStatus& top) {
+    return std::ranges::any_of(top.primitives(), [&](const pengine::ResourceStatus* one) {
+      return one->name() == resource && !one->managed;
+    });
+  });
 }
 
 // The scheduler lets the DC leave only after all fencing. The wait for a node to boot may take minutes, and
@@ -140,7 +151,8 @@ void TransitionRunner::withdraw_waits() {
 // recover a lost node. So an aborted transition leaves such starts running. The next plan finds them pending
 // and asks for them again, as a new DC would. True: it has left one.
 bool TransitionRunner::stop_awaiting_checks() {
-  if (!transition_->aborted()) return false;
+  // Without probes, a refresh before the next plan would erase all knowledge of the start.
+  if (checking_.empty() || !transition_->aborted() || skips_probes(replica_.document().root())) return false;
   bool left = false;
   for (const auto& [index, timer] : checking_) {
     if (timer != 0 || !transition_->in_flight(index)) continue;
@@ -151,6 +163,8 @@ bool TransitionRunner::stop_awaiting_checks() {
           return key == entry.attribute("transition-key").value();
         }))
       continue;
+    // The next plan would not ask for this start again, and so what follows it would not wait.
+    if (is_unmanaged(replica_.document(), effects_.local_now(), action.resource)) continue;
     transition_->abort(Transition::kAbortAll, transition_->abort_reason());
     transition_->take_back(index);
     ports_.timers->cancel(patience_[index]);

@@ -118,9 +118,10 @@ void PassingFailures::review_retries(const std::vector<std::string>& waiting,
   const Time now = ports_.clock->now();
   if (now < look_at(resource)) return retry_.start(look_at(resource) - now, [this] { review(); });
   on_change();
-  if (!resources_.at(resource).pauses.decide(cluster_.forecast(resource), running.contains(resource), now,
-                                             cluster_.longest_pause))
-    return;
+  // While it runs nowhere, this node may be the only one on which it could.
+  const bool runs = running.contains(resource);
+  const Duration longest = runs ? cluster_.longest_pause : std::min(cluster_.longest_pause, kSteadyMost);
+  if (!resources_.at(resource).pauses.decide(cluster_.forecast(resource), runs, now, longest)) return;
   log_.notice("{} did not pass its health check on this node; clearing that failure for another try",
               resource);
   passed(resource);

@@ -75,10 +75,12 @@ class RetryPausesTest : public testing::Test {
   std::optional<PassingFailures> failures;
 };
 
-TEST_F(RetryPausesTest, GrowToAMinuteOrToAnHourIfOtherResourcesWouldMove) {
+TEST_F(RetryPausesTest, GrowToAMinuteOrLongerIfOtherResourcesWouldMove) {
   EXPECT_THAT(pauses(6), testing::ElementsAre(5, 10, 20, 40, 60, 60));
   retry = Retry::kLater;
-  EXPECT_THAT(pauses(8), testing::ElementsAre(60, 120, 240, 480, 960, 1920, 3600, 3600));
+  EXPECT_THAT(pauses(5), testing::ElementsAre(60, 120, 240, 480, 480));
+  running = {"app"};
+  EXPECT_THAT(pauses(2), testing::ElementsAre(1920, 3600));
 }
 
 TEST_F(RetryPausesTest, AWorkingServiceIsNeverMovedForATryButTheBanEndsAtOnceWhenItIsDown) {

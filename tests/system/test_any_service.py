@@ -226,6 +226,11 @@ def retries(suite):
                 nodes.shell("n2", f"kill -KILL {nodes.program('n2')}")
                 nodes.wait(lambda: nodes.starts("app") == starts, "a recovery")  # pylint: disable=cell-var-from-loop
             expect((nodes.program("n2", "slow"), nodes.starts("next")) == (program, 0), nodes.cluster.text("n1"))
+        with suite.step("what follows it also waits while it is unmanaged"):
+            nodes.cluster.crm("n1", "resource", "unmanage", "slow")
+            time.sleep(1.5)
+            expect("start of next" not in nodes.lab.log("n2"), nodes.lab.log("n2"))
+            nodes.cluster.crm("n1", "resource", "manage", "slow")
         with suite.step("a stop ends that start at once, and that is no failure"):
             nodes.cluster.crm("n1", "-w", "resource", "stop", "line")
             expect(not any("slow" in failure for failure in nodes.cluster.view("n1").failures) and nodes.starts("next") == 0
