@@ -127,7 +127,8 @@ void HealthCheck::on_check(const ProcessResult& process) {
 }
 
 void HealthCheck::count_failure() {
-  if (failures_ < most_failures_ && ++failures_ < most_failures_) {
+  failures_ = std::min(failures_, most_failures_ - 1) + 1;
+  if (failures_ < most_failures_) {
     log_.warning("The health check of {} has failed ({} of {} in a row): {}", monitor_.resource, failures_,
                  most_failures_, reason_);
     return degrade(fmt::format("{} fails, and the resource is recovered after {} failures in a row: {}",

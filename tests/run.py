@@ -212,7 +212,8 @@ class Plan:
         self.add("keepalived", jobs, self.programs(), at_once=1)
 
     def sbd(self, whole: bool) -> None:
-        jobs = [job_of("tests/sbd/test_disks.py", "sbd-", "" if whole else "outage_and_fencing")]
+        script = "tests/sbd/test_disks.py"
+        jobs = jobs_of(script, "sbd-") if whole else [job_of(script, "sbd-", "outage_and_fencing")]
         if whole:
             jobs.append(Job("sbd", [sys.executable, "tests/sbd/main.py"], results.of_script, 2 * 3600))
         self.add("sbd", jobs, self.programs(), at_once=1)

@@ -1,6 +1,8 @@
 #include "admin/checks/health_checks.h"
 
 #include "admin/changes/patch.h"
+#include "admin/edit/configuration.h"
+#include "admin/language/words.h"
 #include "admin/language/xml.h"
 #include "admin/session/host.h"
 #include "admin/state/running.h"
@@ -9,6 +11,7 @@
 #include "cib/document/member_release.h"
 #include "cib/document/values.h"
 #include "cib/reading/resources.h"
+#include "cib/rules/resolver.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/health_check.h"
 #include "report/format/output.h"

@@ -56,7 +56,7 @@ Result<std::string> find_command(const std::string& command, const std::string& 
   if (command.starts_with('/') && can_be_executed(command)) return command;
   if (command.find('/') == std::string::npos)
     for (const std::string& directory : split(search_path, ":"))
-      if (const std::string path = fmt::format("{}/{}", directory, command);
+      if (std::string path = fmt::format("{}/{}", directory, command);
           path.starts_with('/') && can_be_executed(path))
         return path;
   if (const std::size_t blank = command.find(' ');

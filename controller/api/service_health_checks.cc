@@ -1,6 +1,7 @@
 // The local API's trial of a health check, on the members where its resource runs.
 #include <csignal>
 
+#include "base/timer.h"
 #include "controller/api/service_state.h"
 #include "lrmd/health_check.h"
 #include "lrmd/secrets/secret_processes.h"

@@ -1,6 +1,7 @@
 #include "controller/fencing/probes.h"
 
 #include "controller/records/node_states.h"
+#include "controller/records/properties.h"
 
 namespace systole::controller {
 namespace {

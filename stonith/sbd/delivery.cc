@@ -1,6 +1,7 @@
 #include "stonith/sbd/delivery.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 
 #include "stonith/sbd/look.h"

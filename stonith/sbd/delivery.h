@@ -3,6 +3,8 @@
 // so a disk that hangs delays nothing.
 #pragma once
 
+#include <optional>
+
 #include "base/ports.h"
 #include "stonith/sbd/ports.h"
 

@@ -113,6 +113,7 @@ class SbdJudge {
           "replace it by a device of the type stonith:sbd");
     if (neediest == nullptr) return;
     std::vector<std::string> paths;
+    paths.reserve(neediest->disks.size());
     for (const SbdDisk& disk : neediest->disks) paths.push_back(disk.path);
     add(Grade::kNote, "timeouts",
         fmt::format("a node that loses its SBD disks is reset, because their msgwait is too short for the "

@@ -134,7 +134,7 @@ Result<std::optional<ArbitratorChoice>> read_arbitrator(const cli::Parsed& parse
 }
 
 Result<std::string> read_watchdog(const cli::Parsed& parsed) {
-  const std::string watchdog = parsed.value("watchdog");
+  std::string watchdog = parsed.value("watchdog");
   const bool is_path =
       watchdog.starts_with('/') && watchdog.find_first_of(" \t\r\n\"'\\$`") == std::string::npos;
   if (!parsed.has("watchdog") || is_path || is_plain_name(watchdog)) return watchdog;

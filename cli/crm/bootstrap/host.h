@@ -171,7 +171,8 @@ class Host {
   virtual Result<void> write_sbd_header(const std::string& path, const SbdHeaderChange& change) = 0;
   // The device's path. A driver is loaded first. kNotFound: there is no such watchdog.
   virtual Result<std::string> find_watchdog(const std::string& device_or_driver) = 0;
-  // These two leave the CIB as it is if it has such a device, or such a timeout. The times are in seconds.
+  // A device that exists only gets longer timeouts, and a timeout that is set stays. The times are in
+  // seconds.
   virtual Result<void> add_sbd_device(std::int64_t timeout) = 0;
   virtual Result<void> ask_for_watchdog(std::int64_t timeout) = 0;
 

@@ -21,9 +21,9 @@ std::optional<cib::Op> longer_timeouts_op(const cib::Document& document, const c
         primitive.select_node(fmt::format("instance_attributes/nvpair[@name='{}']", name).c_str()).node();
     const std::string set =
         known ? known.parent().attribute("id").value() : device.id + "-instance_attributes";
-    pairs[set] +=
-        fmt::format(R"(<nvpair id="{}" name="{}" value="{}s"/>)",
-                    known ? known.attribute("id").value() : set + "-" + name, name, timeout.count());
+    pairs[set] += fmt::format(R"(<nvpair id="{}" name="{}" value="{}s"/>)",
+                              known ? known.attribute("id").value() : fmt::format("{}-{}", set, name), name,
+                              timeout.count());
   }
   if (pairs.empty()) return {};
   std::string sets;

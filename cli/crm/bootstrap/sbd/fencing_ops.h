@@ -8,8 +8,8 @@
 
 namespace systole::crm::bootstrap {
 
-// Adds the device stonith-sbd, with its own timeouts if stonith-timeout is shorter than `timeout`. Nothing if
-// there is a device of the type sbd.
+// Adds the device stonith-sbd, with its own timeouts if stonith-timeout is shorter than `timeout`. If there
+// is a device of the type sbd, it only raises that device's timeouts.
 std::optional<cib::Op> sbd_device_op(const cib::Document& document, Seconds timeout);
 // Sets stonith-watchdog-timeout. Nothing if it is set.
 std::optional<cib::Op> watchdog_timeout_op(const cib::Document& document, Seconds timeout);

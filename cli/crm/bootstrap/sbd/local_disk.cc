@@ -28,7 +28,7 @@ Result<bool> has_only_zeros(const Fd& device, sbd::Geometry geometry) {
 }
 
 Result<sbd::Geometry> usable_geometry(const Fd& device) {
-  const auto geometry = sbd::geometry_of(device);
+  auto geometry = sbd::geometry_of(device);
   if (!geometry) return geometry;
   if (geometry->sector > sbd::kLargestSector)
     return fail(Errc::kUnsupported, "its sectors are larger than {} bytes", sbd::kLargestSector);
