@@ -78,7 +78,8 @@ TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
   EXPECT_THAT(found(cli::Finding::Kind::kUnfenceable), IsEmpty());
   EXPECT_THAT(found(cli::Finding::Kind::kDeviceFailed),
               AllOf(HasSubstr("WRONG  fencing  device f3 has failed on node1, node2, node3"),
-                    HasSubstr("no other way to fence node3"), HasSubstr("crm resource cleanup f3")));
+                    HasSubstr("no other way to fence node3"),
+                    HasSubstr("crm fencing check tests it, and ends this")));
   EXPECT_THAT(crm("whatif node3 dies"), HasSubstr("assumed: device f3 works, although its start failed"));
   pengine::inject_node(cluster_.document, "node3", false, false);
   cluster_.info.nodes[2].member = false;
