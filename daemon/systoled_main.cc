@@ -54,9 +54,11 @@
 #include "lrmd/watched_processes.h"
 #include "membership/corosync/corosync_access.h"
 #include "membership/corosync/corosync_node.h"
+#include "membership/node/ring_host.h"
 #include "membership/node/ring_thread.h"
 #include "membership/quorum/quorum_owner.h"
 #include "membership/totem/life.h"
+#include "stonith/watchdog/promise.h"
 
 namespace systole::daemon {
 namespace {
@@ -229,7 +231,8 @@ void Daemon::join_when_guarded() {
       .disks = sbd_host_->disks(runtime_.timers()),
       .resetter = sbd_host_.get(),
       .has_services = controller::has_recorded_services(*files_, paths_),
-      .starts_clean = sbd_host_->settings().starts_clean});
+      .starts_clean = sbd_host_->settings().starts_clean,
+      .pause = stonith::ring_pause(setup_.config, membership::ring_parameters(setup_.config).patience())});
   guard_->start([this] { return join_or_end(); });
   runtime_.timers().after(kDiskPatience, [this] {
     disks_overdue_ = !node_;

@@ -2,7 +2,7 @@
 //
 // For this node as a target, it renews the guard's lease by probes and publishes the state of the disks. For
 // the fencer it is the device stonith:sbd. Without a guard and without such a device, it runs no timer, sends
-// nothing and touches no disk.
+// nothing, and reads and writes no disk.
 #pragma once
 
 #include <optional>

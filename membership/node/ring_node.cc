@@ -489,7 +489,7 @@ RingStatus RingNode::status() const {
   s.delays = delays_;
   const RingParameters parameters = ring_parameters(parts_.config);
   s.silence_limit = ring_.silence_limit();
-  s.patience = parameters.longest_wait() + parameters.consensus;
+  s.patience = parameters.patience();
   s.levels = ring_.levels();
   const Time now = parts_.ports.clock->now();
   const LongestSilence::Entry longest = ring_.longest_silence().at(now);

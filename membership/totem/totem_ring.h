@@ -71,6 +71,7 @@ struct RingParameters {
   Duration longest_wait() const { return grace > Duration{} ? token + grace + hold : token; }
   // How long members may still believe in a ring that has broken up.
   Duration breakup() const { return longest_wait() + token; }
+  Duration patience() const { return longest_wait() + consensus; }  // Until a silent node is given up.
 };
 
 struct Delivered {

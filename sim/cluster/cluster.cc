@@ -11,6 +11,7 @@
 #include "membership/crypto/key.h"
 #include "membership/quorum/quorum_owner.h"
 #include "sim/cluster/programs.h"
+#include "stonith/watchdog/promise.h"
 
 namespace systole::sim {
 namespace {
@@ -269,7 +270,8 @@ void Cluster::make_guard(Machine& m, const Ports& ports) {
   m.sbd = sbd_->attach(*m.host);
   m.guard = std::make_unique<stonith::sbd::Guard>(stonith::sbd::Guard::Parts{
       ports, world_.logger(m.name).named("sbd"), m.name, Paths().run + "/sbd", m.sbd.disks,
-      m.sbd.resetter.get(), controller::has_recorded_services(*ports.files, {})});
+      m.sbd.resetter.get(), controller::has_recorded_services(*ports.files, {}), false,
+      stonith::ring_pause(config_, membership::ring_parameters(config_).patience())});
   m.guard->start([this, &m] {
     m.guarded = true;
     boot_after(m, Duration::zero());

@@ -87,7 +87,7 @@ class SbdStory {
     }
     const membership::RingParameters ring = membership::ring_parameters(config);
     const Seconds watchdog(2 + random_.below(5));
-    const Milliseconds pause = stonith::ring_pause(config, ring.longest_wait() + ring.consensus);
+    const Milliseconds pause = stonith::ring_pause(config, ring.patience());
     shape.sbd.timeouts = {watchdog, stonith::sbd::msgwait_for(watchdog, pause)};
     has_time_ = random_.chance(0.8);
     if (!has_time_) shape.sbd.timeouts.msgwait = std::max(2 * watchdog, stonith::sbd::kLeastMsgwait);

@@ -83,6 +83,10 @@ bool Guard::wipes(std::size_t disk, const Sight& sight) {
   standing = {.trust = standing.trust == Trust::kWipedLate ? Trust::kWipedLate : Trust::kUnseen,
               .mail = standing.mail};
   if (parts_.starts_clean && is_order(sight.mail.message)) return true;
+  // The fencing would be cancelled, and reported as failed, if this node rejoined during the fencer's wait.
+  if (is_order(sight.mail.message))
+    fenced_until_ = std::max(
+        fenced_until_, parts_.ports.clock->now() + parts_.pause + sight.header.msgwait + 2 * kProbeInterval);
   if (std::exchange(standing.mail, sight.mail) != sight.mail)
     parts_.log.notice("Clearing the message {} from {} on SBD disk {}, because this node has booted since",
                       message_name(sight.mail.message), lrmd::printable(sight.mail.sender, kLongestName),
@@ -167,7 +171,7 @@ void Guard::step() {
 void Guard::try_to_arm() {
   const Time now = parts_.ports.clock->now();
   const auto timeouts = slots_.timeouts();
-  if (!timeouts || timeouts == refused_ || now < next_attempt_) return;
+  if (!timeouts || timeouts == refused_ || now < std::max(next_attempt_, fenced_until_)) return;
   const auto timeout = hardware_timeout(*timeouts);
   const auto has_slot = [this](std::size_t disk) {
     return slots_.last_sight(disk).value_or(Sight()).can_be_fenced();
@@ -312,6 +316,9 @@ std::string Guard::why_waiting() const {
   for (const cib::fencing::SbdDisk& disk : report())
     if (disk.state != cib::fencing::SbdDisk::State::kGood)
       reasons.push_back(fmt::format("{}: {}", disk.path, disk.state_text()));
+  if (const Duration left = fenced_until_ - parts_.ports.clock->now(); reasons.empty() && left > Duration())
+    return fmt::format("it was fenced through its SBD disks, and gives that fencing {} s more to end",
+                       std::chrono::ceil<Seconds>(left).count());
   return fmt::format("it waits for its SBD disks ({})", fmt::join(reasons, "; "));
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "base/directories.h"
 #include "cli/crm/bootstrap/arguments.h"
 #include "cli/crm/bootstrap/remote.h"
 #include "lrmd/remote_keys.h"
@@ -28,7 +29,7 @@ struct FakeMachine {
   std::string corosync_conf;  // What its running Corosync uses.
   std::int64_t clock_ahead_ms = 0;
   bool reachable = true, firewalled = false, port_taken = false, isolated = false, crashes = false,
-       locked = false;
+       reads_sbd_slots = false, locked = false;
   std::vector<std::string> probes;
   std::map<std::string, std::string> replica_keys;  // By the replica's name.
   bool old_release = false;
@@ -242,7 +243,12 @@ class FakeHost final : public Host {
     UnitState& state = machine_.units[kUnit];
     if (action == ServiceAction::kEnable || action == ServiceAction::kDisable)
       state.enabled = action == ServiceAction::kEnable;
-    if (action == ServiceAction::kStart && !machine_.loaded && !machine_.crashes) start();
+    if (action == ServiceAction::kStart && !machine_.loaded && !machine_.crashes) {
+      const auto settings = machine_.files.find(SYSTOLE_ENVIRONMENT_FILE);
+      machine_.reads_sbd_slots = settings != machine_.files.end() &&
+                                 settings->second.find("SYSTOLE_SBD_DEVICE") != std::string::npos;
+      start();
+    }
     if (action == ServiceAction::kStop) {
       machine_.loaded.reset();
       site_.had_quorum.erase(machine_.facts.name);
@@ -384,6 +390,12 @@ class FakeHost final : public Host {
   Result<void> ask_for_watchdog(std::int64_t timeout) override {
     site_.watchdog_timeout = timeout;
     return {};
+  }
+  Result<std::vector<std::string>> sbd_readers() override {
+    std::vector<std::string> nodes;
+    for (const auto& [name, machine] : site_.machines)
+      if (machine.loaded && machine.reads_sbd_slots) nodes.push_back(name);
+    return nodes;
   }
   Result<void> enlist(const std::string&) override { return fail(Errc::kUnsupported, "no rolls"); }
   Result<void> cut_off(unsigned) override { return fail(Errc::kUnsupported, "no drills"); }

@@ -175,6 +175,7 @@ class Host {
   // seconds.
   virtual Result<void> add_sbd_device(std::int64_t timeout) = 0;
   virtual Result<void> ask_for_watchdog(std::int64_t timeout) = 0;
+  virtual Result<std::vector<std::string>> sbd_readers() = 0;  // The nodes whose daemons read their slots.
 
   // -- Rolls and drills. kUnsupported: the host has release 0.2.0.
   virtual Result<void> enlist(const std::string& job) = 0;  // Stores a roll's job, and starts kRollUnit.

@@ -217,6 +217,11 @@ class LocalHost final : public Host {
   Result<void> ask_for_watchdog(std::int64_t timeout) override {
     return change_cib(watchdog_timeout_op, Seconds(timeout));
   }
+  Result<std::vector<std::string>> sbd_readers() override {
+    return named(context_.cluster()
+                     .and_then([](const auto& session) { return session->document(); })
+                     .map(sbd_readers_in));
+  }
 
   Result<void> enlist(const std::string& job) override {
     return named(cli::write_file(roll_job_path(context_.paths), job)

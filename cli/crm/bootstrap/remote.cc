@@ -79,6 +79,9 @@ class RemoteHost final : public Host {
   Result<void> ask_for_watchdog(std::int64_t timeout) override {
     return call<void>("ask_for_watchdog", timeout);
   }
+  Result<std::vector<std::string>> sbd_readers() override {
+    return call<std::vector<std::string>>("sbd_readers");
+  }
   Result<void> enlist(const std::string& job) override { return call<void>("enlist", job); }
   Result<void> cut_off(unsigned seconds) override { return call<void>("cut_off", seconds); }
   Result<void> kill_service(const std::string& primitive) override {
@@ -188,6 +191,7 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "find_watchdog") return run_method(host, &Host::find_watchdog, in);
   if (method == "add_sbd_device") return run_method(host, &Host::add_sbd_device, in);
   if (method == "ask_for_watchdog") return run_method(host, &Host::ask_for_watchdog, in);
+  if (method == "sbd_readers") return run_method(host, &Host::sbd_readers, in);
   if (method == "enlist") return run_method(host, &Host::enlist, in);
   if (method == "cut_off") return run_method(host, &Host::cut_off, in);
   if (method == "kill_service") return run_method(host, &Host::kill_service, in);

@@ -25,8 +25,7 @@ Milliseconds longest_exclusion(std::string_view text, const membership::ClusterC
   if (config.provider == membership::Provider::kCorosync)
     return std::max<Milliseconds>(corosync_patience(text, config) + Seconds(2), Seconds(5)) +
            Milliseconds(500);
-  const membership::RingParameters ring = membership::ring_parameters(config);
-  return std::chrono::ceil<Milliseconds>(ring.longest_wait() + ring.consensus);
+  return std::chrono::ceil<Milliseconds>(membership::ring_parameters(config).patience());
 }
 
 std::string patience_text(Milliseconds patience) {

@@ -61,6 +61,16 @@ std::optional<cib::Op> sbd_device_op(const cib::Document& document, Seconds time
   return op;
 }
 
+std::vector<std::string> sbd_readers_in(const cib::Document& document) {
+  std::vector<std::string> nodes;
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    const auto report = cib::fencing::sbd_report_of(state);
+    if (report && report->reader == cib::fencing::SbdReport::Reader::kSystole)
+      nodes.emplace_back(state.attribute("uname").value());
+  }
+  return nodes;
+}
+
 std::optional<cib::Op> watchdog_timeout_op(const cib::Document& document, Seconds timeout) {
   if (cib::fencing::asks_for_watchdog(document)) return {};
   constexpr const char* kName = "stonith-watchdog-timeout";

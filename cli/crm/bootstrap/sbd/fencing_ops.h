@@ -2,6 +2,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "cib/document.h"
 #include "cib/ops/ops.h"
@@ -13,5 +15,7 @@ namespace systole::crm::bootstrap {
 std::optional<cib::Op> sbd_device_op(const cib::Document& document, Seconds timeout);
 // Sets stonith-watchdog-timeout. Nothing if it is set.
 std::optional<cib::Op> watchdog_timeout_op(const cib::Document& document, Seconds timeout);
+// The nodes whose daemons report that they read their slots.
+std::vector<std::string> sbd_readers_in(const cib::Document& document);
 
 }  // namespace systole::crm::bootstrap

@@ -30,7 +30,7 @@ constexpr std::size_t kLeastPlannedNodes = 3;  // So that the timeouts still do 
 
 // How far a cluster has come. That decides when msgwait can be raised without outgrowing the device's
 // timeouts.
-enum class SbdStage : std::uint8_t { kNewCluster, kDisksUnnamed, kDisksNamed };
+enum class SbdStage : std::uint8_t { kNewCluster, kSlotsUnread, kSlotsRead };
 
 Milliseconds pause_of(const ConfFile& conf, std::size_t nodes) {
   membership::ClusterConfig config = conf.config();
@@ -132,8 +132,8 @@ Result<void> ask_before_overwriting(Operation& op, Machine& machine, const std::
 Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& conf, const std::string& path,
                             const SbdDiskState& disk, std::size_t nodes, SbdStage stage) {
   const Milliseconds pause = pause_of(conf, nodes);
-  // While a node has yet to name the disks, the command has to be run again, and raises msgwait then.
-  if (has_enough_time(disk, pause) || stage == SbdStage::kDisksUnnamed) return {};
+  // While a daemon has yet to read its slots, the command has to be run again, and raises msgwait then.
+  if (has_enough_time(disk, pause) || stage == SbdStage::kSlotsUnread) return {};
   const Seconds watchdog = std::max(Seconds(disk.watchdog), sbd::kLeastWatchdog);
   const Seconds msgwait = std::max(Seconds(disk.msgwait), sbd::msgwait_for(watchdog, pause));
   const auto is_foreign = [&conf](const std::string& name) {
@@ -152,7 +152,7 @@ Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& con
       fmt::format("msgwait on {} from {} s to {} s", path, disk.msgwait, msgwait.count());
   if (auto agreed = op.confirm("Raise " + plan); !agreed) return agreed;
   // The device comes first, because it refuses to fence while its timeout is shorter than msgwait.
-  if (stage == SbdStage::kDisksNamed) {
+  if (stage == SbdStage::kSlotsRead) {
     if (auto fitted = machine.host->add_sbd_device(kMsgwaitsPerFencing * msgwait.count()); !fitted)
       return fitted;
   }
@@ -286,8 +286,14 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
   const auto here = op.local();
   const auto cluster = here.and_then([&](Machine* local) { return open_cluster(op, *local); });
   if (!cluster) return fail(cluster.error());
+  const auto readers = (*here)->host->sbd_readers();
+  if (!readers) return fail(readers.error());
+  // A daemon reads its settings only when it starts.
+  const auto runs_without_disks = [&](const std::string& node) {
+    return !choice.disks.empty() && cluster->is_member(node) && std::ranges::count(*readers, node) == 0;
+  };
   std::vector<Machine*> machines;
-  SbdStage stage = SbdStage::kDisksNamed;
+  SbdStage stage = SbdStage::kSlotsRead;
   bool has_watchdog_alone = false;
   for (const ConfiguredNode& node : cluster->conf.config().nodes) {
     const auto machine = op.reach(cluster->conf, node);
@@ -300,7 +306,7 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
           Errc::kExists,
           "{} uses the SBD disks {}. To change them, see the guide \"Watchdog and shared-disk fencing\"",
           node.name, cli::printable(fmt::format("{}", fmt::join(present, ";"))));
-    if (present.empty()) stage = SbdStage::kDisksUnnamed;
+    if (present.empty() || runs_without_disks(node.name)) stage = SbdStage::kSlotsUnread;
     has_watchdog_alone |= present.empty() && has_chosen(**machine, kWatchdogVariable, "");
     machines.push_back(*machine);
   }
@@ -317,13 +323,15 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
       return write_settings(op, *machine, choice);
     });
     if (!changed) return fail(changed.error());
-    if (*changed) outdated.push_back(machine->name());
+    if (*changed || runs_without_disks(machine->name())) outdated.push_back(machine->name());
   }
   if (outdated.empty()) {
-    // Only the files have been compared, and a daemon reads them when it starts.
-    op.warn(
-        "A daemon that has not restarted since its SBD settings were written still has the old ones, and SBD "
-        "cannot fence its node. Check every node with: crm cluster health");
+    // A daemon reports its watchdog only once the cluster asks for it.
+    if (choice.disks.empty())
+      op.warn(
+          "A daemon that has not restarted since its watchdog was named does not arm it, and its node cannot "
+          "be "
+          "fenced. Check every node with: crm cluster health");
     return enable_sbd(op, **here, choice);
   }
   op.warn(fmt::format(

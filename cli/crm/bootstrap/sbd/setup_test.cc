@@ -83,14 +83,27 @@ TEST_F(BootstrapSbd, TheWatchdogAloneIsSwitchedOnOnlyWhereItIsSafe) {
   EXPECT_EQ(site.watchdog_timeout, 10);
 }
 
+TEST_F(BootstrapSbd, ANewNodeGetsTheWatchdogsTimeoutUnlessItHasChosenOne) {
+  site.machines["n1"].files[SYSTOLE_ENVIRONMENT_FILE] = "SBD_WATCHDOG_TIMEOUT=15\n";
+  site.machines["n3"].files[SYSTOLE_ENVIRONMENT_FILE] = "SBD_WATCHDOG_TIMEOUT=20\n";
+  ASSERT_EQ(site.run("n1", {"init", "-y", "-S", "-N", "n2", "-N", "n3"}), "");
+  EXPECT_THAT(settings("n2"), testing::HasSubstr("SBD_WATCHDOG_TIMEOUT=\"15\"\n"));
+  EXPECT_THAT(settings("n3"), testing::HasSubstr("SBD_WATCHDOG_TIMEOUT=20\n"));
+  ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
+  EXPECT_THAT(site.output, testing::HasSubstr("it no longer fences a node that has restarted"));
+}
+
 TEST_F(BootstrapSbd, ARunningClusterGetsItsDeviceOnlyAfterItsSettings) {
   ASSERT_EQ(site.run("n1", {"init", "-y", "-N", "n2"}), "");
   ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
   EXPECT_THAT(site.output, testing::HasSubstr("The daemons on n1, n2 still have their old settings"));
+  site.machines["n1"].reads_sbd_slots = true;
+  ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
+  EXPECT_THAT(site.output, testing::HasSubstr("The daemons on n2 still have their old settings"));
   EXPECT_EQ(site.sbd_timeout, 0);
+  site.machines["n2"].reads_sbd_slots = true;
   ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
   EXPECT_EQ(site.sbd_timeout, 57);
-  EXPECT_THAT(site.output, testing::HasSubstr("A daemon that has not restarted"));
   expect_refusal("n1", {"init", "sbd", "-y", "-s", "/dev/b"}, "uses the SBD disks /dev/a");
 }
 
@@ -99,6 +112,7 @@ TEST_F(BootstrapSbd, ARunningClustersMsgwaitIsRaisedOnlyTogetherWithTheDevicesTi
   ASSERT_EQ(site.run("n1", {"init", "-y", "-N", "n2"}), "");
   ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
   EXPECT_EQ(site.disks["a"].msgwait, 10);
+  for (const char* node : {"n1", "n2"}) site.machines[node].reads_sbd_slots = true;
   ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
   EXPECT_GT(site.disks["a"].msgwait, 10);
   EXPECT_EQ(site.sbd_timeout, 3 * site.disks["a"].msgwait);
