@@ -232,7 +232,8 @@ void Daemon::join_when_guarded() {
       .resetter = sbd_host_.get(),
       .has_services = controller::has_recorded_services(*files_, paths_),
       .starts_clean = sbd_host_->settings().starts_clean,
-      .pause = stonith::ring_pause(setup_.config, membership::ring_parameters(setup_.config).patience())});
+      .pause = stonith::ring_pause(setup_.config, membership::ring_parameters(setup_.config).patience()),
+      .former_timeout = watchdog_.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout)});
   guard_->start([this] { return join_or_end(); });
   runtime_.timers().after(kDiskPatience, [this] {
     disks_overdue_ = !node_;

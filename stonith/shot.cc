@@ -373,7 +373,7 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     if (!answer.succeeded()) {
       took_.reset();
       if (exited) to_give_back_.erase(device.id);
-      if (!repeats) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(answer)));
+      if (!repeats) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(device, answer)));
       return after(kRetryPause, [this, &device, tries_left, next] { act(device, tries_left - 1, next); });
     }
     // A node that can still report its own reboot has not been rebooted.
@@ -426,8 +426,9 @@ void Shot::measure() {
   if (took_) *took_ += now - std::exchange(measured_from_, now);
 }
 
-std::string Shot::advice(const DeviceRunner::Answer& answer) const {
-  if (answer.kind != DeviceRunner::Answer::Kind::kTimedOut) return " (check the device's parameters)";
+std::string Shot::advice(const Device& device, const DeviceRunner::Answer& answer) const {
+  if (answer.kind != DeviceRunner::Answer::Kind::kTimedOut)
+    return device.type == cib::fencing::kSbdAgent ? "" : " (check the device's parameters)";
   return fmt::format(" (check the network path to the device, or raise pcmk_{}_timeout)",
                      step_ == "status" ? step_ : request_.action);
 }
@@ -453,8 +454,8 @@ void Shot::read_back(const Device& device, int checks_left, Next next) {
       if (phase_ != Phase::kConcluding) to_give_back_.erase(device.id);
       return next(false, "claims success, but the node still has power (check the outlet and pcmk_host_map)");
     }
-    next(mutation("unreadable-is-off"),
-         "reported success, but its state could not be read back: status " + answer.words + advice(answer));
+    next(mutation("unreadable-is-off"), "reported success, but its state could not be read back: status " +
+                                            answer.words + advice(device, answer));
   });
 }
 

@@ -116,7 +116,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void tick();
   void note_standstill();
   std::string objection();
-  std::string advice(const DeviceRunner::Answer& answer) const;
+  std::string advice(const Device& device, const DeviceRunner::Answer& answer) const;
   bool tells_state(const Device& device) const;
   bool cuts_power() const { return request_.action != "on"; }
   Step step_of(const Device& device) const;  // In the current level.

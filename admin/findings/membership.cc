@@ -40,7 +40,7 @@ class MembershipChecks : Checklist {
 
   Findings run() {
     check_ring();
-    append(findings_, silence_findings(info_));
+    append(findings_, silence_findings(info_, in_.document));
     check_nodes();
     if (in_.document != nullptr) append(findings_, release_findings(releases_of(*in_.document, &info_)));
     check_quorum();

@@ -2,14 +2,32 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "cib/fencing/sbd_report.h"
+#include "pengine/analysis/watchdogs.h"
 #include "report/status/ring_view.h"
 
 namespace systole::cli {
+namespace {
 
-Findings silence_findings(const ClusterInfo& info) {
+bool has_any_watchdog(const cib::Document& document) {
+  const auto states = document.section("status").children("node_state");
+  return std::any_of(states.begin(), states.end(), [](pugi::xml_node state) {
+    const auto disks = cib::fencing::sbd_report_of(state);
+    return pengine::has_armed_watchdog(state) ||
+           (disks && disks->reader != cib::fencing::SbdReport::Reader::kNobody);
+  });
+}
+
+}  // namespace
+
+Findings silence_findings(const ClusterInfo& info, const cib::Document* document) {
   if (info.silence_limit_ms == 0 || info.nodes.size() < 2) return {};
   const auto seconds = [](std::uint64_t ms) { return fmt::format("{}.{} s", ms / 1000, ms % 1000 / 100); };
   std::string text = "a node survives a pause or a cut of up to " + seconds(info.silence_limit_ms);
+  if (document != nullptr && has_any_watchdog(*document))
+    text += ", unless its daemon stands still for longer than its watchdog's timeout";
   if (info.engine)
     text += "; Corosync does not tell how long the longest one was";
   else if (info.longest_silence_ms == 0)

@@ -3,11 +3,13 @@
 #pragma once
 
 #include "admin/findings/finding.h"
+#include "cib/document.h"
 #include "report/status/cluster_info.h"
 
 namespace systole::cli {
 
-// In the area "timers". Empty for a single node, and if the daemon is too old to tell.
-Findings silence_findings(const ClusterInfo& info);
+// In the area "timers". Empty for a single node, and if the daemon is too old to tell. `document` may be
+// null.
+Findings silence_findings(const ClusterInfo& info, const cib::Document* document);
 
 }  // namespace systole::cli

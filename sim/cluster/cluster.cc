@@ -8,6 +8,7 @@
 #include "controller/fencing/sbd_fencing.h"
 #include "controller/local/crash_record.h"
 #include "controller/records/attributes.h"
+#include "lrmd/watchdog_settings.h"
 #include "membership/crypto/key.h"
 #include "membership/quorum/quorum_owner.h"
 #include "sim/cluster/programs.h"
@@ -271,7 +272,8 @@ void Cluster::make_guard(Machine& m, const Ports& ports) {
   m.guard = std::make_unique<stonith::sbd::Guard>(stonith::sbd::Guard::Parts{
       ports, world_.logger(m.name).named("sbd"), m.name, Paths().run + "/sbd", m.sbd.disks,
       m.sbd.resetter.get(), controller::has_recorded_services(*ports.files, {}), false,
-      stonith::ring_pause(config_, membership::ring_parameters(config_).patience())});
+      stonith::ring_pause(config_, membership::ring_parameters(config_).patience()),
+      lrmd::WatchdogSettings::kDefaultTimeout});
   m.guard->start([this, &m] {
     m.guarded = true;
     boot_after(m, Duration::zero());

@@ -171,6 +171,16 @@ TEST_F(SharedDiskFencing, ARestartedDaemonObeysItsMessageAndDoesNotPutTheResetOf
   EXPECT_TRUE(is_order(site_->disks().sight(0, holder_).mail.message));
 }
 
+TEST_F(SharedDiskFencing, ATimerThatADaemonWithoutDisksHasLeftRunningIsNotTakenOver) {
+  form(3, 1);
+  Cluster::Machine& machine = site_->machine(holder_);
+  site_->cluster().crash_daemon(machine);
+  ASSERT_TRUE(machine.host->files().remove(controller::Paths().run + "/sbd"));  // Such a daemon keeps none.
+  site_->start(holder_);
+  site_->run_for(Milliseconds(5100));
+  EXPECT_EQ(site_->resets, Names{holder_});
+}
+
 TEST_F(SharedDiskFencing, OnlyANodeThatHasLeftServicesRunningCannotBeFencedAfterAColdStart) {
   form(3, 3);
   site_->set_maintenance(other_, true);

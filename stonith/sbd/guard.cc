@@ -24,6 +24,9 @@ Guard::Guard(Parts parts)
   const auto stored = parts_.ports.files->read(parts_.record_path);
   if (!stored && stored.error().code == Errc::kNotFound) {
     first_since_boot_ = !parts_.has_services;
+    // The others may count on the reset that the earlier daemon has promised. The factor is for drivers that
+    // round up.
+    if (parts_.has_services) former_timer_ends_ = parts_.ports.clock->now() + 2 * parts_.former_timeout;
     for (Standing& standing : standings_)
       standing.trust = first_since_boot_ ? Trust::kUnseen : Trust::kCounts;
     return;
@@ -171,7 +174,8 @@ void Guard::step() {
 void Guard::try_to_arm() {
   const Time now = parts_.ports.clock->now();
   const auto timeouts = slots_.timeouts();
-  if (!timeouts || timeouts == refused_ || now < std::max(next_attempt_, fenced_until_)) return;
+  if (!timeouts || timeouts == refused_ || now < std::max({next_attempt_, former_timer_ends_, fenced_until_}))
+    return;
   const auto timeout = hardware_timeout(*timeouts);
   const auto has_slot = [this](std::size_t disk) {
     return slots_.last_sight(disk).value_or(Sight()).can_be_fenced();
@@ -312,6 +316,8 @@ std::vector<cib::fencing::SbdDisk> Guard::report() const {
 std::string Guard::why_waiting() const {
   if (phase_ == Phase::kDoomed) return "it has been fenced, and is about to be reset";
   if (!problem_.empty()) return problem_;
+  if (parts_.ports.clock->now() < former_timer_ends_)
+    return "services run here, and it waits for a watchdog that the previous daemon may have left running";
   std::vector<std::string> reasons;
   for (const cib::fencing::SbdDisk& disk : report())
     if (disk.state != cib::fencing::SbdDisk::State::kGood)

@@ -23,6 +23,8 @@ class Guard {
     bool has_services = false;  // An earlier daemon may have left some running.
     bool starts_clean = false;  // SBD_STARTMODE=clean: after a boot, a person has to clear an order.
     Milliseconds pause{};       // ring_pause(): the others may need so long to give this node up.
+    // The timeout of a timer that a daemon which fenced by the watchdog alone may have left running.
+    Seconds former_timeout{};
   };
   enum class Leaving : std::uint8_t {
     kIdle,          // No service is active.
@@ -97,6 +99,7 @@ class Guard {
   std::optional<Milliseconds> hardware_;
   std::optional<Time> contact_;
   Time fed_at_{}, next_attempt_{}, retiring_until_{};
+  Time former_timer_ends_{};         // Until then the device is not opened.
   Time fenced_until_{};              // A fencer may still be waiting for the order that was cleared.
   std::optional<Timeouts> refused_;  // The hardware's timeout was too long for these.
   std::string problem_;              // Why the watchdog could not be armed.

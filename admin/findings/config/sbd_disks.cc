@@ -76,7 +76,8 @@ class SbdJudge {
       } else {
         add(Grade::kWrong, object, fmt::format("{}: {}", subject, disk.state_text()),
             "repair the disk or the path to it. Without a majority of its disks a node can neither fence nor "
-            "be fenced");
+            "be fenced. A message that waits in its slot resets the node after the repair: see sbd -d DISK "
+            "list");
       }
     }
   }

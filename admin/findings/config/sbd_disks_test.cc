@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "admin/findings/finding_text.h"
+#include "admin/findings/silence.h"
 #include "cib/fencing/sbd_report.h"
 #include "tests/fixtures/fixtures.h"
 
@@ -12,7 +13,8 @@ namespace {
 class SbdFindings : public testing::Test {
  protected:
   using Report = cib::fencing::SbdReport;
-  std::string text() const {
+  std::string text() const { return health_text(sbd_disk_findings(reported(), {}, {"n1", "n2"})); }
+  cib::Document reported() const {
     cib::Document document =
         cib::Document::parse(
             fmt::format(
@@ -28,7 +30,7 @@ class SbdFindings : public testing::Test {
       pair.append_attribute("name") = cib::fencing::kSbdAttribute;
       pair.append_attribute("value") = cib::fencing::sbd_report_text(report).c_str();
     }
-    return health_text(sbd_disk_findings(document, {}, {"n1", "n2"}));
+    return document;
   }
 
   const Report good{Report::Reader::kSystole,
@@ -54,6 +56,18 @@ TEST_F(SbdFindings, EachDiskIsShownOnEachNode) {
   reports.clear();
   resources.clear();
   EXPECT_EQ(text(), "");
+}
+
+TEST_F(SbdFindings, ThePauseThatANodeSurvivesIsLimitedByItsWatchdog) {
+  ClusterInfo info;
+  info.nodes.resize(2);
+  info.silence_limit_ms = 8000;
+  const cib::Document guarded = reported();
+  EXPECT_THAT(health_text(silence_findings(info, &guarded)),
+              testing::HasSubstr("up to 8.0 s, unless its daemon"));
+  reports.clear();
+  const cib::Document plain = reported();
+  EXPECT_THAT(health_text(silence_findings(info, &plain)), testing::HasSubstr("up to 8.0 s;"));
 }
 
 TEST_F(SbdFindings, WhatDefeatsAFencingIsNamed) {

@@ -156,6 +156,7 @@ void advise_on_fencing(Operation& op, const CibSummary& cib, const std::string& 
       "Configure a device for each node, for example:\n"
       "  systole crm configure primitive fence-{0} stonith:ipmi \\\n"
       "    params ip=BMC_ADDRESS username=USER password=PASSWORD pcmk_host_list={0}\n"
+      "With a watchdog or a shared disk instead: systole crm cluster init sbd -S, or -s DISK\n"
       "On a test cluster without shared data: systole crm configure property stonith-enabled=false",
       node));
 }

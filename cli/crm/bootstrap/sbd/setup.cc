@@ -141,10 +141,12 @@ Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& con
       return equal_ignoring_case(name, node.name) || equal_ignoring_case(name, "!" + node.name);
     });
   };
-  if (const auto foreign = std::ranges::find_if(disk.nodes, is_foreign); foreign != disk.nodes.end()) {
+  if (const auto foreign = std::ranges::find_if(disk.nodes, is_foreign);
+      foreign != disk.nodes.end() && !op.forced()) {
     op.warn(fmt::format(
         "{} needs a msgwait of {} s instead of {} s, or a node that loses its disks is reset. It was left "
-        "as it is, because it has a slot of {}, and may serve another cluster",
+        "as it is, because it has a slot of {}, and may serve another cluster. If that node was removed from "
+        "this one, run: crm --force cluster init sbd -s DISK",
         path, msgwait.count(), disk.msgwait, cli::printable(*foreign)));
     return {};
   }
@@ -217,6 +219,9 @@ Result<std::vector<SbdDiskState>> compare_disks(Machine& machine, Machine& conta
 
 Result<void> prepare_sbd(Operation& op, Machine& first, const ConfFile& planned, std::size_t nodes,
                          const SbdChoice& choice) {
+  op.info(
+      "A node whose daemon stands still for longer than the watchdog's timeout is reset, whatever the token "
+      "allows");
   return refuse_sbd_service(first)
       .and_then([&] { return write_settings(op, first, choice); })
       .and_then(

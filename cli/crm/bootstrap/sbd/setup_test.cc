@@ -62,6 +62,8 @@ TEST_F(BootstrapSbd, AnSbdDiskKeepsItsSlotsAndAnotherClustersDiskItsTimeouts) {
   EXPECT_EQ(site.disks["a"].msgwait, 19);
   EXPECT_EQ(site.disks["b"].msgwait, 10);
   EXPECT_THAT(site.output, testing::HasSubstr("may serve another cluster"));
+  ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a;/dev/b"}, true), "");
+  EXPECT_GT(site.disks["b"].msgwait, 10) << "--force is the way past the slot of a removed node";
 }
 
 TEST_F(BootstrapSbd, ANodeWithAnotherDiskOrWithoutAFreeWatchdogDoesNotJoin) {
