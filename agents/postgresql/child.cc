@@ -3,12 +3,12 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <array>
 #include <csignal>
+#include <cstdio>
 #include <cstring>
 #include <fstream>
 #include <thread>
@@ -51,56 +51,52 @@ namespace {
 void pause_for(Duration time) { std::this_thread::sleep_for(time); }
 
 Result<std::unique_ptr<Child>> Child::start(const Owner& owner, const Call& call) {
-  Fd ours, input, output;
-  if (std::array<int, 2> ends{};
-      call.log.empty() && ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0) {
-    ours.reset(ends[0]);
-    output.reset(ends[1]);
-  } else if (!call.log.empty()) {
-    input.reset(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-    output.reset(::open(call.log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
-    if (!output.open())
+  ProgramInput input;
+  ProgramPipe output;
+  Fd nothing;
+  const auto failure = [&] {
+    return fail(Errc::kIo, "cannot run {}: {}", call.words.front(), std::strerror(errno));
+  };
+  if (call.log.empty()) {
+    if (!input.open() || !output.open(ProgramPipe::Direction::kFromProgram)) return failure();
+  } else {
+    nothing.reset(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+    output.theirs.reset(::open(call.log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
+    if (!output.theirs.open())
       return fail(Errc::kIo, "cannot write to {}: {}", call.log.string(), std::strerror(errno));
   }
-  const pid_t pid = output.open() ? ::fork() : -1;
-  if (pid < 0) return fail(Errc::kIo, "cannot run {}: {}", call.words.front(), std::strerror(errno));
-  if (pid == 0) become(owner, call, input.open() ? input.get() : output.get(), output.get());
-  return std::make_unique<Child>(pid, std::move(ours), call.own_group);
+  const pid_t pid = ::fork();
+  if (pid < 0) return failure();
+  if (pid == 0) become(owner, call, (call.log.empty() ? input.theirs() : nothing).get(), output.theirs.get());
+  return std::make_unique<Child>(pid, std::move(output.ours), std::move(input), call.own_group);
 }
 
 Result<std::unique_ptr<Child>> Child::fork(const std::function<std::string()>& work) {
-  std::array<int, 2> ends = {-1, -1};
-  const pid_t pid = ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? ::fork() : -1;
-  Fd ours(ends[0]), theirs(ends[1]);
+  ProgramPipe output;
+  const pid_t pid = output.open(ProgramPipe::Direction::kFromProgram) ? ::fork() : -1;
   if (pid < 0) return fail(Errc::kIo, "cannot make a process: {}", std::strerror(errno));
-  if (pid > 0) return std::make_unique<Child>(pid, std::move(ours));
-  Child parent(0, std::move(theirs));
-  parent.send(work() + "\n");
+  if (pid > 0) return std::make_unique<Child>(pid, std::move(output.ours));
+  output.ours.reset();
+  ::dprintf(output.theirs.get(), "%s\n", work().c_str());
   ::_exit(0);  // The destructors would end the parent's children.
 }
 
 Child::~Child() {
-  if (!channel_.open() || exit_code()) return;
+  if (!output_.open() || exit_code()) return;
   if (own_group_) ::kill(-pid_, SIGKILL);
   ::kill(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
 }
 
-void Child::send(std::string_view text) {
-  ssize_t sent = 0;
-  while (!text.empty() && (sent = ::send(channel_.get(), text.data(), text.size(), MSG_NOSIGNAL)) > 0)
-    text.remove_prefix(static_cast<std::size_t>(sent));
-}
-
-void Child::end_input() { ::shutdown(channel_.get(), SHUT_WR); }
-
 std::optional<std::string> Child::line(Time deadline) {
   while (unread_.find_first_of("\r\n") == std::string::npos && !closed_) {
-    pollfd waiting{channel_.get(), POLLIN, 0};
-    if (::poll(&waiting, 1, static_cast<int>(std::max<std::int64_t>(0, to_ms(deadline - clock_now())))) <= 0)
-      return std::nullopt;
+    std::array<pollfd, 2> events = {{{output_.get(), POLLIN, 0}, input_.room()}};
+    const auto patience = static_cast<int>(std::max<std::int64_t>(0, to_ms(deadline - clock_now())));
+    if (::poll(events.data(), events.size(), patience) <= 0) return std::nullopt;
+    input_.flush();
+    if (events[0].revents == 0) continue;
     std::array<char, 4096> block{};
-    const ssize_t got = ::read(channel_.get(), block.data(), block.size());
+    const ssize_t got = ::read(output_.get(), block.data(), block.size());
     closed_ = got <= 0;
     if (got > 0) unread_.append(block.data(), static_cast<std::size_t>(got));
   }

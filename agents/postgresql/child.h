@@ -10,6 +10,7 @@
 #include "agents/postgresql/disk.h"
 #include "agents/postgresql/owner.h"
 #include "base/os/fd.h"
+#include "base/os/pipes.h"
 #include "base/time.h"
 
 namespace systole::agents::postgresql {
@@ -29,15 +30,16 @@ class Child {
   static Result<std::unique_ptr<Child>> start(const Owner& owner, const Call& call);
   // Runs a function in a copy of this process. What it returns is the child's only line.
   static Result<std::unique_ptr<Child>> fork(const std::function<std::string()>& work);
-  Child(pid_t pid, Fd channel, bool own_group = false)
-      : pid_(pid), channel_(std::move(channel)), own_group_(own_group) {}
+  Child(pid_t pid, Fd output, ProgramInput input = {}, bool own_group = false)
+      : pid_(pid), output_(std::move(output)), input_(std::move(input)), own_group_(own_group) {}
   ~Child();  // Kills it, unless it is a server.
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
 
   pid_t pid() const { return pid_; }
-  void send(std::string_view text);
-  void end_input();
+  // What its input cannot take at once is passed on by line().
+  void send(std::string_view text) { input_.send(text); }
+  void end_input() { input_.end(); }
   // The next line of its output or errors. Nothing at their end, or at the deadline.
   std::optional<std::string> line(Time deadline);
   std::optional<int> exit_code();  // Nothing while it runs.
@@ -47,7 +49,8 @@ class Child {
 
  private:
   pid_t pid_;
-  Fd channel_;
+  Fd output_;  // Not open for a server.
+  ProgramInput input_;
   bool own_group_;
   std::string unread_;
   bool closed_ = false;

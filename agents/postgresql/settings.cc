@@ -205,7 +205,12 @@ Result<std::string> answer_of(const Result<std::unique_ptr<Child>>& asked, Time 
     return fail(Errc::kTimeout, "PostgreSQL takes too long to read its configuration");
   if (!said)
     return fail(Errc::kInvalidConfig, "PostgreSQL cannot read its configuration: {}", said.error().message);
-  return said->empty() ? "" : said->back();
+  // An empty setting is answered with an empty line.
+  if (said->empty())
+    return fail(
+        Errc::kIo,
+        "postgres -C printed nothing when it was asked for a setting; SELinux may discard its output");
+  return said->back();
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <tuple>
 
 #include "agents/ocf.h"
 #include "base/os/run_program.h"
@@ -60,6 +61,17 @@ Result<ShareFilter> ShareFilter::open(const Address& address) {
 
 Result<void> ShareFilter::change(const SharedAddress& shared, const Link& link, const Shares& shares) {
   if (const auto ran = run_nft(share_script(shared, link.index, shares)); !ran) return fail(ran.error());
+  // A monitor and a stop know only what nft lists, so rules that it does not list are taken back.
+  if (!shares.here.empty()) {
+    const auto listed = run_nft("list table ip " + share_table(shared.address));
+    if (!listed) return fail(listed.error());
+    if (listed->empty()) {
+      std::ignore = run_nft(share_script(shared, link.index, shares_));
+      return fail(
+          Errc::kIo,
+          "nft printed nothing when it was asked for the rules just written; SELinux may discard its output");
+    }
+  }
   shares_ = shares;
   return receive_multicast(link, shared.mac, !shares.here.empty());
 }

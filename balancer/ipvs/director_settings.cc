@@ -153,8 +153,18 @@ Result<void> DirectorSettings::write_rules(const std::string& table, const std::
     return fail(Errc::kUnsupported,
                 "Marks, masquerading and full NAT need the package nftables and its kernel modules: {}", why);
   }
+  // nft also succeeds if its input has not reached it.
+  auto listed = chains.empty() ? Result<std::string>("") : list_rules(table);
+  if (!listed)
+    return fail(Errc::kIo, "The rules just written to the table {} cannot be listed: {}", table,
+                listed.error().message);
+  if (listed->empty() && !chains.empty())
+    return fail(Errc::kIo,
+                "nft printed nothing when it was asked for the rules just written to the table {}; SELinux "
+                "may discard its output",
+                table);
   written_chains_ = chains;
-  listed_chains_ = chains.empty() ? "" : list_rules(table).value_or("");
+  listed_chains_ = std::move(*listed);
   return {};
 }
 

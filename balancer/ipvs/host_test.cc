@@ -29,7 +29,7 @@ class FakeMachine : public Machine {
                                              {"net/ipv4/vs/expire_nodest_conn", "0"},
                                              {"net/ipv4/vs/sync_refresh_period", "0"},
                                              {"net/ipv4/vs/sync_threshold", "3 50"}};
-  bool has_nft = true;
+  bool has_nft = true, nft_prints = true;
   std::string rules;  // The last script that nft ran.
 
   Result<std::string> read_sysctl(const std::string& name) override {
@@ -46,7 +46,7 @@ class FakeMachine : public Machine {
   Result<std::string> run(const std::vector<std::string>& words, const std::string& input) override {
     if (!has_nft) return fail(Errc::kUnsupported, "The program nft is not installed");
     if (words[1] == "-f") rules = input;
-    return rules;
+    return nft_prints ? rules : "";
   }
 };
 
@@ -118,6 +118,15 @@ TEST_F(HostTest, AFailedChangeKeepsThePreviousSettings) {
   EXPECT_EQ(applied.error().code, Errc::kUnsupported);
   EXPECT_EQ(machine_.sysctls, before);
   EXPECT_TRUE(web.undo());
+  EXPECT_EQ(machine_.sysctls, original_);
+}
+
+TEST_F(HostTest, RulesThatAreNotListedAfterTheyWereWrittenFailTheChange) {
+  machine_.nft_prints = false;
+  const auto applied = host("web").apply(one_service(80, Method::kFullNat));
+  ASSERT_FALSE(applied);
+  EXPECT_NE(applied.error().message.find("nft printed nothing"), std::string::npos)
+      << applied.error().message;
   EXPECT_EQ(machine_.sysctls, original_);
 }
 

@@ -1,14 +1,14 @@
 #include "base/os/run_program.h"
 
 #include <poll.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
+#include <sys/ioctl.h>
 #include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <tuple>
 
 #include <fcntl.h>
 #include <grp.h>
@@ -16,48 +16,55 @@
 #include "base/os/descriptors.h"
 #include "base/os/exec_arguments.h"
 #include "base/os/fd.h"
+#include "base/os/pipes.h"
 
 namespace systole {
 namespace {
 
-constexpr off_t kOutputAllowed = 64 << 20;
+constexpr std::size_t kOutputAllowed = 64 << 20;
 
-off_t size_of(const Fd& file) {
-  struct stat about {};
-  return ::fstat(file.get(), &about) == 0 ? about.st_size : 0;
-}
+// What the program prints on one stream.
+struct Printed {
+  ProgramPipe pipe;
+  std::string kept;
+  std::size_t size = 0;
 
-// A script that opens /dev/stderr would empty a file. This passes what it writes through a pipe.
-struct Relay {
-  Fd from_child, to_parent;
-
-  bool open() {
-    int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) return false;
-    from_child.reset(ends[0]);
-    to_parent.reset(ends[1]);
-    return ::fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0;
-  }
-  // Takes what the pipe holds.
-  bool copy_to(const Fd& file) const {
-    char buffer[65536];
-    const ssize_t size = from_child.open() ? ::read(from_child.get(), buffer, sizeof buffer) : 0;
-    return size > 0 && ::write(file.get(), buffer, static_cast<std::size_t>(size)) == size;
+  bool open() { return pipe.open(ProgramPipe::Direction::kFromProgram); }
+  // Takes what the pipe holds now, and no more, because a writer may never pause. Closes it after its last
+  // writer.
+  void take(std::size_t most_kept) {
+    pollfd state{pipe.ours.get(), POLLIN, 0};
+    if (TEMP_FAILURE_RETRY(::poll(&state, 1, 0)) <= 0) return;
+    int held = 0;
+    ::ioctl(state.fd, FIONREAD, &held);
+    std::string text(static_cast<std::size_t>(held), '\0');
+    text.resize(static_cast<std::size_t>(std::max<ssize_t>(::read(state.fd, text.data(), text.size()), 0)));
+    size += text.size();
+    kept.append(text, 0, most_kept - kept.size());
+    if ((state.revents & POLLHUP) != 0) pipe.ours.reset();
   }
 };
 
-// Files in memory, to which what the program leaves running can go on writing.
 struct Streams {
-  Fd input{::memfd_create("input", MFD_CLOEXEC)}, output{::memfd_create("output", MFD_CLOEXEC)},
-      errors{::memfd_create("errors", MFD_CLOEXEC)};
-  Relay output_relay, error_relay;  // With Capture::kApart only.
+  ProgramInput input;
+  Printed output, errors;
 };
 
-std::string content_of(const Fd& file, std::size_t most) {
-  std::string text(std::min(static_cast<std::size_t>(size_of(file)), most), '\0');
-  text.resize(
-      static_cast<std::size_t>(std::max<ssize_t>(::pread(file.get(), text.data(), text.size(), 0), 0)));
-  return text;
+// A process that the program has left running still has the pipe, and would die of SIGPIPE when it next
+// prints. So `cat` takes our place. It is nobody's child here, and ends with the pipe's last writer.
+void discard_the_rest(const Fd& pipe) {
+  const pid_t pid = ::fork();
+  if (pid > 0) TEMP_FAILURE_RETRY(::waitpid(pid, nullptr, 0));
+  if (pid != 0) return;
+  ::setsid();
+  if (::fork() != 0) ::_exit(0);
+  ::dup2(pipe.get(), STDIN_FILENO);
+  ::fcntl(STDIN_FILENO, F_SETFL, 0);
+  const int nothing = ::open("/dev/null", O_WRONLY);
+  for (const int standard : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
+  if (::chdir("/") == 0 && close_descriptors(Closing::kNow, STDERR_FILENO + 1))
+    ::execl("/bin/cat", "cat", static_cast<char*>(nullptr));
+  ::_exit(127);
 }
 
 // In the child of a process that may have threads: nothing here may allocate.
@@ -65,15 +72,17 @@ bool prepare_child(const ProgramCall& call, const Streams& streams) {
   using enum ProgramCall::Capture;
   if (call.own_session) ::setsid();
   ::signal(SIGPIPE, SIG_DFL);
-  ::dup2(streams.input.get(), STDIN_FILENO);
-  if (call.capture != kNothing) ::dup2(streams.output.get(), STDOUT_FILENO);
-  if (call.capture == kMerged) ::dup2(streams.output.get(), STDERR_FILENO);
-  if (call.capture == kApart) {
-    ::dup2(streams.output_relay.to_parent.get(), STDOUT_FILENO);
-    ::dup2(streams.error_relay.to_parent.get(), STDERR_FILENO);
-  }
-  if (!close_descriptors(Closing::kAtExec, STDERR_FILENO + 1)) return false;
   const auto& who = call.identity;
+  const auto give = [&](const Fd& pipe, int standard) {
+    // A script may open /dev/stdin or /dev/stdout anew, which only the pipe's owner may do.
+    if (who) std::ignore = ::fchown(pipe.get(), who->user, who->group);
+    ::dup2(pipe.get(), standard);
+  };
+  give(streams.input.theirs(), STDIN_FILENO);
+  if (call.capture != kNothing) give(streams.output.pipe.theirs, STDOUT_FILENO);
+  if (call.capture == kMerged) give(streams.output.pipe.theirs, STDERR_FILENO);
+  if (call.capture == kApart) give(streams.errors.pipe.theirs, STDERR_FILENO);
+  if (!close_descriptors(Closing::kAtExec, STDERR_FILENO + 1)) return false;
   return !who || (::setgroups(1, &who->group) == 0 && ::setgid(who->group) == 0 && ::setuid(who->user) == 0);
 }
 
@@ -82,16 +91,13 @@ Result<pid_t> start_program(ProgramCall& call, Streams& streams) {
     return fail(error == ENOENT ? Errc::kNotFound : Errc::kIo, "Could not run {}: {}", call.words.front(),
                 std::strerror(error));
   };
-  if (!streams.input.open() || !streams.output.open() || !streams.errors.open()) return failure(errno);
-  if (call.capture == ProgramCall::Capture::kApart &&
-      !(streams.output_relay.open() && streams.error_relay.open()))
-    return failure(errno);
   int ends[2];
-  if (::fcntl(streams.output.get(), F_SETFL, O_APPEND) != 0 ||
-      ::pwrite(streams.input.get(), call.input.data(), call.input.size(), 0) != std::ssize(call.input) ||
+  if (!streams.input.open() || !streams.output.open() || !streams.errors.open() ||
       ::pipe2(ends, O_CLOEXEC) != 0)
     return failure(errno);
   Fd from_child(ends[0]), to_parent(ends[1]);  // Carries errno if the program does not start.
+  streams.input.send(call.input);
+  streams.input.end();
   const std::vector<char*> arguments = pointers_to(call.words);
   const std::vector<char*> variables =
       call.environment ? pointers_to(*call.environment) : std::vector<char*>();
@@ -107,13 +113,15 @@ Result<pid_t> start_program(ProgramCall& call, Streams& streams) {
     ::_exit(::write(to_parent.get(), &error, sizeof error) > 0 ? 0 : 127);
   }
   to_parent.reset();
+  streams.output.pipe.theirs.reset();
+  streams.errors.pipe.theirs.reset();
   if (TEMP_FAILURE_RETRY(::read(from_child.get(), &error, sizeof error)) <= 0) return pid;
   ::waitpid(pid, nullptr, 0);
   return failure(error);
 }
 
 // The status that waitpid() gives.
-Result<int> await_program(const ProgramCall& call, pid_t pid, const Streams& streams) {
+Result<int> await_program(const ProgramCall& call, pid_t pid, Streams& streams) {
   const auto began = std::chrono::steady_clock::now();
   const Fd process = child_end(pid);
   std::optional<Error> problem;
@@ -122,18 +130,20 @@ Result<int> await_program(const ProgramCall& call, pid_t pid, const Streams& str
     const pid_t ended = ::waitpid(pid, &status, WNOHANG);
     if (ended < 0)
       return fail(Errc::kIo, "Could not wait for {}: {}", call.words.front(), std::strerror(errno));
-    streams.output_relay.copy_to(streams.output);
-    streams.error_relay.copy_to(streams.errors);
+    streams.input.flush();
+    streams.output.take(call.most_kept);
+    streams.errors.take(call.most_kept);
     if (ended == pid && !problem) return status;
     if (ended == pid) return fail(problem->code, "{} {}", call.words.front(), problem->message);
-    if (size_of(streams.output) + size_of(streams.errors) > kOutputAllowed)
+    if (streams.output.size + streams.errors.size > kOutputAllowed)
       problem = {Errc::kIo, fmt::format("printed more than {} MiB", kOutputAllowed >> 20)};
     if (call.timeout && std::chrono::steady_clock::now() - began > *call.timeout)
       problem = {Errc::kTimeout, fmt::format("did not finish within {} s", to_ms(*call.timeout) / 1000)};
     if (problem) ::kill(call.own_session ? -pid : pid, SIGKILL);
     pollfd events[] = {{process.get(), POLLIN, 0},
-                       {streams.output_relay.from_child.get(), POLLIN, 0},
-                       {streams.error_relay.from_child.get(), POLLIN, 0}};
+                       streams.input.room(),
+                       {streams.output.pipe.ours.get(), POLLIN, 0},
+                       {streams.errors.pipe.ours.get(), POLLIN, 0}};
     ::poll(events, std::size(events), kChildPollInterval.count());
   }
 }
@@ -146,10 +156,11 @@ Result<ProgramEnd> run_program(ProgramCall call) {
   const auto status =
       start_program(call, streams).and_then([&](pid_t pid) { return await_program(call, pid, streams); });
   if (!status) return fail(status.error());
+  if (call.capture != ProgramCall::Capture::kApart && streams.output.pipe.ours.open())
+    discard_the_rest(streams.output.pipe.ours);
   const int signal = WIFSIGNALED(*status) ? WTERMSIG(*status) : 0;
-  return ProgramEnd{signal == 0 ? WEXITSTATUS(*status) : 128 + signal,
-                    content_of(streams.output, call.most_kept), content_of(streams.errors, call.most_kept),
-                    signal};
+  return ProgramEnd{signal == 0 ? WEXITSTATUS(*status) : 128 + signal, std::move(streams.output.kept),
+                    std::move(streams.errors.kept), signal};
 }
 
 }  // namespace systole

@@ -42,7 +42,8 @@ struct ProgramEnd {
 };
 
 // kNotFound: there is no such program. kTimeout. kIo: it could not be started, or it was killed because it
-// printed more than 64 MiB. Processes that it leaves running are not waited for.
+// printed more than 64 MiB. Processes that it leaves running are not waited for. They may go on printing,
+// except with kApart, where they get SIGPIPE.
 Result<ProgramEnd> run_program(ProgramCall call);
 
 }  // namespace systole

@@ -6,7 +6,8 @@ from balancer_lab import ROOT, VIP, VIP6, balancer_lab, equal, eventually, scena
 
 sys.path.insert(0, str(ROOT / "tests" / "system"))
 
-from harness import main  # noqa: E402
+from harness import expect, main  # noqa: E402
+from lab.confinement import confined, silenced  # noqa: E402
 
 INSIDE, CLIENT = "10.77.1.11", "10.77.0.50"
 PLAIN = {"ip": VIP, "port": 80, "scheduler": "rr", "check": "none"}
@@ -55,12 +56,33 @@ def full_nat(suite, lab):
         equal(director.output("nft list tables; ipvsadm -Sn; cat /proc/sys/net/ipv4/vs/conntrack"), "table inet firewall\n0")
 
 
+def confined_nft(suite, lab):
+    director, wrapper = lab.guests["director"], "/usr/local/sbin/nft"
+    service = PLAIN | {"fwmark": 8, "real_servers": "10.77.0.21"}
+    try:
+        with suite.step("an nft that SELinux confines gets the rules, and removes them"):
+            director.write(wrapper, confined("/usr/sbin/nft"))
+            director.shell(f"chmod +x {wrapper}")
+            with director.balancing(**service):
+                equal(lab.namespaces["client"].ask(1), {"real1": 1})
+            director.shell("! /usr/sbin/nft list tables | grep systole")
+        for lost, text, reason in (("input", '#!/bin/sh\nexec /usr/sbin/nft "$@" </dev/null\n', "cannot be listed"),
+                                   ("output", silenced("/usr/sbin/nft"), "nft printed nothing")):
+            with suite.step(f"if its {lost} is lost, the start fails and says so, and the stop leaves nothing"):
+                director.write(wrapper, text)
+                expect(reason in (said := director.lvs("start", code=1, **service)), said)
+                director.lvs("stop", **service)
+                equal(director.output("/usr/sbin/nft list tables | grep systole || true; ipvsadm -Sn"), "")
+    finally:
+        director.shell(f"rm -f {wrapper}")
+
+
 def stock_kernel(suite):
     with balancer_lab("director", stock=True) as lab:
         lab.guests["director"].shell(f"ip addr add {VIP}/24 dev eth0; ip addr add {VIP6}/64 dev eth0 nodad")
         lab.namespace("client", 50, 0)
         lab.direct_servers()
-        scenarios_in(suite, lab, marks, masquerading, full_nat)
+        scenarios_in(suite, lab, marks, masquerading, full_nat, confined_nft)
 
 
 if __name__ == "__main__":

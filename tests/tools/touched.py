@@ -78,6 +78,7 @@ PARTS_OF = {
     "tests/CMakeLists.txt": "",
     "tests/fixtures/*": "upgrade",
     "tests/inputs/*": "clients lvs migration",
+    "tests/inputs/confine": "postgresql",
     "tests/inputs/keepalived/*": "keepalived",
     "tests/lab/*": "",
     "tests/lab/fence_bench": "fencing replicas",
