@@ -1,6 +1,6 @@
 protocol(ipc_messages FILE systole.proto)
 component(ipc
-  SOURCES client.cc framing.cc peer.cc server.cc
+  SOURCES client.cc confined_root.cc framing.cc peer.cc server.cc
   TESTS framing_test.cc ipc_test.cc
   USES base
   LINKS ipc_messages)

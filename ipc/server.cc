@@ -20,6 +20,7 @@
 #include <map>
 
 #include "base/os/fd.h"
+#include "ipc/confined_root.h"
 #include "ipc/framing.h"
 #include "ipc/systole.pb.h"
 
@@ -411,6 +412,8 @@ Result<void> Server::listen(const std::string& path) {
   const auto group = state_->access.haclient();
   const bool owned = group && ::chown(path.c_str(), static_cast<uid_t>(-1), *group) == 0;
   if (::chmod(path.c_str(), owned ? 0660 : 0600) != 0) return failed("set the mode of", path);
+  if (const auto admitted = admit_confined_root(path); !admitted)
+    state_->log.notice("{}", admitted.error().message);
   state_->acceptor.listen(1024, error);
   if (error) return fail(Errc::kIo, "cannot listen on the local API's socket {}: {}", path, error.message());
   state_->accept();

@@ -56,7 +56,8 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Listens at `path`: mode 0660, group haclient where it exists (otherwise 0600). A socket left by a dead
+  // Listens at `path`: mode 0660, group haclient where it exists (otherwise 0600), and open to root even
+  // without its capabilities. A socket left by a dead
   // daemon is replaced. Errors: kExists when a daemon answers there; kIo, kInvalidArgument (path too long).
   Result<void> listen(const std::string& path);
   // Nothing happens when the connection is gone.
