@@ -34,6 +34,10 @@ rm -f /.autorelabel /etc/hostname /etc/resolv.conf /var/lib/man-db/auto-update
 printf '127.0.0.1 localhost\\n{NETWORK}11 n1\\n{NETWORK}12 n2\\n' >/etc/hosts
 setfiles -F -m -e /proc -e /sys -e /dev -e /run /etc/selinux/default/contexts/files/file_contexts /
 """
+# Only the names of Red Hat's types, in place of the reference policy's modules. It shows which block applies, and no more.
+RED_HAT_TYPES = "(type cluster_t)" + "".join(
+    f"(type {name}) (roletype object_r {name}) (typeattributeset file_type ({name}))"
+    for name in ("cluster_exec_t", "cluster_var_lib_t", "cluster_var_run_t", "cluster_unit_file_t"))
 # power on|off|status NODE, for the BMCs. A guest that is off stays off.
 POWER = """#!/bin/sh
 pid=$(cat "${0%/*}/$2.pid")

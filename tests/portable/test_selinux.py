@@ -5,7 +5,7 @@ import re
 
 import shipped
 from harness import expect, main
-from selinux_guests import NETWORK, PATIENCE, debian_with, guests, in_root, wait_for
+from selinux_guests import NETWORK, PATIENCE, RED_HAT_TYPES, debian_with, guests, in_root, wait_for
 
 CONF = f"""
 totem {{
@@ -51,10 +51,6 @@ install -d -o hacluster -g haclient /var/log/cluster-events
 systemctl start systole
 """
 CURL = "curl --silent --noproxy '*' --max-time 60"
-# Only the names of Red Hat's types, in place of the reference policy's modules. It shows which block applies, and no more.
-RED_HAT_TYPES = "(type cluster_t)" + "".join(
-    f"(type {name}) (roletype object_r {name}) (typeattributeset file_type ({name}))"
-    for name in ("cluster_exec_t", "cluster_var_lib_t", "cluster_var_run_t", "cluster_unit_file_t"))
 
 
 def portable(*names):
