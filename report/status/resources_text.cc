@@ -88,6 +88,7 @@ std::string resource_line(const ResourceStatus& resource, bool with_node) {
   if (!with_node) {
     safe.nodes.clear();
     safe.pending_node.clear();
+    safe.on_unclean = false;  // The line of its node says so.
   }
   return report::resource_line(safe);
 }

@@ -25,6 +25,11 @@ bool names_pacemakerd(const StatusData& data) {
   return data.input->info && data.options->request != "crm status";
 }
 
+// A group or clone of which only a part runs is listed among the inactive resources too.
+bool is_wholly_active(const pengine::ResourceStatus& resource) {
+  return std::ranges::all_of(resource.primitives(), &pengine::ResourceStatus::active);
+}
+
 class Text {
  public:
   explicit Text(const StatusData& data)
@@ -214,7 +219,7 @@ class Text {
   void resources() {
     std::vector<pengine::ResourceStatus> only = view_.status.resources;
     if (o_.by_node) {
-      std::erase_if(only, [](const pengine::ResourceStatus& r) { return r.active(); });
+      std::erase_if(only, is_wholly_active);
       if (!o_.inactive) return;
       heading("Inactive Resources");
     } else {
@@ -289,15 +294,22 @@ class Text {
   static std::string history_heading(const HistoryView& h) {
     std::string text =
         fmt::format("{}: migration-threshold={}", printable(h.resource), h.migration_threshold);
-    if (h.fail_count > 0) text += " fail-count=" + pengine::score_text(h.fail_count);
+    // Monitoring checks read digits here, and would miss the word INFINITY.
+    if (h.fail_count > 0) text += fmt::format(" fail-count={}", h.fail_count);
     if (h.last_failure > 0) text += fmt::format(" last-failure='{}'", ctime_text(h.last_failure));
     return text;
+  }
+
+  bool is_online(const std::string& name) const {
+    const NodeStatus* node = view_.node(name);
+    return node != nullptr && node->online;
   }
 
   void operations() {
     heading("Operations");
     std::string node;
     for (const HistoryView& h : view_.history) {
+      if (!is_online(h.node)) continue;
       if (h.node != node) item("Node: " + printable(h.node) + ":");
       node = h.node;
       item(history_heading(h) + ":", 2);
@@ -307,7 +319,7 @@ class Text {
 
   std::string operation(const OperationView& op) const {
     std::string text =
-        fmt::format("({}) {}", op.call < 0 ? "pending" : std::to_string(op.call), printable(op.task));
+        fmt::format("({}) {}", op.call < 0 ? "pending" : std::to_string(op.call), printable(op.name()));
     if (op.interval_ms > 0) text += fmt::format(": interval=\"{}ms\"", op.interval_ms);
     if (!o_.timing || op.call < 0) return text;
     if (op.interval_ms == 0) text += ':';
@@ -320,7 +332,7 @@ class Text {
     heading("Migration Summary");
     std::string node;
     for (const HistoryView& h : view_.history) {
-      if (h.fail_count == 0) continue;
+      if (h.fail_count == 0 || !is_online(h.node)) continue;
       if (h.node != node) item("Node: " + printable(h.node) + ":");
       node = h.node;
       item(history_heading(h), 2);
@@ -411,8 +423,9 @@ class Text {
   }
 
   void tickets() {
-    heading("Tickets");
-    for (const pugi::xml_node t : document_.section("status").child("tickets").children("ticket_state")) {
+    const pugi::xml_node all = document_.section("tickets");
+    if (all.child("ticket_state")) heading("Tickets");
+    for (const pugi::xml_node t : all.children("ticket_state")) {
       std::string line = fmt::format("{}: {}", printable(t.attribute("id").value()),
                                      is_true(t.attribute("granted").value()) ? "granted" : "revoked");
       if (is_true(t.attribute("standby").value())) line += " [standby]";
@@ -448,7 +461,7 @@ std::string status_simple(const StatusData& data) {
     text = fmt::format("Status of pacemakerd: 'Pacemaker is running' (last updated {})\n",
                        iso_text(epoch_seconds(data.input->now)));
   }
-  std::vector<std::string> problems;
+  std::vector<std::string> problems, offline;
   int online = 0, standby = 0, maintenance = 0;
   if (data.view.dc.empty()) problems.emplace_back("No DC");
   if (!pengine::read_holdups(*data.input->document).holdups.empty())
@@ -457,8 +470,9 @@ std::string status_simple(const StatusData& data) {
     if (node.online)
       ++(node.standby ? standby : node.maintenance ? maintenance : online);
     else
-      problems.push_back("offline node: " + printable(node.name));
+      offline.push_back("offline node: " + printable(node.name));
   }
+  if (!offline.empty()) problems.push_back(fmt::format("{}", fmt::join(offline, " ")));
   if (!problems.empty()) return text + fmt::format("CLUSTER WARN: {}\n", fmt::join(problems, ", "));
   const int n = data.view.status.instances;
   text += fmt::format("CLUSTER OK: {} node{} online", online, online == 1 ? "" : "s");
