@@ -165,6 +165,23 @@ TEST_F(Acl, WritingBackWhatWasReadNeverDeletesWhatWasHidden) {
   EXPECT_THAT(document.serialize(), HasSubstr("sesame"));
 }
 
+TEST_F(Acl, OfAWholeCibThatIsGivenForOneSectionOnlyThatSectionIsJudged) {
+  const auto replace_resources = [&] {
+    const Document given = document.clone();
+    pugi::xml_node primitive = given.section("resources").select_node(".//primitive").node();
+    primitive.remove_attribute("description");
+    primitive.append_attribute("description") = "new";
+    given.section("acls").remove_children();
+    return change(op_of(OpKind::kReplace, given.serialize(), "", "resources"));
+  };
+  grant({R"(kind="deny" xpath="/cib")", R"(kind="write" xpath="//resources")"});
+  EXPECT_EQ(replace_resources(), "done");
+  EXPECT_THAT(document.serialize(),
+              testing::AllOf(HasSubstr(R"(description="new")"), HasSubstr("<acl_role")));
+  grant({kWriteAll, kDenyPasswords});
+  EXPECT_EQ(replace_resources(), "denied: may not change a hidden part of the CIB");
+}
+
 TEST_F(Acl, ARightGuessOfAHiddenValueIsAnsweredLikeAWrongOne) {
   grant({kWriteAll, kDenyPasswords});
   const auto attempts = [](const std::string& guess) {

@@ -5,6 +5,7 @@
 
 #include "cib/acl/rights.h"
 #include "cib/document/path.h"
+#include "cib/document/sections.h"
 
 namespace systole::cib::acl {
 namespace {
@@ -107,7 +108,10 @@ Result<Op> without_hidden_values(const Permissions& permissions, const Document&
   }
   const auto given = parse_xml(op.xml);
   if (!given) return op;  // It has none, or will be refused for it.
-  const pugi::xml_node top = given->document_element();
+  pugi::xml_node top = given->document_element();
+  // Of a whole CIB that is given for one section, the operation reads only that section.
+  if (op.kind != Op::Kind::kPatch && std::string_view(top.name()) == "cib")
+    top = find_section(top, op.section);
   const bool rewrites = op.kind == Op::Kind::kModify || op.kind == Op::Kind::kReplace;
   const bool probes = op.kind == Op::Kind::kPatch
                           ? hidden.probed_by_patch(top)
