@@ -35,7 +35,7 @@ Manual crm_simulate_manual() {
        {"What to do",
         {{"run", 'R', T::kNothing, "", "Decide what would be done"},
          {"simulate", 'S', T::kNothing, "", "Simulate the transition and show the resulting state"},
-         {"in-place", 'X', T::kNothing, "", "As --simulate, and keep the result in the file"},
+         {"in-place", 'X', T::kNothing, "", "As --simulate, and keep the result in the file or shadow"},
          {"explain", 0, T::kValue, "RESOURCE",
           "Say why a resource is where it is, and what would change that"},
          {"explain-actions", 0, T::kNothing, "", "Say why each action is to be done, and what it waits for"},
@@ -173,7 +173,25 @@ Result<void> save(const Parsed& parsed, const char* key, Render render) {
   return overwrite_file(parsed.value(key), render(), has_parameters ? 0600 : 0640);
 }
 
-Result<void> save_all(const Parsed& parsed, const report::SimulationReport& r) {
+bool reads_session(const Parsed& parsed) {
+  return !parsed.has("xml-text") && !parsed.has("xml-pipe") && parsed.value("xml-file").empty();
+}
+
+// Whether --in-place has somewhere to write. The running cluster is never changed by a simulation.
+bool has_place(const Context& context, const Parsed& parsed) {
+  if (reads_session(parsed)) return !context.choice.file.empty() || !context.choice.shadow.empty();
+  return !parsed.has("xml-text") && !parsed.has("xml-pipe") && parsed.value("xml-file") != "-";
+}
+
+Result<void> save_in_place(Context& context, const Parsed& parsed, const std::string& xml) {
+  if (!reads_session(parsed)) return overwrite_file(parsed.value("xml-file"), xml, 0600);
+  cib::Op op;
+  op.kind = cib::Op::Kind::kReplace;
+  op.xml = xml;
+  return context.session().and_then([&](auto session) { return session->cib(op); }).map([](const auto&) {});
+}
+
+Result<void> save_all(Context& context, const Parsed& parsed, const report::SimulationReport& r) {
   const auto output = [&] { return r.after().serialize(true); };
   return save(parsed, "save-graph", [&] { return r.made.plan.graph.to_xml(0); })
       .and_then([&] {
@@ -182,7 +200,8 @@ Result<void> save_all(const Parsed& parsed, const report::SimulationReport& r) {
       })
       .and_then([&] { return save(parsed, "save-input", [&] { return r.input.serialize(true); }); })
       .and_then([&] { return save(parsed, "save-output", output); })
-      .and_then([&] { return parsed.has("in-place") ? save(parsed, "xml-file", output) : Result<void>(); });
+      .and_then(
+          [&] { return parsed.has("in-place") ? save_in_place(context, parsed, output()) : Result<void>(); });
 }
 
 // From the text, which is not kept.
@@ -253,6 +272,10 @@ int run_crm_simulate(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, crm_simulate_manual(), parsed)) return *done;
   if (parsed.has("profile")) return profile(context, parsed);
+  if (parsed.has("in-place") && !has_place(context, parsed))
+    return report(context,
+                  {Errc::kInvalidArgument,
+                   "--in-place needs --xml-file, CIB_file or CIB_shadow; use --simulate to keep nothing"});
   auto request = request_of(context, parsed);
   if (!request) return report(context, request.error());
   auto document = document_of(context, parsed);
@@ -268,7 +291,7 @@ int run_crm_simulate(Context& context) {
   const auto& simulated = *kept.back();
   if (!simulated) return report(context, simulated.error(), wants_xml(parsed));
   const int code = tell_simulation(context, parsed, *simulated, xml);
-  const auto saved = save_all(parsed, *simulated);
+  const auto saved = save_all(context, parsed, *simulated);
   return saved ? code : report(context, saved.error());
 }
 

@@ -24,8 +24,23 @@ void add_descriptions(pugi::xml_node parent, std::string_view text) {
 std::string option_text(const cib::Option& option, bool missing) {
   const std::string usual =
       option.default_value.empty() ? "no default" : fmt::format("default: \"{}\"", option.default_value);
-  return fmt::format("\n  * {}: {}{}\n    * Possible values: {} ({})\n", option.name,
-                     missing ? "Not implemented: " : "", option.description, option.expected(), usual);
+  const std::string other =
+      option.newer_name.empty() ? "" : fmt::format("    * Also named {}\n", option.newer_name);
+  return fmt::format("\n  * {}: {}{}\n    * Possible values: {} ({})\n{}", option.name,
+                     missing ? "Not implemented: " : "", option.description, option.expected(), usual, other);
+}
+
+pugi::xml_node add_parameter(pugi::xml_node parameters, const cib::Option& option) {
+  const pugi::xml_node parameter = add(parameters, "parameter");
+  set(parameter, "name", option.name);
+  const bool missing = option.support == cib::OptionSupport::kNotImplemented;
+  add_descriptions(parameter, fmt::format("{}{}", missing ? "Not implemented: " : "", option.description));
+  const pugi::xml_node content = add(parameter, "content");
+  set(content, "type", content_type(option));
+  if (!option.default_value.empty()) set(content, "default", option.default_value);
+  if (option.type == cib::OptionType::kChoice)
+    for (const std::string_view word : option.word_list()) set(add(content, "option"), "value", word);
+  return parameter;
 }
 
 }  // namespace
@@ -39,17 +54,16 @@ pugi::xml_node add_option_list(pugi::xml_node parent, std::string_view name, std
   return add(agent, "parameters");
 }
 
-pugi::xml_node add_option(pugi::xml_node parameters, const cib::Option& option) {
-  const pugi::xml_node parameter = add(parameters, "parameter");
-  set(parameter, "name", option.name);
-  const bool missing = option.support == cib::OptionSupport::kNotImplemented;
-  add_descriptions(parameter, fmt::format("{}{}", missing ? "Not implemented: " : "", option.description));
-  const pugi::xml_node content = add(parameter, "content");
-  set(content, "type", content_type(option));
-  if (!option.default_value.empty()) set(content, "default", option.default_value);
-  if (option.type == cib::OptionType::kChoice)
-    for (const std::string_view word : option.word_list()) set(add(content, "option"), "value", word);
-  return parameter;
+std::vector<pugi::xml_node> add_option(pugi::xml_node parameters, const cib::Option& option) {
+  std::vector added{add_parameter(parameters, option)};
+  if (option.newer_name.empty()) return added;
+  const std::string description = fmt::format("Another name of {}, which it overrides", option.name);
+  cib::Option newer = option;
+  newer.name = option.newer_name;
+  newer.description = description;
+  newer.default_value = {};  // pcs would show the default beside a value that is set under the usual name.
+  added.push_back(add_parameter(parameters, newer));
+  return added;
 }
 
 int list_options(Answer& answer, cib::OptionScope scope, bool all) {
@@ -63,9 +77,10 @@ int list_options(Answer& answer, cib::OptionScope scope, bool all) {
   for (const cib::Option& option : cib::options_of(scope)) {
     const bool missing = option.support == cib::OptionSupport::kNotImplemented;
     if (all || !missing) answer.text(option_text(option, missing));
-    const pugi::xml_node parameter = add_option(parameters, option);
-    set(parameter, "advanced", missing ? 1 : 0);
-    set(parameter, "generated", option.support == cib::OptionSupport::kSetByCluster ? 1 : 0);
+    for (const pugi::xml_node parameter : add_option(parameters, option)) {
+      set(parameter, "advanced", missing ? 1 : 0);
+      set(parameter, "generated", option.support == cib::OptionSupport::kSetByCluster ? 1 : 0);
+    }
   }
   return answer.finish();
 }

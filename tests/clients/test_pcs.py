@@ -52,6 +52,8 @@ SESSION = [
     ("pcs cluster status", prints("Current DC: n[12]")),
     ("pcs quorum status", prints(r"Quorate: +Yes")),
     ("pcs property set stonith-enabled=false", pair("crm_config", "stonith-enabled", "false")),
+    ("pcs property set fencing-enabled=false", pair("crm_config", "fencing-enabled", "false")),
+    ("pcs property unset fencing-enabled", lacks("nvpair[@name='fencing-enabled']")),
     ("! pcs property set no-quorum-policy=maybe", prints("freeze"), lacks("nvpair[@name='no-quorum-policy']")),
     ("pcs property set no-quorum-policy=freeze", pair("crm_config", "no-quorum-policy", "freeze")),
     ("pcs property config --all", prints("no-quorum-policy(: |=)freeze", "cluster-recheck-interval(: |=)15min")),
