@@ -192,10 +192,11 @@ Result<void> parse_named_set(Parsing& p, const char* element) {
 
 Result<std::string> parse_id(Parsing& p, string_view what) {
   if (p.c.done()) return p.c.error(fmt::format("{} is missing", what));
-  if (!valid_id(p.c.peek()))
-    return p.c.error(fmt::format("'{}' cannot be {}: letters, digits, '_', '-', '.', and a letter first",
-                                 p.c.peek(), what));
-  std::string id = p.c.next();
+  std::string id(p.c.peek().substr(p.c.peek().starts_with("id=") ? 3 : 0));  // crmsh also takes id=NAME.
+  if (!valid_id(id))
+    return p.c.error(
+        fmt::format("'{}' cannot be {}: letters, digits, '_', '-', '.', and a letter first", id, what));
+  p.c.next();
   set_attr(p.node, "id", id);
   p.used.insert(id);
   return id;

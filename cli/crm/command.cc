@@ -15,7 +15,9 @@ namespace {
 using std::string_view;
 
 bool has_name(const Command& command, string_view word) {
-  if (command.name == word) return true;
+  // As in crmsh, '-' and '_' are the same in a command's name.
+  const auto hyphen = [](char sign) { return sign == '_' ? '-' : sign; };
+  if (std::ranges::equal(command.name, word, {}, hyphen, hyphen)) return true;
   string_view names = command.other_names;
   while (!names.empty()) {
     const auto comma = names.find(',');

@@ -386,6 +386,21 @@ TEST_F(ShellTest, ALongSessionSeesWhatThereIsNow) {
   EXPECT_TRUE(shell.run_line("show a"));
 }
 
+TEST_F(ShellTest, FormsThatCrmshsOwnTestsUse) {
+  run_ok("configure primitive id=a Dummy");
+  run_ok("configure bundle id=b docker image=i");
+  EXPECT_EQ(run_ok("configure show a"), "primitive a Dummy\n");
+  run_ok("configure show b");
+  EXPECT_NE(run_fails("configure primitive id=1 Dummy").find("'1' cannot be"), std::string::npos);
+  EXPECT_EQ(batch("options sort_elements no\noptions show sort-elements\n"), 0);
+  EXPECT_EQ(console_.all, "sort-elements \"no\"\n");
+  run_on_node1("a");
+  for (const std::string command : {"cleanup", "refresh"})
+    EXPECT_EQ(run_ok("resource " + command + " force"), "Cleaned up all resources on node1\n");
+  run_ok("configure primitive force Dummy");
+  EXPECT_EQ(run_ok("resource cleanup force"), "Cleaned up force on node1\n");
+}
+
 TEST_F(ShellTest, ShortFormsOfCrmsh) {
   write_agent(folder_ / "ocf/resource.d/pacemaker/ping", "");
   run_ok("configure primitive p ping");

@@ -130,10 +130,14 @@ bool run_status(Shell& shell, const Invocation& call) {
 
 bool clean(Shell& shell, const Invocation& call, bool refresh) {
   Words args = call.args;
-  if (args.size() > 1 && args.back() == "force") args.pop_back();  // Only what is named is cleaned anyway.
-  if (args.size() > 2) return shell.usage(call);
   auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
+  // crmsh's `force` changes nothing, because only what is named is cleaned anyway. Alone, it may be a
+  // resource.
+  if (!args.empty() && args.back() == "force" &&
+      (args.size() > 1 || !Configuration(document->root()).find_resource("force")))
+    args.pop_back();
+  if (args.size() > 2) return shell.usage(call);
   cli::Cleanup what;
   if (!args.empty()) what.resource = args[0];
   if (args.size() > 1) what.node = args[1];
