@@ -131,6 +131,7 @@ Result<WorkingCopy*> Shell::working() {
     auto document = fresh_document();
     if (!document) return fail(document.error());
     working_ = WorkingCopy::of(std::move(*document));
+    excused_.clear();
   }
   return &*working_;
 }
@@ -139,7 +140,24 @@ bool Shell::commit(bool force) {
   auto copy = working();
   if (!copy) return error(copy.error());
   if (!(*copy)->changed()) return true;
+  warn_of_clones();
   return commit_copy(*this, **copy, force || options_.force || options_.relaxed, options_.check) && settle();
+}
+
+void Shell::warn_of_clones() {
+  if (!changed()) return;
+  const UnsetCloneOptions told = excused_;
+  excuse_clones();
+  UnsetCloneOptions fresh = excused_;
+  std::erase_if(fresh, [&](const UnsetCloneOption& each) { return told.contains(each); });
+  if (fresh.empty()) return;
+  for (const UnsetCloneOption& old : unset_clone_options(working_->base, local_time(context().now())))
+    fresh.erase(old);
+  report(clone_warnings(*this, fresh));
+}
+
+void Shell::excuse_clones() {
+  if (working_) excused_ = unset_clone_options(working_->mine, local_time(context().now()));
 }
 
 bool Shell::change(const std::function<Result<void>(Configuration&)>& edit) {
@@ -315,6 +333,8 @@ bool Shell::run_statement(const LogicalLine& statement) {
   if (words->empty()) return true;
   if (interactive) forget_old();
   const bool done = run_words(*words, line);
+  // A person can still act on it before the commit. A batch may set the attribute in a later line.
+  if (interactive) warn_of_clones();
   context().console->flush();
   return done;
 }

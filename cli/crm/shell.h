@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/checks/clones.h"
 #include "admin/edit/agents.h"
 #include "admin/edit/configuration.h"
 #include "admin/operations/operations.h"
@@ -108,6 +109,9 @@ class Shell : public Workspace {
   void forget_working() { working_.reset(); }
   bool changed() const { return working_ && working_->changed(); }  // And not committed yet.
   bool commit(bool force);
+  // Warns once of each clone that commands have left without promotable or interleave in the working copy.
+  void warn_of_clones();
+  void excuse_clones();  // Those that it has now get no such warning.
 
   // One change outside of `configure`: on a copy of its own, committed at once. False: said why.
   bool change(const std::function<Result<void>(Configuration&)>& edit);
@@ -138,6 +142,7 @@ class Shell : public Workspace {
   std::vector<const Level*> path_;
 
   std::optional<WorkingCopy> working_;
+  UnsetCloneOptions excused_;  // Of the working copy: warned of already, or loaded from a file.
 
   std::optional<RecordedFailures> known_failures_;  // With -w: before the command, or after the last wait.
 

@@ -32,9 +32,14 @@ std::optional<Configuration> edited(Shell& shell) {
 bool edit_working(Shell& shell, const Operation& operation) {
   const auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
+  // A file means the same to crmsh, so its clones get no warning.
+  const auto* objects = std::get_if<PutObjects>(&operation);
+  const bool loads = objects != nullptr && objects->from == Definitions::From::kFile;
+  if (loads) shell.warn_of_clones();
   Change change{std::move(**copy)};
   const auto added = std::visit([&](const auto& request) { return add(shell, request, change); }, operation);
   **copy = std::move(change.copy);
+  if (loads) shell.excuse_clones();
   if (!shell.report(change.notes)) return false;
   if (!added) return shell.error(added.error());
   Words besides;
@@ -264,6 +269,7 @@ bool run_commit(Shell& shell, const Invocation& call) {
   if (dry_run) {
     const Options& options = shell.options();
     (*copy)->rehearsed = true;
+    shell.warn_of_clones();
     if (!(*copy)->changed())
       shell.info("the working copy has no changes; make them first, in the same batch or interactive shell");
     return rehearse_commit(shell, **copy, force || options.force || options.relaxed, options.check);
