@@ -32,6 +32,8 @@ primitive off ocf:recorded:Dummy meta target-role=Stopped
 colocation web-with-db inf: web dbs:Promoted
 order db-before-web Mandatory: dbs:promote web:start
 location away-from-n1 dbs rule role=Promoted -inf: #uname eq n1
+rsc_ticket web-here here: web
+rsc_ticket off-idle idle: off
 node n3 attributes rack=7
 rsc_defaults resource-stickiness=100
 op_defaults timeout=60s
@@ -76,6 +78,7 @@ def there_and_back(suite):
         site = Site(lab)
         with suite.step("Pacemaker runs an address, a daemon, a clone and a promoted resource"):
             site.pacemaker.start()
+            site.run("crm_ticket -t here --grant --force && crm_ticket -t idle --grant --force")
             site.run("crm --force configure load update -", input=CONFIGURATION)
             home = Cluster(lab).wait("n1", lambda view: view.running_on("daemon"), PATIENCE, "web running").running_on("daemon")[0]
             before, process = site.services(), site.daemon(home)
@@ -100,11 +103,21 @@ def there_and_back(suite):
             expect(site.view("systole ").resource("ip") is None, "something was imported")
             lab.start("n3")
             wait_for(lambda: site.view("systole ").online == lab.names, PATIENCE, "all nodes online", 0.2)
-        with suite.step("Pacemaker's own cib.xml has no promotion scores, and the import says what that would cost"):
-            expect("Demote" in (said := site.run("systole crm import pacemaker")), said)
+        with suite.step("Pacemaker's own cib.xml has no status: the primary is kept, and no ticket is guessed"):
+            said = site.run("systole crm import pacemaker")
+            expect(f"found on {home} gets master-db=100" in said and "Ticket here is not granted" in said, said)
+            expect("granted" not in site.run("systole crm_ticket --info"), "a ticket was granted")
+            site.run("systole cibadmin -Q >/tmp/plan.xml")
+            plan = site.run("export CIB_file=/tmp/plan.xml; systole crm_attribute -n maintenance-mode -v false"
+                            " && systole crm_simulate -LR --ticket-grant here").split("Transition Summary:")[1]
+            expect("db" not in plan, plan)
+            site.run(f"systole crm_attribute -p db -N {home} -D")
         with suite.step("with the saved CIB, the import finds all services as they were"):
             expect("None will be started" in (said := site.run("systole crm --force import pacemaker /root/pacemaker.xml")), said)
             expect(site.run("systole crm_attribute -N n3 -n rack -Gq") == "7\n", "the node attribute is lost")
+        with suite.step("only the ticket whose service runs is granted again"):
+            granted = [site.run(f"systole crm_ticket -t {ticket} -G granted") for ticket in ("here", "idle")]
+            expect(granted == ["true\n", "false\n"] and "Ticket idle is not granted" in said, f"{granted}\n{said}")
         with suite.step("after maintenance mode, no service has restarted"):
             site.run("systole crm configure property maintenance-mode=false")
             expect_untouched("systole ")
@@ -117,7 +130,7 @@ def there_and_back(suite):
             for node in lab.names:
                 site.pacemaker.put_cib(node, exported)
             site.pacemaker.start()
-            site.run(f"crm_resource --wait && crm_attribute -p db -N {home} -v 10")
+            site.run(f"crm_resource --wait && crm_attribute -p db -N {home} -v 10 && crm_ticket -t here --grant --force")
             site.run("crm configure property maintenance-mode=false")
             expect_untouched("")
             expect(site.run("crm_resource -r helper --meta -g priority") == "3\n", "the change is lost")

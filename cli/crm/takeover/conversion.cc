@@ -12,7 +12,6 @@
 #include "admin/session/node_names.h"
 #include "admin/session/plan.h"
 #include "admin/session/session.h"
-#include "base/shell_quoted.h"
 #include "cib/document/author.h"
 #include "cib/document/values.h"
 #include "cib/fencing/watchdog_timeout.h"
@@ -20,6 +19,7 @@
 #include "cib/schema/upgrade.h"
 #include "cli/crm/takeover/ignored_references.h"
 #include "cli/crm/takeover/set_scores.h"
+#include "cli/crm/takeover/tickets.h"
 #include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 
@@ -77,25 +77,14 @@ bool outlives_pacemaker(const cli::AttributeValue& attribute) {
   return !attribute.value.empty() && std::ranges::find(kOwn, attribute.name) == std::end(kOwn);
 }
 
-void take_attributes(const cib::Document& pacemaker, Conversion& conversion) {
+void take_status(const cib::Document& pacemaker, Conversion& conversion) {
+  // Pacemaker's own cib.xml has no status.
+  if (pacemaker.section("status").first_child()) conversion.status.append_copy(pacemaker.section("status"));
   for (cli::AttributeValue& attribute : cli::transient_attributes(pacemaker, "", "*")) {
     const pugi::xml_node node = cli::find_node_entry(conversion.document.section("nodes"), attribute.node);
     if (!node || !outlives_pacemaker(attribute)) continue;
     attribute.node = node.attribute("uname").value();
     conversion.attributes.push_back(std::move(attribute));
-  }
-}
-
-// Never granted from a file: another site may hold the ticket by now.
-void warn_of_tickets(Conversion& conversion) {
-  std::set<std::string> tickets;
-  for (const pugi::xml_node constraint : conversion.document.section("constraints").children("rsc_ticket"))
-    tickets.insert(constraint.attribute("ticket").value());
-  for (const std::string& ticket : tickets) {
-    conversion.warnings.push_back(
-        fmt::format("The state of ticket {0} is not imported. If this site holds it, grant it before leaving "
-                    "maintenance mode: crm_ticket --ticket {0} --grant --force",
-                    shell_quoted(ticket)));
   }
 }
 
@@ -124,7 +113,7 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     pacemaker = std::move(newer->document);
     conversion.warnings = std::move(newer->notes);
   }
-  refuse_ignored_references(pacemaker, conversion);
+  remove_ignored_references(pacemaker, conversion);
   keep_ranking_of_sets(pacemaker, conversion);
   const cib::Document& document = conversion.document;
   document.root().remove_child("configuration");
@@ -149,7 +138,7 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
   expect_watchdogs(document);
   force_property(document, "maintenance-mode", "true");
   if (cli::is_true(cli::property(pacemaker, "maintenance-mode")))
-    take_attributes(pacemaker, conversion);
+    take_status(pacemaker, conversion);
   else
     conversion.notes.emplace_back(
         "This CIB was saved outside maintenance mode. Pacemaker stops its services when it shuts down, "
@@ -158,15 +147,19 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
   for (const cli::Finding& finding : cli::remote_findings(pacemaker, cli::host_now()))
     (finding.grade == cli::Finding::Grade::kWrong ? conversion.errors : conversion.notes)
         .push_back(finding.sentence());
-  warn_of_tickets(conversion);
+  announce_tickets(conversion);
   return conversion;
 }
 
-std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now) {
+pengine::Plan plan_after_maintenance(const cib::Document& document, WallTime now) {
   const cib::Document managed = document.clone();
   force_property(managed, "maintenance-mode", "false");
   expect_watchdogs(managed);
-  const pengine::Plan plan = cli::plan_for(managed, now, false);
+  return cli::plan_for(managed, now, false);
+}
+
+std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now) {
+  const pengine::Plan plan = plan_after_maintenance(document, now);
   std::set<std::string> devices;
   for (const pengine::Action& action : plan.graph.actions)
     if (action.agent_class == "stonith") devices.insert({action.resource, action.long_id});

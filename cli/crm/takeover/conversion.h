@@ -6,6 +6,7 @@
 
 #include "admin/session/session.h"
 #include "cib/document.h"
+#include "pengine/scheduler.h"
 
 namespace systole::crm::takeover {
 
@@ -16,6 +17,9 @@ struct Conversion {
   cib::Document document;  // `current` with Pacemaker's configuration, in maintenance mode.
   // Pacemaker's transient node attributes that still hold, such as promotion scores and fail counts.
   std::vector<cli::AttributeValue> attributes = {};
+  // The <status> of a CIB that was saved in maintenance mode. Empty if the file cannot tell the present
+  // state.
+  pugi::xml_document status = {};
   std::vector<std::string> errors = {}, warnings = {}, notes = {};  // Errors yield to --force.
 };
 
@@ -24,7 +28,9 @@ struct Conversion {
 Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
                            const std::vector<cli::ClusterInfo::Node>& members);
 
-// What the scheduler would do without maintenance mode, one line each, apart from starting fencing devices.
+// What the scheduler would do without maintenance mode.
+pengine::Plan plan_after_maintenance(const cib::Document& document, WallTime now);
+// The same, one line each, apart from starting fencing devices.
 std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now);
 
 bool is_of_pacemaker_3(const cib::Document& document);

@@ -48,7 +48,7 @@ TEST(Takeover, NodesGetThisClustersIdsAndKeepTheirScores) {
   ASSERT_EQ(conversion->attributes.size(), 1U);
   EXPECT_EQ(conversion->attributes[0].node + " " + conversion->attributes[0].name, "alpha master-db");
   EXPECT_THAT(conversion->errors, IsEmpty());
-  EXPECT_THAT(conversion->warnings, ElementsAre(HasSubstr("ticket site")));
+  EXPECT_THAT(conversion->notes, testing::Contains(HasSubstr("ticket site")));
   EXPECT_EQ(cli::property(conversion->document, "have-watchdog"), "");
   EXPECT_THAT(cib::validate(conversion->document), IsEmpty());
 }
@@ -80,7 +80,8 @@ TEST(Takeover, MaintenanceModeIsSetAndOlderScoresAreNotBelieved) {
   ASSERT_TRUE(conversion) << conversion.error().message;
   EXPECT_EQ(cli::property(conversion->document, "maintenance-mode"), "true");
   EXPECT_THAT(conversion->attributes, IsEmpty());
-  EXPECT_THAT(conversion->notes, ElementsAre(HasSubstr("outside maintenance mode")));
+  EXPECT_THAT(conversion->notes,
+              ElementsAre(HasSubstr("outside maintenance mode"), HasSubstr("ticket site")));
 }
 
 TEST(Takeover, ARenamedNodeIsAnError) {

@@ -26,8 +26,13 @@ std::string user(const std::string& content = kReference) { return element("prim
 std::string user_with_template() { return element("primitive", "b", kReference, R"(template="t")"); }
 std::string cloned(const std::string& content) { return element("clone", "c", content); }
 
-std::vector<std::string> errors(const std::string& resources, const char* features = "3.20.0") {
+std::vector<std::string> errors(const std::string& resources, const char* features = "3.20.0",
+                                const char* release = "") {
   cib::Document pacemaker = cib::Document::empty();
+  const std::string properties =
+      element("cluster_property_set", "options",
+              fmt::format(R"(<nvpair id="v" name="dc-version" value="{}"/>)", release));
+  pacemaker.section("crm_config").append_buffer(properties.data(), properties.size());
   pacemaker.root().attribute("crm_feature_set") = features;
   EXPECT_TRUE(pacemaker.section("resources").append_buffer(resources.data(), resources.size()));
   const auto conversion = convert(std::move(pacemaker), cib::Document::empty(), {});
@@ -55,6 +60,26 @@ TEST(IgnoredReferences, SharedPairsAndRulesAreErrorsToo) {
   EXPECT_THAT(errors(rule), ElementsAre(HasSubstr("3.0.0 ignores the reference to r in own.")));
   EXPECT_THAT(errors(pair, "3.16.2"), IsEmpty());
   EXPECT_THAT(errors(rule, "3.16.2"), ElementsAre(HasSubstr("2.1.5 ignores the reference to r in own.")));
+}
+
+// tests/migration/test_ignored_references.py compares the values after the edit with Pacemaker's.
+TEST(IgnoredReferences, OnlyAnEditThatIsKnownToBeRightIsMade) {
+  const auto errors_of = [](const std::string& resources, const char* release = "3.0.0-abc") {
+    return errors(resources, "3.20.0", release).size();
+  };
+  const auto with = [](const char* part) {
+    return owner() + cloned(user(element("instance_attributes", "own", part)));
+  };
+  EXPECT_EQ(errors_of(owner() + cloned(user())), 0U);
+  EXPECT_EQ(errors_of(owner() + cloned(user()), "3.0.1-abc"), 1U);
+  EXPECT_EQ(errors_of(with(R"(<rule id-ref="r"/>)")), 0U);
+  EXPECT_EQ(errors_of(with(R"(<rule id="outer"><rule id-ref="r"/></rule>)")), 1U);
+  EXPECT_EQ(errors_of(with(R"(<nvpair id-ref="p"/>)") +
+                      element("primitive", "z", R"(<instance_attributes id-ref="own"/>)")),
+            1U);
+  EXPECT_EQ(
+      errors_of(element("template", "t", kReference) + element("primitive", "a", kShared, R"(template="t")")),
+      1U);
 }
 
 TEST(IgnoredReferences, AReferenceThatPacemakerFollowsIsNoError) {

@@ -13,7 +13,9 @@
 #include "cli/crm/takeover/conversion.h"
 #include "cli/crm/takeover/host_settings.h"
 #include "cli/crm/takeover/lost_patience.h"
+#include "cli/crm/takeover/primaries.h"
 #include "cli/crm/takeover/sbd.h"
+#include "cli/crm/takeover/tickets.h"
 #include "cli/tool/output.h"
 #include "membership/config/config.h"
 
@@ -176,6 +178,38 @@ Result<void> restore_attributes(cli::Session& session, const std::vector<cli::At
   return {};
 }
 
+Result<void> restore_tickets(Shell& shell, cli::Session& session, const Conversion& conversion) {
+  const auto probed = session.document();
+  if (!probed) return fail(probed.error());
+  const RestoredTickets restored = restored_tickets(conversion, *probed, shell.context().now());
+  for (const std::string& state : restored.states) {
+    cib::Op op;
+    op.kind = cib::Op::Kind::kModify;
+    op.section = "tickets";
+    op.xml = state;
+    op.allow_create = true;
+    if (const auto done = session.cib(std::move(op)); !done) return fail(done.error());
+  }
+  for (const std::string& note : restored.notes) shell.info(cli::printable(note));
+  for (const std::string& warning : restored.warnings) shell.warn(cli::printable(warning));
+  return {};
+}
+
+// If the file has a status, a primary without a score had none under Pacemaker either.
+Result<void> keep_primaries(Shell& shell, cli::Session& session, const Conversion& conversion) {
+  if (conversion.status.first_child()) return {};
+  const auto probed = session.document();
+  if (!probed) return fail(probed.error());
+  const std::vector<cli::AttributeValue> scores = scores_for_primaries(*probed, shell.context().now());
+  for (const cli::AttributeValue& score : scores)
+    shell.warn(
+        cli::printable(fmt::format("The file has no promotion scores, so the primary that was found on {} "
+                                   "gets {}={}. A replica cannot take over "
+                                   "until its agent has set a score, which some agents do only at a start",
+                                   score.node, score.name, score.value)));
+  return restore_attributes(session, scores);
+}
+
 void tell_next_step(Shell& shell, const std::vector<std::string>& actions) {
   if (actions.empty()) {
     shell.out("All services are as Pacemaker left them. None will be started, stopped or moved by:\n");
@@ -190,11 +224,13 @@ void tell_next_step(Shell& shell, const std::vector<std::string>& actions) {
   shell.out("  crm configure property maintenance-mode=false\n");
 }
 
-bool adopt_services(Shell& shell, cli::Session& session, const std::vector<cli::AttributeValue>& attributes) {
+bool adopt_services(Shell& shell, cli::Session& session, const Conversion& conversion) {
   shell.out("Probing the services on all nodes...\n");
   shell.context().console->flush();
   const auto document = cli::wait_for_rest(session, kProbePatience)
-                            .and_then([&] { return restore_attributes(session, attributes); })
+                            .and_then([&] { return restore_attributes(session, conversion.attributes); })
+                            .and_then([&] { return restore_tickets(shell, session, conversion); })
+                            .and_then([&] { return keep_primaries(shell, session, conversion); })
                             .and_then([&] { return cli::wait_for_rest(session, kProbePatience); })
                             .and_then([&] { return session.document(); });
   if (!document)
@@ -222,13 +258,13 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
   check_host(shell.context().paths, Moment::kAfterSwitch, *conversion);
   if (!tell_findings(shell, *conversion))
     return shell.error("Nothing was imported; crm --force overrides this");
-  WorkingCopy copy{std::move(*current), std::move(conversion->document)};
+  WorkingCopy copy{std::move(*current), conversion->document.clone()};
   if (!commit_copy(shell, copy, shell.options().force, true)) return false;
   shell.forget_working();
   shell.out(fmt::format("Imported Pacemaker's configuration (resources: {}), with maintenance-mode=true.\n",
                         count_primitives(copy.mine)));
   // The commit may have opened the session anew.
-  return !shell.live() || adopt_services(shell, **shell.session(), conversion->attributes);
+  return !shell.live() || adopt_services(shell, **shell.session(), *conversion);
 }
 
 }  // namespace

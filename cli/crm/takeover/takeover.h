@@ -12,9 +12,8 @@ inline constexpr std::string_view kImportPacemakerBrief = "take over a Pacemaker
 inline constexpr std::string_view kImportPacemakerHelp =
     "Loads Pacemaker's CIB into this cluster in maintenance mode, probes the services, and says whether "
     "leaving maintenance mode would restart any. The default file is /var/lib/pacemaker/cib/cib.xml; the "
-    "output of `cibadmin -Q` is better, because it also has promotion scores. --dry-run only reports what "
-    "has "
-    "no equivalent, and works while Pacemaker runs.\n\n"
+    "output of `cibadmin -Q` is better, because it also has promotion scores and tickets. --dry-run only "
+    "reports what has no equivalent, and works while Pacemaker runs.\n\n"
     "  crm configure property maintenance-mode=true    # on Pacemaker\n"
     "  cibadmin -Q >/root/pacemaker.xml\n"
     "  systemctl disable --now pacemaker corosync      # on all nodes\n"
