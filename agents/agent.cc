@@ -24,10 +24,9 @@ std::string descriptions_xml(std::string_view description, std::string_view summ
 
 std::string parameter_xml(const AgentParameter& one) {
   const balancer::Parameter& text = one.text;
-  return fmt::format("<parameter name=\"{}\"{}{}{}>\n{}<content type=\"{}\"{}/>\n</parameter>\n", text.name,
+  return fmt::format("<parameter name=\"{}\"{}{}>\n{}<content type=\"{}\"{}/>\n</parameter>\n", text.name,
                      one.required ? " required=\"1\"" : "", one.reloadable ? " reloadable=\"1\"" : "",
-                     text.secret ? " private=\"1\"" : "", descriptions_xml(text.description, text.summary),
-                     text.type,
+                     descriptions_xml(text.description, text.summary), text.type,
                      text.default_value.empty() ? "" : " default=\"" + xml_text(text.default_value) + "\"");
 }
 

@@ -2,7 +2,9 @@
 
 #include "admin/session/host.h"
 #include "base/os/asio_runtime.h"
+#include "cib/fencing/registry.h"
 #include "cib/fencing/sbd_report.h"
+#include "cib/fencing/watchdog_metadata.h"
 #include "lrmd/agents.h"
 #include "lrmd/glue_plugins.h"
 #include "lrmd/legacy_metadata.h"
@@ -137,6 +139,7 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
                 provider, type);
   }
   if (fence && type == cib::fencing::kSbdAgent) return std::string(cib::fencing::kSbdMetadata);
+  if (fence && type == cib::fencing::kWatchdogAgent) return std::string(cib::fencing::kWatchdogMetadata);
   const auto program = local_agent_program(paths, agent_class, provider, type);
   if (!program) return fail(program.error());
   if (local_class(paths, agent_class, type) == "systemd") return lrmd::unit_metadata(type, *posix_files());

@@ -6,7 +6,6 @@ namespace systole::balancer {
 namespace {
 
 constexpr bool kWithFile = true;
-constexpr bool kSecret = true;
 
 constexpr std::array kParameters = std::to_array<Parameter>({
     {"ip", "string", "", "Virtual address",
@@ -66,9 +65,9 @@ constexpr std::array kParameters = std::to_array<Parameter>({
     {"check_status", "string", "", "Good HTTP status codes", "Such as \"200 301-302\". By default, 200-299."},
     {"check_host", "string", "", "HTTP host name", "The Host header and the TLS server name."},
     {"check_login", "string", "", "User name of the check", "For the checks that log in."},
-    {"check_password", "string", "", "Password of the check", "For the checks that log in.", false, kSecret},
+    {"check_password", "string", "", "Password of the check", "For the checks that log in."},
     {"check_database", "string", "", "Database of the check", "For mysql and pgsql."},
-    {"check_secret", "string", "", "RADIUS secret", "For radius.", false, kSecret},
+    {"check_secret", "string", "", "RADIUS secret", "For radius."},
     {"check_command", "string", "", "Program of an external check",
      "It gets the virtual address and port and the real address and port as further arguments. Exit code 0 "
      "is "

@@ -16,7 +16,6 @@ struct Parameter {
   std::string_view summary;
   std::string_view description;
   bool with_file = false;  // It may be combined with configfile.
-  bool secret = false;
 };
 
 std::span<const Parameter> parameter_table();

@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/pacemaker/option_lists.h"
 #include "cli/tool/exit_codes.h"
@@ -52,6 +54,22 @@ int alternatives(const ResourceCall& call, const std::string& type) {
   return print_list(call, having, list, "provider", "no provider has an OCF agent " + type);
 }
 
+// pcs finds the agent of a bare type, such as IPaddr2, in the lists of all providers, and refuses if two have
+// it. So the list of our own provider leaves out the types that another has. Their full names still work.
+Result<std::vector<std::string>> listed_types(Session& session, const Name& name) {
+  auto types = session.agent_types(name.agent_class, name.provider);
+  if (!types || name.agent_class != "ocf" || name.provider != "systole") return types;
+  const auto providers = session.agent_providers("ocf");
+  if (!providers) return fail(providers.error());
+  for (const std::string& provider : *providers) {
+    if (provider == name.provider) continue;
+    const auto others = session.agent_types("ocf", provider);
+    if (!others) return others;
+    std::erase_if(*types, [&](const std::string& type) { return std::ranges::count(*others, type) > 0; });
+  }
+  return types;
+}
+
 int metadata(const ResourceCall& call, const std::string& agent) {
   const Name name = split(agent);
   if (name.type.empty())
@@ -88,8 +106,7 @@ int resource_agents(const ResourceCall& call, const std::string& command) {
   }
   const bool providers = command == "list-ocf-providers";
   const Name name = split(providers ? "ocf" : value);
-  const auto names = providers ? call.session.agent_providers("ocf")
-                               : call.session.agent_types(name.agent_class, name.provider);
+  const auto names = providers ? call.session.agent_providers("ocf") : listed_types(call.session, name);
   if (!names) return call.answer.fail(names.error());
   const pugi::xml_node list = add(call.answer.root(), providers ? "providers" : "agents");
   set(list, "standard", name.agent_class);

@@ -7,9 +7,9 @@
 #include <cstring>
 
 #include "base/fence_plugin.h"
+#include "cib/fencing/watchdog_metadata.h"
 #include "lrmd/invocation.h"
 #include "stonith/watchdog/fallback.h"
-#include "stonith/watchdog/metadata.h"
 
 namespace systole::stonith {
 namespace {
@@ -364,7 +364,7 @@ void DeviceRunner::metadata(const std::string& type, std::function<void(Result<s
   };
   if (type == kTestAgent) return later(test_metadata());
   if (type == kSbdAgent) return later(std::string(cib::fencing::kSbdMetadata));
-  if (type == kWatchdogAgent) return later(std::string(kWatchdogMetadata));
+  if (type == kWatchdogAgent) return later(std::string(cib::fencing::kWatchdogMetadata));
   const auto program = find_program(type, paths_, *ports_.files);
   if (!program) return later(fail(program.error()));
   if (metadata_.size() >= kMostPlugins && !program->plugin.empty() && !metadata_.contains(program->plugin))

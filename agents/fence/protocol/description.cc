@@ -37,7 +37,6 @@ pugi::xml_node add_parameter(pugi::xml_node list, const Parameter& parameter, co
   node.append_attribute("name") = name.c_str();
   node.append_attribute("unique") = 0;
   node.append_attribute("required") = parameter.required ? 1 : 0;
-  if (parameter.type == ValueType::kSecret) node.append_attribute("private") = 1;
   node.append_child("getopt").append_attribute("mixed") = flag_usage(parameter).c_str();
   auto content = node.append_child("content");
   content.append_attribute("type") = content_type(parameter.type);

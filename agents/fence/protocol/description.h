@@ -6,6 +6,8 @@
 
 namespace systole::fence {
 
+// OCF's schemas cannot mark a secret, and pcs refuses metadata that tries. So a kSecret needs a name that
+// is_secret_name() knows.
 enum class ValueType { kString, kSecret, kBoolean, kInteger, kSeconds, kSelect };
 
 struct Parameter {

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-namespace systole::stonith {
+namespace systole::cib::fencing {
 
 constexpr std::string_view kWatchdogMetadata = R"(<?xml version="1.0"?>
 <resource-agent name="fence_watchdog" shortdesc="Limits watchdog fencing to some nodes">
@@ -17,4 +17,4 @@ by the property stonith-watchdog-timeout, and needs no such resource.</longdesc>
 </resource-agent>
 )";
 
-}  // namespace systole::stonith
+}  // namespace systole::cib::fencing
