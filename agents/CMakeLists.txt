@@ -10,7 +10,7 @@ if(TARGET agents_test)
   add_dependencies(agents_test agent_IPaddr2)
 endif()
 
-foreach(type Dummy HealthCPU Stateful SysInfo attribute controld ping)
+foreach(type ClusterMon Dummy HealthCPU HealthIOWait HealthSMART Stateful SysInfo attribute controld ifspeed ping)
   foreach(provider pacemaker systole)
     configure_file(scripts/${type} ${agents_dir}/${provider}/${type} COPYONLY)
   endforeach()

@@ -99,6 +99,7 @@ TEST_F(Scripts, BadParametersFailTheStartButNeitherProbeNorStop) {
   for (const char* value : {"abc", "-1", "1.2.3", "1s2"})
     refused("systole/Dummy", std::string("op_sleep=") + value, 6);
   refused("systole/Stateful", "promoted_score=high", 6);
+  refused("systole/Stateful", "notify_delay=long", 6);
   EXPECT_EQ(run("systole/Dummy", "validate-all", "OCF_RESKEY_op_sleep=abc"), 6);
   EXPECT_EQ(run("systole/Dummy", "start", "OCF_RESKEY_op_sleep=0.01"), 0);
   EXPECT_EQ(run("systole/Stateful", "validate-all", "OCF_RESKEY_unpromoted_score=-INFINITY"), 0);

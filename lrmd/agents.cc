@@ -38,6 +38,9 @@ std::vector<std::string> ocf_places(const AgentId& agent, const Paths& paths) {
   std::vector<std::string> places{paths.ocf_root + "/resource.d/" + agent.provider + "/" + agent.type,
                                   paths.own_agents + "/" + agent.provider + "/" + agent.type};
   if (is_address_agent(agent)) places.push_back(paths.own_agents + "/systole/IPaddr2");
+  // With RPM, this agent belongs to the package ldirectord, which systole-compat replaces.
+  if (agent.provider == "heartbeat" && agent.type == "ldirectord")
+    places.push_back(paths.own_agents + "/systole/ldirectord");
   return places;
 }
 

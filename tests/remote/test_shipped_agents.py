@@ -16,6 +16,7 @@ ADDRESS = "10.77.0.120"
 HAS_ADDRESS = f"ip -o address | grep -q ' {ADDRESS}/'"
 HOSTS_NETWORK = "configures a host's network and cannot run in a bundle"
 HOSTS_HEALTH = "may not change the cluster's own attributes of another"
+NO_DRIVE = "smartctl has no self-assessment of /dev/sda"  # tests/clients runs the agent with the reports of drives.
 MEMBERS_ONLY = "it runs only on members"
 DIRECTOR = f"virtual={ADDRESS}:80\n\treal=10.77.0.1:80 gate\n\tchecktype=on\n"
 BALANCES = "grep -q ^TCP /proc/net/ip_vs"
@@ -47,6 +48,10 @@ CASES = {
     "ping": Case("host_list=127.0.0.1 multiplier=100", {"pingd": ["100"]}),
     "HealthCPU": Case(sets={"#health-cpu": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),
     "SysInfo": Case("min_disk_free=1B", {"arch": [os.uname().machine], "#health_disk": ["green"]}, not_for_host=HOSTS_HEALTH),
+    "HealthIOWait": Case(sets={"#health-iowait": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),
+    "HealthSMART": Case("smartctl=/bin/false", not_on_remote=NO_DRIVE, not_in_bundle=NO_DRIVE),
+    "ifspeed": Case("iface=lo", {"ifspeed": ["0"]}, proof="test -e /run/resource-agents/ifspeed-{id}"),
+    "ClusterMon": Case("pidfile=/run/mon.pid htmlfile=/run/mon.html", proof="test -s /run/mon.pid && grep -q n1 /run/mon.html"),
     "attribute": Case("name=here active_value=yes", {"here": ["yes"]}),
     "vrrp-track": Case("name=tracked file=/run/absent", {"tracked": ["1"]}),
     "vrrp-preempt": Case("name=due delay=0", {"due": ["1"]}, proof="test -e /run/resource-agents/vrrp-preempt-{id}"),
