@@ -180,9 +180,12 @@ else()
   install_step(systole install_link ${sbin_dir}/systole-web ${private_dir}/systole-web)
 endif()
 
-# The import asks this script too, so it is not a part of compat.
-configure_file(${packaging_dir}/steps/systole-unit-alias ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/systole-unit-alias COPYONLY)
-install(PROGRAMS ${packaging_dir}/steps/systole-unit-alias DESTINATION ${private_dir} ${in_systole})
+# The import asks these scripts too, so they are not a part of compat.
+foreach(step systole-keep-files systole-unit-alias)
+  configure_file(${packaging_dir}/steps/${step} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${step} COPYONLY)
+  install(PROGRAMS ${packaging_dir}/steps/${step} DESTINATION ${private_dir} ${in_systole})
+endforeach()
+install(FILES ${packaging_dir}/systemd/systole-compat.tmpfiles DESTINATION lib/tmpfiles.d RENAME systole-compat.conf ${in_compat})
 # crmsh and pcs ask Pacemaker's daemons for the cluster's options.
 foreach(daemon based controld fenced schedulerd)
   install_step(compat install_link ${CMAKE_INSTALL_LIBEXECDIR}/pacemaker/pacemaker-${daemon} ${private_dir}/systole)
@@ -213,7 +216,8 @@ install_step(systole install_configured ${packaging_dir}/systemd/systole.tmpfile
 install(DIRECTORY ${packaging_dir}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole} PATTERN *.md EXCLUDE)
 install_step(systole install_pages ${PROJECT_SOURCE_DIR} ${CMAKE_INSTALL_DOCDIR})
-install(DIRECTORY ${packaging_dir}/environment ${packaging_dir}/pam DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples ${in_systole})
+install(DIRECTORY ${packaging_dir}/environment ${packaging_dir}/pam ${packaging_dir}/sos
+  DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples ${in_systole})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
 
 # qnetd: the arbitrator, for a host that is not a node.

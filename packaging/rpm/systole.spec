@@ -17,6 +17,9 @@
 %global old_environment %{_sysconfdir}/sysconfig/pacemaker
 %global save_environment [ ! -e %{old_environment} ] || cp -p %{old_environment} %{old_environment}.systole
 %global restore_environment [ ! -e %{old_environment}.systole ] || mv %{old_environment}.systole %{old_environment}
+# pcs and booth require these names. pcs 0.11 asks for release 2 of Pacemaker, and pcs 0.12 for release 3.
+%global pacemaker_2 pacemaker = 2.1.5, pacemaker-cli = 2.1.5, pcmk-cluster-manager = 2.1.5, pacemaker-ticket-support = 2.0
+%global pacemaker_3 pacemaker = 3.0.0, pacemaker-cli = 3.0.0, pcmk-cluster-manager = 3.0.0
 
 Name:           systole
 Version:        0.4.0
@@ -52,8 +55,8 @@ be installed beside them, and starts nothing by itself.
 %package compat
 Summary:        Pacemaker, Corosync and crmsh command names for Systole
 Requires:       %{name} = %{version}-%{release}
-Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker-schemas
-Provides:       pacemaker = 2.1.5
+Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli
+Provides:       %{pacemaker_2}, %{pacemaker_3}, corosync = 3.1.7
 
 %description compat
 This package installs Systole's tools under the names that administrators and
@@ -62,8 +65,8 @@ scripts know: crm, crm_mon, cibadmin, corosync-quorumtool and the others.
 %package pacemaker
 Summary:        Pacemaker and crmsh command names for Systole, beside Corosync
 Requires:       %{name} = %{version}-%{release}, corosync >= 3.1
-Conflicts:      crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker-schemas, %{name}-compat
-Provides:       pacemaker = 2.1.5
+Conflicts:      crmsh, ldirectord, pacemaker, pacemaker-cli, %{name}-compat
+Provides:       %{pacemaker_2}, %{pacemaker_3}
 
 %description pacemaker
 This package is systole-compat without the names of Corosync's tools. It is for
@@ -109,9 +112,13 @@ for component in systole compat qnetd remote; do
   # rpmbuild may compress the manual pages afterwards.
   sed -e 's/\.[578]$/&*/' -e '\|^%{_docdir}/|d' %{build_directory}/install_manifest_$component.txt >$component.files
 done
+# These names belong to pacemaker-schemas, which must stay because sbd needs Pacemaker's libraries. Only crmsh reads them.
+rm -f %{buildroot}%{_datadir}/pacemaker/pacemaker-*.rng
+sed -i '\|/pacemaker-[^/]*\.rng$|d' compat.files
 grep -v '/corosync[-.]' compat.files >pacemaker.files
 install -D -m 644 -t %{buildroot}%{_sysconfdir}/sysconfig packaging/environment/*
 install -D -m 644 -t %{buildroot}%{_datadir}/systole/pam packaging/pam/redhat packaging/pam/suse
+install -D -m 644 -t %{buildroot}%{_sysconfdir}/sos/extras.d packaging/sos/systole
 install -D -m 644 /dev/null %{buildroot}%{_sysconfdir}/pam.d/systole-web
 
 # Nothing starts before it is configured, and an upgrade restarts neither the daemon nor the arbitrator.
@@ -139,6 +146,15 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
   systemctl disable --now systole-roll.service systole-web.service systole-remote.service systole.service || exit
 fi
 [ "$1" != 0 ] || %{_datadir}/systole/selinux/module remove || :
+[ "$1" != 0 ] || %{steps}/systole-keep-files forget || :
+
+# The files of these packages that the configuration uses outlast their removal. zypper erases a package before it installs the
+# one that replaces it, so the scripts of compat would come too late.
+%triggerun -- ldirectord, pacemaker, pacemaker-cli
+%{steps}/systole-keep-files update || :
+
+%triggerpostun -- ldirectord, pacemaker, pacemaker-cli
+%{steps}/systole-keep-files update || :
 
 %triggerun -- %{name} < 0.3.0
 %{steps}/systole-keep-environment %{_sysconfdir}/sysconfig || :
@@ -152,6 +168,7 @@ fi
 
 %posttrans compat
 %{restore_environment}
+systemd-tmpfiles --create systole-compat.conf || :
 step=upgrade
 ! rm %{first_install} 2>/dev/null || step=add
 %{steps}/systole-unit-alias $step || :
@@ -165,6 +182,7 @@ step=upgrade
 
 %posttrans pacemaker
 %{restore_environment}
+systemd-tmpfiles --create systole-compat.conf || :
 step=upgrade
 ! rm %{first_install} 2>/dev/null || step=add
 %{steps}/systole-unit-alias $step || :
@@ -206,6 +224,7 @@ fi
 %dir %{_libexecdir}/systole/bin/shims
 %{_datadir}/systole/pam
 %ghost %config(noreplace) %{_sysconfdir}/pam.d/systole-web
+%config(noreplace) %{_sysconfdir}/sos/extras.d/systole
 %config(noreplace) %{_sysconfdir}/sysconfig/systole
 %config(noreplace) %{_sysconfdir}/sysconfig/systole-web
 

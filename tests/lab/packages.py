@@ -32,6 +32,7 @@ SETS = {
     "prometheus": (["prometheus"], ()),
     "alertmanager": (["prometheus-alertmanager"], ()),  # Installed, it would listen on this host.
     "snmptrapd": (["snmptrapd"], ("lib",)),  # Installed, it would listen on this host.
+    "sos": (["sos"], ("python3",)),  # Debian 12 calls it sosreport.
     "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.
 }
 _RUNTIME = ("lib", "zlib", "python3", "gawk")

@@ -11,8 +11,6 @@
 namespace systole::crm::takeover {
 namespace {
 
-constexpr std::string_view kSampleAgents = "/usr/share/pacemaker/alerts/";
-
 void check_variables(const PacemakerHost& host, Conversion& conversion) {
   using Fate = lrmd::VariableFate::Kind;
   for (const lrmd::VariableFate& fate : lrmd::variable_fates(host.variables, lrmd::HostRole::kMember)) {
@@ -53,34 +51,22 @@ void check_units(const Result<std::string>& report, Conversion& conversion) {
   }
 }
 
-void check_sample_agents(Conversion& conversion) {
-  for (const pugi::xml_node alert :
-       conversion.document.section("configuration").child("alerts").children("alert")) {
-    const std::string_view path = alert.attribute("path").value();
-    if (!path.starts_with(kSampleAgents)) continue;
-    conversion.warnings.push_back(fmt::format(
-        "Lost when Pacemaker's packages are removed: the agent of alert {}, {}. Before that, copy it to "
-        "/usr/local/bin on all nodes and change the alert's path, or use an agent in " SYSTOLE_ALERTS_DIR,
-        alert.attribute("id").value(), path));
-  }
-}
+}  // namespace
 
-Result<std::string> ask_unit_alias(const Paths& paths) {
-  const auto ran = cli::run_isolated({paths.tools + "/systole-unit-alias", "check"},
+Result<std::string> ask_package_step(const Paths& paths, const std::string& step) {
+  const auto ran = cli::run_isolated({paths.tools + "/" + step, "check"},
                                      {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, Seconds(120));
   if (!ran) return fail(ran.error());
-  if (ran->code != 0) return fail(Errc::kIo, "systole-unit-alias returned {}: {}", ran->code, ran->errors);
+  if (ran->code != 0) return fail(Errc::kIo, "{} returned {}: {}", step, ran->code, ran->errors);
   return ran->output;
 }
-
-}  // namespace
 
 PacemakerHost read_pacemaker_host(const Paths& paths) {
   PacemakerHost host{cli::read_daemon_environment(),
                      cli::parse_environment(cli::read_file(cli::kPacemakerSettings).value_or("")),
                      cli::drop_in_without_pacemaker()};
   if (!cli::systemd_runs()) return host;
-  host.unit_report = ask_unit_alias(paths);
+  host.unit_report = ask_package_step(paths, "systole-unit-alias");
   // The files override a drop-in's Environment=. The report names that line, so only the stack's variables
   // are added.
   const auto given =
@@ -98,7 +84,6 @@ void check_host_settings(const PacemakerHost& host, Conversion& conversion) {
   if (conversion.notes.size() + conversion.warnings.size() > before)
     conversion.notes.emplace_back(
         "Only this host's settings were read. Run this with --dry-run on every node");
-  check_sample_agents(conversion);
 }
 
 }  // namespace systole::crm::takeover

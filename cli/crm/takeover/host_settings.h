@@ -1,5 +1,4 @@
-// What becomes of the settings that Pacemaker has outside its CIB: variables, units and the sample alert
-// agents.
+// What becomes of the settings that Pacemaker has outside its CIB: variables and units.
 #pragma once
 
 #include <string>
@@ -17,6 +16,9 @@ struct PacemakerHost {
   // What `systole-unit-alias check` has printed; empty without systemd.
   Result<std::string> unit_report = std::string();
 };
+
+// What a script of packaging/steps/ prints for the argument `check`.
+Result<std::string> ask_package_step(const Paths& paths, const std::string& step);
 
 PacemakerHost read_pacemaker_host(const Paths& paths);
 

@@ -13,10 +13,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-Conversion checked_host(const PacemakerHost& host, const std::string& alerts = "") {
-  Conversion conversion{cib::Document::parse("<cib><configuration><alerts>" + alerts +
-                                             "</alerts></configuration><status/></cib>")
-                            .value()};
+Conversion checked_host(const PacemakerHost& host) {
+  Conversion conversion{cib::Document::empty()};
   check_host_settings(host, conversion);
   return conversion;
 }
@@ -45,14 +43,6 @@ TEST(PacemakerHostSettings, OneObstacleCostsAllSettingsOfTheUnit) {
               ElementsAre(StartsWith("Lost until"), HasSubstr("KillMode= in b.conf")));
   EXPECT_THAT(checked_host({.unit_report = fail(Errc::kIo, "why")}).warnings,
               ElementsAre(HasSubstr("not checked: why")));
-}
-
-TEST(PacemakerHostSettings, AnAlertWithASampleAgentIsNamed) {
-  EXPECT_THAT(
-      checked_host({}, R"(<alert id="mine" path="/usr/local/bin/alert_file.sh"/>)"
-                       R"(<alert id="traps" path="/usr/share/pacemaker/alerts/alert_snmp.sh.sample"/>)")
-          .warnings,
-      ElementsAre(HasSubstr("alert traps, /usr/share/pacemaker/alerts/alert_snmp.sh.sample")));
 }
 
 }  // namespace

@@ -8,12 +8,14 @@
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
 #include "admin/session/rest.h"
+#include "cib/reading/resources.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/takeover/conversion.h"
 #include "cli/crm/takeover/host_settings.h"
 #include "cli/crm/takeover/lost_patience.h"
 #include "cli/crm/takeover/primaries.h"
+#include "cli/crm/takeover/removed_files.h"
 #include "cli/crm/takeover/sbd.h"
 #include "cli/crm/takeover/tickets.h"
 #include "cli/tool/output.h"
@@ -105,12 +107,39 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
                   fmt::join(users, ", "), users.size() == 1 ? "needs" : "need", kKeepCorosync));
 }
 
+// What goes on running one of the programs that Systole replaces.
+void check_old_programs(const Paths& paths, Conversion& conversion) {
+  if (cli::file_exists("/usr/bin/check_mk_agent") &&
+      cli::resolved_path("/usr/sbin/crm_mon") != cli::resolved_path(paths.tools + "/crm_mon"))
+    conversion.warnings.emplace_back(
+        "Checkmk's agent reports nothing of the cluster from the switch until you install systole-compat or "
+        "systole-pacemaker");
+  for (const auto& found : conversion.document.section("resources").select_nodes(".//primitive")) {
+    const std::string_view id = found.node().attribute("id").value();
+    const std::string type = cib::agent_part(conversion.document, found.node(), "type");
+    if (type == "ClusterMon")
+      conversion.warnings.push_back(fmt::format(
+          "{0} runs Pacemaker's crm_mon, which cannot follow Systole. After the maintenance, run: "
+          "systole crm resource restart {0}",
+          id));
+    if ((type == "ldirectord" || type == "ldirectord.service") &&
+        cib::agent_part(conversion.document, found.node(), "provider") != "systole")
+      conversion.warnings.push_back(fmt::format(
+          "systole-compat and systole-pacemaker replace ldirectord, and the new program does not take over a "
+          "director that runs. Before you install one, change the agent of {} to ocf:systole:ldirectord",
+          id));
+  }
+}
+
 void check_host(const Paths& paths, Moment moment, Conversion& conversion) {
   if (const auto lost = lost_patience(cli::read_file(paths.conf).value_or("")))
     conversion.warnings.push_back(*lost);
   check_lock_manager(paths, conversion);
   check_sbd(read_sbd_host(), read_conf(paths).value_or(membership::ClusterConfig{}), moment, conversion);
   check_host_settings(read_pacemaker_host(paths), conversion);
+  check_removed_files(used_files(conversion.document, paths), ask_package_step(paths, "systole-keep-files"),
+                      conversion);
+  check_old_programs(paths, conversion);
 }
 
 std::size_t count_primitives(const cib::Document& document) {
