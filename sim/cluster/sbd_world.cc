@@ -119,7 +119,7 @@ void SbdWorld::serve(const std::string& node, std::size_t disk) {
     Request request = std::move(link.requests.front());
     link.requests.pop_front();
     Result<Bytes> result = fail(Errc::kIo, "Input/output error");
-    if (link.path == Path::kWorks)
+    if (link.path == Path::kWorks || (link.path == Path::kReadOnly && request.size > 0))
       result = request.read_early ? *request.read_early : carry_out(disk, request);
     request.timers->post([done = std::move(request.done), result = std::move(result)] { done(result); });
     serve(node, disk);

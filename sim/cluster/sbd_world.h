@@ -17,7 +17,7 @@ struct SbdShape {
 
 class SbdWorld {
  public:
-  enum class Path : std::uint8_t { kWorks, kFails, kHangs };
+  enum class Path : std::uint8_t { kWorks, kFails, kHangs, kReadOnly };
   // What one daemon has of it. It is destroyed when the daemon ends.
   struct Attachment {
     std::vector<std::unique_ptr<stonith::sbd::Disk>> owned;

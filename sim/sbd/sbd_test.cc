@@ -150,6 +150,16 @@ TEST_F(SharedDiskFencing, ANodeThatBootsAtOnceDoesNotCancelItsFencing) {
   }
 }
 
+TEST_F(SharedDiskFencing, AnOrderThatCannotBeClearedFromOneOfThreeDisksKeepsNoNodeOut) {
+  form(3, 3);
+  power_off(holder_);
+  site_->run_for(Seconds(30));
+  ASSERT_TRUE(is_order(site_->disks().sight(2, holder_).mail.message));
+  site_->disks().set_path(holder_, 2, Path::kReadOnly);
+  site_->start(holder_);
+  EXPECT_TRUE(site_->run_until([this] { return site_->is_whole(); }, Seconds(60)));
+}
+
 TEST_F(SharedDiskFencing, OneOfTwoDisksIsNoMajority) {
   form(2, 2);
   site_->disks().set_path(holder_, 0, Path::kFails);
@@ -175,7 +185,7 @@ TEST_F(SharedDiskFencing, ATimerThatADaemonWithoutDisksHasLeftRunningIsNotTakenO
   form(3, 1);
   Cluster::Machine& machine = site_->machine(holder_);
   site_->cluster().crash_daemon(machine);
-  ASSERT_TRUE(machine.host->files().remove(controller::Paths().run + "/sbd"));  // Such a daemon keeps none.
+  ASSERT_TRUE(machine.host->files().remove(Paths().run + "/sbd"));  // Such a daemon keeps none.
   site_->start(holder_);
   site_->run_for(Milliseconds(5100));
   EXPECT_EQ(site_->resets, Names{holder_});

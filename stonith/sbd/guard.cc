@@ -86,14 +86,15 @@ bool Guard::wipes(std::size_t disk, const Sight& sight) {
   standing = {.trust = standing.trust == Trust::kWipedLate ? Trust::kWipedLate : Trust::kUnseen,
               .mail = standing.mail};
   if (parts_.starts_clean && is_order(sight.mail.message)) return true;
-  // The fencing would be cancelled, and reported as failed, if this node rejoined during the fencer's wait.
-  if (is_order(sight.mail.message))
-    fenced_until_ = std::max(
-        fenced_until_, parts_.ports.clock->now() + parts_.pause + sight.header.msgwait + 2 * kProbeInterval);
-  if (std::exchange(standing.mail, sight.mail) != sight.mail)
+  if (std::exchange(standing.mail, sight.mail) != sight.mail) {
     parts_.log.notice("Clearing the message {} from {} on SBD disk {}, because this node has booted since",
                       message_name(sight.mail.message), lrmd::printable(sight.mail.sender, kLongestName),
                       slots_.path(disk));
+    // The fencing would be cancelled, and reported as failed, if this node rejoined during the fencer's wait.
+    const Duration wait = parts_.pause + sight.header.msgwait + 2 * kProbeInterval;
+    if (is_order(sight.mail.message))
+      fenced_until_ = std::max(fenced_until_, parts_.ports.clock->now() + wait);
+  }
   slots_.write(disk, sight.header.mail_at(*sight.slot), encode_mail(sight.header, {}), [this, disk] {
     if (phase_ != Phase::kWaiting) standings_[disk].trust = Trust::kWipedLate;
   });

@@ -141,14 +141,19 @@ Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& con
       return equal_ignoring_case(name, node.name) || equal_ignoring_case(name, "!" + node.name);
     });
   };
-  if (const auto foreign = std::ranges::find_if(disk.nodes, is_foreign);
-      foreign != disk.nodes.end() && !op.forced()) {
-    op.warn(fmt::format(
-        "{} needs a msgwait of {} s instead of {} s, or a node that loses its disks is reset. It was left "
-        "as it is, because it has a slot of {}, and may serve another cluster. If that node was removed from "
-        "this one, run: crm --force cluster init sbd -s DISK",
-        path, msgwait.count(), disk.msgwait, cli::printable(*foreign)));
-    return {};
+  if (const auto foreign = std::ranges::find_if(disk.nodes, is_foreign); foreign != disk.nodes.end()) {
+    const std::string doubt =
+        fmt::format("{} has a slot of {}, and may serve another cluster", path, cli::printable(*foreign));
+    // A new cluster has removed no node, and its init is forced for many other reasons.
+    if (stage == SbdStage::kNewCluster || !op.forced()) {
+      op.warn(
+          fmt::format("{}. So it keeps its msgwait of {} s, although a node that loses its disks is reset "
+                      "unless that is {} s. "
+                      "If no other cluster uses the disk, run: crm --force cluster init sbd -s DISK",
+                      doubt, disk.msgwait, msgwait.count()));
+      return {};
+    }
+    op.warn(doubt);
   }
   const std::string plan =
       fmt::format("msgwait on {} from {} s to {} s", path, disk.msgwait, msgwait.count());

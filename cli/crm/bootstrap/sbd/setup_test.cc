@@ -2,6 +2,7 @@
 
 #include "base/directories.h"
 #include "cib/fencing/registry.h"
+#include "cib/fencing/sbd_report.h"
 #include "cli/crm/bootstrap/fake_site.h"
 #include "cli/crm/bootstrap/sbd/fencing_ops.h"
 
@@ -57,7 +58,7 @@ TEST_F(BootstrapSbd, OnlyAPersonAgreesToOverwriteData) {
 TEST_F(BootstrapSbd, AnSbdDiskKeepsItsSlotsAndAnotherClustersDiskItsTimeouts) {
   site.disks["a"] = {Content::kSbd, "old", 5, 10, {"N1"}};
   site.disks["b"] = {Content::kSbd, "shared", 5, 10, {"stranger"}};
-  ASSERT_EQ(site.run("n1", {"init", "-y", "-s", "/dev/a;/dev/b"}), "");
+  ASSERT_EQ(site.run("n1", {"init", "-y", "-s", "/dev/a;/dev/b"}, true), "");
   EXPECT_EQ(site.disks["a"].uuid, "old");
   EXPECT_EQ(site.disks["a"].msgwait, 19);
   EXPECT_EQ(site.disks["b"].msgwait, 10);
@@ -118,6 +119,21 @@ TEST_F(BootstrapSbd, ARunningClustersMsgwaitIsRaisedOnlyTogetherWithTheDevicesTi
   ASSERT_EQ(site.run("n1", {"init", "sbd", "-y", "-s", "/dev/a"}), "");
   EXPECT_GT(site.disks["a"].msgwait, 10);
   EXPECT_EQ(site.sbd_timeout, 3 * site.disks["a"].msgwait);
+}
+
+TEST(SbdReaders, OnlyADaemonThatReadsItsOwnSlotsCounts) {
+  using Report = cib::fencing::SbdReport;
+  const cib::Document document = cib::Document::parse("<cib><configuration/><status/></cib>").value();
+  for (const auto reader : {Report::Reader::kNobody, Report::Reader::kSystole, Report::Reader::kSbd}) {
+    const Report report{.reader = reader};
+    pugi::xml_node state = document.section("status").append_child("node_state");
+    state.append_attribute("uname") = report.reader_name();
+    pugi::xml_node pair =
+        state.append_child("transient_attributes").append_child("instance_attributes").append_child("nvpair");
+    pair.append_attribute("name") = cib::fencing::kSbdAttribute;
+    pair.append_attribute("value") = cib::fencing::sbd_report_text(report).c_str();
+  }
+  EXPECT_THAT(sbd_readers_in(document), testing::ElementsAre("systoled"));
 }
 
 TEST(SbdDeviceOp, AnExistingDevicesTimeoutsAreRaisedAndNeverLowered) {
