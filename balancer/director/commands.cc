@@ -160,6 +160,11 @@ int stop_director(const Instance& instance) {
 }
 
 int report_status(const Instance& instance) {
+  // As a failure, it makes the cluster stop that process and start this program.
+  if (const auto pid = instance.perl_pid())
+    return report_error(
+        instance,
+        {Errc::kIo, fmt::format("the Perl program still runs this director, with pid {}; restart it", *pid)});
   if (const auto pid = instance.running_pid()) {
     const auto answer = ask_director(instance, kPingRequest, kPingTimeout);
     if (!answer && answer.error().code != Errc::kDenied) return report_error(instance, answer.error());

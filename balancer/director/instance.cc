@@ -6,6 +6,7 @@
 
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 
 #include "balancer/checks/checker.h"
 #include "base/paths.h"
@@ -68,9 +69,25 @@ std::optional<pid_t> Instance::running_pid() const {
   struct flock lock {
     .l_type = F_WRLCK
   };
-  if (!locked.open() || fcntl(locked.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK)
-    return std::nullopt;
+  if (!locked.open() || fcntl(locked.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK) return perl_pid();
   return lock.l_pid;
+}
+
+std::optional<pid_t> Instance::perl_pid() const {
+  const auto given = parameters.find("configfile");
+  if (is_resource && given == parameters.end()) return std::nullopt;
+  const std::string stem =
+      is_resource ? "ldirectord." + std::filesystem::path(given->second).filename().string() : name;
+  pid_t pid = 0;
+  if (!(std::ifstream(fmt::format("/var/run/{}.pid", stem)) >> pid) || pid <= 1) return std::nullopt;
+  // That program locks nothing, so the id may have gone to another process.
+  std::error_code ended;
+  const std::string program =
+      std::filesystem::read_symlink(fmt::format("/proc/{}/exe", pid), ended).filename();
+  std::string arguments;
+  std::getline(std::ifstream(fmt::format("/proc/{}/cmdline", pid)), arguments);
+  if (!program.starts_with("perl") || arguments.find("ldirectord") == std::string::npos) return std::nullopt;
+  return pid;
 }
 
 Result<Fd> Instance::lock_pid_file() const {

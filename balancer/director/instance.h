@@ -27,7 +27,9 @@ struct Instance {
   // The configuration, refused if one of its checks can never pass.
   Result<Loaded> load() const;
   // The running director holds a lock on its pid file, so a reused process id misleads nobody.
-  std::optional<pid_t> running_pid() const;
+  std::optional<pid_t> running_pid() const;  // Also perl_pid().
+  // The Perl program that still runs with the same configuration after a package has replaced it.
+  std::optional<pid_t> perl_pid() const;
   Result<Fd> lock_pid_file() const;  // kExists if another director has it.
   void remove_files() const;
 };

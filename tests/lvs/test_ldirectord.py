@@ -133,10 +133,26 @@ def debian_agent(suite, lab):
         equal(node.table(), [])
 
 
+def perl_director(suite, lab):
+    node = prepared(lab, WEB)
+    with suite.step("a director that the Perl program runs counts as failed, and a stop ends it, by command and by agent"):
+        for stop in (lambda: node.shell("ldirectord web.cf stop"), lambda: node.agent("ldirectord", "stop", configfile=FILE)):
+            node.shell("/usr/sbin/ldirectord web.cf start")
+            eventually(node.weights, {ONE: 2, TWO: 5})
+            pid = node.output(f"echo {PID}")
+            equal(exit_code(node, "ldirectord web.cf status"), 1)
+            expect("the Perl program" in node.agent("ldirectord", "monitor", code=1, configfile=FILE), "no reason")
+            stop()
+            equal((exit_code(node, f"test -e /proc/{pid}/exe"), node.table()), (1, []))
+    with suite.step("another process in its pid file is left alone"):
+        node.shell("echo $PPID >/var/run/ldirectord.web.cf.pid")
+        node.agent("ldirectord", "monitor", code=7, configfile=FILE)
+
+
 def program(suite):
-    run(TESTBEDS / "install-packages", "ipvsadm", "resource-agents", "rsyslog")
+    run(TESTBEDS / "install-packages", "ipvsadm", "resource-agents", "rsyslog", "ldirectord")
     with balancer_lab("dir1") as lab:
-        scenarios_in(suite, lab, commands, automatic_reload, fallback_mail_and_syslog, debian_agent)
+        scenarios_in(suite, lab, commands, automatic_reload, fallback_mail_and_syslog, debian_agent, perl_director)
 
 
 if __name__ == "__main__":
