@@ -177,14 +177,16 @@ bool reads_session(const Parsed& parsed) {
   return !parsed.has("xml-text") && !parsed.has("xml-pipe") && parsed.value("xml-file").empty();
 }
 
-// Whether --in-place has somewhere to write. The running cluster is never changed by a simulation.
-bool has_place(const Context& context, const Parsed& parsed) {
-  if (reads_session(parsed)) return !context.choice.file.empty() || !context.choice.shadow.empty();
-  return !parsed.has("xml-text") && !parsed.has("xml-pipe") && parsed.value("xml-file") != "-";
-}
-
+// The running cluster and CIB_file are never changed by a simulation.
 Result<void> save_in_place(Context& context, const Parsed& parsed, const std::string& xml) {
-  if (!reads_session(parsed)) return overwrite_file(parsed.value("xml-file"), xml, 0600);
+  const std::string file = parsed.value("xml-file");
+  if (!file.empty() && file != "-") return overwrite_file(file, xml, 0600);
+  if (!reads_session(parsed) || context.choice.shadow.empty() || !context.choice.file.empty()) {
+    context.console->err(
+        "crm_simulate: the result was not kept, because --in-place writes only to --xml-file or to a "
+        "shadow\n");
+    return {};
+  }
   cib::Op op;
   op.kind = cib::Op::Kind::kReplace;
   op.xml = xml;
@@ -272,10 +274,6 @@ int run_crm_simulate(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, crm_simulate_manual(), parsed)) return *done;
   if (parsed.has("profile")) return profile(context, parsed);
-  if (parsed.has("in-place") && !has_place(context, parsed))
-    return report(context,
-                  {Errc::kInvalidArgument,
-                   "--in-place needs --xml-file, CIB_file or CIB_shadow; use --simulate to keep nothing"});
   auto request = request_of(context, parsed);
   if (!request) return report(context, request.error());
   auto document = document_of(context, parsed);
