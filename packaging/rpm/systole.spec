@@ -55,6 +55,7 @@ be installed beside them, and starts nothing by itself.
 %package compat
 Summary:        Pacemaker, Corosync and crmsh command names for Systole
 Requires:       %{name} = %{version}-%{release}
+Recommends:     pacemaker-schemas
 Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli
 Provides:       %{pacemaker_2}, %{pacemaker_3}, corosync = 3.1.7
 
@@ -65,6 +66,7 @@ scripts know: crm, crm_mon, cibadmin, corosync-quorumtool and the others.
 %package pacemaker
 Summary:        Pacemaker and crmsh command names for Systole, beside Corosync
 Requires:       %{name} = %{version}-%{release}, corosync >= 3.1
+Recommends:     pacemaker-schemas
 Conflicts:      crmsh, ldirectord, pacemaker, pacemaker-cli, %{name}-compat
 Provides:       %{pacemaker_2}, %{pacemaker_3}
 

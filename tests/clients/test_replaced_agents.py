@@ -72,6 +72,11 @@ def beside(suite, release):
                     code, said = site.run(f"{call(directory, agent, action, parameters)}; code=$?\n"
                                           "sleep 0.2; cat /tmp/said; exit $code")  # crm_mon writes its id late.
                     expect(code == wanted, f"{directory}/{agent} {action} returned {code}: {said}")
+        with suite.step(f"{release}: a state file that Pacemaker's agent has left beside ours does not outlast a stop"):
+            for agent in ("Dummy", "HealthCPU", "Stateful", "ping"):
+                actions = [(OURS, "start"), (theirs, "start"), (OURS, "stop"), (OURS, "monitor")]
+                code, _ = site.run("\n".join(call(directory, agent, action, PARAMETERS[agent]) for directory, action in actions))
+                expect(code == 7, f"the monitor of {agent} returned {code}")
         with suite.step(f"{release}: both ifspeed give the same speeds for ports, bonds and bridges"):
             for parameters, speed in SPEEDS.items():
                 values = [published(site, directory, "ifspeed", parameters, INTERFACES) for directory in (theirs, OURS)]

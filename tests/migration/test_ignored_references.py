@@ -39,7 +39,23 @@ SETS = {
                                   '<nvpair id="own-role" name="target-role" value="Stopped"/></meta_attributes>',
 }
 USERS = {"clone": f'<clone id="clone"><primitive id="user" {DUMMY}>{{}}</primitive></clone>',
-         "template": f'<template id="template" {DUMMY}>{{}}</template><primitive id="user" template="template"/>'}
+         "template": f'<template id="template" {DUMMY}>{{}}</template><primitive id="user" template="template"/>',
+         "cloned group": f'<clone id="clone"><group id="group"><primitive id="user" {DUMMY}>{{}}</primitive></group></clone>',
+         "bundle": '<bundle id="bundle"><podman image="i"/><network control-port="3130"/>'
+                   f'<primitive id="user" {DUMMY}>{{}}</primitive></bundle>'}
+# Here the reference leads to another member of the same cloned group.
+BESIDE_OWNER = {"member": f'<primitive id="user" {DUMMY}>{{}}</primitive>',
+                "member with a template": '<primitive id="user" template="template">{}</primitive>'}
+
+
+def configurations(sets):
+    for place, user in USERS.items():
+        yield place, OWNER + user.format(sets)
+    owner = OWNER.replace('<meta_attributes id="meta">', '<meta_attributes id="meta" score="0"><rule id="never" score="0">'
+                          '<date_expression id="v" operation="gt" start="2091-01-01"/></rule>')
+    for place, user in BESIDE_OWNER.items():
+        yield place, (f'<template id="template" {DUMMY}/>'
+                      f'<clone id="clone"><group id="group">{owner}{user.format(sets)}</group></clone>')
 
 
 def starts(release, cib):
@@ -54,10 +70,10 @@ def references(suite):
     with tempfile.TemporaryDirectory() as directory:
         theirs, ours = pathlib.Path(directory, "pacemaker.xml"), pathlib.Path(directory, "systole.xml")
         for release, (version, features) in PACEMAKERS.items():
-            for place, user in USERS.items():
-                for name, sets in SETS.items():
+            for name, sets in SETS.items():
+                for place, resources in configurations(sets):
                     with contextlib.suppress(Failed), suite.step(f"{release}: in a {place}, a reference to {name}"):
-                        theirs.write_text(CIB.format(version=version, features=features, resources=OWNER + user.format(sets)))
+                        theirs.write_text(CIB.format(version=version, features=features, resources=resources))
                         ours.write_text(CIB.format(version="", features="3.16.1", resources=""))
                         for words in (["import", "pacemaker", str(theirs)], ["configure", "property", "maintenance-mode=false"]):
                             done = run(None, ["crm", *words], ours)

@@ -77,6 +77,18 @@ TEST(ImportedTickets, WhatCouldRunWithoutTheTicketProvesNothing) {
   }
 }
 
+TEST(ImportedTickets, AnUnmanagedServiceProvesNothing) {
+  const cib::Document file = Probed{.constraints = needs_ticket(), .tickets = kGranted}.document();
+  const cib::Document probed = Probed{.constraints = needs_ticket()}.document();
+  pugi::xml_node pair =
+      probed.section("resources").select_node("clone/meta_attributes").node().append_child("nvpair");
+  pair.append_attribute("id") = "unmanaged";
+  pair.append_attribute("name") = "is-managed";
+  pair.append_attribute("value") = "false";
+  EXPECT_THAT(restored_tickets(convert(file.clone(), cib::Document::empty(), {}).value(), probed, {}).states,
+              ElementsAre(HasSubstr(R"(granted="false")")));
+}
+
 TEST(ImportedTickets, ARunningServiceAloneGrantsNothing) {
   const Probed probed{.constraints = needs_ticket()};
   constexpr const char* kRevoked = R"(<ticket_state id="site" granted="false" standby="true"/>)";

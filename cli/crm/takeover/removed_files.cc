@@ -97,11 +97,11 @@ void check_removed_files(const std::vector<UsedFile>& used, const Result<std::st
                       "systole-pacemaker "
                       "in maintenance mode",
                       package, described(file)));
-    else
-      conversion.warnings.push_back(
-          fmt::format("Lost when the package {} is removed: {}. Before that, "
-                      "change {} so that it does without that file",
-                      package, described(file), file.user));
+    else  // A resource without its agent fails to stop, and that gets its node fenced.
+      (file.as == UsedFile::As::kAgent ? conversion.errors : conversion.warnings)
+          .push_back(fmt::format("Lost when the package {} is removed: {}. Before that, "
+                                 "change {} so that it does without that file",
+                                 package, described(file), file.user));
   }
 }
 

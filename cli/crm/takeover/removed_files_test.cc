@@ -22,11 +22,12 @@ TEST(RemovedFiles, EachUseGetsTheVerdictOfItsFile) {
                       found);
   EXPECT_THAT(found.notes,
               ElementsAre("Kept when the package pacemaker is removed: the agent of alert traps, /a/snmp"));
+  EXPECT_THAT(found.warnings,
+              ElementsAre(StartsWith("Missing for a moment when the package ldirectord is removed"),
+                          HasSubstr("the file in a parameter of caller")));
   EXPECT_THAT(
-      found.warnings,
-      ElementsAre(StartsWith("Missing for a moment when the package ldirectord is removed"),
-                  StartsWith("Lost when the package pacemaker-cli is removed: the agent of old, /a/agent"),
-                  HasSubstr("the file in a parameter of caller")));
+      found.errors,
+      ElementsAre(StartsWith("Lost when the package pacemaker-cli is removed: the agent of old, /a/agent")));
 }
 
 TEST(RemovedFiles, AFailedCheckIsNotTakenForAGoodOne) {

@@ -124,10 +124,10 @@ void check_old_programs(const Paths& paths, Conversion& conversion) {
           id));
     if ((type == "ldirectord" || type == "ldirectord.service") &&
         cib::agent_part(conversion.document, found.node(), "provider") != "systole")
-      conversion.warnings.push_back(fmt::format(
-          "systole-compat and systole-pacemaker replace ldirectord, and the new program does not take over a "
-          "director that runs. Before you install one, change the agent of {} to ocf:systole:ldirectord",
-          id));
+      conversion.warnings.push_back(
+          fmt::format("systole-compat and systole-pacemaker replace ldirectord. The new program does not "
+                      "take over a director that runs, so the cluster then restarts {} once",
+                      id));
   }
 }
 

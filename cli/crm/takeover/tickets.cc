@@ -51,7 +51,8 @@ std::string witness_of(const engine::Cluster& cluster, const std::string& ticket
   for (const engine::TicketDependency& dependency : cluster.config.tickets) {
     if (dependency.ticket != ticket) continue;
     for (const engine::ResourceId id : cluster.config.primitives(dependency.resource))
-      if (needs_ticket(dependency, cluster.observed[id])) return cluster.config.definition(id).id;
+      if (cluster.config.settings(id).managed && needs_ticket(dependency, cluster.observed[id]))
+        return cluster.config.definition(id).id;
   }
   return {};
 }
@@ -85,7 +86,12 @@ void announce_tickets(Conversion& conversion) {
 }
 
 RestoredTickets restored_tickets(const Conversion& conversion, const cib::Document& probed, WallTime now) {
-  const engine::Cluster cluster = engine::read_cluster(probed, local_time(now));
+  // Without the import's maintenance mode, it shows which resources were unmanaged before, and so prove
+  // nothing.
+  const cib::Document usual = probed.clone();
+  for (const auto& pair : usual.section("crm_config").select_nodes("*/nvpair[@name='maintenance-mode']"))
+    pair.parent().remove_child(pair.node());
+  const engine::Cluster cluster = engine::read_cluster(usual, local_time(now));
   RestoredTickets restored;
   for (const std::string& ticket : ticket_ids(conversion)) {
     if (state_of(probed.section("tickets"), ticket) || is_of_booth(conversion, ticket)) continue;
