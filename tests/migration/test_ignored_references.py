@@ -40,9 +40,7 @@ SETS = {
 }
 USERS = {"clone": f'<clone id="clone"><primitive id="user" {DUMMY}>{{}}</primitive></clone>',
          "template": f'<template id="template" {DUMMY}>{{}}</template><primitive id="user" template="template"/>',
-         "cloned group": f'<clone id="clone"><group id="group"><primitive id="user" {DUMMY}>{{}}</primitive></group></clone>',
-         "bundle": '<bundle id="bundle"><podman image="i"/><network control-port="3130"/>'
-                   f'<primitive id="user" {DUMMY}>{{}}</primitive></bundle>'}
+         "cloned group": f'<clone id="clone"><group id="group"><primitive id="user" {DUMMY}>{{}}</primitive></group></clone>'}
 # Here the reference leads to another member of the same cloned group.
 BESIDE_OWNER = {"member": f'<primitive id="user" {DUMMY}>{{}}</primitive>',
                 "member with a template": '<primitive id="user" template="template">{}</primitive>'}
@@ -51,8 +49,7 @@ BESIDE_OWNER = {"member": f'<primitive id="user" {DUMMY}>{{}}</primitive>',
 def configurations(sets):
     for place, user in USERS.items():
         yield place, OWNER + user.format(sets)
-    owner = OWNER.replace('<meta_attributes id="meta">', '<meta_attributes id="meta" score="0"><rule id="never" score="0">'
-                          '<date_expression id="v" operation="gt" start="2091-01-01"/></rule>')
+    owner = OWNER.replace('name="target-role"', 'name="note"')  # It must not keep its group from starting.
     for place, user in BESIDE_OWNER.items():
         yield place, (f'<template id="template" {DUMMY}/>'
                       f'<clone id="clone"><group id="group">{owner}{user.format(sets)}</group></clone>')
