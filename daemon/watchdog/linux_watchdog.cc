@@ -64,6 +64,10 @@ Result<Milliseconds> LinuxWatchdog::set_up() {
   if (ioctl_(device_.get(), WDIOC_KEEPALIVE, nullptr) != 0)
     return fail(Errc::kIo, "the driver of {} could not start the timer: {}", opener_.path(),
                 std::strerror(errno));
+  // The kernel may still remember the "V" with which an earlier user has closed a stopped timer. It would
+  // then stop the timer when this daemon is killed. Only a write withdraws that.
+  if (::write(device_.get(), "-", 1) != 1)
+    return fail(Errc::kIo, "cannot write to {}: {}", opener_.path(), std::strerror(errno));
   return Seconds(seconds);
 }
 

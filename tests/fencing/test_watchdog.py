@@ -211,9 +211,10 @@ def watchdog(suite):
             lab.start_daemon("n2")
             lab.start_daemon("n3")
             lab.wait_armed(3)
-        faults = (("it is fenced as a healthy member", lambda name: lab.shell(lab.other(name), f"stonith_admin --reboot {name}")),
+        # The kill comes first, while the kernels remember that their watchdogs were once closed in good order.
+        faults = (("its daemon is killed", lambda name: lab.signal(name, "KILL")),
+                  ("it is fenced as a healthy member", lambda name: lab.shell(lab.other(name), f"stonith_admin --reboot {name}")),
                   ("its daemon is stopped by SIGSTOP", lambda name: lab.signal(name, "STOP")),
-                  ("its daemon is killed", lambda name: lab.signal(name, "KILL")),
                   ("it is cut off and loses quorum", lambda name: lab.vmlab("cut", name)))
         for sentence, fault in faults:
             with suite.step(f"the holder is reset before the service moves when {sentence}"):

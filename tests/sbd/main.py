@@ -24,10 +24,11 @@ class Round:
     outage: str    # Who loses the disks: nobody, the victim, all, or (of three disks) all lose one.
     state: str     # Of the lost paths.
     victim: str
+    restarted: bool  # The victim's daemon has stopped in good order since the boot, and so has disarmed the watchdog once.
 
     def __str__(self):
         disks = "all work" if self.outage == "nobody" else f"{self.outage} {self.state}"
-        return f"{self.incident} on {self.victim}, disks: {disks}"
+        return f"{self.incident} on {self.victim}{' after a restart' * self.restarted}, disks: {disks}"
 
 
 def draw(seed):
@@ -36,7 +37,8 @@ def draw(seed):
     incident = INCIDENTS[seed // len(SHAPES) % len(INCIDENTS)]
     outages = ["nobody", "victim", "victim", "all"] + ["one"] * (shape.disks == 3)
     return Round(incident, "all" if incident == "nothing" else chance.choice(outages), chance.choice(("fails", "hangs")),
-                 chance.choice([f"n{number}" for number in range(1, shape.nodes + 1)] + [shape.with_sbd] * bool(shape.with_sbd)))
+                 chance.choice([f"n{number}" for number in range(1, shape.nodes + 1)] + [shape.with_sbd] * bool(shape.with_sbd)),
+                 incident == "kill" or chance.random() < 0.5)
 
 
 def bring_about(lab, drawn):
@@ -75,6 +77,9 @@ def judge_failover(lab, drawn, copies):
 
 
 def play(lab, drawn):
+    if drawn.restarted:
+        lab.stop_daemon(drawn.victim)
+        lab.settle()
     lab.move_to(drawn.victim)
     copies = len(lab.copies())
     bring_about(lab, drawn)

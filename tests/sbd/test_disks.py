@@ -3,7 +3,7 @@
 import os
 import time
 
-from sbd_lab import SHARE, WATCHDOG, Shape, install, sbd_guests
+from sbd_lab import SHARE, WATCHDOG, Guests, Shape, install, sbd_guests
 
 from harness import expect, main, wait_for
 from servers import PATIENCE, ROOT, TESTBEDS, run
@@ -93,6 +93,28 @@ def stops_and_starts(suite):
             wait_for(lambda: not lab.is_on("n2"), PATIENCE, "n2 ends itself", every=1)
 
 
+def from_the_watchdog_alone(suite):
+    install()
+    with sbd_guests(suite, Shape(3, 1), "change") as lab:
+        lab.form()
+        with suite.step("n2 runs the service, and has only the watchdog to fence it"):
+            lab.shell("n1", "crm --force -w resource stop pill; crm --force configure delete pill")
+            lab.stop_daemon("n2")
+            lab.shell("n1", f"crm --force configure property no-quorum-policy=freeze stonith-watchdog-timeout={2 * WATCHDOG}s")
+            lab.shell("n2", "rm /run/systole/sbd")  # As if no daemon had read the disks since the boot.
+            Guests.start_daemon(lab, "n2", f"SBD_WATCHDOG_DEV=/dev/watchdog SBD_WATCHDOG_TIMEOUT={WATCHDOG}")
+            lab.wait_output("n1", "cibadmin -Q", lambda text: 'value="armed ' in text, "n2 arms its watchdog")
+            lab.move_to("n2")
+        with suite.step("cut off, its daemon crashes and returns with the disks: the promised reset still comes"):
+            copies = len(lab.copies())
+            lab.vmlab("cut", "n2")
+            lab.signal("n2", "KILL")
+            lab.start_daemon("n2")
+            lab.wait_new_copy(copies)
+            expect(lab.living() == ["n1", "n3"], f"these nodes run: {lab.living()}")
+            lab.expect_never_twice()
+
+
 def init_and_join(suite):
     install()
     run(TESTBEDS / "install-packages", "openssh-server", "dbus", "systemd", timeout=None)
@@ -126,4 +148,5 @@ def needs_root(suite):
 
 
 if __name__ == "__main__":
-    main("sbd", *([outage_and_fencing, stops_and_starts, init_and_join] if os.geteuid() == 0 else [needs_root]))
+    main("sbd", *([outage_and_fencing, stops_and_starts, from_the_watchdog_alone, init_and_join] if os.geteuid() == 0
+                  else [needs_root]))
