@@ -292,6 +292,26 @@ Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, con
   return judge.quorate() ? may_move_votes(now, next, judge) : keeps_quorum_away(now, next, judge, others);
 }
 
+Result<std::optional<ClusterConfig>> first_step(const ClusterConfig& now, const ClusterConfig& next,
+                                                QuorumJudge judge, NodeId self, bool others) {
+  const auto at_once = may_change(now, next, judge, self, others);
+  if (at_once) return std::nullopt;
+  const auto is_removed = [&next](const ConfiguredNode& node) { return next.find(node.id) == nullptr; };
+  if (std::ranges::count_if(now.nodes, is_removed) < 2) return fail(at_once.error());
+  ClusterConfig step = now;
+  const auto removed = std::ranges::find_if(step.nodes, is_removed);
+  // expected_votes follows the removed nodes if it does so in the new file.
+  if (auto& expected = step.quorum.expected_votes;
+      expected && next.quorum.expected_votes && *next.quorum.expected_votes + removed->votes <= *expected)
+    *expected -= removed->votes;
+  step.nodes.erase(removed);
+  if (!may_change(now, step, judge, self, others)) return fail(at_once.error());
+  judge.set_config(step);
+  judge.again();
+  if (const auto rest = first_step(step, next, judge, self, others); !rest) return fail(rest.error());
+  return step;
+}
+
 // Who misses the last word of a change stays with the old addresses, and no later view would mend that: none
 // would hear the other.
 Result<void> keeps_links(const ClusterConfig& now, const ClusterConfig& next, const View& view, NodeId self,

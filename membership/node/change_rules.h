@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "membership/config/config.h"
 #include "membership/quorum/quorum.h"
@@ -11,6 +12,10 @@ namespace systole::membership {
 // `others`: nodes outside the view are heard.
 Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, const QuorumJudge& judge,
                         NodeId self, bool others);
+// How to get from `now` to `next`. Nothing: in one change. Several nodes are removed one after the other,
+// and then this is `now` without one of them. It fails unless may_change() allows every step.
+Result<std::optional<ClusterConfig>> first_step(const ClusterConfig& now, const ClusterConfig& next,
+                                                QuorumJudge judge, NodeId self, bool others);
 // The part of may_change() about another section quorum.device that needs no votes to be counted.
 Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& next, const View& view);
 // A configured node that is not a member; null: all are.

@@ -107,11 +107,13 @@ bool Reconfiguration::hears_others() const {
 
 Result<void> Reconfiguration::prepare_configuration(std::shared_ptr<const ClusterConfig> config) {
   const QuorumJudge& judge = context_.judge;
-  if (auto ok = may_change(context_.config, *config, judge, context_.self.node, hears_others()); !ok)
-    return ok;
+  auto step = first_step(context_.config, *config, judge, context_.self.node, hears_others());
+  if (!step) return fail(step.error());
   const auto is_up = [this](NodeId peer, unsigned link) { return links_.up(peer, link); };
   if (auto ok = keeps_links(context_.config, *config, judge.view(), context_.self.node, is_up); !ok)
     return ok;
+  change_->is_step = step->has_value();
+  if (change_->is_step) config = std::make_shared<const ClusterConfig>(std::move(**step));
   auto links = links_.prepare(*config);
   if (!links) return fail(links.error());
   change_->links = std::move(*links);
@@ -164,20 +166,41 @@ void Reconfiguration::make_change() {
     return conclude(fail(Errc::kInvalidArgument, "another node answered in this node's name"));
   links_.apply(*change_->links);
   context_.host.apply(*change_->config);
-  confs_.reloaded();
-  conclude({});
+  if (change_->is_step) {
+    propose_next_step();
+  } else {
+    confs_.reloaded();
+    conclude({});
+  }
   context_.host.judge_again();
   elections_.remember();
+}
+
+// Every member proposes, because the first proposer may have begun with a shorter nodelist and be done. Who
+// has asked for the reload is answered with the outcome of the last step.
+void Reconfiguration::propose_next_step() {
+  const Change over = end_change();
+  context_.log.notice("Removed one node of several, to reload corosync.conf");
+  const auto proposed = propose(over.what.kind, over.what.payload);
+  if (!handler_.changed) return;
+  handler_.changed({RingChange::Kind::kNodes, 0, over.what.proposer, {}, over.config}, {});
+  if (proposed) return;
+  handler_.changed(over.what, proposed);
+  for (const RingChange& duplicate : over.duplicates) handler_.changed(duplicate, proposed);
 }
 
 void Reconfiguration::view_changes() {
   if (change_) conclude(fail(Errc::kUnavailable, "the view changed meanwhile: try again"));
 }
 
-void Reconfiguration::conclude(const Result<void>& outcome) {
+Reconfiguration::Change Reconfiguration::end_change() {
   change_timer_.cancel();
-  const Change over = *std::exchange(change_, std::nullopt);
   context_.judge.rest_ties(false);
+  return *std::exchange(change_, std::nullopt);
+}
+
+void Reconfiguration::conclude(const Result<void>& outcome) {
+  const Change over = end_change();
   const bool key = over.what.kind == RingChange::Kind::kKey;
   if (outcome) {
     context_.log.notice("{} at the request of {}", key ? "Changed the cluster key" : "Reloaded corosync.conf",

@@ -5,6 +5,9 @@
 // All of these are messages in total order, so all members change at the same place. A view change, or a
 // member that is not ready, ends it with nothing changed.
 //
+// A file that removes several nodes takes one such change for each. After all but the last, the members
+// propose the file again.
+//
 // A new key is accepted as soon as it is proposed, and used once all have it. A member that missed that place
 // still has the new key, and uses it when it sees that another member does.
 #pragma once
@@ -54,6 +57,7 @@ class Reconfiguration {
     std::shared_ptr<const ClusterConfig> config;
     std::shared_ptr<Links::Prepared> links;
     bool awaits_ties = false;  // This node is ready once the tie breaker is suspended.
+    bool is_step = false;      // `config` is only a step towards the file.
   };
 
   void on_proposal(NodeId sender, RingChange change);
@@ -63,6 +67,8 @@ class Reconfiguration {
   bool hears_others() const;
   void report_ready(const Result<void>& ready);
   void make_change();
+  void propose_next_step();
+  Change end_change();
   void conclude(const Result<void>& outcome);
   void adopt_key();
 

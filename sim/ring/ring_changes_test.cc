@@ -256,6 +256,66 @@ TEST_F(RingChanges, OneVoteAtATime) {
   EXPECT_EQ(cluster->quorum(0).expected_votes, 5U);
 }
 
+TEST_F(RingChanges, OneReloadRemovesSeveralStoppedNodes) {
+  for (const unsigned seed : {1U, 2U, 3U, 4U}) {
+    begin(seed);
+    ClusterConfig seven = RingCluster::make_config(7), four = RingCluster::make_config(4);
+    seven.quorum.auto_tie_breaker = four.quorum.auto_tie_breaker = seed == 2;
+    seven.quorum.last_man_standing = four.quorum.last_man_standing = seed == 3;
+    if (seed == 4) std::tie(seven.quorum.expected_votes, four.quorum.expected_votes) = std::pair(7U, 4U);
+    build(seven, seven);
+    for (const std::size_t i : {4U, 5U, 6U}) cluster->leave(i);
+    work(Seconds(2));
+    const auto view = cluster->view(0);
+    ClusterConfig refused = four;  // Only its last step is refused, and yet none is made.
+    refused.totem.cluster_name = "other";
+    EXPECT_NE(reload(refused).find("cluster_name"), std::string::npos) << seed;
+    EXPECT_EQ(cluster->quorum(0).expected_votes, 7U) << seed;
+    EXPECT_EQ(reload(four), "") << seed;
+    for (const std::size_t i : {0U, 1U, 2U, 3U}) EXPECT_EQ(cluster->quorum(i).expected_votes, 4U) << seed;
+    const auto is_success = [&](const RingCluster::Told& told) {
+      return told.change.kind == RingChange::Kind::kConfiguration && told.problem.empty() &&
+             told.change.proposer == cluster->life(0).node;
+    };
+    EXPECT_EQ(std::ranges::count_if(cluster->told(0), is_success), 1) << seed;
+    expect_undisturbed(view);
+  }
+}
+
+// The worst case: n3 misses the end of a change, and the removed nodes come back to it with their old file.
+// If both went in one change, n3 would have three votes of five with them, and the others two of three.
+TEST_F(RingChanges, RemovingTwoNodesLeavesNoTwoQuorumsWhereverItIsCutOff) {
+  const ClusterConfig five = RingCluster::make_config(5), three = RingCluster::make_config(3);
+  constexpr Duration kStep = std::chrono::microseconds(25);
+  const auto expected = [&](std::size_t i) { return cluster->quorum(i).expected_votes; };
+  const auto begin_change = [&](std::uint64_t seed) {
+    begin(seed);
+    build(five, five);
+    for (const std::size_t i : {3U, 4U}) cluster->leave(i);
+    work(Seconds(1));
+    for (const std::size_t i : {0U, 1U, 2U}) cluster->disk(i).config = three;
+    ASSERT_TRUE(cluster->ring(0).propose(RingChange::Kind::kConfiguration, {1}));
+  };
+  unsigned uneven = 0;
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    for (const unsigned votes : {4U, 3U}) {
+      begin_change(seed);
+      int steps = 0;  // Until n1 or n2 has made this change.
+      for (; steps < 40000 && std::min(expected(0), expected(1)) > votes; ++steps) world->run_for(kStep);
+      for (const int before : {1, 3}) {
+        begin_change(seed);
+        for (int i = 0; i < steps - before; ++i) world->run_for(kStep);
+        cluster->partition({{0, 1}, {2, 3, 4}});
+        ASSERT_TRUE(cluster->start(3) && cluster->start(4));
+        work(Seconds(3));
+        uneven += expected(0) != expected(2) ? 1 : 0;
+        EXPECT_FALSE(cluster->quorum(0).quorate && cluster->quorum(2).quorate) << seed << cluster->describe();
+      }
+    }
+  }
+  EXPECT_GT(uneven, 0U);
+}
+
 // Wherever the ring breaks up while n5 is removed or added. Who has missed the change takes it by the next
 // reload.
 TEST_F(RingChanges, AReloadThatIsCutOffLeavesNoTwoQuorums) {
