@@ -148,7 +148,9 @@ TEST_F(CorosyncTools, QuorumtoolTellsQuorumByItsExitCode) {
   info.quorate = true;
   check({{{"corosync-quorumtool", "-s"}, 0, "Quorate:          Yes\n", nullptr}});
   down = true;
-  check({{{"corosync-quorumtool", "-s"}, 1, nullptr, "not running"}});
+  const auto stopped = run({"corosync-quorumtool", "-p", "-s"});
+  EXPECT_EQ(stopped.code, 1);
+  EXPECT_EQ(stopped.out + stopped.err, "Cannot initialize CMAP service\n");
 }
 
 TEST_F(CorosyncTools, QuorumtoolOptions) {

@@ -120,6 +120,12 @@ std::string status_text(const ClusterInfo& info, const Parsed& parsed, std::int6
   return text + members_text(info, parsed);
 }
 
+int no_answer(Context& context, const Error& error) {
+  if (error.code != Errc::kUnavailable) return corosync_error(context, error.message);
+  context.console->err("Cannot initialize CMAP service\n");  // By exactly this, pcs knows a stopped node.
+  return 1;
+}
+
 int set_expected(Context& context, Session& session, const std::string& text) {
   const auto votes = whole_number(text, 1, 0xFFFF);
   if (!votes) return corosync_error(context, "-e takes a number of votes from 1 to 65535");
@@ -170,11 +176,11 @@ int run_quorumtool(Context& context) {
                           "a quorum device is not unregistered here: remove quorum.device from corosync.conf "
                           "on all nodes, then run: crm cluster reload");
   auto session = context.cluster();
-  if (!session) return corosync_error(context, session.error().message);
+  if (!session) return no_answer(context, session.error());
   if (parsed.has("expected")) return set_expected(context, **session, parsed.value("expected"));
   if (parsed.has("monitor")) return monitor(context, **session, parsed);
-  const auto info = ring_info(context, **session);
-  if (!info) return 1;
+  const auto info = (*session)->info(true);  // A session connects at its first request.
+  if (!info) return no_answer(context, info.error());
   if (const auto current = check_ring_is_current(*info); !current)
     return corosync_error(context, current.error().message);
   const bool list = parsed.last_of({"list", "status"}) == "list";
