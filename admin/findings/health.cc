@@ -17,6 +17,7 @@
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
 #include "admin/findings/host/corosync_unit.h"
+#include "admin/findings/host/daemon_unit.h"
 #include "admin/findings/host/lock_manager.h"
 #include "admin/findings/host/missing_secrets.h"
 #include "admin/findings/host/remote_keys.h"
@@ -258,6 +259,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (of_host && !skipped.secrets) append(findings, secret_findings(session, document));
   if (of_host && !skipped.secrets) append(findings, remote_key_findings(session, status));
   if (of_host && input.info.engine) append(findings, corosync_unit_findings());
+  if (const auto unit = of_host ? read_daemon_unit() : std::nullopt)
+    append(findings, daemon_unit_findings(*unit, findings));
   append(findings, lock_policy_findings(document));
   if (const auto locks = of_host ? read_lock_manager() : std::nullopt)
     append(findings, lock_manager_findings(*locks, input.info));
