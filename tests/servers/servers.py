@@ -80,9 +80,9 @@ class Servers:
     def other(self, name):
         return next(other for other in self.names if other != name)
 
-    def shell(self, name, script, check=True):
+    def shell(self, name, script, check=True, timeout=PATIENCE):
         """Runs a script as root in /root of a guest, or beside the guests if `name` is "host"."""
-        return self.vmlab("exec", name, "--", "bash", "-ec", script, check=check)
+        return self.vmlab("exec", name, "--", "bash", "-ec", script, check=check, timeout=timeout)
 
     def output(self, name, script):
         return self.shell(name, script).stdout.strip()
@@ -90,9 +90,9 @@ class Servers:
     def succeeds(self, name, script):
         return self.shell(name, script, check=False).returncode == 0
 
-    def on_each(self, names, script):
+    def on_each(self, names, script, timeout=PATIENCE):
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            list(pool.map(lambda name: self.shell(name, script), names))
+            list(pool.map(lambda name: self.shell(name, script, timeout=timeout), names))
 
     def unit(self, name, unit, field):
         return self.output(name, f"systemctl show --value --property={field} {unit}")

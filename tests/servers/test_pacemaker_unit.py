@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Pacemaker's unit name and host settings under a real systemd, with Debian's Pacemaker and our packages.
+"""Pacemaker's and Corosync's unit names and host settings under a real systemd, with Debian's packages and ours.
 
 SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of building them.
 """
@@ -169,7 +169,60 @@ def upgrade_and_shutdown(suite):
             expect(host.order.read_text().startswith("stop\n"), host.order.read_text())
 
 
+def corosyncs_name(suite):
+    built = build_packages()
+    debian = downloaded(["corosync"], str(scratch_directory()))
+    packages = [built["systole"], built["systole-compat"], built["systole-pacemaker"], *debian]
+    drop_ins = DROP_INS.replace("pacemaker", "corosync")
+    with servers(suite, 1, packages, keep_corosync=True) as lab:
+        host = Host(lab)
+
+        def undisturbed(script, named):
+            said = host.undisturbed(script, named=True)
+            expect((lab.unit("n1", "corosync.service", "Id") == "systole.service") == named, said)
+            return said
+
+        with suite.step("beside Corosync, the name stays Corosync's, and the dry run judges its drop-ins"):
+            said = host.run(f"{PREPARE}\nsystemctl enable corosync; mkdir {drop_ins}\n"
+                            f"printf '[Service]\\nRestart=always\\nTimeoutStopSec=5\\n' >{drop_ins}/bad.conf\n"
+                            "dpkg -i systole_*.deb systole-pacemaker_*.deb; systole-keygen; systemctl enable --now systole")
+            expect("was not made a name" not in said, said)
+            lab.wait("n1", lambda view: view.online == ["n1"], "n1 online")
+            host.run(CONFIGURE % "")
+            host.wait_for_app()
+            said = undisturbed("cibadmin -Q >cib.xml; crm import pacemaker --dry-run cib.xml", named=False)
+            expect(said.count("corosync.service cannot become a name") == 2, said)
+        with suite.step("systole-compat replaces Corosync, and does not take the name while a drop-in is harmful"):
+            said = undisturbed("apt-get install ./systole-compat_*.deb", named=False)
+            expect(said.count("bad.conf was written for Corosync") == 2, said)
+        with suite.step("nor while a drop-in would hide one of Pacemaker's, or an ordering would become a cycle"):
+            said = undisturbed(f"rm {drop_ins}/bad.conf; echo '[Unit]' >{drop_ins}/order.conf; {ALIAS} add && exit 1", named=False)
+            expect("would read only one of them" in said, said)
+            said = undisturbed(f"rm {drop_ins}/order.conf; cd /etc/systemd/system; echo After=corosync.service >>container.service\n"
+                               f"systemctl daemon-reload; {ALIAS} add && exit 1; sed -i '$d' container.service", named=False)
+            expect("container.service is ordered after corosync.service and before the cluster" in said, said)
+        with suite.step("an upgrade takes the name, and Corosync's link does not make a disabled Systole start at boot"):
+            said = host.run("systemctl disable systole; test -L /etc/systemd/system/multi-user.target.wants/corosync.service\n"
+                            "dpkg -i systole_*.deb systole-compat_*.deb")
+            expect("systole.service" not in lab.unit("n1", "multi-user.target", "Wants"), said)
+            expect(lab.unit("n1", "systole", "UnitFileState") == "disabled", said)
+            undisturbed("systemctl enable corosync", named=True)
+        with suite.step("a further upgrade leaves it enabled, also if only a link with Pacemaker's name started it"):
+            undisturbed("dpkg -i systole_*.deb systole-compat_*.deb", named=True)
+            undisturbed(f"systemctl disable systole; ln -s /lib/systemd/system/pacemaker.service {AT_BOOT}\n"
+                        "dpkg -i systole-compat_*.deb", named=True)
+        with suite.step("disabling both names keeps them, and a purge of Corosync leaves the cluster alone"):
+            host.run("systemctl disable corosync pacemaker; systemctl is-enabled systole && exit 1; systemctl is-active corosync")
+            undisturbed("systemctl enable corosync pacemaker; dpkg --purge corosync", named=True)
+        with suite.step("health notes an sbd that was enabled for these names"):
+            said = undisturbed("systemctl enable sbd; crm cluster health || true; systemctl disable sbd", named=True)
+            expect("sbd.service was enabled for Pacemaker" in said, said)
+        with suite.step("a later Corosync gets its name back, and its installation does not restart Systole"):
+            undisturbed("apt-get install -o Dpkg::Options::=--force-confold ./corosync_*.deb ./systole-pacemaker_*.deb\n"
+                        "systemctl stop corosync", named=False)
+
+
 if __name__ == "__main__":
     if os.geteuid() != 0:
         main("pacemaker-unit", needs_root)
-    main("pacemaker-unit", there_and_back, upgrade_and_shutdown)
+    main("pacemaker-unit", there_and_back, upgrade_and_shutdown, corosyncs_name)

@@ -15,10 +15,11 @@ struct PacemakerHost {
   std::string hiding_drop_in = {};      // It keeps the daemon from reading that file. Empty: there is none.
   // What `systole-unit-alias check` has printed; empty without systemd.
   Result<std::string> unit_report = std::string();
+  Result<std::string> corosync_report = std::string();  // The same for corosync.service.
 };
 
 // What a script of packaging/steps/ prints for the argument `check`.
-Result<std::string> ask_package_step(const Paths& paths, const std::string& step);
+Result<std::string> ask_package_step(const Paths& paths, const std::string& step, const std::string& subject = {});
 
 PacemakerHost read_pacemaker_host(const Paths& paths);
 
