@@ -22,7 +22,7 @@ cd /etc/systemd/system
 for name in systole-remote systole-roll required other; do
   printf '[Service]\\nExecStart=/bin/sleep infinity\\n' >$name.service
 done
-systemctl add-requires systole required
+systemctl add-requires systole.service required.service
 systemctl start {OURS} other
 """
 REPLACE = "library=$(realpath /lib/*/libc.so.6); cp -p $library $library.new; mv $library.new $library"

@@ -198,7 +198,8 @@ def corosyncs_name(suite):
         with suite.step("nor while a drop-in would hide one of Pacemaker's, or an ordering would become a cycle"):
             said = undisturbed(f"rm {drop_ins}/bad.conf; echo '[Unit]' >{drop_ins}/order.conf; {ALIAS} add && exit 1", named=False)
             expect("would read only one of them" in said, said)
-            said = undisturbed(f"rm {drop_ins}/order.conf; cd /etc/systemd/system; echo After=corosync.service >>container.service\n"
+            said = undisturbed(f"rm {drop_ins}/order.conf; cd /etc/systemd/system\n"
+                               "echo After=corosync.service >>container.service\n"
                                f"systemctl daemon-reload; {ALIAS} add && exit 1; sed -i '$d' container.service", named=False)
             expect("container.service is ordered after corosync.service and before the cluster" in said, said)
         with suite.step("an upgrade takes the name, and Corosync's link does not make a disabled Systole start at boot"):
