@@ -54,11 +54,11 @@ void check_units(const std::string& unit, const char* packages, const Result<std
 
 }  // namespace
 
-Result<std::string> ask_package_step(const Paths& paths, const std::string& step, const std::string& subject) {
+Result<std::string> ask_package_step(const Paths& paths, const std::string& step,
+                                     const std::string& subject) {
   std::vector<std::string> words{paths.tools + "/" + step, "check"};
   if (!subject.empty()) words.push_back(subject);
-  const auto ran = cli::run_isolated(words,
-                                     {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, Seconds(120));
+  const auto ran = cli::run_isolated(words, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, Seconds(120));
   if (!ran) return fail(ran.error());
   if (ran->code != 0) return fail(Errc::kIo, "{} returned {}: {}", step, ran->code, ran->errors);
   return ran->output;

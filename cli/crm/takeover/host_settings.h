@@ -19,7 +19,8 @@ struct PacemakerHost {
 };
 
 // What a script of packaging/steps/ prints for the argument `check`.
-Result<std::string> ask_package_step(const Paths& paths, const std::string& step, const std::string& subject = {});
+Result<std::string> ask_package_step(const Paths& paths, const std::string& step,
+                                     const std::string& subject = {});
 
 PacemakerHost read_pacemaker_host(const Paths& paths);
 
