@@ -109,6 +109,11 @@ Result<void> Reconfiguration::prepare_configuration(std::shared_ptr<const Cluste
   const QuorumJudge& judge = context_.judge;
   auto step = first_step(context_.config, *config, judge, context_.self.node, hears_others());
   if (!step) return fail(step.error());
+  // The others would make their last step while this node makes its first, and two votes would lie between
+  // them.
+  if (step->has_value() && judge.own_votes() != judge.listed_votes())
+    return fail(Errc::kConflict,
+                "this node has missed an earlier change of the nodelist: restart it, and reload again");
   const auto is_up = [this](NodeId peer, unsigned link) { return links_.up(peer, link); };
   if (auto ok = keeps_links(context_.config, *config, judge.view(), context_.self.node, is_up); !ok)
     return ok;
@@ -176,7 +181,7 @@ void Reconfiguration::make_change() {
   elections_.remember();
 }
 
-// Every member proposes, because the first proposer may have begun with a shorter nodelist and be done. Who
+// Every member proposes the file again, and the proposals become one change. Who
 // has asked for the reload is answered with the outcome of the last step.
 void Reconfiguration::propose_next_step() {
   const Change over = end_change();

@@ -282,6 +282,21 @@ TEST_F(RingChanges, OneReloadRemovesSeveralStoppedNodes) {
   }
 }
 
+TEST_F(RingChanges, ANodeThatHasMissedARemovalTakesNoSteps) {
+  const ClusterConfig five = RingCluster::make_config(5), three = RingCluster::make_config(3);
+  build(five, five);
+  for (const std::size_t i : {2U, 4U}) cluster->leave(i);
+  work(Seconds(2));
+  ASSERT_EQ(reload(RingCluster::make_config(4)), "");
+  cluster->disk(2).config = five;
+  ASSERT_TRUE(cluster->start(2));
+  work(Seconds(3));
+  cluster->leave(3);
+  work(Seconds(2));
+  EXPECT_NE(reload(three), "");
+  EXPECT_EQ(cluster->quorum(0).expected_votes, 4U);
+}
+
 // The worst case: n3 misses the end of a change, and the removed nodes come back to it with their old file.
 // If both went in one change, n3 would have three votes of five with them, and the others two of three.
 TEST_F(RingChanges, RemovingTwoNodesLeavesNoTwoQuorumsWhereverItIsCutOff) {

@@ -218,6 +218,12 @@ def corosyncs_name(suite):
         with suite.step("health notes an sbd that was enabled for these names"):
             said = undisturbed("systemctl enable sbd; crm cluster health || true; systemctl disable sbd", named=True)
             expect("sbd.service was enabled for Pacemaker" in said, said)
+        with suite.step("a Systole that requires sbd gives the name up, because sbd would stop with it"):
+            said = undisturbed("systemctl add-requires systole.service sbd.service; crm cluster health || true", named=True)
+            expect("sbd.service stops whenever" in said, said)
+            said = undisturbed(f"{ALIAS} add; crm cluster health || true", named=False)
+            expect("sbd.service would then stop" in said and "sbd.service stops whenever" not in said, said)
+            undisturbed(f"rm /etc/systemd/system/systole.service.requires/sbd.service; {ALIAS} add", named=True)
         with suite.step("a later Corosync gets its name back, and its installation does not restart Systole"):
             undisturbed("apt-get install -o Dpkg::Options::=--force-confold ./corosync_*.deb ./systole-pacemaker_*.deb\n"
                         "systemctl stop corosync", named=False)

@@ -16,8 +16,8 @@ namespace systole::cli {
 
 std::optional<DaemonUnit> read_daemon_unit() {
   if (!systemd_runs()) return std::nullopt;
-  const auto shown =
-      run_systemd_tool("systemctl", {"show", "--property=MainPID,UnitFileState,Requires", "systole.service"});
+  const auto shown = run_systemd_tool(
+      "systemctl", {"show", "--property=MainPID,UnitFileState,Requires,ConsistsOf", "systole.service"});
   const std::vector<std::string> lines = split(shown.value_or(""), "\n");
   const auto property = [&lines](const std::string& name) {
     const auto line =
@@ -26,10 +26,14 @@ std::optional<DaemonUnit> read_daemon_unit() {
   };
   const unsigned pid = number_from<unsigned>(property("MainPID")).value_or(0);
   if (pid == 0) return std::nullopt;
+  const auto has_sbd = [&](const char* name) {
+    return std::ranges::count(split(property(name)), "sbd.service") > 0;
+  };
+  const bool wants_sbd = file_exists("/etc/systemd/system/systole.service.requires/sbd.service");
   return DaemonUnit{
       .starts_at_boot = property("UnitFileState") == "enabled",
-      .inherits_sbd = std::ranges::count(split(property("Requires")), "sbd.service") > 0 &&
-                      !file_exists("/etc/systemd/system/systole.service.requires/sbd.service"),
+      .inherits_sbd = has_sbd("Requires") && !wants_sbd,
+      .stops_sbd = has_sbd("ConsistsOf") && wants_sbd,
       .replaced_files = replaced_files_in(read_file(fmt::format("/proc/{}/maps", pid)).value_or(""))};
 }
 
@@ -62,6 +66,12 @@ Findings daemon_unit_findings(const DaemonUnit& unit, const Findings& known) {
          "starting again, or reset it",
          "systemctl disable sbd; or set SBD_PACEMAKER=no and SBD_SYNC_RESOURCE_STARTUP=no, and run: "
          "systemctl add-requires systole.service sbd.service");
+  if (unit.stops_sbd)
+    findings.push_back({Finding::Grade::kWrong, "daemon",
+                        "sbd.service stops whenever this node's daemon does, because corosync.service is a "
+                        "name of systole.service. "
+                        "The node could then be taken for fenced while its services run",
+                        "run systole-unit-alias add again, which gives that name up", kOther, "sbd.service"});
   if (!unit.replaced_files.empty() && !has_finding(known, kOutdatedDaemon, ""))
     note(kOutdatedDaemon, "files",
          printable(fmt::format("this node's daemon still runs the code of replaced files: {}",

@@ -15,6 +15,8 @@ struct DaemonUnit {
   bool starts_at_boot = true;
   // It requires sbd.service only because that was enabled for Pacemaker's or Corosync's name.
   bool inherits_sbd = false;
+  bool stops_sbd =
+      false;  // sbd.service runs with it and is a part of corosync.service, which is its own name.
   std::set<std::string> replaced_files = {};  // The daemon runs their old code. Only root can find them.
 };
 
