@@ -109,11 +109,15 @@ Result<void> Reconfiguration::prepare_configuration(std::shared_ptr<const Cluste
   const QuorumJudge& judge = context_.judge;
   auto step = first_step(context_.config, *config, judge, context_.self.node, hears_others());
   if (!step) return fail(step.error());
-  // The others would make their last step while this node makes its first, and two votes would lie between
-  // them.
-  if (step->has_value() && judge.own_votes() != judge.listed_votes())
-    return fail(Errc::kConflict,
-                "this node has missed an earlier change of the nodelist: restart it, and reload again");
+  // A member with a longer nodelist would make its first step while this node makes its last, and two votes
+  // would lie between them if it missed that change.
+  QuorumJudge then = judge;
+  then.set_config(*config);
+  if (judge.own_votes() < judge.listed_votes() && then.own_votes() + 1 < judge.listed_votes() &&
+      !judge.misses_nobody())
+    return fail(Errc::kInvalidConfig,
+                "another member has missed an earlier removal of a node: remove the nodes one after the "
+                "other, with a reload for each");
   const auto is_up = [this](NodeId peer, unsigned link) { return links_.up(peer, link); };
   if (auto ok = keeps_links(context_.config, *config, judge.view(), context_.self.node, is_up); !ok)
     return ok;

@@ -293,8 +293,10 @@ TEST_F(RingChanges, ANodeThatHasMissedARemovalTakesNoSteps) {
   work(Seconds(3));
   cluster->leave(3);
   work(Seconds(2));
-  EXPECT_NE(reload(three), "");
-  EXPECT_EQ(cluster->quorum(0).expected_votes, 4U);
+  EXPECT_NE(reload(three).find("has missed an earlier removal"), std::string::npos);
+  EXPECT_EQ(cluster->quorum(2).expected_votes, 5U);
+  EXPECT_EQ(reload(RingCluster::make_config(4)), "");
+  EXPECT_EQ(reload(three), "");
 }
 
 // The worst case: n3 misses the end of a change, and the removed nodes come back to it with their old file.
