@@ -92,7 +92,7 @@ bool Guard::wipes(std::size_t disk, const Sight& sight) {
                       slots_.path(disk));
     // The fencing would be cancelled, and reported as failed, if this node rejoined during the fencer's wait.
     const Duration wait = parts_.pause + sight.header.msgwait + 2 * kProbeInterval;
-    if (is_order(sight.mail.message))
+    if (is_order(sight.mail.message) && !mutation("sbd-restart-clears"))
       fenced_until_ = std::max(fenced_until_, parts_.ports.clock->now() + wait);
   }
   slots_.write(disk, sight.header.mail_at(*sight.slot), encode_mail(sight.header, {}), [this, disk] {
