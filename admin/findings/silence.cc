@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cib/fencing/sbd_report.h"
+#include "cib/reading/nodes.h"
 #include "pengine/analysis/watchdogs.h"
 #include "report/status/ring_view.h"
 
@@ -12,7 +13,7 @@ namespace systole::cli {
 namespace {
 
 bool has_any_watchdog(const cib::Document& document) {
-  const auto states = document.section("status").children("node_state");
+  const auto states = cib::all_node_states(document);
   return std::any_of(states.begin(), states.end(), [](pugi::xml_node state) {
     const auto disks = cib::fencing::sbd_report_of(state);
     return pengine::has_armed_watchdog(state) ||

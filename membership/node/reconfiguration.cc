@@ -113,7 +113,7 @@ Result<void> Reconfiguration::prepare_configuration(std::shared_ptr<const Cluste
   // would lie between them if it missed that change.
   QuorumJudge then = judge;
   then.set_config(*config);
-  if (judge.own_votes() < judge.listed_votes() && then.own_votes() + 1 < judge.listed_votes() &&
+  if (then.own_votes() < judge.own_votes() && judge.own_votes() < judge.listed_votes() &&
       !judge.misses_nobody())
     return fail(Errc::kInvalidConfig,
                 "another member has missed an earlier removal of a node: remove the nodes one after the "

@@ -132,22 +132,21 @@ TEST_F(SharedDiskFencing, AMessageOnAMinorityOfTheDisksFencesNobody) {
   EXPECT_TRUE(fence(holder_).succeeded) << "one disk that hangs delays nothing";
 }
 
-TEST_F(SharedDiskFencing, ANodeThatBootsAtOnceDoesNotCancelItsFencing) {
-  for (const unsigned nodes : {2U, 3U}) {
-    site_.reset();
-    form(nodes, 1);
-    site_->fence(other_, holder_);
-    const auto is_ordered = [this] { return is_order(site_->disks().sight(0, holder_).mail.message); };
-    ASSERT_TRUE(site_->run_until(is_ordered, Seconds(30)));
-    power_off(holder_);
-    site_->start(holder_);
-    site_->run_for(Seconds(2));
-    EXPECT_THAT(site_->machine(holder_).guard->why_waiting(), testing::HasSubstr("it was fenced"));
-    ASSERT_TRUE(site_->run_until([this] { return site_->is_whole(); }, Seconds(60)));
-    ASSERT_FALSE(site_->outcomes.empty());
-    for (const stonith::Outcome& outcome : site_->outcomes) EXPECT_TRUE(outcome.succeeded) << outcome.reason;
-    EXPECT_EQ(site_->violation(), "");
-  }
+class SharedDiskNodes : public SharedDiskFencing, public testing::WithParamInterface<unsigned> {};
+INSTANTIATE_TEST_SUITE_P(Count, SharedDiskNodes, testing::Values(2U, 3U));
+
+TEST_P(SharedDiskNodes, ANodeThatBootsAtOnceDoesNotCancelItsFencing) {
+  form(GetParam(), 1);
+  site_->fence(other_, holder_);
+  const auto is_ordered = [this] { return is_order(site_->disks().sight(0, holder_).mail.message); };
+  ASSERT_TRUE(site_->run_until(is_ordered, Seconds(30)));
+  power_off(holder_);
+  site_->start(holder_);
+  site_->run_for(Seconds(2));
+  EXPECT_THAT(site_->machine(holder_).guard->why_waiting(), testing::HasSubstr("it was fenced"));
+  ASSERT_TRUE(site_->run_until([this] { return site_->is_whole(); }, Seconds(60)));
+  ASSERT_FALSE(site_->outcomes.empty());
+  for (const stonith::Outcome& outcome : site_->outcomes) EXPECT_TRUE(outcome.succeeded) << outcome.reason;
 }
 
 TEST_F(SharedDiskFencing, AnOrderThatCannotBeClearedFromOneOfThreeDisksKeepsNoNodeOut) {

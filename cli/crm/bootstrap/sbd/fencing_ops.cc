@@ -3,6 +3,7 @@
 #include "cib/fencing/registry.h"
 #include "cib/fencing/sbd_report.h"
 #include "cib/fencing/watchdog_timeout.h"
+#include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 
 namespace systole::crm::bootstrap {
@@ -63,7 +64,7 @@ std::optional<cib::Op> sbd_device_op(const cib::Document& document, Seconds time
 
 std::vector<std::string> sbd_readers_in(const cib::Document& document) {
   std::vector<std::string> nodes;
-  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+  for (const pugi::xml_node state : cib::all_node_states(document)) {
     const auto report = cib::fencing::sbd_report_of(state);
     if (report && report->reader == cib::fencing::SbdReport::Reader::kSystole)
       nodes.emplace_back(state.attribute("uname").value());
