@@ -140,9 +140,11 @@ int start_director(const Instance& instance) {
 // False if it still runs.
 bool end_director(const Instance& instance, int signal_number) {
   const auto pid = instance.running_pid();
+  // The Perl program removes its pid file before it ends.
+  const std::string perl = instance.perl_pid() ? fmt::format("/proc/{}/exe", pid.value_or(0)) : "";
   if (pid && *pid > 0) kill(*pid, signal_number);  // 0: it is in another PID namespace.
   const Time deadline = std::chrono::steady_clock::now() + kStopTimeout;
-  while (instance.running_pid()) {
+  while (instance.running_pid() || access(perl.c_str(), F_OK) == 0) {
     if (std::chrono::steady_clock::now() > deadline) return false;
     std::this_thread::sleep_for(Milliseconds(20));
   }

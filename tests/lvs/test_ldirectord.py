@@ -134,7 +134,7 @@ def debian_agent(suite, lab):
 
 
 def perl_director(suite, lab):
-    node = prepared(lab, WEB)
+    node = prepared(lab, WEB.replace(" gate", ":80 gate"))  # Without a port, that program gives these servers no weight.
     with suite.step("a director that the Perl program runs counts as failed, and a stop ends it, by command and by agent"):
         for stop in (lambda: node.shell("ldirectord web.cf stop"), lambda: node.agent("ldirectord", "stop", configfile=FILE)):
             node.shell("/usr/sbin/ldirectord web.cf start")
