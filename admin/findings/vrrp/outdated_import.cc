@@ -12,6 +12,7 @@
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/vrrp/agents.h"
 #include "report/format/output.h"
+#include "report/status/cluster_view.h"
 #include "report/status/releases.h"
 #include "report/status/resource_tree.h"
 
