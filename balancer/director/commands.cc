@@ -137,14 +137,17 @@ int start_director(const Instance& instance) {
   return start_in_background(instance, std::move(*loaded));
 }
 
-// False if it still runs.
-bool end_director(const Instance& instance, int signal_number) {
-  const auto pid = instance.running_pid();
-  // The Perl program removes its pid file before it ends.
-  const std::string perl = instance.perl_pid() ? fmt::format("/proc/{}/exe", pid.value_or(0)) : "";
+// False if it still runs. `perl` was read before the first signal, because that program removes its pid file
+// before it ends.
+bool end_director(const Instance& instance, std::optional<pid_t> perl, int signal_number) {
+  const auto running = [&] {
+    return perl && access(fmt::format("/proc/{}/exe", *perl).c_str(), F_OK) == 0 ? perl
+                                                                                 : instance.running_pid();
+  };
+  const auto pid = running();
   if (pid && *pid > 0) kill(*pid, signal_number);  // 0: it is in another PID namespace.
   const Time deadline = std::chrono::steady_clock::now() + kStopTimeout;
-  while (instance.running_pid() || access(perl.c_str(), F_OK) == 0) {
+  while (running()) {
     if (std::chrono::steady_clock::now() > deadline) return false;
     std::this_thread::sleep_for(Milliseconds(20));
   }
@@ -152,7 +155,8 @@ bool end_director(const Instance& instance, int signal_number) {
 }
 
 int stop_director(const Instance& instance) {
-  if (!end_director(instance, SIGTERM) && !end_director(instance, SIGKILL)) {
+  const auto perl = instance.perl_pid();
+  if (!end_director(instance, perl, SIGTERM) && !end_director(instance, perl, SIGKILL)) {
     return report_error(
         instance,
         {Errc::kTimeout, fmt::format("cannot end the process of {}; run this as root", instance.name)});

@@ -101,7 +101,7 @@ def replace_with(suite, system, tool, package):
                      "Missing for a moment when the package pacemaker-cli is removed: the agent of o2cb",
                      "Missing for a moment when the package ldirectord is removed: the agent of director",
                      "Lost when the package corosync is removed: the file in a parameter of Process",
-                     "crm resource restart ClusterMon", "then restarts ldirectord once", "Checkmk's agent"):
+                     "crm resource restart ClusterMon", "so ldirectord has to restart once", "Checkmk's agent"):
             expect(line in said, f"{line} is not in: {said}")
         expect(said.count(" is removed: ") == 4, said)
     with suite.step(f"{tool}: {package} replaces Pacemaker, and pcs, sbd, the fence agents and booth stay"):

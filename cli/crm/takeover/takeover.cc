@@ -126,7 +126,7 @@ void check_old_programs(const Paths& paths, Conversion& conversion) {
         cib::agent_part(conversion.document, found.node(), "provider") != "systole")
       conversion.warnings.push_back(
           fmt::format("systole-compat and systole-pacemaker replace ldirectord. The new program does not "
-                      "take over a director that runs, so the cluster then restarts {} once",
+                      "take over a director that runs, so {} has to restart once",
                       id));
   }
 }

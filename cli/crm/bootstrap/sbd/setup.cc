@@ -147,8 +147,7 @@ Result<void> raise_timeouts(Operation& op, Machine& machine, const ConfFile& con
     // A new cluster has removed no node, and its init is forced for many other reasons.
     if (stage == SbdStage::kNewCluster || !op.forced()) {
       op.warn(
-          fmt::format("{}. So it keeps its msgwait of {} s, although a node that loses its disks is reset "
-                      "unless that is {} s. "
+          fmt::format("{}, so its msgwait stays at {} s. A node needs {} s to outlive the loss of its disks. "
                       "If no other cluster uses the disk, run: crm --force cluster init sbd -s DISK",
                       doubt, disk.msgwait, msgwait.count()));
       return {};
@@ -340,8 +339,7 @@ Result<void> set_up_sbd_in_cluster(Operation& op, const SbdChoice& choice) {
     if (choice.disks.empty())
       op.warn(
           "A daemon that has not restarted since its watchdog was named does not arm it, and its node cannot "
-          "be "
-          "fenced. Check every node with: crm cluster health");
+          "be fenced. Check every node with: crm cluster health");
     return enable_sbd(op, **here, choice);
   }
   op.warn(fmt::format(
