@@ -28,6 +28,7 @@
 #include "controller/local/crash_record.h"
 #include "controller/node.h"
 #include "controller/records/results.h"
+#include "daemon/admission.h"
 #include "daemon/agent_environment.h"
 #include "daemon/config_reader.h"
 #include "daemon/folders.h"
@@ -66,7 +67,6 @@ namespace {
 static_assert(std::string_view(lrmd::kAgentFeatureSet) == controller::kNodeFeatureSet);
 
 constexpr Duration kStatusInterval = Seconds(1);
-constexpr Duration kDiskPatience = Seconds(5);  // Then the log says why the node has not joined.
 
 int complain(const Error& error) {
   std::fprintf(stderr, "systoled: %s\n", error.message.c_str());
@@ -108,16 +108,8 @@ class Daemon {
   int run();
 
  private:
-  void stay_away(const controller::Absence& absence);
-  void wait_after_boot(Duration time);
-  void join_late();
-  bool join_or_end();
-  void join_when_guarded();
-  bool awaits_fencing() const { return !absence_reason_.empty(); }  // While there is no node.
-  bool may_run_resources() const {
-    return awaits_fencing() || (guard_ && guard_->found_services());
-  }  // Likewise.
-  std::string why_absent();
+  Admission::Parts admission_parts();
+  std::unique_ptr<stonith::sbd::Guard> make_guard();
   Result<void> join();
   Result<void> start_ring();
   void start_device();
@@ -139,7 +131,7 @@ class Daemon {
   AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
   std::unique_ptr<SbdHost> sbd_host_;
-  std::unique_ptr<stonith::sbd::Guard> guard_;  // Null unless this daemon reads SBD slots.
+  Admission admission_{admission_parts()};
   std::unique_ptr<lrmd::RemoteProcesses> helper_;
   std::unique_ptr<lrmd::WatchedProcesses> processes_;
   std::optional<NodeList> node_list_;
@@ -156,9 +148,6 @@ class Daemon {
   std::unique_ptr<controller::Service> service_;
   std::unique_ptr<ipc::Server> server_;
   std::unique_ptr<boost::asio::signal_set> signals_;
-  Time absent_until_{};  // These two count while there is no node.
-  std::string absence_reason_;
-  bool disks_overdue_ = false;  // The wait for them has outlasted an ordinary start.
   bool asked_to_stop_ = false;
   int exit_ = 0;
 };
@@ -174,56 +163,25 @@ Result<void> Daemon::start() {
     log_.warning("{}", lost);
   const auto absence = controller::CrashRecord(*files_, paths_, log_).note_start(runtime_.clock().now());
   const Duration delay = settings_.boot_delay - runtime_.boot_clock().now().time_since_epoch();
-  if (absence)
-    stay_away({std::max(absence->time, delay), absence->reason});
-  else if (delay > Duration::zero())
-    wait_after_boot(delay);
-  else if (sbd_host_->settings().read_by_daemon)
-    join_when_guarded();
-  else
-    return join();
-  return {};
+  return admission_.begin(absence, delay);
 }
 
-std::string Daemon::why_absent() {
-  if (guard_) return "this node stays out of the cluster: " + guard_->why_waiting();
-  return fmt::format(
-      "this node stays out of the cluster for up to {} s, {}",
-      std::chrono::ceil<Seconds>(absent_until_ - runtime_.clock().now()).count(),
-      awaits_fencing() ? "so that the others can fence it: " + absence_reason_ : "as SBD_DELAY_START says");
+Admission::Parts Daemon::admission_parts() {
+  return {.clock = runtime_.clock(),
+          .timers = runtime_.timers(),
+          .log = log_,
+          .join = [this] { return join(); },
+          .join_failed =
+              [this](const Error& error) {
+                exit_ = complain(error);
+                runtime_.stop();
+              },
+          .make_guard = sbd_host_->settings().read_by_daemon ? std::function([this] { return make_guard(); })
+                                                             : nullptr};
 }
 
-void Daemon::stay_away(const controller::Absence& absence) {
-  absent_until_ = runtime_.clock().now() + absence.time;
-  absence_reason_ = absence.reason;
-  log_.error("{}", why_absent());
-  runtime_.timers().after(absence.time, [this] {
-    log_.warning("This node still has power, and joins the cluster now");
-    join_late();
-  });
-}
-
-void Daemon::wait_after_boot(Duration time) {
-  absent_until_ = runtime_.clock().now() + time;
-  log_.notice("{}", why_absent());
-  runtime_.timers().after(time, [this] { join_late(); });
-}
-
-void Daemon::join_late() {
-  if (sbd_host_->settings().read_by_daemon) return join_when_guarded();
-  join_or_end();
-}
-
-bool Daemon::join_or_end() {
-  const auto joined = join();
-  if (joined) return true;
-  exit_ = complain(joined.error());
-  runtime_.stop();
-  return false;
-}
-
-void Daemon::join_when_guarded() {
-  guard_ = std::make_unique<stonith::sbd::Guard>(stonith::sbd::Guard::Parts{
+std::unique_ptr<stonith::sbd::Guard> Daemon::make_guard() {
+  return std::make_unique<stonith::sbd::Guard>(stonith::sbd::Guard::Parts{
       .ports = {&runtime_.clock(), &runtime_.timers(), random_.get(), &runtime_.network(), files_.get()},
       .log = log_.named("sbd"),
       .name = setup_.name,
@@ -234,11 +192,6 @@ void Daemon::join_when_guarded() {
       .starts_clean = sbd_host_->settings().starts_clean,
       .pause = stonith::ring_pause(setup_.config, membership::ring_parameters(setup_.config).patience()),
       .former_timeout = watchdog_.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout)});
-  guard_->start([this] { return join_or_end(); });
-  runtime_.timers().after(kDiskPatience, [this] {
-    disks_overdue_ = !node_;
-    if (disks_overdue_) log_.warning("{}", why_absent());
-  });
 }
 
 Result<void> Daemon::join() {
@@ -328,7 +281,7 @@ void Daemon::start_node() {
   parts.zone = local_time;
   parts.lacks_carrier = std::bind_front(&Carriers::all_lost, &carriers_);
   parts.watchdog = watchdog_;
-  parts.sbd = {sbd_host_->disks(runtime_.timers()), guard_.get()};
+  parts.sbd = {sbd_host_->disks(runtime_.timers()), admission_.guard()};
   parts.settings = settings_;
   parts.dialer = &dialer_;
   parts.ring_host.load = [this](ConfigReader::Done done) { config_reader_->read(std::move(done)); };
@@ -365,7 +318,9 @@ void Daemon::start_node() {
   parts.stopped = [this] {
     // After a failure, systemd starts the next daemon, whose incarnation is high enough.
     if (ring_->status().dismissal == membership::Dismissal::kOutdated && !asked_to_stop_) exit_ = 1;
-    if (guard_ && guard_->gave_up() && !asked_to_stop_) exit_ = 1;  // The next one waits for the disks.
+    // So it does after the guard has given up. The next daemon waits for the disks.
+    const stonith::sbd::Guard* guard = admission_.guard();
+    if (guard != nullptr && guard->gave_up() && !asked_to_stop_) exit_ = 1;
     services_->finish([this] {
       service_->stopped();
       // A turn later, so that who asked still gets the answer.
@@ -397,12 +352,9 @@ Result<void> Daemon::start_api() {
     if (service_) return service_->request(from, caller, std::move(request));
     ipc::Response refusal;
     refusal.set_id(request.id());
-    // The tools take kUnavailable for a node that runs no resources.
-    refusal.set_error(static_cast<int>(awaits_fencing() || (disks_overdue_ && may_run_resources())
-                                           ? Errc::kConflict
-                                           : Errc::kUnavailable) +
-                      1);
-    refusal.set_message(why_absent());
+    const Error why = admission_.refusal();
+    refusal.set_error(static_cast<int>(why.code) + 1);
+    refusal.set_message(why.message);
     server_->send(from, refusal);
   };
   handler.closed = [this](ipc::Server::Connection connection) {
@@ -413,8 +365,8 @@ Result<void> Daemon::start_api() {
 }
 
 void Daemon::on_signal(int signal) {
-  if (!node_ && signal == SIGHUP) return log_.warning("Ignoring SIGHUP: {}", why_absent());
-  if (!node_ && !may_run_resources()) return runtime_.stop();
+  if (!node_ && signal == SIGHUP) return log_.warning("Ignoring SIGHUP: {}", admission_.why_absent());
+  if (!node_ && !admission_.may_run_resources()) return runtime_.stop();
   if (!node_) {
     log_.error("Ending without having joined the cluster; this node's resources keep running");
     exit_ = 1;
@@ -439,8 +391,7 @@ void Daemon::on_signal(int signal) {
 }
 
 void Daemon::notify_systemd() {
-  if (!node_ && guard_) return notifier_.update({.awaits_disks = true});
-  if (!node_) return notifier_.update({.awaits_fencing = awaits_fencing(), .delayed = !awaits_fencing()});
+  if (!node_) return notifier_.update(admission_.state());
   const controller::NodeStatus status = node_->status();
   notifier_.update({.stopping = status.shutting_down,
                     .members = node_->view().members.size(),
