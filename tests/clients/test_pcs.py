@@ -45,6 +45,8 @@ def then(command, *effects):
 DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
 FENCE = "fence_dummy pcmk_host_list='n1 n2' status_file=/tmp/power"
 SESSION = [
+    # pcs validates the output of our tools only if it finds this schema.
+    ("test -s $(/usr/bin/python3 -c 'from pcs import settings; print(settings.pacemaker_api_result_schema)')",),
     ("pcs status", prints(r"Online: \[ n1 n2 \]", "partition with quorum")),
     ("pcs status nodes", prints("Online: n1 n2")),
     ("pcs status xml", prints('<node name="n2"')),

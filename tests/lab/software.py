@@ -1,12 +1,14 @@
 """What the nodes of a lab have besides Systole's build: directories laid over this host's, and files hidden from them.
 
-  drop-in     what systole-compat installs, with Debian's crmsh and pcs; Pacemaker's and Corosync's programs are hidden
+  drop-in     what systole-compat installs, with Debian's crmsh and pcs and Pacemaker's schemas for the tools' output;
+              Pacemaker's and Corosync's programs are hidden
   pacemaker   Debian's Pacemaker, Corosync and crmsh
 
 In both, the usual names lead to /usr/sbin, and `systole TOOL` runs our tools: `systole crm status`.
 The packages are those of this host's Debian, or of the release that the lab names.
 """
 import os
+import shutil
 import subprocess
 
 from . import files, packages
@@ -14,6 +16,7 @@ from . import files, packages
 KINDS = ("drop-in", "pacemaker")
 # Where the packages have files that the nodes need.
 DIRECTORIES = ("/etc", "/usr/bin", "/usr/lib", "/usr/sbin", "/usr/share")
+_API_SCHEMAS = "/usr/share/pacemaker/api"
 _REPLACED = ("corosync", "pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents")
 
 
@@ -33,5 +36,7 @@ def prepare(kind: str, bin_directory: str, root: str, release: str | None) -> tu
     if kind == "pacemaker":
         return [packages.unpacked("crmsh", release), packages.unpacked("pacemaker", release), root], []
     _install_compat(bin_directory, root)
+    # On RPM systems these schemas stay installed, and pcs then checks the output of our tools against them.
+    shutil.copytree(packages.unpacked("pacemaker", release) + _API_SCHEMAS, root + _API_SCHEMAS)
     hidden = [path for path in packages.installed_files(*_REPLACED) if not os.path.lexists(root + path)]
     return [packages.unpacked("crmsh", release), packages.unpacked("pcs", release), root], hidden
