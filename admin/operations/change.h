@@ -1,6 +1,7 @@
 // Change: what an operation asks of the cluster. Nothing of it has been done yet, so it can be previewed.
 #pragma once
 
+#include <functional>
 #include <variant>
 #include "admin/edit/agent_state.h"
 #include "admin/edit/configuration.h"
@@ -49,10 +50,17 @@ struct AfterStop {
   bool in_full = true;              // Otherwise it is enough that a part of each works again.
   Duration limit = Seconds(3600);   // Of each wait.
 
-  // A role that someone has set since the first half stays.
+  // Asked every second of a wait. True ends the wait, but the roles are still put back.
+  using Interrupted = std::function<bool()>;
+
+  // A role that someone has set since the first half stays, and so does a stop by a command.
   Result<void> apply(Configuration configuration) const;
+  // An error if a command has stopped one of the resources since the first half.
+  Result<void> check_still_wanted(const Configuration& configuration) const;
+  // Until the cluster has nothing more to do.
+  Result<void> await_rest(cli::Session& session, const Interrupted& interrupted) const;
   // A restart ends when the resources work again, and fails if they do not.
-  Result<void> carry_out(cli::Session& session) const;
+  Result<void> carry_out(cli::Session& session, const Interrupted& interrupted = {}) const;
 };
 
 // A request that is no change of the configuration.

@@ -6,6 +6,7 @@
 #include "base/shell_quoted.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
+#include "cib/tree/marks.h"
 #include "pengine/analysis/replication_status.h"
 #include "report/status/cluster_view.h"
 
@@ -50,6 +51,21 @@ Result<void> stop_by_role(pugi::xml_node resource, bool is_member, LocalTime now
   return {};
 }
 
+// The first half writes no mark, so a mark on its role comes from a command that has stopped the resource
+// since.
+bool is_stopped_meanwhile(const AfterStop& rest, pugi::xml_node resource) {
+  if (!is_resource(resource)) return false;
+  const auto role = main_source(role_attribute(resource));
+  return rest.roles.contains(object_id(resource)) && is_stopped(role) && cib::tree::has_mark(role->pair);
+}
+
+// A member that got its own role back would start inside its stopped container.
+bool stays_stopped(const AfterStop& rest, pugi::xml_node resource) {
+  for (; is_resource(resource); resource = resource.parent())
+    if (is_stopped_meanwhile(rest, resource)) return true;
+  return false;
+}
+
 bool runs_on(const pengine::ClusterStatus& status, const std::string& id, const std::string& node) {
   return std::ranges::any_of(places_of(status, id),
                              [&](const Place& place) { return node.empty() || place.node == node; });
@@ -87,8 +103,12 @@ Result<void> check_status(const cib::Document& document, const StatusCheck& chec
 
 // Until the check passes or the cluster has nothing more to do. It may stay busy with something else for
 // long, such as a fencing that is tried again and again.
-Result<void> await(cli::Session& session, const StatusCheck& check, Duration limit) {
+Result<void> await(cli::Session& session, const StatusCheck& check, Duration limit,
+                   const AfterStop::Interrupted& interrupted) {
   for (Duration waited{}; waited < limit; waited += Seconds(1)) {
+    if (interrupted && interrupted())
+      return fail(Errc::kCancelled,
+                  "the restart was interrupted; the cluster starts again what it has stopped");
     const auto idle = session.wait_idle(Seconds(1));
     if (idle || idle.error().code != Errc::kTimeout) return {};
     if (check &&
@@ -96,6 +116,10 @@ Result<void> await(cli::Session& session, const StatusCheck& check, Duration lim
       return {};
   }
   return fail(Errc::kTimeout, "the cluster is still busy after {} s", to_ms(limit) / 1000);
+}
+
+bool is_interruption(const Result<void>& awaited) {
+  return !awaited && awaited.error().code == Errc::kCancelled;
 }
 
 void mention_rolling(const std::string& id, LocalTime now, Change& change) {
@@ -177,13 +201,25 @@ Result<void> AfterStop::apply(Configuration configuration) const {
   if (deletes) return configuration.remove(resources).map([](const Words&) {});
   for (const auto& [id, role] : roles)
     if (const auto resource = configuration.find_resource(id);
-        resource && role_of(resource) == role.meanwhile)
+        resource && role_of(resource) == role.meanwhile && !stays_stopped(*this, resource))
       put_role(resource, role.before);
   if (!ban.empty()) configuration.section("constraints").remove_child(configuration.find(ban));
   return {};
 }
 
-Result<void> AfterStop::carry_out(cli::Session& session) const {
+Result<void> AfterStop::check_still_wanted(const Configuration& configuration) const {
+  for (const std::string& id : resources)
+    if (!deletes && is_stopped_meanwhile(*this, configuration.find_resource(id)))
+      return fail(Errc::kConflict, "another command has stopped {} during the restart, so it stays stopped",
+                  id);
+  return {};
+}
+
+Result<void> AfterStop::await_rest(cli::Session& session, const Interrupted& interrupted) const {
+  return await(session, nullptr, limit, interrupted);
+}
+
+Result<void> AfterStop::carry_out(cli::Session& session, const Interrupted& interrupted) const {
   const StatusCheck have_stopped = [this](const pengine::ClusterStatus& status) -> Result<void> {
     for (const std::string& id : resources)
       if (runs_on(status, id, node)) return fail(Errc::kConflict, "{} did not stop", id);
@@ -199,13 +235,14 @@ Result<void> AfterStop::carry_out(cli::Session& session) const {
   };
   // A resource whose state the user's ACLs hide looks stopped from the beginning.
   const bool seen = std::ranges::all_of(serving, [](const auto& each) { return each.second > 0; });
-  Result<void> waited = await(session, seen ? have_stopped : nullptr, limit);
+  Result<void> waited = await(session, seen ? have_stopped : nullptr, limit, interrupted);
 
-  Result<void> stopped;
+  Result<void> stopped, wanted;
   const auto finished = with_retries([&] {
     return session.document().and_then([&](cib::Document live) -> Result<void> {
       stopped = check_status(live, have_stopped);
       if (deletes && !stopped) return stopped;
+      wanted = check_still_wanted(Configuration(live.root()));
       WorkingCopy copy = WorkingCopy::of(std::move(live));
       return apply(Configuration(copy.mine.root())).and_then([&] {
         return copy.changed() ? commit_unmerged(session, copy) : Result<void>();
@@ -217,9 +254,12 @@ Result<void> AfterStop::carry_out(cli::Session& session) const {
                 deletes ? "deleted" : "started again",
                 ban.empty() ? "its target-role is still Stopped" : "is still banned by " + ban,
                 finished.error().message);
+  if (!wanted) return wanted;
+  if (is_interruption(waited)) return waited;
   Result<void> outcome = stopped;
   if (stopped && !deletes) {
-    waited = await(session, work_again, limit);
+    waited = await(session, work_again, limit, interrupted);
+    if (is_interruption(waited)) return waited;
     outcome =
         session.document().and_then([&](const cib::Document& now) { return check_status(now, work_again); });
   }

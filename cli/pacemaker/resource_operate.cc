@@ -5,6 +5,7 @@
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/attributes.h"
 #include "cli/tool/exit_codes.h"
+#include "cli/tool/signal_trap.h"
 #include "ipc/systole.pb.h"
 #include "report/status/cluster_view.h"
 
@@ -95,8 +96,11 @@ int restart(const ResourceCall& call) {
   auto& rest = std::get<crm::AfterStop>(stop->orders.front());
   rest.in_full = false;
   rest.limit = limit(call);
-  return call.answer.finish(
-      rest.carry_out(call.session).and_then([&] { return wait_for_rest(call.session, limit(call)); }));
+  const auto restarted = [&] {
+    const SignalTrap trap;  // Ctrl-C or a lost terminal must not leave the resource stopped.
+    return rest.carry_out(call.session, SignalTrap::take);
+  }();
+  return call.answer.finish(restarted.and_then([&] { return wait_for_rest(call.session, limit(call)); }));
 }
 
 int declare_failed(const ResourceCall& call) {

@@ -296,6 +296,36 @@ def restart_under_a_database(suite):
                      postgresql.PATIENCE, "all rows on both nodes", 0.1)
 
 
+def unfinished_restarts(suite):
+    with suite.laboratory(1) as lab:
+        site = Site(lab)
+        site.wait_online("n1")
+        site.load("n1", "property stonith-enabled=false", "primitive web ocf:pacemaker:Dummy params op_sleep=2 "
+                  "meta target-role=Started", "group site web")
+
+        def during(restart, script):
+            """Runs the script while the restart stops web. Returns what the restart said, with its exit status."""
+            site.idle("n1")
+            expect(site.view("n1").running_on("web") == ["n1"], site.text("n1"))
+            said = site.shell("n1", f"""{restart} >/run/said 2>&1 &
+                until cibadmin -Q -o resources | grep -q Stopped; do sleep 0.05; done
+                {script}; wait $! && echo exit 0 || echo exit $?; cat /run/said""")
+            site.idle("n1")
+            return said
+
+        configured = site.shell("n1", "crm configure show")
+        for restart, signal in (("crm resource restart site", "HUP"), ("crm_resource --restart -r site", "TERM")):
+            with suite.step(f"{restart} gets SIG{signal}: it fails, and the service runs again"):
+                said = during(restart, f"sleep 0.2; kill -{signal} $!")
+                expect("interrupted" in said and "exit 0" not in said, said)
+                expect(site.shell("n1", f"test -e {WEB_STATE}; crm configure show") == configured, site.text("n1"))
+            with suite.step(f"a stop during {restart} holds, and the restart says so"):
+                said = during(restart, "crm resource stop site")
+                expect("stays stopped" in said and "exit 0" not in said, said)
+                site.shell("n1", f"test ! -e {WEB_STATE}; crm resource start site")
+            configured = site.shell("n1", "crm configure show")
+
+
 def product_texts():
     """The text of each source file that is shipped, with adjacent string literals joined."""
     paths = [path for top in SOURCES for path in (ROOT / top).rglob("*") if path.suffix in (".cc", ".h")]
@@ -316,4 +346,4 @@ def messages(suite):
 
 
 if __name__ == "__main__":
-    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, restart_under_a_database)
+    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, restart_under_a_database, unfinished_restarts)

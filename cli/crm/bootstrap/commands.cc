@@ -14,7 +14,7 @@
 #include "cli/crm/bootstrap/ssh.h"
 #include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
-#include "cli/crm/support/signal_trap.h"
+#include "cli/tool/signal_trap.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::crm::bootstrap {
@@ -27,14 +27,14 @@ class ShellEnvironment final : public Environment {
 
   std::unique_ptr<Host> local_host() override { return make_local_host(shell_.context()); }
   std::unique_ptr<Host> remote_host(const std::string& destination) override {
-    return host_over(ssh_exchange(destination, SignalTrap::take, host_keys_));
+    return host_over(ssh_exchange(destination, cli::SignalTrap::take, host_keys_));
   }
   Result<std::string> run_script(const std::string& destination, const std::string& script) override {
     return run_script_over_ssh(destination, script);
   }
   Time now() override { return std::chrono::steady_clock::now(); }
   void sleep(Duration time) override { cli::sleep_for(time); }
-  bool interrupted() override { return SignalTrap::take(); }
+  bool interrupted() override { return cli::SignalTrap::take(); }
   Result<std::string> random_bytes(std::size_t count) override {
     std::string bytes(count, '\0');
     if (::getentropy(bytes.data(), bytes.size()) != 0)
@@ -55,14 +55,14 @@ class ShellEnvironment final : public Environment {
     const ssize_t size = ::read(STDIN_FILENO, line.data(), line.size());
     const std::string_view answer(line.data(), size > 0 ? static_cast<std::size_t>(size) : 0);
     if (answer == "y\n" || answer == "Y\n" || answer == "yes\n") return {};
-    SignalTrap::take();  // Ctrl-C means no, and must not interrupt the undo as well.
+    cli::SignalTrap::take();  // Ctrl-C means no, and must not interrupt the undo as well.
     return fail(Errc::kCancelled, "Cancelled");
   }
   Result<void> approve(const std::vector<std::string>& nodes, Switch what) override {
     const Disruption disruption =
         what == Switch::kStart ? Disruption{.starting = nodes} : Disruption{.leaving = nodes};
     if (consents_on_nodes(shell_, disruption, {asks, what == Switch::kStopQuorum})) return {};
-    SignalTrap::take();
+    cli::SignalTrap::take();
     return fail(Errc::kCancelled, "nothing was changed");
   }
 
@@ -71,7 +71,7 @@ class ShellEnvironment final : public Environment {
  private:
   Shell& shell_;
   HostKeys host_keys_;
-  SignalTrap trap_;
+  cli::SignalTrap trap_;
 };
 
 }  // namespace

@@ -18,6 +18,7 @@
 #include "cli/crm/simulate.h"
 #include "cli/crm/support/tools.h"
 #include "cli/fencing/secrets.h"
+#include "cli/tool/signal_trap.h"
 #include "pengine/analysis/holdups.h"
 #include "report/status/cluster_view.h"
 #include "report/status/status.h"
@@ -56,6 +57,22 @@ bool await_restart(Shell& shell, const Words& ids, bool running) {
   return true;
 }
 
+// However the wait ends, also by Ctrl-C or a lost terminal, the resources must get their roles back.
+bool finish_restart(Shell& shell, const AfterStop& rest, const std::string& names) {
+  const cli::SignalTrap trap;
+  shell.info(fmt::format("ordering {} to stop", names));
+  const auto rested = rest.await_rest(**shell.session(), cli::SignalTrap::take);
+  const bool waited =
+      rested ? await_restart(shell, rest.resources, false) : shell.error(rested.error().message);
+  Result<void> wanted;
+  const bool put_back = shell.change([&](Configuration& c) {
+    wanted = rest.check_still_wanted(c);
+    if (wanted) shell.info(fmt::format("ordering {} to start", names));
+    return rest.apply(c);
+  });
+  return (wanted || shell.error(wanted.error().message)) && put_back && waited;
+}
+
 bool run_restart(Shell& shell, const Invocation& call) {
   if (Words others = call.args; std::erase(others, "--rolling") > 0)
     return others.size() == 1 ? run_rolling_restart(shell, others.front()) : shell.usage(call);
@@ -64,15 +81,10 @@ bool run_restart(Shell& shell, const Invocation& call) {
       [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
   if (!stop) return shell.error(stop.error().message);
   const AfterStop rest = std::get<AfterStop>(stop->orders.front());
-  const std::string names = join(call.args, " ");
   if (!shell.report(stop->notes) ||
       !commit_copy(shell, stop->copy, shell.options().force, false, Disruption::of(*stop)))
     return false;
-  shell.info(fmt::format("ordering {} to stop", names));
-  // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
-  const bool waited = await_restart(shell, rest.resources, false);
-  shell.info(fmt::format("ordering {} to start", names));
-  return shell.change([&](Configuration& c) { return rest.apply(c); }) && waited &&
+  return finish_restart(shell, rest, join(call.args, " ")) &&
          (!shell.options().wait || await_restart(shell, rest.resources, true));
 }
 
@@ -197,6 +209,7 @@ bool run_failcount(Shell& shell, const Invocation& call) {
     if (counted.name.starts_with(name + '#'))
       if (auto done = (*shell.session())->delete_attribute(a[2], counted.name); !done)
         return shell.error(done.error());
+  if (a.size() == 4) name += "#monitor_0";  // The scheduler ignores a count that names no operation.
   auto done = (*shell.session())->set_attribute(a[2], name, parse_score(a[3]));
   return done ? shell.settle() : shell.error(done.error());
 }

@@ -4,7 +4,7 @@
 #include "admin/operations/rolling_restart.h"
 #include "admin/session/host.h"
 #include "cli/crm/consent.h"
-#include "cli/crm/support/signal_trap.h"
+#include "cli/tool/signal_trap.h"
 #include "report/status/cluster_votes.h"
 
 namespace systole::crm {
@@ -35,14 +35,14 @@ bool run_rolling_restart(Shell& shell, const std::string& resource) {
   if (!plan) return shell.error("nothing was restarted: " + plan.error().message);
   shell.out(plan->text());
   if (!consents(shell, {.moved = {plan->clone}}, nullptr, "Begin")) return false;
-  const SignalTrap trap;
+  const cli::SignalTrap trap;
   const RollingPorts ports{.now = [&] { return local_time(shell.context().now()); },
                            .tell = [&](const std::string& sentence) { shell.info(sentence); },
                            .pause =
                                [&](Duration time) {
                                  shell.context().console->flush();
                                  cli::sleep_for(time);
-                                 return !SignalTrap::take();
+                                 return !cli::SignalTrap::take();
                                }};
   const auto done = restart_rolling(**shell.session(), *plan, ports);
   return done || shell.error("the rolling restart is incomplete: " + done.error().message);

@@ -4,7 +4,7 @@
 #include <array>
 #include <csignal>
 
-namespace systole::crm {
+namespace systole::cli {
 
 class SignalTrap {
  public:
@@ -40,4 +40,4 @@ class SignalTrap {
   std::array<Saved, 4> saved_{{{SIGINT, {}}, {SIGTERM, {}}, {SIGHUP, {}}, {SIGPIPE, {}}}};
 };
 
-}  // namespace systole::crm
+}  // namespace systole::cli
