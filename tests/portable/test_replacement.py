@@ -153,8 +153,15 @@ def with_apt(suite):
         system.run(f"""{apt}apt install /packages/systole-compat_*.deb; test ! -e /usr/lib/pacemaker/pacemaker-execd
             test -L /run/crm/cib_ro
             ls {KEPT} /usr/sbin/sbd /etc/sos/extras.d/systole; test -x {ALERTS}/alert_snmp.sh.sample
-            test ! -e {ALERTS}/alert_file.sh.sample; test ! -L /etc/systemd/system/ldirectord.service
-            apt purge systole systole-compat; test ! -e /var/lib/systole-kept""")
+            test ! -e {ALERTS}/alert_file.sh.sample; test ! -L /etc/systemd/system/ldirectord.service""")
+    with suite.step("apt: a purge of the removed packages spares the configuration files, also after an upgrade"):
+        system.run(f"""{apt}files="/etc/corosync/corosync.conf /etc/default/pacemaker /etc/ha.d/ldirectord.cf"
+            for file in $files; do echo '# ours' >>$file; done; sha256sum $files >/sums
+            dpkg --install /packages/systole-compat_*.deb; apt purge '~c'; test ! -e /etc/logrotate.d/corosync
+            sha256sum --check /sums; getent passwd hacluster; test -d /var/lib/pacemaker/cib""")
+    with suite.step("apt: Systole leaves no copies and no diversions"):
+        system.run(f"""{apt}apt purge systole systole-compat; test ! -e /var/lib/systole-kept
+            test -z "$(dpkg-divert --list systole)" """)
 
 
 if __name__ == "__main__":
