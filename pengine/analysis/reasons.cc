@@ -67,12 +67,14 @@ std::string quorum_remedy(const Quorum& quorum) {
         fmt::join(quorum.absent, " and "), start_without(quorum.absent));
   const bool pair =
       quorum.present.size() == 1 && quorum.absent.size() == 1 && !quorum.two_node.value_or(false);
-  return fmt::format("Bring {} back. To survive such a loss, add a node or a quorum device{}{}",
-                     fmt::join(quorum.absent, quorum.absent.size() == 2 ? " or " : ", "),
-                     pair ? ", or set two_node: 1 in corosync.conf and use fencing" : "",
-                     pair && !quorum.two_node ? ". If that is set, a node that has started alone waits for "
-                                                "the other (wait_for_all): see crm cluster health"
-                                              : "");
+  return fmt::format(
+      "Bring {} back. If the cluster has a quorum device, check that it votes. If it has none, you can "
+      "survive such a loss by adding a node or a quorum device{}{}",
+      fmt::join(quorum.absent, quorum.absent.size() == 2 ? " or " : ", "),
+      pair ? ", or with two_node: 1 in corosync.conf and fencing" : "",
+      pair && !quorum.two_node ? ". If that is set, a node that has started alone waits for "
+                                 "the other (wait_for_all): see crm cluster health"
+                               : "");
 }
 
 }  // namespace systole::pengine

@@ -81,6 +81,18 @@ TEST(WhatIf, WithoutItsOnlyDeviceANodesServicesAreLost) {
   EXPECT_NE(w.dead_ends[0].find("dev2"), std::string::npos);
 }
 
+TEST(WhatIf, APendingFencingIsNamedAsAnAssumption) {
+  const auto names_it = [](const WhatIf& w) {
+    return std::ranges::any_of(w.assumptions,
+                               [](const std::string& a) { return a.starts_with("n2 is not fenced yet"); });
+  };
+  Situation lost{cluster(kOnN2)};
+  EXPECT_FALSE(names_it(what(lost.document, {"n2 dies"})));
+  fail_node(lost, "n2", {});
+  EXPECT_TRUE(names_it(what(lost.document, {"n1 standby"})));
+  EXPECT_FALSE(names_it(what(lost.document, {"device dev2 fails"})));
+}
+
 TEST(WhatIf, AFailedResourceIsRestartedAndOneFailedForGoodMoves) {
   const cib::Document document = cluster(kOnN2);
   EXPECT_EQ(fate(what(document, {"r0 fails"}), "r0"), Fate::kRestarts);
