@@ -35,8 +35,8 @@ constexpr Option kClusterOptions[] = {
     {"cluster-recheck-interval", kDuration, "15min", "Longest time between two scheduler runs; 0: no limit"},
     {"concurrent-fencing", kBoolean, "true", "Whether several nodes may be fenced at once"},
     {"dc-deadtime", kDuration, "20s",
-     "How long a starting cluster waits for absent nodes before it fences them, and a node without quorum "
-     "before it acts as DC"},
+     "How long a starting cluster waits for absent nodes before it fences them. Also how long a node "
+     "without quorum waits before it acts as DC"},
     {"enable-acl", kBoolean, "false", "Whether ACLs restrict users other than root and hacluster"},
     {"enable-startup-probes", kBoolean, "true", "Whether resources are probed on a node that joins"},
     aliased(
@@ -73,7 +73,8 @@ constexpr Option kClusterOptions[] = {
     {"shutdown-escalation", kDuration, "20min",
      "How long a node that shuts down waits for the DC before it stops its resources itself"},
     {"shutdown-lock", kBoolean, "false", "Whether resources wait for a node that was shut down cleanly"},
-    {"shutdown-lock-limit", kDuration, "0", "How long they wait; 0: no limit"},
+    {"shutdown-lock-limit", kDuration, "0",
+     "How long resources wait for their node under shutdown-lock; 0: no limit"},
     {"sick-node-remedy", kBoolean, "true",
      "Whether changes are acknowledged without a sick node's disk, and new services avoid that node"},
     {"start-failure-is-fatal", kBoolean, "true", "Whether one failed start bans a resource from the node"},
@@ -86,15 +87,18 @@ constexpr Option kClusterOptions[] = {
     aliased({"stonith-enabled", kBoolean, "true", "Whether failed nodes are fenced"}, "fencing-enabled",
             "stonith_enabled"),
     {"stonith-head-start", kTimeout, "auto",
-     "How long the second of two nodes lets the first fence; auto: 5 s or as measured; turns: all timeouts",
+     "How long the second of two nodes waits so that the first can fence it; auto: 5 s, or more for slow "
+     "devices; turns: until the first node's devices have timed out",
      "auto turns"},
     aliased({"stonith-max-attempts", kScore, "INFINITY",
-             "Failed attempts to fence a node after which the next waits for a change or a recheck"},
+             "Failed attempts to fence a node after which the cluster tries again only at the next change or "
+             "recheck"},
             "fencing-max-attempts", ""),
     aliased({"stonith-timeout", kDuration, "60s", "How long each fencing device may take"}, "fencing-timeout",
             ""),
     aliased({"stonith-watchdog-timeout", kDuration, "0",
-             "Least wait for a lost node's watchdog; 0: no watchdog fencing; -1: twice SBD_WATCHDOG_TIMEOUT",
+             "Shortest time after which a lost node counts as reset by its watchdog; 0: no watchdog fencing; "
+             "-1: twice SBD_WATCHDOG_TIMEOUT",
              "-1"},
             "fencing-watchdog-timeout", ""),
     {"stop-all-resources", kBoolean, "false", "Whether all resources are stopped"},
@@ -143,7 +147,8 @@ constexpr Option kResourceOptions[] = {
     {"container", kText, "",
      "The resource that this one runs inside, which is recovered when this one fails"},
     {"container-attribute-target", kText, "", "host: a bundle's instances use the attributes of their host"},
-    {"critical", kBoolean, "true", "Whether what it is colocated with moves to keep it running"},
+    {"critical", kBoolean, "true",
+     "Whether the resource that it is colocated with moves, so that this one can keep running"},
     {"failure-timeout", kDuration, "0", "Time after which failures are forgotten; 0: never", "default"},
     {"globally-unique", kBoolean, "",
      "Whether the instances of a clone differ; by default true if clone-node-max is above 1"},
@@ -196,7 +201,9 @@ constexpr Option kOperationOptions[] = {
     {"enabled", kBoolean, "true", "Whether a recurring operation is run"},
     {"interval", kDuration, "0", "Time between two runs; 0: it does not recur"},
     {"interval-origin", kText, "", "A date and time from which the intervals are counted"},
-    {"on-fail", kChoiceAnyCase, "", "What follows a failure; by default restart, after a stop fence or block",
+    {"on-fail", kChoiceAnyCase, "",
+     "What follows a failure. The default is restart; for a stop it is fence, or block if fencing is "
+     "disabled",
      "ignore block stop demote restart standby fence restart-container migrate nothing"},
     {"role", kChoiceAnyCase, "", "The role in which a recurring operation is run",
      "Started Stopped Promoted Unpromoted Master Slave"},
@@ -231,8 +238,8 @@ constexpr Option kFencingOptions[] = {
     {"pcmk_on_action", kText, "on", "The agent's action for powering on and unfencing"},
     {"pcmk_on_timeout", kTimeout, "", "How long powering on may take"},
     {"pcmk_on_retries", kCount, "2",
-     "Retries of a failed unfencing. If it is set, also of the power-on in a reboot, which is otherwise "
-     "repeated for two minutes"},
+     "Retries of a failed unfencing. If it is set, it also limits the retries of the power-on in a reboot, "
+     "which is otherwise repeated for two minutes"},
     {"pcmk_list_action", kText, "list", "The agent's action for listing nodes"},
     {"pcmk_list_timeout", kTimeout, "20s", "How long listing may take"},
     {"pcmk_list_retries", kCount, "2", "Retries of a failed listing"},
@@ -243,8 +250,8 @@ constexpr Option kFencingOptions[] = {
      "Retries of a failed check, also when the device starts. Unless it is set, there are none for a device "
      "that has already failed"},
     {"pcmk_status_action", kText, "status", "The agent's action for asking about one node"},
-    {"pcmk_status_timeout", kTimeout, "", "How long that question may take"},
-    {"pcmk_status_retries", kCount, "2", "Retries of that question with pcmk_host_check=status"},
+    {"pcmk_status_timeout", kTimeout, "", "How long the status action may take"},
+    {"pcmk_status_retries", kCount, "2", "Retries of the status action with pcmk_host_check=status"},
 };
 
 constexpr Option kNodeOptions[] = {

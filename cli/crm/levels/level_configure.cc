@@ -76,11 +76,11 @@ constexpr Command kCommands[] = {
      .usage =
          "<id> <score>: <rsc>[:<role>] <with-rsc>[:<role>] [node-attribute=<name>] | <id> <score>: <set>...",
      .brief = "resources that run together, or never",
-     .help = "The first is placed where the second is:\n\n"
+     .help = "The first resource is placed on the node of the second:\n\n"
              "  colocation site-with-ip inf: WebSite WebIP\n"
              "  colocation apart -inf: db1 db2\n"
              "  colocation chain inf: site ( fs1 fs2 ) drbd:Master\n\n"
-             "Sets: a b c in sequence, ( a b ) independently of each other.",
+             "In a set, a b c are colocated one with the next, and ( a b ) are independent of each other.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kScore, Arg::kResource},
      .other_names = "collocation"},
@@ -94,7 +94,8 @@ constexpr Command kCommands[] = {
          "  order promoted-first Mandatory: drbd-clone:promote fs:start\n"
          "  order all-then-app Mandatory: ( fs1 fs2 ) app\n\n"
          "Mandatory: the second needs the first. Optional: the order applies only if both actions are due.\n"
-         "Serialize: they never run at the same time. [ a b ]: any one of them is enough.",
+         "Serialize: they never run at the same time. "
+         "What follows a set in brackets, [ a b ], needs only one of its resources.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kOrderKindOrResource, Arg::kResource}},
     {.name = "rsc_ticket",
@@ -125,7 +126,8 @@ constexpr Command kCommands[] = {
      .usage = "[<id>:] <name>[:<type>] [description=<text>] [attributes <name>=<value>...] [utilization "
               "<name>=<value>...]",
      .brief = "attributes of a node",
-     .help = "  node node1 attributes rack=r7 utilization cpu=8\n\nWhat is named is added to what is there.",
+     .help = "  node node1 attributes rack=r7 utilization cpu=8\n\n"
+             "These attributes are added to those that the node already has.",
      .run = run_define,
      .args = {Arg::kNode}},
     {.name = "tag",
@@ -204,7 +206,7 @@ constexpr Command kCommands[] = {
     {.name = "xml",
      .usage = "<element>",
      .brief = "define an object in XML",
-     .help = "For what this syntax cannot express, such as nested rules:\n\n"
+     .help = "Defines an object in XML. Use it for what this syntax cannot express, such as nested rules:\n\n"
              "  xml <primitive id=\"web\" class=\"lsb\" type=\"httpd\"/>",
      .run = run_define},
     {.name = "show",
