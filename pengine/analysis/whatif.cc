@@ -403,11 +403,13 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   settle_with_vrrp(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
-  for (const std::string& node : s.fenced)
-    out.assumptions.push_back(
-        fmt::format("{} is not fenced yet, and its services are down until it is; that fencing succeeds, "
-                    "unless you add the event 'device DEVICE fails'",
-                    node));
+  const ClusterStatus at_first = s.fenced.empty() ? ClusterStatus() : cluster_status(document, now);
+  for (const NodeStatus& node : at_first.nodes)
+    if (node.unclean && s.fenced.contains(node.name))  // The others are only unfenced.
+      out.assumptions.push_back(
+          fmt::format("{} is not fenced yet, and its services are down until it is; that fencing succeeds, "
+                      "unless you add the event 'device DEVICE fails'",
+                      node.name));
   std::vector<Service> before = services_of(s.document, now);
   if (!s.failed_devices.empty() && !s.unfenced.empty()) {
     // What that fencing would have recovered is lost through the device, and must not pass as untouched.
