@@ -138,7 +138,7 @@ if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
   systemctl try-restart systole-web.service
   if systemctl --quiet is-active systole.service; then
-    echo "systoled was not restarted. When every node has the new version, run: systole crm cluster roll"
+    echo "systoled was not restarted. See %{_docdir}/%{name}/guide/upgrading.md."
   fi
 fi
 

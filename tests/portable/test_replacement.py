@@ -159,8 +159,10 @@ def with_apt(suite):
             for file in $files; do echo '# ours' >>$file; done; sha256sum $files >/sums
             dpkg --install /packages/systole-compat_*.deb; apt purge '~c'; test ! -e /etc/logrotate.d/corosync
             sha256sum --check /sums; getent passwd hacluster; test -d /var/lib/pacemaker/cib""")
-    with suite.step("apt: Systole leaves no copies and no diversions"):
-        system.run(f"""{apt}apt purge systole systole-compat; test ! -e /var/lib/systole-kept
+    with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies and no diversions"):
+        system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord
+            sha256sum --check /sums; test -z "$(find /etc -name '*.distrib')"
+            apt purge systole systole-compat; test ! -e /var/lib/systole-kept
             test -z "$(dpkg-divert --list systole)" """)
 
 
