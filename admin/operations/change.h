@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <variant>
 #include "admin/edit/agent_state.h"
 #include "admin/edit/configuration.h"
@@ -49,16 +50,18 @@ struct AfterStop {
   std::string node = {}, ban = {};  // A single instance is kept off its node by this constraint instead.
   bool in_full = true;              // Otherwise it is enough that a part of each works again.
   Duration limit = Seconds(3600);   // Of each wait.
+  // The resources and their containers that a command had stopped already before the first half.
+  std::set<std::string> stopped_before = {};
 
   // Asked every second of a wait. True ends the wait, but the roles are still put back.
   using Interrupted = std::function<bool()>;
 
   // A role that someone has set since the first half stays, and so does a stop by a command.
   Result<void> apply(Configuration configuration) const;
-  // An error if a command has stopped one of the resources since the first half.
-  Result<void> check_still_wanted(const Configuration& configuration) const;
-  // Until the cluster has nothing more to do.
-  Result<void> await_rest(cli::Session& session, const Interrupted& interrupted) const;
+  // Until the resources have stopped, or the cluster has nothing more to do.
+  Result<void> await_stop(cli::Session& session, const Interrupted& interrupted) const;
+  // Commits apply(). It is an error too if a command has stopped a resource since the first half.
+  Result<void> release(cli::Session& session) const;
   // A restart ends when the resources work again, and fails if they do not.
   Result<void> carry_out(cli::Session& session, const Interrupted& interrupted = {}) const;
 };

@@ -14,6 +14,7 @@ namespace systole::crm {
 namespace {
 
 using Role = AfterStop::Role;
+using StatusCheck = std::function<Result<void>(const pengine::ClusterStatus&)>;
 
 Attribute role_attribute(pugi::xml_node resource) { return {resource, "meta_attributes", "target-role"}; }
 
@@ -51,24 +52,30 @@ Result<void> stop_by_role(pugi::xml_node resource, bool is_member, LocalTime now
   return {};
 }
 
-// The first half writes no mark, so a mark on its role comes from a command that has stopped the resource
-// since.
-bool is_stopped_meanwhile(const AfterStop& rest, pugi::xml_node resource) {
-  if (!is_resource(resource)) return false;
+bool is_stopped_by_command(pugi::xml_node resource) {
   const auto role = main_source(role_attribute(resource));
-  return rest.roles.contains(object_id(resource)) && is_stopped(role) && cib::tree::has_mark(role->pair);
+  return is_stopped(role) && cib::tree::has_mark(role->pair);
 }
 
-// A member that got its own role back would start inside its stopped container.
+// Whether a command has stopped the resource or one of its containers since the first half, which itself
+// writes no mark. A member that got its own role back would start inside its stopped container.
 bool stays_stopped(const AfterStop& rest, pugi::xml_node resource) {
   for (; is_resource(resource); resource = resource.parent())
-    if (is_stopped_meanwhile(rest, resource)) return true;
+    if (is_stopped_by_command(resource) && !rest.stopped_before.contains(object_id(resource))) return true;
   return false;
 }
 
 bool runs_on(const pengine::ClusterStatus& status, const std::string& id, const std::string& node) {
   return std::ranges::any_of(places_of(status, id),
                              [&](const Place& place) { return node.empty() || place.node == node; });
+}
+
+StatusCheck have_stopped(const AfterStop& rest) {
+  return [&rest](const pengine::ClusterStatus& status) -> Result<void> {
+    for (const std::string& id : rest.resources)
+      if (runs_on(status, id, rest.node)) return fail(Errc::kConflict, "{} did not stop", id);
+    return {};
+  };
 }
 
 bool is_managed(const pengine::ResourceStatus& r) {
@@ -95,8 +102,6 @@ int serving_parts(const std::vector<pengine::ResourceStatus>& resources, std::st
   return parts;
 }
 
-using StatusCheck = std::function<Result<void>(const pengine::ClusterStatus&)>;
-
 Result<void> check_status(const cib::Document& document, const StatusCheck& check) {
   return check(pengine::cluster_status(document, local_time(cli::host_now())));
 }
@@ -120,6 +125,33 @@ Result<void> await(cli::Session& session, const StatusCheck& check, Duration lim
 
 bool is_interruption(const Result<void>& awaited) {
   return !awaited && awaited.error().code == Errc::kCancelled;
+}
+
+// `stopped` learns whether the resources had stopped at the moment of the commit.
+Result<void> commit_second_half(const AfterStop& rest, cli::Session& session, Result<void>& stopped) {
+  Words unwanted;
+  const auto finished = with_retries([&] {
+    return session.document().and_then([&](cib::Document live) -> Result<void> {
+      stopped = check_status(live, have_stopped(rest));
+      if (rest.deletes && !stopped) return stopped;
+      unwanted = rest.deletes ? Words() : rest.resources;
+      std::erase_if(unwanted, [&](const std::string& id) {
+        return !stays_stopped(rest, Configuration(live.root()).find_resource(id));
+      });
+      WorkingCopy copy = WorkingCopy::of(std::move(live));
+      return rest.apply(Configuration(copy.mine.root())).and_then([&] {
+        return copy.changed() ? commit_unmerged(session, copy) : Result<void>();
+      });
+    });
+  });
+  if (!finished)
+    return fail(Errc::kConflict, "{} was not {}, and {}: {}", join(rest.resources, ", "),
+                rest.deletes ? "deleted" : "started again",
+                rest.ban.empty() ? "its target-role is still Stopped" : "is still banned by " + rest.ban,
+                finished.error().message);
+  if (unwanted.empty()) return {};
+  return fail(Errc::kConflict, "another command has stopped {} during the restart, so it stays stopped",
+              join(unwanted, ", "));
 }
 
 void mention_rolling(const std::string& id, LocalTime now, Change& change) {
@@ -183,6 +215,8 @@ Result<void> add(Workspace& workspace, const StopFirst& request, Change& change)
     if (!request.deletes && is_stopped(main_source(role_attribute(unchanged))))
       return fail(Errc::kInvalidConfig, "resource {} is being stopped or restarted already", id);
     if (!request.deletes && request.node.empty()) mention_rolling(id, now, change);
+    for (pugi::xml_node outer = resource; is_resource(outer); outer = outer.parent())
+      if (is_stopped_by_command(outer)) rest.stopped_before.insert(object_id(outer));
     rest.serving[id] = serving_parts(status.resources, id);
     if (by_ban) {
       rest.node = request.node;
@@ -207,24 +241,18 @@ Result<void> AfterStop::apply(Configuration configuration) const {
   return {};
 }
 
-Result<void> AfterStop::check_still_wanted(const Configuration& configuration) const {
-  for (const std::string& id : resources)
-    if (!deletes && is_stopped_meanwhile(*this, configuration.find_resource(id)))
-      return fail(Errc::kConflict, "another command has stopped {} during the restart, so it stays stopped",
-                  id);
-  return {};
+Result<void> AfterStop::await_stop(cli::Session& session, const Interrupted& interrupted) const {
+  // A resource whose state the user's ACLs hide looks stopped from the beginning.
+  const bool seen = std::ranges::all_of(serving, [](const auto& each) { return each.second > 0; });
+  return await(session, seen ? have_stopped(*this) : nullptr, limit, interrupted);
 }
 
-Result<void> AfterStop::await_rest(cli::Session& session, const Interrupted& interrupted) const {
-  return await(session, nullptr, limit, interrupted);
+Result<void> AfterStop::release(cli::Session& session) const {
+  Result<void> stopped;
+  return commit_second_half(*this, session, stopped);
 }
 
 Result<void> AfterStop::carry_out(cli::Session& session, const Interrupted& interrupted) const {
-  const StatusCheck have_stopped = [this](const pengine::ClusterStatus& status) -> Result<void> {
-    for (const std::string& id : resources)
-      if (runs_on(status, id, node)) return fail(Errc::kConflict, "{} did not stop", id);
-    return {};
-  };
   const StatusCheck work_again = [this](const pengine::ClusterStatus& status) -> Result<void> {
     for (const auto& [id, before] : serving)
       if (serving_parts(status.resources, id) < (in_full ? before : 1) ||
@@ -233,28 +261,8 @@ Result<void> AfterStop::carry_out(cli::Session& session, const Interrupted& inte
                     id);
     return {};
   };
-  // A resource whose state the user's ACLs hide looks stopped from the beginning.
-  const bool seen = std::ranges::all_of(serving, [](const auto& each) { return each.second > 0; });
-  Result<void> waited = await(session, seen ? have_stopped : nullptr, limit, interrupted);
-
-  Result<void> stopped, wanted;
-  const auto finished = with_retries([&] {
-    return session.document().and_then([&](cib::Document live) -> Result<void> {
-      stopped = check_status(live, have_stopped);
-      if (deletes && !stopped) return stopped;
-      wanted = check_still_wanted(Configuration(live.root()));
-      WorkingCopy copy = WorkingCopy::of(std::move(live));
-      return apply(Configuration(copy.mine.root())).and_then([&] {
-        return copy.changed() ? commit_unmerged(session, copy) : Result<void>();
-      });
-    });
-  });
-  if (!finished)
-    return fail(Errc::kConflict, "{} was not {}, and {}: {}", join(resources, ", "),
-                deletes ? "deleted" : "started again",
-                ban.empty() ? "its target-role is still Stopped" : "is still banned by " + ban,
-                finished.error().message);
-  if (!wanted) return wanted;
+  Result<void> waited = await_stop(session, interrupted), stopped;
+  if (auto committed = commit_second_half(*this, session, stopped); !committed) return committed;
   if (is_interruption(waited)) return waited;
   Result<void> outcome = stopped;
   if (stopped && !deletes) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <optional>
 
 #include "admin/operations/operations.h"
 #include "admin/session/rest.h"
@@ -89,6 +90,8 @@ int restart(const ResourceCall& call) {
   if (!resource) return call.not_found();
   crm::Workspace workspace(call.context, &call.session);
   const crm::Operation request = crm::StopFirst{{crm::object_id(resource)}, false, call.node};
+  // Ctrl-C or a lost terminal must not leave the resource stopped.
+  std::optional<SignalTrap> trap(std::in_place, SignalTrap::Afterwards::kRaised);
   auto stop = crm::commit_unreviewed(workspace, document->clone(), {&request, 1});
   if (!stop && stop.error().code == Errc::kInvalidConfig)
     return call.answer.fail(exit_status::kError, stop.error().message);
@@ -96,11 +99,13 @@ int restart(const ResourceCall& call) {
   auto& rest = std::get<crm::AfterStop>(stop->orders.front());
   rest.in_full = false;
   rest.limit = limit(call);
-  const auto restarted = [&] {
-    const SignalTrap trap;  // Ctrl-C or a lost terminal must not leave the resource stopped.
-    return rest.carry_out(call.session, SignalTrap::take);
-  }();
-  return call.answer.finish(restarted.and_then([&] { return wait_for_rest(call.session, limit(call)); }));
+  if (const auto restarted = rest.carry_out(call.session, SignalTrap::has_arrived); !restarted) {
+    const int status = call.answer.finish(restarted);
+    call.context.console->flush();
+    return status;
+  }
+  trap.reset();
+  return call.answer.finish(wait_for_rest(call.session, limit(call)));
 }
 
 int declare_failed(const ResourceCall& call) {

@@ -7,6 +7,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import time
 
 from harness import FENCING, Cluster, expect, main, wait_for
@@ -313,17 +314,17 @@ def unfinished_restarts(suite):
             site.idle("n1")
             return said
 
-        configured = site.shell("n1", "crm configure show")
-        for restart, signal in (("crm resource restart site", "HUP"), ("crm_resource --restart -r site", "TERM")):
-            with suite.step(f"{restart} gets SIG{signal}: it fails, and the service runs again"):
-                said = during(restart, f"sleep 0.2; kill -{signal} $!")
-                expect("interrupted" in said and "exit 0" not in said, said)
+        for restart, ending in (("crm resource restart", signal.SIGHUP), ("crm_resource --restart -r", signal.SIGTERM)):
+            with suite.step(f"{restart} gets {ending.name}: the service runs again, and the tool ends by that signal"):
+                configured = site.shell("n1", "crm configure show")
+                said = during(f"{restart} site", f"kill -{ending.value} $!")
+                expect("interrupted" in said and f"exit {128 + ending.value}" in said, said)
                 expect(site.shell("n1", f"test -e {WEB_STATE}; crm configure show") == configured, site.text("n1"))
-            with suite.step(f"a stop during {restart} holds, and the restart says so"):
-                said = during(restart, "crm resource stop site")
-                expect("stays stopped" in said and "exit 0" not in said, said)
-                site.shell("n1", f"test ! -e {WEB_STATE}; crm resource start site")
-            configured = site.shell("n1", "crm configure show")
+            for restarted in ("site", "web"):
+                with suite.step(f"a stop of the group during {restart} {restarted} holds, and the restart says so"):
+                    said = during(f"{restart} {restarted}", "crm resource stop site")
+                    expect("stays stopped" in said and "exit 0" not in said, said)
+                    site.shell("n1", f"test ! -e {WEB_STATE}; crm resource start site")
 
 
 def product_texts():

@@ -40,11 +40,10 @@ constexpr char kTargetRole[] = "target-role", kIsManaged[] = "is-managed";
 constexpr char kStarted[] = "Started", kStopped[] = "Stopped", kPromoted[] = "Promoted",
                kUnpromoted[] = "Unpromoted";
 constexpr char kTrue[] = "true", kFalse[] = "false";
+constexpr Seconds kStopPatience{300};  // Then a restart gives the roles back, and fails.
 
-// Waits for one half of a restart. Work that the DC has left undone is an error only if it includes that
-// half.
-bool await_restart(Shell& shell, const Words& ids, bool running) {
-  if (!shell.settle(true)) return false;
+// Judges one half of a restart. Work that the DC has left undone is an error only if it includes that half.
+bool check_restart_half(Shell& shell, const Words& ids, bool running) {
   const auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   if (pengine::read_holdups(*document).holdups.empty()) return true;
@@ -58,19 +57,20 @@ bool await_restart(Shell& shell, const Words& ids, bool running) {
 }
 
 // However the wait ends, also by Ctrl-C or a lost terminal, the resources must get their roles back.
-bool finish_restart(Shell& shell, const AfterStop& rest, const std::string& names) {
-  const cli::SignalTrap trap;
+bool stop_and_release(Shell& shell, Change& stop, const AfterStop& rest, const std::string& names) {
+  const cli::SignalTrap trap(cli::SignalTrap::Afterwards::kRaised);
+  if (!commit_copy(shell, stop.copy, shell.options().force, false, Disruption::of(stop))) return false;
   shell.info(fmt::format("ordering {} to stop", names));
-  const auto rested = rest.await_rest(**shell.session(), cli::SignalTrap::take);
-  const bool waited =
-      rested ? await_restart(shell, rest.resources, false) : shell.error(rested.error().message);
-  Result<void> wanted;
-  const bool put_back = shell.change([&](Configuration& c) {
-    wanted = rest.check_still_wanted(c);
-    if (wanted) shell.info(fmt::format("ordering {} to start", names));
-    return rest.apply(c);
-  });
-  return (wanted || shell.error(wanted.error().message)) && put_back && waited;
+  const auto waited = rest.await_stop(**shell.session(), cli::SignalTrap::has_arrived);
+  const bool stopped =
+      waited ? check_restart_half(shell, rest.resources, false) : shell.error(waited.error().message);
+  const auto released = rest.release(**shell.session());
+  if (released)
+    shell.info(fmt::format("ordering {} to start", names));
+  else
+    shell.error(released.error().message);
+  shell.context().console->flush();
+  return stopped && released;
 }
 
 bool run_restart(Shell& shell, const Invocation& call) {
@@ -80,12 +80,10 @@ bool run_restart(Shell& shell, const Invocation& call) {
   auto stop = shell.fresh_document().and_then(
       [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
   if (!stop) return shell.error(stop.error().message);
-  const AfterStop rest = std::get<AfterStop>(stop->orders.front());
-  if (!shell.report(stop->notes) ||
-      !commit_copy(shell, stop->copy, shell.options().force, false, Disruption::of(*stop)))
-    return false;
-  return finish_restart(shell, rest, join(call.args, " ")) &&
-         (!shell.options().wait || await_restart(shell, rest.resources, true));
+  AfterStop rest = std::get<AfterStop>(stop->orders.front());
+  rest.limit = kStopPatience;
+  if (!shell.report(stop->notes) || !stop_and_release(shell, *stop, rest, join(call.args, " "))) return false;
+  return !shell.options().wait || (shell.settle(true) && check_restart_half(shell, rest.resources, true));
 }
 
 bool run_maintenance(Shell& shell, const Invocation& call) {
