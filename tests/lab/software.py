@@ -16,7 +16,7 @@ from . import files, packages
 KINDS = ("drop-in", "pacemaker")
 # Where the packages have files that the nodes need.
 DIRECTORIES = ("/etc", "/usr/bin", "/usr/lib", "/usr/sbin", "/usr/share")
-_API_SCHEMAS = "/usr/share/pacemaker/api"
+_SCHEMAS = "/usr/share/pacemaker"
 _REPLACED = ("corosync", "pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents")
 
 
@@ -29,6 +29,15 @@ def _install_compat(bin_directory: str, root: str) -> None:
                                     f"(./dev build): {done.stderr.strip()}")
 
 
+def _add_schemas(root: str, release: str | None) -> None:
+    """On RPM systems Pacemaker's schemas stay installed, and pcs then checks the output of our tools against them."""
+    theirs = packages.unpacked("pacemaker", release) + _SCHEMAS
+    shutil.copytree(f"{theirs}/api", f"{root}{_SCHEMAS}/api")
+    for name in os.listdir(theirs):
+        if name.endswith(".rng") and not name.startswith("pacemaker"):  # The parts that those schemas include.
+            shutil.copy(f"{theirs}/{name}", root + _SCHEMAS)
+
+
 def prepare(kind: str, bin_directory: str, root: str, release: str | None) -> tuple[list[str], list[str]]:
     """(layers, the uppermost first; files to hide). `root` is a new directory for the lab's own layer."""
     os.makedirs(f"{root}/usr/sbin")
@@ -36,7 +45,6 @@ def prepare(kind: str, bin_directory: str, root: str, release: str | None) -> tu
     if kind == "pacemaker":
         return [packages.unpacked("crmsh", release), packages.unpacked("pacemaker", release), root], []
     _install_compat(bin_directory, root)
-    # On RPM systems these schemas stay installed, and pcs then checks the output of our tools against them.
-    shutil.copytree(packages.unpacked("pacemaker", release) + _API_SCHEMAS, root + _API_SCHEMAS)
+    _add_schemas(root, release)
     hidden = [path for path in packages.installed_files(*_REPLACED) if not os.path.lexists(root + path)]
     return [packages.unpacked("crmsh", release), packages.unpacked("pcs", release), root], hidden

@@ -24,7 +24,7 @@ from harness import expect, main, wait_for  # noqa: E402
 from tools import doc_links  # noqa: E402
 
 HOST_PACKAGES = """user-mode-linux kmod nftables ipvsadm openipmi ipmitool fence-agents resource-agents
-    openssh-server dbus systemd nginx redis-server corosync curl""".split()
+    openssh-server dbus systemd nginx redis-server corosync sbd curl""".split()
 README_NETWORK = "192.0.2."
 
 
