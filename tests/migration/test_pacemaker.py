@@ -29,6 +29,9 @@ clone helpers helper
 primitive db ocf:recorded:Stateful op monitor interval=5s role=Promoted op monitor interval=6s role=Unpromoted
 clone dbs db meta promotable=true
 primitive off ocf:recorded:Dummy meta target-role=Stopped
+primitive reach ocf:pacemaker:ping params host_list=127.0.0.1 dampen=5s op monitor interval=10s
+clone reaches reach
+location connected web rule -inf: not_defined pingd or pingd lt 1
 colocation web-with-db inf: web dbs:Promoted
 order db-before-web Mandatory: dbs:promote web:start
 location away-from-n1 dbs rule role=Promoted -inf: #uname eq n1
@@ -82,7 +85,7 @@ def there_and_back(suite):
             site.run("crm --force configure load update -", input=CONFIGURATION)
             home = Cluster(lab).wait("n1", lambda view: view.running_on("daemon"), PATIENCE, "web running").running_on("daemon")[0]
             before, process = site.services(), site.daemon(home)
-            expect(len(before[0]) == 8 and process, f"{before} {process}")
+            expect(len(before[0]) == 11 and process, f"{before} {process}")
 
         def expect_untouched(tools):
             expect((now := site.services(tools)) == before, f"before: {before}\n     now: {now}")
@@ -90,7 +93,7 @@ def there_and_back(suite):
             lab.exec("host", "ping", "-c1", "-W10", ADDRESS, check=True)
 
         with suite.step("the dry run works beside Pacemaker"):
-            expect("can be imported (resources: 6)" in (said := site.run("systole crm import pacemaker --dry-run")), said)
+            expect("can be imported (resources: 7)" in (said := site.run("systole crm import pacemaker --dry-run")), said)
         with suite.step("in maintenance mode, the daemons are swapped"):
             site.run("crm configure property maintenance-mode=true && crm_resource --wait && cibadmin -Q >/root/pacemaker.xml")
             site.pacemaker.stop()
@@ -106,6 +109,7 @@ def there_and_back(suite):
         with suite.step("Pacemaker's own cib.xml has no status: the primary is kept, and no ticket is guessed"):
             said = site.run("systole crm import pacemaker")
             expect(f"found on {home} gets master-db=100" in said and "Ticket here is not granted" in said, said)
+            expect(site.run("systole cibadmin -Q -o status").count('name="pingd"') == 3, f"pingd is still dampened:\n{said}")
             expect("granted" not in site.run("systole crm_ticket --info"), "a ticket was granted")
             site.run("systole cibadmin -Q >/tmp/plan.xml")
             plan = site.run("export CIB_file=/tmp/plan.xml; systole crm_attribute -n maintenance-mode -v false"
@@ -131,6 +135,7 @@ def there_and_back(suite):
                 site.pacemaker.put_cib(node, exported)
             site.pacemaker.start()
             site.run(f"crm_resource --wait && crm_attribute -p db -N {home} -v 10 && crm_ticket -t here --grant --force")
+            wait_for(lambda: site.run("cibadmin -Q -o status").count('name="pingd"') == 3, PATIENCE, "pingd on all nodes", 0.5)
             site.run("crm configure property maintenance-mode=false")
             expect_untouched("")
             expect(site.run("crm_resource -r helper --meta -g priority") == "3\n", "the change is lost")

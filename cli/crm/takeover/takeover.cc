@@ -207,6 +207,31 @@ Result<void> restore_attributes(cli::Session& session, const std::vector<cli::At
   return {};
 }
 
+// A dampened value, such as the pingd of a probe, reaches the CIB only after its delay. Until then the
+// scheduler would stop whatever needs that attribute.
+Result<void> await_dampened(Shell& shell, cli::Session& session) {
+  constexpr Milliseconds kPause{250};
+  for (Duration waited{};; waited += kPause) {
+    const auto known = session.attributes("", "*");
+    if (!known) return fail(known.error());
+    const auto document = session.document();
+    if (!document) return fail(document.error());
+    const auto missing = std::ranges::find_if(*known, [&](const cli::AttributeValue& attribute) {
+      return !attribute.is_private &&
+             cli::transient_attributes(*document, attribute.name, attribute.node).empty();
+    });
+    if (missing == known->end()) return {};
+    const std::string name = cli::printable(missing->name);
+    if (waited >= kProbePatience)
+      return fail(Errc::kTimeout, "the node attribute {} is still dampened", name);
+    if (waited == Duration::zero()) {
+      shell.out(fmt::format("Waiting for the dampened node attribute {}...\n", name));
+      shell.context().console->flush();
+    }
+    cli::sleep_for(kPause);
+  }
+}
+
 Result<void> restore_tickets(Shell& shell, cli::Session& session, const Conversion& conversion) {
   const auto probed = session.document();
   if (!probed) return fail(probed.error());
@@ -258,6 +283,7 @@ bool adopt_services(Shell& shell, cli::Session& session, const Conversion& conve
   shell.context().console->flush();
   const auto document = cli::wait_for_rest(session, kProbePatience)
                             .and_then([&] { return restore_attributes(session, conversion.attributes); })
+                            .and_then([&] { return await_dampened(shell, session); })
                             .and_then([&] { return restore_tickets(shell, session, conversion); })
                             .and_then([&] { return keep_primaries(shell, session, conversion); })
                             .and_then([&] { return cli::wait_for_rest(session, kProbePatience); })
