@@ -154,16 +154,16 @@ def with_apt(suite):
             test -L /run/crm/cib_ro
             ls {KEPT} /usr/sbin/sbd /etc/sos/extras.d/systole; test -x {ALERTS}/alert_snmp.sh.sample
             test ! -e {ALERTS}/alert_file.sh.sample; test ! -L /etc/systemd/system/ldirectord.service""")
-    with suite.step("apt: a purge of the removed packages spares the configuration files, also after an upgrade"):
-        system.run(f"""{apt}files="/etc/corosync/corosync.conf /etc/default/pacemaker /etc/ha.d/ldirectord.cf"
+    with suite.step("apt: a purge of the removed packages spares the configuration, the keys and the daemon's directories"):
+        system.run(f"""{apt}install -d -m 750 -g haclient /etc/pacemaker; install -m 640 -g haclient /dev/null /etc/pacemaker/authkey
+            files="/etc/corosync/corosync.conf /etc/pacemaker/authkey /etc/default/pacemaker /etc/ha.d/ldirectord.cf"
             for file in $files; do echo '# ours' >>$file; done; sha256sum $files >/sums
-            dpkg --install /packages/systole-compat_*.deb; apt purge '~c'; test ! -e /etc/logrotate.d/corosync
-            sha256sum --check /sums; getent passwd hacluster; test -d /var/lib/pacemaker/cib""")
-    with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies and no diversions"):
-        system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord
-            sha256sum --check /sums; test -z "$(find /etc -name '*.distrib')"
-            apt purge systole systole-compat; test ! -e /var/lib/systole-kept
-            test -z "$(dpkg-divert --list systole)" """)
+            modes() {{ stat -c '%n %a %U %G' $files /etc/pacemaker /var/lib/pacemaker/cib /var/lib/pacemaker/pengine; }}
+            modes >/modes; apt purge '~c'; test ! -e /etc/logrotate.d/corosync
+            sha256sum --check /sums; modes | diff /modes -; test ! -e /var/lib/systole-kept/purge""")
+    with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies"):
+        system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord; sha256sum --check /sums
+            apt purge systole systole-compat; test ! -e /var/lib/systole-kept; test ! -e /etc/dpkg/dpkg.cfg.d/systole""")
 
 
 if __name__ == "__main__":

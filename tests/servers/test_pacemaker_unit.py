@@ -129,7 +129,9 @@ def there_and_back(suite):
             host.undisturbed("dpkg --remove systole-compat", named=False)
             host.undisturbed("dpkg -i ours/systole-compat_*.deb", named=True)
         with suite.step("after the return, the name is Pacemaker's again"):
-            host.run("systemctl disable --now systole; apt-get install -o Dpkg::Options::=--force-confold ./*.deb\n"
+            host.run("systemctl disable --now systole; systemctl mask --runtime pacemaker\n"
+                     "apt-get install -o Dpkg::Options::=--force-confold ./*.deb; pidof pacemakerd && exit 1\n"
+                     "systemctl unmask --runtime pacemaker\n"
                      "systemctl enable --now corosync pacemaker; ! systemctl is-active systole")
             expect(lab.unit("n1", "pacemaker", "Id") == "pacemaker.service", "the name is still ours")
             host.run("systemctl is-active pacemaker; pidof pacemakerd; ! pidof systoled")
