@@ -65,14 +65,6 @@ TEST_F(ChangesTest, ARestartFailsOnlyForAHoldupOfItsOwn) {
   EXPECT_THAT(console_.all, HasSubstr("resource web did not stop"));
 }
 
-TEST_F(ChangesTest, AFailCountWithoutAnOperationMovesTheResource) {
-  crm("resource meta web set migration-threshold 3");
-  EXPECT_THAT(crm("resource locate web"), HasSubstr("node1"));
-  crm("resource failcount web set node1 3");
-  settle();
-  EXPECT_THAT(crm("resource locate web"), HasSubstr("node2"));
-}
-
 TEST_F(ChangesTest, ACommitAfterADryRunCommits) {
   crm("configure\nprimitive db Dummy\ncommit --dry-run\ncommit\nprimitive later Dummy\n");
   EXPECT_THAT(shown(), testing::AllOf(HasSubstr("primitive db"), HasSubstr("primitive later")));

@@ -327,6 +327,16 @@ def unfinished_restarts(suite):
                     site.shell("n1", f"test ! -e {WEB_STATE}; crm resource start site")
 
 
+def fail_counts_by_hand(suite):
+    with suite.laboratory(1) as lab:
+        site = Site(lab)
+        site.wait_online("n1")
+        site.load("n1", "property stonith-enabled=false", f"{WEB} meta migration-threshold=3")
+        with suite.step("a fail count that is set without an operation counts against migration-threshold"):
+            for count, state in ((2, "-e"), (3, "! -e"), (0, "-e")):
+                site.shell("n1", f"crm -w resource failcount web set n1 {count}; test {state} {WEB_STATE}")
+
+
 def product_texts():
     """The text of each source file that is shipped, with adjacent string literals joined."""
     paths = [path for top in SOURCES for path in (ROOT / top).rglob("*") if path.suffix in (".cc", ".h")]
@@ -347,4 +357,5 @@ def messages(suite):
 
 
 if __name__ == "__main__":
-    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, restart_under_a_database, unfinished_restarts)
+    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, restart_under_a_database, unfinished_restarts,
+         fail_counts_by_hand)
