@@ -159,11 +159,22 @@ def with_apt(suite):
             files="/etc/corosync/corosync.conf /etc/pacemaker/authkey /etc/default/pacemaker /etc/ha.d/ldirectord.cf"
             for file in $files; do echo '# ours' >>$file; done; sha256sum $files >/sums
             modes() {{ stat -c '%n %a %U %G' $files /etc/pacemaker /var/lib/pacemaker/cib /var/lib/pacemaker/pengine; }}
+            systemd-tmpfiles --create systole.conf; touch /var/lib/pacemaker/pengine/pe-input-0.bz2  # As a running daemon has.
             modes >/modes; apt purge '~c'; test ! -e /etc/logrotate.d/corosync
             sha256sum --check /sums; modes | diff /modes -; test ! -e /var/lib/systole-kept/purge""")
+    with suite.step("apt: an interrupted purge loses no file, nor does one of a linked file, and a full disk stops it"):
+        system.run(f"""{apt}keep=/usr/lib/systole/bin/systole-keep-files
+            again() {{ apt -o Dpkg::Options::=--force-confold install corosync; apt remove corosync; }}
+            again; $keep before-purge; rm -r /etc/pacemaker; apt purge corosync; sha256sum --check /sums
+            again; mv /etc/corosync/corosync.conf /srv/; ln -s /srv/corosync.conf /etc/corosync/
+            mount -t tmpfs -o size=4k tmpfs /var/lib/systole-kept; apt purge corosync && exit 1; umount /var/lib/systole-kept
+            apt purge corosync; sha256sum --check /sums; cp --remove-destination /srv/corosync.conf /etc/corosync/""")
     with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies"):
         system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord; sha256sum --check /sums
             apt purge systole systole-compat; test ! -e /var/lib/systole-kept; test ! -e /etc/dpkg/dpkg.cfg.d/systole""")
+    with suite.step("apt: on a remote node, a purge of Pacemaker spares the key"):
+        system.run(f"""{apt}apt install /packages/systole-remote_*.deb; apt purge pacemaker-common
+            grep authkey /sums | sha256sum --check; test ! -e /var/lib/systole-kept""")
 
 
 if __name__ == "__main__":
