@@ -168,7 +168,7 @@ def with_apt(suite):
             again; $keep before-purge; rm -r /etc/pacemaker; apt purge corosync; sha256sum --check /sums
             again; mv /etc/corosync/corosync.conf /srv/; ln -s /srv/corosync.conf /etc/corosync/
             mount -t tmpfs -o size=4k tmpfs /var/lib/systole-kept; apt purge corosync && exit 1; umount /var/lib/systole-kept
-            apt purge corosync; sha256sum --check /sums; cp --remove-destination /srv/corosync.conf /etc/corosync/""")
+            (cd /root; dpkg --purge corosync); sha256sum --check /sums; cp --remove-destination /srv/corosync.conf /etc/corosync/""")
     with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies"):
         system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord; sha256sum --check /sums
             apt purge systole systole-compat; test ! -e /var/lib/systole-kept; test ! -e /etc/dpkg/dpkg.cfg.d/systole""")
