@@ -63,7 +63,8 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
         raise LabError("a lab with losing disks needs the mode root, and cannot have a state_size")
     if software and (loopback or provider == "corosync"):
         raise LabError(f"a {software} lab needs namespaces, and the provider ring")
-    address = lambda net, i: f"127.{77 if net == 0 else 77 + net}.0.{i}" if loopback else f"10.77.{net}.{i}"
+    # Labs on loopback share this host's addresses, so each process takes another subnet.
+    address = lambda net, i: f"127.{77 + net}.{os.getpid() % 256}.{i}" if loopback else f"10.77.{net}.{i}"
     nodes = [{"name": f"n{i}", "id": i, "addresses": [address(net, i) for net in range(nets)]}
              for i in range(1, count + 1)]
     host = {"name": HOST, "id": 0, "role": HOST, "addresses": [address(net, host_bits) for net in range(nets)]}
