@@ -155,7 +155,8 @@ def with_apt(suite):
             ls {KEPT} /usr/sbin/sbd /etc/sos/extras.d/systole; test -x {ALERTS}/alert_snmp.sh.sample
             test ! -e {ALERTS}/alert_file.sh.sample; test ! -L /etc/systemd/system/ldirectord.service""")
     with suite.step("apt: a purge of the removed packages spares the configuration, the keys and the daemon's directories"):
-        system.run(f"""{apt}install -d -m 750 -g haclient /etc/pacemaker; install -m 640 -g haclient /dev/null /etc/pacemaker/authkey
+        system.run(f"""{apt}install -d -m 750 -g haclient /etc/pacemaker
+            install -m 640 -g haclient /dev/null /etc/pacemaker/authkey
             files="/etc/corosync/corosync.conf /etc/pacemaker/authkey /etc/default/pacemaker /etc/ha.d/ldirectord.cf"
             for file in $files; do echo '# ours' >>$file; done; sha256sum $files >/sums
             modes() {{ stat -c '%n %a %U %G' $files /etc/pacemaker /var/lib/pacemaker/cib /var/lib/pacemaker/pengine; }}
@@ -168,7 +169,8 @@ def with_apt(suite):
             again; $keep before-purge; rm -r /etc/pacemaker; apt purge corosync; sha256sum --check /sums
             again; mv /etc/corosync/corosync.conf /srv/; ln -s /srv/corosync.conf /etc/corosync/
             mount -t tmpfs -o size=4k tmpfs /var/lib/systole-kept; apt purge corosync && exit 1; umount /var/lib/systole-kept
-            (cd /root; dpkg --purge corosync); sha256sum --check /sums; cp --remove-destination /srv/corosync.conf /etc/corosync/""")
+            (cd /root; dpkg --purge corosync); sha256sum --check /sums
+            cp --remove-destination /srv/corosync.conf /etc/corosync/""")
     with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies"):
         system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord; sha256sum --check /sums
             apt purge systole systole-compat; test ! -e /var/lib/systole-kept; test ! -e /etc/dpkg/dpkg.cfg.d/systole""")

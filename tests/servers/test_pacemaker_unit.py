@@ -216,7 +216,8 @@ def corosyncs_name(suite):
                         "dpkg -i systole-compat_*.deb", named=True)
         with suite.step("disabling both names keeps them, and a purge of Corosync leaves the cluster alone"):
             host.run("systemctl disable corosync pacemaker; systemctl is-enabled systole && exit 1; systemctl is-active corosync")
-            undisturbed("systemctl enable corosync pacemaker; dpkg --purge corosync; test -s /etc/corosync/corosync.conf", named=True)
+            undisturbed("systemctl enable corosync pacemaker; dpkg --purge corosync; test -s /etc/corosync/corosync.conf",
+                        named=True)
         with suite.step("health notes an sbd that was enabled for these names"):
             said = undisturbed("systemctl enable sbd; crm cluster health || true; systemctl disable sbd", named=True)
             expect("sbd.service was enabled for Pacemaker" in said, said)
