@@ -109,13 +109,13 @@ class Guests(Servers):
             "-device", f"virtio-net-pci,netdev=link,mac=52:54:77:00:00:0{name[1:]},romfile="], stdin=subprocess.DEVNULL))
         (self.directory / f"{name}.pid").write_text(str(self.machines[-1].pid))
 
-    def shell(self, name, script, check=True):
+    def shell(self, name, script, check=True, timeout=PATIENCE):
         if name == "host":
-            return run(*self.beside, "bash", "-ec", script, check=check)
+            return run(*self.beside, "bash", "-ec", script, check=check, timeout=timeout)
         options = {"UserKnownHostsFile": self.directory / "known_hosts", "BatchMode": "yes", "ConnectTimeout": 60,
                    "ControlMaster": "auto", "ControlPath": self.directory / f"{name}.ssh", "ControlPersist": PATIENCE}
         return run(*self.beside, "ssh", "-F", "none", "-i", self.directory / "key", *(f"-o{k}={v}" for k, v in options.items()),
-                   f"root@{NETWORK}1{name[1:]}", f"set -e\n{script}", check=check, timeout=PATIENCE)
+                   f"root@{NETWORK}1{name[1:]}", f"set -e\n{script}", check=check, timeout=timeout)
 
     def stop(self):
         run(TESTBEDS / "ipmi-bmc", "stop", "--dir", self.bmc_directory, check=False)
