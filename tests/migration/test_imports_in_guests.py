@@ -124,6 +124,7 @@ def director_with_sorry_server(suite):
             for name in "ab":
                 lab.guests[name].write("/etc/keepalived.conf", DIRECTOR.format(vip=VIP))
             first, second = import_and_start(lab, "keepalived /etc/keepalived.conf", 0)
+            first.shell("crm -w node standby b; crm node online b")  # With nopreempt, b may have been ready first.
             wait_running(first, f"ip-{VIP}")
             eventually(second.weights, {"10.77.0.21": 1})
             equal(client.ask(2), {"real1": 2})
