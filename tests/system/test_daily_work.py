@@ -8,6 +8,7 @@ import pathlib
 import re
 import shutil
 import signal
+import threading
 import time
 
 from harness import FENCING, Cluster, expect, main, wait_for
@@ -256,6 +257,25 @@ def waiting_for_all(suite):
             expect(not site.is_on("n2") and not site.is_on("n3"), "a missing node was switched on")
 
 
+def waiting_for_startup(suite):
+    with suite.laboratory(3, token=2000) as lab:
+        site = Site(lab)
+        site.wait_online(*lab.names)
+        site.stop_cluster("n2")
+        lab.cut("n2")
+        lab.start("n2")
+        wait_for(lambda: "n2" in site.text("n2"), 20, "the daemon")
+        with suite.step("wait_for_startup warns of a node that stays alone, and succeeds as a cold start needs"):
+            said = site.shell("n2", "crm cluster wait_for_startup 3 2>&1")
+            expect("has not joined other nodes" in said, f"no warning: {said}")
+        with suite.step("wait_for_startup outlasts the time in which the node is alone"):
+            healing = threading.Timer(2, lab.heal)
+            healing.start()
+            said = site.shell("n2", "crm cluster wait_for_startup 2>&1; crm_mon -1")
+            healing.join()
+            expect("Online: [ n1 n2 n3 ]" in said and "WARNING" not in said, said)
+
+
 def restart_under_a_database(suite):
     if os.geteuid() != 0:
         suite.skip("PostgreSQL", "it runs as a user of its own: run as root")
@@ -357,5 +377,5 @@ def messages(suite):
 
 
 if __name__ == "__main__":
-    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, restart_under_a_database, unfinished_restarts,
-         fail_counts_by_hand)
+    main("daily-work", messages, three_nodes, two_nodes, waiting_for_all, waiting_for_startup, restart_under_a_database,
+         unfinished_restarts, fail_counts_by_hand)

@@ -14,6 +14,7 @@
 #include "cli/crm/shell.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
+#include "pengine/analysis/cluster_status.h"
 #include "report/status/releases.h"
 #include "report/status/ring_view.h"
 
@@ -21,6 +22,8 @@ namespace systole::crm {
 namespace {
 
 constexpr Duration kStartupTimeout = Seconds(60);
+constexpr Duration kPatienceForOthers =
+    Seconds(20);  // Or as long as a member may be silent, if that is longer.
 constexpr Duration kExitTimeout = Seconds(10);
 
 // A start that follows at once would find the unit still active, and do nothing.
@@ -53,6 +56,18 @@ bool run_stop(Shell& shell, const Invocation& call) {
   return true;
 }
 
+// A daemon that has just started can be alone for some seconds, although the other nodes are running.
+bool has_joined_others(cli::Session& session, const cli::ClusterInfo& info, WallTime now) {
+  const auto members = std::ranges::count_if(info.nodes, &cli::ClusterInfo::Node::member);
+  if (!info.quorate || (members < 2 && info.nodes.size() > 1)) return false;
+  const auto document = session.document();
+  return document && std::ranges::none_of(pengine::cluster_status(*document, local_time(now)).nodes,
+                                          [&](const pengine::NodeStatus& node) {
+                                            return node.name == info.local_node && !node.online;
+                                          });
+}
+
+// The first node of a cold start succeeds with a warning, because a script may start the next one only then.
 bool run_wait_for_startup(Shell& shell, const Invocation& call) {
   Duration most = kStartupTimeout;
   if (call.args.size() > 1) return shell.usage(call);
@@ -64,17 +79,24 @@ bool run_wait_for_startup(Shell& shell, const Invocation& call) {
     most = *given;
   }
   const WallTime end = shell.context().now() + most;
+  std::optional<WallTime> started;
   for (;;) {
     auto session = shell.context().cluster();
     if (!session) return shell.error(session.error());
-    const auto info = (*session)->info();
-    if (info && info->synced && info->state != "S_STARTING") return true;
-    if (info || info.error().code == Errc::kUnavailable) {
-      if (shell.context().now() >= end)
-        return shell.error(info ? fmt::format("this node is still in the state {}", info->state)
-                                : info.error().message);
-    } else {
-      return shell.error(info.error());
+    const auto info = (*session)->info(true);
+    if (!info && info.error().code != Errc::kUnavailable) return shell.error(info.error());
+    const WallTime now = shell.context().now();
+    if (info && info->synced && info->state != "S_STARTING") {
+      if (has_joined_others(**session, *info, now)) return true;
+      if (!started) started = now;
+      const auto patience = std::max<Duration>(kPatienceForOthers, Milliseconds(info->silence_limit_ms));
+      if (now >= end || now - *started >= patience) {
+        shell.warn("this node has started, but has not joined other nodes that have quorum. See: crm status");
+        return true;
+      }
+    } else if (now >= end) {
+      return shell.error(info ? fmt::format("this node is still in the state {}", info->state)
+                              : info.error().message);
     }
     cli::sleep_for(Milliseconds(200));
   }
@@ -338,7 +360,9 @@ constexpr Command kCommands[] = {
     {.name = "wait_for_startup",
      .usage = "[TIME]",
      .brief = "wait until this node has joined",
-     .help = "At most TIME (60s).",
+     .help =
+         "Waits at most TIME (60s). A node that finds no other nodes with quorum within 20s, as in a cold\n"
+         "start, counts as started, with a warning.",
      .run = run_wait_for_startup},
     {.name = "reload",
      .usage = "",
