@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """A process helper that hangs while its daemon runs."""
+import os
+
 from harness import FENCING, Cluster, expect, main, wait_for
 
 SERVICE = """#!/bin/sh
@@ -25,8 +27,11 @@ def stuck_executor(suite):
         with suite.step("the log names a helper that hangs, and health does not wait for it"):
             lab.exec("n1", "sh", "-ec", f"kill -STOP {helper}; rm /run/app.up", check=True)
             health = cluster.crm("n1", "cluster", "health", check=False).stdout
-            expect("could not be checked" in health and lab.status()["daemons"].get("n1"), health)
-            expect("systole-execd has not answered" in lab.log("n1"), "no warning")
+            # The helper checks the key of Systole's own ring for health. Over Corosync, only the monitor needs it.
+            over_corosync = os.environ.get("SYSTOLE_LAB_PROVIDER") == "corosync"
+            of_files = "key are not compared" if over_corosync else "could not be checked"
+            expect(of_files in health and lab.status()["daemons"].get("n1"), health)
+            wait_for(lambda: "systole-execd has not answered" in lab.log("n1"), 20 if over_corosync else 0, "the warning")
         with suite.step("the daemon ends after the monitor's timeout, with a status for which systemd restarts it"):
             wait_for(lambda: not lab.status()["daemons"].get("n1"), 60, "the end of the daemon")
             expect((state := lab.ask("daemon", node="n1"))["exit"] == 1, state)
