@@ -166,7 +166,8 @@ def false_passes(suite):
             ring = f'echo "{skip_over_corosync()}"'
             repo.gives(1, ALL, b=f"{ring}; echo skipped: seed 7: void; echo 1 passed, 0 failed, 2 skipped")
             repo.gives(1, [], "--status", says="incomplete: b skipped seed 7: void\n")
-            repo.gives(0, ["b"], b=f"{ring}; echo 1 passed, 0 failed, 1 skipped")
+            repo.gives(1, ["b"], b="echo skipped: all: a tool is missing; echo 0 passed, 0 failed, 1 skipped")
+            repo.gives(0, ["b"], b=f"{ring}; echo 0 passed, 0 failed, 1 skipped")
             repo.gives(0, [], "--status", says="skipped: b: sittings: it tests the token", user="1000")
         with suite.step("flakes stay listed with their logs, also after a commit that touches them"):
             repo.commit({"source": "\n"})

@@ -53,7 +53,7 @@ class RecordingRunner(Runner):
         if self.interrupted:
             print(f"     {job.name} is not recorded, and is due in the next run", flush=True)
             return
-        ran = counts.passed or job.count is results.of_build
+        ran = counts.passed or counts.skipped or job.count is results.of_build
         complete = ran and all(case.endswith(results.BY_DESIGN) for case in counts.skipped)
         state = State.FAILED if counts.failed else State.PASSED if complete else State.INCOMPLETE
         check = self.checks.get(job.name)  # A build has none.
