@@ -45,6 +45,21 @@ class HeldUpSession : public FakeClusterSession {
   std::function<void()> plan_;
 };
 
+TEST_F(ChangesTest, ARestartFailsIfItCannotWaitForTheStop) {
+  struct Disconnected : FakeClusterSession {
+    using FakeClusterSession::FakeClusterSession;
+    Result<void> wait_idle(Duration) override { return fail(Errc::kUnavailable, "the connection was lost"); }
+  };
+  cli::Context c = cluster_context();
+  c.open = [&](const cli::SessionChoice&) -> std::unique_ptr<cli::Session> {
+    return std::make_unique<Disconnected>(cluster_, "root");
+  };
+  console_.input_text = "resource restart web";
+  EXPECT_EQ(crm_tool(c), 1);
+  EXPECT_THAT(console_.all, HasSubstr("the connection was lost"));
+  EXPECT_THAT(shown(), testing::Not(HasSubstr("Stopped")));
+}
+
 TEST_F(ChangesTest, ARestartFailsOnlyForAHoldupOfItsOwn) {
   const auto restart = [&](bool carried_out) {
     cli::Context c = cluster_context();
