@@ -63,7 +63,8 @@ bool has_joined_others(cli::Session& session, const cli::ClusterInfo& info, Wall
   const auto document = session.document();
   return document && std::ranges::none_of(pengine::cluster_status(*document, local_time(now)).nodes,
                                           [&](const pengine::NodeStatus& node) {
-                                            return node.name == info.local_node && !node.online;
+                                            return node.name == info.local_node &&
+                                                   (!node.online || node.pending);
                                           });
 }
 
