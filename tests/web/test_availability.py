@@ -51,11 +51,11 @@ def compare(ping, since, outage, cause, planned, begins_within):
     return began, ended
 
 
-def same_everywhere(lab, nodes):
+def same_everywhere(lab, nodes, newer_fields=()):
     until = ("--until", f"@{int(time.time()) - 1}")
 
     def answers():
-        return {json.dumps(record(lab, node, *until)) for node in nodes}
+        return {json.dumps(record(lab, node, *until) | dict.fromkeys(newer_fields)) for node in nodes}
     wait_for(lambda: len(answers()) == 1, 30, "the same answer on all nodes", last=answers)
 
 
@@ -118,6 +118,9 @@ def outages(suite):
                 same_everywhere(lab, lab.names)
                 expect(figures(lab, victim)["unknown_seconds"] == 0, figures(lab, victim))
         with suite.step("after all nodes lose power, the time without knowledge is unknown and the rest is kept"):
+            # The address could otherwise be back within 50 ms of the daemons' start, before a recorder watches it.
+            cluster.load("n1", "primitive slow ocf:pacemaker:Dummy params op_sleep=1", "order slow-first Optional: slow vip")
+            cluster.idle("n1")
             before = figures(lab, "n1")
             since = time.time()
             for node in lab.names:
@@ -190,7 +193,7 @@ def old_dc(suite):
             count = len(figures(lab, "n3")["outages"])
             since, _ = time.time(), remove_address(lab, cluster)
             compare(ping, since, recovered(lab, "n3", count + 1), "failure", False, MONITOR)
-            same_everywhere(lab, lab.names)
+            same_everywhere(lab, lab.names, newer_fields=["drills"])
             expect(cluster.view("n2").dc == "n1", "n1 is not the DC")
 
 

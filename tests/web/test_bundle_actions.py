@@ -72,8 +72,13 @@ def actions(suite):
             browser.find("tr[data-resource=box]", "Demoted")
             user.pick("box", "Promote")
             user.confirm("crm resource promote box", "Promote")
-            leads(second)
+            (primary, _), _ = replicas()
+            leads(primary)
+            expect("cli-prefer" not in user.configuration(), "the move has outlasted a second promotion")
         with suite.step("a move does not keep the primary on a replica whose agent withdraws its score"):
+            for name in (first, second) if primary == second else (second,):
+                judge.check(on("move", "box", node=name), "Demote db", "Promote db")
+                leads(name)
             site.shell("n1", f"crm_attribute -l reboot -N {second_host} -n master-db -D")
             leads(first)
             refused(judge.alice.request("POST", "/api/v1/preview", on("move", "box", node=second)), 422, "rejected")
