@@ -84,6 +84,7 @@ def main(scripts: Scripts, checks: list[Check]) -> int:
     parser.add_argument("--status", action="store_true", help="show each part with its commit, and run nothing")
     parser.add_argument("--json", action="store_true", help="as --status, but in JSON and with each job")
     parser.add_argument("--exact", action="store_true", help="count only passes on HEAD")
+    parser.add_argument("--overlap", action="store_true", help="run the jobs with guests beside the shared lane, not after it")
     options = parser.parse_intermixed_args()
     asked = list(dict.fromkeys(options.parts or parts))
     for part in asked:
@@ -97,7 +98,7 @@ def main(scripts: Scripts, checks: list[Check]) -> int:
     try:
         record = Record(scripts)
         if not (options.status or options.json):
-            run_due(record, chosen, options.exact)
+            run_due(record, chosen, options.exact, options.overlap)
         report = Report(record, chosen, options.exact, [part for part in parts if part not in asked], OUTSIDE)
     except history.GitError as error:
         sys.exit(f"./dev test release: {error}")

@@ -30,7 +30,7 @@ os.geteuid = lambda: int(os.environ.get("user", "0"))
 def job(name, count=results.of_script):
     return Job(name, [sys.executable, f"tests/fake/{name}.py"], count)
 sys.exit(main(Scripts(ROOT), [Check("first", job("a"), default=True, has_deadlines=True),
-                              Check("first", job("b"), reads_suite=True),
+                              Check("first", job("b"), lane=Lane[os.environ.get("lane", "SHARED")], reads_suite=True),
                               Check("second", job("c"), (job("make", results.of_build),), Lane.ALONE, draws_seeds=True)]))
 """
 # A job notes its name, and runs the shell command in the variable of that name.
@@ -136,6 +136,12 @@ def sittings(suite):
         with suite.step("a damaged record is an error"):
             repo.shell("echo {} >>../main/.git/release-tests/record.jsonl")
             repo.gives(1, [], says="is damaged")
+
+
+def overlap(suite):
+    with repository() as repo, suite.step("with --overlap the guests run beside the shared lane, and end before a job runs alone"):
+        repo.gives(0, ALL, "--overlap", lane="GUESTS", a="timeout 60 sh -c 'until grep -q b ../ran; do sleep 0.05; done'",
+                   b="sleep 1; touch ../ended", c="test -e ../ended")
 
 
 def skip_over_corosync():
@@ -313,4 +319,4 @@ def formatting(suite):
 
 
 if __name__ == "__main__":
-    main("release", sittings, false_passes, deadlines, campaigns, real_jobs, formatting, needs_programs=False)
+    main("release", sittings, overlap, false_passes, deadlines, campaigns, real_jobs, formatting, needs_programs=False)

@@ -46,6 +46,7 @@ class Stage:
     at_once: int = CORES
     background: bool = False
     after: tuple["Stage", ...] = ()
+    own_lane: bool = False
     ended: threading.Event = dataclasses.field(default_factory=threading.Event)
     succeeded: bool = False
     seconds: float = 0.0
@@ -65,8 +66,8 @@ class Runner:
         self.logs.mkdir(parents=True, exist_ok=True)
         lanes = collections.defaultdict(list)
         for stage in stages:
-            lanes[stage.background].append(stage)
-        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            lanes[stage if stage.own_lane else stage.background].append(stage)
+        with concurrent.futures.ThreadPoolExecutor(len(lanes) or 1) as pool:
             futures = [pool.submit(self.run_lane, lane) for lane in lanes.values()]
             try:
                 while concurrent.futures.wait(futures, PROGRESS_SECONDS).not_done:

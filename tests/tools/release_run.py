@@ -80,7 +80,7 @@ def build_stages(checks: list[Check]) -> dict[str, Stage]:
     return stages
 
 
-def stages_of(checks: list[Check], late: list[Check]) -> list[Stage]:
+def stages_of(checks: list[Check], late: list[Check], overlap: bool) -> list[Stage]:
     """The jobs of all parts, lane by lane. `late` grows while they run, and its jobs are repeated last."""
     builds = build_stages(checks)
 
@@ -95,14 +95,16 @@ def stages_of(checks: list[Check], late: list[Check]) -> list[Stage]:
         return [dataclasses.replace(job, environment=job.environment | {"SYSTOLE_DEADLINES": "1"}) for job in built(late)]
 
     background = Stage("background", jobs_in(Lane.BACKGROUND), background=True, after=tuple(builds.values()))
+    # It comes after the builds, because a build may install packages.
+    guests = Stage("guests", jobs_in(Lane.GUESTS), at_once=1, after=tuple(builds.values()), own_lane=overlap)
     return [*builds.values(), background,
             Stage("shared", jobs_in(Lane.SHARED), at_once=PLACES_PER_CORE * CORES),
-            Stage("guests", jobs_in(Lane.GUESTS), at_once=1, after=tuple(builds.values())),  # A build may install packages.
-            Stage("alone", jobs_in(Lane.ALONE), at_once=1, after=(background,)),
+            guests,
+            Stage("alone", jobs_in(Lane.ALONE), at_once=1, after=(background, guests)),
             Stage("late", repetitions, at_once=1)]
 
 
-def run_due(record: Record, checks: list[Check], exact: bool) -> None:
+def run_due(record: Record, checks: list[Check], exact: bool, overlap: bool) -> None:
     if os.geteuid() != 0:
         sys.exit("./dev test release: run it as root, because many cases are skipped otherwise")
     if names := sorted(name for name in os.environ if SUBSTITUTING.fullmatch(name) and name not in HARMLESS):
@@ -125,7 +127,7 @@ def run_due(record: Record, checks: list[Check], exact: bool) -> None:
             sys.exit(f"./dev test release: SYSTOLE_SUITE must name the directory of the scheduler cases for {', '.join(readers)}")
         failed_builds = [build.check for build in record.builds(checks) if build.state is State.FAILED]
         print(f"{len(due)} of {len(checks)} jobs are due on {record.head[:8]}.", flush=True)
-        runner.run(stages_of(due + failed_builds, runner.late))
+        runner.run(stages_of(due + failed_builds, runner.late, overlap))
     if runner.changed:
         sys.exit("\n".join(["./dev test release: stopped, with the earlier results kept, because this changed during a job:",
                             *runner.changed]))
