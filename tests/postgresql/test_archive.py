@@ -173,6 +173,7 @@ def holes(suite):
         with suite.step("a former primary returns with an empty data directory, and health names the hole"):
             pair.hinder("n1", FAIL)
             gone = pair.fill_segments("n1", 3)
+            pair.write("n1")  # Else the replica may lack the last switch, and the next timeline replaces that segment.
             site.power_off("n1")
             pair.wait_primary("n2")
             pair.faults.empty("n1")
