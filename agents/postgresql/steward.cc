@@ -77,7 +77,14 @@ Result<bool> Steward::await(const Awaited& awaited, Settings lasting, Settings o
   const bool in_force =
       sight_.answers && wanted == sight_.standby_names && !missing->contains("synchronous_standby_names");
   if (!in_force) observer_.forget_proof();
-  reload_due_ |= updated.value_or(false) || (!in_force && clock_now() - reloaded_ >= kReloadEvery);
+  reload_due_ |= updated.value_or(false);
+  // An idle session reads the files only at its next query. If a person has corrected them meanwhile, the
+  // observer has the new value from a reload that all other processes have refused.
+  if (in_force) {
+    reload_due_ |= std::exchange(reload_repeated_, false);
+  } else if (!reload_due_ && clock_now() - reloaded_ >= kReloadEvery) {
+    reload_due_ = reload_repeated_ = true;
+  }
   reload_if_due();
   if (!updated) return updated;
   return in_force ? release_commits(awaited).map([] { return true; }) : Result<bool>(false);

@@ -37,6 +37,7 @@ class Steward {
   std::size_t awaited_count_ = 0;  // When a setting was last found in force.
   // A new keeper cannot know whether the one before it has sent the signal.
   bool reload_due_ = true;
+  bool reload_repeated_ = false;  // Since the setting was last found in force.
   Time reloaded_{};
 };
 

@@ -13,7 +13,7 @@ sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 from harness import expect, main, wait_for  # noqa: E402
 from lab.leases import writers_held  # noqa: E402
 from postgresql.faults import Fault, is_keeper, is_postmaster  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
+from postgresql.installation import LOGS, Installation  # noqa: E402
 from postgresql.pair import BALLAST, SMALL_WAL, Pair  # noqa: E402
 
 DEBIAN = Installation(segment=1, settings=SMALL_WAL)
@@ -53,7 +53,10 @@ def mistyped_setting(suite):
             pair.wait(lambda: availability(pair, "n2")["state"] == "unplanned", "an outage in the record")
             time.sleep(5)
         with suite.step("the correction of the file is enough to end both"):
-            pair.set_in_file("n1", "", reload=False)
+            # The worst moment: the postmaster has just refused a reload, and the agent's idle session has yet to read the file.
+            pair.shell("n1", f"""count() {{ cat {LOGS}/*.log | grep -c 'received SIGHUP'; }}
+                before=$(count); while [ $(count) = $before ]; do sleep 0.01; done
+                sleep 0.05; : >{pair.etc}/conf.d/own.conf""")
             pair.write("n1")
             pair.wait(lambda: availability(pair, "n2")["state"] == "up" and pair.is_called_writable("n2"), "the outage's end")
             record = availability(pair, "n2")
