@@ -29,6 +29,7 @@ def restore(pair, backups, backup, primary, until=None):
     pair.wait_value(primary, "select pg_is_in_recovery()", "f")
     timeline = pair.timeline(primary)
     pair.shell(primary, f"crm node status-attr {primary} set db-chosen true")
+    pair.wait(lambda: "db-chosen" not in pair.shell(primary, "cibadmin -Q -o status"), "the agent to accept the choice")
     pair.maintenance("off")
     pair.wait_whole(primary)
     pair.wait_healthy()
