@@ -66,7 +66,7 @@ def mistyped_setting(suite):
             pair.wait_healthy()
         with suite.step("with the mistake on the replica, health names it, and a move does not stop the primary"):
             pair.set_in_file("n2", f"{MISTYPED} = 500")
-            pair.wait_finding("n1", MISTYPED, "n2")
+            pair.wait_finding("n1", MISTYPED, "n2", "refuses every reload")
             expect_refused_move(pair, "n1")
         with suite.step("after the primary's loss, health names it again, and writes return with its correction"):
             site.power_off("n1")
