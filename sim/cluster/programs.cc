@@ -90,7 +90,6 @@ class SimProcesses : public Processes {
     if (found == running_.end() || (signal != SIGKILL && signal != SIGTERM)) return;
     if (signal == SIGTERM && chance(0.5)) return;  // Half of all programs that hang ignore it.
     timers_.cancel(found->second.timer);
-    found->second.acts_on.reset();
     finish_after(id, Milliseconds(1), {.end = ProcessResult::End::kKilledByUs, .code = signal});
   }
 

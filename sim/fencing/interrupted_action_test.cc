@@ -85,6 +85,15 @@ INSTANTIATE_TEST_SUITE_P(EachNode, InterruptedActionOf,
                          testing::Values(std::pair{2U, "n1"}, std::pair{2U, "n2"}, std::pair{3U, "n1"},
                                          std::pair{3U, "n3"}));
 
+// The other tests rely on this.
+TEST_F(InterruptedAction, TheServiceCarriesOnWhereNoProbeSeesIt) {
+  run_watched({.properties = {{"stonith-enabled", "false"}}});
+  crash_during_a_start("n3", "n2");
+  pass(Milliseconds(100));
+  EXPECT_EQ(real().where("web"), Names{"n2"});
+  EXPECT_EQ(real().unseen("n2", "web"), ClusterWorld::Unseen::kAll);
+}
+
 TEST_F(InterruptedAction, WithoutFencingTheDaemonReturnsAtOnceAndStopsWhatItWasStarting) {
   run_watched({.properties = {{"stonith-enabled", "false"}}});
   crash_during_a_start("n3", "n2");
