@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Two networks under three daemons: what happens to one of them is not seen above. And the end of a process, told by its
 host's refusals: known at once, never wrongly."""
+import os
 import re
 import statistics
 import time
@@ -83,6 +84,8 @@ def two_networks(suite: Suite, mode="passive"):
             wait_for(lambda: all_links(lab, {0: True, 1: True}), 5, "all links connected",
                      last=lambda: lab.exec("n1", "corosync-cfgtool", "-n").stdout)
         work(lab, 1)
+        if os.environ.get("SYSTOLE_LAB_PROVIDER") == "corosync":
+            time.sleep(12)  # Just after its start, Corosync takes longer to give up a link than to give up a member.
         before = counters(lab)
         for net in (0, 1):
             with suite.step(f"{mode}: network {net} is cut for all: its links are told, changes go on, the view stays"):
