@@ -273,7 +273,7 @@ Result<void> AfterStop::carry_out(cli::Session& session, const Interrupted& inte
         session.document().and_then([&](const cib::Document& now) { return check_status(now, work_again); });
   }
   if (outcome || waited) return outcome;
-  return fail(Errc::kTimeout, "{}: {}", waited.error().message, outcome.error().message);
+  return fail(waited.error().code, "{}: {}", waited.error().message, outcome.error().message);
 }
 
 }  // namespace systole::crm

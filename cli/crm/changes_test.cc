@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "cli/crm/testing/cluster_test_support.h"
+#include "cli/testing/tools_test_support.h
+cli/tools.h"
 
 namespace systole::crm {
 namespace {
@@ -58,6 +60,9 @@ TEST_F(ChangesTest, ARestartFailsIfItCannotWaitForTheStop) {
   EXPECT_EQ(crm_tool(c), 1);
   EXPECT_THAT(console_.all, HasSubstr("the connection was lost"));
   EXPECT_THAT(shown(), testing::Not(HasSubstr("Stopped")));
+  c.name = "crm_resource";
+  c.args = {"--restart", "-r", "web"};
+  EXPECT_EQ(cli::find_tool(c.name)->run(c), 102);
 }
 
 TEST_F(ChangesTest, ARestartFailsOnlyForAHoldupOfItsOwn) {
