@@ -2,8 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "cli/crm/testing/cluster_test_support.h"
-#include "cli/testing/tools_test_support.h
-cli/tools.h"
+#include "cli/tools.h"
 
 namespace systole::crm {
 namespace {
