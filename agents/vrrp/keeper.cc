@@ -8,6 +8,7 @@
 #include <condition_variable>
 #include <fstream>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include "agents/ipaddr/netlink.h"
@@ -25,6 +26,8 @@ constexpr Milliseconds kRetry{100};
 constexpr Seconds kPublishWithin{3}, kTrackerWaits{1};
 // After a stop, the other nodes get time to see that it was an orderly one.
 constexpr Seconds kLinger{1};
+// The winner of a split has seen it by then. A node that starts later would take it for news.
+constexpr Seconds kYieldedLasts{3};
 
 Time now() { return std::chrono::steady_clock::now(); }
 
@@ -113,6 +116,7 @@ class Keeper {
   // Call it after every event.
   void step() {
     if (!has_begun_ || has_ended_) return changed_.notify_all();
+    if (yielded_until_ && now() >= *yielded_until_) yielded_until_.reset();
     for (const Change& change : router_.advance(now())) {
       log(change.outlasted_rival ? "another MASTER has given way"
                                  : fmt::format("entering {} {}", name_of(change.state), link_fault_));
@@ -203,7 +207,7 @@ class Keeper {
                                                            : "0"},
                                {name + "-reason", stopped ? "" : link_fault_},
                                {name + "-state", name_of(router_.state())},
-                               {name + "-yielded", yielded_}};
+                               {name + "-yielded", yielded_until_ ? yielded_ : ""}};
     all.insert(scripts_.is_idle() ? all.end() : all.begin() + 1,
                {name + "-script", scripts_.is_idle() ? "" : "1"});
     return all;
@@ -256,8 +260,9 @@ class Keeper {
       const bool is_over = ends_at_ && scripts_.is_idle();
       if (is_over && now() >= *ends_at_) end(lock);
       Time until = now() + std::chrono::hours(1);
-      for (const auto& deadline : {has_begun_ ? router_.next_deadline() : std::nullopt,
-                                   scripts_.next_deadline(), is_over ? ends_at_ : std::nullopt})
+      for (const auto& deadline :
+           {has_begun_ ? router_.next_deadline() : std::nullopt, scripts_.next_deadline(), yielded_until_,
+            is_over ? ends_at_ : std::nullopt})
         until = std::min(until, deadline.value_or(until));
       if (changed_.wait_until(lock, until) == std::cv_status::timeout) step();
     }
@@ -299,9 +304,15 @@ class Keeper {
     return store_state() ? Ocf::kSuccess : Ocf::kGeneric;
   }
 
+  Ocf foretold(const Environment& environment) {
+    foretold_.insert(variable_in(environment, kTrackedName));
+    return Ocf::kSuccess;
+  }
+
   Ocf tracked(Lock& lock, const Environment& environment) {
     const bool could_hold = router_.may_hold();
     const int value = leading_number<int>(variable_in(environment, kTrackedValue));
+    foretold_.erase(variable_in(environment, kTrackedName));
     router_.track(variable_in(environment, kTrackedName), value, now());
     step();
     // The scheduler must not learn of a recovery before it knows that this node listens.
@@ -313,8 +324,11 @@ class Keeper {
   void demote(const ClusterLink::Glance& glance) {
     const auto is_master = [](const auto& peer) { return peer.second.state == State::kMaster; };
     if (router_.state() == State::kMaster &&
-        std::ranges::any_of(peers_in(glance.view, router_.settings()), is_master))
+        std::ranges::any_of(peers_in(glance.view, router_.settings()), is_master)) {
       yielded_ = std::to_string(std::chrono::system_clock::now().time_since_epoch().count());
+      yielded_until_ = now() + kYieldedLasts;
+    }
+    for (const std::string& name : std::exchange(foretold_, {})) router_.track(name, 0, now());
     router_.demote(glance.is_leaving, now());
   }
 
@@ -324,6 +338,7 @@ class Keeper {
     const bool probes = leading_number<int>(variable_in(environment, "OCF_RESKEY_CRM_meta_interval")) == 0;
     Lock lock(mutex_);
     if (has_ended_) return std::nullopt;
+    if (action == "foretold") return foretold(environment);
     if (action == "tracked") return tracked(lock, environment);
     if (action == "release") end(lock);
     configure(std::move(environment));
@@ -359,7 +374,9 @@ class Keeper {
   std::string link_fault_;
   std::optional<ClusterView> view_;
   std::string yielded_;
+  std::optional<Time> yielded_until_;
   Tracked tracked_in_cib_;
+  std::set<std::string> foretold_;                             // Trackers whose failure is on its way.
   std::map<std::string, std::optional<std::string>> written_;  // Nothing: the CIB may have another value.
   bool is_writing_ = false;
   bool has_begun_ = false, has_ended_ = false;  // It acts from the first request on.

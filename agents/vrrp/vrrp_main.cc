@@ -103,8 +103,13 @@ Ocf run(std::span<char*> words) {
   if (words.size() >= 3 && std::string_view(words[0]) == "tracked") {
     const Environment result{fmt::format("{}={}", kTrackedName, words[1]),
                              fmt::format("{}={}", kTrackedValue, words[2])};
-    for (const char* socket : words.subspan(3))
-      if (const auto keeper = connect_to(socket, kTrackerWaits)) ask(*keeper, "tracked", result);
+    const auto tell_all = [&](const std::string& action) {
+      for (const char* socket : words.subspan(3))
+        if (const auto keeper = connect_to(socket, kTrackerWaits)) ask(*keeper, action, result);
+    };
+    // The first keeper in FAULT has the others demoted. One that did not know why would enter BACKUP.
+    if (std::string_view(words[2]) == "0") tell_all("foretold");
+    tell_all("tracked");
     return Ocf::kSuccess;
   }
   const std::string state_file = variable_in(own_environment(), "VRRP_STATE_FILE");

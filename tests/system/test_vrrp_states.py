@@ -29,6 +29,24 @@ location prefers-n2 db 100: n2
 colocation with-db inf: notify-clone:Promoted db
 order after-db Mandatory: db:start notify-clone:promote symmetrical=false
 """
+# As that of a sync group, this notifier follows the addresses that another one bans.
+FOLLOWER = """
+primitive together ocf:systole:vrrp-notify params name=vrrp-together type=GROUP fault_attributes=track-check notify=/srv/follow \
+    op monitor interval=3s role=Unpromoted op monitor interval=4s role=Promoted
+clone together-clone together meta promotable=true priority=INFINITY
+colocation together-with-db inf: together-clone:Promoted db
+order together-after-db Mandatory: db:start together-clone:promote symmetrical=false
+"""
+# The tracker tells the keepers in the order of their names, and waits for this one in vain.
+MUTE_KEEPER = """
+import os, socket, time
+mute = socket.socket(socket.AF_UNIX)
+mute.bind("/run/resource-agents/vrrp-notify-silent.sock")
+mute.listen()
+if os.fork() == 0:
+    os.closerange(0, 3)
+    time.sleep(60)
+"""
 
 
 class Pair:
@@ -88,6 +106,9 @@ def faults(suite, lab, pair):
         wait_for(lambda: pair.states("n2") == "MASTER", PATIENCE, "a second MASTER")
         lab.heal(cut)
         pair.rests("n1", n1="RIVAL", n2="MASTER BACKUP")
+    with suite.step("the loser then withdraws its word, which a later MASTER would take for another split"):
+        wait_for(lambda: lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-db-yielded").returncode != 0, PATIENCE,
+                 "the end of the attribute", 0.2)
 
 
 def chores(suite, lab, pair):
@@ -144,6 +165,22 @@ def slow_boot(suite, lab, pair):
         pair.rests("n2", n1="BACKUP")
 
 
+def sync_group(suite, lab, pair):
+    def followed():
+        return lab.exec("n2", "cat", "/srv/followed").stdout.split()
+
+    with suite.step("a notifier that hears of a failed check after another one is FAULT without being BACKUP first"):
+        for node in lab.names:
+            lab.write(node, "/srv/follow", '#!/bin/sh\necho "$3" >>/srv/followed\n', 0o755)
+        pair.cluster.load("n2", FOLLOWER)
+        wait_for(lambda: followed() == ["BACKUP", "MASTER"], PATIENCE, "the second notifier's MASTER", 0.1, followed)
+        lab.exec("n2", "python3", "-c", MUTE_KEEPER, check=True)
+        lab.write("n2", "/srv/broken", "")
+        pair.rests("n1", n1="MASTER", n2="FAULT")
+        wait_for(lambda: "FAULT" in followed(), PATIENCE, "the second notifier's FAULT", 0.1, followed)
+        expect(followed() == ["BACKUP", "MASTER", "FAULT"], followed())
+
+
 def states(suite):
     with suite.laboratory(2, two_node=True, start=False) as lab:
         if lab.loopback:
@@ -159,7 +196,8 @@ def states(suite):
             expect(began["n1 BACKUP"] + LISTENING < began["n1 MASTER"], began)
         faults(suite, lab, pair)
         chores(suite, lab, pair)
-        return slow_boot(suite, lab, pair)
+        slow_boot(suite, lab, pair)
+        return sync_group(suite, lab, pair)
 
 
 if __name__ == "__main__":
