@@ -55,7 +55,8 @@ def stand_in(packages):
 def dnf_and_zypper(suite):
     run(TESTBEDS / "install-packages", *HOST_PACKAGES, "cpio", "createrepo-c", "dnf", "rpm", "zypper", timeout=None)
     packages = [shipped.package("systole-[0-9]*.rpm"), shipped.package("systole-compat-*.rpm")]
-    with servers(suite, 2, []) as lab:
+    # A guest's files are in its memory, and an upgrade needs room for both versions and for the uncompressed package.
+    with servers(suite, 2, [], options=["--mem", "1G"]) as lab:
         control = Control(lab)
         repository = control.key.parent / "repository"
         repository.mkdir()
