@@ -22,6 +22,15 @@ ENVIRONMENTS = {"base": (["--no-deps", "sysroot_linux-64=2.34", "openssl=3.0.2",
                          ["libssl.so.3", "libcrypto.so.3", "libgcc_s.so.1"]),
                 "curl": (["libcurl=7.76.1"], ["libcurl.so.4"]),
                 "systemd": (["libsystemd0=249"], ["libsystemd.so.0"])}
+# The supported systems refuse TLS before 1.2. That OpenSSL 1.1 accepts it unless its configuration says otherwise.
+TLS_POLICY = """openssl_conf = library
+[library]
+ssl_conf = ssl
+[ssl]
+system_default = policy
+[policy]
+MinProtocol = TLSv1.2
+"""
 GLIBC = "base/x86_64-conda-linux-gnu/sysroot/lib64"
 SUITES = ["system/test_failover.py", "system/test_tools.py", "system/test_ldirectord.py", "system/test_remote_nodes.py",
           "lvs/test_checks.py", "fencing/test_plugins.py", "fencing/test_redfish.py"]
@@ -42,6 +51,7 @@ def old_system():
         for file in files:
             shutil.copy(top / name / "lib" / file, top / "lib")
             run("patchelf", "--force-rpath", "--set-rpath", f"{top / GLIBC}:{top}/lib:{top / name}/lib", top / "lib" / file)
+    (top / "curl/ssl/openssl.cnf").write_text(TLS_POLICY)
     for name in ("systole", "systole-qnetd"):
         run("dpkg-deb", "--extract", shipped.package(f"{name}_*.deb"), top)
     (top / "usr/lib/systole/resource.d").symlink_to("agents")
