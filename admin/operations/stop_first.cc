@@ -114,7 +114,7 @@ Result<void> await(cli::Session& session, const StatusCheck& check, Duration lim
     if (interrupted && interrupted())
       return fail(Errc::kCancelled,
                   "the restart was interrupted; the cluster starts again what it has stopped");
-    const auto idle = session.wait_idle(Seconds(1));
+    auto idle = session.wait_idle(Seconds(1));
     if (idle || idle.error().code == Errc::kConflict) return {};  // The DC has left work undone.
     if (idle.error().code != Errc::kTimeout) return idle;
     if (check &&
