@@ -24,6 +24,12 @@ Attributes attributes_of(const cib::Document& document, const std::string& node)
   return attributes;
 }
 
+bool has_joined(const cib::Document& document, const ipc::Status::Member& node) {
+  const pugi::xml_node state = cib::node_state(document, node.name());
+  return state.attribute("incarnation").as_ullong() == node.incarnation() &&
+         std::string_view(state.attribute("join").value()) == "member";
+}
+
 bool is_in_maintenance(const cib::Document& document, const std::string& node) {
   cib::rules::Resolver resolver(document.root(), local_time(std::chrono::system_clock::now()));
   return resolver.properties().flag("maintenance-mode") ||
@@ -40,10 +46,12 @@ struct ClusterLink::Reading {
     ClusterView view;
     view.in_maintenance = is_in_maintenance(document, status.local_node());
     for (const ipc::Status::Member& node : status.nodes()) {
-      if (node.name() == status.local_node())
+      if (node.name() == status.local_node()) {
         view.own = attributes_of(document, node.name());
-      else if (node.member())
+        view.has_joined = has_joined(document, node);
+      } else if (node.member()) {
         view.others[node.name()] = attributes_of(document, node.name());
+      }
     }
     return view;
   }

@@ -15,6 +15,7 @@ using Attributes = std::map<std::string, std::string>;
 // The transient attributes of the members.
 struct ClusterView {
   Attributes own;
+  bool has_joined = false;  // Until it has, `own` is what the other side of a split remembers of this node.
   std::map<std::string, Attributes> others;
   bool in_maintenance = false;  // The cluster or this node.
 };

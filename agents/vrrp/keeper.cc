@@ -172,6 +172,7 @@ class Keeper {
     if (!view_) return;
     const Settings& settings = router_.settings();
     router_.see(peers_in(*view_, settings));
+    if (!view_->has_joined) return;
     const Tracked before = std::exchange(tracked_in_cib_, tracked_in(view_->own, settings));
     for (const auto& [name, value] : tracked_in_cib_)
       if (!before.contains(name) || before.at(name) != value) router_.track(name, value, now());

@@ -109,6 +109,16 @@ def faults(suite, lab, pair):
     with suite.step("the loser then withdraws its word, which a later MASTER would take for another split"):
         wait_for(lambda: lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-db-yielded").returncode != 0, PATIENCE,
                  "the end of the attribute", 0.2)
+    with suite.step("a node whose check has recovered in a split does not take the other side's old result for news"):
+        lab.write("n2", "/srv/broken", "")
+        pair.rests("n1", n2="FAULT")
+        lab.cut("n2")
+        os.unlink(lab.disk("n2", "/srv/broken"))
+        wait_for(lambda: pair.states("n2") == "BACKUP MASTER", PATIENCE, "a second MASTER")
+        pair.cluster.crm("n1", "node", "attribute", "n1", "set", "newer", "yes")  # The CIB of n1 is then chosen.
+        lab.slow("n2", 30)  # This cable ends the split, and keeps the old result in the CIB for long enough to be seen.
+        pair.rests("n1", n1="RIVAL", n2="BACKUP MASTER BACKUP")
+        lab.heal()
 
 
 def chores(suite, lab, pair):
