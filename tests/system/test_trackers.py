@@ -84,6 +84,14 @@ def agent(suite):
             with lone_tracker() as tracker:
                 told = tracker.act("start", script=script, timeout=2 if "sleep" in script else PATIENCE)[-1]
                 expect(told == f"-p -n up-reason -U the script {words}", told)
+    with suite.step("a script whose time ran out in a pause gets one more run, and no other script does"):
+        pause = "kill -STOP $PPID; sleep 3; kill -CONT $PPID; sleep 30"  # Its parent keeps the time.
+        for script, timeout, runs, value in ((f"[ $(wc -l <runs) = 2 ] || {{ {pause}; }}", 2, 2, 1), (pause, 2, 2, 0),
+                                             ("exit 124", PATIENCE, 1, 0), ("kill -KILL $$", PATIENCE, 1, 0)):
+            with lone_tracker() as tracker:
+                told = tracker.act("start", script=f"cd {tracker.folder}; echo >>runs; {script}", timeout=timeout)[0]
+                seen = told, (tracker.folder / "runs").read_text().count("\n")
+                expect(seen == (f"tracked up {value}", runs), f"{script}: {seen}")
     with suite.step("a service that the script starts holds nothing up, and can go on writing"), lone_tracker() as tracker:
         service = f"until [ -e {tracker.folder}/go ]; do sleep 0.1; done; seq 100000 && touch {tracker.folder}/done"
         try:
