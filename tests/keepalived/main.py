@@ -43,7 +43,7 @@ class Result:
 
 
 def parse() -> argparse.Namespace:
-    arguments = campaigns.parser("keepalived", __doc__, f"{ROUNDS}, or {MUTANT_ROUNDS} with --mutant", jobs_per_core=5)
+    arguments = campaigns.parser("keepalived", __doc__, f"{ROUNDS}, or {MUTANT_ROUNDS} with --mutant", jobs_per_core=3)
     add = arguments.add_mutually_exclusive_group().add_argument
     add("--mutant", choices=MUTANTS, metavar="M",
         help=f"put this mistake into the import, use seeds in which it can show, and pass if it is found: {', '.join(MUTANTS)}")
