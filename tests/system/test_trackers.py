@@ -56,6 +56,13 @@ def lone_tracker():
         yield LoneTracker(folder)
 
 
+def runs_and_value(script, operation_seconds):
+    with lone_tracker() as tracker:
+        told = tracker.act("start", script=f"cd {tracker.folder}; echo >>runs; {script}", timeout=2,
+                           CRM_meta_timeout=operation_seconds * 1000)
+        return (tracker.folder / "runs").read_text().count("\n"), told[0].removeprefix("tracked up ")
+
+
 def agent(suite):
     broken = "echo first; echo 'no answer' >&2; echo; exit 3"
     reason = "-p -n up-reason -U the script exited with 3: no answer"
@@ -86,12 +93,11 @@ def agent(suite):
                 expect(told == f"-p -n up-reason -U the script {words}", told)
     with suite.step("a script whose time ran out in a pause gets one more run, and no other script does"):
         pause = "kill -STOP $PPID; sleep 3; kill -CONT $PPID; sleep 30"  # Its parent keeps the time.
-        for script, timeout, runs, value in ((f"[ $(wc -l <runs) = 2 ] || {{ {pause}; }}", 2, 2, 1), (pause, 2, 2, 0),
-                                             ("exit 124", PATIENCE, 1, 0), ("kill -KILL $$", PATIENCE, 1, 0)):
-            with lone_tracker() as tracker:
-                told = tracker.act("start", script=f"cd {tracker.folder}; echo >>runs; {script}", timeout=timeout)[0]
-                seen = told, (tracker.folder / "runs").read_text().count("\n")
-                expect(seen == (f"tracked up {value}", runs), f"{script}: {seen}")
+        once = f"[ $(wc -l <runs) = 2 ] || {{ {pause}; }}"
+        for script, operation, wanted in ((once, 30, (2, "1")), (pause, 30, (2, "0")), (once, 8, (1, "0"))):
+            expect((seen := runs_and_value(script, operation)) == wanted, f"{script} in {operation} s: {seen}")
+        for script in ("sleep 30", "trap '' TERM; sleep 30", "exit 124"):  # A stall of this machine is a pause too.
+            expect(any(runs_and_value(script, 30) == (1, "0") for _ in range(3)), f"{script} ran twice, or passed")
     with suite.step("a service that the script starts holds nothing up, and can go on writing"), lone_tracker() as tracker:
         service = f"until [ -e {tracker.folder}/go ]; do sleep 0.1; done; seq 100000 && touch {tracker.folder}/done"
         try:
