@@ -7,7 +7,7 @@ import time
 from harness import Cluster, expect, main, rewrite, wait_for
 
 ADDRESS, PATIENCE = "10.77.0.100", 60
-LISTENING = 3 * 0.5  # Without the skew time.
+LISTENING = 3 * 1  # Without the skew time. Corosync takes up to 2.5 s to rejoin, and the listening must outlast that.
 NOTE = """#!/bin/sh
 echo "$(date +%s.%N) $(uname -n) $3" >>/run/lab/scripts
 while [ -e /srv/slow ]; do sleep 0.1; done
@@ -18,7 +18,7 @@ primitive ip ocf:systole:IPaddr2 params ip={ADDRESS} nic=eth0 check_link_status=
 group db ip
 primitive check ocf:systole:vrrp-track params name=track-check script="test ! -e /srv/broken" op monitor interval=1s
 clone check-clone check meta priority=INFINITY
-primitive notify ocf:systole:vrrp-notify params name=vrrp-db advert_int=0.5 interfaces=eth0 fault_attributes=track-check \
+primitive notify ocf:systole:vrrp-notify params name=vrrp-db advert_int=1 interfaces=eth0 fault_attributes=track-check \
     notify=/srv/note notify_master_rx_lower_pri="/srv/note - - RIVAL" \
     op monitor interval=3s role=Unpromoted op monitor interval=4s role=Promoted
 clone notify-clone notify meta promotable=true priority=INFINITY
