@@ -45,11 +45,22 @@ Tracked tracked_in(const Attributes& attributes, const Settings& settings) {
   return tracked;
 }
 
+// Any notifier of the node counts, because a sync group has one for each instance. Its state tells it from a
+// tracker whose name ends in the same way.
+bool runs_script(const Attributes& attributes, const Settings& settings) {
+  constexpr std::string_view kEnding = "-script";
+  return std::ranges::any_of(attributes, [&](const auto& attribute) {
+    if (!attribute.first.ends_with(kEnding)) return false;
+    const std::string name = attribute.first.substr(0, attribute.first.size() - kEnding.size());
+    return name == settings.name || state_from(value_in(attributes, name + "-state")).has_value();
+  });
+}
+
 std::map<std::string, Peer> peers_in(const ClusterView& view, const Settings& settings) {
   std::map<std::string, Peer> peers;
   for (const auto& [node, attributes] : view.others) {
     peers[node] = {state_from(value_in(attributes, settings.name + "-state")),
-                   attributes.contains(settings.name + "-script"), tracked_in(attributes, settings),
+                   runs_script(attributes, settings), tracked_in(attributes, settings),
                    value_in(attributes, settings.name + "-yielded"),
                    attributes.contains(settings.name + "-reason")};
   }

@@ -17,7 +17,7 @@ using Tracked = std::map<std::string, int>;
 
 struct Peer {
   std::optional<State> state;  // Nothing: it has not published one since it joined.
-  bool runs_script = false;
+  bool runs_script = false;    // Of this notifier or of another one.
   Tracked tracked;
   std::string yielded = {};  // It changes whenever the node gives way to a second MASTER.
   bool lost_link = false;

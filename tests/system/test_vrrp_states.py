@@ -37,6 +37,10 @@ clone together-clone together meta promotable=true priority=INFINITY
 colocation together-with-db inf: together-clone:Promoted db
 order together-after-db Mandatory: db:start together-clone:promote symmetrical=false
 """
+FOLLOW = """#!/bin/sh
+echo "$3" >>/srv/followed
+while [ -e /srv/slow-follower ]; do sleep 0.1; done
+"""
 # The tracker tells the keepers in the order of their names, and waits for this one in vain.
 MUTE_KEEPER = """
 import os, socket, time
@@ -181,7 +185,7 @@ def sync_group(suite, lab, pair):
 
     with suite.step("a notifier that hears of a failed check after another one is FAULT without being BACKUP first"):
         for node in lab.names:
-            lab.write(node, "/srv/follow", '#!/bin/sh\necho "$3" >>/srv/followed\n', 0o755)
+            lab.write(node, "/srv/follow", FOLLOW, 0o755)
         pair.cluster.load("n2", FOLLOWER)
         wait_for(lambda: followed() == ["BACKUP", "MASTER"], PATIENCE, "the second notifier's MASTER", 0.1, followed)
         lab.exec("n2", "python3", "-c", MUTE_KEEPER, check=True)
@@ -189,6 +193,26 @@ def sync_group(suite, lab, pair):
         pair.rests("n1", n1="MASTER", n2="FAULT")
         wait_for(lambda: "FAULT" in followed(), PATIENCE, "the second notifier's FAULT", 0.1, followed)
         expect(followed() == ["BACKUP", "MASTER", "FAULT"], followed())
+    with suite.step("after a lost carrier, a script for MASTER also waits for the scripts of the old holder's other notifier"):
+        for node in lab.names:
+            lab.exec(node, "sh", "-ec", "ip link add spare type veth peer name far; ip link set spare up; ip link set far up",
+                     check=True)
+        os.unlink(lab.disk("n2", "/srv/broken"))
+        pair.wait_ready("n2")
+        for notifier in ("notify", "together"):
+            pair.cluster.crm("n1", "-w", "resource", "param", notifier, "set", "interfaces", "spare")
+        pair.rests("n1", n2="BACKUP")
+        lab.write("n1", "/srv/slow", "")
+        lab.write("n1", "/srv/slow-follower", "")
+        lab.exec("n1", "ip", "link", "set", "far", "down", check=True)
+        wait_for(lambda: 'value="MASTER"' in lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-db-state").stdout, PATIENCE,
+                 "the new MASTER", 0.1)
+        os.unlink(lab.disk("n1", "/srv/slow"))
+        time.sleep(1.5)
+        released = time.time()
+        os.unlink(lab.disk("n1", "/srv/slow-follower"))
+        began = pair.rests("n2", n1="FAULT", n2="MASTER")
+        expect(began["n2 MASTER"] > released, (began, released))
 
 
 def states(suite):
