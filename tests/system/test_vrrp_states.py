@@ -203,7 +203,7 @@ def sync_group(suite, lab, pair):
             pair.cluster.crm("n1", "-w", "resource", "param", notifier, "set", "interfaces", "spare")
         pair.rests("n1", n2="BACKUP")
         lab.write("n1", "/srv/slow", "")
-        lab.write("n1", "/srv/slow-follower", "")
+        lab.write("n1", "/srv/slow-follower", "")  # With the advert_int of slow_boot, MASTER waits for up to 9.6 s.
         lab.exec("n1", "ip", "link", "set", "far", "down", check=True)
         wait_for(lambda: 'value="MASTER"' in lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-db-state").stdout, PATIENCE,
                  "the new MASTER", 0.1)
