@@ -1,7 +1,7 @@
 # Systole: one static library per folder of docs/design.md §2, with its tests beside it. The USES list of a
 # component is the dependency rule: what is used beyond it does not link.
 cmake_minimum_required(VERSION 3.25)
-project(systole VERSION 0.4.0 LANGUAGES CXX)
+project(systole VERSION 0.5.0 LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

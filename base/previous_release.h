@@ -4,9 +4,9 @@
 
 namespace systole {
 
-inline constexpr const char* kPreviousRelease = "0.3.0";
+inline constexpr const char* kPreviousRelease = "0.4.0";
 inline constexpr const char* kHowToUpgrade =
-    "upgrade all nodes to 0.3.0 first, or stop all nodes and upgrade them together";
+    "upgrade all nodes to 0.4.0 first, or stop all nodes and upgrade them together";
 // The advice when an older daemon is kept out. kHowToUpgrade follows it.
 inline constexpr const char* kIfKeptOut =
     "If the services run on upgraded nodes, stop that daemon and upgrade it. If they run on older nodes, ";

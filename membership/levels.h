@@ -21,15 +21,11 @@ struct Levels {
   bool operator==(const Levels&) const = default;
 };
 
-// What this program speaks: level 4 is that of release 0.3.0, and level 5 that of 0.4.0.
-inline constexpr Levels kLevels{4, 5};
+// What this program speaks: level 5 is that of release 0.4.0, and level 6 that of 0.5.0.
+inline constexpr Levels kLevels{5, 6};
 
 // What members do only if all of them can. The value is the level that introduced it. A feature is removed
 // from here when kLevels.oldest has it.
-enum class Feature : std::uint8_t {
-  kClusterIdentity = 5,  // The members state which cluster their CIBs belong to, and the merge obeys that.
-  kDeviceChange = 5,     // A reload can add, replace or remove the quorum device.
-  kSharedSecrets = 5,    // A joining member receives the secrets and the remote key that it lacks.
-};
+enum class Feature : std::uint8_t {};
 
 }  // namespace systole::membership

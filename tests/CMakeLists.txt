@@ -26,3 +26,7 @@ if(TARGET agent_PostgreSQL AND NOT SYSTOLE_FUZZ)
   set_target_properties(postgresql-mutant PROPERTIES
     EXCLUDE_FROM_ALL ON OUTPUT_NAME PostgreSQL RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/mutants)
 endif()
+
+# What earlier releases have stored is read by most modules.
+test_program(stored_formats_test SOURCES stored_formats/release_040_test.cc
+  USES balancer_ledger controller crm_shell postgresql_agent process_agent qdevice)

@@ -34,7 +34,6 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   // Other agents may take long to validate, or need what only their start provides.
   if (workspace.live() && !same_tree(live.section("resources"), changed.section("resources")))
     append(notes, validate_new_resources(workspace, live, changed, "ocf:systole:Process"));
-  append(notes, ignored_health_checks(live, changed));
   drop_blind_predictions(workspace, live, notes);
   append(notes, try_new_remote_nodes(workspace, live, changed));
   append(notes, new_port_collisions(live, changed, local_time(workspace.context().now())));

@@ -8,7 +8,6 @@
 #include "admin/state/running.h"
 #include "balancer/config/resource_check.h"
 #include "cib/document/configuration_index.h"
-#include "cib/document/member_release.h"
 #include "cib/document/values.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
@@ -20,7 +19,6 @@ namespace systole::crm {
 namespace {
 
 constexpr std::size_t kMostCheckTrials = 25;  // In one change. Each may take its check's whole timeout.
-constexpr unsigned kLevelWithChecks = 5;      // The protocol level of the first release that runs them.
 
 using ChecksByResource = std::map<std::string, HealthCheckOptions>;
 
@@ -212,21 +210,6 @@ Notes try_check_password(cli::Session& session, const std::string& id, const std
   for (const Place& place : places_of(pengine::cluster_status(*document, local_time(cli::host_now())), id))
     if (place.note.empty()) members.push_back(place.node);
   return members.empty() ? Notes() : try_on_members(session, id, options, members);
-}
-
-Notes ignored_health_checks(const cib::Document& before, const cib::Document& after) {
-  Words older;
-  for (const pugi::xml_node state : before.section("status").children("node_state"))
-    if (const auto release = cib::member_release(state); release && release->level < kLevelWithChecks)
-      older.push_back(fmt::format("{} (release {})", attr(state, "uname"), release->name));
-  if (older.empty()) return {};
-  Notes notes;
-  for (const auto& [id, options] : changed_checks(before, after))
-    notes.push_back(check_note(Note::Severity::kWarning, id,
-                               fmt::format("its health check is ignored on {}, and on all nodes while such a "
-                                           "member is the DC; finish the upgrade",
-                                           join(older, ", "))));
-  return notes;
 }
 
 }  // namespace systole::crm

@@ -17,7 +17,4 @@ Notes try_health_checks(Workspace& workspace, const cib::Document& before, const
 // The same for a password that is about to be stored as a secret.
 Notes try_check_password(cli::Session& session, const std::string& id, const std::string& password);
 
-// A warning for new or changed checks while a member is too old to run them. Pure.
-Notes ignored_health_checks(const cib::Document& before, const cib::Document& after);
-
 }  // namespace systole::crm

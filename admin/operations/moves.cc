@@ -228,9 +228,7 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   if (!request.may_stop) change.moved.push_back(object_id(whole));
   if (draws_primary && !places_container) {
     change.tell(
-        fmt::format("It promotes {} only once: the DC ends the move before any later promotion, unless it "
-                    "has release 0.3.0",
-                    *node));
+        fmt::format("It promotes {} only once: the DC ends the move before any later promotion", *node));
     const auto places = places_of(status, object_id(whole));
     if (name_of(whole) != "bundle" && std::ranges::any_of(places, &Place::promoted) &&
         std::ranges::count(places, *node, &Place::node) == 0)

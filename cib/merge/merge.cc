@@ -15,11 +15,13 @@ using Standing = Decision::Standing;
 
 class Merge {
  public:
-  Merge(const Statements& statements, MergeRules rules) : statements_(statements), rules_(rules) {
+  Merge(const Statements& statements, MergeRules rules)
+      : statements_(statements),
+        rules_(rules),
+        by_cluster_(std::ranges::all_of(
+            statements, [](const auto& each) { return each.second.allegiance.has_value(); })) {
     check(!statements.empty(), "a view has a member");
-    rules_.by_cluster &=
-        std::ranges::all_of(statements, [](const auto& each) { return each.second.allegiance.has_value(); });
-    if (rules_.by_cluster && !mutation("foreign-cib-wins")) {
+    if (by_cluster_ && !mutation("foreign-cib-wins")) {
       clusters_ = choose_cluster(statements);
       return;
     }
@@ -54,7 +56,7 @@ class Merge {
   const Allegiance& allegiance_of(NodeId node) const { return statements_.at(node).allegiance.value(); }
   bool has_chosen_cib(NodeId node) const { return statements_.at(node).stamp == decision_.stamp; }
   bool sees_majority() const {
-    return rules_.by_cluster && std::ranges::all_of(statements_, [this](const auto& each) {
+    return by_cluster_ && std::ranges::all_of(statements_, [this](const auto& each) {
              return allegiance_of(each.first).sees_majority;
            });
   }
@@ -139,6 +141,7 @@ class Merge {
 
   const Statements& statements_;
   MergeRules rules_;
+  bool by_cluster_;
   std::vector<StatedCluster> clusters_;  // The chosen one first.
   Decision decision_;
 };

@@ -7,8 +7,6 @@
 // 3. In a view's first round, name the members that may have changes which the chosen CIB must not lose. Only
 //    their ancestries can tell, so each answers with answer_choice(), and a second round follows.
 // 4. When the whole cluster starts, name the member whose replaced cib.xml is loaded. Another round follows.
-//
-// Without rules 1 and 4 the decision is that of release 0.3.0, whose daemons must reach it too.
 #pragma once
 
 #include "cib/merge/ancestry.h"
@@ -18,7 +16,6 @@ namespace systole::cib {
 
 struct MergeRules {
   bool first_round = true;
-  bool by_cluster = false;  // All members obey rules 1 and 4.
 };
 
 struct Decision {

@@ -46,7 +46,7 @@ std::vector<Statement> cibs_of_one_cluster() {
   return all;
 }
 
-// What a daemon of release 0.3.0 concludes in a view's first round.
+// What a daemon of the previous release concludes in a view's first round.
 struct Conclusion {
   NodeId source{};
   MajorityMark mark;
@@ -99,16 +99,6 @@ Allegiance blank_allegiance(bool running = false) {
   return {{"fresh", false, {"name", ""}}, running, true, true, true, "new", std::nullopt, true, 7};
 }
 
-TEST(MergeOfThree, BesideThePreviousReleaseAllChooseAsItDoesWhateverClustersTheyState) {
-  for_each_three(cibs_of_one_cluster(), true, [](Three three) {
-    const Conclusion expected = conclusion_of_previous_release(three);
-    three[0].allegiance = allegiance_to("x", true);
-    three[2].allegiance = blank_allegiance();
-    EXPECT_EQ(conclusion_of(decide(of_members(three), {.by_cluster = false})), expected);
-    EXPECT_EQ(conclusion_of(decide(of_members(three), {.by_cluster = true})), expected);
-  });
-}
-
 TEST(MergeOfThree, WithinOneClusterTheRankingIsThatOfThePreviousRelease) {
   for_each_three(cibs_of_one_cluster(), false, [](Three three) {
     const Conclusion expected = conclusion_of_previous_release(three);
@@ -116,10 +106,10 @@ TEST(MergeOfThree, WithinOneClusterTheRankingIsThatOfThePreviousRelease) {
     three[0].allegiance = allegiance_to("x", false, false);
     three[1].allegiance = allegiance_to("x", true);
     three[2].allegiance = allegiance_to("x");
-    const Decision decision = decide(of_members(three), {.by_cluster = true});
+    const Decision decision = decide(of_members(three), {});
     EXPECT_EQ(conclusion_of(decision), expected);
     for (const auto& [node, member] : decision.members) EXPECT_EQ(member.standing, Standing::kOwn);
-    EXPECT_EQ(decide(of_members(three), {.first_round = false, .by_cluster = true}).next, Next::kAgree);
+    EXPECT_EQ(decide(of_members(three), {.first_round = false}).next, Next::kAgree);
   });
 }
 
@@ -143,7 +133,7 @@ std::vector<Statement> cibs_of_several_clusters() {
 
 void check_choice_of_cluster(const Three& three) {
   const Statements statements = of_members(three);
-  const Decision decision = decide(statements, {.by_cluster = true});
+  const Decision decision = decide(statements, {});
   const Statement& winner = statements.at(decision.source);
   const Allegiance& chosen = winner.allegiance.value();
   const auto any = [&](auto is) {
@@ -173,7 +163,7 @@ void check_choice_of_cluster(const Three& three) {
       EXPECT_FALSE(member.answers()) << "another cluster may win the second round";
     }
   }
-  const Decision reversed = decide(of_members({three[2], three[0], three[1]}), {.by_cluster = true});
+  const Decision reversed = decide(of_members({three[2], three[0], three[1]}), {});
   EXPECT_EQ(reversed.stamp, decision.stamp) << "the nodes' ids decide";
 }
 
@@ -186,7 +176,7 @@ Statement cib_of(const Allegiance& allegiance, std::uint64_t view) {
 }
 
 TEST(MergeOfClusters, TheNameDecidesBeforeTheNumberOfNodesAndThatBeforeTheRanking) {
-  const auto choose = [](const Three& three) { return decide(of_members(three), {.by_cluster = true}); };
+  const auto choose = [](const Three& three) { return decide(of_members(three), {}); };
   for (const bool running : {false, true}) {
     const Statement other_name = cib_of(allegiance_to("y", running, false, false), 40);
     const Decision by_name = choose({other_name, other_name, cib_of(allegiance_to("x", running), 4)});
@@ -208,8 +198,7 @@ TEST(MergeOfClusters, TheNameDecidesBeforeTheNumberOfNodesAndThatBeforeTheRankin
 
 TEST(MergeOfClusters, NodesThatMissedTheUpgradeDoNotWinByTheirNumber) {
   const Statement outdated = cib_of(allegiance_to(""), 4);
-  const Decision decision =
-      decide(of_members({outdated, outdated, cib_of(allegiance_to("x"), 40)}), {.by_cluster = true});
+  const Decision decision = decide(of_members({outdated, outdated, cib_of(allegiance_to("x"), 40)}), {});
   EXPECT_EQ(decision.source, NodeId{3});
   EXPECT_EQ(decision.members.at(NodeId{1}).standing, Standing::kOwn);
 }
@@ -239,11 +228,10 @@ TEST(MergeOfThree, AFileIsLoadedOnlyAtAWholeStartIfAllHaveItOrItAloneHasTheHighe
       expected = holders("edited") > 0 ? "edited" : "edited otherwise";
     if (holders("newer") > 0) expected = "newer";
     const Statements statements = of_members(three);
-    const Decision decision = decide(statements, {.by_cluster = true});
+    const Decision decision = decide(statements, {});
     const bool loads = decision.next == Next::kLoadFile;
     EXPECT_EQ(loads ? statements.at(decision.file_holder).allegiance->file->digest : "",
               starts ? expected : "");
-    EXPECT_EQ(decide(statements, {.by_cluster = false}).next, Next::kAgree);
   });
 }
 

@@ -14,10 +14,7 @@ class HostsWithAPast : public testing::Test {
   using Nodes = std::vector<unsigned>;
   static constexpr const char* kExport = "/cib/cib.xml";
 
-  HostsWithAPast() {
-    bus_.shares = true;
-    bus_.level = membership::kLevels.newest;
-  }
+  HostsWithAPast() { bus_.shares = true; }
 
   // Writes corosync.conf on these nodes, and restarts them.
   void configure(const Nodes& on, const std::string& name, const Nodes& nodelist,
@@ -163,18 +160,6 @@ TEST_F(HostsWithAPast, ItLosesAlsoWhenTheClusterStartsWithIt) {
   form({1, 3});
   expect_on({1, 3}, "shop ", 1);
   EXPECT_TRUE(replica(1).notices().at(0).doubtful) << "one node against one is a tie";
-}
-
-TEST_F(HostsWithAPast, ARunningMajorityKeepsItsConfigurationAgainstADaemonOfThePreviousRelease) {
-  prepare_reused_host("trial");
-  bus_.level = membership::kLevels.oldest;
-  for (const unsigned id : {1U, 2U}) {
-    replica(id).set_votes({{NodeId{1}, 1}, {NodeId{2}, 1}, {NodeId{3}, 1}});
-    replica(id).set_quorum({.quorate = true, .votes = 2, .expected_votes = 3});
-  }
-  bus_.transitional({1, 2});
-  form({1, 2, 3});
-  for (const unsigned id : {1U, 2U, 3U}) EXPECT_EQ(bus_.resources(id), "shop ");
 }
 
 TEST_F(HostsWithAPast, NodesThatLostTheirJournalsDoNotOutrankOneThatHasItsOwn) {

@@ -77,7 +77,6 @@ bool Replica::State::adopt(const std::string& xml) {
   const bool other_configuration = parsed->configuration_digest() != document->configuration_digest();
   const bool was_behind = !other_configuration || winner.passes_through(*document);
   const bool is_foreign =
-      view.speaks(membership::Feature::kClusterIdentity) &&
       is_foreign_to(decision, self.node, round.statements.at(self.node), ancestry, winner);
   const Version fork = is_foreign && !was_behind
                            ? Version{}

@@ -182,8 +182,6 @@ struct Replica::State {
   Round round;
   bool synced() const { return round.phase == Round::Phase::kSynced; }
   membership::Quorum quorum;
-  // The last view had a majority that no other partition can have had meanwhile, and all of it goes on.
-  bool keeps_majority = false;
   bool has_majority = false, changes_count = false;
   Daemons daemons = Daemons::kUncounted;
   std::map<NodeId, unsigned> votes;  // Of all configured nodes.

@@ -59,10 +59,6 @@ void Replica::State::note_unsaved_majority() {
 // it: another part of the view may make something else.
 void Replica::State::on_transitional(const membership::View& surviving) {
   if (2 * surviving.members.size() <= view.members.size()) has_majority = false;
-  std::uint64_t present = 0;
-  for (const NodeLife& member : view.members) present += votes_of(member.node);
-  keeps_majority =
-      synced() && sees_majority() && surviving.members == view.members && 2 * present > quorum.expected_votes;
 }
 
 void Replica::State::on_view(const membership::View& v, bool majority_of_votes) {
@@ -74,11 +70,6 @@ void Replica::State::on_view(const membership::View& v, bool majority_of_votes) 
   shared.new_view();
   resync_asked = attempts = 0;
   first_choice.reset();
-  // A daemon of release 0.3.0 compares only marks, and a reused host brings one from another ring. No CIB of
-  // this cluster can be later than that of a majority which only gains members, so that majority says so.
-  if (std::exchange(keeps_majority, false) && !view.speaks(membership::Feature::kClusterIdentity) &&
-      sees_majority() && belonging.identity().counts)
-    mark_majority();
   begin_round(0);
 }
 
@@ -144,9 +135,7 @@ void Replica::State::on_state(NodeId sender, StateMessage message) {
   round.states[sender] = std::move(message);
   for (const NodeLife& member : view.members)
     if (!round.states.contains(member.node)) return;
-  round.decision = decide(
-      round.statements,
-      {.first_round = round.number == 0, .by_cluster = view.speaks(membership::Feature::kClusterIdentity)});
+  round.decision = decide(round.statements, {.first_round = round.number == 0});
   round.phase = Round::Phase::kAwaitingDocument;
   if (round.decision.unanimous) return end_round();
   log.info("Choosing the CIB {} of {} among {} members", to_string(round.decision.stamp.version),

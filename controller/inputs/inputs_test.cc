@@ -113,7 +113,8 @@ TEST_F(SavedInputs, TheTotalSizeIsBoundedButTheNewestStays) {
 
 // The parameter is the release's directory of fixtures.
 class SavedInputsOf : public SavedInputs, public testing::WithParamInterface<std::string> {};
-INSTANTIATE_TEST_SUITE_P(EarlierReleases, SavedInputsOf, testing::Values("../893dac9d", "../7153e374"));
+INSTANTIATE_TEST_SUITE_P(EarlierReleases, SavedInputsOf,
+                         testing::Values("../893dac9d", "../7153e374", "../aa109139"));
 
 TEST_P(SavedInputsOf, AreFoundAndOpenWhole) {
   const std::filesystem::path stored = fixtures::path(GetParam() + "/pengine");
@@ -176,7 +177,7 @@ TEST(CibExportTest, PacemakersFileStaysUntilThereIsAResourceAndIsThenKept) {
 }
 
 TEST(CibExportTest, ThatOfAnEarlierReleaseOpensWholeAndIsTakenForOurOwn) {
-  for (const std::string release : {"../893dac9d", "../7153e374"}) {
+  for (const std::string release : {"../893dac9d", "../7153e374", "../aa109139"}) {
     SCOPED_TRACE(release);
     const std::string stored = fixtures::content(release + "/cib.xml");
     const auto document = cib::Document::parse(stored);

@@ -91,7 +91,7 @@ void Exchange::change(const ipc::SecretRequest& request, std::function<void(cons
     store_.set(request.resource(), request.parameter(), request.value(), changed);
   else
     store_.remove(request.resource(), request.parameter(), changed);
-  if (possible()) begin_round();
+  begin_round();
 }
 
 // --- When a round begins ----------------------------------------------------------------------------------
@@ -102,7 +102,7 @@ void Exchange::on_view() {
   if (!std::ranges::includes(before, members_)) settled_ = false;
   round_ = {};
   hold_until_ = {};
-  if (settled_ || !possible()) return;
+  if (settled_) return;
   hold_until_ = ports_.clock->now() + kLongestHold;
   ports_.timers->after(kLongestHold, [this, alive = alive_.watch(), until = hold_until_] {
     if (alive && until == hold_until_) end_hold();
@@ -120,7 +120,7 @@ void Exchange::ask_for_round() {
   settled_ = false;
   retry_later();
   ports_.timers->post([this, alive = alive_.watch(), round = round_.alive.watch()] {
-    if (alive && round && possible()) send(round_.number + 1, Kind::kBegin, "");
+    if (alive && round) send(round_.number + 1, Kind::kBegin, "");
   });
 }
 
@@ -167,7 +167,6 @@ void Exchange::send_if_encrypted(Kind kind, std::string body) {
 void Exchange::on_message(NodeId sender, std::string_view message) {
   const std::size_t length = message.find('\n') + 1;
   const std::string_view head = message.substr(0, length), body = message.substr(length);
-  if (!possible()) return;
   if (head == header(round_.number + 1, Kind::kBegin)) return begin_round();
   if (head == header(round_.number, Kind::kCopies)) {
     round_.copies[sender] = lrmd::parse_copies(body).value_or(lrmd::SecretCopies());

@@ -45,7 +45,6 @@ class Exchange {
     Lifetime alive = {};
   };
 
-  bool possible() const { return node_.view().speaks(membership::Feature::kSharedSecrets); }
   bool holds_report() const;
   void on_view();
   void on_configuration();

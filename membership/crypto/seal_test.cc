@@ -236,13 +236,13 @@ TEST(RingStateTest, ThePreviousReleaseKeepsItsLevelsAfterThisOneAndAProgramBelow
   auto first = begin(kLevels).value();
   EXPECT_EQ(first.levels(), kLevels);
   ASSERT_TRUE(first.keep(7));
-  EXPECT_EQ(begin({3, 4})->levels(), (Levels{3, 4})) << "it can still join members of the release before it";
-  const auto older = begin({1, 2});
+  EXPECT_EQ(begin({4, 5})->levels(), (Levels{4, 5})) << "it can still join members of the release before it";
+  const auto older = begin({2, 3});
   ASSERT_FALSE(older);
   EXPECT_EQ(older.error().code, Errc::kUnsupported);
-  EXPECT_NE(older.error().message.find("level 3"), std::string::npos) << older.error().message;
-  files.files["/state/ring-1"].content = to_bytes("systole-ring 1 5 6 5 of a later version\n");
-  EXPECT_EQ(begin(kLevels)->levels(), (Levels{5, 5}));
+  EXPECT_NE(older.error().message.find("level 4"), std::string::npos) << older.error().message;
+  files.files["/state/ring-1"].content = to_bytes("systole-ring 1 5 6 6 of a later version\n");
+  EXPECT_EQ(begin(kLevels)->levels(), (Levels{6, 6}));
 }
 
 TEST(RingStateTest, ADamagedFileIsKeptAsideAndAFullDiskIsAnError) {

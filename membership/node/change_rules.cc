@@ -241,11 +241,6 @@ Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& ne
                 "the quorum device cannot change while {} is not a member: start it with the new "
                 "corosync.conf, or remove it from the cluster first",
                 absent->name);
-  if (!view.speaks(Feature::kDeviceChange))
-    return fail(Errc::kInvalidConfig,
-                "the quorum device cannot change while a member runs release 0.3.0. Put the old "
-                "corosync.conf back on all nodes before any of them restarts. Then upgrade all nodes first, "
-                "or stop all nodes for the change");
   return {};
 }
 

@@ -22,19 +22,14 @@ DeviceAgreement::DeviceAgreement(const RingContext& context, std::optional<Devic
       on_disk_(record_ ? record_->found() : context.judge.counted_device()),
       retry_timer_(*context.ports.timers) {}
 
-// An older release makes no statement and takes its device from its file alone. Beside it the device changes
-// only while all nodes are stopped, so this node goes by its file too.
-bool DeviceAgreement::view_judged() {
+void DeviceAgreement::view_judged() {
   statements_.clear();
   sent_.reset();
   changing_ = false;
-  QuorumJudge& judge = context_.judge;
-  const bool all_here = first_absent(context_.config, judge.view()) == nullptr;
-  if (!judge.device_agreed() && !all_here) context_.log.warning("{}", problem());
-  const bool by_file = !judge.device_agreed() && all_here && !judge.view().speaks(Feature::kDeviceChange);
-  if (by_file) judge.count_by(device_of(context_.config));
+  const QuorumJudge& judge = context_.judge;
+  if (!judge.device_agreed() && first_absent(context_.config, judge.view()) != nullptr)
+    context_.log.warning("{}", problem());
   advance();
-  return by_file;
 }
 
 void DeviceAgreement::advance() {
@@ -102,8 +97,7 @@ void DeviceAgreement::speak() {
   const QuorumJudge& judge = context_.judge;
   const CountedDevice wanted = device_of(context_.config);
   if (wanted.name == CountedDevice::kNone && judge.device_agreed() && statements_.empty() && !sent_) return;
-  if (!judge.view().speaks(Feature::kDeviceChange) || first_absent(context_.config, judge.view()) != nullptr)
-    return;
+  if (first_absent(context_.config, judge.view()) != nullptr) return;
   const bool ready = judge.counted_device().allows(wanted) && on_disk_.allows(wanted) &&
                      (!writing_ || writing_->allows(wanted));
   const Statement statement{wanted, ready, judge.device_agreed()};

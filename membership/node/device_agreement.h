@@ -29,7 +29,7 @@ class DeviceAgreement {
   DeviceAgreement(const RingContext& context, std::optional<DeviceRecord> record, Reserve::Aside aside);
   ~DeviceAgreement() { alive_.end(); }
 
-  bool view_judged();                                  // True: the view has to be judged again.
+  void view_judged();
   void advance();                                      // The configuration may have changed.
   bool take_message(NodeId sender, ByteView message);  // False: it is of another kind.
   // Why this node does not count by the device of its corosync.conf, with the remedy. Empty: it does.

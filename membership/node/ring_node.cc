@@ -372,7 +372,7 @@ void RingNode::install(const Delivered::Installed& installed) {
   links_->set_members(view.members);
   had_company_ |= view.members.size() > 1;
   quorum_ = judge_.judge(view, installed.facts);
-  if (agreement_.view_judged()) quorum_ = judge_.again();
+  agreement_.view_judged();
   note_quorum();
   elections_.view_installed();
   tell_facts();

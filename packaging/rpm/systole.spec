@@ -22,7 +22,7 @@
 %global pacemaker_3 pacemaker = 3.0.0, pacemaker-cli = 3.0.0, pcmk-cluster-manager = 3.0.0
 
 Name:           systole
-Version:        0.4.0
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        High-availability cluster manager
 License:        Apache-2.0

@@ -242,7 +242,7 @@ TEST_F(DiskFile, ADiskThatFailsSaysSo) {
 }
 
 TEST_F(DiskFile, OfEarlierReleasesOpensWhole) {
-  for (const std::string release : {"../8d8b9e7", "../7153e374"}) {
+  for (const std::string release : {"../8d8b9e7", "../7153e374", "../aa109139"}) {
     SCOPED_TRACE(release);
     std::string image = fixtures::content(release + "/quorum-disk");
     image.resize(Disk::kArea);

@@ -20,12 +20,10 @@ constexpr std::pair<Device, Device> kChanges[] = {
 // A cluster with the first arbitrator. With lms, one node and the arbitrator are a quorum.
 class Site : public Cluster::Observer {
  public:
-  Site(std::uint64_t seed, unsigned nodes, std::uint64_t older = 0) : world(seed) {
+  Site(std::uint64_t seed, unsigned nodes) : world(seed) {
     ClusterShape shape;
     shape.nodes = nodes;
     shape.cib = kDocument;
-    shape.older = older;
-    shape.before = {4, 4};
     shape.wait_for_consensus = false;
     shape.device_changes = true;
     shape.device_votes = nodes - 1;
@@ -168,15 +166,6 @@ TEST(DeviceChange, IsRefusedWhileANodeIsAbsent) {
   ASSERT_TRUE(site.run_until([&] { return site.node(0).view.members.size() == 2; }));
   for (const std::size_t i : {0U, 1U}) site.write(site.node(i), Device::kNone);
   EXPECT_THAT(site.reload(), HasSubstr("while n3 is not a member"));
-}
-
-TEST(DeviceChange, BesideAnOlderReleaseNeedsAllNodesStopped) {
-  Site site(1, 2, 0b10);
-  site.write(Device::kSecond);
-  EXPECT_THAT(site.reload(), HasSubstr("upgrade all nodes first"));
-  for (const auto& m : site.cluster->machines()) site.cluster->crash_host(*m);
-  for (const auto& m : site.cluster->machines()) site.cluster->boot(*m);
-  EXPECT_TRUE(site.run_until([&] { return site.counts_by(Device::kSecond); }));
 }
 
 TEST(DeviceChange, IsStillMadeByStoppingAllNodes) {

@@ -280,11 +280,9 @@ void draw_remote_faults(SeededRandom& random, Workload& w) {
   std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
-// Likewise. Beside an older release, the arbitrator may change only while all nodes are stopped.
+// Likewise.
 void draw_arbitrator_changes(SeededRandom& random, Workload& w) {
-  if (w.device_votes == 0 || w.device.model != membership::DeviceOptions::Model::kNet || w.older != 0 ||
-      std::ranges::count(w.faults, "change-version", &Fault::kind) > 0)
-    return;
+  if (w.device_votes == 0 || w.device.model != membership::DeviceOptions::Model::kNet) return;
   for (std::uint64_t i = random.below(4); i > 0; --i)
     w.faults.push_back({"change-arbitrator", random.between({}, w.faults_end), random.next()});
   std::ranges::stable_sort(w.faults, {}, &Fault::when);

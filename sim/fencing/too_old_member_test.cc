@@ -4,7 +4,7 @@
 namespace systole::sim {
 namespace {
 
-constexpr membership::Levels kSkipped{3, 3};
+constexpr membership::Levels kSkipped{3, 4};
 
 class TooOldMember : public ServiceCluster {
  protected:

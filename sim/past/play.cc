@@ -123,7 +123,7 @@ void Play::close() {
   if (!run_.checkers().violation().empty()) return;
   judge_->close_chapter(seal);
   const Machine& first = *cluster_.machines()[0];
-  heritage_.has_identity = first.view.level == membership::kLevels.newest;
+  heritage_.has_identity = true;
   heritage_.key = first.ring_files->keys().key;
   administrator_.take_all_down(random_.chance(0.5));
   for (const auto& m : cluster_.machines()) heritage_.disks[m->name].push_back(StoredState::of(*m));

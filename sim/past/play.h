@@ -20,7 +20,7 @@ struct Heritage {
   unsigned subnet = 0;
   // By node, what it had stored at the end of each chapter in which it took part.
   std::map<std::string, std::vector<StoredState>> disks;
-  bool has_identity = false;  // The last chapter ended with the newest release on all nodes.
+  bool has_identity = false;  // A chapter has ended, so the journals have one.
   Committed committed;
 };
 

@@ -46,8 +46,7 @@ Workload draw_plain_cluster(SeededRandom random, unsigned hosts, Drop drop) {
   }
 }
 
-// A disk that lies voids what was committed. Only the event kOlderRelease changes versions, because a member
-// of release 0.3.0 makes the merge ignore identities.
+// A disk that lies voids what was committed. Only the event kOlderRelease changes versions.
 std::vector<Fault> draw_few_faults(SeededRandom& random) {
   Workload drawn;
   draw_faults(random, drawn, Profile::kDense);

@@ -9,7 +9,7 @@ namespace {
 
 using membership::Levels;
 
-constexpr Levels kTooOld{3, 3}, kOld{3, 4}, kNew = membership::kLevels, kNewest{6, 6};
+constexpr Levels kTooOld{3, 3}, kOld{3, 4}, kNew{4, 5}, kNewest{6, 6};
 
 class RingLevels : public ::testing::Test {
  protected:

@@ -499,7 +499,7 @@ TEST(Fencing, ThatCostsTheQuorumIsASuccessOnlyIfTheTargetReadsAsOff) {
 }
 
 TEST(DeviceTimes, ThoseOfEarlierReleasesOpenWhole) {
-  for (const std::string release : {"../893dac9d", "../7153e374"}) {
+  for (const std::string release : {"../893dac9d", "../7153e374", "../aa109139"}) {
     SCOPED_TRACE(release);
     const std::string stored = fixtures::content(release + "/fencing-times");
     DeviceTimes times;

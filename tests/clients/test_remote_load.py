@@ -58,7 +58,7 @@ class Load:
     def begin(self, resources: int) -> None:
         lab = self.lab
         if self.old:
-            previous_release.install(lab, self.old, release=previous_release.OLDER)
+            previous_release.install(lab, self.old, release=previous_release.Release("893dac9d", "0.2.0", "SYSTOLE_020_BIN"))
         for node in lab.names:
             lab.start(node)
         self.cluster.wait_online(*lab.names, seconds=PATIENCE)

@@ -311,12 +311,13 @@ def at_once(b, calls):
 
 
 def sessions(suite):
-    with suite.step("a session that release 0.3.0 has kept is used"), bench() as b:
-        stored = (pathlib.Path(__file__).resolve().parents[1] / "fixtures/7153e374/redfish-session").read_text()
-        b.call("action=status", ON)
-        next(b.state.iterdir()).write_text(stored)
-        b.bmc.tokens = {json.loads(stored)["token"]}
-        same(b.call("action=status", ON), ["GET token"])
+    for version, commit in (("0.3.0", "7153e374"), ("0.4.0", "aa109139")):
+        with suite.step(f"a session that release {version} has kept is used"), bench() as b:
+            stored = (pathlib.Path(__file__).resolve().parents[1] / f"fixtures/{commit}/redfish-session").read_text()
+            b.call("action=status", ON)
+            next(b.state.iterdir()).write_text(stored)
+            b.bmc.tokens = {json.loads(stored)["token"]}
+            same(b.call("action=status", ON), ["GET token"])
     with suite.step("eight nodes keep two sessions of four, and the others do not try again"), bench(slots=4) as b:
         for node in list(range(8)) * 2:
             b.call(f"action=status state_dir={b.state}{node}", ON)

@@ -22,8 +22,8 @@ class Release(NamedTuple):
     agents: tuple[str, ...] = ()  # Those that tests need, and that the target `node` lacks.
 
 
-PREVIOUS = Release("7153e374", "0.3.0", "SYSTOLE_OLD_BIN", ("PostgreSQL",))
-OLDER = Release("893dac9d", "0.2.0", "SYSTOLE_OLDER_BIN")
+PREVIOUS = Release("aa109139", "0.4.0", "SYSTOLE_OLD_BIN", ("PostgreSQL",))
+OLDER = Release("7153e374", "0.3.0", "SYSTOLE_OLDER_BIN", ("PostgreSQL",))
 _PARTS = {"bin": files.LAB_BIN, "resource.d": files.LAB_AGENTS}  # Of a build directory, and where a node has them.
 _CHOICE, _INSTALL = "/srv/previous-release", "/srv/install-release"
 # The lab has mounted this checkout's programs. The previous release's are mounted over them while the node has chosen it.

@@ -78,10 +78,10 @@ def major_upgrade(suite):
             pair.wait_healthy()
 
 
-def install_agent(pair, node, previous):
+def install_agent(pair, node, previous, release=previous_release.PREVIOUS):
     """As a package does, it replaces the file and restarts nothing. The choice outlasts a power loss."""
     if not os.path.exists(pair.lab.shared("old-agent")):
-        old = pathlib.Path(previous_release.programs()).with_name("resource.d") / "systole/PostgreSQL"
+        old = pathlib.Path(previous_release.programs(release)).with_name("resource.d") / "systole/PostgreSQL"
         files.write(pair.lab.shared("old-agent"), old.read_bytes(), 0o755)
         with open(pair.lab.shared("mounts"), "a", encoding="utf-8") as file:
             file.write(f"[ ! -e /srv/old-agent ] || mount --bind /run/lab/old-agent {AGENT}\n")
@@ -120,7 +120,7 @@ def replace_agents(suite, first):
     with Pair.up(Installation(segment=1, settings=SMALL_WAL)) as pair:
         site = pair.site
         for node in site.nodes:
-            install_agent(pair, node, previous=True)
+            install_agent(pair, node, previous=True, release=previous_release.OLDER)
         pair.begin()
         before, old_name = site.postmasters()["n1"], pair.value("n1", NAMES)
         for node in (first, pair.other(first)):

@@ -7,7 +7,6 @@ import time
 
 from harness import Cluster, expect, main, wait_for
 from remote_site import Site
-from test_virtual_router import cib_file
 
 PATIENCE = 60
 # It answers 503 on a node while /run/lab/down or /run/lab/down-NODE exists.
@@ -264,16 +263,6 @@ def passwords(suite):
             expect("hunter" not in said + lab.log("n1"), said + lab.log("n1"))
 
 
-def older_members(suite):
-    with suite.step("a commit says which member would ignore a check"), cib_file() as cib:
-        for number, release, level in ((1, "0.4.0", 5), (2, "0.3.0", 4)):
-            cib.run("cibadmin", "--modify", "--allow-create", "-o", "status", "-X",
-                    f'<node_state id="{number}" uname="n{number}" join="member" incarnation="1" release="{release}" '
-                    f'protocol-level="{level}"/>')
-        cib.load(f"primitive app ocf:pacemaker:Dummy op monitor interval=10s meta health-check={URL}", "-F",
-                 says=[r"its health check is ignored on n2 \(release 0.3.0\), and"])
-
-
 def remote(suite):
     with running_nodes(suite, 1, remotes=1) as nodes:
         if not nodes:
@@ -295,4 +284,4 @@ def remote(suite):
 
 
 if __name__ == "__main__":
-    main("any-service", crashes, checks, retries, passwords, older_members, remote)
+    main("any-service", crashes, checks, retries, passwords, remote)

@@ -1,12 +1,16 @@
 #!/usr/bin/env python3
-"""Files that releases 0.2.0 and 0.3.0 wrote (tests/fixtures) are used by this release's programs."""
+"""Files that earlier releases wrote (tests/fixtures) are used by this release's programs."""
 import os
 import pathlib
 import re
+import shutil
 import subprocess
+import tempfile
 import time
 
-from harness import Cluster, Lab, Suite, binaries, expect, main, wait_for
+from harness import Cluster, Lab, Suite, binaries, expect, main, own_ring, wait_for
+from switch_lab import SECRETS
+from test_reused_hosts import CIB, configure, expect_only, health
 
 FIXTURES = pathlib.Path(__file__).resolve().parents[1] / "fixtures"
 PATIENCE = 60
@@ -88,5 +92,42 @@ def files_of_release_030(suite: Suite) -> None:
     files_of(suite, FIXTURES / "7153e374")
 
 
+def files_of_release_040(suite: Suite) -> None:
+    files_of(suite, FIXTURES / "aa109139")
+
+
+@own_ring("a cluster_name of its own")
+def disk_of_release_040(suite: Suite) -> None:
+    stored = FIXTURES / "aa109139" / "disk"
+    with suite.laboratory(1, start=False) as lab:
+        cluster = Cluster(lab, every=0.1)
+        with suite.step("a node starts with the configuration and the secret, and takes cib.xml for its own"):
+            shutil.copytree(stored, lab.shared("disk"))
+            lab.exec("n1", "sh", "-ec", f"umask 077; cd /run/lab/disk; mkdir -p {CIB} {SECRETS}; cp -r secrets/. {SECRETS}; "
+                     f"cp state/* /var/lib/systole; cp cib/* {CIB}", check=True)
+            configure(lab, ["n1"], "second", ["n1"])
+            lab.start("n1")
+            cluster.wait_online("n1", seconds=PATIENCE)
+            expect_only(cluster, "n1", "web")
+            expect((said := lab.exec("n1", "cibsecret", "get", "web", "fake").stdout) == "present-value\n", said)
+            expect(f"{CIB}/cib.xml" not in lab.log("n1"), lab.log("n1"))
+        with suite.step("health names the configuration that was set aside, and its command brings that back"):
+            named = re.search(r'"first".*crm (history reapply \w+)', said := health(cluster, "n1"), re.S)
+            expect(named, said)
+            cluster.crm("n1", "-F", *named[1].split())
+            expect_only(cluster, "n1", "shop")
+
+
+def agents_of_release_040(suite: Suite) -> None:
+    with suite.step("Dummy finds its resource running, and Stateful finds its own promoted"), tempfile.TemporaryDirectory() as run:
+        shutil.copytree(FIXTURES / "aa109139" / "resource-agents", run, dirs_exist_ok=True)
+        for agent, resource, code in (("Dummy", "web", 0), ("Dummy", "other", 7), ("Stateful", "db", 8)):
+            variables = {"PATH": os.defpath, "HA_RSCTMP": run, "HA_VARRUN": run, "OCF_RESOURCE_INSTANCE": resource}
+            done = subprocess.run([f"{binaries()}/../resource.d/systole/{agent}", "monitor"], env=variables, text=True,
+                                  capture_output=True, check=False)
+            expect(done.returncode == code, f"the monitor of {resource} returned {done.returncode}: {done.stderr}")
+
+
 if __name__ == "__main__":
-    main("stored-formats", files_of_release_020, files_of_release_030)
+    main("stored-formats", files_of_release_020, files_of_release_030, files_of_release_040, disk_of_release_040,
+         agents_of_release_040)

@@ -6,18 +6,16 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from harness import expect, main  # noqa: E402
-from imported_pair import CONFIGURATION, PATIENCE, ImportedPair  # noqa: E402
+from imported_pair import PATIENCE, ImportedPair  # noqa: E402
 from lab import previous_release  # noqa: E402
 
 
 def start_old(suite, lab):
     pair = ImportedPair(lab)
-    with suite.step("the previous release imports the pair as the fixture has it, and runs it"):
+    with suite.step("the previous release runs the pair"):
         for node in lab.names:
             previous_release.install(lab, node)
             lab.start(node)
-        lab.write("n1", "/srv/keepalived.conf", CONFIGURATION.with_suffix(".conf").read_text())
-        expect((text := pair.shell("crm import keepalived /srv/keepalived.conf --nodes n1,n2")) == CONFIGURATION.read_text(), text)
         pair.load()
     return pair
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Release 0.2.0 cannot be a member beside this one, and no service runs twice if somebody tries. The remote daemons, arbitrators
+"""Release 0.3.0 cannot be a member beside this one, and no service runs twice if somebody tries. The remote daemons, arbitrators
 and tools of the earlier releases still work."""
 import os
 import pathlib

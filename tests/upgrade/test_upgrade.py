@@ -84,7 +84,7 @@ class Site(Cluster):
             wanted = ("note", f"the members run different releases: {members}") if mixed else ("ok", f"Systole {members}")
             expect(self.health(node) == [wanted], self.health(node))
             ring = json.loads(self.lab.exec(node, "systole", "ring", "--output-as=json", check=True).stdout)
-            expect(int(ring["protocol"][0]["level"]) == (4 if mixed else 5), ring["protocol"])
+            expect(int(ring["protocol"][0]["level"]) == (5 if mixed else 6), ring["protocol"])
             for name, release in self.releases.items():
                 logged = self.lab.log(node).rpartition(f"Node {name} runs Systole ")[2]
                 expect(logged.startswith(f"{release} "), f"the log of {node} lacks that of {name}")

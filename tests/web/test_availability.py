@@ -51,11 +51,11 @@ def compare(ping, since, outage, cause, planned, begins_within):
     return began, ended
 
 
-def same_everywhere(lab, nodes, newer_fields=()):
+def same_everywhere(lab, nodes):
     until = ("--until", f"@{int(time.time()) - 1}")
 
     def answers():
-        return {json.dumps(record(lab, node, *until) | dict.fromkeys(newer_fields)) for node in nodes}
+        return {json.dumps(record(lab, node, *until)) for node in nodes}
     wait_for(lambda: len(answers()) == 1, 30, "the same answer on all nodes", last=answers)
 
 
@@ -193,7 +193,7 @@ def old_dc(suite):
             count = len(figures(lab, "n3")["outages"])
             since, _ = time.time(), remove_address(lab, cluster)
             compare(ping, since, recovered(lab, "n3", count + 1), "failure", False, MONITOR)
-            same_everywhere(lab, lab.names, newer_fields=["drills"])
+            same_everywhere(lab, lab.names)
             expect(cluster.view("n2").dc == "n1", "n1 is not the DC")
 
 
