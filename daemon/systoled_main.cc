@@ -514,12 +514,13 @@ int start(const std::string& helper_program, const std::string& user) {
   const auto helper = lrmd::start_process_helper(helper_program);
   if (!helper) return complain(helper.error());
   const lrmd::WatchdogSettings settings = lrmd::watchdog_settings(process_environment());
+  const ResetFiles reset_files{paths.run + "/watchdog", "/dev/kmsg", "/proc/sysrq-trigger"};
   std::unique_ptr<LinuxWatchdog> watchdog;  // Its opener is a fork too.
   if (!settings.device.empty()) {
     watchdog = std::make_unique<LinuxWatchdog>(
-        settings.device, settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout));
+        settings.device, settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout), reset_files);
   }
-  auto sbd = std::make_unique<SbdHost>(std::move(*sbd_settings));  // So are its openers.
+  auto sbd = std::make_unique<SbdHost>(std::move(*sbd_settings), reset_files);  // So are its openers.
   const auto writer = open_log(paths, *setup, *identity);
   if (!writer) return complain(writer.error());
   Logger log((*writer)->sink(), "systoled", level_of(setup->config));

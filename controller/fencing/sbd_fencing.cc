@@ -138,6 +138,7 @@ void SbdFencing::tick() {
     observed_.emplace(*parts_.ports.clock, parts_.log, parts_.local.disks, parts_.name);
   }
   if (observed_) observed_->poll();
+  if (guarded) parts_.local.guard->set_pause(pause());
   has_run_services_ = has_run_services_ || (guarded && parts_.runner->may_run_services());
   waiter_.step();
   publish_report();

@@ -33,7 +33,7 @@ int LinuxWatchdog::system_ioctl(int fd, unsigned long request, void* argument) {
   return ::ioctl(fd, request, argument);
 }
 
-Result<Milliseconds> LinuxWatchdog::arm() {
+Result<stonith::WatchdogTimes> LinuxWatchdog::arm() {
   auto opened = opener_.open();
   if (!opened) return fail(opened.error());
   watchdog_info info{};
@@ -46,16 +46,16 @@ Result<Milliseconds> LinuxWatchdog::arm() {
                 "ipmi_watchdog is loaded with action=none, so {} resets nothing; load it with action=reset",
                 opener_.path());
   }
-  auto timeout = outlasts_its_user(info)
-                     ? set_up()
-                     : fail(Errc::kUnsupported, "the driver of {} stops the timer when the daemon is killed",
-                            opener_.path());
-  if (!timeout) close_cleanly();
-  return timeout;
+  auto times = outlasts_its_user(info)
+                   ? set_up()
+                   : fail(Errc::kUnsupported, "the driver of {} stops the timer when the daemon is killed",
+                          opener_.path());
+  if (!times) close_cleanly();
+  return times;
 }
 
 // A driver may round the timeout or have a fixed one, so only what it reports counts.
-Result<Milliseconds> LinuxWatchdog::set_up() {
+Result<stonith::WatchdogTimes> LinuxWatchdog::set_up() {
   int seconds = static_cast<int>(timeout_.count());
   ioctl_(device_.get(), WDIOC_SETTIMEOUT, &seconds);
   if (ioctl_(device_.get(), WDIOC_GETTIMEOUT, &seconds) != 0 || seconds <= 0)
@@ -68,13 +68,34 @@ Result<Milliseconds> LinuxWatchdog::set_up() {
   // then stop the timer when this daemon is killed. Only a write withdraws that.
   if (::write(device_.get(), "-", 1) != 1)
     return fail(Errc::kIo, "cannot write to {}: {}", opener_.path(), std::strerror(errno));
-  return Seconds(seconds);
+  drivers_timeout_ = Seconds(seconds);
+  feed();
+  return stonith::WatchdogTimes{drivers_timeout_, std::min(pretimeout(), drivers_timeout_)};
 }
 
-void LinuxWatchdog::feed() { ioctl_(device_.get(), WDIOC_KEEPALIVE, nullptr); }
+// A driver may have one without reporting WDIOF_PRETIMEOUT, so every driver is asked.
+Seconds LinuxWatchdog::pretimeout() {
+  int seconds = 0;
+  return Seconds(ioctl_(device_.get(), WDIOC_GETPRETIMEOUT, &seconds) == 0 ? std::max(seconds, 0) : 0);
+}
+
+// The hardware may get the new value only with the next feeding.
+bool LinuxWatchdog::drop_pretimeout() {
+  int seconds = 0;
+  ioctl_(device_.get(), WDIOC_SETPRETIMEOUT, &seconds);
+  feed();
+  return pretimeout() == Seconds();
+}
+
+void LinuxWatchdog::feed() {
+  opener_.timer().restart(std::chrono::steady_clock::now(), drivers_timeout_);
+  ioctl_(device_.get(), WDIOC_KEEPALIVE, nullptr);
+}
 
 // Closing does not tell whether the timer has stopped; WDIOS_DISABLECARD does.
 Result<void> LinuxWatchdog::disarm() {
+  opener_.timer()
+      .stop();  // Also with nowayout: nobody counts on a reset, and another program may go on feeding.
   int options = WDIOS_DISABLECARD;
   if (ioctl_(device_.get(), WDIOC_SETOPTIONS, &options) != 0 && errno == EBUSY)
     return fail(Errc::kUnsupported, "the driver of {} is loaded with nowayout", opener_.path());

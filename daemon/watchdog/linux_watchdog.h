@@ -8,21 +8,22 @@
 
 namespace systole::daemon {
 
-// Destroying it while it is armed leaves the timer running.
+// A BackupTimer runs beside the driver's timer. Destroying it while it is armed leaves both running.
 class LinuxWatchdog final : public stonith::WatchdogDevice {
  public:
   using Ioctl = std::function<int(int fd, unsigned long request, void* argument)>;
 
   // Forks a DeviceOpener. The device is not touched before arm(). Tests give an `ioctl` that imitates a
   // driver, and a file in place of the parameter `action` of ipmi_watchdog.
-  LinuxWatchdog(std::string path, Seconds timeout, Ioctl ioctl = system_ioctl,
+  LinuxWatchdog(std::string path, Seconds timeout, const ResetFiles& files, Ioctl ioctl = system_ioctl,
                 std::string ipmi_action = "/sys/module/ipmi_watchdog/parameters/action")
-      : opener_(std::move(path)),
+      : opener_(std::move(path), files),
         timeout_(timeout),
         ioctl_(std::move(ioctl)),
         ipmi_action_(std::move(ipmi_action)) {}
 
-  Result<Milliseconds> arm() override;
+  Result<stonith::WatchdogTimes> arm() override;
+  bool drop_pretimeout() override;
   void feed() override;
   Result<void> disarm() override;
   void ask_for(Seconds timeout) { timeout_ = timeout; }  // At the next arm().
@@ -30,11 +31,13 @@ class LinuxWatchdog final : public stonith::WatchdogDevice {
 
  private:
   static int system_ioctl(int fd, unsigned long request, void* argument);
-  Result<Milliseconds> set_up();
+  Result<stonith::WatchdogTimes> set_up();
+  Seconds pretimeout();
   void close_cleanly();
 
   DeviceOpener opener_;
   Seconds timeout_;
+  Seconds drivers_timeout_{};
   Ioctl ioctl_;
   std::string ipmi_action_;
   Fd device_;

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -18,6 +19,7 @@ namespace {
 constexpr int kOpenerSocket = 3;
 constexpr int kOpenerPatienceMs = 1000;
 constexpr int kPowerOffPatienceMs = 2000;  // No watchdog has a shorter timeout.
+constexpr Milliseconds kLookAtTimer{500};  // Nothing wakes the process when the daemon starts the timer.
 constexpr char kOpenRequest = '?';
 
 // An errno, and with 0 a file descriptor.
@@ -64,23 +66,47 @@ void reply_with_device(const char* path) {
 
 // Unlike reboot(2), sysrq's reset calls no driver, so nothing can stop the watchdog and then hang. A
 // power-off does call them, so a reset follows it if this process still runs.
-void trigger(char request, const char* watchdog) {
+void trigger(char request, const char* watchdog, const ResetFiles& files) {
   struct stat status{};
   if (::stat(watchdog, &status) != 0 || !S_ISCHR(status.st_mode)) return;
-  const Fd sysrq(::open("/proc/sysrq-trigger", O_WRONLY | O_CLOEXEC));
+  const Fd sysrq(::open(files.sysrq_trigger.c_str(), O_WRONLY | O_CLOEXEC));
   if (::write(sysrq.get(), &request, 1) != 1) return;
   ::poll(nullptr, 0, kPowerOffPatienceMs);
   const char reset = static_cast<char>(Ending::kReset);
   [[maybe_unused]] const ssize_t written = ::write(sysrq.get(), &reset, 1);
 }
 
-[[noreturn]] void serve_open_requests(int socket, const char* path) {
+// No log on a disk would keep the line. The kernel prints it on its consoles, as critical.
+void reset_in_place_of_watchdog(const char* watchdog, const ResetFiles& files) {
+  constexpr std::string_view kLine =
+      "<2>systoled: the watchdog has not reset this host in time; resetting it now\n";
+  const Fd log(::open(files.kernel_log.c_str(), O_WRONLY | O_CLOEXEC));
+  [[maybe_unused]] const ssize_t written = ::write(log.get(), kLine.data(), kLine.size());
+  trigger(static_cast<char>(Ending::kReset), watchdog, files);
+}
+
+int sleep_ms(const BackupTimer& timer) {
+  const Time now = std::chrono::steady_clock::now();
+  const auto left = std::chrono::ceil<Milliseconds>(timer.deadline().value_or(now + kLookAtTimer) - now);
+  return static_cast<int>(std::clamp(left, Milliseconds(), kLookAtTimer).count());
+}
+
+[[noreturn]] void serve_daemon(int socket, const char* path, const ResetFiles& files, BackupTimer& timer) {
   ::dup2(socket, kOpenerSocket);
   if (!close_descriptors_but(kOpenerSocket, 0)) ::_exit(1);  // The daemon reports that this process is gone.
   ::prctl(PR_SET_NAME, "watchdog-opener");
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, SIG_IGN);
-  for (char request = 0; ::recv(kOpenerSocket, &request, 1, 0) == 1;)
-    request == kOpenRequest ? reply_with_device(path) : trigger(request, path);
+  pollfd daemon{kOpenerSocket, POLLIN, 0};
+  while (daemon.fd >= 0 || timer.deadline()) {
+    if (timer.expires(std::chrono::steady_clock::now())) reset_in_place_of_watchdog(path, files);
+    if (::poll(&daemon, 1, sleep_ms(timer)) <= 0) continue;
+    if (char request = 0; ::recv(kOpenerSocket, &request, 1, 0) == 1) {
+      request == kOpenRequest ? reply_with_device(path) : trigger(request, path, files);
+    } else {
+      daemon.fd = -1;  // poll() only sleeps from now on.
+      timer.on_daemon_ended();
+    }
+  }
   ::_exit(0);
 }
 
@@ -92,12 +118,13 @@ const char* open_remedy(int error) {
 
 }  // namespace
 
-DeviceOpener::DeviceOpener(std::string path) : path_(std::move(path)) {
+DeviceOpener::DeviceOpener(std::string path, const ResetFiles& files)
+    : path_(std::move(path)), timer_(files.timer) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return;
   socket_.reset(ends[0]);
   const Fd theirs(ends[1]);
-  if (::fork() == 0) serve_open_requests(theirs.get(), path_.c_str());
+  if (::fork() == 0) serve_daemon(theirs.get(), path_.c_str(), files, timer_);
 }
 
 void DeviceOpener::end_host(Ending how) {

@@ -116,8 +116,9 @@ class SbdHost::ThreadedDisk final : public stonith::sbd::Disk {
   std::shared_ptr<DiskQueue> queue_ = std::make_shared<DiskQueue>();
 };
 
-SbdHost::SbdHost(lrmd::SbdSettings settings) : settings_(std::move(settings)) {
-  if (settings_.read_by_daemon) watchdog_ = std::make_unique<LinuxWatchdog>(settings_.watchdog, Seconds());
+SbdHost::SbdHost(lrmd::SbdSettings settings, const ResetFiles& files) : settings_(std::move(settings)) {
+  if (settings_.read_by_daemon)
+    watchdog_ = std::make_unique<LinuxWatchdog>(settings_.watchdog, Seconds(), files);
   for (const std::string& path : settings_.disks) disks_.push_back(std::make_unique<ThreadedDisk>(path));
 }
 
@@ -132,7 +133,7 @@ std::vector<stonith::sbd::Disk*> SbdHost::disks(Timers& timers) {
   return ports;
 }
 
-Result<Milliseconds> SbdHost::arm(Seconds timeout) {
+Result<stonith::WatchdogTimes> SbdHost::arm(Seconds timeout) {
   watchdog_->ask_for(timeout);
   return watchdog_->arm();
 }

@@ -14,7 +14,7 @@ namespace systole::daemon {
 class SbdHost final : public stonith::sbd::Resetter {
  public:
   // Forks the processes that keep root's rights, so call it before there are threads.
-  explicit SbdHost(lrmd::SbdSettings settings);
+  SbdHost(lrmd::SbdSettings settings, const ResetFiles& files);
   ~SbdHost() override;
   SbdHost(const SbdHost&) = delete;
   SbdHost& operator=(const SbdHost&) = delete;
@@ -24,7 +24,8 @@ class SbdHost final : public stonith::sbd::Resetter {
   std::vector<stonith::sbd::Disk*> disks(Timers& timers);
 
   // Only if the settings say that the daemon reads the slots.
-  Result<Milliseconds> arm(Seconds timeout) override;
+  Result<stonith::WatchdogTimes> arm(Seconds timeout) override;
+  bool drop_pretimeout() override { return watchdog_->drop_pretimeout(); }
   void feed() override { watchdog_->feed(); }
   Result<void> disarm() override { return watchdog_->disarm(); }
   void end(stonith::sbd::Message order) override;

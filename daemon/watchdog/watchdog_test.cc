@@ -1,7 +1,9 @@
 #include <gmock/gmock.h>
 #include <linux/watchdog.h>
 
+#include <filesystem>
 #include <fstream>
+#include <thread>
 
 #include "daemon/watchdog/linux_watchdog.h"
 #include "lrmd/sbd_settings.h"
@@ -50,8 +52,32 @@ TEST(SbdSettings, TheDaemonReadsSlotsOnlyOnItsOwnVariable) {
     EXPECT_THAT(lrmd::sbd_settings(environment).error().message, testing::HasSubstr(why));
 }
 
+// Plain files in place of the kernel's.
+struct FakeHost {
+  FakeHost() {
+    std::filesystem::create_directories(directory);
+    for (const std::string& file : {files.kernel_log, files.sysrq_trigger}) std::ofstream(file).flush();
+  }
+  ~FakeHost() { std::filesystem::remove_all(directory); }
+  FakeHost(const FakeHost&) = delete;
+  FakeHost& operator=(const FakeHost&) = delete;
+
+  bool is_reset_within(Seconds time) const {
+    const Time end = std::chrono::steady_clock::now() + time;
+    while (std::ifstream(files.sysrq_trigger).get() != 'b') {
+      if (std::chrono::steady_clock::now() > end) return false;
+      std::this_thread::sleep_for(Milliseconds(20));
+    }
+    return true;
+  }
+
+  static inline int count = 0;
+  std::string directory = fmt::format("{}/watchdog-{}-{}", testing::TempDir(), ::getpid(), ++count);
+  ResetFiles files{directory + "/timer", directory + "/kmsg", directory + "/sysrq"};
+};
+
 // On a busy machine the process that opens the device may be late.
-Result<Milliseconds> arm_patiently(LinuxWatchdog& watchdog) {
+Result<stonith::WatchdogTimes> arm_patiently(LinuxWatchdog& watchdog) {
   auto armed = watchdog.arm();
   for (int i = 0; i < 60 && !armed && armed.error().code == Errc::kTimeout; ++i) armed = watchdog.arm();
   return armed;
@@ -59,11 +85,17 @@ Result<Milliseconds> arm_patiently(LinuxWatchdog& watchdog) {
 
 // A driver whose timer starts with the first keepalive, as that of ipmi_watchdog does.
 struct Driver {
+  LinuxWatchdog watchdog(const FakeHost& host, Seconds wanted = Seconds(7)) {
+    return {"/dev/null", wanted, host.files,
+            [this](int, unsigned long request, void* argument) { return ioctl(request, argument); },
+            action_file};
+  }
   Result<Milliseconds> arm() {
-    LinuxWatchdog watchdog(
-        "/dev/null", Seconds(7),
-        [this](int, unsigned long request, void* argument) { return ioctl(request, argument); }, action_file);
-    return arm_patiently(watchdog);
+    const FakeHost host;
+    LinuxWatchdog device = watchdog(host);
+    const auto times = arm_patiently(device);
+    EXPECT_TRUE(!times || device.disarm());
+    return times.map([](const stonith::WatchdogTimes& armed) { return armed.timeout; });
   }
 
   int ioctl(unsigned long request, void* argument) {
@@ -74,6 +106,10 @@ struct Driver {
     }
     if (request == WDIOC_SETTIMEOUT) timeout = *static_cast<int*>(argument);
     if (request == WDIOC_GETTIMEOUT) *static_cast<int*>(argument) = timeout;
+    if (request == WDIOC_SETPRETIMEOUT && !is_stubborn) pretimeout = *static_cast<int*>(argument);
+    if (request == WDIOC_GETPRETIMEOUT) *static_cast<int*>(argument) = pretimeout;
+    errno = EBUSY;
+    if (request == WDIOC_SETOPTIONS && is_stubborn) return -1;
     if (request != WDIOC_KEEPALIVE) return 0;
     counting = works;
     errno = EIO;
@@ -83,7 +119,8 @@ struct Driver {
   std::string identity;
   unsigned options = 0;
   bool works = true, counting = false;
-  int timeout = 10;
+  bool is_stubborn = false;  // It keeps its pretimeout, and has nowayout.
+  int timeout = 10, pretimeout = 0;
   std::string action_file{};  // The parameter of ipmi_watchdog.
 };
 
@@ -121,11 +158,89 @@ TEST(LinuxWatchdog, ATimerThatDoesNotStartIsRefused) {
 TEST(LinuxWatchdog, WhatIsNoWatchdogIsRefused) {
   for (const auto& [path, why] : {std::pair{"/dev/zero", "not a watchdog"}, std::pair{"/", "not a watchdog"},
                                   std::pair{"/no/such/dog", "load the watchdog's driver"}}) {
-    LinuxWatchdog watchdog(path, Seconds(5));
+    const FakeHost host;
+    LinuxWatchdog watchdog(path, Seconds(5), host.files);
     const auto armed = arm_patiently(watchdog);
     ASSERT_FALSE(armed) << path;
     EXPECT_THAT(armed.error().message, testing::HasSubstr(why));
   }
+}
+
+TEST(LinuxWatchdog, ReportsAndDropsAPretimeout) {
+  for (const bool stubborn : {false, true}) {
+    const FakeHost host;
+    Driver driver{.identity = "IPMI", .is_stubborn = stubborn, .pretimeout = 9};
+    LinuxWatchdog watchdog = driver.watchdog(host, Seconds(12));
+    EXPECT_EQ(arm_patiently(watchdog).value().survival(), Seconds(3));
+    EXPECT_EQ(watchdog.drop_pretimeout(), !stubborn);
+    EXPECT_EQ(watchdog.disarm().has_value(), !stubborn);
+  }
+}
+
+TEST(LinuxWatchdog, AHostThatOutlivesItsWatchdogIsResetWhetherTheDaemonHangsOrEnds) {
+  const FakeHost hung, ended;
+  Driver driver{"IPMI"};
+  const Time began = std::chrono::steady_clock::now();
+  LinuxWatchdog unfed = driver.watchdog(hung, Seconds(1));
+  ASSERT_TRUE(arm_patiently(unfed));
+  {
+    LinuxWatchdog left = driver.watchdog(ended, Seconds(1));
+    ASSERT_TRUE(arm_patiently(left));
+  }
+  ASSERT_TRUE(hung.is_reset_within(Seconds(60)));
+  EXPECT_GE(std::chrono::steady_clock::now() - began, Seconds(1));
+  EXPECT_TRUE(ended.is_reset_within(Seconds(60)));
+  EXPECT_GT(std::filesystem::file_size(ended.files.kernel_log), 0U);
+}
+
+TEST(LinuxWatchdog, EachFeedingPutsTheBackupTimerOffAndDisarmingStopsIt) {
+  for (const bool nowayout : {false, true}) {
+    const FakeHost host;
+    Driver driver{.identity = "IPMI", .is_stubborn = nowayout};
+    LinuxWatchdog watchdog = driver.watchdog(host);
+    const BackupTimer timer(host.files.timer);
+    ASSERT_TRUE(arm_patiently(watchdog));
+    const Time first = timer.deadline().value();
+    std::this_thread::sleep_for(Milliseconds(10));
+    watchdog.feed();
+    EXPECT_GT(timer.deadline().value(), first);
+    EXPECT_EQ(watchdog.disarm().has_value(), !nowayout);
+    EXPECT_FALSE(timer.deadline());
+  }
+}
+
+constexpr Time kFed{Seconds(100)};
+
+TEST(BackupTimer, ExpiresAfterTheWatchdogAndBeforeTheOthersHaveWaited) {
+  const FakeHost host;
+  BackupTimer timer(host.files.timer);
+  for (const Seconds timeout : {Seconds(1), Seconds(2), Seconds(5), Seconds(3600)}) {
+    timer.restart(kFed, timeout);
+    EXPECT_FALSE(timer.expires(kFed + timeout));
+    EXPECT_TRUE(timer.expires(kFed + 2 * timeout - Milliseconds(500)));
+    EXPECT_FALSE(timer.deadline());
+  }
+}
+
+TEST(BackupTimer, OnlyTheFeedingOfASuccessorCallsAResetOff) {
+  const FakeHost host;
+  BackupTimer first(host.files.timer);
+  first.restart(kFed, Seconds(5));
+  first.on_daemon_ended();
+  BackupTimer second(host.files.timer);
+  EXPECT_TRUE(first.deadline());
+  EXPECT_FALSE(second.deadline()) << "the file may be from another boot";
+  second.restart(kFed + Seconds(4), Seconds(5));
+  EXPECT_FALSE(first.deadline());
+  EXPECT_TRUE(second.deadline());
+}
+
+TEST(BackupTimer, WithoutItsFileItEndsWithTheDaemon) {
+  BackupTimer timer("/no/such/directory/timer");
+  timer.restart(kFed, Seconds(5));
+  EXPECT_TRUE(timer.deadline());
+  timer.on_daemon_ended();
+  EXPECT_FALSE(timer.deadline());
 }
 
 }  // namespace

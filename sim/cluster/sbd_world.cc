@@ -38,10 +38,16 @@ class SbdWorld::SimResetter final : public stonith::sbd::Resetter {
   SimResetter(const SimResetter&) = delete;
   SimResetter& operator=(const SimResetter&) = delete;
 
-  Result<Milliseconds> arm(Seconds timeout) override {
-    world_.dogs_[node_] = {.expires = {}, .timeout = timeout, .open = true};
+  Result<stonith::WatchdogTimes> arm(Seconds timeout) override {
+    times_ = {timeout, world_.pretimeout_};
+    world_.dogs_[node_] = {.expires = {}, .survival = times_.survival(), .open = true};
     feed();
-    return timeout;
+    return times_;
+  }
+  bool drop_pretimeout() override {
+    world_.dogs_[node_].survival = times_.timeout;
+    feed();
+    return true;
   }
   void feed() override { world_.feed(node_); }
   Result<void> disarm() override {
@@ -56,11 +62,13 @@ class SbdWorld::SimResetter final : public stonith::sbd::Resetter {
  private:
   SbdWorld& world_;
   std::string node_;
+  stonith::WatchdogTimes times_;
 };
 
 SbdWorld::SbdWorld(World& world, SbdShape shape, std::function<void(const std::string&)> reset)
     : world_(world),
       header_{.slots = 16, .watchdog = shape.timeouts.watchdog, .msgwait = shape.timeouts.msgwait},
+      pretimeout_(shape.pretimeout),
       reset_(std::move(reset)) {
   for (unsigned disk = 0; disk < shape.disks; ++disk) {
     header_.uuid[0] = static_cast<std::uint8_t>(disk + 1);
@@ -135,8 +143,8 @@ Bytes SbdWorld::carry_out(std::size_t disk, const Request& request) {
 // A hardware's timer goes on while its host is paused.
 void SbdWorld::feed(const std::string& node) {
   Dog& dog = dogs_[node];
-  dog.expires = world_.now() + dog.timeout;
-  world_.after(dog.timeout, [this, &dog, node] {
+  dog.expires = world_.now() + dog.survival;
+  world_.after(dog.survival, [this, &dog, node] {
     if (dog.expires && *dog.expires <= world_.now()) reset_(node);
   });
 }

@@ -13,6 +13,7 @@ namespace systole::sim {
 struct SbdShape {
   unsigned disks = 0;  // 0: the cluster has none.
   stonith::sbd::Timeouts timeouts{Seconds(5), Seconds(20)};
+  Seconds pretimeout{};  // Each host's watchdog has it when it is armed.
 };
 
 class SbdWorld {
@@ -57,7 +58,7 @@ class SbdWorld {
   };
   struct Dog {
     std::optional<Time> expires;
-    Duration timeout{};
+    Duration survival{};
     bool open = false;
   };
 
@@ -68,6 +69,7 @@ class SbdWorld {
 
   World& world_;
   stonith::sbd::Header header_;
+  Seconds pretimeout_;
   std::function<void(const std::string&)> reset_;
   std::vector<Bytes> contents_;
   std::map<std::pair<std::string, std::size_t>, Link> links_;

@@ -18,7 +18,8 @@ class SharedDiskFencing : public testing::Test {
             const std::string& resources = {}) {
     ClusterShape shape;
     shape.nodes = nodes;
-    shape.sbd = {disks, {Seconds(5), msgwait}};
+    shape.default_token = default_token_;
+    shape.sbd = {disks, {Seconds(5), msgwait}, pretimeout_};
     site_.emplace(world_, shape, resources);
     site_->disks().ends_at_once = 0;  // Nothing may rely on that.
     ASSERT_TRUE(site_->run_until([this] { return site_->is_whole(); }, Seconds(60)));
@@ -56,6 +57,8 @@ class SharedDiskFencing : public testing::Test {
 
   World world_{11};
   std::optional<SbdCluster> site_;
+  Seconds pretimeout_{};
+  bool default_token_ = false;
   std::string holder_, other_;
 };
 
@@ -84,6 +87,35 @@ TEST_F(SharedDiskFencing, WithShortTimeoutsOnlyANodeThatHasRunNothingEscapesItsR
     EXPECT_TRUE(m->guard && !m->alive()) << m->name << " waits";
   lose_all(Path::kWorks);
   EXPECT_TRUE(site_->run_until([this] { return site_->is_whole(); }, Seconds(60)));
+}
+
+// The pretimeout and msgwait in seconds, and whether the pretimeout stays.
+class SharedDiskPretimeout : public SharedDiskFencing,
+                             public testing::WithParamInterface<std::tuple<int, int, bool>> {};
+INSTANTIATE_TEST_SUITE_P(Times, SharedDiskPretimeout,
+                         testing::Values(std::tuple(3, 19, false), std::tuple(3, 23, true),
+                                         std::tuple(4, 30, false)));
+
+TEST_P(SharedDiskPretimeout, NodesWithoutDisksOutliveTheLossOfAnother) {
+  const auto [pretimeout, msgwait, stays] = GetParam();
+  pretimeout_ = Seconds(pretimeout);
+  default_token_ = true;  // A pause of the ring is then longer than the watchdog's timeout.
+  form(3, 1, Seconds(msgwait));
+  EXPECT_EQ(site_->machine(holder_).guard->hardware().value().pretimeout, stays ? pretimeout_ : Seconds());
+  EXPECT_EQ(report(holder_).survival, Report::Survival::kSurvives);
+  lose_all(Path::kFails);
+  site_->run_for(Seconds(30));
+  power_off(other_);
+  site_->run_for(Seconds(60));
+  EXPECT_EQ(site_->resets, Names());
+}
+
+TEST_F(SharedDiskFencing, ANodeThatHasRunNothingLeavesBeforeItsPretimeout) {
+  pretimeout_ = Seconds(3);
+  form(3, 1, Seconds(20), R"(<primitive id="old" class="stonith" type="fence_sbd"/>)");
+  lose_all(Path::kFails);
+  site_->run_for(Seconds(60));
+  EXPECT_EQ(site_->resets, Names{holder_});
 }
 
 TEST_F(SharedDiskFencing, BesideAnAgentThatIgnoresViewsANodeNeedsItsDisks) {

@@ -201,7 +201,11 @@ void Guard::try_to_arm() {
   phase_ = Phase::kGuarding;
   fed_at_ = now;
   parts_.log.notice("Watchdog armed for the SBD slots with a timeout of {} s; msgwait is {} s",
-                    to_ms(hardware_.value_or(Milliseconds())) / 1000, timeouts->msgwait.count());
+                    to_ms(hardware_.value_or(WatchdogTimes()).timeout) / 1000, timeouts->msgwait.count());
+  fit_pretimeout(timeouts->msgwait);
+  if (hardware_ && hardware_->pretimeout > Milliseconds())
+    parts_.log.notice("The watchdog has a pretimeout of {} s, so it may end this node {} s after a feeding",
+                      to_ms(hardware_->pretimeout) / 1000, to_ms(hardware_->survival()) / 1000);
   if (std::exchange(join_, nullptr)()) return slots_.poll();  // Retired slots are taken back at once.
   // Nothing has been started and no retired slot taken back, so the node is left as it was found.
   phase_ = Phase::kEnded;
@@ -213,7 +217,7 @@ Result<void> Guard::arm(Seconds timeout) {
   if (auto stored = store_record(true); !stored) return stored;
   const Timeouts timeouts = slots_.timeouts().value_or(Timeouts());
   auto hardware = parts_.resetter->arm(timeout);
-  if (hardware && is_workable(timeouts.msgwait, *hardware)) {
+  if (hardware && is_workable(timeouts.msgwait, hardware->timeout)) {
     hardware_ = *hardware;
     return {};
   }
@@ -223,7 +227,7 @@ Result<void> Guard::arm(Seconds timeout) {
     hardware =
         fail(Errc::kUnsupported,
              "the watchdog's driver has a timeout of {} s, which is too long for the disks' msgwait of {} s",
-             to_ms(*hardware) / 1000, timeouts.msgwait.count());
+             to_ms(hardware->timeout) / 1000, timeouts.msgwait.count());
   }
   if (first_since_boot_ && !inherited_timer_) {
     (void)parts_.ports.files->remove(parts_.record_path);
@@ -233,12 +237,28 @@ Result<void> Guard::arm(Seconds timeout) {
   return fail(hardware.error());
 }
 
+// Only msgwait could make up for a pretimeout, and the disks were formatted without knowing of it. Dropping
+// it feeds the watchdog, so that takes a lease.
+void Guard::fit_pretimeout(Seconds msgwait) {
+  if (!hardware_ || hardware_->pretimeout == Milliseconds()) return;
+  const bool fits =
+      hardware_->survival() >= kLeastSurvival && outlasts_pause(msgwait, *hardware_, parts_.pause);
+  if (fits || !parts_.resetter->drop_pretimeout()) return;
+  parts_.log.warning(
+      "Switched the watchdog's pretimeout of {} s off, because it leaves too little of the timeout of {} s "
+      "with "
+      "the disks' msgwait of {} s",
+      to_ms(hardware_->pretimeout) / 1000, to_ms(hardware_->timeout) / 1000, msgwait.count());
+  hardware_->pretimeout = {};
+}
+
 void Guard::feed() {
   const auto timeouts = slots_.timeouts();
   if (!hardware_ || !timeouts || (phase_ != Phase::kGuarding && phase_ != Phase::kRetiring)) return;
   const Time now = parts_.ports.clock->now();
-  const bool by_ring = contact_ && now - *contact_ <= lease_time(timeouts->msgwait, *hardware_);
-  if (!by_ring && !disks_give_lease(*hardware_)) return warn_of_reset();
+  const bool by_ring = contact_ && now - *contact_ <= lease_time(timeouts->msgwait, hardware_->timeout);
+  if (!by_ring && !disks_give_lease(hardware_->timeout)) return warn_of_reset();
+  fit_pretimeout(timeouts->msgwait);
   parts_.resetter->feed();
   fed_at_ = now;
   if (!std::exchange(starving_, false)) return;
@@ -248,7 +268,7 @@ void Guard::feed() {
 
 void Guard::warn_of_reset() {
   if (std::exchange(starving_, true)) return;
-  const Duration left = fed_at_ + hardware_.value_or(Milliseconds()) - parts_.ports.clock->now();
+  const Duration left = fed_at_ + hardware_.value_or(WatchdogTimes()).survival() - parts_.ports.clock->now();
   parts_.log.critical(
       "This node cannot read a majority of its SBD disks, and another node may be fencing it: the watchdog "
       "resets it unless that ends within {} ms",

@@ -44,6 +44,7 @@ class Guard {
   void start(std::function<bool()> join);
   // A probe sent at `sent` has proved that no other partition is fencing this node.
   void on_contact(Time sent);
+  void set_pause(Milliseconds pause) { parts_.pause = pause; }  // A reload may change the ring's timers.
   void obey(const Mail& order);
   // `give_up` is called just before the watchdog expires. If it calls leave(kIdle), there is no reset.
   void on_last_chance(std::function<void()> give_up) { give_up_ = std::move(give_up); }
@@ -54,7 +55,7 @@ class Guard {
   bool gave_up() const { return gave_up_; }  // It has left at its last chance.
   bool found_services() const { return parts_.has_services; }
   std::string why_waiting() const;
-  std::optional<Milliseconds> hardware() const { return hardware_; }  // While armed.
+  std::optional<WatchdogTimes> hardware() const { return hardware_; }  // While armed.
   std::optional<Timeouts> timeouts() const { return slots_.timeouts(); }
   std::vector<cib::fencing::SbdDisk> report() const;
 
@@ -84,6 +85,7 @@ class Guard {
   void step();
   void try_to_arm();
   Result<void> arm(Seconds timeout);
+  void fit_pretimeout(Seconds msgwait);
   void feed();
   void warn_of_reset();
   void disarm();
@@ -96,7 +98,7 @@ class Guard {
   bool first_since_boot_ = false;
   bool inherited_timer_ = false;  // An earlier daemon has left the watchdog running.
   bool gave_up_ = false;
-  std::optional<Milliseconds> hardware_;
+  std::optional<WatchdogTimes> hardware_;
   std::optional<Time> contact_;
   Time fed_at_{}, next_attempt_{}, retiring_until_{};
   Time former_timer_ends_{};         // Until then the device is not opened.

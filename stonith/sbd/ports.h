@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "stonith/sbd/layout.h"
+#include "stonith/watchdog/device.h"
 
 namespace systole::stonith::sbd {
 
@@ -26,8 +27,9 @@ class Disk {
 class Resetter {
  public:
   virtual ~Resetter() = default;
-  // These three are WatchdogDevice's, with the timeout to ask the driver for.
-  virtual Result<Milliseconds> arm(Seconds timeout) = 0;
+  // These four are WatchdogDevice's, with the timeout to ask the driver for.
+  virtual Result<WatchdogTimes> arm(Seconds timeout) = 0;
+  virtual bool drop_pretimeout() = 0;
   virtual void feed() = 0;
   virtual Result<void> disarm() = 0;
   // Carries the order out at once, if it can. It never stops the watchdog without ending the machine.

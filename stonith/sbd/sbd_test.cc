@@ -79,8 +79,8 @@ TEST(SbdTiming, TheAdvisedMsgwaitIsTheShortestThatDoes) {
     for (Milliseconds pause{100}; pause < Seconds(200); pause += Milliseconds(731)) {
       const Seconds msgwait = msgwait_for(watchdog, pause);
       ASSERT_EQ(hardware_timeout({watchdog, msgwait}), watchdog);
-      ASSERT_TRUE(outlasts_pause(msgwait, watchdog, pause));
-      ASSERT_FALSE(outlasts_pause(msgwait - Seconds(1), watchdog, pause));
+      ASSERT_TRUE(outlasts_pause(msgwait, {watchdog}, pause));
+      ASSERT_FALSE(outlasts_pause(msgwait - Seconds(1), {watchdog}, pause));
     }
   }
 }

@@ -31,8 +31,8 @@ bool is_workable(Seconds msgwait, Milliseconds hardware) {
   return lease_time(msgwait, hardware) >= kLeastLease;
 }
 
-bool outlasts_pause(Seconds msgwait, Milliseconds hardware, Milliseconds pause) {
-  return lease_time(msgwait, hardware) >= notice_time(pause, hardware);
+bool outlasts_pause(Seconds msgwait, WatchdogTimes hardware, Milliseconds pause) {
+  return lease_time(msgwait, hardware.timeout) >= notice_time(pause, hardware.survival());
 }
 
 Seconds msgwait_for(Seconds watchdog, Milliseconds pause) {

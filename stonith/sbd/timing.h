@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/time.h"
+#include "stonith/watchdog/device.h"
 
 namespace systole::stonith::sbd {
 
@@ -21,8 +22,9 @@ Milliseconds lease_time(Seconds msgwait, Milliseconds hardware);
 // Whether a node can stay up by its disks with this timeout of its hardware.
 bool is_workable(Seconds msgwait, Milliseconds hardware);
 // Whether a node without disks outlives the ring's `pause`, which is ring_pause().
-bool outlasts_pause(Seconds msgwait, Milliseconds hardware, Milliseconds pause);
-// The shortest msgwait with which it does, and which is at least twice `watchdog`, as sbd(8) advises.
+bool outlasts_pause(Seconds msgwait, WatchdogTimes hardware, Milliseconds pause);
+// The shortest msgwait with which it does without a pretimeout, and which is at least twice `watchdog`, as
+// sbd(8) advises.
 Seconds msgwait_for(Seconds watchdog, Milliseconds pause);
 
 }  // namespace systole::stonith::sbd

@@ -9,12 +9,19 @@
 
 namespace systole::stonith {
 
+// What the driver really uses.
+struct WatchdogTimes {
+  Milliseconds timeout{};     // The machine is down so long after a feeding at the latest.
+  Milliseconds pretimeout{};  // So long before that, the driver may make the kernel panic.
+  Milliseconds survival() const { return timeout - pretimeout; }
+};
+
 class WatchdogDevice {
  public:
   virtual ~WatchdogDevice() = default;
-  // Starts the timer and returns the timeout that the driver really uses. From then on the machine is reset
-  // also when this process ends.
-  virtual Result<Milliseconds> arm() = 0;
+  // Starts the timer. From then on the machine is reset also when this process ends.
+  virtual Result<WatchdogTimes> arm() = 0;
+  virtual bool drop_pretimeout() = 0;  // It is also a feeding. False: the driver keeps it.
   virtual void feed() = 0;
   // Error: the driver cannot be stopped (nowayout), and the timer still has to be fed.
   virtual Result<void> disarm() = 0;

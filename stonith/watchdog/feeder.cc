@@ -38,24 +38,32 @@ void Feeder::arm() {
   const Time now = clock_.now();
   if (!contact_ || now - *contact_ > 2 * kProbeInterval || now < next_attempt_ || refused_limit_) return;
   const auto hardware = device_->arm();
-  if (hardware) {
-    hardware_ = *hardware;
-  } else {
+  if (!hardware) {
     next_attempt_ = now + kArmAgainAfter;
-    complain(hardware.error().message);
+    return complain(hardware.error().message);
   }
+  hardware_ = *hardware;
+  if (hardware->pretimeout == Milliseconds()) return;
+  if (hardware->survival() >= kLeastSurvival || !device_->drop_pretimeout()) {
+    return log_.notice("The watchdog has a pretimeout of {} s, so it may end this node {} s after a feeding",
+                       in_seconds(hardware->pretimeout), in_seconds(hardware->survival()));
+  }
+  hardware_->pretimeout = {};
+  log_.warning(
+      "Switched the watchdog's pretimeout of {} s off, because it leaves too little of the timeout of {} s",
+      in_seconds(hardware->pretimeout), in_seconds(hardware->timeout));
 }
 
 void Feeder::make_promise() {
   std::optional<Promise> promise;
-  if (terms_ && armed() && *hardware_ >= terms_->limit) {
+  if (terms_ && armed() && hardware_->timeout >= terms_->limit) {
     refused_limit_ = terms_->limit;
     complain(fmt::format(
         "its hardware timeout of {} s is not shorter than stonith-watchdog-timeout ({} s); raise that "
         "property or lower SBD_WATCHDOG_TIMEOUT",
-        in_seconds(*hardware_), in_seconds(terms_->limit)));
+        in_seconds(hardware_->timeout), in_seconds(terms_->limit)));
   } else if (terms_ && armed()) {
-    promise = Promise{incarnation_, notice_time(terms_->pause, *hardware_), *hardware_};
+    promise = Promise{incarnation_, notice_time(terms_->pause, hardware_->survival()), hardware_->timeout};
     binding_ = std::min(promise->notice, binding_.value_or(promise->notice));
     problem_.clear();
   }
@@ -74,7 +82,8 @@ void Feeder::feed() {
   if (allowed) return log_.notice("Contact with a quorate partition is back; feeding the watchdog again");
   log_.log(contact_ ? systole::Level::kWarning : systole::Level::kCritical,
            "{}: the watchdog resets this node unless that ends within {} s",
-           contact_ ? "The ring delivers no messages" : "This node has no quorum", in_seconds(*hardware_));
+           contact_ ? "The ring delivers no messages" : "This node has no quorum",
+           in_seconds(hardware_->survival()));
 }
 
 void Feeder::disarm() {

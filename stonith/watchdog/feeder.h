@@ -54,7 +54,7 @@ class Feeder {
   WatchdogDevice* device_;
   Incarnation incarnation_;
   std::optional<Terms> terms_;
-  std::optional<Milliseconds> hardware_;  // While armed.
+  std::optional<WatchdogTimes> hardware_;  // While armed.
   std::optional<Promise> promise_;
   std::optional<Milliseconds> binding_;  // The shortest `notice` that another node may believe.
   std::optional<Time> contact_, published_since_;

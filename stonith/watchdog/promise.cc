@@ -50,8 +50,8 @@ Milliseconds ring_pause(const membership::ClusterConfig& config, Duration patien
 }
 
 // The pause may begin one interval after the last probe, and the last feeding may come one interval early.
-Milliseconds notice_time(Milliseconds pause, Milliseconds hardware) {
-  return std::max(pause - hardware, kSlowProbe) + 2 * kProbeInterval;
+Milliseconds notice_time(Milliseconds pause, Milliseconds survival) {
+  return std::max(pause - survival, kSlowProbe) + 2 * kProbeInterval;
 }
 
 }  // namespace systole::stonith

@@ -21,6 +21,8 @@
 namespace systole::stonith {
 
 constexpr Milliseconds kProbeInterval{500};  // Also between two feedings.
+// A pretimeout that leaves less is switched off, because any short stall of the daemon would end the node.
+constexpr Seconds kLeastSurvival{2};
 
 struct Promise {
   Incarnation incarnation{};
@@ -36,7 +38,7 @@ std::optional<Promise> parse_promise(std::string_view text);
 // The longest time in which a healthy node's probes do not return because another node has failed.
 // `patience` is RingStatus::patience; a quorum device's decision comes on top.
 Milliseconds ring_pause(const membership::ClusterConfig& config, Duration patience);
-// The shortest `notice` with which a healthy node outlives that pause.
-Milliseconds notice_time(Milliseconds pause, Milliseconds hardware);
+// The shortest `notice` with which a healthy node outlives that pause. `survival` is WatchdogTimes'.
+Milliseconds notice_time(Milliseconds pause, Milliseconds survival);
 
 }  // namespace systole::stonith

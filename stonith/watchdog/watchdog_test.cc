@@ -16,13 +16,18 @@ constexpr NodeLife kDogA{NodeId{1}, Incarnation{1}}, kDogB{NodeId{2}, Incarnatio
 struct DogHost : Clock, WatchdogDevice {
   Time now() const override { return time; }
   WallTime wall() const override { return {}; }
-  Result<Milliseconds> arm() override {
+  Result<WatchdogTimes> arm() override {
     ++opened;
-    expires = time + timeout;
-    return timeout;
+    expires = time + timeout - pretimeout;
+    return WatchdogTimes{timeout, pretimeout};
+  }
+  bool drop_pretimeout() override {
+    if (!keeps_pretimeout) pretimeout = {};
+    feed();
+    return !keeps_pretimeout;
   }
   void feed() override {
-    if (!was_reset()) expires = time + timeout;
+    if (!was_reset()) expires = time + timeout - pretimeout;
   }
   Result<void> disarm() override {
     if (nowayout) return fail(Errc::kUnsupported, "nowayout");
@@ -32,10 +37,10 @@ struct DogHost : Clock, WatchdogDevice {
   bool was_reset() const { return expires && *expires <= time; }
 
   Time time{Seconds(100)};
-  Milliseconds timeout{5000};
+  Milliseconds timeout{5000}, pretimeout{};
   std::optional<Time> expires;
   int opened = 0;
-  bool nowayout = false;
+  bool nowayout = false, keeps_pretimeout = false;
 };
 
 struct FedNode {
@@ -75,6 +80,26 @@ TEST(WatchdogFeeder, OutlivesAPauseOfTheRingAndKeepsItsPromise) {
     while (node.host.time + kProbeInterval < *node.host.expires) node.run(kProbeInterval, false);
     node.host.feed();  // As Linux does when the daemon is killed.
     ASSERT_LE(*node.host.expires, promised) << turn;
+  }
+}
+
+TEST(WatchdogFeeder, APretimeoutShortensTheSurvivalAndNotTheWait) {
+  for (const Milliseconds pause : {Milliseconds(8000), Milliseconds(12'500), Milliseconds(19'000)}) {
+    for (const auto& [timeout, keeps] :
+         {std::pair(10, false), {10, true}, {11, false}, {12, false}, {15, false}}) {
+      SCOPED_TRACE(fmt::format("pause {} ms, timeout {} s", pause.count(), timeout));
+      FedNode node;
+      node.feeder.set_terms(Feeder::Terms{Seconds(30), pause});
+      node.host.timeout = Seconds(timeout);
+      node.host.pretimeout = Seconds(9);
+      node.host.keeps_pretimeout = keeps;
+      node.run(Seconds(2), true);
+      EXPECT_EQ(node.host.pretimeout, Seconds(timeout == 10 && !keeps ? 0 : 9));
+      node.run(pause, false);
+      node.run(Seconds(2), true);
+      EXPECT_FALSE(node.host.was_reset());
+      EXPECT_EQ(node.feeder.promise().value().hardware, Seconds(timeout)) << "a pretimeout may end nothing";
+    }
   }
 }
 

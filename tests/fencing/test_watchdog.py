@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Watchdog and shared-disk fencing in virtual machines with softdog (docs/guide/fencing-watchdog.md)."""
+"""Watchdog and shared-disk fencing in virtual machines (docs/guide/fencing-watchdog.md)."""
 import concurrent.futures
 import contextlib
 import os
@@ -41,6 +41,8 @@ rm -rf /var/lib/systole
 getent group haclient || groupadd --system haclient
 getent passwd hacluster || useradd --system --gid haclient hacluster
 """
+USELESS_SOFTDOG = "rmmod softdog; modprobe softdog nowayout=0 soft_noboot=1"
+RESET_BY_SYSTOLE = "the watchdog has not reset this host"  # On the console.
 DISK = "/dev/vmlab/shared"
 SET_UP_SBD = f"""
 cp {SHARE}/systole.service /etc/systemd/system/
@@ -58,7 +60,8 @@ systemctl daemon-reload
 class Guests:
     """A cluster of guests that stay off after a reset. Suite.show_logs() uses names, running() and log()."""
 
-    def __init__(self, count):
+    def __init__(self, count, timers="token: 6000"):
+        self.timers = timers
         self.names = [f"n{number}" for number in range(1, count + 1)]
         name = f"watchdog{os.getpid()}"
         self.command = [TESTBEDS / "vmlab", "--lab", name]
@@ -79,7 +82,7 @@ class Guests:
                 run("strip", "-o", self.share / "bin" / program, source)
         nodes = "".join(f" node {{\n  name: {n}\n  nodeid: {n[1:]}\n  ring0_addr: 10.77.0.1{n[1:]}\n }}\n" for n in self.names)
         (self.share / "corosync.conf").write_text(
-            "totem {\n version: 2\n cluster_name: dogs\n token: 6000\n}\n"
+            f"totem {{\n version: 2\n cluster_name: dogs\n {self.timers}\n}}\n"
             f"quorum {{\n provider: corosync_votequorum\n two_node: {int(len(self.names) == 2)}\n}}\nnodelist {{\n{nodes}}}\n")
         (self.share / "authkey").write_bytes(os.urandom(256))
         (self.share / "Ticker").write_text(AGENT)
@@ -113,6 +116,10 @@ class Guests:
 
     def is_on(self, name):
         return self.vmlab("status", name, check=False).returncode == 0
+
+    def own_resets(self, name):
+        """How often Systole has reset the guest because its watchdog had not."""
+        return self.vmlab("console", name).stdout.count(RESET_BY_SYSTOLE)
 
     def other(self, name):
         return next(other for other in self.names if other != name)
@@ -159,8 +166,8 @@ class Guests:
 
 
 @contextlib.contextmanager
-def guests(suite, count, *options):
-    lab = Guests(count)
+def guests(suite, count, *options, **description):
+    lab = Guests(count, **description)
     try:
         with suite.step(f"{count} guests boot"):
             lab.boot(*options)
@@ -226,6 +233,95 @@ def watchdog(suite):
                 lab.wait_armed(3)
 
 
+def useless_watchdog(suite):
+    def wait_until_n3_serves():
+        lab.wait_armed(3)
+        lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n3"], "the service runs on n3")
+
+    with guests(suite, 3) as lab:
+        with suite.step("the service runs on n3, whose watchdog counts down and resets nothing"):
+            lab.shell("n3", USELESS_SOFTDOG)
+            for name in lab.names:
+                lab.start_daemon(name)
+            configure(lab, "property stonith-watchdog-timeout=-1 no-quorum-policy=freeze", "location on-n3 ticker 1000: n3")
+            wait_until_n3_serves()
+        with suite.step("a daemon that stops in good order resets nothing"):
+            lab.stop_daemon("n3")
+            lab.expect_no_reset()
+        with suite.step("a killed daemon resets nothing if the next one feeds the watchdog in time"):
+            lab.start_daemon("n3", f"SBD_WATCHDOG_DEV=/dev/watchdog SBD_WATCHDOG_TIMEOUT={2 * HARDWARE_TIMEOUT}")
+            wait_until_n3_serves()
+            lab.signal("n3", "KILL")
+            lab.start_daemon("n3")
+            time.sleep(HARDWARE_TIMEOUT)
+            lab.expect_no_reset()
+            openers = lab.shell("n3", "grep -lx watchdog-opener /proc/[0-9]*/comm", check=False).stdout.split()
+            expect(len(openers) == 1, f"n3 has these openers: {openers}")
+        faults = (("it is cut off", lambda: lab.vmlab("cut", "n3")),
+                  ("its daemon is killed", lambda: lab.signal("n3", "KILL")),
+                  ("it is fenced as a healthy member", lambda: lab.shell("n1", "stonith_admin --reboot n3")))
+        for earlier, (sentence, fault) in enumerate(faults):
+            with suite.step(f"n3 resets itself before the service moves when {sentence}"):
+                if earlier:
+                    lab.power_on("n3")
+                    lab.shell("n3", USELESS_SOFTDOG)
+                    lab.start_daemon("n3")
+                wait_until_n3_serves()
+                fault()
+                lab.expect_takeover("n3", "watchdog")
+                expect(lab.own_resets("n3") == earlier + 1, "something else has reset n3")
+
+
+def pretimeout(suite):
+    """The ring's timers and n1's timeout are those of crmsh's default profile."""
+    with guests(suite, 3, timers="token: 5000\n consensus: 6000") as lab:
+        with suite.step("three nodes arm watchdogs that end their hosts 9 s before the timeout"):
+            run("gcc", "-shared", "-fPIC", "-o", lab.share / "hpwdt_like.so", TESTS / "fencing/hpwdt_like.c")
+            for name, timeout in zip(lab.names, (15, 10, 15)):
+                lab.start_daemon(name, f"LD_PRELOAD={SHARE}/hpwdt_like.so SBD_WATCHDOG_DEV=/dev/watchdog "
+                                       f"SBD_WATCHDOG_TIMEOUT={timeout}")
+            configure(lab, "property stonith-watchdog-timeout=30s", "location on-n3 ticker 1000: n3")
+            lab.wait_armed(3)
+            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n3"], "the service runs on n3")
+        with suite.step("the loss of one node brings no other down"):
+            lab.vmlab("kill", "n3")
+            wait_for(lambda: "Waiting for the watchdog to reset n3" in lab.log("n1", "systole") + lab.log("n2", "systole")
+                     or not lab.is_on("n1"), PATIENCE, "the others give n3 up", every=1)
+            expect(lab.is_on("n1") and lab.is_on("n2"), lab.vmlab("status").stdout)
+            lab.expect_takeover("n3", "watchdog")
+            expect(lab.is_on("n2"), "n2 was reset")
+        with suite.step("only the node that would have had a single second has switched its pretimeout off"):
+            dropped = [name for name in lab.names if "Switched the watchdog's pretimeout" in lab.log(name, "systole")]
+            expect(dropped == ["n2"], f"these nodes have: {dropped}")
+
+
+def emulated_hardware(suite):
+    """One node, with Linux's real drivers. `noreboot` makes the chipset's watchdog useless, as it is by default before QEMU 8."""
+    timeout = 30  # QEMU's guests are slower still.
+
+    def start(driver):
+        found = lab.shell("n1", f"modprobe -a lpc_ich {driver}; grep -il {driver} /sys/class/watchdog/*/identity").stdout
+        device = pathlib.Path(found).parent.name
+        before = lab.log("n1", "systole").count("Watchdog armed")
+        lab.start_daemon("n1", f"SBD_WATCHDOG_DEV=/dev/{device} SBD_WATCHDOG_TIMEOUT={timeout}")
+        lab.wait_output("n1", "crm_attribute -n stonith-watchdog-timeout -v 90s && echo set", lambda text: "set" in text, "n1 runs")
+        wait_for(lambda: lab.log("n1", "systole").count("Watchdog armed") > before, PATIENCE, "n1 arms its watchdog", every=0.5)
+
+    def expect_reset(own_resets):
+        lab.signal("n1", "STOP")
+        wait_for(lambda: not lab.is_on("n1"), 3 * timeout, "n1 is reset", every=0.5)
+        expect(lab.own_resets("n1") == own_resets, lab.vmlab("console", "n1").stdout[-1000:])
+
+    with guests(suite, 1, "--stock", "n1", "--qemu=-machine q35 -global ICH9-LPC.noreboot=true -device i6300esb") as lab:
+        with suite.step("i6300esb resets a host whose daemon hangs, before Systole would"):
+            start("i6300esb")
+            expect_reset(own_resets=0)
+        with suite.step("Systole resets such a host if iTCO_wdt does not"):
+            lab.power_on("n1")
+            start("iTCO_wdt")
+            expect_reset(own_resets=1)
+
+
 def shared_disk(suite):
     run(TESTBEDS / "install-packages", "sbd", "cluster-glue", "fence-agents")
     with guests(suite, 2, "--systemd", "--shared-disk", "16M") as lab:
@@ -249,4 +345,4 @@ def shared_disk(suite):
 
 
 if __name__ == "__main__":
-    main("watchdog", watchdog, shared_disk)
+    main("watchdog", watchdog, useless_watchdog, pretimeout, emulated_hardware, shared_disk)

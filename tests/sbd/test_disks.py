@@ -7,6 +7,7 @@ from sbd_lab import SHARE, WATCHDOG, Guests, Shape, install, sbd_guests
 
 from harness import expect, main, wait_for
 from servers import PATIENCE, ROOT, TESTBEDS, run
+from test_watchdog import USELESS_SOFTDOG
 
 SET_UP_HOST = f"""
 cp {SHARE}/systole.service /etc/systemd/system/
@@ -115,6 +116,22 @@ def from_the_watchdog_alone(suite):
             lab.expect_never_twice()
 
 
+def useless_watchdog(suite):
+    install()
+    with sbd_guests(suite, Shape(2, 1), "useless") as lab:
+        with suite.step("the service runs on n2, whose watchdog counts down and resets nothing"):
+            lab.shell("n2", USELESS_SOFTDOG)
+            lab.form()
+            lab.move_to("n2")
+        with suite.step("n2 loses its disk and the ring, and resets itself before the service moves"):
+            copies = len(lab.copies())
+            lab.set_paths("n2", "fails")
+            lab.vmlab("cut", "n2")
+            lab.wait_new_copy(copies)
+            expect(lab.living() == ["n1"] and lab.own_resets("n2") == 1, f"these nodes run: {lab.living()}")
+            lab.expect_never_twice()
+
+
 def init_and_join(suite):
     install()
     run(TESTBEDS / "install-packages", "openssh-server", "dbus", "systemd", timeout=None)
@@ -148,5 +165,5 @@ def needs_root(suite):
 
 
 if __name__ == "__main__":
-    main("sbd", *([outage_and_fencing, stops_and_starts, from_the_watchdog_alone, init_and_join] if os.geteuid() == 0
-                  else [needs_root]))
+    main("sbd", *([outage_and_fencing, stops_and_starts, from_the_watchdog_alone, useless_watchdog, init_and_join]
+                  if os.geteuid() == 0 else [needs_root]))

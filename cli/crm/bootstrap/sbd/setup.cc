@@ -49,7 +49,7 @@ sbd::Timeouts timeouts_for(const ConfFile& conf, std::size_t nodes) {
 
 bool has_enough_time(const SbdDiskState& disk, Milliseconds pause) {
   const auto hardware = sbd::hardware_timeout({Seconds(disk.watchdog), Seconds(disk.msgwait)});
-  return hardware && sbd::outlasts_pause(Seconds(disk.msgwait), *hardware, pause);
+  return hardware && sbd::outlasts_pause(Seconds(disk.msgwait), {*hardware}, pause);
 }
 
 // `text` with these variables, in place of the lines that set them.
