@@ -43,12 +43,25 @@ std::string quoted(const std::string& text) {
   return text.find('\'') == std::string::npos ? "'" + text + "'" : "\"" + text + "\"";
 }
 
+pugi::xml_node recorded_history(pugi::xml_node node_state, const std::string& resource) {
+  return node_state.child("lrm")
+      .child("lrm_resources")
+      .find_child_by_attribute("lrm_resource", "id", resource.c_str());
+}
+
+// Whether the resource's last result on that node is a failure after which it may still be promoted.
+bool has_kept_role(pugi::xml_node node_state, const std::string& resource) {
+  const pugi::xml_node last =
+      recorded_history(node_state, resource).find_child_by_attribute("id", (resource + "_last_0").c_str());
+  const std::string_view task = last.attribute("operation").value();
+  const int rc = last.attribute("rc-code").as_int();
+  return (task == "demote" && rc != ocf::kOk) || rc == ocf::kFailedPromoted;
+}
+
 // It comes after all that the document knows of the resource there, and before all that the node will say:
 // without a call id the scheduler would take it as the newest for ever.
 void follow_known(Recorded& op, pugi::xml_node node_state) {
-  const pugi::xml_node resource = node_state.child("lrm")
-                                      .child("lrm_resources")
-                                      .find_child_by_attribute("lrm_resource", "id", op.resource.c_str());
+  const pugi::xml_node resource = recorded_history(node_state, op.resource);
   op.call_id = 0;
   for (const pugi::xml_node known : resource.children("lrm_rsc_op")) {
     op.call_id = std::max(op.call_id, known.attribute("call-id").as_int());
@@ -112,6 +125,7 @@ void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limit
                              const Awaited& awaited) {
   check(!transition_ && patience_.empty(), "one transition runs at a time");
   begun_ = ports_.clock->now();
+  stops_of_primaries_.clear();
   let_shutdowns_pass_boot_waits(graph, awaited);
   transition_.emplace(++transition_id_, std::move(graph), limits);
   log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
@@ -270,6 +284,8 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
       to_wire(action, *target, transition_->graph(), 0);
   if (action.task == "start" || (action.task == "migrate_from" && is_connection(sent)))
     sent.set_activation(effects_.next_activation());
+  if (action.task == "stop" && has_kept_role(state_for(action, *target), sent.resource()))
+    stops_of_primaries_.insert(index);
   log_.about(action.node, action.resource)
       .info("{}{} on {}", action.task == "cancel" ? "cancelling " : "", action.key, action.node);
   // An older daemon answers a late start only when it has run.
@@ -452,6 +468,12 @@ void TransitionRunner::confirm(int index, bool succeeded, const std::string& det
   run();
 }
 
+// `target` is the member that gets the action.
+pugi::xml_node TransitionRunner::state_for(const pengine::Action& action, NodeId target) const {
+  return is_routed(action) ? node_state(replica_.document(), std::string_view(action.node))
+                           : node_state(replica_.document(), target);
+}
+
 // The node is a member and yet does not answer: the operation is taken as timed out.
 void TransitionRunner::out_of_patience(int index) {
   patience_.erase(index);
@@ -465,10 +487,9 @@ void TransitionRunner::out_of_patience(int index) {
     Recorded op =
         pending(sent, transition_key(sent, transition_->id(), uuid_), epoch_seconds(ports_.clock->wall()));
     op.status = static_cast<int>(lrmd::OpStatus::kTimedOut);
-    op.rc = ocf::kGenericError;
+    op.rc = stops_of_primaries_.contains(index) ? ocf::kFailedPromoted : ocf::kGenericError;
     op.exit_reason = "the node did not answer";
-    follow_known(op, is_routed(action) ? node_state(replica_.document(), std::string_view(action.node))
-                                       : node_state(replica_.document(), *target));
+    follow_known(op, state_for(action, *target));
     pugi::xml_document change;
     pugi::xml_node state = change.append_child("status").append_child("node_state");
     const std::string id = is_routed(action) ? action.node : std::to_string(raw(*target));

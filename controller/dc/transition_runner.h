@@ -102,6 +102,7 @@ class TransitionRunner {
   void confirm(int index, bool succeeded, const std::string& detail = {});
   void await(int index, Duration longer);
   void give_up(const wire::ActionBatch& unsent);
+  pugi::xml_node state_for(const pengine::Action& action, NodeId target) const;
   void out_of_patience(int index);
   void fenced(int transition, int index, const stonith::Outcome& outcome);
   int in_flight(const TransitionKey& key) const;
@@ -122,6 +123,8 @@ class TransitionRunner {
   NotificationLedger notifications_;
   Time begun_{};
   std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
+  // Stops after a failed demotion. The history shows that only until their pending entries are written.
+  std::set<int> stops_of_primaries_;
   // Starts in flight that include a health check. The timer is 0 once the start has taken long.
   std::map<int, Timers::Id> checking_;
   std::map<std::string, Wait> waits_;   // For awaited nodes.

@@ -39,6 +39,17 @@ void do_without_agent(ResourceRecord& record, Task task, bool was_active, lrmd::
   }
 }
 
+// The failure of a stop replaces the entries of the promotion and of the demotion in the history. Only its
+// exit code can still tell the scheduler that no other instance may be promoted in this one's place.
+void keep_role(const ResourceRecord& record, lrmd::OpResult& stop) {
+  const bool has_ended = stop.rc == ocf::kOk || stop.rc == ocf::kNotRunning;
+  if (has_ended || stop.rc == ocf::kFailedPromoted || !record.may_be_promoted()) return;
+  if (stop.executed && stop.rc != ocf::kGenericError)
+    stop.exit_reason = fmt::format("the agent has exited with {}{}{}", stop.rc,
+                                   stop.exit_reason.empty() ? "" : ": ", stop.exit_reason);
+  stop.rc = ocf::kFailedPromoted;
+}
+
 CallVerdict report_answer(ResourceRecord record, const wire::Action& action, const AgentCall& call,
                           lrmd::OpResult result) {
   if (is_recorded(action.task())) {
@@ -48,6 +59,7 @@ CallVerdict report_answer(ResourceRecord record, const wire::Action& action, con
   // Otherwise it would be stopped as a replica, without regard for what depends on its promoted role.
   if (is_probe(action) && result.rc == ocf::kGenericError && record.promoted)
     result.rc = ocf::kFailedPromoted;
+  if (task_of(action) == Task::kStop) keep_role(record, result);
   return {std::move(record), {}, std::move(result)};
 }
 

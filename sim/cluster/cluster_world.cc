@@ -22,8 +22,8 @@ void ClusterWorld::host_lost(const std::string& node) {
   ++losses_[node];
   std::erase_if(active_, [&](const auto& entry) { return entry.first.first == node; });
   std::erase_if(local_faults, [&](const auto& entry) {
-    return entry.first.first == node &&
-           (entry.second == LocalFault::kCannotStop || entry.second == LocalFault::kStuck);
+    return entry.first.first == node && entry.second != LocalFault::kCannotRun &&
+           entry.second != LocalFault::kBroken;
   });
   tell({Event::Kind::kHostLost, node, {}, {}, {}});
 }

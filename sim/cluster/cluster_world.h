@@ -27,6 +27,7 @@ enum class LocalFault {
   kCannotRun,   // It does not start there, and the monitor of what runs fails.
   kCannotStop,  // Its stop fails, until the host boots.
   kStuck,       // Its monitor and its stop fail, until the host boots.
+  kHoldsRole,   // Its demotion and its stop fail, until the host boots.
   kBroken,      // All that its agent is asked fails, probes too, also after a boot.
 };
 // What the agent of a service does beyond the common model.

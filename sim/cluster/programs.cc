@@ -193,6 +193,8 @@ bool SimProcesses::fails_here(const std::string& resource, const std::string& ac
       return active && action == "stop";
     case LocalFault::kStuck:
       return active && (action == "stop" || action == "monitor");
+    case LocalFault::kHoldsRole:
+      return active && (action == "stop" || action == "demote");
     case LocalFault::kBroken:
       break;
   }

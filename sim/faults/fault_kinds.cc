@@ -91,6 +91,8 @@ constexpr FaultKind kKinds[] = {
     {"member-sticks", 0,
      "a service of a stack fails to stop, after its own failure or when the stack is moved",
      &Injector::member_sticks},
+    {"primary-sticks", 0, "a primary is moved, and fails its demotion and its stop",
+     &Injector::primary_sticks},
     {"stack-node-vanishes", 0, "the host of a stack dies, and does not boot by itself",
      &Injector::stack_node_vanishes},
     {"node-breaks", 0,

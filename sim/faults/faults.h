@@ -92,8 +92,9 @@ class Injector : public Cluster::Observer {
   void broken_class(Cluster::Machine&, SeededRandom&);
   void broken_exec(Cluster::Machine&, SeededRandom&);
   void broken_stop(Cluster::Machine&, SeededRandom&);
-  void member_fails(Cluster::Machine&, SeededRandom&);  // These seven: stack_faults.cc.
+  void member_fails(Cluster::Machine&, SeededRandom&);  // These eight: stack_faults.cc.
   void member_sticks(Cluster::Machine&, SeededRandom&);
+  void primary_sticks(Cluster::Machine&, SeededRandom&);
   void stack_node_vanishes(Cluster::Machine&, SeededRandom&);
   void node_breaks(Cluster::Machine&, SeededRandom&);
   void retire_broken(Cluster::Machine&, SeededRandom&);

@@ -83,6 +83,13 @@ void take_turns(Workload& w) {
   w.cib.insert(w.cib.find("</cluster_property_set>"), nvpair("turns", "stonith-head-start", "turns"));
 }
 
+// Then every failed stop blocks its resource.
+void switch_fencing_off(Workload& w) {
+  const std::string pair = R"(name="stonith-enabled" value=")";
+  w.cib.replace(w.cib.find(pair + "true") + pair.size(), 4, "false");
+  for (Workload::Service& service : w.services) service.blocks = true;
+}
+
 constexpr Scenario kScenarios[] = {
     {{"never-rests", "every new plan moves instances of a clone, as under Pacemaker: the seed is reported"},
      4,
@@ -324,6 +331,19 @@ constexpr Scenario kScenarios[] = {
      2,
      3,
      [](SeededRandom& random, Workload& w) { add_judged(w, random, "member-sticks"); },
+     Shape::kPostgres},
+    {{"stuck-primary",
+      "a primary fails its demotion and its stop, mostly without fencing: there is never a second primary"},
+     2,
+     4,
+     [](SeededRandom& random, Workload& w) {
+       if (random.chance(0.75)) switch_fencing_off(w);
+       for (int i = 0; i < 2; ++i) {
+         add_judged(w, random, "primary-sticks");
+         add(w, random, "admin-cleanup", w.faults.back().when + random.between({}, Seconds(20)));
+         add(w, random, "admin-cleanup", w.faults_end);
+       }
+     },
      Shape::kPostgres},
     {{"broken-node",
       "a node's fault outlasts its fencing, and perhaps it is shut down: a healthy node serves"},

@@ -65,6 +65,14 @@ void Injector::member_sticks(Cluster::Machine& m, SeededRandom& random) {
   if (moved) move_away(*stack, node, lasts + Seconds(15));
 }
 
+void Injector::primary_sticks(Cluster::Machine& m, SeededRandom& random) {
+  const auto [stack, node] = some_stack(m, random);
+  if (stack == nullptr || !stack->front().promoted) return;
+  const Duration lasts = random.between(Seconds(20), Seconds(60));
+  spoil(node, stack->front().service, LocalFault::kHoldsRole, lasts);
+  move_away(*stack, node, lasts + Seconds(15));
+}
+
 void Injector::stack_node_vanishes(Cluster::Machine& m, SeededRandom& random) {
   const auto [stack, node] = some_stack(m, random);
   if (stack != nullptr) cluster_.crash_host(cluster_.machine(node));

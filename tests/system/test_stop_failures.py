@@ -28,6 +28,20 @@ stop) rm -f "/run/${0##*/}" ;;
 status) [ -e "/run/${0##*/}" ] || exit 3 ;;
 esac
 """
+PRIMARY = """#!/bin/sh
+# A promotable agent that prefers n1. /run/db has its monitor's exit code. While /srv/stuck exists, demote and stop fail.
+case $1 in
+meta-data)
+  echo '<resource-agent name="Stuck"><version>1.1</version><parameters/><actions>'
+  for action in start stop monitor promote demote; do echo "<action name=\\"$action\\" timeout=\\"20s\\"/>"; done
+  echo '</actions></resource-agent>' ;;
+start) echo 0 >/run/db; crm_attribute -l reboot -n master-db -v "$([ "$(uname -n)" = n1 ] && echo 100 || echo 10)" ;;
+promote) echo 8 >/run/db ;;
+demote) [ ! -e /srv/stuck ] || exit 1; echo 0 >/run/db ;;
+stop) [ ! -e /srv/stuck ] || exit 1; rm -f /run/db ;;
+monitor) [ -e /run/db ] || exit 7; exit "$(cat /run/db)" ;;
+esac
+"""
 
 
 def fencings(lab):
@@ -255,6 +269,42 @@ def stop_fails_after_a_change(suite):
             expect(not fencings(lab), f"fenced: {fencings(lab)}")
 
 
+def primary_that_cannot_stop(suite):
+    with suite.laboratory(2, two_node=True) as lab:
+        cluster = Cluster(lab)
+
+        def primaries():
+            return [node for node in lab.names if lab.exec(node, "cat", "/run/db").stdout.strip() == "8"]
+
+        def expect_blocked():
+            wait_for(lambda: "(blocked)" in cluster.text("n2"), PATIENCE, "db blocked", last=lambda: cluster.text("n2"))
+            cluster.idle("n2", PATIENCE)
+            expect(primaries() == ["n1"], f"the primaries are {primaries()}\n{cluster.text('n2')}")
+
+        with suite.step("without fencing, a primary that fails its demotion and its stop gets no successor"):
+            for node in lab.names:
+                lab.write(node, "/usr/lib/ocf/resource.d/local/Stuck", PRIMARY, 0o755)
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+            cluster.load("n1", "property stonith-enabled=false", "primitive db ocf:local:Stuck", "clone dbs db meta promotable=true",
+                         "location home dbs role=Promoted 1000: n1")
+            wait_for(lambda: primaries() == ["n1"], PATIENCE, "the promotion", last=lambda: cluster.text("n1"))
+            cluster.idle("n1", PATIENCE)
+            lab.write("n1", "/srv/stuck", "")
+            cluster.crm("n1", "resource", "move", "dbs", "n2")
+            expect_blocked()
+        with suite.step("the status shows its role, and health fails"):
+            expect("FAILED Promoted n1" in cluster.text("n2"), cluster.text("n2"))
+            health = cluster.crm("n2", "cluster", "health", check=False)
+            expect(health.returncode != 0 and "crm resource cleanup" in health.stdout, health.stdout)
+        with suite.step("a cleanup before the repair changes nothing"):
+            cluster.crm("n2", "resource", "cleanup", "db", check=False)
+            expect_blocked()
+        with suite.step("after the repair, a cleanup completes the move"):
+            lab.exec("n1", "rm", "/srv/stuck", check=True)
+            cluster.crm("n2", "resource", "cleanup", "db")
+            wait_for(lambda: primaries() == ["n2"], PATIENCE, "the new primary", last=lambda: cluster.text("n2"))
+
+
 if __name__ == "__main__":
     main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop, broken_node, broken_node_under_a_group,
-         stop_fails_after_a_change)
+         stop_fails_after_a_change, primary_that_cannot_stop)
