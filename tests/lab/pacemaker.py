@@ -50,9 +50,11 @@ class Pacemaker:
         Cluster(self.lab, every=1).wait_online(*self.lab.names, seconds=120)
 
     def stop(self) -> None:
-        """On all nodes, in order, as `systemctl stop pacemaker corosync` does."""
+        """As `systemctl stop pacemaker corosync` does, on one node after the other. Outside a maintenance, resources move.
+
+        If a node's request to leave reached the DC just as that left, the node would begin an election and not end in time.
+        """
         for program in ("pacemakerd", "corosync"):
             for node in self.lab.names:
                 self.lab.exec(node, "sh", "-c", f"kill $(pidof {program})", check=True)  # The node has its own process ids.
-            for node in self.lab.names:
                 wait_for(lambda: not self._runs(node, program), 120, f"the end of {program} on {node}", 0.2)

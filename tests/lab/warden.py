@@ -3,6 +3,7 @@ the nodes' power switch (power.sh). When it ends, everything of the lab ends wit
 
   warden.py LAB_DIRECTORY READY_FD    (started by client.Lab.up)
 """
+import contextlib
 import json
 import os
 import selectors
@@ -289,11 +290,8 @@ class Warden:
             action, node, reply = (line.split() + ["", "", ""])[:3]
             answer = self.obey({"do": "power", "action": action, "node": node, "by": reply.rsplit(".", 2)[-2] if reply.count(".") >= 2 else ""})
             path = f"{self.directory}/shared/{os.path.basename(reply)}"
-            try:
-                descriptor = os.open(path, os.O_WRONLY | os.O_NONBLOCK)
-            except OSError:
-                continue  # The asker is gone (it may be the one just switched off).
-            with os.fdopen(descriptor, "w") as file:
+            # The asker may be gone (it may be the one just switched off), also between the opening and the answer.
+            with contextlib.suppress(OSError), os.fdopen(os.open(path, os.O_WRONLY | os.O_NONBLOCK), "w") as file:
                 file.write(f"{answer.get('code', 1)} {answer.get('text', answer.get('error', ''))}\n")
 
 
