@@ -94,8 +94,8 @@ void LinuxWatchdog::feed() {
 
 // Closing does not tell whether the timer has stopped; WDIOS_DISABLECARD does.
 Result<void> LinuxWatchdog::disarm() {
-  opener_.timer()
-      .stop();  // Also with nowayout: nobody counts on a reset, and another program may go on feeding.
+  // That holds with nowayout too: nobody counts on a reset, and another program may go on feeding.
+  opener_.timer().stop();
   int options = WDIOS_DISABLECARD;
   if (ioctl_(device_.get(), WDIOC_SETOPTIONS, &options) != 0 && errno == EBUSY)
     return fail(Errc::kUnsupported, "the driver of {} is loaded with nowayout", opener_.path());

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -96,6 +97,7 @@ int sleep_ms(const BackupTimer& timer) {
   if (!close_descriptors_but(kOpenerSocket, 0)) ::_exit(1);  // The daemon reports that this process is gone.
   ::prctl(PR_SET_NAME, "watchdog-opener");
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, SIG_IGN);
+  ::mlockall(MCL_CURRENT);  // The reset must not wait for its code to be read from a disk that hangs.
   pollfd daemon{kOpenerSocket, POLLIN, 0};
   while (daemon.fd >= 0 || timer.deadline()) {
     if (timer.expires(std::chrono::steady_clock::now())) reset_in_place_of_watchdog(path, files);

@@ -246,8 +246,7 @@ void Guard::fit_pretimeout(Seconds msgwait) {
   if (fits || !parts_.resetter->drop_pretimeout()) return;
   parts_.log.warning(
       "Switched the watchdog's pretimeout of {} s off, because it leaves too little of the timeout of {} s "
-      "with "
-      "the disks' msgwait of {} s",
+      "with the disks' msgwait of {} s",
       to_ms(hardware_->pretimeout) / 1000, to_ms(hardware_->timeout) / 1000, msgwait.count());
   hardware_->pretimeout = {};
 }
