@@ -55,10 +55,8 @@ void Admission::note_round_trip(Peer& peer, Duration round_trip, Duration token)
 
 // One node of this ring and one of the peer's that do not both receive each other's traffic.
 std::optional<std::pair<NodeId, NodeId>> Admission::unconnected_pair(const Peer& peer, Time now) const {
-  std::vector<NodeId> theirs = peer.members;
-  theirs.push_back(peer.life.node);
   for (const NodeLife& ours : members_)
-    for (const NodeId other : theirs)
+    for (const NodeId other : peer.members)
       if (!peers_.hears(ours.node, other, now) || !peers_.hears(other, ours.node, now))
         return std::minmax({ours.node, other});
   return std::nullopt;
@@ -91,14 +89,12 @@ bool Admission::could_join(NodeId node, const std::vector<NodeLife>& group, Time
 
 // Both rings whole. Anything less than full connectivity would split again at once.
 std::optional<Admission::Merge> Admission::whole_merge(const Peer& peer, Time now) const {
-  Merge merge{{peer.life}, {}};
-  if (peer.operational) {
-    for (const NodeId id : peer.members) {
-      const Peer* other = peers_.find(id);
-      if (id == self_.node || other == &peer) continue;
-      if (other == nullptr || is_member(other->life) || excludes(other->life, now)) return std::nullopt;
-      merge.with.push_back(other->life);
-    }
+  Merge merge;
+  for (const NodeId id : peer.members) {
+    if (id == self_.node) continue;
+    const Peer* other = peers_.find(id);
+    if (other == nullptr || is_member(other->life) || excludes(other->life, now)) return std::nullopt;
+    merge.with.push_back(other->life);
   }
   if (!std::ranges::all_of(members_,
                            [&](const NodeLife& ours) { return could_join(ours.node, merge.with, now); }))
@@ -106,11 +102,15 @@ std::optional<Admission::Merge> Admission::whole_merge(const Peer& peer, Time no
   return merge;
 }
 
-// This node goes over to a larger ring, so that it does not stay in a minority whose other members cannot.
+// This node goes over to a ring that is at least as large, so that it does not stay in a minority whose other
+// members cannot.
 std::optional<Admission::Merge> Admission::partial_merge(const Peer& peer, Time now) const {
   const std::size_t ours = members_.size(), theirs = peer.members.size();
-  if (quorate_ || ours == 1 || !peer.operational) return std::nullopt;
-  if (theirs < ours || (theirs == ours && peer.ring.representative > representative_)) return std::nullopt;
+  if (quorate_ || ours == 1 || !peer.operational || theirs < ours) return std::nullopt;
+  // Equal rings must not swap members. The one with the lower representative stays, if anybody can join it.
+  if (theirs == ours && representative_ < peer.ring.representative &&
+      std::ranges::any_of(peer.members, [&](NodeId id) { return could_join(id, members_, now); }))
+    return std::nullopt;
   Merge merge;
   for (const NodeId id : peer.members) {
     const Peer* other = peers_.find(id);
@@ -136,9 +136,11 @@ std::optional<Admission::Merge> Admission::find_merge(Time now, Duration token) 
     if (!merge) {
       if (!(merge = partial_merge(peer, now))) continue;
       // A network that recovers reaches each node at another time; after one token timeout all may merge.
+      // But a majority does not wait that long before it fences the nodes outside.
       partial = true;
       if (!partial_merge_since_) partial_merge_since_ = now;
-      if (now - *partial_merge_since_ < token) continue;
+      const bool majority = 2 * peer.members.size() > peers_.all().size() + 1;
+      if (!majority && now - *partial_merge_since_ < token) continue;
     }
     size_before_merge_ = members_.size();
     return merge;

@@ -24,7 +24,7 @@ struct Peer {
   bool operational = false;
   bool gathering = false;       // It was a join.
   std::vector<NodeLife> hears;  // Ascending.
-  std::vector<NodeId> members;
+  std::vector<NodeId> members;  // Of its ring, itself included. After a join, only itself.
   std::vector<NodeId> shuns;  // Whom it will not have in its ring.
   bool shuns_us = false;
   bool gave_us_up = false;  // For the ring that it gathers for.
@@ -97,7 +97,7 @@ class Peers {
     peer.report_number = number;
     peer.report_at = now;
     peer.hears.clear();
-    peer.members.clear();
+    peer.members = {peer.life.node};  // A report lists only the other members.
     peer.shuns.clear();
     peer.shuns_us = peer.gave_us_up = false;
     for (const Opinion& o : nodes) {

@@ -265,7 +265,7 @@ void TotemRing::on_goodbye(Peer& peer) {
 void TotemRing::on_heartbeat(Peer& peer, const Heartbeat& heartbeat) {
   if (!peers_.report(peer, heartbeat.number, heartbeat.nodes, now_)) return;
   judge_distance(peer);
-  peer.ring = heartbeat.ring;
+  const bool in_new_ring = std::exchange(peer.ring, heartbeat.ring) != heartbeat.ring;
   peer.operational = heartbeat.operational;
   peer.gathering = false;
   if (!peers_.hears_us(peer)) answer(peer);
@@ -278,9 +278,11 @@ void TotemRing::on_heartbeat(Peer& peer, const Heartbeat& heartbeat) {
   }
   admission_.report_partial_partition(peer, now_);
   look_for_merge();
+  // The peer may have to cross over to this ring, and it decides that only when a heartbeat arrives.
+  if (in_new_ring && state_ == State::kOperational && !ring_->contains(peer.life)) answer(peer);
 }
 
-// A heartbeat to one peer that may not know that we hear it.
+// A heartbeat to one peer that should not wait for the next regular one.
 void TotemRing::answer(Peer& peer) {
   if (peer.answered_at && now_ - *peer.answered_at < kAnswerInterval) return;
   peer.answered_at = now_;

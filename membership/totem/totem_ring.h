@@ -26,7 +26,7 @@
 //  - The window is not fixed: the token carries it, it grows while it is used up and shrinks when packets
 //    lack.
 //  - Rings merge when all nodes of both hear each other, by heartbeats that say who hears whom. Where they do
-//    not, members of the smaller one that can go over to the larger.
+//    not, the members that can do so go over from the smaller one to the larger, or between equal ones.
 //
 // Thread: one. Deliveries are handed over inside receive(), advance() and kick(), in order.
 #pragma once
