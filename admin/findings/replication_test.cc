@@ -426,6 +426,11 @@ TEST_F(Replicated, WalThatTheArchiveLacksIsWrong) {
   agent_.report("n1", {.state = State::kPrimary, .holes = {{"n2", "A to C"}}}, "1010");
   EXPECT_THAT(finding(), AllOf(HasSubstr("wrong upkeep: the WAL archive of db has a hole: A to C"),
                                HasSubstr("new base backup"), HasSubstr("n1 set db-dismiss-holes true")));
+  agent_.report("n1", {.state = State::kPrimary, .position = {11, 0}, .gaps = {2, 10}}, "1010");
+  EXPECT_THAT(
+      finding(),
+      AllOf(HasSubstr("wrong archive: the WAL archive of db may lack 00000002.history, 0000000A.history."),
+            HasSubstr("new base backup"), HasSubstr("n1 set db-dismiss-holes true")));
   agent_.report("n1", {.state = State::kPrimary, .owed = {{"n3", "A to C"}}}, "1010");
   EXPECT_THAT(finding(),
               AllOf(HasSubstr("may lack A to C"), HasSubstr("bring n3 back"), HasSubstr("dismiss")));

@@ -50,7 +50,8 @@ class Archiver {
          clock_now() - worked < kLinger && clock_now() - heard_ < kLongestAbsence;) {
       const Result<void> done = pass();
       note(done ? "" : done.error().message);
-      if (!backlog_files(layout_).empty()) worked = clock_now() + pause;
+      const bool has_gaps = close_gaps();
+      if (has_gaps || !backlog_files(layout_).empty()) worked = clock_now() + pause;
       pause_for(done ? Milliseconds(200) : pause);
       pause = done ? kFirstPause : std::min<Duration>(2 * pause, kLongestPause);
     }
@@ -90,6 +91,42 @@ class Archiver {
     return first_failure;
   }
 
+  // Returns whether there were any.
+  bool close_gaps() {
+    const auto view = link_.read();
+    if (!view) return false;
+    heard_ = clock_now();
+    const Report own = view->published.value_or(Report{});
+    const std::set<std::uint32_t> gaps = gaps_to_close(own), closed = instance_.closed_gaps();
+    if (gaps.empty() || clock_now() < gaps_due_) return !gaps.empty();
+    for (const std::uint32_t gap : gaps) {
+      if (closed.contains(gap)) continue;
+      const Result<void> done = close_gap(gap, own).and_then([&] { return instance_.add_closed_gap(gap); });
+      heard_ = clock_now();
+      if (!done) gaps_due_ = clock_now() + kLongestPause;
+      const std::string text = done ? history_name(gap) + " is in the archive" : done.error().message;
+      if (std::exchange(gap_outcomes_[gap], text) != text) log(text);
+    }
+    return true;
+  }
+
+  // Any file of that name lets a restore go on, so one that the archive has already is left as it is.
+  Result<void> close_gap(std::uint32_t gap, const Report& own) {
+    const std::string name = history_name(gap);
+    const Path source = history_file(layout_, own.position.timeline);
+    const std::string history = read_text(source).value_or("");
+    if (history.empty()) return fail(Errc::kIo, "cannot read {}", source.string());
+    const auto file = stage_file(layout_, name, former_history(gap, history));
+    if (!file) return fail(file.error());
+    if (fetch(name)) return {};
+    // Some commands overwrite. That a file cannot be fetched proves its absence only if another one can be.
+    if (may_be_another_history(gap, parse_history(history), own.record.value_or(Record{})) &&
+        !fetch(source.filename()))
+      return fail(Errc::kConflict,
+                  "without a working restore_command, it is not known whether the archive has {}", name);
+    return send(*file);
+  }
+
   Result<std::string> setting(const char* name) const {
     Layout present = layout_;
     if (!is_there(layout_.data)) present.data = layout_.config.parent_path();
@@ -102,12 +139,17 @@ class Archiver {
       (void)reopen_timeline(layout_, 1);  // So that the primary names the hole.
       return fail(Errc::kCorrupt, "{} has been overwritten; remove it, and take a new base backup", name);
     }
+    return send(file);
+  }
+
+  Result<void> send(const Path& file) {
+    const std::string name = file.filename();
     const auto command = setting("archive_command");
     if (!command) return fail(command.error());
     if (command->empty())
       return fail(Errc::kInvalidConfig,
                   "archive_command is not set, and the agent cannot use an archive_library");
-    if (auto marked = mark_ready(layout_, name); !marked) return marked;
+    if (auto marked = mark_ready(file); !marked) return marked;
     const Result<void> done = run_command("archive_command", *command, file, name);
     if (done || is_in_archive(file)) return {};
     return fail(Errc::kIo, "archive_command has failed for {}: {}", name, done.error().message);
@@ -115,13 +157,17 @@ class Archiver {
 
   // PostgreSQL may have archived the file just before it ended, and many commands refuse a second time.
   bool is_in_archive(const Path& file) {
+    return fetch(file.filename(), [&](const Path& fetched) { return have_same_content(file, fetched); });
+  }
+
+  // Whether restore_command delivers a file of this name that passes the test.
+  bool fetch(const std::string& name, const std::function<bool(const Path&)>& test = is_there) {
     const std::string command = setting("restore_command").value_or("");
     const Path fetched = backlog_directory(layout_) / "fetched";
-    const bool is_same = !command.empty() && erase(fetched) &&
-                         run_command("restore_command", command, fetched, file.filename()) &&
-                         have_same_content(file, fetched);
+    const bool passes = !command.empty() && erase(fetched) &&
+                        run_command("restore_command", command, fetched, name) && test(fetched);
     (void)erase(fetched);
-    return is_same;
+    return passes;
   }
 
   // One that hangs is given up as soon as a person has corrected the setting.
@@ -176,14 +222,17 @@ class Archiver {
   const Layout& layout_;
   ClusterLink link_;
   Time heard_ = clock_now();  // From the daemon.
+  Time gaps_due_{};
+  std::map<std::uint32_t, std::string> gap_outcomes_;  // What was last logged of each.
 };
 
 }  // namespace
 
 void run_archiver(Instance& instance, const Layout& layout) { Archiver(instance, layout).run(); }
 
-Result<void> keep_archiver(Instance& instance, const Layout& layout) {
-  if (backlog_files(layout).empty() || instance.runs(Process::kArchiver)) return {};
+Result<void> keep_archiver(Instance& instance, const Layout& layout, const Report& own) {
+  if ((backlog_files(layout).empty() && gaps_to_close(own).empty()) || instance.runs(Process::kArchiver))
+    return {};
   return instance.start(Process::kArchiver);
 }
 

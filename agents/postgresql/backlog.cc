@@ -140,13 +140,23 @@ bool is_overwritten(const Path& file, std::uint64_t segment_size) {
   return start && address_of_page(read_part(file, 0, 64)) != start->lsn;
 }
 
-Result<void> mark_ready(const Layout& layout, const std::string& name) {
-  return make_empty_file(beside(statuses_in(backlog_directory(layout)) / name, kReady));
+Result<void> mark_ready(const Path& file) {
+  return make_empty_file(beside(statuses_in(file.parent_path()) / file.filename(), kReady));
 }
 
 Result<void> drop_from_backlog(const Layout& layout, const std::string& name) {
   ::unlink(beside(statuses_in(backlog_directory(layout)) / name, kReady).c_str());
   return erase(backlog_directory(layout) / name);
+}
+
+Result<Path> stage_file(const Layout& layout, const std::string& name, std::string_view text) {
+  const Path directory = backlog_directory(layout) / "staged";
+  if (auto made = make_backlog_directory(layout).and_then([&] { return erase(directory); }); !made)
+    return fail(made.error());
+  std::error_code error;
+  create_directories(statuses_in(directory), error);
+  if (error) return fail(Errc::kIo, "cannot make {}: {}", directory.string(), error.message());
+  return write_text(directory / name, text).map([&] { return directory / name; });
 }
 
 Result<void> separate_backlog(const Layout& layout, std::uint64_t oldest, const std::function<void()>& tick) {

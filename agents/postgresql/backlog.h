@@ -24,8 +24,10 @@ Result<void> reopen_timeline(const Layout& layout, std::uint32_t timeline);
 // A server that recycles a segment overwrites it under its second name too.
 bool is_overwritten(const Path& file, std::uint64_t segment_size);
 // pgBackRest's asynchronous mode archives just the files that have this status beside them.
-Result<void> mark_ready(const Layout& layout, const std::string& name);
+Result<void> mark_ready(const Path& file);
 Result<void> drop_from_backlog(const Layout& layout, const std::string& name);
+// A file for archive_command that is no part of the backlog. It replaces the last such file.
+Result<Path> stage_file(const Layout& layout, const std::string& name, std::string_view text);
 
 // A rewind overwrites in place the files that its source has too, which are those from `oldest` on.
 Result<void> separate_backlog(const Layout& layout, std::uint64_t oldest, const std::function<void()>& tick);

@@ -16,9 +16,6 @@ constexpr const char* kVoid = "void\n";
 
 Path record_file(const Layout& layout) { return layout.data / "systole.record"; }
 Path rewind_mark(const Layout& layout) { return beside(layout.data, ".rewinding"); }
-Path history_file(const Layout& layout, std::uint32_t timeline) {
-  return layout.data / "pg_wal" / history_name(timeline);
-}
 
 std::string identity_of(const Path& directory) {
   struct stat status{};
@@ -177,13 +174,9 @@ Result<void> skip_to_timeline(const Layout& layout, const Control& earlier, std:
   if (earlier.needed.timeline + 1 >= timeline) return {};
   const auto control = read_control(layout, layout.data);
   if (!control) return fail(control.error());
-  // No copy can follow a timeline that leaves the first at its very beginning.
   for (std::uint32_t skipped = control->needed.timeline + 1; skipped < timeline; ++skipped)
     if (!is_there(history_file(layout, skipped)))
-      if (auto written = write_text(history_file(layout, skipped),
-                                    "1\t0/1\tskipped: another node may have used this number\n");
-          !written)
-        return written;
+      if (auto written = write_text(history_file(layout, skipped), kPlaceholder); !written) return written;
   return {};
 }
 

@@ -42,6 +42,9 @@ std::optional<Path> unfinished_rewind(const Layout& layout);  // Its `kept`, if 
 
 inline bool is_replica(const Layout& layout) { return is_there(layout.data / "standby.signal"); }
 
+inline Path history_file(const Layout& layout, std::uint32_t timeline) {
+  return layout.data / "pg_wal" / history_name(timeline);
+}
 Forks forks_of(const Layout& layout, std::uint32_t timeline);
 std::uint32_t newest_timeline(const Layout& layout);
 // Makes the next promotion take this number, or a higher one. `earlier` may be outdated.

@@ -88,6 +88,7 @@ Result<void> Instance::begin(const Layout& layout, Role role) {
                            owner.home.empty() ? "/" : owner.home, owner.uid, owner.gid, layout.bin.string(),
                            layout.data.string(), layout.config.string(), layout.log.string()))
       .and_then([&] { return take_parameters(); })
+      .and_then([&] { return write("closed-gaps", std::nullopt); })
       .and_then([&] { return end_life(); })
       .and_then([&] { return set_role(role); });
 }
@@ -132,6 +133,17 @@ Result<void> Instance::set_deaths(unsigned deaths) {
 
 Result<void> Instance::set_resumes(bool resumes) {
   return write("resumes", resumes ? std::optional<std::string>("") : std::nullopt);
+}
+
+std::set<std::uint32_t> Instance::closed_gaps() const {
+  std::set<std::uint32_t> timelines;
+  for (const std::string& word : split(read("closed-gaps").value_or("")))
+    timelines.insert(leading_number<std::uint32_t>(word));
+  return timelines;
+}
+
+Result<void> Instance::add_closed_gap(std::uint32_t timeline) {
+  return write("closed-gaps", fmt::format("{} {}", read("closed-gaps").value_or(""), timeline));
 }
 
 Parameters Instance::parameters() const {

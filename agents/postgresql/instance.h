@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "agents/postgresql/settings.h"
@@ -9,8 +10,8 @@
 
 namespace systole::agents::postgresql {
 
-// These run beside PostgreSQL while the instance is active. The archiver runs while there is a backlog, also
-// after a stop.
+// These run beside PostgreSQL while the instance is active. The archiver runs while the archive has a gap to
+// close, and while there is a backlog, also after a stop.
 enum class Process : std::uint8_t { kKeeper, kSentry, kTester, kArchiver };
 std::optional<Process> process_started_by(std::string_view argument);
 
@@ -56,6 +57,8 @@ class Instance {
 
   std::string archive_error() const { return read("archive-error").value_or(""); }
   Result<void> set_archive_error(const std::string& error) { return write("archive-error", error); }
+  std::set<std::uint32_t> closed_gaps() const;  // See DataFacts::closed_gaps. A start forgets them.
+  Result<void> add_closed_gap(std::uint32_t timeline);
 
   // An action holds this lock while it has ended the keeper. Nothing: another process has it.
   std::optional<Fd> lock_keeper(Duration patience) const;

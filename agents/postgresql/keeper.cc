@@ -154,6 +154,7 @@ Result<Situation> Keeper::gather() {
   data_.facts.full = is_full(layout_.data) || is_full(layout_.data / "pg_wal");
   data_.facts.backlog = read_backlog(layout_);
   if (data_.facts.backlog.files > 0) data_.facts.backlog.error = instance_.archive_error();
+  data_.facts.closed_gaps = instance_.closed_gaps();
   memory_.failed |= instance_.failure().has_value();  // The sentry may have reported one.
   return Situation{parameters_.policy,
                    view_.facts,
@@ -257,7 +258,8 @@ Result<void> Keeper::apply(const Decision& decision) {
   Result<void> slots = decision.slots ? steward_.keep_slots(*decision.slots) : Result<void>();
   if (slots) slots = steward_.drop_slots(decision.drop_slots);
   for (const std::string& name : decision.skip_archiving)
-    if (mark_done(layout_, {name})) log(name + " is not archived, because no recovery needs it");
+    if (mark_done(layout_, {name}))
+      log(name + " is not left to PostgreSQL's archiver, which it could hold up");
   if (decision.store && decision.store != data_.facts.record)
     if (auto stored = store_record(layout_, *decision.store); !stored) return stored;
   if (decision.write) {
@@ -463,7 +465,7 @@ Result<Decision> Keeper::round() {
   if (own_process_) {
     keep_mark(false);
     test_connections(decision);
-    if (const auto kept = keep_archiver(instance_, layout_); done && !kept) done = kept;
+    if (const auto kept = keep_archiver(instance_, layout_, decision.report); done && !kept) done = kept;
   }
   if (!done) return fail(done.error());
   return decision;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agents/postgresql/backlog.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -229,6 +230,9 @@ void Observer::read_wal_directory(ServerFacts& facts, const Control& control) {
   const std::uint64_t begin = std::max(oldest_wal_, facts.forks.empty() ? 0 : facts.forks.back().lsn);
   const std::vector<std::string> statuses = names_in(layout_.data / "pg_wal/archive_status");
   facts.archived = first_pending(statuses, {facts.position.timeline, begin}, control.segment_size);
+  const std::string history = history_name(facts.position.timeline);
+  facts.history_pending =
+      std::ranges::count(statuses, history + ".ready") > 0 || is_there(backlog_directory(layout_) / history);
   for (const Path status : statuses)
     if (const auto file = status.extension() == ".ready"
                               ? wal_file(status.stem().string(), control.segment_size)

@@ -42,6 +42,8 @@ static void each_field(Is<Record> auto& v, const auto& visit) {
   visit("floor", v.floor);
   visit("holders", v.holders);
   visit("debts", v.debts);
+  visit("histories", v.histories);
+  visit("gaps", v.gaps);
 }
 
 static void each_field(Is<Report> auto& v, const auto& visit) {
@@ -96,6 +98,7 @@ static void each_field(Is<Report> auto& v, const auto& visit) {
   visit("archived", v.archived);
   visit("owed", v.owed);
   visit("holes", v.holes);
+  visit("gaps", v.gaps);
 }
 
 static void each_field(Is<Pulse> auto& v, const auto& visit) {

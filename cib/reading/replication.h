@@ -23,7 +23,7 @@ inline std::string report_attribute(const std::string& resource) { return resour
 inline std::string pulse_attribute(const std::string& resource) { return resource + "-pulse"; }    // Private.
 // A person sets this transient attribute to "true" on the node whose copy is to be promoted.
 inline std::string choice_attribute(const std::string& resource) { return resource + "-chosen"; }
-// A person sets this transient attribute to "true" on the primary's node to dismiss the archive's holes.
+// A person sets this transient attribute to "true" on the primary's node to dismiss what the archive lacks.
 inline std::string dismissal_attribute(const std::string& resource) { return resource + "-dismiss-holes"; }
 
 // A place in the write-ahead log (WAL).
@@ -62,6 +62,11 @@ struct Record {
     bool operator==(const Debt&) const = default;
   };
   std::map<std::string, Debt> debts;
+
+  // The archive has the history file of each timeline up to `histories`, apart from the `gaps`. The agent of
+  // release 0.4.0 drops both, so 0 means that nothing is known.
+  std::uint32_t histories = 0;
+  std::set<std::uint32_t> gaps;
 
   bool operator==(const Record&) const = default;
   std::string text() const;
@@ -204,6 +209,8 @@ struct Report {
   // By former primary, the segments that the archive may lack, as "FIRST to LAST". Those in `owed` wait for
   // that node. It no longer has those in `holes`, or has been removed.
   std::map<std::string, std::string> owed, holes;
+  // The former timelines whose history file the archive may lack. The agent of release 0.4.0 tells none.
+  std::set<std::uint32_t> gaps;
 
   bool is_primary() const { return state == State::kPrimary || state == State::kPromoting; }
   bool operator==(const Report&) const = default;

@@ -240,11 +240,17 @@ class Administrator:
         if names := re.findall(r"\busers_\d+", advice):
             for node in self.site.nodes:
                 self._drop_slots(node, "|".join(names))
-        if self.may_dismiss and (advised := health.advised_node(advice, "db-dismiss-holes")):
+        if not (advised := health.advised_node(advice, "db-dismiss-holes")):
+            return
+        gaps = set(re.findall(r"[0-9A-F]{8}\.history", advice))
+        if self.may_dismiss:
             self.may_dismiss = False
             self.usable, self.marks = [], []
             self.back_up(primary, primary)
-            self.crm(primary, "node", "status-attr", advised, "set", "db-dismiss-holes", "true")
+        # Without restore_command, the agent cannot see that the archive has a history file. The old backups must still work.
+        elif "\n" in advice or not gaps or not gaps <= self.backups.archived():
+            return
+        self.crm(primary, "node", "status-attr", advised, "set", "db-dismiss-holes", "true")
 
     def _drop_slots(self, node: str, pattern: str) -> None:
         for [name, _] in self.site.query(node, "select slot_name, pg_drop_replication_slot(slot_name) from pg_replication_slots "

@@ -9,64 +9,9 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import expect, main  # noqa: E402
-from lab import files  # noqa: E402
-from postgresql.archiver import FOLDER, TOP, Archiver  # noqa: E402
-from postgresql.backups import Backups  # noqa: E402
+from postgresql.archiver import FOLDER, Archiver  # noqa: E402
+from postgresql.archiving import FAIL, HANG, up  # noqa: E402
 from postgresql.faults import Fault  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
-
-SEGMENT = 1 << 20
-FAIL, HANG = "echo 'the archive is out of reach' >&2; exit 1", f"while [ -s {TOP}/gate ]; do sleep 0.2; done"
-
-
-class Archiving(Pair):
-    def begin(self, **parameters):
-        super().begin(**parameters)
-        self.backups = Backups(self.site)
-        self.backup = self.backups.take("n1")
-
-    def hinder(self, node, script):
-        """The node runs this before it archives a file, until backups.mend()."""
-        self.backups.flush(node)
-        files.write(self.lab.shared(f"{FOLDER}/gate"), f'if [ "$(uname -n)" = {node} ]; then {script}; fi\n')
-
-    def fill_segments(self, primary, count):
-        """Each gets a row. Returns their names."""
-        names = set()
-        for _ in range(count):
-            self.write(primary)
-            names.add(self.backups.switch(primary))
-        return names
-
-    def wait_archived(self, names):
-        self.wait(lambda: names <= self.backups.archived(), f"{min(names)} to {max(names)} in the archive")
-
-    def expect_complete(self, primary):
-        self.wait_healthy(primary)
-        self.backups.flush(primary)
-        rows = self.backups.rows(self.backup, primary)
-        expect(rows == set(self.acknowledged), f"a restore has {sorted(rows)}, and not {self.acknowledged}")
-
-    def expect_nothing_past_the_fork(self, primary):
-        history = self.shell(primary, f"cat {self.data}/pg_wal/{self.timeline(primary):08X}.history")
-        timeline, high, low = re.findall(r"^(\d+)\t(\w+)/(\w+)", history, re.M)[-1]
-        fork = f"{int(timeline):08X}{int(high, 16):08X}{int(low, 16) // SEGMENT:08X}"
-        past = [name for name in self.backups.archived() if len(name) == len(fork) and name[:8] == fork[:8] and name >= fork]
-        expect(not past, f"the fork is in {fork}, and the archive has {past}")
-
-    def lose_with_segments_of_its_own(self, primary):
-        """It loses power with whole segments that the replica has not got."""
-        reconnect = self.faults.strike(Fault.PORT, primary)
-        for number in (-1, -2, -3):
-            self.sql(primary, "set synchronous_commit = local", f"insert into numbers values ({number})", "select pg_switch_wal()")
-        self.site.power_off(primary)
-        reconnect()
-        self.wait_primary(self.other(primary))
-
-
-def up(archiver=Archiver.PLAIN, **description):
-    return Archiving.up(Installation(segment=1, settings=SMALL_WAL, archiver=archiver), **description)
 
 
 def planned_changes(suite):

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""PostgreSQL on two nodes, with only the address configured: the first copy, a failover, and the return of the old primary."""
+"""PostgreSQL on two nodes, with only the address configured: the first copy, a failover, a return, and a restore."""
 import os
 import pathlib
 
 from harness import Suite, expect, main, wait_for
 from lab import write_judge as judge
 from lab.leases import writers_held
+from postgresql import archiving
 from postgresql.faults import is_keeper
 from postgresql.site import PATIENCE, Site
 
@@ -77,5 +78,19 @@ def failover_and_return(suite: Suite) -> None:
             wait_for(lambda: not keepers(), PATIENCE, "the keeper's end")
 
 
+def interrupted_promotion(suite: Suite) -> None:
+    if os.geteuid() != 0:
+        suite.skip("PostgreSQL's archive", "it runs as a user of its own: run as root")
+        return
+    with archiving.up() as pair:
+        suite.lab = pair.lab
+        pair.begin_with_trap()
+        with suite.step("a node loses power during its promotion, and a restore of an earlier backup has every later row"):
+            skipped = pair.halt_promotion("n2")
+            pair.site.power_off("n2")
+            pair.take_over("n1", skipped)
+            pair.expect_complete_alone("n1")
+
+
 if __name__ == "__main__":
-    main("postgresql", failover_and_return)
+    main("postgresql", failover_and_return, interrupted_promotion)

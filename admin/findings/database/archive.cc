@@ -1,5 +1,7 @@
 #include "admin/findings/database/archive.h"
 
+#include <fmt/ranges.h>
+
 #include "base/shell_quoted.h"
 #include "report/format/output.h"
 
@@ -34,6 +36,7 @@ class ArchiveJudge {
               "good. Earlier backups cannot be recovered beyond that",
               id_, segments, node),
           "take a new base backup, and then dismiss this: " + dismissal(), Finding::Kind::kUpkeep);
+    if (!told.gaps.empty()) judge_gaps(told);
     return std::move(findings_);
   }
 
@@ -68,6 +71,17 @@ class ArchiveJudge {
             : fmt::format(
                   "{}. If its data is gone for good, take a new base backup, and then dismiss this: {}", step,
                   dismissal()));
+  }
+
+  void judge_gaps(const Report& told) {
+    add(fmt::format(
+            "the WAL archive of {} may lack {:08X}.history. A restore of an earlier backup would then end "
+            "without an error before it reaches timeline {}, and lack what is written now",
+            id_, fmt::join(told.gaps, ".history, "), told.position.timeline),
+        fmt::format(
+            "if this lasts, set restore_command in postgresql.conf on {}, so that the agent can look into "
+            "the archive. Or take a new base backup, and then dismiss this: {}",
+            database_.primary, dismissal()));
   }
 
   std::string dismissal() const {

@@ -47,6 +47,10 @@ const Report* primary_of(const std::string& system, const ClusterFacts& cluster,
   return leads(own) ? &own : nullptr;
 }
 
+bool is_skipped(std::uint32_t former, const Forks& forks) {
+  return std::ranges::count(forks, former, &Position::timeline) == 0;
+}
+
 }  // namespace
 
 void add_debt(const Mark& mark, Record& promotion) {
@@ -54,7 +58,7 @@ void add_debt(const Mark& mark, Record& promotion) {
   merge({mark.archived, mark.position.timeline}, mark.author, promotion);
 }
 
-bool settle_debts(const Standing& standing, const Record& stored, Record& next, Report& report) {
+void settle_debts(const Standing& standing, Record& next, Report& report) {
   const Situation& at = standing.at;
   for (const auto& [node, debt] : std::map(next.debts)) {
     const bool is_own = node == at.cluster.self;
@@ -76,7 +80,32 @@ bool settle_debts(const Standing& standing, const Record& stored, Record& next, 
       merge(debt, std::string(kHole) + node, next);
     }
   }
-  return at.cluster.holes_dismissed && next.debts == stored.debts;
+}
+
+void settle_gaps(const Situation& at, Record& next, Report& report) {
+  const ServerFacts& server = at.server;
+  const std::uint32_t own = server.position.timeline;
+  if (server.archived.timeline == 0 || (own > 1 && server.forks.empty())) return;
+  // Where nothing is known, each former primary is taken to have archived the file of its own timeline.
+  for (std::uint32_t timeline = std::max(next.histories, 1U) + 1; timeline < own; ++timeline)
+    if (next.histories != 0 || is_skipped(timeline, server.forks)) next.gaps.insert(timeline);
+  next.histories = server.history_pending ? own - 1 : own;
+  std::erase_if(next.gaps, [&](std::uint32_t gap) {
+    return gap >= own || at.data.closed_gaps.contains(gap) || at.cluster.holes_dismissed;
+  });
+  report.gaps = next.gaps;
+}
+
+// The primary's own file goes first, because a restore fails if a placeholder is the last that it finds.
+std::set<std::uint32_t> gaps_to_close(const Report& own) {
+  const bool is_due = own.record && own.record->histories == own.position.timeline;
+  return is_due ? own.gaps : std::set<std::uint32_t>();
+}
+
+// A timeline that was skipped within an era has no transaction that the cluster has kept. One that a person's
+// choice has left behind can have many.
+bool may_be_another_history(std::uint32_t gap, const Forks& forks, const Record& record) {
+  return gap < record.first_timeline && is_skipped(gap, forks);
 }
 
 std::vector<std::string> needless_files(const ServerFacts& server, std::uint64_t segment_size) {
@@ -84,6 +113,8 @@ std::vector<std::string> needless_files(const ServerFacts& server, std::uint64_t
   if (server.checks.archive_error.empty() || server.forks.empty()) return {};
   std::vector<std::string> names = server.pending_of_former_timelines;
   std::erase_if(names, [&](const std::string& name) {
+    if (const auto file = wal_file(name, segment_size); file && file->kind == WalFile::Kind::kHistory)
+      return !is_skipped(file->start.timeline, server.forks);
     const auto start = segment_start(name, segment_size);
     return start ? leads_to({start->timeline, start->lsn + segment_size}, server.forks,
                             server.position.timeline)

@@ -1,4 +1,4 @@
-// What a former primary owes to the WAL archive, and which of its files may go there. Pure.
+// What the WAL archive lacks after a change of the primary, and which files may go there. Pure.
 #pragma once
 
 #include <string>
@@ -12,12 +12,19 @@ struct Standing;
 
 // Notes in the record of a promotion what the last primary had not archived when this copy last heard of it.
 void add_debt(const Mark& mark, Record& promotion);
-// Removes from `next` the debts that are paid or dismissed, and tells the others in the report. Returns
-// whether a person's dismissal has taken effect.
-bool settle_debts(const Standing& standing, const Record& stored, Record& next, Report& report);
-// After a promotion, PostgreSQL can try to archive the segment in which a former timeline ended. The archive
-// may have other content under that name, and the archiver then fails for ever. No recovery needs such a
-// file.
+// Removes from `next` the debts that are paid or dismissed, and tells the others in the report.
+void settle_debts(const Standing& standing, Record& next, Report& report);
+// A restore asks the archive for one history file after the other, and takes the last that it gets for the
+// newest timeline. This keeps in `next`, and in the report, the numbers at which it might stop too early.
+void settle_gaps(const Situation& at, Record& next, Report& report);
+// Those for which the agent's archiver is to archive a file now. `own` is this node's report.
+std::set<std::uint32_t> gaps_to_close(const Report& own);
+// Whether the archive may have a history file of that name which a person still needs, and which this
+// primary cannot reproduce. `forks` are all of the primary's.
+bool may_be_another_history(std::uint32_t gap, const Forks& forks, const Record& record);
+// After a promotion, PostgreSQL can try to archive the segment in which a former timeline ended, or the
+// history file of a skipped one. The archive may have other content under that name, and the archiver then
+// fails for ever. No recovery needs such a segment, and the agent sees to the history file.
 std::vector<std::string> needless_files(const ServerFacts& server, std::uint64_t segment_size);
 // The earlier of what PostgreSQL's archiver and the agent's have yet to archive.
 Position first_unarchived(Position by_server, const DataFacts& data);

@@ -250,6 +250,9 @@ std::set<std::string> Standing::unheard() const {
 
 Record Standing::new_era(std::uint32_t timeline) const {
   const std::uint64_t last = std::max(at.mark.version.era, record ? record->version.era : 0);
+  // What the archive had before the cluster ran this database is not the agent's concern.
+  const Record before =
+      record && has_the_database() ? *record : Record{.histories = std::max(timeline, 2U) - 1};
   return {.version = {std::max(at.cluster.unix_time, last + 1), 1, 0},
           .system = at.data.system,
           .primary = at.cluster.self,
@@ -257,7 +260,9 @@ Record Standing::new_era(std::uint32_t timeline) const {
           .timeline = timeline,
           .floor = wal_end().lsn,
           .holders = {{at.cluster.self, at.life}},
-          .debts = has_the_database() ? record->debts : std::map<std::string, Record::Debt>()};
+          .debts = before.debts,
+          .histories = before.histories,
+          .gaps = before.gaps};
 }
 
 bool has_own_wal(const DataFacts& data, const Mark& mark) {

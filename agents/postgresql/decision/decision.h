@@ -95,6 +95,7 @@ struct DataFacts {
   };
   Wal wal = {};
   Backlog backlog = {};
+  std::set<std::uint32_t> closed_gaps = {};  // The agent's archiver has seen to these of Record::gaps.
 };
 // A copy that cannot be read may still be the newest, so it is reported as that of this database.
 inline constexpr const char* kUnknownSystem = "unknown";
@@ -136,6 +137,7 @@ struct ServerFacts {
   std::uint64_t durable = 0;  // All WAL up to here would be replayed after a power loss.
   Position archived = {};     // See Report::archived.
   std::vector<std::string> pending_of_former_timelines = {};  // Files that are yet to be archived.
+  bool history_pending = false;                               // So is the history file of its own timeline.
   std::optional<Awaited> in_force = {};
   // By node, the address of a server that streams under its name, but without its slot.
   std::map<std::string, std::string> namesakes = {};

@@ -61,7 +61,10 @@ class Leader {
       watch_commits();
       note_progress();
       decision_.skip_archiving = needless_files(server_, at_.data.segment_size);
-      decision_.end_dismissal = settle_debts(standing_, stored_, next_, report_);
+      settle_debts(standing_, next_, report_);
+      settle_gaps(at_, next_, report_);
+      decision_.end_dismissal =
+          at_.cluster.holes_dismissed && next_.debts == stored_.debts && next_.gaps == stored_.gaps;
     }
     const bool is_in_doubt = !unheard.empty() || is_disputed();
     if (!is_in_doubt) end_choices();

@@ -22,6 +22,8 @@ class Follower {
 
   void run() {
     if (at_.cluster.chosen) decision_.unchoose.insert(at_.cluster.self);
+    // After a promotion of this node, the request would dismiss what nobody has seen yet.
+    decision_.end_dismissal = at_.cluster.holes_dismissed;
     decision_.source = primary_;
     decision_.identity = identity();
     if (const auto asked = primary_.dismissed.find(at_.cluster.self);

@@ -1,6 +1,7 @@
 // Identities, settings that are not in force, slots and the archive.
 #include "agents/postgresql/decision/archive_rules.h"
 #include "agents/postgresql/decision/deciding_test.h"
+#include "agents/postgresql/decision/standing.h"
 
 namespace systole::agents::postgresql {
 namespace {
@@ -151,6 +152,88 @@ TEST_F(Owing, AWipedFormerPrimaryLeavesAHoleUntilItIsDismissed) {
   confirm(forgets);
   const Decision decision = after();
   EXPECT_TRUE(decision.end_dismissal && decision.report.holes.empty());
+}
+
+TEST_F(Deciding, AReplicaDropsADismissalThatWasMeantForThePrimary) {
+  at_.cluster.holes_dismissed = true;
+  EXPECT_TRUE(after().end_dismissal);
+}
+
+// This node is the primary on timeline 6, whose history has skipped 2 and 5.
+class Gaps : public Deciding {
+ protected:
+  using Timelines = std::set<std::uint32_t>;
+  void lead_with(std::uint32_t histories) {
+    record_.first_timeline = 3;
+    record_.timeline = 6;
+    record_.histories = histories;
+    become_primary();
+    at_.server.position = at_.server.archived = {6, 900};
+    at_.server.forks = {{1, 100}, {3, 300}, {4, 500}};
+  }
+  Report settled() {
+    if (const Decision decision = after(); decision.write) confirm(decision);
+    const Decision decision = after();
+    EXPECT_FALSE(decision.write);
+    return Report::from(decision.report.text()).value_or(Report{});
+  }
+};
+
+TEST_F(Gaps, EachTimelineSinceTheLastArchivedHistoryIsOneUntilItIsClosed) {
+  lead_with(3);
+  at_.server.history_pending = true;
+  EXPECT_EQ(after().report.gaps, (Timelines{4, 5}));
+  EXPECT_EQ(gaps_to_close(settled()), Timelines{});
+  at_.server.history_pending = false;
+  EXPECT_EQ(gaps_to_close(settled()), (Timelines{4, 5}));
+  at_.data.closed_gaps = {4};
+  EXPECT_EQ(settled().gaps, Timelines{5});
+  at_.data.closed_gaps.clear();
+  EXPECT_EQ(settled().gaps, Timelines{5});
+}
+
+TEST_F(Gaps, WithARecordOfThePreviousReleaseTheSkippedTimelinesCountUntilTheyAreDismissed) {
+  lead_with(0);
+  EXPECT_EQ(settled().gaps, (Timelines{2, 5}));
+  at_.cluster.holes_dismissed = true;
+  const Decision forgets = after();
+  EXPECT_FALSE(forgets.end_dismissal);
+  confirm(forgets);
+  EXPECT_TRUE(after().end_dismissal);
+  at_.cluster.holes_dismissed = false;
+  EXPECT_EQ(settled().gaps, Timelines{});
+}
+
+TEST_F(Gaps, ADatabaseWithoutAnArchiveHasNone) {
+  lead_with(3);
+  at_.server.archived = {};
+  const Decision decision = after();
+  EXPECT_TRUE(decision.report.gaps.empty() && !decision.write);
+}
+
+TEST_F(Gaps, TheyOutlastAChoiceButNotTheDatabase) {
+  record_.gaps = {2};
+  lead_with(3);
+  const Record chosen = Standing(at_).new_era(7);
+  EXPECT_TRUE(chosen.gaps == Timelines{2} && chosen.histories == 3);
+  at_.data.system = "another";
+  const Record first = Standing(at_).new_era(7);
+  EXPECT_TRUE(first.gaps.empty() && first.histories == 6);
+}
+
+TEST_F(Gaps, OnlyATimelineThatAChoiceHasLeftBehindMustNotBeOverwritten) {
+  lead_with(0);
+  EXPECT_TRUE(may_be_another_history(2, at_.server.forks, record_));
+  EXPECT_FALSE(may_be_another_history(5, at_.server.forks, record_));
+  record_.first_timeline = 6;
+  EXPECT_FALSE(may_be_another_history(4, at_.server.forks, record_));
+}
+
+TEST_F(Gaps, AFailingArchiverIsSparedAPlaceholder) {
+  lead_with(6);
+  at_.server.pending_of_former_timelines = {"00000004.history", "00000005.history"};
+  at_.server.checks.archive_error = "it fails";
+  EXPECT_EQ(after().skip_archiving, std::vector<std::string>{"00000005.history"});
 }
 
 TEST_F(Deciding, OnlyWalOfThePrimarysHistoryIsArchived) {

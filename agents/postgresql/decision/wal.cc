@@ -75,6 +75,13 @@ Forks parse_history(std::string_view text) {
   return forks;
 }
 
+// PostgreSQL makes a history file of its parent's, an empty line, and a line that begins with the parent's
+// number.
+std::string_view former_history(std::uint32_t timeline, std::string_view later) {
+  const std::size_t end = later.find(fmt::format("\n{}\t", timeline));
+  return end == std::string_view::npos ? kPlaceholder : later.substr(0, end);
+}
+
 bool leads_to(Position end, const Forks& forks, std::uint32_t timeline) {
   const auto fork = std::ranges::find(forks, end.timeline, &Position::timeline);
   return end.timeline == timeline || (fork != forks.end() && end.lsn <= fork->lsn);

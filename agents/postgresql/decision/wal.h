@@ -36,6 +36,12 @@ Position first_pending(const std::vector<std::string>& statuses, Position begin,
 
 std::string history_name(std::uint32_t timeline);  // "00000002.history"
 Forks parse_history(std::string_view text);
+// The history file of a timeline that is skipped. No copy can follow one that leaves the first at its very
+// beginning.
+inline constexpr std::string_view kPlaceholder = "1\t0/1\tskipped: another node may have used this number\n";
+// The history file of a former timeline, given that of a later one. It is the placeholder if that has skipped
+// it.
+std::string_view former_history(std::uint32_t timeline, std::string_view later);
 
 // Whether the history of `timeline`, which `forks` gives, includes everything up to `end`.
 bool leads_to(Position end, const Forks& forks, std::uint32_t timeline);

@@ -26,5 +26,13 @@ TEST(Wal, AHistoryTellsWhoCanFollow) {
   EXPECT_EQ(divergence({{1, 0x80}}, {2, 0x380}, forks), 0x80U);
 }
 
+TEST(Wal, AHistoryContainsThoseOfItsFormerTimelines) {
+  const std::string second = "1\t0/100\tbefore 2026\n\n", fourth = second + "\n2\t0/200\tno target\n";
+  const std::string last = fourth + "\n4\t0/300\tno target\n";
+  EXPECT_EQ(former_history(2, last), second);
+  EXPECT_EQ(former_history(3, last), kPlaceholder);
+  EXPECT_EQ(former_history(4, last), fourth);
+}
+
 }  // namespace
 }  // namespace systole::agents::postgresql
