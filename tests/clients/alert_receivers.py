@@ -79,7 +79,7 @@ def alertmanager(receiver):
     with tempfile.TemporaryDirectory() as directory:
         conf = pathlib.Path(directory, "alertmanager.yml")
         conf.write_text(json.dumps({
-            "global": {"resolve_timeout": "2s"},
+            "global": {"resolve_timeout": "5s"},
             "route": {"receiver": "hook", "group_by": ["..."], "group_wait": "1s", "group_interval": "1s"},
             "receivers": [{"name": "hook", "webhook_configs": [{"url": receiver, "send_resolved": True}]}]}), encoding="utf-8")
         root = packages.unpacked("alertmanager")

@@ -90,6 +90,10 @@ def webhook(suite):
             expect(len(server.bodies) == 1, server.bodies)
 
 
+def utc(epoch):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(epoch))
+
+
 def to_alertmanager(suite):
     began = int(time.time()) - 60
     begin = {"timestamp_epoch": str(began), "health_since": str(began), "health_affects": "a b"}
@@ -114,7 +118,8 @@ def to_alertmanager(suite):
             expect(active()[0]["labels"] == alert["labels"], active())
         with suite.step("the end resolves it, also in the second of its beginning"):
             send({**begin, "health_state": "end", "timestamp_epoch": str(began + 30)})
-            notified("resolved", incident="00ff")
+            alert = notified("resolved", incident="00ff")
+            expect((alert["startsAt"], alert["endsAt"]) == (utc(began), utc(began + 30)), alert)
             for state in ("begin", "end"):
                 send({**begin, "health_id": "short", "health_state": state})
             expect(active() == [], active())
@@ -122,6 +127,21 @@ def to_alertmanager(suite):
             for state in ("begin", "end"):
                 send({**begin, "health_id": "trial", "health_state": state, "test": "true"})
             notified("firing", incident="trial", test="true")
+        day = 86400
+        for name, at_begin, at_end in (("slightly-ahead", -60, 30), ("ahead", day, day + 60), ("behind", -day, 60 - day),
+                                       ("put-forward", -60, day), ("put-back", day, 0), ("put-far-back", -60, -day)):
+            with suite.step(f"an incident is passed on and resolved with a clock that is {name.replace('-', ' ')}"):
+                now = int(time.time())
+                incident = {"health_id": name, "health_since": str(now + at_begin)}
+                send({**incident, "timestamp_epoch": str(now + at_begin)})
+                notified("firing", incident=name)
+                send({**incident, "timestamp_epoch": str(now + at_end), "health_state": "end"})
+                expect(not any(alert["labels"].get("incident") == name for alert in active()), active())
+                notified("resolved", incident=name)
+        with suite.step("an event is passed on with a clock that is a day ahead, and ends by itself"):
+            send({"kind": "node", "node": "n9", "health_state": "", "health_id": "", "timestamp_epoch": str(began + day)})
+            notified("firing", node="n9")
+            notified("resolved", node="n9")
         with suite.step("its refusal of the plain format is shown"):
             fails("cannot unmarshal object", "alert_webhook", url, begin)
 
