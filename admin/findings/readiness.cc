@@ -43,7 +43,7 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
     if (each.kind == kNotRunning || each.kind == kNoPrimary)
       return each.grade != Finding::Grade::kWrong && !awaited.contains(each.object);
     return each.grade != Finding::Grade::kWrong && each.kind != kUnmanaged && each.kind != kHidden &&
-           each.kind != kRoll && each.kind != kDrill;
+           each.kind != kRoll && each.kind != kDrill && each.kind != kDegraded;
   });
   for (const pengine::ReplicatedDatabase& database : pengine::replicated_databases(document, now))
     for (const pengine::DatabaseCopy& copy : database.copies)

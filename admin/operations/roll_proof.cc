@@ -77,7 +77,7 @@ bool has_setting(const cib::Document& document, pugi::xml_node monitor, const ch
 }
 
 Proof proof_of(const cib::Document& document, const std::string& node, pugi::xml_node history,
-               std::optional<Seconds> wait) {
+               std::optional<Seconds> wait, const cli::Tolerance& tolerance) {
   pugi::xml_node start;
   std::vector<pugi::xml_node> monitors;
   Milliseconds interval{0};
@@ -99,7 +99,13 @@ Proof proof_of(const cib::Document& document, const std::string& node, pugi::xml
   proof.due = start.attribute("last-rc-change").as_llong() + 1 +
               start.attribute("exec-time").as_llong() / 1000 + proof.wait.count();
   proof.is_given = true;
+  const bool accepts_degraded = std::ranges::count(tolerance.ignored, cli::Finding::Kind::kDegraded) > 0;
   for (const pugi::xml_node monitor : monitors) {
+    // The node reports the end of this state by itself. A new monitor would count failed checks from 0 again.
+    if (monitor.attribute("degraded").as_bool() && !accepts_degraded) {
+      proof.is_given = false;
+      continue;
+    }
     // A monitor with a start-delay is recorded as a success, without a duration, before it has run.
     const bool has_run = monitor.attribute("exec-time").as_llong() > 0 ||
                          !has_setting(document, monitor, "start-delay"),
@@ -118,7 +124,8 @@ std::string Proof::text() const {
 }
 
 std::vector<Proof> proofs_on(const cib::Document& document, const pengine::ClusterStatus& status,
-                             const std::vector<std::string>& members, std::optional<Seconds> wait) {
+                             const std::vector<std::string>& members, std::optional<Seconds> wait,
+                             const cli::Tolerance& tolerance) {
   std::vector<Proof> proofs;
   if (wait == Seconds(0)) return proofs;
   for (const pengine::ResourceStatus* service : managed_services(status)) {
@@ -127,7 +134,7 @@ std::vector<Proof> proofs_on(const cib::Document& document, const pengine::Clust
       const pugi::xml_node all = history_on(document, node);
       pugi::xml_node history = all.find_child_by_attribute("id", service->id.c_str());
       if (!history) history = all.find_child_by_attribute("id", cib::configured_id(service->id).c_str());
-      if (history) proofs.push_back(proof_of(document, node, history, wait));
+      if (history) proofs.push_back(proof_of(document, node, history, wait, tolerance));
     }
   }
   return proofs;

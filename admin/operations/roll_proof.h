@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/findings/readiness.h"
 #include "admin/session/session.h"
 #include "base/time.h"
 #include "pengine/analysis/cluster_status.h"
@@ -16,7 +17,8 @@ namespace systole::crm::roll {
 // A longer monitor interval is not waited for.
 inline constexpr Seconds kLongestProof{60};
 
-// One running instance. It is proven by monitors that began after it had run for `wait`.
+// One running instance. It is proven by monitors that began after it had run for `wait`, and are not
+// degraded.
 struct Proof {
   std::string node, resource;  // The resource as the history names it.
   Seconds wait{};
@@ -31,7 +33,8 @@ struct Proof {
 // Of all that the cluster runs on these members and in their guests. Fencing devices and connections to
 // remote nodes serve nobody, and are left out. `wait` replaces the monitor intervals.
 std::vector<Proof> proofs_on(const cib::Document& document, const pengine::ClusterStatus& status,
-                             const std::vector<std::string>& members, std::optional<Seconds> wait);
+                             const std::vector<std::string>& members, std::optional<Seconds> wait,
+                             const cli::Tolerance& tolerance = {});
 // Has the cluster run the stale monitors now.
 Result<void> demand_monitor(cli::Session& session, const Proof& proof);
 

@@ -14,6 +14,7 @@ using testing::ElementsAre, testing::IsEmpty;
 struct Entry {
   const char *id, *operation;
   int call, stamp, interval = 0, code = 0, took = 5;
+  bool degraded = false;
 };
 
 // Both nodes are members. The histories are those of the resource `web`.
@@ -34,6 +35,9 @@ class History {
     return proofs_on(document_, status_, {member}, wait);
   }
   Proof proof(std::optional<Seconds> wait = {}) const { return proofs(wait).at(0); }
+  Proof proof_ignoring(cli::Finding::Kind kind) const {
+    return proofs_on(document_, status_, {"n1"}, {}, {.ignored = {kind}}).at(0);
+  }
   std::vector<Failure> failures() const { return failures_of(document_, status_); }
   std::vector<std::string> twice(std::int64_t since) const {
     return found_twice(document_, status_, "n2", since);
@@ -46,9 +50,9 @@ class History {
       const bool probes = each.interval == 0 && std::string_view(each.operation) == "monitor";
       xml += fmt::format(
           R"(<lrm_rsc_op id="web_{}" operation="{}" operation_key="web_{}_{}" call-id="{}" last-rc-change="{}"
-          interval="{}" rc-code="{}" op-status="0" exec-time="{}" transition-key="1:1:{}:u"/>)",
+          interval="{}" rc-code="{}" op-status="0" exec-time="{}" transition-key="1:1:{}:u" degraded="{}"/>)",
           each.id, each.operation, each.operation, each.interval, each.call, each.stamp, each.interval,
-          each.code, each.took, probes ? 7 : 0);
+          each.code, each.took, probes ? 7 : 0, each.degraded);
     }
     return fmt::format(
         R"(<node_state id="{0}" uname="n{0}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="{0}">
@@ -75,6 +79,17 @@ TEST(RollProof, OnlyAMonitorThatBeganAfterAFullIntervalCounts) {
   }
   EXPECT_TRUE(History({kStart, monitor_at(1011)}, {kAbsent}).proof().is_given);
   EXPECT_THAT(History({kStart, monitor_at(1000)}, {kAbsent}).proofs({}, "n2"), IsEmpty());
+}
+
+TEST(RollProof, ADegradedMonitorIsNoProofAndIsNotReplaced) {
+  for (const int stamp : {1005, 1011}) {
+    Entry monitor = monitor_at(stamp);
+    monitor.degraded = true;
+    const History history({kStart, monitor}, {kAbsent});
+    EXPECT_FALSE(history.proof().is_given);
+    EXPECT_THAT(history.proof().stale_monitors, IsEmpty());
+    EXPECT_EQ(history.proof_ignoring(cli::Finding::Kind::kDegraded).is_given, stamp == 1011);
+  }
 }
 
 TEST(RollProof, TheWaitBeginsWhenTheStartHasEnded) {

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "admin/changes/patch.h"
+#include "admin/findings/weak_spots.h"
 #include "admin/operations/operations.h"
 #include "admin/state/failures.h"
 #include "admin/state/running.h"
@@ -111,7 +112,7 @@ class RollingRestart {
       for (const std::string& node : nodes_)
         if (std::string why = unreadiness(database_, node); !why.empty()) return why;
       if (std::string fault = server_fault(database_); !fault.empty()) return fault;
-      return has_work_ ? "the cluster has more to do for " + plan_.database : "";
+      return has_work_ ? "the cluster has more to do for " + plan_.database : degraded_;
     });
   }
 
@@ -141,7 +142,7 @@ class RollingRestart {
     for (const std::string& node : nodes_)
       if (!has_instance(node))
         return fmt::format("the cluster does not start {} on {}{}", plan_.database, node, explain);
-    return "";
+    return degraded_;
   }
 
   // It fails if an operation of the database has failed since the first call.
@@ -158,6 +159,9 @@ class RollingRestart {
       return !step.blocked && step.action != "Leave" &&
              cib::without_instance(step.resource) == plan_.database;
     });
+    degraded_.clear();
+    for (const cli::Finding& each : cli::agent_findings(*document, now))
+      if (each.kind == cli::Finding::Kind::kDegraded && each.object == plan_.database) degraded_ = each.text;
     if (const auto why = why_left_alone(planned.before, plan_.clone))
       return fail(Errc::kConflict, "resource {} {}", plan_.clone, *why);
     const bool is_first = !std::exchange(has_looked_, true);
@@ -187,6 +191,7 @@ class RollingRestart {
   pengine::ReplicatedDatabase database_;
   std::vector<Place> places_;
   bool has_work_ = false;  // The scheduler has a step for the database.
+  std::string degraded_;   // Where and why a monitor is degraded; empty if none is.
 
   bool has_looked_ = false;
   std::set<std::tuple<std::string, std::string, int>> failures_;  // The node, key and call of each so far.

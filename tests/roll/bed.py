@@ -21,6 +21,9 @@ UPDATE = "systemctl pass command; test ! -e /srv/broken"
 # With this file, nginx starts and dies so many seconds later.
 DIES = '[ ! -e /srv/dies ] || setsid -f sh -c "sleep $(cat /srv/dies); kill $(sleep 0.1; cat $pid)" >/dev/null 2>&1'
 
+CHECK = "meta health-check=http://127.0.0.1:8099/"
+CHECKED = f"primitive app ocf:systole:Process params command=/srv/app op monitor interval={{interval}} {CHECK}"
+
 
 class Bed(Cluster):
     def __init__(self, lab):
@@ -31,6 +34,7 @@ class Bed(Cluster):
         gated = gated.replace('nginx -c "$conf" ;;', f'nginx -c "$conf" || exit\n  {DIES} ;;', 1)
         for node in lab.names:
             lab.write(node, "/etc/init.d/httpd", gated.replace("stop)\n", "stop)\n  systemctl pass emptying\n", 1), 0o755)
+            lab.write(node, "/srv/app", pathlib.Path(__file__).with_name("fails-late").read_text(), 0o755)
         self.wait_online(*lab.names)
 
     def serve(self, *lines, fencing=None, server="op monitor interval=2s"):

@@ -12,7 +12,7 @@ sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import expect, main, wait_for  # noqa: E402
 from lab.cluster_view import FENCING  # noqa: E402
-from roll.bed import PATIENCE, bed  # noqa: E402
+from roll.bed import CHECK, CHECKED, PATIENCE, bed  # noqa: E402
 from test_quorum_devices import with_arbitrator  # noqa: E402
 
 STICKY = "location home web 10: n1", "rsc_defaults resource-stickiness=100"
@@ -141,6 +141,53 @@ def failing_promotion(suite):
             site.says("n1", "crm cluster health")
 
 
+def failing_check(suite):
+    with bed(suite, 3) as site:
+        with_flagged(site, CHECKED.format(interval="6s"), "location home app 10: n1", "rsc_defaults resource-stickiness=100")
+        with suite.step("a service that fails its health check on an updated node halts the roll, and the good node is online"):
+            site.says("n1", roll("touch /srv/updated"), "has failed 3 times in a row", code=1)
+            expect(sorted(updated(site)) == ["n2", "n3"], updated(site))
+            site.wait_online(*site.lab.names)
+            expect("standby" not in site.text("n1"), site.text("n1"))
+        with suite.step("a corrected command repairs it"):
+            site.says("n1", roll("rm -f /srv/updated", "--resume"), "the roll is complete")
+            site.says("n1", "crm cluster health")
+
+
+def failing_check_of_a_clone(suite):
+    with bed(suite, 2) as site:
+        with_flagged(site, CHECKED.format(interval="1h"), "clone apps app")
+        with suite.step("an instance whose check has failed halts the roll, although its next monitor is an hour away"):
+            site.says("n1", roll("touch /srv/updated", "--prove 5s"), "halted, because app is degraded on", code=1)
+            expect(len(updated(site)) == 1, updated(site))
+        with suite.step("a corrected command runs on that node, but is no success unless the check passes"):
+            site.says("n1", roll("true", "--resume"), "halted, because app is degraded on", code=1)
+            expect(len(updated(site)) == 2 and len(set(updated(site))) == 1, updated(site))
+        with suite.step("whoever accepts the degraded monitor can complete the roll"):
+            site.says("n1", "crm cluster roll --resume --ignore degraded", "the roll is complete")
+
+
+def failing_check_of_a_primary(suite):
+    with bed(suite, 2) as site:
+        for node in site.lab.names:
+            site.says(node, "setsid -f /srv/app </dev/null >/dev/null 2>&1")
+        with_flagged(site, "primitive db ocf:trial:Flagged op monitor interval=4s role=Unpromoted "
+                     f"op monitor interval=3s role=Promoted {CHECK} health-check-failures=1000",
+                     "clone dbs db meta promotable=true", "location first dbs role=Promoted 50: n1")
+        with suite.step("the roll waits while the check of the primary on the updated node fails"):
+            site.says("n1", roll("true", "--no-wait --prove 10s"))
+            wait_for(lambda: site.lab.exec("n2", "grep", "-qs", "primary", "/run/flagged-db").returncode == 0, PATIENCE,
+                     "the primary on n2", 0.1)
+            site.says("n2", "touch /srv/ill")
+            time.sleep(20)  # The proof is due after 10 s.
+            expect(updated(site) == ["n2"], updated(site))
+            wait_for(lambda: "db is degraded on n2" in json.dumps(site.roll("n1")), PATIENCE, "the reason",
+                     last=lambda: site.roll("n1"))
+        with suite.step("it goes on when the check passes again"):
+            site.says("n2", "rm /srv/ill; crm cluster roll --follow", "the roll is complete")
+            expect(updated(site) == ["n2", "n1"], updated(site))
+
+
 def second_copy(suite):
     with bed(suite, 2) as site:
         site.serve(*STICKY)
@@ -206,6 +253,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (dying_service, rare_monitors, crashing_node, crippled_nodes, excused_service, failing_promotion, second_copy,
-                 missing_vote)
+    SCENARIOS = (dying_service, rare_monitors, crashing_node, crippled_nodes, excused_service, failing_promotion, failing_check,
+                 failing_check_of_a_clone, failing_check_of_a_primary, second_copy, missing_vote)
     main("roll-updates", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

@@ -13,7 +13,7 @@ from fencing.power_lab import PowerLab, bmc_address, install_devices  # noqa: E4
 from harness import expect, main, wait_for  # noqa: E402
 from postgresql.installation import Installation  # noqa: E402
 from postgresql.pair import Pair  # noqa: E402
-from roll.bed import PATIENCE, bed  # noqa: E402
+from roll.bed import CHECKED, PATIENCE, bed  # noqa: E402
 
 OTHER_OUTLET = """#!/bin/sh
 if [ "$1" = status ]; then ! grep -s off "/srv/outlet.$2" || exit 2; else echo "$1" >"/srv/outlet.$2"; fi
@@ -123,6 +123,12 @@ def other_kills(suite):
             site.says("n1", "crm -F cluster drill kill fragile --may-stop fragile", ": as predicted", "measured: still down")
 
 
+def failing_check(suite):
+    with bed(suite, 2) as site, suite.step("a service that fails its health check after its restart fails the drill"):
+        site.serve(CHECKED.format(interval="8s"), "location at app inf: n1")
+        site.says("n1", "touch /srv/updated; crm -F cluster drill kill app", "not as predicted", code=1)
+
+
 def strict_verdicts(suite):
     with bed(suite, 2) as site:
         site.serve("location home web 10: n2", "rsc_defaults migration-threshold=1")
@@ -190,6 +196,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, strict_verdicts,
-                 slow_device, database)
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, failing_check,
+                 strict_verdicts, slow_device, database)
     main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))

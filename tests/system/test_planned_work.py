@@ -4,7 +4,7 @@ import json
 import os
 
 from harness import expect, main, wait_for
-from roll.bed import PATIENCE, UPDATE, bed
+from roll.bed import CHECKED, PATIENCE, UPDATE, bed
 
 ROLL = f"crm cluster roll --run '{UPDATE}' --reboot --prove 2s"
 
@@ -13,6 +13,14 @@ def roll(suite):
     with bed(suite, 2) as site:
         lab = site.lab
         site.serve("location home web 10: n1", "rsc_defaults resource-stickiness=100")
+        with suite.step("a roll does not go on while a health check fails"):
+            site.load("n1", CHECKED.format(interval="1s") + " health-check-failures=1000", "location at app 10: n1")
+            site.idle("n1")
+            site.says("n1", "touch /srv/ill")
+            wait_for(lambda: "degraded" in site.text("n1"), PATIENCE, "a failed check", 0.2)
+            site.says("n1", "crm cluster roll --check", "app is degraded on n1", "--ignore degraded", code=1)
+            site.says("n1", "crm cluster roll --check --ignore degraded")
+            site.says("n1", "crm -w resource stop app && crm -w configure delete app")
         with suite.step("the plan takes the idle node first, and a roll that would stop a service is refused"):
             site.says("n1", f"{ROLL} --dry-run", "1. n2: no interruption", "2. n1\n", "server moves to n2; its start alone took")
             site.says("n1", "crm -w resource ban web n2")

@@ -168,8 +168,9 @@ class Run {
     for (const cli::ClusterInfo::Node& node : before_.info.nodes) members.push_back(node.name);
     const WallTime now = shell_.context().now();
     bool proven = true;
-    for (const roll::Proof& proof : roll::proofs_on(
-             *document, pengine::cluster_status(*document, local_time(now)), members, std::nullopt)) {
+    for (const roll::Proof& proof :
+         roll::proofs_on(*document, pengine::cluster_status(*document, local_time(now)), members,
+                         std::nullopt, tolerance_)) {
       if (proof.is_given || !proof.is_monitored || !restarted.contains(cib::configured_id(proof.resource)))
         continue;
       proven = false;

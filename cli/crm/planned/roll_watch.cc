@@ -21,8 +21,8 @@ void add_once(std::vector<std::string>& list, const std::string& item) {
 }
 
 bool tells_of_failures(const cli::Finding& finding) {
-  return finding.area == "resource" &&
-         (finding.kind == Kind::kTooManyFailures || finding.kind == Kind::kCrashLoop);
+  return finding.area == "resource" && (finding.kind == Kind::kTooManyFailures ||
+                                        finding.kind == Kind::kCrashLoop || finding.kind == Kind::kDegraded);
 }
 
 }  // namespace
@@ -113,7 +113,7 @@ void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& stat
 
   const std::vector<std::string> updated(record.nodes.begin(),
                                          record.nodes.begin() + record.turn + (facts.work_done ? 1 : 0));
-  open_ = proofs_on(seen.document, status, updated, job_.proof_wait());
+  open_ = proofs_on(seen.document, status, updated, job_.proof_wait(), tolerance);
   std::erase_if(open_, [](const Proof& each) { return each.is_given; });
   if (!open_.empty()) facts.unproven = std::ranges::max(open_, {}, &Proof::due).text();
 

@@ -129,6 +129,17 @@ TEST_F(RollingRestartTest, AnInterruptionLeavesNoBan) {
   }
 }
 
+TEST_F(RollingRestartTest, AReplicaThatIsDegradedAfterItsRestartEndsItBeforeTheNextServer) {
+  EXPECT_THAT(roll([&] {
+                for (const pugi::xpath_node& monitor : cluster_.document.root().select_nodes(
+                         "//node_state[@uname='node2']//lrm_rsc_op[@interval > 0 and not(@degraded)]"))
+                  if (!events_.empty()) monitor.node().append_attribute("degraded") = true;
+                return true;
+              }),
+              HasSubstr("db is degraded on node2"));
+  EXPECT_THAT(events_, ElementsAre("stop node2"));
+}
+
 TEST_F(RollingRestartTest, AFaultThatAppearsEndsItBeforeTheNextServer) {
   EXPECT_THAT(roll([&] {
                 if (!events_.empty()) refusals_["node3"] = "why";
