@@ -149,6 +149,7 @@ TEST_F(Tools, AgentsFindTheirAttributes) {
             "name=\"master-ms\" host=\"n2\" value=\"100\"\n");
   EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-Q", "-A"}).out,
             "name=\"pingd\" host=\"n1\" value=\"100\"\n");
+  EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-Q"}).out, "name=\"pingd\" host=\"n2\" value=\"\"\n");
   EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-D", "-N", "n1"}).code, 0);
   EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-Q", "-A"}).code, 78);
 }

@@ -9,6 +9,7 @@
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
+#include "ipc/systole.pb.h"
 
 namespace systole::cli {
 namespace {
@@ -44,29 +45,58 @@ Manual updater_manual() {
           "  attrd_updater -n pingd -U 100 -d 5s\n  attrd_updater -n pingd -Q -A\n"};
 }
 
+Result<std::vector<AttributeValue>> values_of(Session& session, const std::string& name,
+                                              const std::string& node) {
+  auto found = session.attributes(name, node);
+  if (!found || (!found->empty() && !name.empty())) return found;
+  const auto document = read_parts(session, {.node = node});
+  if (!document) return fail(document.error());
+  std::ranges::move(transient_attributes(*document, name, node, "utilization"), std::back_inserter(*found));
+  return found;
+}
+
+// An attribute that some node has, or has had, is empty on the others. Of all nodes, only those are listed
+// that have had it. Errors: kNotFound if the cluster does not know the attribute.
+Result<std::vector<AttributeValue>> known_values(Session& session, const std::string& name,
+                                                 const std::string& node) {
+  auto found = values_of(session, name, node);
+  if (!found || (!found->empty() && node != "*")) return found;
+  ipc::Request request;
+  request.mutable_attribute()->set_kind(ipc::AttributeRequest::WAITING);
+  request.mutable_attribute()->set_name(name);
+  // A file, and a user who may read only a part of the CIB, have only the present values.
+  const ipc::Response known = session.ask_daemon(request, Seconds(30)).value_or(ipc::Response());
+  if (found->empty() && known.text() != name) {
+    const auto anywhere = node == "*" ? found : values_of(session, name, "*");
+    if (!anywhere) return anywhere;
+    if (anywhere->empty()) return fail(Errc::kNotFound, "no node attribute {} on any node", name);
+  }
+  if (node != "*") return std::vector<AttributeValue>{{node, name, ""}};
+  for (const std::string& each : known.items())
+    if (std::ranges::count(*found, each, &AttributeValue::node) == 0) found->push_back({each, name, ""});
+  return found;
+}
+
 int query_lines(Context& context, Answer& answer, Session& session, const Parsed& parsed) {
   const std::string name = parsed.value("name");
-  const auto node = parsed.has("all")    ? std::string("*")
-                    : parsed.has("node") ? node_name(session, parsed.value("node"))
-                                         : attribute_node(context, session);
+  const auto node = parsed.has("all") ? std::string("*")
+                    : parsed.value("node", "localhost") != "localhost"
+                        ? node_name(session, parsed.value("node"))
+                        : attribute_node(context, session);
   if (!node) return answer.fail(node.error());
-  auto found = session.attributes(name, *node);
+  auto found = parsed.has("pattern") ? values_of(session, name, *node) : known_values(session, name, *node);
+  if (!found && found.error().code == Errc::kNotFound)
+    return answer.fail(exit_status::kConfig, found.error().message);
   if (!found) return answer.fail(found.error());
-  if (found->empty() || name.empty()) {
-    const auto document = read_parts(session, {.node = *node});
-    if (!document) return answer.fail(document.error());
-    std::ranges::move(transient_attributes(*document, name, *node, "utilization"),
-                      std::back_inserter(*found));
-  }
   if (const Pattern pattern(parsed.value("pattern")); parsed.has("pattern")) {
     if (!pattern.valid())
       return answer.usage(fmt::format("\"{}\" is not a regular expression", parsed.value("pattern")));
     std::erase_if(*found, [&](const AttributeValue& a) { return !pattern.matches(a.name); });
+    if (found->empty())
+      return answer.fail(exit_status::kConfig,
+                         fmt::format("no node attribute {} on {}", parsed.value("pattern"),
+                                     *node == "*" ? "any node" : *node));
   }
-  if (found->empty())
-    return answer.fail(exit_status::kConfig,
-                       fmt::format("no node attribute {} on {}", parsed.value("pattern", name),
-                                   *node == "*" ? "any node" : *node));
   for (const AttributeValue& a : *found) {
     answer.text(fmt::format("name=\"{}\" host=\"{}\" value=\"{}\"\n", printable(a.name), printable(a.node),
                             printable(a.value)));

@@ -89,6 +89,7 @@ void Service::State::observe() {
     if (!self) return;
     self->for_remotes.reset();
     self->device_retries.on_change(change);
+    self->known_attributes.on_change(change, self->node.cib().document());
     if (change.configuration || change.op == nullptr) self->remote_rights.reset();
     if (change.configuration || change.op == nullptr)
       for (auto& entry : self->subscribers)

@@ -1,5 +1,6 @@
 // The local API's requests about node attributes, which may be written a while later.
 #include "cib/document/author.h"
+#include "cib/reading/nodes.h"
 #include "controller/api/service_state.h"
 #include "controller/attributes/dampener.h"
 #include "controller/records/attributes.h"
@@ -27,7 +28,7 @@ bool Service::State::is_from_fence_agent(const ipc::AttributeRequest& body, cons
 void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& reply, bool outlasts_fencing) {
   const std::string on = body.node().empty() ? node.name() : body.node();
   if (body.kind() == ipc::AttributeRequest::QUERY) return query_attribute(body, on, reply);
-  if (body.kind() == ipc::AttributeRequest::WAITING) return waiting_attributes(reply);
+  if (body.kind() == ipc::AttributeRequest::WAITING) return waiting_attributes(body.name(), reply);
   if (body.kind() == ipc::AttributeRequest::SET_DAMPENING) return dampen(body, on, reply);
   const bool sets = body.kind() == ipc::AttributeRequest::SET;
   if (!sets && body.kind() != ipc::AttributeRequest::DELETE)
@@ -82,8 +83,14 @@ void Service::State::dampen(const ipc::AttributeRequest& body, const std::string
   node.dampener().request(std::move(change), reply);
 }
 
-void Service::State::waiting_attributes(const Reply& reply) {
+// If the attribute `name` is known, the text repeats the name. The items are then the nodes that have had a
+// value, and that are still in the cluster.
+void Service::State::waiting_attributes(const std::string& name, const Reply& reply) {
   Response response;
+  for (const std::string& each : known_attributes.nodes_of(name)) {
+    response.set_text(name);
+    if (cib::node_state(node.cib().document(), each).attribute("in_ccm").as_bool()) response.add_items(each);
+  }
   for (const wire::AttributeChange& change : node.dampener().waiting()) {
     ipc::AttributeRequest& item = *response.add_waiting();
     item.set_kind(change.value().empty() ? ipc::AttributeRequest::DELETE : ipc::AttributeRequest::SET);

@@ -85,6 +85,10 @@ void Service::State::remote_attribute(const RemoteCall& call, ipc::AttributeRequ
   using Body = ipc::AttributeRequest;
   const std::string& from = call.from.node;
   if (body.node().empty()) body.set_node(from);
+  // Its value is hidden, so the node would take it for deleted.
+  if (body.kind() == Body::WAITING && !body.name().empty() &&
+      is_hidden_from_remotes(node.cib().document(), body.name()))
+    body.clear_name();
   if (body.kind() == Body::QUERY || body.kind() == Body::WAITING) return attribute(body, call.reply);
   if (body.kind() == Body::SET_DAMPENING || body.dampen_ms() > 0) {
     const auto set =

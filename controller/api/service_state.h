@@ -11,6 +11,7 @@
 #include "controller/access/request_rights.h"
 #include "controller/api/service.h"
 #include "controller/api/startup_gate.h"
+#include "controller/attributes/known_attributes.h"
 #include "controller/fencing/device_retries.h"
 #include "controller/fencing/down_hosts.h"
 #include "controller/fencing/wiring_watch.h"
@@ -139,7 +140,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   // `own_delay`: the request's delay is that of this value, and not of the attribute.
   void dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply,
               bool own_delay = false);
-  void waiting_attributes(const Reply& reply);
+  void waiting_attributes(const std::string& name, const Reply& reply);
   void query_attribute(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
   void agent(const ipc::AgentRequest& body, const Reply& reply);
   bool is_member(const std::string& name) const;
@@ -204,6 +205,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   WiringWatch wiring;
   DeviceRetries device_retries{ports, log, node};
   DownHosts down_hosts;
+  KnownAttributes known_attributes{node.cib().document()};
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::optional<cib::Document> for_remotes;           // remote_view(), until the next change.
   std::optional<pengine::WriteRights> remote_rights;  // Until the next change of the configuration.

@@ -247,6 +247,9 @@ def shared_state(suite, site):
         said = site.shell("n2", "cibadmin -Q --xpath \"//nvpair[@name='pingd']\"")
         expect(sorted(re.findall(r'value="(\d)"', said)) == ["1", "3"], said)
         expect("hush" not in (said := agent("cibadmin -Q; ! attrd_updater -N n2 -n api_token")), said)
+    with suite.step("an attribute that only a member has had is empty there"):
+        site.shell("n2", "attrd_updater -n former -U 1; attrd_updater -n former -D")
+        expect((said := agent("attrd_updater -n former")) == 'name="former" host="r1" value=""\n', said)
     with suite.step("a person's refused command is a note, and an agent's is wrong on every member until a cleanup"):
         site.shell("r1", "! crm_standby -N n1 -v on")
         expect(list(findings()) == [("refused-call", "note")], findings())

@@ -76,6 +76,13 @@ def ping(suite, lab, cluster):
         lab.exec("n1", "attrd_updater", "-n", "late", "-D", check=True)
         lab.exec("n1", "attrd_updater", "-n", "late", "-Y", "-d", "0", check=True)
         expect(lab.exec("n1", "attrd_updater", "-n", "late", "-Q").returncode != 0, "it is still set")
+    with suite.step("an attribute that the cluster has known is empty where it has no value"):
+        lab.exec("n1", "attrd_updater", "-n", "ready", "-U", "1", check=True)
+        wait_for(lambda: lab.exec("n2", "attrd_updater", "-n", "ready").stdout == 'name="ready" host="n2" value=""\n', 10,
+                 "n2's line")
+        lab.exec("n1", "attrd_updater", "-n", "ready", "-D", check=True)
+        wait_for(lambda: lab.exec("n2", "attrd_updater", "-n", "ready", "-A").stdout == 'name="ready" host="n1" value=""\n', 10,
+                 "the deleted value")
     with suite.step("a resource leaves the node that cannot reach the gateway"):
         cluster.load("n1", f"primitive gateway ocf:pacemaker:ping params host_list={GATEWAY} multiplier=100 dampen=1s attempts=1 "
                      "timeout=1 op monitor interval=500ms timeout=20s", "clone gateways gateway")

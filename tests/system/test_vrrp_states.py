@@ -111,7 +111,8 @@ def faults(suite, lab, pair):
         lab.heal(cut)
         pair.rests("n1", n1="RIVAL", n2="MASTER BACKUP")
     with suite.step("the loser then withdraws its word, which a later MASTER would take for another split"):
-        wait_for(lambda: lab.exec("n2", "attrd_updater", "-Q", "-n", "vrrp-db-yielded").returncode != 0, PATIENCE,
+        wait_for(lambda: "vrrp-db-yielded" not in lab.exec("n2", "cibadmin", "-Q", "--xpath", "//node_state[@uname='n2']",
+                                                           check=True).stdout, PATIENCE,
                  "the end of the attribute", 0.2)
     with suite.step("a node whose check has recovered in a split does not take the other side's old result for news"):
         lab.write("n2", "/srv/broken", "")
