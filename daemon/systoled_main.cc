@@ -48,6 +48,7 @@
 #include "daemon/worker_scheduler.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
+#include "lrmd/agent_traces.h"
 #include "lrmd/process_helper.h"
 #include "lrmd/remote_keys.h"
 #include "lrmd/remote_processes.h"
@@ -510,6 +511,7 @@ int start(const std::string& helper_program, const std::string& user) {
   const auto identity = choose_identity(user, host_accounts());
   if (!identity) return complain(identity.error());
   if (auto made = make_folders(*files, paths, *identity); !made) return complain(made.error());
+  lrmd::shield_earlier_output();
   // Before any thread, and before rights are dropped: the helper is a fork of this process, and keeps them.
   const auto helper = lrmd::start_process_helper(helper_program);
   if (!helper) return complain(helper.error());

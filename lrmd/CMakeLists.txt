@@ -1,6 +1,6 @@
 # Finding, describing and judging agents. The tools use it too, so it has no event loop and no libsystemd.
 component(lrmd_agents
-  SOURCES agents.cc environment.cc health_check.cc host_settings.cc invocation.cc legacy_metadata.cc remote_keys.cc
+  SOURCES agent_traces.cc agents.cc environment.cc health_check.cc host_settings.cc invocation.cc legacy_metadata.cc remote_keys.cc
           replica_keys.cc sbd_settings.cc secret_copies.cc watchdog_settings.cc
           systemd/unit_files.cc verdict.cc
   USES base
@@ -24,7 +24,7 @@ program(systole-unit SOURCES systemd/bus_manager.cc systemd/unit_main.cc USES lr
 # The helper is a program of its own, and small, so that its forks are cheap. For the same reason it has no shared libraries
 # where the system has static ones. (Sanitizers bring their own runtime.)
 add_executable(systole-execd execd/adoptions.cc execd/guard.cc execd/helper_codec.cc execd/helper_main.cc execd/spawn.cc
-               execd/supervisor.cc)
+               execd/supervisor.cc agent_traces.cc)
 target_link_libraries(systole-execd PRIVATE options fmt::fmt-header-only tl::expected)
 set_target_properties(systole-execd PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY})
 target_compile_options(systole-execd PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)

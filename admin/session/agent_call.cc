@@ -4,6 +4,7 @@
 #include "admin/session/local_agents.h"
 #include "admin/session/secret_files.h"
 #include "cib/document/values.h"
+#include "lrmd/agent_traces.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 #include "lrmd/systemd/unit_files.h"
@@ -80,8 +81,9 @@ Result<ProgramEnd> run_agent(const Context& context, const AgentCall& agent, con
                          std::to_string(limit.count())},
                         {}, "", limit);
   }
-  return run_isolated({*program, script && action == "monitor" ? "status" : action},
-                      agent_variables(context, agent, action, limit), "", limit);
+  std::vector<std::string> variables = agent_variables(context, agent, action, limit);
+  if (const std::string note = lrmd::shield_traces(variables); !note.empty()) context.console->err(note);
+  return run_isolated({*program, script && action == "monitor" ? "status" : action}, variables, "", limit);
 }
 
 Result<AgentCall> AgentCall::of(cib::rules::Resolver& resolver, pugi::xml_node primitive,

@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "base/os/exec_arguments.h"
+#include "base/os/private_log.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -61,7 +62,7 @@ Result<std::unique_ptr<Child>> Child::start(const Owner& owner, const Call& call
     if (!input.open() || !output.open(ProgramPipe::Direction::kFromProgram)) return failure();
   } else {
     nothing.reset(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-    output.theirs.reset(::open(call.log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
+    output.theirs = open_private_log(call.log);
     if (!output.theirs.open())
       return fail(Errc::kIo, "cannot write to {}: {}", call.log.string(), std::strerror(errno));
   }

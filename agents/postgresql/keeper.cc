@@ -4,10 +4,9 @@
 #include <sys/wait.h>
 #include <syslog.h>
 
-#include <fstream>
-
 #include "agents/postgresql/archiver.h"
 #include "agents/postgresql/backlog.h"
+#include "base/os/private_log.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -69,9 +68,10 @@ void Keeper::log(const std::string& text) const {
   if (std::error_code error; path != layout_.log && file_size(path, error) > kLargest && !error)
     rename(path, beside(path, ".1"), error);
   const WallTime now = std::chrono::system_clock::now();
-  std::ofstream(path, std::ios::app) << fmt::format(
-      "{:%F %T}.{:03} UTC {}: {}\n", fmt::gmtime(epoch_seconds(now)), to_ms(now.time_since_epoch()) % 1000,
-      instance_.resource(), text);
+  hide_from_others(beside(path, ".1"));
+  const std::string line = fmt::format("{:%F %T}.{:03} UTC {}: {}\n", fmt::gmtime(epoch_seconds(now)),
+                                       to_ms(now.time_since_epoch()) % 1000, instance_.resource(), text);
+  [[maybe_unused]] const ssize_t n = ::write(open_private_log(path).get(), line.data(), line.size());
 }
 
 // While a server runs, its directory stays what it is. A person who has started a server may have replaced

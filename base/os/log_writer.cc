@@ -21,6 +21,7 @@
 #include <thread>
 
 #include "base/os/fd.h"
+#include "base/os/private_log.h"
 
 namespace systole {
 namespace {
@@ -90,9 +91,9 @@ class FileSink : public DescriptorSink {
   }
   bool open() {
     spdlog::details::os::create_dir(spdlog::details::os::dir_name(path_));
-    const int fd = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
-    if (fd < 0) return false;
-    file_.reset(fd);
+    Fd opened = open_private_log(path_);
+    if (!opened.open()) return false;
+    file_ = std::move(opened);
     known_ = identity();
     return true;
   }

@@ -11,6 +11,7 @@
 #include "base/secrets.h"
 #include "cli/agent/trace.h"
 #include "cli/tool/output.h"
+#include "lrmd/agent_traces.h"
 #include "lrmd/invocation.h"
 
 namespace systole::cli::agent {
@@ -91,6 +92,7 @@ Result<Answer> LocalSubject::run(const Call& given) {
   if (!environment) return fail(environment.error());
   std::vector<std::string> variables;
   for (const auto& [name, value] : *environment) variables.push_back(fmt::format("{}={}", name, value));
+  if (const std::string note = lrmd::shield_traces(variables); !note.empty()) context_.console->err(note);
 
   Run& run = runs_.emplace_back();
   if (call.action == "start") run.origin = Origin::kStart;

@@ -25,6 +25,7 @@
 #include "daemon/remote/tls_links.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
+#include "lrmd/agent_traces.h"
 #include "lrmd/remote_keys.h"
 #include "lrmd/remote_processes.h"
 #include "lrmd/watched_processes.h"
@@ -184,6 +185,7 @@ int start_remote(const RemoteOptions& options, const std::vector<std::string>& w
                                                      "`systole-remote --print-key NODE` prints on a member",
                                                      lrmd::remote_key_path())});
   if (auto fit = check_system_calls(); !fit) return refuse(fit.error());
+  lrmd::shield_earlier_output();
   const auto helper = ipc::make_room(paths.socket())
                           .and_then([&] { return files->make_directory(paths.run, 0750); })
                           .and_then([&] { return files->make_directory("/run/resource-agents", 01755); })

@@ -6,13 +6,16 @@
 
 #include <cerrno>
 
+#include "lrmd/agent_traces.h"
+
 namespace systole::lrmd {
 namespace {
 
-// What the child needs, made before fork: after it only async-signal-safe calls are made.
+// What the child needs, made before fork.
 struct Prepared {
   std::vector<std::string> variables;
-  std::vector<char*> argv, environment;
+  std::vector<char*> argv;
+  std::string_view fence_options;
   const char* directory = "/";
   pid_t helper = -1;
   int input = -1, output = -1, errors = -1, failure = -1;
@@ -24,10 +27,10 @@ Prepared prepare(const ProcessSpec& spec) {
   for (const auto& argument : spec.argv) p.argv.push_back(const_cast<char*>(argument.c_str()));
   p.argv.push_back(nullptr);
   p.variables.reserve(spec.environment.size());
-  for (const auto& [name, value] : spec.environment) {
-    p.environment.push_back(p.variables.emplace_back(fmt::format("{}={}", name, value)).data());
-  }
-  p.environment.push_back(nullptr);
+  for (const auto& [name, value] : spec.environment) p.variables.push_back(fmt::format("{}={}", name, value));
+  if (!spec.argv.empty() &&
+      std::string_view(spec.argv[0]).substr(spec.argv[0].rfind('/') + 1).starts_with("fence_"))
+    p.fence_options = spec.input;
   p.directory = spec.working_directory.c_str();
   return p;
 }
@@ -38,7 +41,7 @@ Prepared prepare(const ProcessSpec& spec) {
   ::_exit(127);
 }
 
-[[noreturn]] void run_child(const Prepared& p) {
+[[noreturn]] void run_child(Prepared& p) {
   // The helper has one thread, so this is its own death. What a program forks does not inherit it: see Guard.
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != p.helper) ::_exit(127);
@@ -56,7 +59,16 @@ Prepared prepare(const ProcessSpec& spec) {
   }
   if (::dup2(p.input, 0) < 0 || ::dup2(p.output, 1) < 0 || ::dup2(p.errors, 2) < 0) give_up(p);
   if (::chdir(p.directory) != 0) give_up(p);
-  ::execve(p.argv[0], p.argv.data(), p.environment.data());
+  // Here, and not in the helper, because a file system may hang.
+  shield_fence_trace(p.fence_options);
+  if (const std::string note = shield_traces(p.variables); !note.empty()) {
+    [[maybe_unused]] const ssize_t n = ::write(STDERR_FILENO, note.data(), note.size());
+  }
+  std::vector<char*> environment;
+  environment.reserve(p.variables.size() + 1);
+  for (std::string& variable : p.variables) environment.push_back(variable.data());
+  environment.push_back(nullptr);
+  ::execve(p.argv[0], p.argv.data(), environment.data());
   give_up(p);
 }
 

@@ -378,6 +378,7 @@ def state_files(suite):
         (kept,) = b.state.iterdir()
         same((b.state.stat().st_mode & 0o777, kept.stat().st_mode & 0o777), (0o700, 0o600))
         expect(b.bmc.issued[-1] in kept.read_text() and "secret" not in kept.read_text(), kept.read_text())
+        same((b.directory / "trace").stat().st_mode & 0o777, 0o640)
         trace = (b.directory / "trace").read_text()
         expect("DELETE" in trace and not any(word in trace for word in ("secret", "hunter2", *b.bmc.issued)), trace)
     with suite.step("a damaged file, or one of a later format, counts as empty"), bench() as b:

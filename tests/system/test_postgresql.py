@@ -30,6 +30,10 @@ def failover_and_return(suite: Suite) -> None:
             site.configure()
             expect(site.wait_ready() == "n1", "n2 is the primary")
             await_writes("n1")
+        with suite.step("other users cannot read the agent's log"):
+            for node in site.lab.names:
+                mode = site.lab.exec(node, "stat", "-c", "%a", f"{site.installation.data}.log", check=True).stdout
+                expect(mode == "640\n", mode)
         with suite.step("an unlogged table outlasts a restart of the resource"):
             expect(site.query("n1", "create unlogged table sessions as select 1") == [], "it cannot be made")
             site.cluster.crm("n1", "-w", "resource", "restart", "db-clone")

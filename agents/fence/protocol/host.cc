@@ -10,6 +10,7 @@
 
 #include "base/fence_plugin.h"
 #include "base/os/fd.h"
+#include "base/os/private_log.h"
 #include "base/os/run_program.h"
 #include "base/text.h"
 
@@ -79,7 +80,8 @@ Result<std::string> secret_option(const Options& options, const std::string& nam
 Result<void> Trace::open(const Options& options) {
   verbose_ = options.flag("verbose") || options.integer("verbose_level") > 0;
   if (!options.given("debug_file")) return {};
-  file_.open(options.text("debug_file"), std::ios::app);
+  if (const Fd created = open_private_log(options.text("debug_file")); created.open())
+    file_.open(options.text("debug_file"), std::ios::app);
   if (file_) return {};
   return fail(Errc::kIo, "Could not open debug_file {}: {}", options.text("debug_file"),
               std::strerror(errno));
