@@ -1,7 +1,7 @@
 protocol(controller_messages FILE messages.proto)
 protocol(remote_messages FILE remote.proto)
 target_link_libraries(remote_messages PUBLIC controller_messages)
-compile_apart(api/agent_state_test.cc bus_test.cc records/results.cc records/node_states_test.cc)
+compile_apart(access/kept_nodes.cc api/agent_state_test.cc api/kept_nodes_test.cc bus_test.cc records/results.cc records/node_states_test.cc)
 # So that systole-remote links these without a member's controller.
 compile_apart(actions.cc remote/remote_node.cc remote/updates.cc)
 component(controller

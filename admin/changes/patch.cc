@@ -1,5 +1,6 @@
 #include "admin/changes/patch.h"
 
+#include "base/text.h"
 #include "cib/ops/ops.h"
 
 namespace systole::crm {
@@ -12,11 +13,16 @@ cib::Op next_version_patch(const cib::Document& live, cib::Document& changed) {
   return {.kind = cib::Op::Kind::kPatch, .xml = cib::diff(live, changed, true)};
 }
 
-Result<void> would_accept(cli::Session& session, const cib::Document& live, const cib::Document& changed) {
+Result<Notes> would_accept(cli::Session& session, const cib::Document& live, const cib::Document& changed) {
   cib::Document next = changed.clone();
   cib::Op op = next_version_patch(live, next);
   op.force = true;  // A change of status meanwhile does not matter.
-  return session.cib(std::move(op), true).map([](const auto&) {});
+  return session.cib(std::move(op), true).map([](const std::string& kept) {
+    Notes notes;
+    for (std::string& sentence : split(kept, "\n"))
+      notes.push_back({Note::Severity::kWarning, Note::Kind::kDefinition, "", std::move(sentence)});
+    return notes;
+  });
 }
 
 // A patch fits one version, and each change of status makes a new one. The patch touches no status, so it is

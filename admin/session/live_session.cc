@@ -1,5 +1,7 @@
 #include "admin/session/live_session.h"
 
+#include <fmt/ranges.h>
+
 #include <cstdio>
 #include <optional>
 #include <set>
@@ -121,6 +123,7 @@ class LiveSession : public Session {
         call(std::move(request), chosen_timeout_.value_or(is_change ? kChangeTimeout : kUsualTimeout));
     if (!response) return fail(response.error());
     if (response->acceptance() == Response::WITHOUT_QUORUM) warn_without_quorum();
+    if (dry_run && !response->items().empty()) return fmt::format("{}", fmt::join(response->items(), "\n"));
     for (const std::string& kept : response->items())
       std::fprintf(stderr, "%s: warning: %s\n", client_name_.c_str(), printable(kept).c_str());
     cib::make_portable(*response->mutable_text());

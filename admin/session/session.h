@@ -64,7 +64,8 @@ class Session {
   virtual std::string name() const = 0;  // "live", the shadow's name, or the file's path.
 
   // -- The CIB. Op::when, user, client and origin are filled in by the session.
-  // The answer of a query; nothing for a change. With dry_run a change is judged and not made.
+  // The answer of a query; nothing for a change. With dry_run a change is judged and not made, and the answer
+  // has a line for each part that the daemon would keep as it is.
   virtual Result<std::string> cib(cib::Op op, bool dry_run = false) = 0;
   virtual Result<cib::Document> document() = 0;  // The whole, with status.
 

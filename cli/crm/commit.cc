@@ -57,7 +57,7 @@ bool rehearse_commit(Shell& shell, const WorkingCopy& copy, bool force, bool dee
   warn_of(shell, {.changed = &merged->mine}, &merged->base);
   show_preview(shell, *merged);
   const auto allowed = would_accept(**shell.session(), merged->base, merged->mine);
-  return allowed ? good : shell.error(allowed.error());
+  return allowed ? shell.report(*allowed) && good : shell.error(allowed.error());
 }
 
 void show_preview(Shell& shell, const WorkingCopy& copy) {

@@ -2,6 +2,7 @@
 
 #include "admin/edit/agent_state.h"
 #include "admin/session/node_list.h"
+#include "base/text.h"
 #include "cib/agents/guarded_change.h"
 #include "cib/document/author.h"
 
@@ -40,11 +41,17 @@ Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_
   using enum cib::Op::Kind;
   const bool replaces = op.kind == kReplace || op.kind == kPatch;
   const bool deletes = op.kind == kDelete || op.kind == kDeleteAll;
+  const auto send = [&] {
+    auto answer = session.cib(op, dry_run);
+    if (answer && op.kind != kQuery)
+      for (std::string& kept : split(std::exchange(*answer, {}), "\n")) warnings.push_back(std::move(kept));
+    return answer;
+  };
   if (session.place() != Session::Place::kLive || !(replaces || deletes) || op.section == "status" ||
       run_by_agent())
-    return session.cib(op, dry_run);
+    return send();
   const auto current = session.document();
-  auto answer = session.cib(op, dry_run);
+  auto answer = send();
   if (!current || !answer) return answer;
   cib::Document literal = current->clone();
   if (!cib::apply(literal, op)) return answer;

@@ -1,9 +1,10 @@
-// Changes that must keep agents' state (cib/agents/guarded_change.h): resolves one, submits it, and does so
-// again if another change came first.
+// Changes that must keep agents' state (cib/agents/guarded_change.h) or nodes
+// (controller/access/kept_nodes.h): resolves one, submits it, and does so again if another change came first.
 #include "cib/acl/operations.h"
 #include "cib/agents/basis.h"
 #include "cib/agents/guarded_change.h"
 #include "cib/journal/new_values.h"
+#include "controller/access/kept_nodes.h"
 #include "controller/api/service_state.h"
 
 namespace systole::controller {
@@ -25,13 +26,26 @@ struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
     if (service->restricts(caller))
       effect = cib::acl::authorize(present(), service->permissions(caller), *effect);
     if (!effect) return done(service->refusal(caller, effect.error()), {});
-    auto result = change.resolve(present(), std::move(*effect));
+    // The nodes come first, because agents' state is kept only on a node that stays.
+    auto nodes = with_nodes_kept(std::move(*effect));
+    if (!nodes) return done(fail(nodes.error()), {});
+    kept_nodes = std::move(nodes->sentences);
+    auto result = cib::may_restore_agents_state(change.request())
+                      ? change.resolve(present(), std::move(nodes->op))
+                      : cib::GuardedChange::Resolved{std::move(nodes->op), {}};
     if (!result) return done(fail(result.error()), {});
     if (auto doubts = change.take_doubts()) return ask_journal(std::move(*doubts));
     resolved = std::move(*result);
     resolved_for = {cib::configuration_version(present().version()), present().configuration_digest()};
     if (dry_run) return finish(cib::Applied());
     submit();
+  }
+
+  Result<KeptNodes> with_nodes_kept(cib::Op op) const {
+    if (!changes_nodes(present(), op)) return KeptNodes{std::move(op), {}};
+    const Node& node = service->node;
+    return keep_nodes(present(), needed_nodes(present(), node.view(), node.config(), node.local_now()),
+                      std::move(op), change.request().kind);
   }
 
   // If the journal cannot be read, the doubtful parts are kept.
@@ -85,7 +99,7 @@ struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
   }
 
   void finish(const Result<cib::Applied>& applied) const {
-    std::vector<std::string> sentences;
+    std::vector<std::string> sentences = kept_nodes;
     for (const cib::AgentsPart& each : resolved.kept) sentences.push_back(each.sentence());
     done(applied, sentences);
   }
@@ -96,6 +110,7 @@ struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
   const bool dry_run;
   const GuardedDone done;
   cib::GuardedChange::Resolved resolved;
+  std::vector<std::string> kept_nodes;                // A sentence for each.
   std::pair<cib::Version, std::string> resolved_for;  // The configuration's version and digest.
   int attempts = 0;
 };

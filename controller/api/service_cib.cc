@@ -5,6 +5,7 @@
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
 #include "cib/ops/op_target.h"
+#include "controller/access/kept_nodes.h"
 #include "controller/api/service_state.h"
 #include "controller/inputs/exported_xml.h"
 #include "controller/records/node_states.h"
@@ -111,9 +112,10 @@ void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, cons
     response.set_text(with_ordered_root(std::move(*answer)));
     return reply(std::move(response));
   }
-  const bool dry_run = body.dry_run(), guarded = cib::may_restore_agents_state(op);
-  // `crm` tries its changes as forced patches. Nothing is kept against an edit, so they skip the guard.
-  if (dry_run && (!guarded || edits_present_version(op, node.cib().document())))
+  const bool dry_run = body.dry_run(), restores = cib::may_restore_agents_state(op);
+  // `crm` tries its changes as forced patches. No agent's state is kept against such an edit.
+  if (dry_run && (!restores || edits_present_version(op, node.cib().document())) &&
+      !changes_nodes(node.cib().document(), op))
     return reply(try_change(caller, std::move(op)));
   reply.arm();
   // A request that changed nothing may rest on an earlier change that is just as provisional.
@@ -127,24 +129,25 @@ void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, cons
     Response response =
         self->accepted(applied->changed_configuration || (!applied->changed_status && !of_status), author);
     for (const std::string& sentence : kept) {
-      self->log.warning("A change from {} differs from an agent's state. {}", author,
+      self->log.warning("A change from {} is not applied in full. {}", author,
                         lrmd::printable(sentence, kSentenceMost));
       response.add_items(sentence);
     }
     reply(std::move(response));
   };
   if (dry_run) return submit_guarded(caller, std::move(op), true, changed);
-  if (of_status) return submit_checked(caller, std::move(op), changed);
   const Time latest = ports.clock->now() + reply.timeout();
-  gate.pass(reply.timeout() / 2,
-            [this, caller, op = std::move(op), changed, guarded, latest, reply]() mutable {
-              op.when = ports.clock->wall();
-              if (!guarded) return submit_checked(caller, std::move(op), changed);
-              // Until this node has the members' CIB, it does not know what agents have written.
-              when_synced(latest, reply, [this, caller, op = std::move(op), changed] {
-                submit_guarded(caller, op, false, changed);
-              });
-            });
+  auto submit = [this, caller, op = std::move(op), changed, restores, latest, reply]() mutable {
+    op.when = ports.clock->wall();
+    if (!restores && !changes_nodes(node.cib().document(), op))
+      return submit_checked(caller, std::move(op), changed);
+    // Until this node has the members' CIB, it knows neither what agents have written nor which nodes are
+    // lost.
+    when_synced(latest, reply,
+                [this, caller, op = std::move(op), changed] { submit_guarded(caller, op, false, changed); });
+  };
+  if (of_status) return submit();
+  gate.pass(reply.timeout() / 2, std::move(submit));
 }
 
 Response Service::State::accepted(bool configuration, const std::string& author) const {

@@ -120,8 +120,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void when_synced(Time latest, const Reply& reply, std::function<void()> then);
   void judge(Connection from, const Caller& caller, const Request& request, const Reply& reply);
   void submit_checked(const Caller& caller, cib::Op op, const cib::Replica::Done& done, int attempt = 1);
-  // A change that must keep agents' state (service_agent_state.cc). `done` gets a sentence for each kept
-  // part.
+  // A change that must keep agents' state or nodes (service_agent_state.cc). `done` gets a sentence for each
+  // kept part.
   struct Guarded;
   using GuardedDone = std::function<void(const Result<cib::Applied>&, const std::vector<std::string>&)>;
   void submit_guarded(const Caller& caller, cib::Op op, bool dry_run, GuardedDone done);

@@ -76,7 +76,8 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
     cli::Session& cluster = **workspace.session();
     auto allowed = check_access(cluster, copy.mine);
     if (allowed && deletes) allowed = check_access(cluster, last);
-    if (!allowed) return allowed;
+    if (!allowed) return fail(allowed.error());
+    crm::append(change_.notes, *allowed);
     SecretNames declared = workspace.private_parameters(copy.base.section("resources"));
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
     difference_ = masked_difference(copy.base, last, declared);
@@ -117,7 +118,7 @@ void Trial::warn_if_in_vain(const crm::SetMeta& request) {
 }
 
 // The daemon names the XML element that it refuses, which a user of the console has never seen.
-Result<void> Trial::check_access(cli::Session& cluster, const cib::Document& changed) const {
+Result<crm::Notes> Trial::check_access(cli::Session& cluster, const cib::Document& changed) const {
   auto allowed = crm::would_accept(cluster, change_.copy.base, changed);
   if (allowed || allowed.error().code != Errc::kDenied) return allowed;
   constexpr std::size_t kMostNamed = 5;

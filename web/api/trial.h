@@ -51,7 +51,7 @@ class Trial {
   Result<void> check(crm::Workspace& workspace, const Action& action);
   void foresee(crm::Workspace& workspace, const Action& action, cib::Document whole);
   void warn_if_in_vain(const crm::SetMeta& request);
-  Result<void> check_access(cli::Session& cluster, const cib::Document& changed) const;
+  Result<crm::Notes> check_access(cli::Session& cluster, const cib::Document& changed) const;
   Result<cib::Document> whole_with(const cib::Document& changed) const;
   std::vector<crm::ForecastStep> all_steps() const;
   std::optional<cib::fencing::Obstacles> fencing_obstacles() const;  // To the fencing that it orders.

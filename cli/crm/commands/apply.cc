@@ -279,7 +279,7 @@ bool would_commit(Shell& shell, const WorkingCopy& copy, Scrutiny scrutiny) {
   if (!shell.report(review(shell, copy.base, copy.mine, scrutiny), &copy)) return false;
   warn_of(shell, {.changed = &copy.mine}, &copy.base);
   const auto allowed = would_accept(**shell.session(), copy.base, copy.mine);
-  return allowed || shell.error(allowed.error());
+  return allowed ? shell.report(*allowed) : shell.error(allowed.error());
 }
 
 }  // namespace

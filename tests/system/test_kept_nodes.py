@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""No client can take a node on which a service may run out of the scheduler's sight."""
+from harness import FENCING, expect, main, wait_for
+from remote_site import PATIENCE, Site
+
+WITHOUT_N2 = "cibadmin -Q >/run/copy.xml; CIB_file=/run/copy.xml cibadmin -D --xpath '//nodes/node[@uname=\"n2\"]'"
+
+
+def run(site, command):
+    done = site.lab.exec("n1", "sh", "-ec", command)
+    return done.returncode, done.stdout + done.stderr
+
+
+def expect_refused(site, commands, why):
+    for command in commands:
+        code, said = run(site, command)
+        expect(code != 0 and why in said, f"{command}: exit code {code}: {said}")
+
+
+def expect_kept(site, commands, why):
+    for command in commands:
+        code, said = run(site, command)
+        expect(code == 0 and said.count(why) == 1, f"{command}: exit code {code}: {said}")
+
+
+def member(suite):
+    with suite.laboratory(3, token=4000) as lab:
+        site = Site(lab)
+        site.cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:trial:Service",
+                          "location home app rule 100: #uname eq n2")
+        site.settled("app", "n2")
+        with suite.step("a command that only deletes or renames a member is refused"):
+            expect_refused(site, ["crm configure delete n2", "crm -F node delete n2",
+                                  "cibadmin -D -X '<node uname=\"n2\"/>'",
+                                  "cibadmin -M -X '<node id=\"2\" uname=\"other\"/>'"], "the node is a member")
+        with suite.step("an edit, a patch and a shadow that lack it are applied without that part"):
+            site.shell("n1", "printf '%s\\n' '#!/bin/sh' 'sed -i \"/^node 2:/d\" $1; echo property edited=1 >>$1' >/etc/edit")
+            expect_kept(site, [
+                "EDITOR='sh /etc/edit' crm configure edit",
+                f"{WITHOUT_N2}; CIB_file=/run/copy.xml crm_attribute -n patched -v 1; cibadmin -Q >/run/now.xml;"
+                "crm_diff -u -o /run/now.xml -n /run/copy.xml >/run/patch.xml || true; cibadmin -P --dry-run -x /run/patch.xml",
+                "cibadmin -P -x /run/patch.xml",
+                "crm_shadow -b -c s >/dev/null; CIB_shadow=s cibadmin -D -X '<node uname=\"n2\"/>';"
+                "CIB_shadow=s crm_attribute -n shadowed -v 1; crm_shadow -f -C s"], "entry of node n2 is kept")
+            site.shell("n1", "for name in edited patched shadowed; do crm_attribute -G -n $name; done")
+        with suite.step("a backup that lacks it is loaded, and the service has run only once"):
+            site.shell("n1", f"{WITHOUT_N2}; cibadmin -R -f -x /run/copy.xml; crm configure load xml replace /run/copy.xml")
+            expect(site.settled("app", "n2") and site.starts() == ["n2"], site.cluster.text("n1"))
+        with suite.step("once it is lost, it can be deleted only after it is confirmed to be off"):
+            site.cluster.load("n1", FENCING.format(nodes="n1 n3"), "property stonith-enabled=true")
+            site.cluster.idle("n1")
+            lab.kill_daemon("n2")
+            wait_for(lambda: "n2: UNCLEAN" in site.cluster.text("n1"), PATIENCE, "the loss of n2")
+            expect_refused(site, ["crm -F configure delete n2", "cibadmin -D -o status -X '<node_state uname=\"n2\"/>'"],
+                           "stonith_admin --confirm n2")
+            lab.kill("n2")
+            site.shell("n1", "stonith_admin --confirm n2; crm node delete n2")
+            site.cluster.wait_running("app", "n1", "n3", asking="n1", seconds=PATIENCE)
+            expect(site.cluster.view("n1").configured == ["n1", "n3"] and len(site.starts()) == 2, site.cluster.text("n1"))
+
+
+def remote(suite):
+    with suite.laboratory(2, token=4000, remotes=1) as lab:
+        site = Site(lab)
+        site.start_remote("r1")
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2"), "primitive app ocf:trial:Service",
+                          "primitive r1 ocf:pacemaker:remote op start timeout=3s",
+                          "location home app rule 100: #uname eq r1")
+        site.settled("app", "r1")
+        deletions = ["cibadmin -D -X '<node uname=\"r1\"/>'", "cibadmin -D -o status -X '<node_state uname=\"r1\"/>'",
+                     "cibadmin -d -f --xpath '//node_state[@uname=\"r1\"]//lrm_resource'"]
+        with suite.step("a connected remote node keeps its entry and its status"):
+            expect_refused(site, deletions + ["crm_node -f -R r1"], "the node is connected")
+        with suite.step("so does a lost one, and its service does not start elsewhere when its connection is deleted"):
+            lab.kill_daemon("r1")
+            wait_for(lambda: "r1 could not be fenced" in lab.log("n1"), PATIENCE, "the attempt to fence it")
+            expect_refused(site, deletions, "clearstate r1")
+            expect_kept(site, ["cibadmin -d -f --xpath '//primitive[@id=\"r1\"] | //nodes/node[@uname=\"r1\"]'"], "clearstate r1")
+            seen = lab.log("n1").count("r1 could not be fenced")
+            wait_for(lambda: lab.log("n1").count("r1 could not be fenced") >= seen + 2, PATIENCE, "two more attempts",
+                     last=lambda: site.cluster.text("n1"))
+            expect(site.starts() == ["r1"], site.cluster.text("n1"))
+        with suite.step("it can be deleted once it is confirmed to be off"):
+            lab.kill("r1")
+            site.shell("n1", "crm -F node clearstate r1")
+            site.cluster.wait_running("app", *lab.names, asking="n1", seconds=PATIENCE)
+            site.shell("n1", "crm node delete r1")
+            expect(len(site.starts()) == 2, site.cluster.text("n1"))
+
+
+if __name__ == "__main__":
+    main("kept-nodes", member, remote)
