@@ -149,7 +149,8 @@ void NodeServices::started(controller::Node& node) {
       std::make_shared<controller::CibExport>(*ports_.files, log, paths_.cib, replica.export_state()),
       std::bind_front(&Archiver::run, &archiver_), std::bind_front(&cib::Replica::document, &replica),
       std::bind_front(&cib::Replica::awaits_export, &replica),
-      std::bind_front(&cib::Replica::export_record, &replica)});
+      std::bind_front(&cib::Replica::export_record, &replica),
+      std::bind_front(&cib::Replica::set_aside_export, &replica)});
   exporter_->export_soon();
 }
 

@@ -38,6 +38,12 @@ std::string Notice::sentence() const {
           "the cluster uses the configuration of {} ({}), which was stored under another cluster_name "
           "(\"{}\") or cluster_uuid. That is right only if that cluster was renamed",
           node, content, cluster);
+    case Kind::kOlderFileLoaded:
+      return fmt::format(
+          "an older cib.xml on {} was loaded when the cluster started, and has replaced a newer "
+          "configuration "
+          "({}). {}",
+          node, content, place);
   }
   return fmt::format("{} has a notice of a newer release", node);
 }

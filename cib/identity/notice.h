@@ -14,12 +14,13 @@ namespace systole::cib {
 struct Notice {
   // The numbers are stored, and are those of the local API.
   enum class Kind : std::uint8_t {
-    kOtherCluster = 0,    // The node joined with the configuration of another cluster.
-    kNewCluster = 1,      // cib.xml was gone, and corosync.conf names another cluster.
-    kFileNotLoaded = 2,   // Somebody had replaced cib.xml.
-    kFileGone = 3,        // The configuration was kept.
-    kJournalLost = 4,     // The cluster is blank, and cib.xml has a configuration.
-    kTakenAsRenamed = 5,  // Blank nodes took a configuration of another name from a minority.
+    kOtherCluster = 0,     // The node joined with the configuration of another cluster.
+    kNewCluster = 1,       // cib.xml was gone, and corosync.conf names another cluster.
+    kFileNotLoaded = 2,    // Somebody had replaced cib.xml.
+    kFileGone = 3,         // The configuration was kept.
+    kJournalLost = 4,      // The cluster is blank, and cib.xml has a configuration.
+    kTakenAsRenamed = 5,   // Blank nodes took a configuration of another name from a minority.
+    kOlderFileLoaded = 6,  // The configuration that a replaced cib.xml has displaced was the newer one.
   };
 
   std::string id;

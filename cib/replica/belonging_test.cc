@@ -3,6 +3,7 @@
 
 #include "cib/journal/notes.h"
 #include "cib/testing/replica_test_bus.h"
+#include "cib/tree/elements.h"
 
 namespace systole::cib {
 namespace {
@@ -382,7 +383,11 @@ TEST_F(HostsWithAPast, ABackupOnEveryStartingNodeIsLoadedBeforeTheMembersAreSync
   form({1, 2});
   EXPECT_EQ(bus_.node(2).synced, synced + 1);
   form({1, 2, 3});
-  expect_on({1, 2, 3}, "shop ");
+  expect_on({1, 2, 3}, "shop ", 1);
+  const Notice notice = replica(3).notices().at(0);
+  EXPECT_EQ(notice.kind, Notice::Kind::kOlderFileLoaded);
+  EXPECT_TRUE(notice.doubtful);
+  EXPECT_THAT(std::string(as_text(bus_.node(1).files.files.at(notice.path).content)), HasSubstr("mistake"));
   EXPECT_FALSE(replica(3).awaits_export());
   EXPECT_THAT(bus_.node(1).journal.history(1).value().at(0).author, HasSubstr("via cib.xml"));
 }
@@ -399,13 +404,16 @@ TEST_F(HostsWithAPast, ABackupWithARaisedVersionDoesNotBringBackAnAgentsState) {
   set_status("SYNC");
   Document backup = replica(1).document().clone();
   backup.set_version({1, 0, 0});
+  tree::set_attr(backup.root(), "cib-last-written", "Fri Nov 20 13:12:01 2026");
   set_status("DISCONNECT");
-  add(1, "mistake");
+  Op later = make_primitive("mistake");
+  later.when = WallTime(Seconds(4'000'000'000));
+  apply(1, later);
   record_export({1});
   put_export({1}, backup.serialize());
   restart({1});
   form({1});
-  expect_on({1}, "db ");
+  expect_on({1}, "db ", 1);
   EXPECT_THAT(replica(1).document().serialize(), HasSubstr("DISCONNECT"));
 }
 
@@ -420,7 +428,7 @@ TEST_F(HostsWithAPast, ABackupIsLoadedWhenTheQuorumDevicesVoteComesLate) {
   replica(1).on_quorum(true);
   EXPECT_TRUE(replica(1).check_invariants());
   bus_.run();
-  expect_on({1}, "shop ");
+  expect_on({1}, "shop ", 1);
   EXPECT_TRUE(replica(1).export_record().knows(backup)) << "it must not be loaded a second time";
 }
 
@@ -472,8 +480,49 @@ TEST_F(HostsWithAPast, ANodeThatIsDeletedFromEachFileIsGoneAndNoBackupBringsItBa
   put_export({1, 2}, backup);
   restart({1, 2});
   form({1, 2});
-  expect_on({1, 2}, "shop ");
+  expect_on({1, 2}, "shop ", 1);
   EXPECT_FALSE(replica(1).document().section("nodes").find_child_by_attribute("uname", "n3"));
+}
+
+TEST_F(HostsWithAPast, AFileDoesNotDeleteANodeThatIsInCorosyncConf) {
+  found({1, 2, 3}, "production", "shop");
+  record_export({1, 2});
+  Document file = replica(1).document().clone();
+  ASSERT_TRUE(cib::apply(file, {.kind = Op::Kind::kDeleteAll, .xpath = "//nodes/node[@id='3']"}));
+  ASSERT_TRUE(cib::apply(file, make_primitive("more")));
+  put_export({1}, file.serialize());
+  restart({1, 2});
+  form({1, 2});
+  expect_on({1, 2}, "shop more ");
+  EXPECT_TRUE(replica(2).document().section("nodes").find_child_by_attribute("uname", "n3"));
+}
+
+TEST_F(HostsWithAPast, AnEditOnANodeThatStayedDownIsSetAsideWhateverItsVersion) {
+  found({1, 2, 3}, "production", "shop");
+  record_export({3});
+  Document file = replica(3).document().clone();
+  ASSERT_TRUE(cib::apply(file, make_primitive("edit")));
+  file.set_version({0, 100, 0});
+  put_export({3}, file.serialize());
+  form({1, 2});
+  add(1, "later");
+  restart({1, 2, 3});
+  form({1, 2, 3});
+  expect_on({1, 2, 3}, "shop later ", 1);
+  EXPECT_EQ(replica(1).notices().at(0).kind, Notice::Kind::kFileNotLoaded);
+  EXPECT_TRUE(replica(1).notices().at(0).doubtful);
+}
+
+TEST_F(HostsWithAPast, AFileOnEveryNodeIsLoadedAlsoIfOneOfThemWasBehind) {
+  found({1, 2, 3}, "production", "shop");
+  form({2, 3});
+  add(2, "later");
+  std::string edited = record_export({2, 1, 3});
+  edited.replace(edited.find("shop"), 4, "mall");
+  put_export({1, 2, 3}, edited);
+  restart({1, 2, 3});
+  form({1, 2, 3});
+  expect_on({1, 2, 3}, "mall later ");
 }
 
 TEST_F(HostsWithAPast, AnInvalidFileIsReportedAndTheClusterStarts) {

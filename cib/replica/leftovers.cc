@@ -6,6 +6,7 @@
 #include "cib/agents/kept_state.h"
 #include "cib/document/portable.h"
 #include "cib/journal/dropped_change.h"
+#include "cib/reading/written.h"
 
 namespace systole::cib {
 
@@ -26,6 +27,7 @@ void Leftovers::examine(ExportRecord record, const Document& journaled) {
   const auto content = read ? std::optional(std::string(as_text(*read))) : std::nullopt;
   found_ = examine_export(content, ports_.files->status(path + ".sig").has_value(), record_, journaled);
   offered_ = found_.state == ExportState::kReplaced;
+  if (offered_) found_beside_ = journaled.configuration_digest();
   // The next export forgets the one that was being written, which may be the one on the disk.
   if (content && record_.knows(*content)) record_ = {ExportRecord::digest_of(*content), {}};
   switch (found_.state) {
@@ -81,8 +83,35 @@ void Leftovers::keep_nodes_removed(const Document& present, Document& wanted) co
   }
 }
 
+// The DC would enter such a node as a new one, on which nothing can run, and would not fence it.
+void Leftovers::keep_listed_nodes(const Document& present, Document& wanted) const {
+  pugi::xml_node nodes = wanted.section("nodes");
+  for (const pugi::xml_node entry : present.section("nodes").children("node")) {
+    const char* name = entry.attribute("uname").value();
+    if (!site_.nodes.contains(name) || nodes.find_child_by_attribute("node", "uname", name) ||
+        nodes.find_child_by_attribute("node", "id", entry.attribute("id").value()))
+      continue;
+    log_.warning("Loading {}: the entry of node {} is kept, because it is in corosync.conf",
+                 site_.export_path, name);
+    nodes.append_copy(entry);
+  }
+}
+
+bool Leftovers::is_overtaken(const Document& present) const {
+  return present.configuration_digest() != found_beside_;
+}
+
+// People raise the version of a backup by hand, so the time of its last change counts too.
+void Leftovers::note_load(const Document& former) {
+  const Document& file = found_.document.value();
+  const auto written = last_written(file);
+  if (basis_of(file.root(), former) == Basis::kOlder || (written && written < last_written(former)))
+    set_aside(Notice::Kind::kOlderFileLoaded, former, {}, true);
+}
+
 Op Leftovers::loading(const Document& present) const {
   Document wanted = with_status_of(found_.document.value(), present);
+  keep_listed_nodes(present, wanted);
   if (basis_of(found_.document->root(), present) != Basis::kPresent)
     for (const AgentsPart& part : keep_agents_state(present, wanted))
       log_.warning("Loading {}: {}", site_.export_path, part.sentence());

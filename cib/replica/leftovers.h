@@ -8,6 +8,7 @@
 #include "cib/identity/export_state.h"
 #include "cib/identity/notice.h"
 #include "cib/merge/statement.h"
+#include "cib/ops/ops.h"
 #include "cib/replica/site.h"
 
 namespace systole::cib {
@@ -25,6 +26,10 @@ class Leftovers {
   // The operation that loads it over `present`. The agents' state is kept, unless the file
   // is an edit of that very version.
   Op loading(const Document& present) const;
+  // Whether the cluster's configuration has changed since this node's start found the file.
+  bool is_overtaken(const Document& present) const;
+  // The file has replaced `former`. If that was the newer one, it is set aside, and health fails.
+  void note_load(const Document& former);
   void withdraw_offer() { offered_ = false; }
   // The cluster runs with `present`, so cib.xml will not be loaded any more. `has_started`: this node is one
   // of those that it has started with.
@@ -36,6 +41,7 @@ class Leftovers {
 
  private:
   void keep_nodes_removed(const Document& present, Document& wanted) const;
+  void keep_listed_nodes(const Document& present, Document& wanted) const;
   Notice notice_about(Notice::Kind kind, const Document& document) const;
 
   Ports ports_;
@@ -46,6 +52,7 @@ class Leftovers {
   ExportRecord record_;
   FoundExport found_;
   bool offered_ = false;
+  std::string found_beside_;  // The digest of the journal's configuration when the offered file was found.
 };
 
 }  // namespace systole::cib

@@ -319,6 +319,9 @@ std::vector<Notice> Replica::notices() const { return state_->dropped.notices();
 ExportState Replica::export_state() const { return state_->leftovers.export_state(); }
 const ExportRecord& Replica::export_record() const { return state_->leftovers.export_record(); }
 bool Replica::awaits_export() const { return state_->leftovers.offer().has_value(); }
+void Replica::set_aside_export(const Document& file) {
+  state_->leftovers.set_aside(Notice::Kind::kFileNotLoaded, file, {}, false);
+}
 const ClusterIdentity& Replica::identity() const { return state_->belonging.identity(); }
 Result<void> Replica::check_invariants() const { return state_->check_invariants(); }
 bool Replica::synced() const { return state_->synced(); }

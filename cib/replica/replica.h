@@ -113,6 +113,8 @@ class Replica {
   ExportState export_state() const;
   const ExportRecord& export_record() const;
   bool awaits_export() const;
+  // Keeps a cib.xml that somebody has replaced while the daemon runs, and lists a notice.
+  void set_aside_export(const Document& file);
 
   const ClusterIdentity& identity() const;
   Result<void> check_invariants() const;

@@ -1,5 +1,7 @@
 // What a merge does to this node's document: answering the choice, adopting the chosen document, keeping the
 // one that lost, and loading cib.xml.
+#include <algorithm>
+
 #include "cib/journal/notes.h"
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
@@ -119,16 +121,25 @@ void Replica::State::withdraw_notice(const Version& adopted) {
 
 // If the file is refused, it stays on offer, and is set aside with a notice when the cluster runs.
 void Replica::State::load_file() {
-  const Version before = ancestry.head();
+  const bool was_configured = belonging.identity().counts;
+  const bool is_on_all = std::ranges::all_of(round.statements, [offer = leftovers.offer()](const auto& each) {
+    return each.second.allegiance.value().file == offer;
+  });
+  // The file's version cannot show this, because an edit may have raised it by any amount.
+  if (was_configured && !is_on_all && leftovers.is_overtaken(*document))
+    return log.warning("{} is not loaded, because the configuration has changed since this node was stopped",
+                       site.export_path);
+  const Document former = document->clone();
   const auto loaded =
       with_formats_resolved(*document, leftovers.loading(*document)).and_then([this](const Op& op) {
         return admit(*document, op).and_then([&] { return apply_here(op); });
       });
   if (!loaded) return log.error("Could not load {}: {}", site.export_path, loaded.error().message);
   leftovers.withdraw_offer();
-  if (loaded->changed_configuration)
-    log.warning("Loaded {} as configuration {}. The former configuration {} stays in the history",
-                site.export_path, to_string(document->version()), to_string(before));
+  if (!loaded->changed_configuration) return;
+  log.warning("Loaded {} as configuration {}. The former configuration {} stays in the history",
+              site.export_path, to_string(document->version()), to_string(former.version()));
+  if (was_configured && !have_same_configuration(former, *document)) leftovers.note_load(former);
 }
 
 // With its mark, that member's CIB would have won, and a restarted node's status is empty.

@@ -63,8 +63,19 @@ Result<bool> CibExport::write(std::string_view text, bool has_resources, const c
   }
   return files_.write_atomic(path_, as_bytes(text), 0600).map([this] {
     found_ = kUnchanged;
+    seen_.reset();
     return true;
   });
+}
+
+std::optional<CibExport::Unknown> CibExport::look(const cib::ExportRecord& record) {
+  const auto status = files_.status(path_);
+  if (!status || (seen_ && seen_->size == status->size && seen_->changed == status->changed)) return {};
+  const auto content = files_.read(path_);
+  if (!content) return {};
+  seen_ = *status;
+  if (record.knows(as_text(*content))) return {};
+  return Unknown{std::string(as_text(*content)), files_.status(path_ + ".sig").has_value()};
 }
 
 // Pacemaker discards a cib.xml that does not match cib.xml.sig, so the signature goes with its file.

@@ -25,6 +25,13 @@ class CibExport {
   static std::string marked(std::string_view xml);  // The text of an export of configuration_xml().
   // Whether it has written the file. Errors: those of Files.
   Result<bool> write(std::string_view text, bool has_resources, const cib::ExportRecord& record);
+  struct Unknown {
+    std::string text;
+    bool is_signed = false;
+  };
+  // The file, if it is not one of the recorded exports. It is read only if it has changed since the last
+  // call.
+  std::optional<Unknown> look(const cib::ExportRecord& record);
   Result<void> add_checkpoint(std::string_view text, const cib::Version& version);
 
   static constexpr std::size_t kMostCheckpoints = 100;
@@ -37,6 +44,7 @@ class CibExport {
   Logger log_;
   std::string directory_, path_;
   std::optional<std::deque<std::string>> checkpoints_;  // Paths, the oldest first.
+  std::optional<Files::Status> seen_;                   // At the last look().
   cib::ExportState found_;                              // kUnchanged once it has been written.
 };
 

@@ -12,6 +12,34 @@ void Exporter::export_soon() {
 void Exporter::finish(std::function<void()> done) {
   finished_ = std::move(done);
   deadline_.start(kFinishWithin, [this] { answer_finish(); });
+  look([this] { export_at_once(); });
+}
+
+void Exporter::watch() {
+  next_look_.start(kLookEvery, [this] { look([this] { watch(); }); });
+}
+
+// An export that is due replaces the file anyway, and keeps an unknown one as cib.xml.previous.
+void Exporter::look(std::function<void()> then) {
+  if (!record_ || due_ || underway_) return then();
+  const auto unknown = std::make_shared<std::optional<controller::CibExport::Unknown>>();
+  parts_.in_background([file = parts_.file, known = *record_, unknown] { *unknown = file->look(known); },
+                       [this, alive = alive_.watch(), unknown, then = std::move(then)] {
+                         if (!alive) return;
+                         if (*unknown) examine(**unknown);
+                         then();
+                       });
+}
+
+void Exporter::examine(const controller::CibExport::Unknown& file) {
+  const cib::FoundExport found =
+      cib::examine_export(file.text, file.is_signed, record_.value(), parts_.document());
+  if (found.state != cib::ExportState::kReplaced) return;
+  parts_.set_aside(found.document.value());
+  export_soon();
+}
+
+void Exporter::export_at_once() {
   if (underway_ && !next_.pending()) return;
   next_.cancel();
   if (underway_) return announce();
@@ -27,7 +55,10 @@ void Exporter::answer_finish() {
 void Exporter::begin() {
   if (parts_.must_wait()) return export_soon();
   due_ = false;
-  if (!record_) record_ = parts_.first_record();
+  if (!record_) {
+    record_ = parts_.first_record();
+    watch();
+  }
   const cib::Document& document = parts_.document();
   underway_ = std::make_shared<const Export>(
       Export{controller::CibExport::marked(controller::configuration_xml(document)), document.version(),

@@ -1,6 +1,9 @@
 // Exporter: keeps cib.xml up to date, one second after each change. The journal records each export before
 // and after it is written, so that the next start can tell whether somebody has replaced the file. One export
 // is under way at a time, and it is tried again until it succeeds. Runs on the main loop.
+//
+// A file that somebody replaces while the daemon runs is set aside and written again. Otherwise the next
+// start of the whole cluster would load it, perhaps months later.
 #pragma once
 
 #include "base/lifetime.h"
@@ -23,10 +26,12 @@ class Exporter {
     std::function<const cib::Document&()> document;
     std::function<bool()> must_wait;                  // The file that is there may still be loaded.
     std::function<cib::ExportRecord()> first_record;  // Asked once that wait is over.
+    std::function<void(const cib::Document&)> set_aside;
   };
-  static constexpr Seconds kDelay{1}, kRetry{5}, kFinishWithin{2};
+  static constexpr Seconds kDelay{1}, kRetry{5}, kFinishWithin{2}, kLookEvery{2};
 
-  explicit Exporter(Parts parts) : parts_(std::move(parts)), next_(parts_.timers), deadline_(parts_.timers) {}
+  explicit Exporter(Parts parts)
+      : parts_(std::move(parts)), next_(parts_.timers), deadline_(parts_.timers), next_look_(parts_.timers) {}
 
   void export_soon();
   void finish(std::function<void()> done);  // Exports what is due at once. `done` comes within kFinishWithin.
@@ -38,6 +43,10 @@ class Exporter {
     cib::Version version;
     bool has_resources = false;
   };
+  void watch();
+  void look(std::function<void()> then);
+  void examine(const controller::CibExport::Unknown& file);
+  void export_at_once();
   void begin();
   void announce();
   void write();
@@ -52,7 +61,7 @@ class Exporter {
   std::shared_ptr<const Export> underway_;   // Also while it waits to be tried again.
   std::string warning_;
   std::function<void()> finished_;
-  Timer next_, deadline_;
+  Timer next_, deadline_, next_look_;
   Lifetime alive_;
 };
 

@@ -33,6 +33,7 @@ class ExporterTest : public testing::Test {
   membership::MemoryFiles files_;
   cib::Document document_ = cib::Document::empty();
   bool must_wait_ = false;
+  std::vector<std::string> set_aside_;
   Exporter exporter_{
       {world_,
        {},
@@ -44,7 +45,8 @@ class ExporterTest : public testing::Test {
        },
        [this]() -> const cib::Document& { return document_; },
        [this] { return must_wait_; },
-       [] { return cib::ExportRecord{}; }}};
+       [] { return cib::ExportRecord{}; },
+       [this](const cib::Document& file) { set_aside_.push_back(file.serialize()); }}};
 };
 
 TEST_F(ExporterTest, AnEarlierExportThatIsPutBackCountsAsReplaced) {
@@ -55,6 +57,31 @@ TEST_F(ExporterTest, AnEarlierExportThatIsPutBackCountsAsReplaced) {
   pass(Exporter::kDelay);
   files_.files["/c/cib.xml"] = backup;
   EXPECT_EQ(found(), cib::ExportState::kReplaced);
+}
+
+TEST_F(ExporterTest, AFileThatIsReplacedWhileTheDaemonRunsIsSetAsideAndWrittenAgain) {
+  change("a");
+  pass(Exporter::kDelay);
+  const auto backup = files_.files.at("/c/cib.xml");
+  change("b");
+  for (int i = 0; i < 3; ++i) pass(Exporter::kLookEvery);
+  EXPECT_THAT(set_aside_, testing::IsEmpty());
+
+  files_.files["/c/cib.xml"] = backup;
+  for (int i = 0; i < 3; ++i) {
+    world_.advance(Exporter::kLookEvery);
+    while (world_.step()) continue;
+  }
+  EXPECT_EQ(found(), cib::ExportState::kUnchanged);
+  EXPECT_THAT(set_aside_, testing::ElementsAre(testing::Not(testing::HasSubstr(R"(id="b")"))));
+
+  files_.files["/c/cib.xml"] = backup;
+  bool finished = false;
+  exporter_.finish([&] { finished = true; });
+  while (world_.step()) continue;
+  EXPECT_TRUE(finished);
+  EXPECT_EQ(found(), cib::ExportState::kUnchanged);
+  EXPECT_EQ(set_aside_.size(), 2U);
 }
 
 TEST_F(ExporterTest, AfterAFullDiskTheNewestVersionIsWrittenWithoutAnotherChange) {

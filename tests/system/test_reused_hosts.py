@@ -2,6 +2,7 @@
 """Hosts with a past: the cluster keeps its configuration, and cib.xml means what it means to other tools."""
 import glob
 import os
+import pathlib
 import re
 
 from harness import Cluster, expect, main, own_ring, wait_for
@@ -112,6 +113,13 @@ def cib_xml(suite):
             expect_only(cluster, "n2", "shop")
             expect(sum(lab.log(node).count("mistake") for node in lab.names) == starts, "the former configuration was acted on")
             expect("via cib.xml" in cluster.crm("n1", "history", "log").stdout, "the history does not show the load")
+        with suite.step("health fails until the loss of the newer configuration is dismissed, and its file has that"):
+            said = health(cluster, "n2")
+            named = re.search(r"WRONG +changes +an older cib.xml on (n\d).*set aside in (\S+) on.*crm (history dismiss \w+)",
+                              said, re.S)
+            expect(named and "mistake" in lab.exec(named[1], "cat", named[2], check=True).stdout, said)
+            cluster.crm("n2", *named[3].split())
+            expect("cib.xml" not in health(cluster, "n2"), health(cluster, "n2"))
         with suite.step("a deleted cib.xml costs nothing, and health names the command that starts over"):
             stop(lab, *lab.names)
             delete(lab, lab.names, CIB, "*")
@@ -127,5 +135,63 @@ def cib_xml(suite):
             wait_for(lambda: "n2 started over" in health(cluster, "n1"), 10, "a note of health", last=lambda: health(cluster, "n1"))
 
 
+def exported(lab, node):
+    return lab.exec(node, "cat", f"{CIB}/cib.xml").stdout
+
+
+def wait_exported(lab, nodes, text):
+    wait_for(lambda: all(text in exported(lab, node) for node in nodes), 30, f"{text} in cib.xml")
+
+
+def restored_while_running(suite):
+    with suite.laboratory(2, token=4000) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online(*lab.names)
+        add_service(cluster, "n1", "shop")
+        wait_exported(lab, lab.names, "shop")
+        backup = exported(lab, "n1")
+        add_service(cluster, "n1", "later")
+        wait_exported(lab, lab.names, "later")
+        with suite.step("a cib.xml that is restored on running nodes is set aside, and a power cut does not load it"):
+            for node in lab.names:
+                lab.exec(node, "sh", "-c", f"cat >{CIB}/cib.xml", input=backup, check=True)
+            wait_exported(lab, lab.names, "later")
+            wait_for(lambda: "had been replaced or edited" in health(cluster, "n1"), 30, "a note of health")
+            for node in lab.names:
+                lab.kill(node)
+            start(cluster, *lab.names)
+            expect_only(cluster, "n1", "shop", "later")
+
+
+def late_edit(suite):
+    with suite.laboratory(3, token=4000) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online(*lab.names)
+        add_service(cluster, "n1", "shop")
+
+        def edit_on_n3(name):
+            path = pathlib.Path(lab.disk("n3", f"{CIB}/cib.xml"))
+            added = f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Dummy"/></resources>'
+            path.write_text(re.sub(r' epoch="(\d+)"', r' epoch="10\1"', path.read_text().replace("</resources>", added)))
+
+        with suite.step("an edit on one node of a stopped cluster is loaded, and health has nothing to say"):
+            stop(lab, *lab.names)
+            edit_on_n3("first")
+            start(cluster, "n3", "n1")
+            expect_only(cluster, "n1", "shop", "first")
+            expect("cib.xml" not in health(cluster, "n1"), health(cluster, "n1"))
+        with suite.step("an edit on a node that stays down does not replace the changes that were made meanwhile"):
+            lab.start("n2")
+            cluster.wait_online(*lab.names)
+            lab.stop("n3")
+            edit_on_n3("second")
+            add_service(cluster, "n1", "later")
+            stop(lab, "n1", "n2")
+            start(cluster, "n3", "n1")
+            expect_only(cluster, "n1", "shop", "first", "later")
+            wait_for(lambda: re.search("WRONG +changes +cib.xml on n3 had been replaced or edited", health(cluster, "n1")), 30,
+                     "a failure of health", last=lambda: health(cluster, "n1"))
+
+
 if __name__ == "__main__":
-    main("reused-hosts", reused_host, cib_xml)
+    main("reused-hosts", reused_host, cib_xml, restored_while_running, late_edit)
