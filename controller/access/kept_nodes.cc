@@ -24,6 +24,11 @@ bool is_part_of_node(pugi::xml_node element) {
   return name == "node" || name == "node_state" || name.starts_with("lrm");
 }
 
+// Deleting it hides no resource, and has the monitor run again. Rolls and drills get their proofs that way.
+bool is_monitor_entry(pugi::xml_node element) {
+  return name_of(element) == "lrm_rsc_op" && element.attribute("interval").as_llong() > 0;
+}
+
 bool holds_nodes(pugi::xml_node element) {
   const std::string_view name = name_of(element);
   return name == "cib" || name == "configuration" || name == "nodes" || name == "status";
@@ -34,16 +39,18 @@ bool holds_nodes(pugi::xml_node element) {
 bool may_reach_nodes(const cib::Document& present, const cib::Op& op) {
   using enum cib::Op::Kind;
   if (op.kind == kErase) return true;
+  const bool deletes = op.kind == kDelete || op.kind == kDeleteAll;
   cib::Siblings siblings;
   // An expensive path is refused later.
   const auto reaches = [&](const std::string& path, bool removes) {
     if (!cib::is_cheap_path(path)) return false;
     const auto found = cib::find_path(present.root().parent(), path, static_cast<std::size_t>(-1), &siblings);
     return found && std::ranges::any_of(*found, [&](pugi::xml_node element) {
+             if (deletes && is_monitor_entry(element)) return false;
              return is_part_of_node(element) || (removes && holds_nodes(element));
            });
   };
-  const bool removes = op.kind == kReplace || op.kind == kDelete || op.kind == kDeleteAll;
+  const bool removes = op.kind == kReplace || deletes;
   if (!op.xpath.empty() && reaches(op.xpath, removes)) return true;
   const auto given = cib::parse_xml(op.xml);
   if (!given) return false;

@@ -63,7 +63,7 @@ def remote(suite):
     with suite.laboratory(2, token=4000, remotes=1) as lab:
         site = Site(lab)
         site.start_remote("r1")
-        site.cluster.load("n1", FENCING.format(nodes="n1 n2"), "primitive app ocf:trial:Service",
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2"), "primitive app ocf:trial:Service op monitor interval=1h",
                           "primitive r1 ocf:pacemaker:remote op start timeout=3s",
                           "location home app rule 100: #uname eq r1")
         site.settled("app", "r1")
@@ -71,7 +71,12 @@ def remote(suite):
                      "cibadmin -d -f --xpath '//node_state[@uname=\"r1\"]//lrm_resource'"]
         with suite.step("a connected remote node keeps its entry and its status"):
             expect_refused(site, deletions + ["crm_node -f -R r1"], "the node is connected")
-        with suite.step("so does a lost one, and its service does not start elsewhere when its connection is deleted"):
+        with suite.step("the entry of a monitor can be deleted, by which a roll has it run again"):
+            entry = "--xpath '//node_state[@uname=\"r1\"]//lrm_rsc_op[@id=\"app_monitor_3600000\"]'"
+            site.cluster.idle("n1", PATIENCE)
+            site.shell("n1", f"cibadmin -D {entry}")
+            wait_for(lambda: lab.exec("n1", "sh", "-c", f"cibadmin -Q {entry}").returncode == 0, PATIENCE, "the monitor's result")
+        with suite.step("a lost one keeps them too, and its service does not start elsewhere when its connection is deleted"):
             lab.kill_daemon("r1")
             wait_for(lambda: "r1 could not be fenced" in lab.log("n1"), PATIENCE, "the attempt to fence it")
             expect_refused(site, deletions, "clearstate r1")
