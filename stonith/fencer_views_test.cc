@@ -471,7 +471,9 @@ TEST(Fencer, AMinorityDoesNotShootMoreNodesThanItHasMembersAtOnce) {
   c.time.run(Seconds(9));
   EXPECT_EQ(c.plant.calls, Calls{"n1 pdu off n2"});
   c.time.run(Seconds(3));
-  EXPECT_EQ(c.plant.calls, (Calls{"n1 pdu off n2", "n1 pdu off n3"}));
+  ASSERT_EQ(c.plant.calls.size(), 2U);
+  // Their waits end at the same time.
+  EXPECT_TRUE(c.plant.calls[1] == "n1 pdu off n3" || c.plant.calls[1] == "n1 pdu off n4");
 }
 
 TEST(Fencer, WhatAMinorityTriedInVainCountsFromItsEnd) {

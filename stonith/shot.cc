@@ -330,10 +330,7 @@ void Shot::wait_delay(const Device& device, Next next) {
   }
   if (device_ == 0) delay += request_.delay;
   if (delay <= Milliseconds::zero()) return next(true, "");
-  world_.log.about(request_.target)
-      .notice("Fencing {} with device {}: waiting for the configured delay of {} ms", request_.target,
-              device.id, delay.count());
-  world_.delayed(delay);
+  world_.delayed(device.id, delay);
   after(delay, [next = std::move(next)] { next(true, ""); });
 }
 

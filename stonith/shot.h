@@ -38,7 +38,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
     std::function<std::string()> objection;
     // Whether others decide by now, who may be cutting this power themselves.
     std::function<bool()> outvoted;
-    std::function<void(Milliseconds)> delayed;  // A configured delay begins.
+    std::function<void(const std::string& device, Milliseconds)> delayed;  // A delay begins.
     // PowerReturns::begin(). It may be called after the result.
     std::function<void(const Device&, bool only_feed, std::function<void()> tried)> give_back;
     bool device_delays = true;  // False: those of the first level have passed already, the agents' own too.

@@ -136,9 +136,10 @@ void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limit
 }
 
 void TransitionRunner::wait_for(const std::string& node, stonith::Grace grace) {
-  log_.notice("Waiting up to {:.1f} s for {} {}; no resource is started or stopped meanwhile",
-              std::chrono::duration<double>(grace.time).count(), node,
-              grace.kind == stonith::Grace::Kind::kBoot ? "to boot (dc-deadtime)" : "to restart its daemon");
+  // Whether the node's fencing waits too is for the fencer to decide and to announce.
+  log_.notice("No resource is started or stopped until {} has {} or is fenced, for at most {:.1f} s", node,
+              grace.kind == stonith::Grace::Kind::kBoot ? "booted (dc-deadtime)" : "restarted its daemon",
+              std::chrono::duration<double>(grace.time).count());
   const Timers::Id timer = ports_.timers->after(grace.time, [this, node] {
     end_wait(node);
     run();

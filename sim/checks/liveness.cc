@@ -45,11 +45,9 @@ void Liveness::note_waits(const Cluster::Machine& dc) {
     else
       out_of_touch_.erase(name);
   }
-  // A lone node sends no message while it waits for its turn. After a daemon's crash, the fencer names the
-  // whole wait after the restart that it hopes for.
-  const bool takes_turns = bench_.workload.takes_turns && bench_.workload.nodes == 2;
+  // A lone node sends no message while it waits for its turn.
   const bool says_so = std::ranges::any_of(dc.node->fencer().open_requests(), [&](const auto& request) {
-    return request.wait == stonith::Wait::kTurn || (takes_turns && request.wait == stonith::Wait::kRestart);
+    return request.wait == stonith::Wait::kTurn;
   });
   without_turn_ = says_so ? std::optional(without_turn_.value_or(now)) : std::nullopt;
 }

@@ -54,12 +54,7 @@ void Executions::execute(const Order& order, const Terms& terms, Milliseconds no
   Request request = order.request;
   const bool postponed =
       !terms.by_administrator && request.delay >= Milliseconds::zero() && not_before > request.delay;
-  if (postponed) {
-    context_.log.notice(
-        "Delaying fencing of {} by {} ms: its earlier order to fence this node may still take effect",
-        request.target, not_before.count());
-    request.delay = not_before;
-  }
+  if (postponed) request.delay = not_before;
   execution.shot =
       std::make_shared<Shot>(world_of(key, terms, postponed ? Wait::kEarlierOrder : Wait::kConfiguredDelay),
                              devices_.registry(), devices_.lists(), std::move(request),
@@ -69,22 +64,34 @@ void Executions::execute(const Order& order, const Terms& terms, Milliseconds no
 
 // A shot is abandoned or has ended before its execution goes, and asks nothing after that.
 Shot::World Executions::world_of(Key key, const Terms& terms, Wait wait) {
-  return {context_.ports,
-          context_.log,
-          &devices_.runner(),
-          context_.name,
-          [this, key] { return roster_.objection(running_.at(key).request, running_.at(key).grounds); },
-          [this, key] { return roster_.outvoted(running_.at(key).request, running_.at(key).grounds); },
-          [this, key, wait](Milliseconds time) {
-            const Execution& execution = running_.at(key);
-            context_.send(Waiting{execution.latest, roster_.view().id, execution.request, wait, time});
-          },
-          [this, request = running_.at(key).request](const Device& device, bool only_feed,
-                                                     std::function<void()> tried) {
-            returns_.begin(request, device, only_feed, std::move(tried));
-          },
-          !terms.served_device_delays,
-          terms.patience};
+  return {
+      context_.ports,
+      context_.log,
+      &devices_.runner(),
+      context_.name,
+      [this, key] { return roster_.objection(running_.at(key).request, running_.at(key).grounds); },
+      [this, key] { return roster_.outvoted(running_.at(key).request, running_.at(key).grounds); },
+      [this, key, wait](const std::string& device, Milliseconds time) { announce(key, wait, device, time); },
+      [this, request = running_.at(key).request](const Device& device, bool only_feed,
+                                                 std::function<void()> tried) {
+        returns_.begin(request, device, only_feed, std::move(tried));
+      },
+      !terms.served_device_delays,
+      terms.patience};
+}
+
+void Executions::announce(Key key, Wait wait, const std::string& device, Milliseconds time) const {
+  const Execution& execution = running_.at(key);
+  const std::string& target = execution.request.target;
+  if (wait == Wait::kEarlierOrder) {
+    context_.log.about(target).notice(
+        "Delaying fencing of {} by {} ms: its earlier order to fence this node may still take effect", target,
+        time.count());
+  } else {
+    context_.log.about(target).notice("Fencing {} with device {}: waiting for the configured delay of {} ms",
+                                      target, device, time.count());
+  }
+  context_.send(Waiting{execution.latest, roster_.view().id, execution.request, wait, time});
 }
 
 void Executions::executed(Key key, const Shot::Result& result) {

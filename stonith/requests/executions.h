@@ -57,6 +57,7 @@ class Executions {
 
   bool joins(const Order& order);
   Shot::World world_of(Key key, const Terms& terms, Wait wait);
+  void announce(Key key, Wait wait, const std::string& device, Milliseconds time) const;
   void executed(Key key, const Shot::Result& result);
   std::vector<std::pair<Key, std::string>> objections() const;
   void wind_up(Key key, const std::string& why);

@@ -97,8 +97,8 @@ class Origin {
   void give_up(Key key, const std::string& why);
   // origin_waits.cc
   bool held(Key key);
-  void schedule(Key key);
-  Duration rate_limit(Pending& p);
+  void schedule(Key key, Time now);
+  Duration rate_limit(Pending& p, Time now);
   void announce(Pending& p, Wait wait, Time until);
   void adopt_priorities(Key key, const Request& request);
   void hurry(Key key, std::string_view why);

@@ -31,11 +31,12 @@ bool Origin::held(Key key) {
   const bool races = parts_.roster.faces(p.request.target) && !p.request.by_administrator;
   // After a pause, or a hold by the rate limit, the other node's start is too near.
   const bool missed = races && p.start && !p.started && now - p.start->at > kHeadStartMargin;
-  if (!p.start || missed) schedule(key);
+  if (!p.start || missed) schedule(key, now);
   Time until = p.start->at;
   if (until > now) {
     announce(p, p.start->wait, until);
-  } else if (const Duration limit = p.let_go ? Duration::zero() : rate_limit(p); limit > Duration::zero()) {
+  } else if (const Duration limit = p.let_go ? Duration::zero() : rate_limit(p, now);
+             limit > Duration::zero()) {
     until = now + limit;
     announce(p, Wait::kRateLimit, until);
   } else {
@@ -51,20 +52,28 @@ bool Origin::held(Key key) {
   return true;
 }
 
-void Origin::schedule(Key key) {
+void Origin::schedule(Key key, Time now) {
   Pending& p = pending_.at(key);
   const Request& request = p.request;
-  const Time now = parts_.context.now();
   const bool missed = p.start.has_value();
   p.start = Start{now};
   if (request.by_administrator) return;
   const Grace& grace = request.grace;
   const Time ready = grace.kind == Grace::Kind::kNone ? now : std::max(now, p.began + grace.time);
-  p.start = parts_.roster.faces(request.target) ? parts_.race.start(request, ready, missed) : Start{ready};
+  p.start =
+      parts_.roster.faces(request.target) ? parts_.race.start(request, now, ready, missed) : Start{ready};
   // The other node may have the higher priority and go at once. The DC's request tells that in a moment.
   if (p.lacks_priorities) p.start->at += parts_.devices.registry().priority_delay;
-  if (ready > now) p.start->wait = grace.kind == Grace::Kind::kBoot ? Wait::kBoot : Wait::kRestart;
-  if (p.start->at <= now) return;
+  if (ready > now && !p.start->waives_grace)
+    p.start->wait = grace.kind == Grace::Kind::kBoot ? Wait::kBoot : Wait::kRestart;
+  if (p.start->at <= now) {
+    if (p.start->waives_grace)
+      parts_.context.log.notice(
+          "Not waiting for the daemon of {} to restart: it is this node's turn to fence "
+          "(stonith-head-start=turns)",
+          request.target);
+    return;
+  }
   const auto wait = std::chrono::ceil<Milliseconds>(p.start->at - now);
   parts_.context.log.notice("Delaying fencing of {0} by {1} ms {2}. The wait ends early if {0} reads as off",
                             request.target, wait.count(), reason_for(p.start->wait, request.target));
@@ -73,13 +82,12 @@ void Origin::schedule(Key key) {
                                          [this, key] { hurry(key, "it reads as off"); });
 }
 
-Duration Origin::rate_limit(Pending& p) {
+Duration Origin::rate_limit(Pending& p, Time now) {
   std::set<std::string> under_way;
   for (const auto& [id, entry] : parts_.orders.entries())
     if (cuts(entry.request.action)) under_way.insert(entry.request.target);
   const std::size_t members = parts_.roster.view().members.size(), nodes = parts_.roster.nodes();
-  const Duration wait =
-      brake_.hold(p.request.target, std::move(under_way), members, nodes, parts_.context.now());
+  const Duration wait = brake_.hold(p.request.target, std::move(under_way), members, nodes, now);
   if (wait > Duration::zero() && !std::exchange(p.brake_logged, true)) {
     parts_.context.log.critical(
         "Fencing of {} is held back by the rate limit: more than {} of {} nodes were lost at once; check "

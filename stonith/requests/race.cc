@@ -102,39 +102,42 @@ Milliseconds Race::orphaned_order_wait(const Request& request) const {
   return std::chrono::ceil<Milliseconds>(std::max(until - context_.now(), Duration::zero()));
 }
 
-Start Race::start(const Request& request, Time ready, bool missed) {
+Start Race::start(const Request& request, Time now, Time ready, bool missed) {
   if (mutation("no-tie-break")) return {ready};
-  if (roster_.fences_alone() || mutation("fixed-tie-break")) return start_by_quorum(request, ready);
-  if (takes_turns()) return start_by_turns(request, ready, missed);
-  return start_by_head_start(request, ready, missed);
+  if (roster_.fences_alone() || mutation("fixed-tie-break")) return start_by_quorum(request, now, ready);
+  if (takes_turns()) return start_by_turns(request, now, ready, missed);
+  return start_by_head_start(request, now, ready, missed);
 }
 
 // With a quorum device or a tie breaker only one of the two may fence.
-Start Race::start_by_quorum(const Request& request, Time ready) const {
-  const Time safe = std::min(exposed_.by_turns, context_.now() + kLateShot);
+Start Race::start_by_quorum(const Request& request, Time now, Time ready) const {
+  const Time safe = std::min(exposed_.by_turns, now + kLateShot);
   const Milliseconds wait =
       tie_break(2, context_.self.node, 1, roster_.id_of(request.target), false, roster_.slept());
   return {std::max(ready, safe) + wait, safe > ready ? Wait::kEarlierOrder : Wait::kHeadStart};
 }
 
-Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
+Start Race::start_by_turns(const Request& request, Time now, Time ready, bool missed) {
   const std::string& peer = request.target;
   const Turns turns =
       two_node_turns(devices_.usual_plan(peer, context_.name), devices_.usual_plan(context_.name, peer),
                      context_.self.node < roster_.id_of(peer));
-  // For a crashed daemon the turns count from the request. The first node grants it no grace, because it
-  // would miss its turn.
+  // A crashed daemon gets no grace: the first node would miss its turn, and the second waits anyway.
   const bool restart = request.grace.kind == Grace::Kind::kRestart;
-  if (restart && turns.first_start == Milliseconds::zero()) ready = context_.now();
-  const Time origin = began_.value_or(restart ? context_.now() : ready);
+  if (restart) ready = now;
+  const Time origin = began_.value_or(ready);
+  began_ = origin;
   Duration earliest = std::max(ready, exposed_.by_turns) - origin;
   // The request's delay passes here, because the other node cannot know it and leaves no room for it.
-  if (!missed) earliest = std::max<Duration>(earliest, context_.now() - origin + request.delay);
+  if (!missed) earliest = std::max<Duration>(earliest, now - origin + request.delay);
   // After a pause the other node's schedule is ahead of this one's.
   if (roster_.slept()) earliest = std::max<Duration>(earliest, turns.end_of_others_first());
   if (mutation("turn-never-comes")) earliest += std::chrono::hours(1);
-  began_ = origin;
-  return {origin + next_turn(turns, earliest), Wait::kTurn, true};
+  if (mutation("clock-read-twice")) return {origin + next_turn(turns, context_.now() - origin), Wait::kTurn};
+  // A request that is repeated a moment later still has the first turn.
+  const bool prompt = !attempted_ && earliest <= kPromptRequest;
+  const Duration turn = std::max(earliest, next_turn(turns, prompt ? Duration::zero() : earliest));
+  return {.at = origin + turn, .wait = Wait::kTurn, .served_delay = true, .waives_grace = restart};
 }
 
 // Whether the first node lets the second go ahead. `grace`: what is left of the request's.
@@ -149,7 +152,7 @@ bool Race::yields(const Request& request, const Place& place, const Delays& dela
   return delays_allow && lacks_carrier_ && lacks_carrier_();
 }
 
-Start Race::start_by_head_start(const Request& request, Time ready, bool missed) {
+Start Race::start_by_head_start(const Request& request, Time now, Time ready, bool missed) {
   const std::string& peer = request.target;
   const Plan mine = devices_.usual_plan(peer, context_.name),
              theirs = devices_.usual_plan(context_.name, peer);
@@ -158,7 +161,6 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   const Place place =
       place_in_race(delays, delays_of(theirs, request.rival_delay), context_.self.node < roster_.id_of(peer),
                     head_start(peer, context_.name));
-  const Time now = context_.now();
   // The other node may grant the same grace, as when a firewall refuses the packets of both.
   const bool late = ready == now && lost_at_ && now - *lost_at_ > kPromptRequest;
   if (!began_ || (!attempted_ && !missed)) began_ = late ? *lost_at_ : ready;

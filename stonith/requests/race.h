@@ -18,6 +18,7 @@ struct Start {
   bool served_delay = false;          // Request::delay has passed by then.
   bool served_device_delays = false;  // So have those of the first level's devices.
   Milliseconds patience = kPatience;
+  bool waives_grace = false;  // The request's grace is no part of the wait.
 };
 
 class Race {
@@ -42,7 +43,8 @@ class Race {
   void end_race();    // The other has been fenced, or is a member again.
 
   // For a target that this node faces. Nothing begins before `ready`. `missed`: an earlier answer has passed.
-  Start start(const Request& request, Time ready, bool missed);
+  // `now` is the reading of the clock that `ready` was computed from: a second one would always be later.
+  Start start(const Request& request, Time now, Time ready, bool missed);
   // For the other node while it is a member: how long its own cancelled order may still take effect.
   Milliseconds orphaned_order_wait(const Request& request) const;
   Forecast forecast(const std::string& target) const;
@@ -58,10 +60,10 @@ class Race {
   bool takes_turns() const { return devices_.registry().takes_turns; }
   Milliseconds head_start(const std::string& one, const std::string& other) const;
   std::optional<Milliseconds> time_to_stop(const std::string& target, const std::string& executor) const;
-  Start start_by_quorum(const Request& request, Time ready) const;
-  Start start_by_turns(const Request& request, Time ready, bool missed);
+  Start start_by_quorum(const Request& request, Time now, Time ready) const;
+  Start start_by_turns(const Request& request, Time now, Time ready, bool missed);
   bool yields(const Request& request, const Place& place, const Delays& delays, Duration grace) const;
-  Start start_by_head_start(const Request& request, Time ready, bool missed);
+  Start start_by_head_start(const Request& request, Time now, Time ready, bool missed);
   std::string likely_executor(const std::string& target) const;
   void forecast_race(const std::string& target, const Plan& plan, Forecast& forecast) const;
   void tick();

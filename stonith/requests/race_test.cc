@@ -155,7 +155,7 @@ TEST(HeadStart, GrowsWithTheMeasuredTimeWhichTheFencedNodeLearnsAndKeeps) {
   c.view({1, 2});
   c.time.run(Seconds(1));
   const Forecast forecast = c.nodes[1]->fencer->forecast("n2");
-  EXPECT_EQ(forecast.device_time, Milliseconds(6600));
+  EXPECT_EQ(forecast.device_time, Milliseconds(6601));  // Rounded up.
   EXPECT_EQ(forecast.lead, Seconds(8));
   EXPECT_FALSE(forecast.too_slow);
   EXPECT_EQ(c.nodes[2]->fencer->forecast("n1").most, Seconds(8));

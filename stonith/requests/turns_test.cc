@@ -72,6 +72,8 @@ TEST(Turns, ANodeThatReturnsWhileBeingFencedDoesNotFenceUntilThatOrderIsOver) {
   c.time.run(Seconds(1));
   c.fence(1, c.request("n1"));
   c.time.run(Seconds(20));
+  const auto names_a_wait = [](const std::string& line) { return line.find(" ms") != std::string::npos; };
+  EXPECT_EQ(std::ranges::count_if(c.nodes[2]->log, names_a_wait), 1) << "one wait is announced once";
   EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 0);
   c.time.run(Seconds(2));
   EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 1);
@@ -127,6 +129,51 @@ TEST(Turns, ANodeThatMissesTheStartOfItsTurnWaitsForTheNext) {
   EXPECT_TRUE(c.plant.calls.empty());
   c.time.run(Seconds(2));
   EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n2 pdu off n1"});
+}
+
+// The DC withdraws a waiting request when its transition is aborted, and asks again with the time that is
+// left.
+TEST(Turns, TheFirstNodeKeepsItsTurnIfItIsAskedAgainAMomentLater) {
+  TestCluster c(2, device("pdu", {}));
+  c.take_turns();
+  c.view({1});
+  Request request = c.request("n2");
+  request.grace = {Grace::Kind::kBoot, Seconds(5)};
+  c.fence(1, request);
+  c.time.run(Seconds(2));
+  ASSERT_TRUE(c.nodes[1]->fencer->withdraw("n2"));
+  request.grace.time = Milliseconds(3001);
+  c.fence(1, request);
+  c.time.run(Seconds(3));
+  EXPECT_TRUE(c.plant.calls.empty());
+  c.time.run(Milliseconds(100));
+  EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n1 pdu off n2"});
+}
+
+// DRBD's handler asks before the ring has noticed the loss, and the DC just after.
+TEST(Turns, TheFirstNodeKeepsItsTurnWhileItLearnsThePriorities) {
+  TestCluster c(2, device("pdu", {}));
+  c.take_turns();
+  c.set_property("priority-fencing-delay", "15s");
+  c.fence(1, c.request("n2"));
+  c.view({1});
+  c.time.run(Milliseconds(50));
+  ASSERT_TRUE(c.plant.calls.empty());
+  c.fence(1, c.request("n2"));
+  c.time.run(Milliseconds(50));
+  EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n1 pdu off n2"});
+}
+
+TEST(Turns, AfterACrashTheSecondNodeWaitsForItsTurnAndSaysSo) {
+  TestCluster c(2, device("pdu", {}));
+  c.take_turns();
+  c.view({2});
+  Request request = c.request("n1");
+  request.grace = {Grace::Kind::kRestart, Seconds(5)};
+  c.fence(2, request);
+  const OpenRequest open = c.nodes[2]->fencer->open_requests().at(0);
+  EXPECT_EQ(open.wait, Wait::kTurn);
+  EXPECT_EQ(open.time_left, Seconds(22));
 }
 
 TEST(Turns, AreNotTakenMerelyBecauseTheOtherNodeHasNotSpokenYet) {

@@ -16,7 +16,8 @@ namespace systole::stonith {
 
 class FakeTime : public Clock, public Timers {
  public:
-  Time now() const override { return now_; }
+  // As with a real clock, no two readings are equal.
+  Time now() const override { return now_ + ++ahead_; }
   WallTime wall() const override { return WallTime(Seconds(1'700'000'000) + now_.time_since_epoch()); }
   Id after(Duration delay, std::function<void()> fire) override {
     const Id id = ++last_;
@@ -42,6 +43,7 @@ class FakeTime : public Clock, public Timers {
 
  private:
   Time now_{Seconds(1000)};
+  mutable Duration ahead_{};
   Id last_ = 0;
   std::map<std::pair<Time, Id>, std::function<void()>> due_;
 };
@@ -243,6 +245,7 @@ class TestCluster {
   struct Node {
     std::string name;
     NodeLife life;
+    std::vector<std::string> log;
     std::unique_ptr<FakeProcesses> processes;
     std::unique_ptr<Fencer> fencer;
     std::vector<Outcome> outcomes;
@@ -293,8 +296,10 @@ class TestCluster {
     effects.outcome = [raw_node](const Outcome& o) { raw_node->outcomes.push_back(o); };
     effects.lacks_carrier = [this, id] { return unplugged.contains(id); };
     effects.store = [this, id](std::string record) { stored[id] = std::move(record); };
-    node->fencer =
-        std::make_unique<Fencer>(ports, Logger(), Paths{}, node->life, node->name, std::move(effects));
+    const Logger log([raw_node](systole::Level, std::string_view,
+                                std::string_view line) { raw_node->log.emplace_back(line); },
+                     "stonith", systole::Level::kNotice);
+    node->fencer = std::make_unique<Fencer>(ports, log, Paths{}, node->life, node->name, std::move(effects));
     node->fencer->restore(stored[id]);
     node->fencer->configure(*document);
     nodes[id] = std::move(node);

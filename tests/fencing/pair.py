@@ -102,6 +102,11 @@ class Pair:
         self.begin()
         self.lab.cut(self.holder, self.peer, SERVICE_NET)
 
+    def lose_daemon(self):
+        """It crashes and is not restarted. Its services run on."""
+        self.begin()
+        self.lab.kill_daemon(self.holder)
+
     def lose_power(self):
         self.begin()
         self.lab.kill(self.holder)

@@ -13,7 +13,7 @@ from harness import expect, main, wait_for  # noqa: E402
 from lab import previous_release  # noqa: E402
 from pair import LAB, NODES, PATIENCE, SERVICE_NET, Fencing, Pair, other  # noqa: E402
 
-HEAD_START, CONFIGURED = "(stonith-head-start)", "configured delay"
+HEAD_START, TURN, CONFIGURED = "(stonith-head-start)", "(stonith-head-start=turns)", "configured delay"
 LATE = 3.5  # Seconds that a slow BMC takes. The default head start covers 4.
 # It starts anywhere, and cannot stop on n2 while that node has a mark that its reboot removes.
 STUBBORN = """#!/bin/sh
@@ -39,7 +39,7 @@ def case(suite, sentence, holder, fencing=Fencing(), old=None):
 def waits(pair, node):
     """(kind, seconds) of each wait that the node's log names. A kind that is not known here is given as its line."""
     lines = re.findall(r"((?:Delaying fencing|waiting for the configured delay).*? (\d+) ms.*)", pair.lab.log(node))
-    return [(next((kind for kind in (HEAD_START, CONFIGURED) if kind in line), line), math.ceil(int(milliseconds) / 1000))
+    return [(next((kind for kind in (HEAD_START, TURN, CONFIGURED) if kind in line), line), math.ceil(int(milliseconds) / 1000))
             for line, milliseconds in lines]
 
 
@@ -109,6 +109,31 @@ def configured_delays(suite):
             pair.lose_peer()
             expect_fenced(pair, "n1")
             expect_waits(pair, "n2")
+
+
+def turns(suite):
+    fencing = Fencing(properties="stonith-head-start=turns")
+    with case(suite, "with turns, n2 hangs: n1 fences it without a wait", "n2", fencing) as pair:
+        pair.hang()
+        expect_fenced(pair, "n2")
+        expect_waits(pair, "n1")
+    with case(suite, "with turns, n2 is cut off: it waits for its turn, and n1 wins", "n2", fencing) as pair:
+        pair.power.act_late(LATE)  # So that n2 lives until it has noticed the loss.
+        pair.lose_peer()
+        expect_fenced(pair, "n2")
+        expect_waits(pair, "n1")
+        expect_waits(pair, "n2", (TURN, 62))
+    with case(suite, "with turns, n2's daemon crashes: n1 fences it at once, and announces no wait", "n2", fencing) as pair:
+        pair.lose_daemon()
+        expect_fenced(pair, "n2")
+        expect_waits(pair, "n1")
+        log = pair.lab.log("n1")
+        expect("Not waiting for the daemon of n2" in log and "Waiting up to" not in log, "n1 announces a wait for the daemon")
+    with case(suite, "with turns, n1's daemon crashes: n2 waits for its turn, and for nothing else", "n1",
+              Fencing(properties="stonith-head-start=turns stonith-timeout=20s")) as pair:
+        pair.lose_daemon()
+        expect_fenced(pair, "n1")
+        expect_waits(pair, "n2", (TURN, 22))
 
 
 def earlier_trouble(suite):
@@ -217,5 +242,5 @@ def two_versions(suite):
 
 
 if __name__ == "__main__":
-    main("two-node-races", without_delays, lost_cable, configured_delays, earlier_trouble, topology, fencing_a_member, slow_bmc,
-         two_versions)
+    main("two-node-races", without_delays, lost_cable, configured_delays, turns, earlier_trouble, topology, fencing_a_member,
+         slow_bmc, two_versions)

@@ -2,7 +2,7 @@
 """Daemons that crash during a resource action, or again and again, beside a service that outlives its agent."""
 import time
 
-from harness import Cluster, expect, main, wait_for
+from harness import FENCING, Cluster, expect, main, wait_for
 
 # Like a database. It leaves its agent's process group, and answers only after its recovery. When it is told to stop, it
 # stops answering at once and goes on writing. Each copy notes its beginning and its end in a file that all nodes share.
@@ -119,6 +119,20 @@ def cleanup_during_the_repeated_stop(suite):
             expect(copies(lab) == ["begin n1", "end n1", "begin n2"], copies(lab))
 
 
+def with_turns(suite):
+    with suite.laboratory(2, token=10000, two_node=True) as lab:  # A node that stands still for a quarter of that skips a turn.
+        cluster = install(lab)
+        with suite.step("the first of two nodes that take turns fences a crashed daemon at once, and announces no wait"):
+            cluster.load("n1", FENCING.format(nodes="n1 n2"), "property stonith-head-start=turns", *SERVICE)
+            cluster.wait_running("db", "n1")
+            cluster.idle("n1")
+            before = len(lab.log("n1"))
+            lab.kill_daemon("n2")
+            wait_for(lambda: switched_off(lab) == ["n2"], 60, "the fencing of n2")
+            log = lab.log("n1")[before:]
+            expect("Not waiting for the daemon of n2" in log and "Waiting up to" not in log and "Delaying" not in log, log)
+
+
 def fenced_from_storage(suite):
     with suite.laboratory(3, token=2000) as lab:
         cluster = install(lab)
@@ -196,5 +210,5 @@ def loop_over_corosync(suite):
 
 
 if __name__ == "__main__":
-    main("crashes", during_a_start, during_a_stop_without_fencing, cleanup_during_the_repeated_stop, fenced_from_storage,
-         fenced_from_storage_while_alone, loop_over_corosync)
+    main("crashes", during_a_start, during_a_stop_without_fencing, cleanup_during_the_repeated_stop, with_turns,
+         fenced_from_storage, fenced_from_storage_while_alone, loop_over_corosync)
