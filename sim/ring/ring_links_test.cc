@@ -249,7 +249,7 @@ TEST_F(RingLinks, EachLinkHasItsOwnLatencyAndLoss) {
   build(c);
   world->run_for(Seconds(20));
   EXPECT_LT(link(0, 1, 0).latency, Milliseconds(1));
-  EXPECT_EQ(link(0, 1, 1).latency, Milliseconds(20));
+  EXPECT_EQ(to_ms(link(0, 1, 1).latency), 20);
   EXPECT_EQ(link(0, 1, 0).loss, 0);
   EXPECT_EQ(link(0, 1, 1).loss, 0);
   EXPECT_GT(link(0, 1, 2).loss, 0.1);

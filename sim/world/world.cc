@@ -105,19 +105,24 @@ struct Host::Life {
         world(w),
         number(n),
         random(w.random_.next()),
+        ahead(h.lives_.empty() ? Duration{} : h.lives_.back()->ahead),
         plain(*this, false, Loop::kMain),
         ring(*this, true, Loop::kRing),
         device(*this, true, Loop::kMain) {}
   bool alive() const { return host.up_ && host.life_ == number; }
+  // As on a real host, no two readings of a clock are equal. The clocks keep what they have gained, so a
+  // timer never fires before the time that was read when it was set, plus its delay.
+  Duration read_clock() { return ++ahead; }
 
   struct View : Clock, Timers, Network {
     View(Life& l, bool r, Loop t) : life(l), ring(r), loop(t) {}
     Time now() const override {
       const Time t = ring ? Time(life.world.ring_now() - life.host.ring_on_since_)
                           : Time(life.world.now_ - life.host.on_since_);
-      return life.host.drift == 0 ? t : Time(stretched(t.time_since_epoch(), 1 + life.host.drift));
+      const double drift = life.host.drift;
+      return (drift == 0 ? t : Time(stretched(t.time_since_epoch(), 1 + drift))) + life.read_clock();
     }
-    WallTime wall() const override { return life.world.wall() + life.host.wall_offset; }
+    WallTime wall() const override { return life.world.wall() + life.host.wall_offset + life.read_clock(); }
 
     Id after(Duration delay, std::function<void()> fire) override {
       World& w = life.world;
@@ -164,6 +169,7 @@ struct Host::Life {
   World& world;
   std::uint64_t number;
   SeededRandom random;
+  Duration ahead;  // One nanosecond for each reading of the host's clocks, in all lives.
   View plain, ring, device;
 };
 

@@ -72,6 +72,22 @@ TEST(World, ACrashEndsTimersAndAPauseDelaysThem) {
   EXPECT_EQ(fired, std::vector<std::string>{"b"});
 }
 
+TEST(World, AClockAdvancesAtEachReadingAndNoTimerIsEarly) {
+  Pair p(1);
+  const Ports ports = p.host(0).ports();
+  const WallTime wall = ports.clock->wall();
+  EXPECT_GT(ports.clock->wall(), wall);
+  const Time first = ports.clock->now(), second = ports.clock->now();
+  EXPECT_GT(second, first);
+  Time fired{};
+  ports.timers->after(Seconds(1), [&] { fired = ports.clock->now(); });
+  p.world.run_for(Seconds(1));
+  EXPECT_GE(fired, second + Seconds(1));
+  p.host(0).crash();
+  p.host(0).boot();
+  EXPECT_GT(p.host(0).ports().clock->now(), fired) << "the clock outlives a daemon";
+}
+
 TEST(World, OneSeedGivesOneTrace) {
   const auto run = [](std::uint64_t seed) {
     Pair p(seed);
