@@ -1,8 +1,10 @@
 // L4: what becomes of a request to fence. Whoever asks hears of an outcome; what failed is for the scheduler
-// to ask for again. S18: a majority in maintenance mode asks for none.
+// to ask for again. Two nodes that take turns miss none without a cause. S18: a majority in maintenance mode
+// asks for none.
 #include "controller/bus.h"
 #include "controller/records/properties.h"
 #include "sim/checks/checkers.h"
+#include "sim/checks/waits.h"
 #include "stonith/messages.h"
 
 namespace systole::sim {
@@ -30,10 +32,27 @@ class Requests : public Checker {
     const auto [open, fresh] =
         open_[m.id].try_emplace(request.target, Open{step, now, now + step * 3 * kMostDevices * turns});
     open->second.due = std::max(open->second.due, now + step);
-    if (fresh && request.action != "on") judge(m, request);
+    if (request.action == "on") return;
+    if (fresh) judge(m, request);
+    if (!takes_turns()) return;
+    any_order_ = true;
+    aimed_at_.insert(request.target);
+    // Before it fences the other member, the executor waits out a cancelled order against itself.
+    const auto spared = spared_at_.find(order->executor);
+    if (spared != spared_at_.end() && order->executor != request.life.node && m.view.members.size() == 2)
+      open->second.due =
+          std::max(open->second.due, spared->second + longest_waits(bench_.workload).order + step);
   }
   void on_fencing(Machine& m, const stonith::Outcome& outcome) override {
     open_[m.id].erase(outcome.request.target);
+    if (outcome.request.target != m.name) return;
+    aimed_at_.erase(m.name);
+    if (outcome.called_off) spared_at_[m.id] = bench_.world().now();
+  }
+  void on_view(Machine& m, const membership::View& view) override {
+    if (aimed_at_.erase(m.name) > 0) spared_at_[m.id] = bench_.world().now();
+    if (takes_turns() && view.members.size() == 1 && !any_order_)
+      bench_.world().after(kAsksWithin, [this, &m] { judge_first_turn(m); });
   }
   void happened(const ClusterWorld::Event& event) override {
     if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
@@ -61,6 +80,22 @@ class Requests : public Checker {
   void forget(const Machine& m) {
     open_.erase(m.id);
     maintained_.erase(m.id);
+    spared_at_.erase(m.id);
+    aimed_at_.erase(m.name);
+  }
+  bool takes_turns() const { return bench_.workload.takes_turns && bench_.workload.nodes == 2; }
+  // A node skips a turn after a pause, or for an earlier order. Otherwise it keeps to its forecast.
+  void judge_first_turn(const Machine& m) {
+    if (any_order_ || !m.alive() || m.ring->status().delays > 0 || m.host->paused_until() != Time{}) return;
+    const stonith::Fencer& fencer = m.node->fencer();
+    for (const stonith::OpenRequest& open : fencer.open_requests()) {
+      const Milliseconds most = fencer.forecast(open.request.target).most;
+      if (open.wait == stonith::Wait::kTurn && open.time_left > most)
+        bench_.violated(
+            "L4 first turn",
+            fmt::format("{} waits another {} ms for its turn to fence {}, and its forecast is {} ms", m.name,
+                        open.time_left.count(), open.request.target, most.count()));
+    }
   }
   // What was asked for before may have waited for a tie-break or a delay; a minority's also for the storm
   // brake.
@@ -93,6 +128,7 @@ class Requests : public Checker {
   }
 
   static constexpr Seconds kMargin{15};
+  static constexpr Seconds kAsksWithin{1};  // After the loss of the other node.
   static constexpr int kMostDevices = 2;  // Of one node.
   struct Open {
     Duration step;  // The longest between two signs of progress: an order, or an agent that is run.
@@ -102,6 +138,11 @@ class Requests : public Checker {
   };
   std::map<NodeId, std::map<std::string, Open>> open_;  // By who asked, and target.
   std::map<NodeId, Time> maintained_;                   // Since when, as the node knows it.
+
+  // Of two nodes that take turns.
+  bool any_order_ = false;
+  std::set<std::string> aimed_at_;    // Their fencing was ordered in their present view, and has not ended.
+  std::map<NodeId, Time> spared_at_;  // When a new view or a cancellation last ended an order against it.
 };
 
 }  // namespace

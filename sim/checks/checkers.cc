@@ -75,6 +75,9 @@ constexpr CheckerName kNames[] = {
     {"L4 fencing ends",
      "whoever asks for a fencing hears how it ended, at most 15 s after the timeout of the last device that "
      "was tried"},
+    {"L4 first turn",
+     "one of two nodes that take turns waits no longer than its forecast says, unless it stood still or a "
+     "fencing came before"},
     {"L5 one configuration", "and one document on all nodes"},
     {"L6 no ping-pong", "no service is started more than 30 times on the way"},
     {"L7 answers", "every administrator's question is answered"},

@@ -33,7 +33,7 @@ LongestWaits longest_waits(const Workload& workload) {
   const auto document = cib::Document::parse(workload.cib);
   check(document.has_value(), "the workload's document parses");
   const Configuration config = pengine::engine::read_configuration(*document, LocalTime(WallTime{}));
-  LongestWaits waits{.turn = 3 * one_turn(config), .remote = {}};
+  LongestWaits waits{.order = one_turn(config), .turn = 3 * one_turn(config), .remote = {}};
   for (const pengine::engine::Node& node : config.nodes)
     if (node.connection) waits.remote[node.name] = reconnection(config, node.connection, workload.nodes);
   return waits;

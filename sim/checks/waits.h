@@ -10,7 +10,8 @@
 namespace systole::sim {
 
 struct LongestWaits {
-  // One of two nodes waits until the other's last order must have acted, and then for its own next turn.
+  Duration order{};  // Until an order that one of two nodes has given must have acted: one turn.
+  // One of two nodes waits for that, and then for its own next turn.
   Duration turn{};
   // By remote or guest node: its monitor times out, and then each member tries to connect to it.
   std::map<std::string, Duration> remote;
