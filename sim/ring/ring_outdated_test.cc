@@ -127,6 +127,10 @@ TEST_F(OutdatedConf, ALongerListIsTakenOnlyOnceAbsentNodesCannotHaveQuorum) {
   EXPECT_TRUE(cluster_.quorum(2).quorate);
   for (const std::size_t i : {0U, 1U, 5U, 6U}) EXPECT_FALSE(cluster_.quorum(i).quorate) << i;
 
+  // If the absent nodes took the newer list before n1 has joined them, n1 would stay out until a reload.
+  world_.heal();
+  cluster_.partition({{0, 2, 3, 4}, {1, 5, 6}});
+  world_.run_for(Seconds(10));
   world_.heal();
   world_.run_for(Seconds(20));
   ASSERT_TRUE(agree()) << cluster_.describe();
