@@ -128,7 +128,7 @@ def turns(suite):
         expect_fenced(pair, "n2")
         expect_waits(pair, "n1")
         log = pair.lab.log("n1")
-        expect("Not waiting for the daemon of n2" in log and "Waiting up to" not in log, "n1 announces a wait for the daemon")
+        expect("Not waiting for the daemon of n2" in log and "Delaying" not in log, "n1 announces a wait for the daemon")
     with case(suite, "with turns, n1's daemon crashes: n2 waits for its turn, and for nothing else", "n1",
               Fencing(properties="stonith-head-start=turns stonith-timeout=20s")) as pair:
         pair.lose_daemon()

@@ -130,7 +130,7 @@ def with_turns(suite):
             lab.kill_daemon("n2")
             wait_for(lambda: switched_off(lab) == ["n2"], 60, "the fencing of n2")
             log = lab.log("n1")[before:]
-            expect("Not waiting for the daemon of n2" in log and "Waiting up to" not in log and "Delaying" not in log, log)
+            expect("Not waiting for the daemon of n2" in log and "Delaying" not in log, log)
 
 
 def fenced_from_storage(suite):
