@@ -137,9 +137,9 @@ void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limit
 
 void TransitionRunner::wait_for(const std::string& node, stonith::Grace grace) {
   // Whether the node's fencing waits too is for the fencer to decide and to announce.
-  log_.notice("No resource is started or stopped until {} has {} or is fenced, for at most {:.1f} s", node,
-              grace.kind == stonith::Grace::Kind::kBoot ? "booted (dc-deadtime)" : "restarted its daemon",
-              std::chrono::duration<double>(grace.time).count());
+  log_.notice("Holding all starts and stops for up to {:.1f} s, for {} {} or to be fenced",
+              std::chrono::duration<double>(grace.time).count(), node,
+              grace.kind == stonith::Grace::Kind::kBoot ? "to boot (dc-deadtime)" : "to restart its daemon");
   const Timers::Id timer = ports_.timers->after(grace.time, [this, node] {
     end_wait(node);
     run();
