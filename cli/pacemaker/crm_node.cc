@@ -2,6 +2,7 @@
 
 #include "admin/session/document_session.h"
 #include "admin/session/node_names.h"
+#include "admin/session/rest.h"
 #include "base/text.h"
 #include "cli/tool/attributes.h"
 #include "cli/tool/exit_codes.h"
@@ -12,6 +13,8 @@
 
 namespace systole::cli {
 namespace {
+
+constexpr std::chrono::minutes kLongestDeparture{15};
 
 using T = Option::Takes;
 
@@ -106,6 +109,9 @@ int remove_node(const Context& context, Answer& answer, Session& session, const 
         fmt::format("{0} was lost and not fenced: its resources may still run there, and would be "
                     "started elsewhere. Make sure that it is off, then: stonith_admin --confirm {0}",
                     node));
+  // pcs removes a remote or guest node right after its connection, while its resources still stop.
+  if (const NodeStatus* known = view.node(node); known != nullptr && known->reachable && known->shutdown)
+    if (const auto rest = wait_for_rest(session, kLongestDeparture); !rest) return answer.fail(rest.error());
   return answer.finish(erase_node(session, node));
 }
 

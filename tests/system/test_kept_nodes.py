@@ -93,5 +93,18 @@ def remote(suite):
             expect(len(site.starts()) == 2, site.cluster.text("n1"))
 
 
+def leaving_remote(suite):
+    with suite.laboratory(1, token=4000, remotes=1) as lab, suite.step("crm_node waits for a remote node whose connection is deleted"):
+        site = Site(lab)
+        site.start_remote("r1")
+        site.cluster.load("n1", "property stonith-enabled=false", "primitive r1 ocf:pacemaker:remote",
+                          "primitive app ocf:pacemaker:Dummy params op_sleep=2", "location home app rule 100: #uname eq r1")
+        site.cluster.wait_running("app", "r1", seconds=PATIENCE)
+        site.cluster.idle("n1", PATIENCE)
+        site.shell("n1", "cibadmin -D -o resources -X '<primitive id=\"r1\"/>' && crm_node --force --remove r1")
+        expect('uname="r1"' not in (left := lab.exec("n1", "cibadmin", "-Q").stdout), left)
+        expect(site.cluster.view("n1").running_on("app") == ["n1"], site.cluster.text("n1"))
+
+
 if __name__ == "__main__":
-    main("kept-nodes", member, remote)
+    main("kept-nodes", member, remote, leaving_remote)
