@@ -157,7 +157,12 @@ OutageWords words_of(const pengine::Outage& outage, const pengine::Reasons& reas
       return {failed_words(outage).cause + ", and on-fail=ignore keeps the cluster from recovering it",
               fmt::format("repair it, or: crm resource restart {}", id)};
     case kBlocked:
-      return failure_words("it is blocked after a failure", outage.id);
+      if (outage.node.empty()) return failure_words("it is blocked after a failure", outage.id);
+      return failure_words(
+          fmt::format("the primary on {} has failed and is blocked. It may still accept writes, so no "
+                      "other instance may take its place",
+                      outage.node),
+          outage.id);
     case kUnmanaged:
       return {"it is unmanaged or in maintenance, so the cluster leaves it as it is",
               "end that, as the note on it says; if it is meant to be down: crm resource stop " + id};

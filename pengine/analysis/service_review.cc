@@ -205,6 +205,10 @@ class Reviewer {
     };
     if (service.ignored != nullptr) return set(kIgnored, named(service, *service.ignored));
     if (service.in_doubt) return set(kProbing, {}, now_);
+    if (const NodeId node = outage.of_primary ? blocked_primary(service) : NodeId()) {
+      outage.node = config_[node].name;
+      return set(kBlocked);
+    }
     if (const Run* failure = deadlines().recent_failure(service.first(), task);
         failure && !is_blocked(service))
       return set(kFailed, named(service, *failure));
@@ -234,6 +238,13 @@ class Reviewer {
     } else if (const std::int64_t until = deadlines().of_preliminaries(*chosen); now_ <= until) {
       set(kProbing, {}, until);
     }
+  }
+
+  NodeId blocked_primary(const Served& service) const {
+    for (const ResourceId id : service.instances)
+      for (const Activity& at : observed_[id].active)
+        if (observed_[id].block == Block::kFailure && at.role == Role::kPromoted) return at.node;
+    return {};
   }
 
   bool is_blocked(const Served& service) const {

@@ -283,7 +283,7 @@ def primary_that_cannot_stop(suite):
 
         with suite.step("without fencing, a primary that fails its demotion and its stop gets no successor"):
             for node in lab.names:
-                lab.write(node, "/usr/lib/ocf/resource.d/local/Stuck", PRIMARY, 0o755)
+                lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/local/Stuck", input=PRIMARY, check=True)
             cluster.wait_online(*lab.names, seconds=PATIENCE)
             cluster.load("n1", "property stonith-enabled=false", "primitive db ocf:local:Stuck", "clone dbs db meta promotable=true",
                          "location home dbs role=Promoted 1000: n1")
@@ -295,7 +295,7 @@ def primary_that_cannot_stop(suite):
         with suite.step("the status shows its role, and health fails"):
             expect("FAILED Promoted n1" in cluster.text("n2"), cluster.text("n2"))
             health = cluster.crm("n2", "cluster", "health", check=False)
-            expect(health.returncode != 0 and "crm resource cleanup" in health.stdout, health.stdout)
+            expect(health.returncode != 0 and "the primary on n1 has failed and is blocked" in health.stdout, health.stdout)
         with suite.step("a cleanup before the repair changes nothing"):
             cluster.crm("n2", "resource", "cleanup", "db", check=False)
             expect_blocked()
