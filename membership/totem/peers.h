@@ -40,6 +40,8 @@ struct Peer {
   // whether the log has said so since it was a member.
   std::optional<Time> apart_since;
   bool apart_told = false;
+
+  Time back_at{};  // When it was last heard after a silence.
 };
 
 class Peers {

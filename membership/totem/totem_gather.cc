@@ -311,10 +311,12 @@ void TotemRing::judge_candidates() {
     const bool asked = now_ - gather_.candidates().at(life.node).since >= patience + grace + way;
     const bool known = peer != nullptr && peer->life == life;
     const bool silent = !known || !peer->heard_at || now_ - *peer->heard_at >= parameters_.token / 2;
-    const bool deaf = known && peer->report_at && *peer->report_at > gather_.started() + patience / 2 + way &&
-                      !peers_.hears_us(*peer);
+    // A node that is back from a pause or a cut may report before it has read the joins.
+    const Time asked_at = known ? std::max(gather_.started(), peer->back_at) : gather_.started();
+    const bool deaf = known && peer->report_at && !peers_.hears_us(*peer) &&
+                      *peer->report_at > asked_at + patience / 2 + way;
     // It goes on in a ring without us, although it had time to answer.
-    const bool elsewhere = known && peer->operational && peer->report_at > gather_.started() + patience + way;
+    const bool elsewhere = known && peer->operational && peer->report_at > asked_at + patience + way;
     if ((asked && (((silent || deaf) && !is_spared(life)) || elsewhere)) || out_of_time) {
       const char* cause = silent ? "it stopped responding"
                           : deaf ? "it does not receive this node's traffic"

@@ -118,6 +118,7 @@ void TotemRing::receive(Time now, NodeLife from, ByteView frame) {
   if (peer->heard_at && now - *peer->heard_at >= SilenceWatch::limit_for(parameters_.heartbeat) &&
       now - *peer->heard_at < token_limits().timeout && ring_->contains(from))
     longest_silence_.note(from.node, now - *peer->heard_at, now);
+  if (!peers_.heard(*peer, now)) peer->back_at = now;
   peer->heard_at = now;
   detector_.clear(from.node);
   if (peer->crashed == from.incarnation) peer->crashed = {};  // A firewall has closed its port.
