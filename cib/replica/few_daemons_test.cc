@@ -16,6 +16,10 @@ class QuorateParts {
       restart(id);
     }
     meet(all_, true);
+    // The first DC writes the nodes at once, and so each journal has the cluster's identity.
+    bus_.submit(1, make_primitive("first"));
+    bus_.run();
+    acknowledged_.emplace_back("first");
   }
 
   // A drawn part of the nodes meets, mostly with quorum, and may make changes.
@@ -80,7 +84,7 @@ TEST(QuorateParts, NothingThatAMajorityOfTheDaemonsAcknowledgedIsLost) {
     for (int step = 0; step < 16; ++step) parts.meet_and_change();
     kept += parts.heal();
   }
-  EXPECT_GT(kept, 200U);
+  EXPECT_GT(kept, 260U);
 }
 
 }  // namespace
