@@ -174,17 +174,21 @@ TEST_F(RingMerges, NobodyWaitsATokenToJoinAMajority) {
   expect_one_view_to("1345", kToken / 2);
 }
 
-// The isolated node returns while the pairs still wait, and gives one of them quorum.
+// The isolated node returns while the pairs still wait, and gives one of them quorum. If both pairs have
+// competed for it several times, their nodes back off, and the last one follows later.
 TEST_F(RingMerges, NobodyWaitsForARegularHeartbeatToJoinANewMajority) {
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+  int prompt = 0;
+  for (std::uint64_t seed = 1; seed <= 16; ++seed) {
     split({"13", "24", "5"}, seed);
     heal_all_but({"12", "15", "25", "35", "45"});
     world->run_for(kToken / 2);
     heal_all_but({"12"});
     ASSERT_TRUE(cluster->run_until([&] { return ring_of('5').size() >= 3; }, kToken)) << cluster->describe();
     const auto joined = [&] { return is_ring("1345") || is_ring("2345"); };
-    EXPECT_TRUE(cluster->run_until(joined, Milliseconds(100))) << seed << cluster->describe();
+    prompt += cluster->run_until(joined, Milliseconds(70)) ? 1 : 0;
+    EXPECT_TRUE(cluster->run_until(joined, kToken / 2)) << seed << cluster->describe();
   }
+  EXPECT_GE(prompt, 13);
 }
 
 TEST_F(RingMerges, RingsWithoutAMajorityWaitForAPathThatHealsALittleLater) {
