@@ -43,8 +43,8 @@ struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
 
   Result<KeptNodes> with_nodes_kept(cib::Op op) const {
     if (!changes_nodes(present(), op)) return KeptNodes{std::move(op), {}};
-    const Node& node = service->node;
-    return keep_nodes(present(), needed_nodes(present(), node.view(), node.config(), node.local_now()),
+    const Node& here = service->node;
+    return keep_nodes(present(), needed_nodes(present(), here.view(), here.config(), here.local_now()),
                       std::move(op), change.request().kind);
   }
 

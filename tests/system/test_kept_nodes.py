@@ -94,7 +94,7 @@ def remote(suite):
 
 
 def leaving_remote(suite):
-    with suite.laboratory(1, token=4000, remotes=1) as lab, suite.step("crm_node waits for a remote node whose connection is deleted"):
+    with suite.laboratory(1, token=4000, remotes=1) as lab, suite.step("crm_node waits for a remote node that is leaving"):
         site = Site(lab)
         site.start_remote("r1")
         site.cluster.load("n1", "property stonith-enabled=false", "primitive r1 ocf:pacemaker:remote",

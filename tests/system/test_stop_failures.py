@@ -285,8 +285,8 @@ def primary_that_cannot_stop(suite):
             for node in lab.names:
                 lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/local/Stuck", input=PRIMARY, check=True)
             cluster.wait_online(*lab.names, seconds=PATIENCE)
-            cluster.load("n1", "property stonith-enabled=false", "primitive db ocf:local:Stuck", "clone dbs db meta promotable=true",
-                         "location home dbs role=Promoted 1000: n1")
+            cluster.load("n1", "property stonith-enabled=false", "primitive db ocf:local:Stuck",
+                         "clone dbs db meta promotable=true", "location home dbs role=Promoted 1000: n1")
             wait_for(lambda: primaries() == ["n1"], PATIENCE, "the promotion", last=lambda: cluster.text("n1"))
             cluster.idle("n1", PATIENCE)
             lab.write("n1", "/srv/stuck", "")
