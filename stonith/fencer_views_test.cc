@@ -104,6 +104,24 @@ TEST(Fencer, AfterAnAttemptThatWasCalledOffItsTargetWaitsForTheDevicesTimeout) {
     }
 }
 
+// The quorum has passed to the target of an order that a slow device may still carry out.
+TEST(Fencer, WithAQuorumDeviceAndTurnsAnEarlierOrderGetsTheDevicesWholeTimeout) {
+  for (const bool turns : {false, true}) {
+    TestCluster c(2, device("pdu", {}));
+    if (turns) c.take_turns();
+    c.plant.devices["pdu"].hangs = true;
+    c.fence(1, c.request("n1"));
+    c.time.run(Seconds(1));
+    c.view({1});
+    c.nodes[1]->fencer->on_quorum(true, true);
+    c.fence(1, c.request("n2"));
+    c.time.run(Seconds(turns ? 21 : 9));
+    EXPECT_EQ(c.plant.calls, Calls{"n2 pdu off n1"}) << turns;
+    c.time.run(Seconds(2));
+    EXPECT_EQ(c.plant.calls, (Calls{"n2 pdu off n1", "n1 pdu off n2"})) << turns;
+  }
+}
+
 TEST(Fencer, WhoStopsGivesBackThePowerThatItHasCutForAReboot) {
   TestCluster c(3, device("pdu-a", {}) + device("pdu-b", {}),
                 R"(<fencing-level id="l1" target="n3" index="1" devices="pdu-a,pdu-b"/>)");

@@ -20,7 +20,7 @@ constexpr Milliseconds kTieBreak{1500};
 Milliseconds tie_break(std::size_t nodes, NodeId self, std::size_t view_size, NodeId target, bool decided,
                        bool slept);
 
-// With the tie-break, the most that a node waits for a cancelled attempt at itself to take effect.
+// With the tie-break and without turns, the longest wait for a cancelled attempt at this node to take effect.
 constexpr Seconds kLateShot{10};
 
 // A view that is not a majority of the configured nodes cuts the power of at most as many different targets

@@ -111,7 +111,7 @@ Start Race::start(const Request& request, Time now, Time ready, bool missed) {
 
 // With a quorum device or a tie breaker only one of the two may fence.
 Start Race::start_by_quorum(const Request& request, Time now, Time ready) const {
-  const Time safe = std::min(exposed_.by_turns, now + kLateShot);
+  const Time safe = takes_turns() ? exposed_.by_turns : std::min(exposed_.by_turns, now + kLateShot);
   const Milliseconds wait =
       tie_break(2, context_.self.node, 1, roster_.id_of(request.target), false, roster_.slept());
   return {std::max(ready, safe) + wait, safe > ready ? Wait::kEarlierOrder : Wait::kHeadStart};
