@@ -4,9 +4,7 @@
 #include "qdevice/channel.h"
 
 #include <google/protobuf/message_lite.h>
-#include <linux/sockios.h>
 #include <openssl/x509.h>
-#include <sys/ioctl.h>
 
 #include <array>
 #include <boost/asio/post.hpp>
@@ -67,7 +65,6 @@ struct Channel::State : std::enable_shared_from_this<State> {
   std::array<char, 16384> buffer;  // Not cleared, so that only the pages that are used take memory.
   std::deque<std::string> unsent;
   std::size_t unsent_bytes = 0, front_written = 0;
-  std::uint64_t written = 0;
   bool heard = false, reading = false, paused = false;
   bool is_ready = false, writing = false, closed = false, finishing = false;
 };
@@ -150,7 +147,6 @@ void Channel::State::wrote(const error_code& error, std::size_t size) {
   writing = false;
   if (closed) return;
   if (error) return close(error.message());
-  written += size;
   unsent_bytes -= size;
   front_written += size;
   if (front_written < unsent.front().size()) return write();
@@ -200,12 +196,6 @@ void Channel::set_reading(bool reading) {
 }
 
 std::size_t Channel::queued() const { return state_->unsent_bytes; }
-std::uint64_t Channel::written() const { return state_->written; }
-
-std::size_t Channel::unacknowledged() const {
-  int bytes = 0;
-  return ::ioctl(state_->socket.native_handle(), SIOCOUTQ, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
-}
 
 bool Channel::has_heard() const {
   return state_->heard || (state_->tls && BIO_number_read(SSL_get_rbio(state_->tls->native_handle())) > 0);

@@ -45,10 +45,8 @@ class Channel {
   void finish();
   void set_reading(bool reading);  // While false, no frame is handed over.
 
-  std::size_t queued() const;          // Bytes that the system has not taken yet.
-  std::uint64_t written() const;       // Bytes that it has taken, without those that TLS adds.
-  std::size_t unacknowledged() const;  // Bytes that it still holds, with those that TLS adds.
-  bool has_heard() const;              // Whether any byte has come, also of the handshake.
+  std::size_t queued() const;  // Bytes that the system has not taken yet.
+  bool has_heard() const;      // Whether any byte has come, also of the handshake.
 
  private:
   struct State;

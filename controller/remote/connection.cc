@@ -17,7 +17,6 @@ constexpr Seconds kTick{1};
 constexpr unsigned kAttemptTicks = 10;  // For one attempt, up to the node's state.
 constexpr unsigned kLeavingTicks = 2;   // By then the DC knows that the node shuts down.
 constexpr Duration kMostExtraPatience = Seconds(300);
-constexpr std::size_t kPingsAlone = 4096;  // Bytes. More that are outstanding are not only pings.
 
 }  // namespace
 
@@ -69,7 +68,6 @@ void Connection::tick() {
   messages_ = bytes_ = 0;
   if (!link_) return;
   link_->set_reading(true);
-  note_delivery();
   const bool greeting = phase_ == Phase::kDialing || phase_ == Phase::kGreeted;
   // Nor is a time in which it was cut off. That counts twice, because TCP may wait as long again to resend.
   if (silent_ticks_ > 0 && parts_.cut_off && parts_.cut_off())
@@ -98,19 +96,10 @@ void Connection::heard() {
   if (power_) power_->set_silent(false);
 }
 
-// A node of release 0.2.0 cannot answer a ping that waits behind a long message, so it counts that its host
-// takes that message. That it takes pings does not count: the host does so also for a daemon that hangs.
-void Connection::note_delivery() {
-  const Link::Delivery now = link_->delivery();
-  if (delivery_.outstanding > kPingsAlone && now.acknowledged > delivery_.acknowledged) heard();
-  delivery_ = {std::max(now.acknowledged, delivery_.acknowledged), now.outstanding};
-}
-
 void Connection::drop_link() {
   requests_.reset();
   link_.reset();
   of_link_ = {};
-  delivery_ = {};
   report_ = {};
 }
 
@@ -247,6 +236,12 @@ Result<void> Connection::on_history(const wire::FromRemote::Updates& part) {
 Result<void> Connection::on_state(const wire::FromRemote::State& state) {
   if (state.version() != kRemoteVersion)
     return fail(Errc::kUnsupported, "it speaks version {} of the protocol", state.version());
+  // Nothing is recorded of such a node, so one that was fenced or stopped before is not fenced again.
+  if (!state.takes_parts())
+    return fail(Errc::kUnsupported,
+                "its systole-remote is older than release 0.3.0: upgrade that package, restart the daemon, "
+                "and clean up {}",
+                address_.container.empty() ? writer_.node : address_.container);
   if (auto taken = on_history(state.history()); !taken) return taken;
   state_asked_ = false;
   Report report = std::exchange(report_, {});
@@ -261,7 +256,7 @@ Result<void> Connection::on_state(const wire::FromRemote::State& state) {
   operations_.clear();
   if (!up()) {
     phase_ = Phase::kRecording;
-    requests_.emplace(*link_, state.takes_parts());
+    requests_.emplace(*link_);
   }
   auto start_state = state.has_standby()
                          ? remote_start_state(parts_.document(), writer_.node, state.life(), state.standby())

@@ -85,7 +85,6 @@ class Connection {
   void dial();
   void tick();
   void heard();
-  void note_delivery();
   void drop_link();
   void watch_power();
   void broke(const std::string& why);
@@ -118,7 +117,6 @@ class Connection {
   Duration patience_ = Seconds(20), retry_after_ = Milliseconds(100);
   unsigned silent_ticks_ = 0;
   std::size_t messages_ = 0, bytes_ = 0;  // Received since the last tick.
-  Link::Delivery delivery_;               // At the last tick.
   Duration extra_patience_{};             // For the present silence, because this member was cut off in it.
 
   std::uint64_t views_ = 0;

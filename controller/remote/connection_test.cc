@@ -68,14 +68,31 @@ TEST_F(RemoteConnection, TheStartStateIsStoredBeforeTheNodeIsConnectedAndOnlyOnc
   }
 }
 
-TEST_F(RemoteConnection, ANodeThatMustStartInStandbyRefusesAMemberOfTheOldRelease) {
+TEST_F(RemoteConnection, ANodeThatKnowsNoPartsIsRefusedBeforeAnythingIsRecorded) {
   first_.reset();
-  old_member = true;
-  start_state = lrmd::StartState::kStandby;
-  restart();
-  first_ = connect(11);
-  EXPECT_FALSE(first_->up());
-  EXPECT_THAT(first_->problem(), HasSubstr("PCMK_node_start_state"));
+  document = cib::Document::empty();
+  first_ = std::make_unique<Connection>(member, RemoteAddress{"r1", "r1"}, 11, Milliseconds(50),
+                                        [](const auto& opened) { EXPECT_FALSE(opened); });
+  loop.run_for(Milliseconds(1));  // The member has said hello.
+  wire::FromRemote message;
+  message.mutable_state()->set_version(kRemoteVersion);
+  inject(true, message.SerializeAsString());
+  loop.run_for(Seconds(1));
+  EXPECT_THAT(first_->problem(), HasSubstr("older than release 0.3.0: upgrade that package"));
+  EXPECT_FALSE(state());
+  EXPECT_THAT(losses, IsEmpty());
+}
+
+TEST_F(RemoteConnection, AMemberThatKnowsNoPartsIsRefused) {
+  first_.reset();
+  first_ = std::make_unique<Connection>(member, RemoteAddress{"r1", "r1"}, 11, Milliseconds(50),
+                                        [](const auto& opened) { EXPECT_FALSE(opened); });
+  wire::ToRemote message;
+  message.mutable_hello()->set_newest_version(kRemoteVersion);
+  message.mutable_hello()->set_node("r1");
+  inject(false, message.SerializeAsString());
+  loop.run_for(Seconds(1));
+  EXPECT_THAT(first_->problem(), HasSubstr("the member is older than release 0.3.0"));
 }
 
 TEST_F(RemoteConnection, AnActionThatWasNotPendingInItsOwnViewDoesNotRun) {

@@ -9,7 +9,7 @@
 
 namespace systole::controller::limits {
 
-// Bytes of one message. Release 0.2.0 has the same two.
+// Bytes of one message.
 constexpr std::size_t kFromNode = std::size_t{4} << 20, kToNode = ipc::kMaxFrame;
 constexpr std::size_t kEnvelope = 64;  // Bytes that a message adds to its content, at most.
 
@@ -41,8 +41,6 @@ static_assert(kUpdates * (kUpdate + kEnvelope) <= kFromNode);
 static_assert(kHistory / kHistoryEntries > 2048, "usual entries reach the limit of their number first");
 static_assert(kRequestsPerSecond % kChangesPerSecond == 0);
 static_assert(2 * kRequestsPerSecond < kMessagesPerSecond, "requests leave room for results and pongs");
-static_assert(kPart + kToNode + kOpenRequests * kPart < kUnread * 3 / 4,
-              "an answer that is not cut, and the small ones after it, leave room for orders");
 static_assert(kHistory + kFromNode + kRequest + kOpenRequests * kPart < kUnread * 3 / 4,
               "a history, results and all open requests leave room for the node's other messages");
 

@@ -74,28 +74,13 @@ TEST_F(RemoteLimits, TheMemberHoldsOnlyTwoAnswersAndTheyTakeTurns) {
   expect_connected();
 }
 
-TEST_F(RemoteLimits, AnOldNodeGetsWholeAnswersOneAtATimeAndIsNotTakenForSilent) {
-  old_node = true;
+TEST_F(RemoteLimits, ANodeSendsPongsWhileALongOrderArrives) {
   connect_slowly();
-  for (int i = 0; i < 16; ++i) ask(kLarge, RemoteNode::Size::kSmall);
-  loop.run_for(Seconds(330));
-  EXPECT_EQ(std::ranges::count(arrived_, kLarge), 16);
-  EXPECT_GT(most_queued, kLarge);
-  EXPECT_LT(most_queued, kLarge + 2 * limits::kPart);
-  expect_connected();
-}
-
-TEST_F(RemoteLimits, AnOldMemberGetsOneLargeRequestAtATimeAndPongsMeanwhile) {
-  old_member = true;
-  held_ = connect(10);
-  held_->set_patience(Seconds(3));
-  bytes_per_second = kLarge / 20;
   wire::ToRemote::Orders orders = order("start", 1);
   (*orders.mutable_orders(0)->mutable_action()->mutable_meta())["long"] = text_of(kLarge);
   held_->perform(orders);
-  for (int i = 0; i < 16; ++i) ask(kLarge, RemoteNode::Size::kAny);
   loop.run_for(Seconds(15));
-  EXPECT_EQ(requests, 1U);
+  EXPECT_THAT(ran, testing::IsEmpty());
   expect_connected();
 }
 
@@ -125,14 +110,6 @@ TEST_F(RemoteLimits, ANodeThatIsCutOffDuringAnAnswerIsLostInTime) {
   ask(kLarge, RemoteNode::Size::kAny);
   loop.run_for(Seconds(5));
   cut = true;
-  loop.run_for(Seconds(5));
-  EXPECT_THAT(losses, testing::ElementsAre(testing::HasSubstr("not answered for 3 s")));
-}
-
-TEST_F(RemoteLimits, ADaemonThatHangsIsLostAlthoughItsHostTakesPings) {
-  connect_slowly();
-  bytes_per_second = 1;  // So a ping is always under way.
-  node_hangs = true;
   loop.run_for(Seconds(5));
   EXPECT_THAT(losses, testing::ElementsAre(testing::HasSubstr("not answered for 3 s")));
 }
@@ -202,6 +179,7 @@ TEST_F(RemoteLimits, OnlyAHistoryAboveTheLimitEndsIt) {
       inject(true, std::exchange(message, {}).SerializeAsString());
     }
     message.mutable_state()->set_version(kRemoteVersion);
+    message.mutable_state()->set_takes_parts(true);
     inject(true, message.SerializeAsString());
     loop.run_for(Milliseconds(10));
   };

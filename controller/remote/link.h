@@ -29,20 +29,14 @@ class Link {
     std::function<void()> arriving = {};                 // A part of a message has arrived.
     std::function<void()> sent = {};                     // A message is no longer queued.
   };
-  struct Delivery {
-    // About how many bytes the other host has acknowledged. It reaches a new maximum only if it has done so.
-    std::int64_t acknowledged = 0;
-    std::size_t outstanding = 0;  // The bytes that it has yet to acknowledge, with those that are queued.
-  };
   virtual ~Link() = default;  // Closes; no event after it.
   virtual void send(const google::protobuf::MessageLite& message) = 0;
   virtual void finish() = 0;  // What was sent is still delivered after the destruction. No event after it.
 
   // These are for links that take time to carry a message.
   virtual std::size_t queued() const { return 0; }  // Bytes that wait for room in the network.
-  virtual Delivery delivery() const { return {}; }
-  virtual bool has_heard() const { return true; }  // Whether any byte has come, also before `opened`.
-  virtual void set_reading(bool /*reading*/) {}    // While false, what the other side sends waits.
+  virtual bool has_heard() const { return true; }   // Whether any byte has come, also before `opened`.
+  virtual void set_reading(bool /*reading*/) {}     // While false, what the other side sends waits.
 };
 
 struct RemoteAddress {

@@ -101,14 +101,13 @@ void RemoteNode::on_arriving(LinkId from) {
 std::string RemoteNode::objection(const wire::ToRemote::Hello& hello) const {
   if (hello.oldest_version() > kRemoteVersion || hello.newest_version() < kRemoteVersion)
     return fmt::format("it speaks only version {} of the protocol", kRemoteVersion);
+  if (!hello.takes_parts()) return "the member is older than release 0.3.0, and must be upgraded";
   if (hello.node().empty() || lrmd::printable(hello.node(), 256) != hello.node())
     return "that is not a node's name";
   const bool connected = member_ != 0 && parts_.ports.clock->now() - heard_ < kStaleAfter;
   if (runner_ && hello.node() != name_ && (connected || runner_->anything_active() || !runner_->quiet()))
     return fmt::format("it is in use as the node {}", name_);
   if (connected && hello.token() < token_) return "another member has a newer connection to it";
-  if (start_state_ == lrmd::StartState::kStandby && !hello.takes_parts())
-    return "it must join in standby (PCMK_node_start_state), which a member of release 0.2.0 cannot arrange";
   return {};
 }
 
@@ -137,9 +136,6 @@ void RemoteNode::greet(LinkId from, const wire::ToRemote::Hello& hello) {
   }
   member_ = from;
   token_ = hello.token();
-  member_takes_parts_ = hello.takes_parts();
-  if (start_state_ == lrmd::StartState::kOnline && !member_takes_parts_)
-    parts_.log.warning("PCMK_node_start_state=online has no effect: the member has release 0.2.0");
   heard_ = parts_.ports.clock->now();
   parts_.ports.timers->cancel(callers_.at(from).deadline);
   parts_.log.notice("Connected to the cluster through {}, as the node {}", callers_.at(from).peer, name_);
@@ -258,7 +254,7 @@ void RemoteNode::send_state() {
     state.set_standby(start_state_ == lrmd::StartState::kStandby);
   wire::FromRemote::Updates& history = *state.mutable_history();
   for (const HistoryUpdate& update : runner_->history().all()) {
-    if (member_takes_parts_ && static_cast<std::size_t>(history.updates_size()) == limits::kUpdates) {
+    if (static_cast<std::size_t>(history.updates_size()) == limits::kUpdates) {
       wire::FromRemote part;
       part.mutable_history_part()->Swap(&history);
       send(part);
@@ -281,8 +277,8 @@ void RemoteNode::request(std::string message, Duration timeout,
   send_requests();
 }
 
-// A member of release 0.2.0 queues all answers at once, and ends the connection if they are too large
-// together.
+// The member serves no request while two large answers are leaving. So a burst of queries for the whole CIB
+// waits here, and the small requests of agents pass it.
 void RemoteNode::send_requests() {
   for (auto& [id, request] : requests_) {
     if (member_ == 0 || unanswered_ == limits::kOpenRequests) return;

@@ -104,7 +104,6 @@ class RemoteNode {
   std::map<LinkId, Caller> callers_;
   LinkId last_link_ = 0, member_ = 0;  // `member_`: one of `callers_`, or 0.
   std::uint64_t token_ = 0, seen_ = 0;
-  bool member_takes_parts_ = false;
   Time heard_{}, ponged_{};
   unsigned strangers_ = 0;  // Dropped since `minute_` was started.
   Timer minute_{*parts_.ports.timers};

@@ -67,7 +67,7 @@ void RequestQueue::serve_next() {
 
 void RequestQueue::answered(std::uint64_t id, std::string response) {
   if (response.size() > limits::kAnswer) return send_end(id, too_large_answer(response.size()));
-  if (!takes_parts_ || response.size() <= limits::kPart) return send_end(id, std::move(response));
+  if (response.size() <= limits::kPart) return send_end(id, std::move(response));
   leaving_.push_back({id, std::move(response)});
   go_on();
 }

@@ -13,8 +13,7 @@ namespace systole::controller {
 class RequestQueue {
  public:
   using Serve = std::function<void(const std::string& request, RemoteAnswer answer)>;
-  // `link` outlives this. `takes_parts`: the node can join the parts of an answer.
-  RequestQueue(Link& link, bool takes_parts) : link_(link), takes_parts_(takes_parts) {}
+  explicit RequestQueue(Link& link) : link_(link) {}  // `link` outlives this.
 
   Result<void> add(wire::ApiMessage request);  // kParse: too many are open.
   void begin(Serve serve);                     // Until then the requests wait.
@@ -36,7 +35,6 @@ class RequestQueue {
   void send_end(std::uint64_t id, std::string bytes);
 
   Link& link_;
-  const bool takes_parts_;
   Serve serve_;
   std::deque<wire::ApiMessage> waiting_;
   std::deque<Answer> leaving_;  // They take turns.

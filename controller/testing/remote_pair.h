@@ -20,7 +20,6 @@ class RemotePair : public Dialer, public Processes {
     bool open = true, reading = true;
     std::deque<std::string> queue{};      // On a slow link: what it has sent, and has not arrived.
     std::size_t queued = 0, carried = 0;  // Bytes: all of that, and those of its first that have arrived.
-    std::int64_t acknowledged = 0;
   };
 
   RemotePair() {
@@ -113,9 +112,6 @@ class RemotePair : public Dialer, public Processes {
   bool cut = false, stopped = false;  // `cut`: nothing arrives.
   std::size_t bytes_per_second = 0;   // In each direction. 0: any message takes 1 ms.
   std::size_t most_queued = 0;        // Bytes that have ever waited at one end.
-  bool old_member = false,
-       old_node = false;    // It acts as in release 0.2.0, where the other side can see that.
-  bool node_hangs = false;  // Its host still takes what is sent.
   Logger node_log;
   lrmd::StartState start_state = lrmd::StartState::kDefault;
   unsigned requests = 0;
@@ -132,7 +128,7 @@ class RemotePair : public Dialer, public Processes {
     MemoryLink(const MemoryLink&) = delete;
     MemoryLink& operator=(const MemoryLink&) = delete;
     void send(const google::protobuf::MessageLite& message) override {
-      std::string bytes = pair_.as_sent(message, end_ == pair_.remote_end_.lock());
+      std::string bytes = message.SerializeAsString();
       if (pair_.bytes_per_second == 0)
         return pair_.deliver(end_->other, [bytes](const Events& to) { to.received(bytes); });
       end_->queued += bytes.size();
@@ -141,10 +137,6 @@ class RemotePair : public Dialer, public Processes {
       if (end_->queue.size() == 1) pair_.carry(end_);
     }
     std::size_t queued() const override { return end_->queued; }
-    Delivery delivery() const override {
-      if (pair_.old_member) return {};
-      return {end_->acknowledged, end_->queued};
-    }
     void set_reading(bool reading) override { end_->reading = reading; }
     void finish() override { end_->open = false; }
 
@@ -153,36 +145,19 @@ class RemotePair : public Dialer, public Processes {
     std::shared_ptr<End> end_;
   };
 
-  std::string as_sent(const google::protobuf::MessageLite& message, bool by_node) const {
-    std::string bytes = message.SerializeAsString();
-    if (wire::FromRemote copy; by_node && old_node && copy.ParseFromString(bytes) && copy.has_state()) {
-      copy.mutable_state()->clear_takes_parts();
-      return copy.SerializeAsString();
-    }
-    if (wire::ToRemote copy;
-        (old_member || old_node) && !by_node && copy.ParseFromString(bytes) && copy.has_hello()) {
-      copy.mutable_hello()->clear_takes_parts();
-      return copy.SerializeAsString();
-    }
-    return bytes;
-  }
-
   // Moves the next bytes of a slow link.
   void carry(const std::shared_ptr<End>& from) {
     const std::size_t step = std::min<std::size_t>(from->queue.front().size() - from->carried, 16384);
     loop.after(Duration(Seconds(1)) * step / bytes_per_second, [this, weak = std::weak_ptr(from), step] {
       const auto end = weak.lock();
       if (!end || cut) return;
-      const bool to_node = end != remote_end_.lock(), is_old = to_node ? old_node : old_member;
-      const auto to = to_node && node_hangs ? std::weak_ptr<End>() : end->other;
       end->queued -= step;
       end->carried += step;
-      end->acknowledged += static_cast<std::int64_t>(step);
       if (end->carried < end->queue.front().size()) {
-        if (!is_old) deliver(to, [](const Link::Events& events) { events.arriving(); });
+        deliver(end->other, [](const Link::Events& events) { events.arriving(); });
         return carry(end);
       }
-      deliver(to, [bytes = std::move(end->queue.front())](const Link::Events& events) {
+      deliver(end->other, [bytes = std::move(end->queue.front())](const Link::Events& events) {
         events.received(bytes);
       });
       end->queue.pop_front();

@@ -97,12 +97,6 @@ class ChannelLink : public Link {
     if (channel_) channel_->finish();
   }
   std::size_t queued() const override { return channel_ ? channel_->queued() : 0; }
-  Delivery delivery() const override {
-    if (!channel_) return {};
-    const std::size_t held = channel_->unacknowledged();
-    return {static_cast<std::int64_t>(channel_->written()) - static_cast<std::int64_t>(held),
-            held + channel_->queued()};
-  }
   bool has_heard() const override { return channel_ && channel_->has_heard(); }
   void set_reading(bool reading) override {
     if (channel_) channel_->set_reading(reading);

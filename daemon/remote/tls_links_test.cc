@@ -79,8 +79,7 @@ TEST(TlsLinks, WhatIsNotReadWaitsAtTheSenderAndArrivesLater) {
   };
   const auto resume = [&] {
     EXPECT_EQ(received, 1U);
-    EXPECT_GT(node->delivery().outstanding, 0U);
-    EXPECT_GT(node->delivery().acknowledged, 0);
+    EXPECT_GT(node->queued(), 0U);
     member->set_reading(true);
   };
   const auto receive = [&](const std::string&) {

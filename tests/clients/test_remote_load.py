@@ -1,8 +1,5 @@
 #!/usr/bin/env python3
-"""A remote node keeps its connection under load: with 2,000 resources, on a slow link, and among strangers.
-
-    --only this_release      leaves out the scenarios that need the programs of release 0.2.0, which sends no message in parts
-"""
+"""A remote node keeps its connection under load: with 2,000 resources, on a slow link, and among strangers."""
 import contextlib
 import os
 import pathlib
@@ -14,7 +11,7 @@ from collections.abc import Iterator
 
 from drop_in import Cluster, expect, main
 from harness import FENCING, Suite, wait_for
-from lab import previous_release, process
+from lab import process
 from lab.client import Lab
 
 RESOURCES, PATIENCE = 2000, 300
@@ -48,17 +45,14 @@ for _ in range(int(sys.argv[2])):
 
 
 class Load:
-    def __init__(self, lab: Lab, old: str) -> None:
-        """`old` is the node that has release 0.2.0, if any."""
-        self.lab, self.cluster, self.old = lab, Cluster(lab, every=0.5), old
+    def __init__(self, lab: Lab) -> None:
+        self.lab, self.cluster = lab, Cluster(lab, every=0.5)
 
     def shell(self, node: str, command: str) -> str:
         return self.lab.exec(node, "sh", "-ec", command, check=True, timeout=PATIENCE).stdout
 
     def begin(self, resources: int) -> None:
         lab = self.lab
-        if self.old:
-            previous_release.install(lab, self.old, release=previous_release.Release("893dac9d", "0.2.0", "SYSTOLE_020_BIN"))
         for node in lab.names:
             lab.start(node)
         self.cluster.wait_online(*lab.names, seconds=PATIENCE)
@@ -89,7 +83,7 @@ class Load:
 
     @contextlib.contextmanager
     def capped(self) -> Iterator[None]:
-        nodes, began = [node for node in ("n1", "r1") if node != self.old], time.monotonic()
+        nodes, began = ("n1", "r1"), time.monotonic()
         for node in nodes:
             (self.daemon(node) / "clear_refs").write_text("5")  # Resets the peak.
         before = {node: self.peak_mib(node) for node in nodes}
@@ -118,22 +112,22 @@ class Load:
 
 
 @contextlib.contextmanager
-def loaded(suite: Suite, old: str = "", resources: int = RESOURCES) -> Iterator[Load]:
-    with suite.laboratory(2, token=10000, two_node=True, remotes=1, start=False, daemon=previous_release.DAEMON) as lab:
-        load = Load(lab, old)
-        with suite.step(f"a remote node is probed for {resources} resources" + (f"; {old} is older" if old else "")):
+def loaded(suite: Suite, resources: int = RESOURCES) -> Iterator[Load]:
+    with suite.laboratory(2, token=10000, two_node=True, remotes=1, start=False) as lab:
+        load = Load(lab)
+        with suite.step(f"a remote node is probed for {resources} resources"):
             load.begin(resources)
         yield load
 
 
 def bursts(suite: Suite, load: Load) -> None:
-    old, whole = load.old, "cibadmin -Q | grep -c '<primitive id=\"s'"
-    with suite.step("the tools read single attributes" + ("" if old == "r1" else ", and are sent a few kilobytes for each")):
+    whole = "cibadmin -Q | grep -c '<primitive id=\"s'"
+    with suite.step("the tools read single attributes, and are sent a few kilobytes for each"):
         for command, wanted in SMALL_CALLS.items():
             before = load.received()
             said = load.shell("r1", f"set +e; {command}; echo $?").strip()
             expect(said == wanted, f"{command}: {said!r}")
-            expect(old == "r1" or load.received() - before < 20_000, f"{command}: {load.received() - before} bytes")
+            expect(load.received() - before < 20_000, f"{command}: {load.received() - before} bytes")
     with suite.step("64 programs read an attribute at once"), load.capped():
         expect((said := load.at_once(64, "crm_attribute -N r1 -n standby -G -q -d off")) == ["off"] * 64, said)
     with suite.step("32 programs read the whole CIB at once"), load.capped():
@@ -142,13 +136,12 @@ def bursts(suite: Suite, load: Load) -> None:
     with suite.step(f"one answer of {size} bytes takes three times the monitor's timeout"), load.slow_link(size // 15):
         began = time.monotonic()
         reader = load.lab.spawn("r1", "sh", "-c", whole, stdout=subprocess.PIPE, text=True)
-        if not old:
-            before = load.received()
-            wait_for(lambda: load.received() - before > size // 20, PATIENCE, "the answer's beginning")
-            expect(load.shell("r1", "crm_attribute -l reboot -n rack -G -q") == "7\n", "another value")
-            load.shell("n1", "crm_resource -r app -m -p target-role -v Stopped")
-            wait_for(lambda: "stop of app on r1: rc 0" in load.lab.log("r1"), PATIENCE, "the stop")
-            expect(reader.poll() is None, "a small answer or an order has waited for the large answer")
+        before = load.received()
+        wait_for(lambda: load.received() - before > size // 20, PATIENCE, "the answer's beginning")
+        expect(load.shell("r1", "crm_attribute -l reboot -n rack -G -q") == "7\n", "another value")
+        load.shell("n1", "crm_resource -r app -m -p target-role -v Stopped")
+        wait_for(lambda: "stop of app on r1: rc 0" in load.lab.log("r1"), PATIENCE, "the stop")
+        expect(reader.poll() is None, "a small answer or an order has waited for the large answer")
         said = reader.communicate(timeout=PATIENCE)[0]
         load.expect_undisturbed()
         expect(said == f"{RESOURCES}\n" and time.monotonic() - began > 10, f"{said} after {time.monotonic() - began:.0f} s")
@@ -173,11 +166,6 @@ def this_release(suite: Suite) -> None:
             load.lab.end_of(reader)
 
 
-def older_node(suite: Suite) -> None:
-    with loaded(suite, "r1") as load:
-        bursts(suite, load)
-
-
 def strangers_of_this_release(suite: Suite) -> None:
     with loaded(suite, resources=0) as load:
         lab = load.lab
@@ -197,4 +185,4 @@ def strangers_of_this_release(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("remote-load", this_release, strangers_of_this_release, older_node)
+    main("remote-load", this_release, strangers_of_this_release)
