@@ -110,25 +110,4 @@ std::unique_ptr<Files> state_files(std::vector<std::string> prefixes) {
   return std::make_unique<StateFiles>(std::move(prefixes));
 }
 
-Result<void> write_back_state_file(const std::string& path) {
-  const auto files = posix_files();
-  const auto status = files->status(path);
-  const auto content = StateFiles({path}).read(path);
-  if (!status || !content || files->read(path) == *content) return {};
-  return files->write_atomic(path, *content, status->mode);
-}
-
-Result<void> write_back_state_files(const std::vector<std::string>& prefixes) {
-  Result<void> outcome;
-  for (const std::string& prefix : prefixes) {
-    const std::string directory = prefix.substr(0, prefix.rfind('/'));
-    for (const std::string& name : posix_files()->list(directory).value_or(std::vector<std::string>())) {
-      const std::string path = fmt::format("{}/{}", directory, name);
-      if (!path.starts_with(prefix) || path.ends_with(".new")) continue;
-      if (auto written = write_back_state_file(path); !written) outcome = written;
-    }
-  }
-  return outcome;
-}
-
 }  // namespace systole

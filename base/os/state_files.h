@@ -19,11 +19,4 @@ namespace systole {
 // As posix_files(). Paths that begin with one of `prefixes` are treated as above; they must hold text.
 std::unique_ptr<Files> state_files(std::vector<std::string> prefixes);
 
-// Makes the file what earlier releases can read: its content is in the file, with no zero bytes after it.
-// Nothing else may write it meanwhile. A missing or unreadable file is left alone. Error: kIo, without room.
-Result<void> write_back_state_file(const std::string& path);
-// The same for all files that begin with one of `prefixes`, which include a directory. Returns the last
-// error.
-Result<void> write_back_state_files(const std::vector<std::string>& prefixes);
-
 }  // namespace systole

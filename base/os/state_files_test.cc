@@ -23,7 +23,6 @@ class StateFilesTest : public ::testing::Test {
 
   Result<void> write(std::string_view text) { return files_->write_atomic(path_, as_bytes(text), 0640); }
   std::string read() { return std::string(as_text(files_->read(path_).value())); }
-  // As release 0.2.0 does.
   std::string read_plainly() { return std::string(as_text(posix_files()->read(path_).value())); }
   // The name of the file's replacement is taken.
   void refuse_new_files() { std::filesystem::create_directory(path_ + ".new"); }
@@ -47,7 +46,7 @@ class StateFilesTest : public ::testing::Test {
   const std::unique_ptr<Files> files_ = state_files({path_});
 };
 
-TEST_F(StateFilesTest, WithoutRoomAFileIsOverwrittenAndEarlierReleasesReadIt) {
+TEST_F(StateFilesTest, WithoutRoomAFileIsOverwrittenInPlace) {
   refuse_new_files();
   for (const char* text : {"new text\n", "a longer text\n", "short\n"}) {
     ASSERT_TRUE(write(text));
@@ -59,14 +58,6 @@ TEST_F(StateFilesTest, WithoutRoomAFileIsOverwrittenAndEarlierReleasesReadIt) {
 TEST_F(StateFilesTest, APowerLossBetweenResizingAndWritingLeavesAWholeText) {
   std::filesystem::resize_file(path_, 20);
   EXPECT_EQ(read(), "old text\n");
-}
-
-TEST_F(StateFilesTest, WritingBackRemovesZeroBytesFromStateFilesOnly) {
-  std::filesystem::resize_file(path_, 20);
-  std::filesystem::copy_file(path_, directory_ + "/journal");
-  ASSERT_TRUE(write_back_state_files({directory_ + "/sta", directory_ + "/missing"}));
-  EXPECT_EQ(read_plainly(), "old text\n");
-  EXPECT_EQ(std::filesystem::file_size(directory_ + "/journal"), 20U);
 }
 
 TEST_F(StateFilesTest, MoreThanASectorIsNeverOverwrittenBecauseItCouldTear) {
@@ -90,9 +81,8 @@ TEST_F(StateFilesTest, WhereOverwritingFailsAnAttributeHoldsTheContentUntilThere
   ASSERT_TRUE(write_without_blocks("a longer text\n"));
   EXPECT_EQ(read(), "a longer text\n");
   EXPECT_EQ(read_plainly(), "old text\n");
-  ASSERT_TRUE(write_back_state_files({path_}));
-  EXPECT_EQ(read_plainly(), "a longer text\n");
-  EXPECT_EQ(files_->status(path_)->mode, 0640U);
+  ASSERT_TRUE(write("with room\n"));
+  EXPECT_EQ(read_plainly(), "with room\n");
 }
 
 TEST_F(StateFilesTest, AnAttributeDoesNotHideALaterWrite) {

@@ -122,13 +122,6 @@ Result<std::unique_ptr<LogWriter>> open_log(const std::string& file) {
   }
 }
 
-void write_back_state(const std::string& path, const Logger& log) {
-  if (auto written = write_back_state_file(path); !written)
-    log.warning(
-        "Before a downgrade of this arbitrator, free some space, and start and stop this release once: {}",
-        written.error().message);
-}
-
 int serve(Files& files, const Options& options) {
   EarlySignals::keep({SIGTERM, SIGINT});
   if (auto supported = check_last_votes_format(files, options.state); !supported)
@@ -161,7 +154,6 @@ int serve(Files& files, const Options& options) {
   Server server(runtime, log, std::move(server_options));
   if (auto listening = server.listen(); !listening) return complain(listening.error());
   // Not before: a start that fails must not cost what is known.
-  write_back_state(options.state, log);
   server.remember(take_last_votes(files, options.state, log));
   writer.start();
   log.notice("Listening on port {}", server.port());
@@ -178,7 +170,6 @@ int serve(Files& files, const Options& options) {
   }
   if (auto kept = keep_last_votes(files, options.state, server.last_votes()); !kept)
     log.error("Could not save the votes; they are lost: {}", kept.error().message);
-  write_back_state(options.state, log);
   log.notice("ended");
   return 0;
 }
