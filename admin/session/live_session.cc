@@ -477,27 +477,6 @@ class LiveSession : public Session {
     std::fprintf(stderr, "%s: %s\n", client_name_.c_str(), why.c_str());
   }
 
-  // Release 0.1.0 may ignore Request.user and judge by who runs this program. What pcsd, as root, asks in the
-  // name of a user whom ACLs restrict must not be done with root's rights.
-  Result<void> judge_user() {
-    if (std::exchange(user_judged_, true) || who_.user.empty() || who_.user == "root" ||
-        who_.user == "hacluster")
-      return {};
-    Request status;
-    status.mutable_status();
-    const auto daemon = call(std::move(status));
-    if (daemon && daemon->status().takes_groups()) return {};
-    // The user's ACLs may hide that they are enabled.
-    const auto now = LiveSession(paths_, client_name_, {}).document();
-    if (now && !is_true(property(*now, "enable-acl"))) return {};
-    user_judged_ = false;
-    if (!now) return fail(now.error());
-    return fail(Errc::kDenied,
-                "nothing is done in the name of {} while enable-acl is true: the daemon on this node is too "
-                "old to enforce ACLs",
-                who_.user);
-  }
-
   Result<Response> call(Request request) {
     return call(std::move(request), chosen_timeout_.value_or(kUsualTimeout));
   }
@@ -511,7 +490,6 @@ class LiveSession : public Session {
     if (const auto agent = names_agent && find_agent_ != nullptr ? find_agent_() : std::nullopt)
       return LiveSession(paths_, cib::with_agent_remark(client_name_, *agent), who_)
           .call(std::move(request), timeout, patience);
-    if (auto allowed = judge_user(); !allowed) return fail(allowed.error());
     if (!client_) {
       auto connected = ipc::Client::connect(paths_.socket(), client_name_);
       if (!connected) return fail(connected.error());
@@ -566,7 +544,6 @@ class LiveSession : public Session {
   std::string client_name_;
   ipc::Identity who_;
   FindAgent find_agent_;
-  bool user_judged_ = false;
   static constexpr Seconds kUsualTimeout{30};
   static constexpr Seconds kChangeTimeout{120};  // A change can wait for a hanging disk for over a minute.
   std::optional<Duration> chosen_timeout_;

@@ -101,8 +101,6 @@ ClusterInfo plain_info(const ipc::Status& s) {
   info.ring_state = s.ring_state();
   info.synced = s.synced();
   info.release = s.release();
-  // The tools may have been installed beside a daemon of a release that does not name itself.
-  if (info.release.empty()) info.release = s.takes_groups() ? "0.2.0" : "0.1.0";
   info.read_only = s.read_only();
   info.partial_view = s.partial_view();
   info.warnings = {s.warnings().begin(), s.warnings().end()};
@@ -122,8 +120,8 @@ ClusterInfo plain_info(const ipc::Status& s) {
 
 namespace {
 
-// Release 0.2.0 has these facts only in the origin and the reason, and has no cause but a confirmation. No
-// other code reads the fencer's sentences. The fencer keeps them for as long as that release may be a member.
+// An event that release 0.2.0 has stored has these facts only in the origin and the reason, and has no cause
+// but a confirmation. No other code reads the fencer's sentences.
 void read_sentences(FenceEvent& event) {
   const std::string &origin = event.origin, &reason = event.reason;
   event.withdrawn |= reason.find(" is a member") != std::string::npos ||

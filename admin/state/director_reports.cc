@@ -88,8 +88,7 @@ std::map<std::string, DirectorReports> ask_directors(
 }
 
 bool ServiceReport::is_udp() const {
-  if (service->contains("protocol")) return (*service)["protocol"] == "udp";
-  return service->value("service", std::string()).starts_with("udp ");  // A director of 0.2.0.
+  return service->contains("protocol") && (*service)["protocol"] == "udp";
 }
 
 std::vector<std::vector<ServiceReport>> working_directors(const DirectorReports& reports) {

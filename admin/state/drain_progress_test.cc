@@ -40,7 +40,6 @@ TEST(DrainProgress, WithoutAKnownAddressAllDirectorsCount) {
 
 TEST(DrainProgress, TheProtocolTellsUdpFlows) {
   DirectorReport report = director_report("n1", true, "drained", 3);
-  EXPECT_TRUE(progress_of({report}).has_udp_flows);  // A director of 0.2.0 gives only the label.
   nlohmann::json& service = (*report.status)["services"][0];
   service["protocol"] = "tcp";
   EXPECT_FALSE(progress_of({report}).has_udp_flows);

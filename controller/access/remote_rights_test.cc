@@ -105,11 +105,16 @@ TEST_F(RemoteRights, ARepeatedValueNeedsNoChangeOnceItIsRecorded) {
                is_stored(document, {what, "1", "db-other"}));
 }
 
-TEST_F(RemoteRights, AnOlderToolNamesTheNodeByItsId) {
-  EXPECT_FALSE(make(ipc::CibRequest::MODIFY, attribute(R"(id="9")", "nodes-9", kOwn)));
-  EXPECT_FALSE(make(ipc::CibRequest::MODIFY,
-                    attribute(R"(id="1")", "nodes-1", R"(id="x" name="standby" value="on")")));
-  ASSERT_TRUE(make(ipc::CibRequest::MODIFY, attribute(R"(id="1")", "nodes-1", kOwn)));
+TEST_F(RemoteRights, AChangeMustGiveTheNodesNameAndNoOtherNodesId) {
+  for (const char* node : {R"(id="9")", R"(id="1")", R"(id="r")", R"(id="1" uname="r")"}) {
+    const auto refused = make(ipc::CibRequest::MODIFY, attribute(node, "nodes-1", kOwn));
+    ASSERT_FALSE(refused) << node;
+    EXPECT_THAT(refused.error().message, HasSubstr("as crm_attribute does")) << node;
+  }
+  constexpr const char* kMember = R"(id="1" uname="n1")";
+  EXPECT_FALSE(
+      make(ipc::CibRequest::MODIFY, attribute(kMember, "nodes-1", R"(id="x" name="standby" value="on")")));
+  ASSERT_TRUE(make(ipc::CibRequest::MODIFY, attribute(kMember, "nodes-1", kOwn)));
   EXPECT_TRUE(document.root().select_node("//node[@uname='n1']//nvpair[@name='db-x']"));
 }
 

@@ -73,12 +73,7 @@ bool changes_no_attribute(pugi::xml_node given, pugi::xml_node present) {
 Result<std::optional<RemoteWrite>> setting_of(const cib::Document& view, const ipc::CibRequest& request) {
   const auto xml = cib::parse_xml(request.xml(), kLongestRemoteChange);
   if (!xml || !request.xpath().empty()) return not_one_value();
-  pugi::xml_node top = xml->document_element();
-  // The tools of release 0.2.0 give only the node's id.
-  if (is_tagged(top, "node") && !top.attribute("uname"))
-    top.append_copy(view.section("nodes")
-                        .find_child_by_attribute("node", "id", top.attribute("id").value())
-                        .attribute("uname"));
+  const pugi::xml_node top = xml->document_element();
   pugi::xml_node pair = top;
   while (pair.first_child() && pair.first_child() == pair.last_child()) pair = pair.first_child();
   auto write = write_of_pair(pair);

@@ -20,7 +20,7 @@ std::string refused_text(const std::string& text) {
 
 }  // namespace
 
-// The tools of release 0.2.0 do not say which agent runs them. Then the name of the value has to tell.
+// If the call names no agent that may run on the node, the name of the value has to tell.
 std::string Service::State::agent_behind(const RemoteCall& call, const RemoteWrite* write) {
   const pengine::WriteRights& rights = rights_of_remotes();
   const auto is_active = [&](const std::string& id) {

@@ -224,7 +224,6 @@ cib::Op own_state(const std::string& name, const NodeLife& self, const char* fea
                                         {"join", "member"},
                                         {"expected", "member"},
                                         {"crm_feature_set", features},
-                                        {"connects", "true"},
                                         {cib::kReleaseAttribute, SYSTOLE_VERSION},
                                         {cib::kLevelAttribute, std::to_string(membership::kLevels.newest)},
                                         {"incarnation", incarnation_text(self)}}) {

@@ -57,10 +57,9 @@ bool needs_confirmation(const cib::Document& document, const NodeLife& fenced, c
 // `shutdown` of a node has been acted on: it leaves now, in good order.
 cib::Op leaving(const std::string& name, NodeId id);
 
-// A member's own node_state, whole. The tools of release 0.2.0 place remote nodes only on one with
-// `connects`. `features`: of the newest level of the protocol that it speaks. `had_quorum`: it has been in a
-// view with quorum in this life; if not, view_update() says when it is. `lrm` and `attributes` are children
-// (XML), possibly empty.
+// A member's own node_state, whole. `features`: of the newest level of the protocol that it speaks.
+// `had_quorum`: it has been in a view with quorum in this life; if not, view_update() says when it is. `lrm`
+// and `attributes` are children (XML), possibly empty.
 cib::Op own_state(const std::string& name, const NodeLife& self, const char* features, bool had_quorum,
                   const std::string& lrm, const std::string& attributes,
                   std::optional<WallTime> crash_loop_until = {}, int action_limit = 0);
