@@ -45,7 +45,7 @@ TEST_F(BusTest, LongMessagesAreCompressedAndReadEitherWay) {
   EXPECT_LT(compressed.size(), 1000U);
   EXPECT_EQ(send("short").size(), 6U);
   EXPECT_EQ(heard(compressed), std::vector{longer});
-  // A member with release 0.3.0 sends long messages uncompressed over Corosync.
+  // A long message that does not shrink is sent as it is.
   Bytes plain = send("x");
   plain.resize(longer.size() + 1, 'x');
   EXPECT_EQ(heard(plain), std::vector{longer});

@@ -44,7 +44,7 @@ struct Decision {
   MajorityMark mark;             // The furthest of those that have it.
   MajorityMark::Place backing;   // The furthest place at which any of the cluster was with enough daemons.
   bool status_outdated = false;  // A member was in a later view with a majority than the chosen CIB.
-  std::optional<ClusterIdentity> identity;  // None if only daemons of release 0.3.0 have the chosen CIB.
+  std::optional<ClusterIdentity> identity;  // None if no holder of the chosen CIB has an allegiance.
   bool running = false;                     // Whether that cluster was running before this view.
   bool is_assumed_renamed = false;          // As in StatedCluster. A person must confirm that.
   std::map<NodeId, Member> members;

@@ -38,8 +38,9 @@ struct Allegiance {
 struct Statement {
   Stamp stamp;
   MajorityMark mark;
-  RingId missed_majority = {};                // A later view with a majority, whose mark its disk refused.
-  std::optional<Allegiance> allegiance = {};  // A daemon of release 0.3.0 states none.
+  RingId missed_majority = {};  // A later view with a majority, whose mark its disk refused.
+  // It has a message of its own. If the sender's queue for the ring is full, that can come too late.
+  std::optional<Allegiance> allegiance = {};
 };
 using Statements = std::map<NodeId, Statement>;
 

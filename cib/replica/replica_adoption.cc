@@ -95,7 +95,7 @@ bool Replica::State::adopt(const std::string& xml) {
                   : adopted_note(name_of_source(), Ancestry::gap_after(fork, winner, name_of_source()));
   if (described || !only_status) ancestry = std::move(winner);
   if (!only_status) keep_ancestry();
-  // If the source has release 0.3.0, only the ancestry can show that its CIB is still this cluster's.
+  // Without the source's allegiance, only the ancestry can show that its CIB is still this cluster's.
   const bool keeps_identity = was_behind && belonging.identity().counts;
   belonging.join(
       decision.identity.value_or(keeps_identity ? belonging.identity() : ClusterIdentity::infer(*parsed)),

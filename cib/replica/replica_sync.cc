@@ -103,8 +103,6 @@ void Replica::State::begin_round(std::uint32_t next) {
   channel.send(encode(message));
 }
 
-// It goes by the route that daemons of release 0.3.0 ignore, so that the other members learn the identity of
-// the chosen CIB even while one of those is present.
 void Replica::State::state_allegiance() {
   Allegiance own = belonging.state(*document);
   own.sees_majority = sees_majority();

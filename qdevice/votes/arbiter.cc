@@ -60,7 +60,8 @@ Result<void> Arbiter::join(Time now, NodeLife life, const Settings& settings) {
     changed = std::max(changed, known->second.changed);
   } else if (known != known_.end() && known->second.life == life.incarnation && changed == 0 &&
              settings.rules.nodes != in_force_.nodes) {
-    changed = this->changed() + 1;  // An older version, which does not tell it.
+    // The running node has got a new quorum device, which has not seen the change.
+    changed = this->changed() + 1;
   }
   known_[life.node] = {life.incarnation, settings.config_version, settings.rules.nodes, settings.breakup,
                        changed};

@@ -199,7 +199,7 @@ TEST_F(Story, NodesThatReadANewNodelistOneAfterTheOtherKeepTheVote) {
     for (const std::uint32_t node : {1U, 2U}) join(node, grows ? few : many);
     for (const std::uint32_t node : {1U, 2U}) report(node, 5, {1, 2});
     EXPECT_EQ(told(), "1+5 2+5");
-    settings_.changed = changed;  // Older versions do not tell it.
+    settings_.changed = changed;  // A device that was made after the change does not tell it.
     for (const std::uint32_t node : {1U, 2U}) {
       arbiter_->leave(now_, NodeId{node});
       join(node, grows ? many : few);
