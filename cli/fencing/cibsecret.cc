@@ -58,11 +58,10 @@ Result<std::string> serve_daemon(Console& console, const std::string& directory,
     return fail(Errc::kInvalidArgument, "--local needs an action, a resource and a parameter");
   const SecretFiles files(directory);
   const SecretName name{words[1], words[2]};
-  const auto change = [&](const std::optional<std::string>& value) {
-    // A daemon of release 0.3.0 does not name its cluster, and would take any output for a digest.
-    const bool named = words.size() > 3;
-    return SecretStore(directory, named ? words[3] : "", {}).change(name, value).map([&](bool changed) {
-      return std::string(changed && named ? "changed" : "");
+  const auto change = [&](const std::optional<std::string>& value) -> Result<std::string> {
+    if (words.size() < 4) return fail(Errc::kInvalidArgument, "--local {} needs a cluster's name", words[0]);
+    return SecretStore(directory, words[3], {}).change(name, value).map([](bool changed) {
+      return std::string(changed ? "changed" : "");
     });
   };
   if (words[0] == "digest") return files.read(name).map(secret_digest);
