@@ -2,7 +2,7 @@
 
     python3 -m lab.previous_release      builds them unless they are cached, and prints where their programs are
 
-PREVIOUS can be a member beside this release. OLDER cannot, but its remote daemon, arbitrator and tools must still work.
+PREVIOUS can be a member beside this release. OLDER must be kept out, and health must name its PostgreSQL agent.
 SYSTOLE_OLD_BIN and SYSTOLE_OLDER_BIN name other directories of their programs instead.
 """
 import fcntl

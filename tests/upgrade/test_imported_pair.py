@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A keepalived pair that release 0.3.0 has imported is upgraded, and converted as health says."""
+"""A keepalived pair that release 0.3.0 has imported runs on through an upgrade from the previous release."""
 import pathlib
 import sys
 
@@ -35,8 +35,6 @@ def node_by_node(suite):
             pair.wait_holders(DB="n1", WEB="n2", GATE="n1")
             upgrade(pair, "n2")
             pair.wait_holders(DB="n1", WEB="n1", GATE="n1")
-        with suite.step("the commands of health move nothing and run no script"):
-            pair.convert()
 
 
 def in_maintenance(suite):
@@ -50,8 +48,6 @@ def in_maintenance(suite):
             pair.shell("crm_resource --wait && crm -w configure property maintenance-mode=false")
             pair.wait_holders(DB="n1", WEB="n2", GATE="n1")
             expect(pair.log.read_text() == told, pair.log.read_text())
-        with suite.step("the commands of health move nothing and run no script"):
-            pair.convert()
 
 
 if __name__ == "__main__":

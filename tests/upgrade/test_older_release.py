@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Release 0.3.0 cannot be a member beside this one, and no service runs twice if somebody tries. The remote daemons, arbitrators
-and tools of the earlier releases still work."""
+"""Release 0.3.0 cannot be a member beside this one, and no service runs twice if somebody tries. The remote daemon, arbitrator
+and tools of the previous release still work."""
 import os
 import pathlib
 import sys
@@ -123,27 +123,27 @@ def nothing_protects_two_nodes(suite: Suite) -> None:
             site.expect_actions("start n1")
 
 
-def other_programs(suite: Suite, release: Release) -> None:
+def other_programs_of_the_previous_release(suite: Suite) -> None:
     with suite.laboratory(2, token=3000, remotes=1, provider="ring", start=False, daemon=previous_release.DAEMON) as lab:
         cluster, qnetd = Cluster(lab, every=0.2), Qnetd(lab)
         try:
-            with suite.step(f"the arbitrator of {release.version} gives its vote"):
+            with suite.step(f"the arbitrator of {PREVIOUS.version} gives its vote"):
                 qnetd.certify()
-                qnetd.start(previous_release.programs(release))
+                qnetd.start(previous_release.programs())
                 configure(lab, f"    model: net\n    votes: 1\n    net {{\n      host: {lab.address('host')}\n    }}\n")
                 for node in lab.names:
                     wait_for(lambda n=node: quorum(lab, n)[:2] == (True, 3), PATIENCE, f"three votes on {node}", last=qnetd.log)
             with suite.step("its remote daemon runs a service"):
                 key = lab.exec("n1", "systole-remote", "--print-key", "r1", check=True).stdout
                 lab.write("r1", "/etc/corosync/remote-key", key)
-                previous_release.install(lab, "r1", release=release)
+                previous_release.install(lab, "r1")
                 lab.start("r1")
                 cluster.load("n1", "property stonith-enabled=false", "primitive r1 ocf:pacemaker:remote",
                              "primitive app ocf:pacemaker:Dummy", "location home app inf: r1")
                 cluster.wait_running("app", "r1", seconds=PATIENCE)
             with suite.step("its tools show and change the cluster through this release's daemon"):
-                previous_release.install(lab, "n2", release=release)
-                expect(release.version in (said := cluster.crm("n2", "--version").stdout), said)
+                previous_release.install(lab, "n2")
+                expect(PREVIOUS.version in (said := cluster.crm("n2", "--version").stdout), said)
                 cluster.crm("n2", "-w", "resource", "stop", "app")
                 expect(cluster.view("n2").running_on("app") == [] and "r1" in cluster.view("n2").online, cluster.text("n2"))
                 # They plan with their own scheduler, which must find a member that can hold the connection.
@@ -170,15 +170,6 @@ def late_node_over_corosync(suite: Suite) -> None:
     late_node(suite, "corosync")
 
 
-def other_programs_of_the_previous_release(suite: Suite) -> None:
-    other_programs(suite, PREVIOUS)
-
-
-def other_programs_of_the_older_release(suite: Suite) -> None:
-    other_programs(suite, OLDER)
-
-
 if __name__ == "__main__":
     main("older-release", skipped_release_on_the_ring, skipped_release_over_corosync, late_node_on_the_ring,
-         late_node_over_corosync, nothing_protects_two_nodes, other_programs_of_the_previous_release,
-         other_programs_of_the_older_release)
+         late_node_over_corosync, nothing_protects_two_nodes, other_programs_of_the_previous_release)
