@@ -14,7 +14,6 @@ from postgresql.installation import HOME, Installation  # noqa: E402
 from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
 
 AGENT = f"{files.LAB_AGENTS}/systole/PostgreSQL"
-NAMES = "select string_agg(application_name, ' ') from pg_stat_replication"
 
 
 class TwoVersions(Installation):
@@ -116,43 +115,19 @@ def mixed_agents(suite):
             pair.wait_healthy()
 
 
-def replace_agents(suite, first):
+def agent_of_the_older_release(suite):
     with Pair.up(Installation(segment=1, settings=SMALL_WAL)) as pair:
-        site = pair.site
-        for node in site.nodes:
-            install_agent(pair, node, previous=True, release=previous_release.OLDER)
-        pair.begin()
-        before, old_name = site.postmasters()["n1"], pair.value("n1", NAMES)
-        for node in (first, pair.other(first)):
-            with suite.step(f"the agent on {node} is replaced under its running server, and replication goes on"):
+        with suite.step("health names the nodes where an agent of 0.3.0 still runs, and a standby of each ends it"):
+            for node in pair.site.nodes:
+                install_agent(pair, node, previous=True, release=previous_release.OLDER)
+            pair.begin()
+            for node in pair.site.nodes:
                 install_agent(pair, node, previous=False)
-                pair.hold(lambda: pair.commits("n1"), 13, "commits during the new agent's first monitor")
-                pair.wait_whole("n1")
-            # A new keeper restarts a replica, to take its name out of the data directory.
-            with suite.step("its keeper is replaced too, and the primary is not restarted"):
-                pair.faults.strike(Fault.KEEPER, node)
-                pair.wait_report(node, "level")
-                pair.wait_whole("n1")
-                expect(site.postmasters()["n1"] == before and "Failed" not in site.state(), pair.state())
-                pair.wait_healthy()
-        with suite.step("a failover works, and the replica no longer has the name that old backups carry"):
-            pair.lose_diverged("n1")
-            site.power_on("n1")
-            pair.wait_whole("n2")
-            pair.switch_over("n1")
-            expect(pair.value("n1", NAMES) != old_name, f"it is {old_name}")
-            slots = "select count(*) from pg_replication_slots"
-            for node in site.nodes:
-                pair.wait_value(node, f"{slots} where slot_name in ('systole_n1', 'systole_n2')", "0")
+            for node, named in (("n2", "on n1, n2 "), ("n1", "on n1 ")):
+                pair.wait_finding("n1", "postgresql-old-agent", named)
+                pair.shell("n1", f"crm --force --wait node standby {node}; crm --wait node online {node}")
+            pair.wait_whole()
             pair.wait_healthy()
-
-
-def agent_replaced_on_the_replica_first(suite):
-    replace_agents(suite, "n2")
-
-
-def agent_replaced_on_the_primary_first(suite):
-    replace_agents(suite, "n1")
 
 
 def without_root(suite):
@@ -160,6 +135,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (second_instance, major_upgrade, mixed_agents, agent_replaced_on_the_replica_first,
-                 agent_replaced_on_the_primary_first)
+    SCENARIOS = (second_instance, major_upgrade, mixed_agents, agent_of_the_older_release)
     main("postgresql-upgrades", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))
