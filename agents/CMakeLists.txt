@@ -3,7 +3,7 @@ set(agents_dir ${CMAKE_BINARY_DIR}/resource.d)
 
 pkg_check_modules(LIBNL REQUIRED IMPORTED_TARGET GLOBAL libnl-3.0)
 component(agents
-  DIRECTORIES . ipaddr shared_address USES balancer_ledger run_program LINKS PkgConfig::LIBNL)
+  DIRECTORIES . ipaddr shared_address USES addresses balancer_ledger run_program LINKS PkgConfig::LIBNL)
 program(agent_IPaddr2 SOURCES ipaddr/ip_main.cc USES agents)
 set_target_properties(agent_IPaddr2 PROPERTIES OUTPUT_NAME IPaddr2 RUNTIME_OUTPUT_DIRECTORY ${agents_dir}/systole)
 if(TARGET agents_test)

@@ -6,12 +6,13 @@ set_source_files_properties(os/asio_impl.cc command_line.cc os/local_socket.cc o
                             os/state_files.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Apart, so that agents can use it without loading the libraries of base.
 component(run_program SOURCES os/run_program.cc)
+component(addresses SOURCES net/address.cc os/addresses.cc)  # Likewise.
 # Libraries that are loaded on demand give only their headers to the build.
 pkg_check_modules(LIBCURL REQUIRED libcurl)
 component(shared_library SOURCES os/libcurl.cc os/shared_library.cc LINKS ${CMAKE_DL_LIBS})
 target_include_directories(shared_library SYSTEM PUBLIC ${LIBCURL_INCLUDE_DIRS})
 component(base
   SOURCES command_line.cc fence_cause.cc local_time.cc log.cc paths.cc pattern.cc result.cc roff.cc secrets.cc sha256.cc
-  TESTS base_test.cc command_line_test.cc secrets_test.cc
-  DIRECTORIES os WITHOUT os/libcurl.cc os/run_program.cc os/shared_library.cc USES run_program
+  TESTS base_test.cc command_line_test.cc net/address_test.cc secrets_test.cc
+  DIRECTORIES os WITHOUT os/addresses.cc os/libcurl.cc os/run_program.cc os/shared_library.cc USES addresses run_program
   LINKS spdlog::spdlog OpenSSL::Crypto Threads::Threads CLI11::CLI11)

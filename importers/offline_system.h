@@ -13,7 +13,7 @@ class OfflineSystem final : public balancer::System {
 
   Result<std::string> read_file(const std::string& path) const override { return real_.read_file(path); }
   std::vector<std::string> glob(const std::string& pattern) const override { return real_.glob(pattern); }
-  std::optional<balancer::Address> resolve_host(const std::string&, balancer::Family) const override {
+  std::optional<Address> resolve_host(const std::string&, Family) const override {
     asked_for_host_ = true;
     return {};
   }

@@ -36,7 +36,7 @@ MAY_USE = {
 # A module's subdirectories, lowest first. Each may include only those before it. Files at the top of a module are its
 # interface and wiring, and testing/ may use everything, so neither is ranked.
 LAYERS = {
-    "base": "os",
+    "base": "net os",
     "membership": "config crypto transport quorum totem node corosync",
     "cib": "document reading tree rules fencing schema ops acl agents journal identity merge replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",
@@ -90,6 +90,9 @@ READERS = [
      "membership::ConfTree",
      # The parser itself, and the crm language, which has braces too.
      "membership/config/conf_tree.cc admin/language/parse_alerts.cc admin/language/rsc_sets.cc"),
+    # And one home for addresses.
+    (" ".join(MAY_USE), r"\b(getifaddrs|get(addr|name)info|inet_(pton|ntop|aton|addr))\(|\bnl_groups\b",
+     "base/net/address.h or base/os/addresses.h", "base/net/address.cc base/os/addresses.cc"),
 ]
 
 WORLD = [

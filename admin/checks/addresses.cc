@@ -31,7 +31,7 @@ Note address_warning(pugi::xml_node object, std::string_view text) {
 }
 
 // With NAT the real servers do not have the virtual address, so they can answer it.
-bool passes_unchanged(const balancer::VirtualService& service, const balancer::Address& address) {
+bool passes_unchanged(const balancer::VirtualService& service, const Address& address) {
   const auto has_address = [](const balancer::RealServer& server) {
     const balancer::Method method = server.destination.forwarding.method;
     return method == balancer::Method::kDirect || method == balancer::Method::kTunnel;
@@ -42,15 +42,14 @@ bool passes_unchanged(const balancer::VirtualService& service, const balancer::A
 }
 
 Notes sources_of_directors(const cib::Document& document, Resolver& resolver) {
-  std::vector<std::pair<pugi::xml_node, balancer::Address>> sources;
+  std::vector<std::pair<pugi::xml_node, Address>> sources;
   for (const pugi::xml_node primitive : primitives_of_type(document, resolver, "IPaddr2")) {
     const auto parameters = resolver.parameters(primitive, "");
     const auto address = balancer::parse_address(parameters.get("ip"));
     // The agent of resource-agents has a label for the same purpose.
     const bool has_label = attr(resolver.definition(primitive), "provider") != "systole" &&
                            cib::is_true(parameters.get("lvs_ipv6_addrlabel"));
-    if (address && address->family == balancer::Family::kIpv6 && parameters.get("preferred_lft").empty() &&
-        !has_label)
+    if (address && address->family == Family::kIpv6 && parameters.get("preferred_lft").empty() && !has_label)
       sources.emplace_back(primitive, *address);
   }
   if (sources.empty()) return {};

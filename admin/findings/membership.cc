@@ -14,7 +14,7 @@
 #include "admin/findings/releases.h"
 #include "admin/findings/silence.h"
 #include "admin/state/votes.h"
-#include "base/address_text.h"
+#include "base/net/address.h"
 #include "base/previous_release.h"
 #include "cib/reading/nodes.h"
 #include "report/format/output.h"

@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <netdb.h>
 #include <pwd.h>
 #include <signal.h>
 #include <sys/socket.h>
@@ -23,6 +22,7 @@
 #include <thread>
 
 #include "admin/session/tcp_ports.h"
+#include "base/os/addresses.h"
 #include "base/os/fd.h"
 #include "base/text.h"
 
@@ -206,17 +206,14 @@ ipc::Identity identity_named(const std::string& user) {
 }
 
 Result<void> try_connection(const std::string& host, unsigned port) {
-  const addrinfo hints{.ai_socktype = SOCK_STREAM};
-  addrinfo* first = nullptr;
-  if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &first) != 0)
-    return fail(Errc::kNotFound, "The name {} cannot be resolved", host);
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(first, ::freeaddrinfo);
+  const auto addresses = resolve(host, static_cast<std::uint16_t>(port));
+  if (!addresses) return fail(Errc::kNotFound, "The name {} cannot be resolved", host);
   int error = 0;
-  for (const addrinfo* each = list.get(); each != nullptr; each = each->ai_next) {
-    const Fd socket(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  for (const SocketAddress& each : *addresses) {
+    const Fd socket(::socket(each.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
     const timeval limit{3, 0};
     ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-    if (::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0) return {};
+    if (::connect(socket.get(), each.get(), each.size()) == 0) return {};
     error = errno == EINPROGRESS ? ETIMEDOUT : errno;
   }
   return fail(Errc::kIo, "Cannot connect to {} TCP port {}: {}", host, port,

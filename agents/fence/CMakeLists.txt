@@ -1,7 +1,7 @@
 # Fence plugins: the programs systole-fence-TYPE, which speak the fence-agent protocol and serve as stonith:TYPE.
 feature_libraries(SNMP netsnmp)
 
-component(fence_plugins DIRECTORIES protocol USES run_program LINKS PkgConfig::PUGIXML)
+component(fence_plugins DIRECTORIES protocol USES addresses run_program LINKS PkgConfig::PUGIXML)
 
 component(fence_ipmi DIRECTORIES ipmi USES fence_plugins LINKS OpenSSL::Crypto)
 program(systole-fence-ipmi SOURCES ipmi/ipmi_main.cc USES fence_ipmi)

@@ -86,16 +86,16 @@ Result<Placement> place(const Wish& wish, const std::vector<Link>& links, const 
   const auto found = nic.empty() ? by_route(wish, links, routes) : by_name(wish, nic, links, routes);
   if (!found) return fail(found.error());
   Placement placement{*found->link, found->prefix, std::nullopt, ""};
-  if (!label.empty() && !wish.ip.v6) {
+  if (!label.empty() && !wish.ip.v6()) {
     placement.label = placement.link.name + ":" + label;
     if (placement.label.size() > kLongestInterfaceName)
       return fail(Errc::kInvalidArgument, "the label {} is longer than {} characters: shorten iflabel",
                   placement.label, kLongestInterfaceName);
   }
-  if (!wish.ip.v6 && wish.broadcast != "-") {
+  if (!wish.ip.v6() && wish.broadcast != "-") {
     if (wish.broadcast.empty() || wish.broadcast == "+") {
       if (placement.prefix < 31) placement.broadcast = broadcast_of(wish.ip, placement.prefix);
-    } else if (const auto given = parse_address(wish.broadcast); given && !given->v6) {
+    } else if (const auto given = parse_ip(wish.broadcast); given && !given->v6()) {
       placement.broadcast = *given;
     } else {
       return fail(Errc::kInvalidArgument, "the parameter broadcast, {}, is not an IPv4 address",

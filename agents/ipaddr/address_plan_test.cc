@@ -112,7 +112,8 @@ TEST(Prefix, IsALengthOrANetmask) {
 TEST(Address, IsReadAndWrittenInBothFamilies) {
   for (const char* text : {"10.77.0.1", "fd77::1", "::", "255.255.255.255"})
     EXPECT_EQ(to_string(ip(text)), text);
-  for (const char* wrong : {"", "10.77.0", "10.77.0.256", "host", "fd77::1%eth0", "10.77.0.1/24"})
+  for (const char* wrong :
+       {"", "10.77.0", "10.77.0.256", "host", "fd77::1%eth0", "[fd77::1]", "10.77.0.1/24"})
     EXPECT_FALSE(parse_address(wrong)) << wrong;
 }
 

@@ -15,7 +15,7 @@ namespace systole::agents {
 namespace {
 
 bool still_here(Netlink& netlink, const Address& address, const Link& link) {
-  const auto entries = netlink.addresses(address.v6);
+  const auto entries = netlink.addresses(address.v6());
   return entries && std::any_of(entries->begin(), entries->end(), [&](const AddressEntry& e) {
            return e.link == link.index && e.address == address;
          });
@@ -23,7 +23,7 @@ bool still_here(Netlink& netlink, const Address& address, const Link& link) {
 
 std::vector<Bytes> frames_for(const Address& address, const Link& link, const AnnounceOptions& options) {
   const bool router =
-      address.v6 &&
+      address.v6() &&
       balancer::real_machine().read_sysctl("net/ipv6/conf/" + link.name + "/forwarding").value_or("0") != "0";
   return options.shared ? shared_announcements(address, *options.shared, link.mac)
                         : announcements(address, link.mac, router);
@@ -53,7 +53,7 @@ void let_go_of_parent() {
 
 Result<void> announce(const Address& address, const Link& link, const AnnounceOptions& options) {
   if (!link.ethernet || options.count == 0) return {};
-  auto socket = PacketSocket::open(link, address.v6);
+  auto socket = PacketSocket::open(link, address.v6());
   if (!socket) return fail(socket.error());
   for (const Bytes& frame : frames_for(address, link, options))
     if (auto sent = socket->send(frame); !sent) return sent;

@@ -74,7 +74,7 @@ Bytes neighbour_body(std::uint8_t type, std::uint8_t flags, const Address& targe
 }
 
 Bytes advertisement(const Address& address, const Mac& mac, bool router) {
-  Address all_nodes{true, {0xff, 0x02}};
+  Address all_nodes{Family::kIpv6, {0xff, 0x02}};
   all_nodes.bytes[15] = 1;
   constexpr std::uint8_t kOverride = 0x20, kRouter = 0x80;
   Bytes body = neighbour_body(kAdvertisement, router ? kRouter | kOverride : kOverride, address);
@@ -84,11 +84,11 @@ Bytes advertisement(const Address& address, const Mac& mac, bool router) {
 }
 
 Bytes solicitation_probe(const Address& address, const Mac& mac) {
-  Address group{true, {0xff, 0x02}};
+  Address group{Family::kIpv6, {0xff, 0x02}};
   group.bytes[11] = 1;
   group.bytes[12] = 0xff;
   std::copy_n(address.bytes.begin() + 13, 3, group.bytes.begin() + 13);
-  return icmpv6(mac, Address{true, {}}, group, neighbour_body(kSolicitation, 0, address));
+  return icmpv6(mac, Address{Family::kIpv6, {}}, group, neighbour_body(kSolicitation, 0, address));
 }
 
 bool holds(ByteView frame, std::size_t at, ByteView bytes) {
@@ -105,7 +105,7 @@ Mac mac_at(ByteView frame, std::size_t at) {
 }  // namespace
 
 std::vector<Bytes> announcements(const Address& address, const Mac& mac, bool router) {
-  if (address.v6) return {advertisement(address, mac, router)};
+  if (address.v6()) return {advertisement(address, mac, router)};
   return {arp(kArpRequest, mac, address, Mac{}, address), arp(kArpReply, mac, address, kBroadcast, address)};
 }
 
@@ -124,13 +124,13 @@ Bytes switch_reminder(const Mac& mac) {
 }
 
 Bytes probe(const Address& address, const Mac& mac) {
-  if (address.v6) return solicitation_probe(address, mac);
+  if (address.v6()) return solicitation_probe(address, mac);
   return arp(kArpRequest, mac, Address{}, Mac{}, address);
 }
 
 std::optional<Mac> claimed_by_other(ByteView frame, const Address& address, const Mac& mac) {
   std::optional<Mac> claimant;
-  if (!address.v6) {
+  if (!address.v6()) {
     constexpr std::size_t kSenderMac = kEthernet + 8, kSenderIp = kSenderMac + 6;
     const Bytes shape{0x08, 0x06, 0, 1, 8, 0, 6, 4};
     if (frame.size() >= kEthernet + kArp && holds(frame, 12, shape) && holds(frame, kSenderIp, view(address)))

@@ -55,7 +55,7 @@ TEST(ClaimedByOther, TakesAnyBytes) {
   for (const Address& address : {kV4, kV6})
     for (const Bytes& frame : announcements(address, kTheirs)) {
       // An Ethernet frame may be padded but not cut short of its fields.
-      const std::size_t needed = address.v6 ? 14 + 40 + 24 : 14 + 28;
+      const std::size_t needed = address.v6() ? 14 + 40 + 24 : 14 + 28;
       for (std::size_t size = 0; size < frame.size(); ++size)
         EXPECT_EQ(claimed_by_other(ByteView(frame).first(size), address, kOurs).has_value(), size >= needed)
             << size;

@@ -90,7 +90,7 @@ Result<Settings> settings() {
   if (!address) return fail(address.error());
   Settings s;
   s.wish = {*address, parameter("nic"), std::nullopt, parameter("broadcast"), parameter("iflabel")};
-  if (const auto prefix = parse_prefix(parameter("cidr_netmask"), address->v6)) s.wish.prefix = *prefix;
+  if (const auto prefix = parse_prefix(parameter("cidr_netmask"), address->v6())) s.wish.prefix = *prefix;
   s.network_namespace = parameter("network_namespace");
   s.options.no_prefix_route = boolean_parameter("noprefixroute", false);
   s.options.no_dad =
@@ -127,7 +127,7 @@ Result<void> check_clone(const Address& address) {
   if (!unique)
     return fail(Errc::kInvalidArgument,
                 "the parameter unique_clone_address needs a clone with globally-unique=true");
-  if (address.v6)
+  if (address.v6())
     return fail(
         Errc::kInvalidArgument,
         "clone instances can share only an IPv4 address: set unique_clone_address=true, or use a load "
@@ -157,7 +157,7 @@ Result<void> check_refresh(std::string_view action, const RefreshOptions& option
 // For start and validate-all.
 Result<void> check_parameters(std::string_view action, const Settings& s) {
   if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
-    if (const auto prefix = parse_prefix(mask, s.wish.ip.v6); !prefix)
+    if (const auto prefix = parse_prefix(mask, s.wish.ip.v6()); !prefix)
       return fail(Errc::kInvalidArgument, "the parameter cidr_netmask: {}", prefix.error().message);
   }
   for (const auto& [name, most] :
@@ -194,7 +194,7 @@ bool is_virtual_link(const Settings& s, const Link& link, const std::vector<Link
 Result<Holding> look(Netlink& netlink, const Settings& s) {
   const auto links = netlink.links();
   if (!links) return fail(links.error());
-  const auto entries = netlink.addresses(s.wish.ip.v6);
+  const auto entries = netlink.addresses(s.wish.ip.v6());
   if (!entries) return fail(entries.error());
   Holding holding;
   const std::string nic = s.wish.nic.substr(0, s.wish.nic.find(':'));
@@ -243,7 +243,7 @@ void put_back_on_loopback(Netlink& netlink, const Settings& s) {
 Result<Placement> place_here(Netlink& netlink, const Settings& s) {
   const auto links = netlink.links();
   if (!links) return fail(links.error());
-  const auto routes = netlink.routes(s.wish.ip.v6);
+  const auto routes = netlink.routes(s.wish.ip.v6());
   if (!routes) return fail(routes.error());
   return place(s.wish, *links, *routes);
 }
@@ -284,7 +284,7 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
 // Returns the socket that asked. Closing it takes about 10 ms, so keep it until the address is announced.
 Result<std::optional<PacketSocket>> refuse_conflict(const Settings& s, const Link& link) {
   if (s.conflict_check_ms == 0 || !link.ethernet) return std::nullopt;
-  auto socket = PacketSocket::open(link, s.wish.ip.v6);
+  auto socket = PacketSocket::open(link, s.wish.ip.v6());
   if (!socket) return fail(socket.error());
   const auto other = find_other_holder(*socket, s.wish.ip, link, static_cast<int>(s.conflict_check_ms),
                                        s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt);
@@ -326,7 +326,7 @@ Result<void> set_virtual_address(Netlink& netlink, const Settings& s, const Virt
                                  Placement placement) {
   Settings own = s;
   own.options.route_metric = kVirtualRouteMetric;
-  own.announce.before_repeat = [&] { (void)tune_virtual_link(wanted, s.wish.ip.v6); };
+  own.announce.before_repeat = [&] { (void)tune_virtual_link(wanted, s.wish.ip.v6()); };
   auto started = claim_virtual_mac(netlink, wanted, s.wish.ip, false).and_then([&](const Link& link) {
     placement.link = link;
     return set_address(netlink, own, placement);
@@ -443,7 +443,7 @@ Result<void> stop_share(Netlink& netlink, const Settings& s, ShareFilter& filter
 // more, so the filter is asked too.
 std::optional<Ocf> share_action(std::string_view action, Netlink& netlink, Settings s) {
   const std::optional<unsigned> instance = unique_instance();
-  if (!instance || s.wish.ip.v6 || boolean_parameter("unique_clone_address", false)) return std::nullopt;
+  if (!instance || s.wish.ip.v6() || boolean_parameter("unique_clone_address", false)) return std::nullopt;
   {
     auto filter = ShareFilter::open(s.wish.ip);
     if (!filter) return report(filter.error());

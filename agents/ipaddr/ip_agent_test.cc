@@ -111,7 +111,7 @@ class IpAgent : public ::testing::Test {
   static std::optional<AddressEntry> entry(const char* address) {
     auto netlink = Netlink::open();
     const Address wanted = parse_address(address).value();
-    const std::vector<AddressEntry> entries = netlink->addresses(wanted.v6).value();
+    const std::vector<AddressEntry> entries = netlink->addresses(wanted.v6()).value();
     for (const AddressEntry& each : entries)
       if (each.address == wanted) return each;
     return std::nullopt;
@@ -179,7 +179,7 @@ TEST_F(IpAgent, RefusesAnAddressThatAnotherHostHasAndSaysWho) {
     environment_["ip"] = address;
     environment_["conflict_check"] = "500";
     const Address ip = parse_address(address).value();
-    auto wire = PacketSocket::open(link("wire"), ip.v6);
+    auto wire = PacketSocket::open(link("wire"), ip.v6());
     ASSERT_TRUE(wire);
     std::atomic<bool> ended = false;
     std::thread host([&] {

@@ -28,8 +28,7 @@ Error system_error(const char* what, int number) {
 }
 
 Address address_of(const nlattr* attribute, bool v6) {
-  Address address;
-  address.v6 = v6;
+  Address address{v6 ? Family::kIpv6 : Family::kIpv4};
   nla_memcpy(address.bytes.data(), attribute, static_cast<int>(address.size()));
   return address;
 }
@@ -86,9 +85,9 @@ AddressEntry read_address(const nlmsghdr* message, const ifaddrmsg* info) {
 std::optional<Route> read_route(const nlmsghdr* message, const rtmsg* info) {
   if (info->rtm_type != RTN_UNICAST || info->rtm_table != RT_TABLE_MAIN) return std::nullopt;
   Route route{{}, info->rtm_dst_len, 0, true, 0};
-  route.destination.v6 = info->rtm_family == AF_INET6;
+  if (info->rtm_family == AF_INET6) route.destination.family = Family::kIpv6;
   attributes(message, info, [&](const nlattr* a) {
-    if (nla_type(a) == RTA_DST) route.destination = address_of(a, route.destination.v6);
+    if (nla_type(a) == RTA_DST) route.destination = address_of(a, route.destination.v6());
     if (nla_type(a) == RTA_OIF) route.link = static_cast<int>(nla_get_u32(a));
     if (nla_type(a) == RTA_PRIORITY) route.metric = nla_get_u32(a);
     if (nla_type(a) == RTA_GATEWAY || nla_type(a) == RTA_VIA) route.on_link = false;
@@ -159,7 +158,7 @@ Result<std::vector<Entry>> dump(nl_sock* socket, int type, Header header, Read r
 }
 
 ifaddrmsg address_header(const Address& address, unsigned prefix, int link) {
-  return {.ifa_family = family_of(address.v6),
+  return {.ifa_family = family_of(address.v6()),
           .ifa_prefixlen = static_cast<unsigned char>(prefix),
           .ifa_index = static_cast<unsigned>(link)};
 }
@@ -215,7 +214,7 @@ Result<void> Netlink::add_address(const Address& address, const Placement& place
   if (!placement.label.empty())
     message.attribute(IFA_LABEL, placement.label.c_str(), placement.label.size() + 1);
   const std::uint32_t flags = (options.no_prefix_route ? IFA_F_NOPREFIXROUTE : 0U) |
-                              (address.v6 && options.no_dad ? IFA_F_NODAD : 0U);
+                              (address.v6() && options.no_dad ? IFA_F_NODAD : 0U);
   message.attribute(IFA_FLAGS, &flags, sizeof flags);
   if (options.route_metric != 0)
     message.attribute(IFA_RT_PRIORITY, &options.route_metric, sizeof options.route_metric);

@@ -37,7 +37,7 @@ Result<void> refresh(const Address& address, const Link& link, const RefreshOpti
   if (options.monitor_ms == 0) return {};
   if (options.count == 0 || !take_refresh_turn(address, options)) {
     if (!options.reminds_switches) return {};
-    return PacketSocket::open(link, address.v6).and_then([&](PacketSocket socket) {
+    return PacketSocket::open(link, address.v6()).and_then([&](PacketSocket socket) {
       return socket.send(switch_reminder(link.mac));
     });
   }

@@ -72,7 +72,7 @@ Result<void> delete_unused_link(Netlink& netlink, const VirtualMac& wanted) {
   const auto link = find_macvlan(netlink, wanted, true);
   if (!link) return link.error().code == Errc::kNotFound ? Result<void>() : fail(link.error());
   const auto uses_link = [&](const AddressEntry& entry) {
-    return entry.link == link->index && (!entry.address.v6 || entry.no_dad);
+    return entry.link == link->index && (!entry.address.v6() || entry.no_dad);
   };
   for (const bool v6 : {false, true}) {
     const auto entries = netlink.addresses(v6);
@@ -168,7 +168,7 @@ Result<void> record_needs(Netlink& netlink, const VirtualMac& wanted, const Addr
   if (!ledger && !is_set) return fail(ledger.error());
   if (!ledger) say(ledger.error().message);
   const std::string owner = ledger_owner(wanted, address);
-  const std::vector<Setting> needs = virtual_mac_needs(netlink, wanted, address.v6);
+  const std::vector<Setting> needs = virtual_mac_needs(netlink, wanted, address.v6());
   VirtualMacSettings settings(netlink, false);
   if (ledger && ledger->in_force(owner) != needs) return ledger->claim(owner, needs, settings, ledger_log());
   // The ledger is not written again, so that a full disk does not fail a monitor.
@@ -228,9 +228,9 @@ Result<void> tune_virtual_link(const VirtualMac& wanted, bool v6) {
 
 Result<Link> claim_virtual_mac(Netlink& netlink, const VirtualMac& wanted, const Address& address,
                                bool is_set) {
-  auto link = (address.v6 ? Result<void>() : check_arp_sysctls())
+  auto link = (address.v6() ? Result<void>() : check_arp_sysctls())
                   .and_then([&] { return record_needs(netlink, wanted, address, is_set); })
-                  .and_then([&] { return tune_virtual_link(wanted, address.v6); })
+                  .and_then([&] { return tune_virtual_link(wanted, address.v6()); })
                   .and_then([&] { return find_macvlan(netlink, wanted); });
   if (!link || link->up) return link;
   if (const auto up = netlink.set_up(link->index); !up)

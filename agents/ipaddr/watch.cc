@@ -1,19 +1,17 @@
 #include "agents/ipaddr/watch.h"
 
 #include <fcntl.h>
-#include <linux/rtnetlink.h>
 #include <poll.h>
 #include <sched.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <chrono>
-#include <cstring>
 #include <map>
 #include <thread>
 
 #include "agents/ipaddr/netlink.h"
 #include "agents/ipaddr/packet.h"
+#include "base/os/addresses.h"
 #include "base/os/fd.h"
 #include "base/text.h"
 #include "lrmd/watch/watching_agents.h"
@@ -66,25 +64,21 @@ auto in_namespace(const std::string& name, Open open) -> decltype(open()) {
 // --- Addresses that are set -------------------------------------------------------------------------------
 
 struct HeldInNamespace {
-  Fd events;
+  NetworkWatch events;
   Netlink netlink;
   std::vector<std::pair<std::string, HeldAddress>> addresses;  // With their subjects.
 };
 
 Result<HeldInNamespace> listen_to_kernel() {
-  Fd events(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE));
-  const sockaddr_nl groups{.nl_family = AF_NETLINK,
-                           .nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
-  if (!events.open() || ::bind(events.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) != 0)
-    return fail(Errc::kIo, "listening to the kernel's changes of addresses: {}", std::strerror(errno));
+  NetworkWatch events;
+  if (const auto opened = events.open({.links = true, .addresses = true}); !opened)
+    return fail(Errc::kIo, "listening to the kernel's changes of addresses: {}", opened.error().message);
   return Netlink::open().map(
       [&](Netlink netlink) { return HeldInNamespace{std::move(events), netlink, {}}; });
 }
 
-// An event only says that the tables are to be read, so it does no harm if the kernel has dropped some.
 Result<void> find_deleted(HeldInNamespace& place, Ended& ended) {
-  for (char event = 0; ::recv(place.events.get(), &event, 1, 0) > 0 || errno == ENOBUFS;) {
-  }
+  place.events.clear();
   const auto v4 = place.netlink.addresses(false), v6 = place.netlink.addresses(true);
   if (!v4 || !v6) return fail((v4 ? v6 : v4).error());
   const auto links = place.netlink.links();
@@ -95,7 +89,7 @@ Result<void> find_deleted(HeldInNamespace& place, Ended& ended) {
     };
     // A link loses its IPv6 addresses when it is set down. A start at once would only set it up again.
     const auto link = std::ranges::find(*links, held.link, &Link::index);
-    if (std::ranges::none_of(held.ip.v6 ? *v6 : *v4, is_it) && (link == links->end() || link->up))
+    if (std::ranges::none_of(held.ip.v6() ? *v6 : *v4, is_it) && (link == links->end() || link->up))
       ended.push_back(subject);
   }
   return {};
@@ -112,7 +106,7 @@ Result<Ended> wait_for_deletion(const std::vector<Subject>& subjects) {
       auto place = in_namespace(held.network_namespace, listen_to_kernel);
       if (!place && place.error().code == Errc::kNotFound) return Ended{subject.text()};
       if (!place) return fail(place.error());
-      events.push_back({place->events.get(), POLLIN, 0});
+      events.push_back({place->events.descriptor(), POLLIN, 0});
       places.emplace(held.network_namespace, std::move(*place));
     }
     places.at(held.network_namespace).addresses.emplace_back(subject.text(), held);
@@ -184,10 +178,10 @@ class Round {
     const auto [found, is_new] = tables_.try_emplace(obstacle.network_namespace);
     Tables& tables = found->second;
     if (is_new) tables.links = open().and_then(&Netlink::links).value_or(std::vector<Link>());
-    auto& routes = tables.routes[obstacle.wish.ip.v6 ? 1 : 0];
+    auto& routes = tables.routes[obstacle.wish.ip.v6() ? 1 : 0];
     if (obstacle.wish.nic.empty() && !routes)
       routes = open()
-                   .and_then([&](Netlink netlink) { return netlink.routes(obstacle.wish.ip.v6); })
+                   .and_then([&](Netlink netlink) { return netlink.routes(obstacle.wish.ip.v6()); })
                    .value_or(std::vector<Route>());
     const std::vector<Route> none;
     const auto placement = place(obstacle.wish, tables.links, routes ? *routes : none);
@@ -197,12 +191,12 @@ class Round {
 
   bool ask(Waiting& waiting, const Link& link) {
     const Obstacle& obstacle = waiting.obstacle;
-    const std::tuple where(obstacle.network_namespace, link.index, obstacle.wish.ip.v6);
+    const std::tuple where(obstacle.network_namespace, link.index, obstacle.wish.ip.v6());
     if (!wires_.contains(where)) {
       auto socket = in_namespace(obstacle.network_namespace,
-                                 [&] { return PacketSocket::open(link, obstacle.wish.ip.v6); });
+                                 [&] { return PacketSocket::open(link, obstacle.wish.ip.v6()); });
       if (!socket) return false;
-      if (obstacle.wish.ip.v6) socket->receive_only_icmpv6();
+      if (obstacle.wish.ip.v6()) socket->receive_only_icmpv6();
       wires_.emplace(where, Wire{std::move(*socket), link.mac, {}});
     }
     Wire& wire = wires_.at(where);

@@ -43,7 +43,7 @@ Result<bool> address_is_set(const Address& address, const std::string& device,
   if (link.index == 0) return fail(Errc::kNotFound, "This host has no interface {}", device);
   auto netlink = Netlink::open();
   if (!netlink) return fail(netlink.error());
-  const auto entries = netlink->addresses(address.v6);
+  const auto entries = netlink->addresses(address.v6());
   if (!entries) return fail(entries.error());
   for (const AddressEntry& entry : *entries) {
     if (entry.link != link.index || entry.address != address) continue;
@@ -52,7 +52,7 @@ Result<bool> address_is_set(const Address& address, const std::string& device,
   }
   if (!change_to.value_or(false)) return false;
   // A deprecated IPv6 address is not chosen as the source of the host's own connections.
-  const AddressOptions options{false, true, address.v6 ? std::optional(0U) : std::nullopt};
+  const AddressOptions options{false, true, address.v6() ? std::optional(0U) : std::nullopt};
   return netlink->add_address(address, {link, address.bits(), std::nullopt, ""}, options).map([] {
     return true;
   });
@@ -102,7 +102,7 @@ Result<RealServerPlan> real_server_plan(const Address& address) {
     return fail(Errc::kInvalidArgument, "Invalid parameter method: \"{}\" (dr or tun; NAT needs no agent)",
                 method);
   const bool tunnel = method == "tun";
-  const std::string device = parameter("nic", !tunnel ? "lo" : address.v6 ? "ip6tnl0" : "tunl0");
+  const std::string device = parameter("nic", !tunnel ? "lo" : address.v6() ? "ip6tnl0" : "tunl0");
   if (device.size() >= IFNAMSIZ || device.find_first_of("/: \t\n") != std::string::npos)
     return fail(Errc::kInvalidArgument, "Invalid parameter nic: \"{}\" is not the name of an interface",
                 device);
@@ -125,7 +125,8 @@ Result<void> provide_device(const std::string& device) {
 std::vector<Setting> needed_settings(const RealServerPlan& plan, balancer::Settings& settings) {
   std::vector<Setting> needed;
   for (const std::string& scope : {std::string("all"), plan.device}) {
-    if (plan.address.v6) break;  // Neighbour discovery answers only for the receiving interface's addresses.
+    if (plan.address.v6())
+      break;  // Neighbour discovery answers only for the receiving interface's addresses.
     const std::string ignore = "sysctl net/ipv4/conf/" + scope + "/arp_ignore";
     const std::string current = settings.read(ignore).value_or("");
     needed.push_back({ignore, current == "2" || current == "8" ? current : "1"});  // Those are stricter.
@@ -133,7 +134,7 @@ std::vector<Setting> needed_settings(const RealServerPlan& plan, balancer::Setti
   }
   // Replies do not leave by the tunnel. The higher of a device's and the global value counts, so the loose
   // mode here leaves the other interfaces as strict as they are.
-  if (plan.tunnel && !plan.address.v6)
+  if (plan.tunnel && !plan.address.v6())
     needed.push_back({"sysctl net/ipv4/conf/" + plan.device + "/rp_filter", "2"});
   needed.push_back({"link " + plan.device + " up", "yes"});
   needed.push_back({balancer::address_key(to_string(plan.address), plan.device), "yes"});

@@ -1,6 +1,5 @@
 #include "agents/vrrp/keeper.h"
 
-#include <linux/rtnetlink.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <syslog.h>
@@ -15,6 +14,7 @@
 #include "agents/ocf.h"
 #include "agents/vrrp/cluster_link.h"
 #include "agents/vrrp/script_queue.h"
+#include "base/os/addresses.h"
 #include "base/os/local_socket.h"
 #include "base/os/run_program.h"
 #include "base/text.h"
@@ -96,10 +96,9 @@ class Keeper {
         router_(std::move(settings), stored_state(state_file_), now()) {}
 
   [[noreturn]] void run(const Fd& listener) {
-    const Fd links(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
-    const sockaddr_nl groups{.nl_family = AF_NETLINK, .nl_pad = 0, .nl_pid = 0, .nl_groups = RTMGRP_LINK};
-    if (::bind(links.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) == 0)
-      std::thread([&] { watch_links(links.get()); }).detach();
+    NetworkWatch links;
+    if (links.open({.links = true}))
+      std::thread([&] { watch_links(links); }).detach();
     else
       log("the interfaces cannot be watched, so only monitors look at them");
     std::thread([this] { watch_cluster(); }).detach();
@@ -167,11 +166,9 @@ class Keeper {
     router_.set_links_up(link_fault_.empty());
   }
 
-  // A message, or the loss of one, only says that it is time to look.
-  void watch_links(int socket) {
-    for (char byte = 0;;) {
-      ::recv(socket, &byte, 1, 0);
-      while (::recv(socket, &byte, 1, MSG_DONTWAIT) > 0) continue;
+  void watch_links(const NetworkWatch& links) {
+    for (;;) {
+      links.wait();
       const Lock lock(mutex_);
       look_at_links();
       step();

@@ -1,11 +1,8 @@
 // DNS, through c-ares. Only the checked server is asked.
 #include <ares.h>
-#include <arpa/inet.h>
 #include <arpa/nameser.h>
 #include <netdb.h>
 #include <sys/epoll.h>
-
-#include <array>
 
 #include "balancer/checks/socket.h"
 
@@ -25,10 +22,11 @@ DnsQuestion question_of(const Check& check) {
   if (!check.dns_type.empty())
     return {name.empty() ? "." : name, types.contains(check.dns_type) ? types.at(check.dns_type) : 0};
   if (name.empty()) return {".", ns_t_ns};
-  std::array<unsigned char, 16> bytes{};
-  if (::inet_pton(AF_INET, name.c_str(), bytes.data()) == 1)
+  const auto address = parse_ip(name);
+  if (!address) return {name, ns_t_a};
+  const auto& bytes = address->bytes;
+  if (!address->v6())
     return {fmt::format("{}.{}.{}.{}.in-addr.arpa", bytes[3], bytes[2], bytes[1], bytes[0]), ns_t_ptr};
-  if (::inet_pton(AF_INET6, name.c_str(), bytes.data()) != 1) return {name, ns_t_a};
   name = "ip6.arpa";
   for (const unsigned char byte : bytes) name.insert(0, fmt::format("{:x}.{:x}.", byte & 0xf, byte >> 4));
   return {name, ns_t_ptr};
@@ -43,10 +41,8 @@ std::vector<std::string> answers_in(const unsigned char* reply, int size, int ty
            ? ares_parse_a_reply(reply, size, &host, nullptr, nullptr)
            : ares_parse_ptr_reply(reply, size, &unused, sizeof unused, AF_INET, &host)) != ARES_SUCCESS)
     return answers;
-  for (char** item = type == ns_t_a ? host->h_addr_list : host->h_aliases; *item != nullptr; ++item) {
-    std::array<char, INET_ADDRSTRLEN> text{};
-    answers.emplace_back(type == ns_t_a ? ::inet_ntop(AF_INET, *item, text.data(), text.size()) : *item);
-  }
+  for (char** item = type == ns_t_a ? host->h_addr_list : host->h_aliases; *item != nullptr; ++item)
+    answers.emplace_back(type == ns_t_a ? to_string(address_from(Family::kIpv4, *item)) : *item);
   ares_free_hostent(host);
   return answers;
 }

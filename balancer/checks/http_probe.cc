@@ -125,7 +125,7 @@ class HttpProbe final : public Probe {
 
   void fetch() {
     response_.emplace(context_, url());
-    const bool direct = check_.kind == CheckKind::kHttp && SocketAddress::parse(request_.host, 0);
+    const bool direct = check_.kind == CheckKind::kHttp && parse_ip(request_.host);
     fetch_ = (direct ? socket_fetch : curl_fetch)(context_, check_, request_, *response_);
     fetch_->run(fetched_);
   }

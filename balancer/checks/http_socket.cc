@@ -37,7 +37,7 @@ class SocketFetch final : public StreamProbe {
   bool prepare_tls(SSL* tls) override {
     const HttpCheck& http = check_.http;
     std::string name = request_.host_header.substr(0, request_.host_header.find(':'));
-    if (http.sni && !name.starts_with('[') && !SocketAddress::parse(name, 0))
+    if (http.sni && !name.starts_with('[') && !parse_ip(name))
       SSL_ctrl(tls, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
     if (http.certificate_file.empty()) return true;
     std::string password = http.key_password;

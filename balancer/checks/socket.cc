@@ -1,14 +1,15 @@
 #include "balancer/checks/socket.h"
 
-#include <arpa/inet.h>
 #include <linux/tcp.h>
-#include <netdb.h>
+#include <netinet/in.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <sys/epoll.h>
 
 #include <array>
 #include <cstring>
+
+#include "base/os/addresses.h"
 
 namespace systole::balancer::checks {
 namespace {
@@ -38,33 +39,20 @@ SSL_CTX* client_tls_context() {
   return context;
 }
 
-}  // namespace
-
-std::optional<SocketAddress> SocketAddress::parse(const std::string& address, std::uint16_t port) {
-  SocketAddress result;
-  sockaddr_in v4{.sin_family = AF_INET, .sin_port = htons(port)};
-  sockaddr_in6 v6{.sin6_family = AF_INET6, .sin6_port = htons(port)};
-  if (::inet_pton(AF_INET, address.c_str(), &v4.sin_addr) == 1)
-    std::memcpy(&result.storage, &v4, result.size = sizeof v4);
-  else if (::inet_pton(AF_INET6, address.c_str(), &v6.sin6_addr) == 1)
-    std::memcpy(&result.storage, &v6, result.size = sizeof v6);
-  else
-    return std::nullopt;
-  return result;
+std::optional<SocketAddress> socket_address(const std::string& text, std::uint16_t port) {
+  const auto address = parse_ip(text);
+  return address ? std::optional(SocketAddress(*address, port)) : std::nullopt;
 }
+
+}  // namespace
 
 std::string bracketed(const std::string& address) {
   return address.find(':') == std::string::npos ? address : "[" + address + "]";
 }
 
 std::string local_endpoint(int fd) {
-  SocketAddress local{.size = sizeof(sockaddr_storage)};
-  std::array<char, NI_MAXHOST> host{};
-  std::array<char, NI_MAXSERV> port{};
-  ::getsockname(fd, reinterpret_cast<sockaddr*>(&local.storage), &local.size);
-  ::getnameinfo(local.get(), local.size, host.data(), host.size(), port.data(), port.size(),
-                NI_NUMERICHOST | NI_NUMERICSERV);
-  return bracketed(host.data()) + ":" + port.data();
+  const auto local = bound_address(fd);
+  return local ? fmt::format("{}:{}", bracketed(scoped_text(*local)), local->port()) : ":";
 }
 
 std::optional<Outcome> prepare_socket(int fd, int family, const Check& check) {
@@ -76,8 +64,7 @@ std::optional<Outcome> prepare_socket(int fd, int family, const Check& check) {
     return setup_failure("use interface " + device);
   if (check.bind_address.empty() && check.bind_port == 0) return std::nullopt;
   const std::string any = family == AF_INET ? "0.0.0.0" : "::";
-  const auto source =
-      SocketAddress::parse(check.bind_address.empty() ? any : check.bind_address, check.bind_port);
+  const auto source = socket_address(check.bind_address.empty() ? any : check.bind_address, check.bind_port);
   if (!source) return bad_address(check.bind_address);
   if (check.bind_port != 0) {
     set_socket_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
@@ -85,7 +72,7 @@ std::optional<Outcome> prepare_socket(int fd, int family, const Check& check) {
   } else {
     set_socket_option(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
   }
-  if (::bind(fd, source->get(), source->size) != 0) return setup_failure("use the source address");
+  if (::bind(fd, source->get(), source->size()) != 0) return setup_failure("use the source address");
   return std::nullopt;
 }
 
@@ -104,12 +91,12 @@ StreamProbe::~StreamProbe() { SSL_free(tls_); }
 void StreamProbe::reset_on_close() { set_socket_option(socket_.get(), SOL_SOCKET, SO_LINGER, linger{1, 0}); }
 
 void StreamProbe::connect(const std::string& address, std::uint16_t port) {
-  const auto server = SocketAddress::parse(address, port);
+  const auto server = socket_address(address, port);
   if (!server) return finish(bad_address(address));
   socket_.reset(::socket(server->family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket_.open()) return finish(system_failure(errno));
   if (auto problem = prepare_socket(socket_.get(), server->family(), check_)) return finish(*problem);
-  if (::connect(socket_.get(), server->get(), server->size) != 0 && errno != EINPROGRESS)
+  if (::connect(socket_.get(), server->get(), server->size()) != 0 && errno != EINPROGRESS)
     return finish(system_failure(errno));
   // With a request to send, the attempt to send it tells whether the connection is there.
   connected_ = established_ = !use_tls_ && !output_.empty();
@@ -227,7 +214,7 @@ int DatagramProbe::open_socket(int family) {
 }
 
 void DatagramProbe::start() {
-  const auto server = SocketAddress::parse(check_.address, check_.port);
+  const auto server = socket_address(check_.address, check_.port);
   if (!server) return finish(bad_address(check_.address));
   socket_.reset(open_socket(server->family()));
   if (!socket_.open()) return finish(setup_failure("open a socket"));
@@ -237,7 +224,7 @@ void DatagramProbe::start() {
   else
     set_socket_option(socket_.get(), IPPROTO_IPV6, IPV6_RECVERR, 1);
   if (auto problem = prepare_socket(socket_.get(), server->family(), check_)) return finish(*problem);
-  if (::connect(socket_.get(), server->get(), server->size) != 0) return finish(system_failure(errno));
+  if (::connect(socket_.get(), server->get(), server->size()) != 0) return finish(system_failure(errno));
   watch_or_finish(watch_, socket_.get(), EPOLLIN);
   request_ = request();
   transmit();

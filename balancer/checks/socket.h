@@ -4,19 +4,11 @@
 #include <sys/socket.h>
 
 #include "balancer/checks/probe.h"
+#include "base/net/address.h"
 
 struct ssl_st;
 
 namespace systole::balancer::checks {
-
-struct SocketAddress {
-  sockaddr_storage storage{};
-  socklen_t size = 0;
-
-  static std::optional<SocketAddress> parse(const std::string& address, std::uint16_t port);
-  int family() const { return storage.ss_family; }
-  const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage); }
-};
 
 std::string bracketed(const std::string& address);  // An IPv6 address in brackets; others as they are.
 std::string local_endpoint(int fd);                 // "10.0.0.1:4711"

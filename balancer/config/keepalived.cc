@@ -33,12 +33,9 @@ std::vector<Address> group_addresses(const std::string& text) {
     const auto network = parse_network(text);
     if (!network) refuse("invalid network {}; write it like 192.0.2.8/29", shown(text));
     const Address mask = netmask_of(network->address.family, network->prefix);
-    Address first = network->address, last = first;
-    for (std::size_t i = 0; i < first.size(); ++i) {
-      first.bytes[i] &= mask.bytes[i];
-      last.bytes[i] |= static_cast<std::uint8_t>(~mask.bytes[i]);
-    }
-    return address_range(first, last);
+    Address first = network->address;
+    for (std::size_t i = 0; i < first.size(); ++i) first.bytes[i] &= mask.bytes[i];
+    return address_range(first, broadcast_of(first, network->prefix));
   }
   const std::size_t dash = text.find('-');
   const std::string first = text.substr(0, dash);

@@ -13,17 +13,12 @@ void require_server_limit(std::size_t servers) {
   if (servers > kMostServers) refuse_file("more than {} real servers; split the configuration", kMostServers);
 }
 
-bool is_loopback(const Address& address) {
-  return address.family == Family::kIpv4 ? address.bytes[0] == 127 : address == parse_address("::1");
-}
-
 // The kernel drops a packet from another host rather than translate it to a loopback address.
 void deliver_fallback_locally(VirtualService& service, std::vector<std::string>& warnings) {
   if (!service.fallback) return;
   Destination& fallback = service.fallback->destination;
   const Method method = fallback.forwarding.method;
-  if (!is_loopback(fallback.endpoint.address) || (method != Method::kNat && method != Method::kFullNat))
-    return;
+  if (!fallback.endpoint.address.loopback() || (method != Method::kNat && method != Method::kFullNat)) return;
   if (fallback.endpoint.port == service.id.endpoint.port || fallback.endpoint.port == 0) {
     fallback.forwarding = {};
     return;

@@ -9,6 +9,7 @@
 
 #include <cstring>
 
+#include "base/os/addresses.h"
 #include "base/os/fd.h"
 
 namespace systole::balancer {
@@ -47,14 +48,9 @@ class RealSystem final : public System {
   }
 
   std::optional<Address> resolve_host(const std::string& name, Family family) const override {
-    const addrinfo wanted{.ai_family = family == Family::kIpv4 ? AF_INET : AF_INET6,
-                          .ai_socktype = SOCK_STREAM};
-    addrinfo* found = nullptr;
-    if (getaddrinfo(name.c_str(), nullptr, &wanted, &found) != 0) return std::nullopt;
-    std::array<char, NI_MAXHOST> text{};
-    getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), NI_MAXHOST, nullptr, 0, NI_NUMERICHOST);
-    freeaddrinfo(found);
-    return parse_address(text.data());
+    const auto found = resolve(name, 0, family);
+    // A link-local address is of no use without its interface, which a service cannot name.
+    return found && found->front().scope() == 0 ? std::optional(found->front().address()) : std::nullopt;
   }
 
   std::optional<std::uint16_t> resolve_port(const std::string& name) const override {

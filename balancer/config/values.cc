@@ -138,7 +138,7 @@ std::vector<Address> address_range(const Address& first, const Address& last) {
       refuse_file("the range {} to {} has more than {} addresses; make it smaller", to_string(first),
                   to_string(last), kLargestRange);
     }
-    addresses.push_back(successor(addresses.back()));
+    addresses.push_back(*offset_address(addresses.back(), 1));
   }
   return addresses;
 }
@@ -165,9 +165,9 @@ unsigned read_scheduler_flags(std::string_view text, const std::string& schedule
 }
 
 std::optional<Address> read_netmask(std::string_view text, Family family) {
-  const int host = host_prefix(family);
+  const unsigned host = host_prefix(family);
   const Address mask = is_number(text) || family == Family::kIpv6
-                           ? netmask_of(family, read_number<int>(text, 1, host))
+                           ? netmask_of(family, read_number<unsigned>(text, 1, host))
                            : read_address(text);
   if (mask.family != family) refuse("the netmask {} is not IPv4; write it like 255.255.255.0", shown(text));
   return mask == netmask_of(family, host) ? std::nullopt : std::optional(mask);

@@ -13,6 +13,7 @@
 #include "balancer/director/host_effects.h"
 #include "balancer/ipvs/fake_table.h"
 #include "balancer/ipvs/host.h"
+#include "base/os/addresses.h"
 #include "base/sha256.h"
 #include "base/text.h"
 
@@ -154,7 +155,11 @@ class Daemon {
   Result<void> open_descriptors() {
     return catch_signals()
         .map([&](Fd fd) { signals_ = std::move(fd); })
-        .and_then([&] { return addresses_.open(); })
+        .and_then([&] {
+          return addresses_.open({.addresses = true}).map_error([](const Error& cause) {
+            return Error{cause.code, "cannot watch this host's addresses: " + cause.message};
+          });
+        })
         .and_then([&] { return listen_at(instance_.status_socket()); })
         .map([&](Fd fd) { status_ = std::move(fd); })
         .map([&] { open_to_cluster_group(instance_.status_socket()); })  // For systole-web.
@@ -352,7 +357,7 @@ class Daemon {
   HostEffects effects_;
   Worker replies_{8};
   MaintenanceDirectory maintenance_;
-  AddressWatch addresses_;
+  NetworkWatch addresses_;
   std::unique_ptr<Table> table_;
   std::optional<Host> host_;  // Not in a dry run.
   std::unique_ptr<Checker> checker_;

@@ -1,27 +1,8 @@
 #include "balancer/ipvs/host_addresses.h"
 
-#include <ifaddrs.h>
-#include <linux/rtnetlink.h>
-#include <netinet/in.h>
-
-#include <algorithm>
-#include <cstring>
-#include <memory>
+#include "base/os/addresses.h"
 
 namespace systole::balancer {
-namespace {
-
-std::optional<Address> address_of(const ifaddrs& entry) {
-  const int family = entry.ifa_addr != nullptr ? entry.ifa_addr->sa_family : AF_UNSPEC;
-  if (family != AF_INET && family != AF_INET6) return std::nullopt;
-  Address address{family == AF_INET ? Family::kIpv4 : Family::kIpv6};
-  const std::size_t offset =
-      family == AF_INET ? offsetof(sockaddr_in, sin_addr) : offsetof(sockaddr_in6, sin6_addr);
-  std::memcpy(address.bytes.data(), reinterpret_cast<const char*>(entry.ifa_addr) + offset, address.size());
-  return address;
-}
-
-}  // namespace
 
 std::string address_key(const std::string& address, const std::string& device) {
   return fmt::format("address {} on {}", address, device);
@@ -36,34 +17,15 @@ Result<HostAddresses> read_host_addresses() {
     if (!opened) return fail(opened.error());
     ledger = std::move(*opened);
   }
-  ifaddrs* list = nullptr;
-  if (getifaddrs(&list) != 0)
-    return fail(Errc::kIo, "cannot list this host's addresses: {}", std::strerror(errno));
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owned(list, freeifaddrs);
+  const auto all = host_addresses();
+  if (!all) return fail(Errc::kIo, "cannot list this host's addresses: {}", all.error().message);
   HostAddresses addresses;
-  for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
-    const auto address = address_of(*entry);
-    if (!address) continue;
-    const std::string label = entry->ifa_name;
-    const bool accepted =
-        ledger &&
-        !ledger->owners_of(address_key(to_string(*address), label.substr(0, label.find(':')))).empty();
-    (accepted ? addresses.accepted : addresses.held).insert(*address);
+  for (const HostAddress& own : *all) {
+    const std::string device = own.label.substr(0, own.label.find(':'));
+    const bool accepted = ledger && !ledger->owners_of(address_key(to_string(own.address), device)).empty();
+    (accepted ? addresses.accepted : addresses.held).insert(own.address);
   }
   return addresses;
-}
-
-Result<void> AddressWatch::open() {
-  socket_.reset(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE));
-  const sockaddr_nl groups{.nl_family = AF_NETLINK, .nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
-  if (::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) == 0) return {};
-  return fail(Errc::kIo, "cannot watch this host's addresses: {}", std::strerror(errno));
-}
-
-void AddressWatch::clear() const {
-  char ignored = 0;
-  while (::recv(socket_.get(), &ignored, 1, 0) >= 0 || errno == ENOBUFS) {
-  }
 }
 
 }  // namespace systole::balancer

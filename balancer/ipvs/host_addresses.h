@@ -20,14 +20,4 @@ std::string address_key(const std::string& address, const std::string& device);
 
 Result<HostAddresses> read_host_addresses();
 
-class AddressWatch {
- public:
-  Result<void> open();
-  int descriptor() const { return socket_.get(); }  // Readable once an address has come or gone.
-  void clear() const;
-
- private:
-  Fd socket_;
-};
-
 }  // namespace systole::balancer

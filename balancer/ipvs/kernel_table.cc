@@ -95,7 +95,7 @@ Protocol protocol_of(std::uint16_t number) {
 // The kernel takes an IPv4 netmask, but an IPv6 prefix length.
 std::uint32_t netmask_number(Family family, const std::optional<Address>& netmask) {
   const Address mask = netmask.value_or(netmask_of(family, host_prefix(family)));
-  if (family == Family::kIpv6) return static_cast<std::uint32_t>(prefix_of(mask).value_or(128));
+  if (family == Family::kIpv6) return prefix_of(mask).value_or(128);
   std::uint32_t number = 0;
   std::memcpy(&number, mask.bytes.data(), sizeof number);
   return number;
@@ -197,7 +197,7 @@ ServiceOptions service_options_of(const Attributes& service, Family family) {
     options.persistence = service.get<std::uint32_t>(IPVS_SVC_ATTR_TIMEOUT);
   const Address mask = family == Family::kIpv4
                            ? service.address(IPVS_SVC_ATTR_NETMASK, family)
-                           : netmask_of(family, std::clamp(service.get<int>(IPVS_SVC_ATTR_NETMASK), 0, 128));
+                           : netmask_of(family, service.get<std::uint32_t>(IPVS_SVC_ATTR_NETMASK));
   if (prefix_of(mask) != host_prefix(family)) options.netmask = mask;
   return options;
 }

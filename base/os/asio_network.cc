@@ -5,7 +5,6 @@
 
 #include "base/os/asio_network.h"
 
-#include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -15,6 +14,7 @@
 #include <boost/asio/ip/udp.hpp>
 #include <cstring>
 
+#include "base/os/addresses.h"
 #include "base/os/asio_socket.h"
 
 namespace systole {
@@ -48,16 +48,9 @@ void prepare(int fd, bool v4) {
 // The number of the interface that has the address; 0: none has it.
 unsigned interface_number(const asio::ip::address_v6& address) {
   if (address.scope_id() != 0) return static_cast<unsigned>(address.scope_id());
-  ifaddrs* first = nullptr;
-  if (getifaddrs(&first) != 0) return 0;
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> list(first, &freeifaddrs);
-  for (const ifaddrs* i = first; i != nullptr; i = i->ifa_next) {
-    if (i->ifa_addr == nullptr || i->ifa_addr->sa_family != AF_INET6) continue;
-    sockaddr_in6 own{};
-    std::memcpy(&own, i->ifa_addr, sizeof own);
-    if (std::memcmp(own.sin6_addr.s6_addr, address.to_bytes().data(), 16) == 0)
-      return if_nametoindex(i->ifa_name);
-  }
+  const Address wanted = address_from(Family::kIpv6, address.to_bytes().data());
+  for (const HostAddress& own : host_addresses().value_or(std::vector<HostAddress>()))
+    if (own.address == wanted) return if_nametoindex(own.label.c_str());
   return 0;
 }
 

@@ -75,10 +75,10 @@ Pairs address_parameters(const Arguments& arguments) {
     const std::string& field = fields[i];
     const auto dotted = balancer::parse_address(field);
     if (i == 1 && balancer::is_number(field)) {
-      const auto bits = balancer::read_integer(field, 0, balancer::host_prefix(address->family));
+      const auto bits = balancer::read_integer(field, 0, host_prefix(address->family));
       parameters.set("cidr_netmask", std::to_string(bits));
-    } else if (i == 1 && dotted && balancer::prefix_of(*dotted)) {
-      parameters.set("cidr_netmask", std::to_string(*balancer::prefix_of(*dotted)));
+    } else if (i == 1 && dotted && prefix_of(*dotted)) {
+      parameters.set("cidr_netmask", std::to_string(*prefix_of(*dotted)));
     } else if (dotted) {
       parameters.set("broadcast", field);
     } else if (parameters.get("nic").empty()) {

@@ -21,7 +21,7 @@ std::optional<balancer::Network> network_of(const std::string& text) {
   const std::size_t slash = text.find('/');
   const auto mask =
       slash == std::string::npos ? std::nullopt : balancer::parse_address(text.substr(slash + 1));
-  const auto prefix = mask ? balancer::prefix_of(*mask) : std::nullopt;
+  const auto prefix = mask ? prefix_of(*mask) : std::nullopt;
   return balancer::parse_network(prefix ? fmt::format("{}/{}", text.substr(0, slash), *prefix) : text);
 }
 
@@ -37,7 +37,7 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
   const std::string ip = to_string(network->address);
   Pairs parameters{{"ip", ip}, {"cidr_netmask", std::to_string(network->prefix)}, {"nic", interface}};
   // keepalived deprecates such an address, so that the node's own stays the source of its connections.
-  if (network->prefix == balancer::host_prefix(balancer::Family::kIpv6)) parameters.set("preferred_lft", "0");
+  if (network->prefix == host_prefix(Family::kIpv6)) parameters.set("preferred_lft", "0");
   std::string label;
   for (std::size_t i = 1; i < entry.words.size(); ++i) {
     const std::string& word = entry.words[i];

@@ -7,7 +7,6 @@
 namespace systole::importers {
 namespace {
 
-using balancer::Address;
 using balancer::Network;
 using Paths = InEachFile<AdvertPath>;
 

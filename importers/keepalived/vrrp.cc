@@ -54,7 +54,7 @@ AdvertPath path_of(Block& instance, const Router& router) {
     const Pairs& parameters = member.primitive.params;
     const auto network = balancer::parse_network(parameters.get("ip") + "/" + parameters.get("cidr_netmask"));
     if (network && parameters.get("nic") == path.interface &&
-        network->prefix < balancer::host_prefix(network->address.family))
+        network->prefix < host_prefix(network->address.family))
       path.networks.push_back(*network);
   }
   return path;

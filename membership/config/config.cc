@@ -1,11 +1,9 @@
 // ClusterConfig: what is asked of it, and how its nodes' names become addresses.
 #include "membership/config/config.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 
-#include "base/address_text.h"
+#include "base/net/address.h"
 #include "base/text.h"
 #include "membership/config/config_parser.h"
 
@@ -16,20 +14,12 @@ bool is_numeric(std::string_view address) {
   return !address.empty() && address.find_first_not_of("0123456789.") == std::string_view::npos;
 }
 
-bool is_address(std::string_view text) {
-  const std::string plain(text.substr(0, text.find('%')));
-  in6_addr bytes{};
-  return inet_pton(plain.find(':') == std::string::npos ? AF_INET : AF_INET6, plain.c_str(), &bytes) == 1;
-}
+bool is_address(std::string_view text) { return parse_scoped_ip(text).has_value(); }
 
 std::string canonical(std::string_view address) {
-  const std::size_t end = std::min(address.find('%'), address.size());
-  in6_addr bytes{};
-  char text[INET6_ADDRSTRLEN];
-  if (inet_pton(AF_INET6, std::string(address.substr(0, end)).c_str(), &bytes) != 1 ||
-      inet_ntop(AF_INET6, &bytes, text, sizeof text) == nullptr)
-    return std::string(address);
-  return text + std::string(address.substr(end));
+  const auto parsed = parse_scoped_ip(address);
+  if (!parsed) return std::string(address);
+  return to_string(*parsed) + std::string(address.substr(std::min(address.find('%'), address.size())));
 }
 
 const ConfiguredNode* ClusterConfig::find(NodeId id) const {
@@ -54,9 +44,11 @@ bool same_node_name(std::string_view one, std::string_view other) {
 }
 
 NodeId id_of_address(const std::string& address, const TotemOptions& totem) {
-  in_addr bytes{};
-  if (inet_pton(AF_INET, address.c_str(), &bytes) != 1) return {};
-  return NodeId{ntohl(bytes.s_addr) & (totem.clear_node_high_bit ? 0x7fffffffU : 0xffffffffU)};
+  const auto parsed = parse_ip(address);
+  if (!parsed || parsed->v6()) return {};
+  std::uint32_t number = 0;
+  for (std::size_t i = 0; i < parsed->size(); ++i) number = number << 8U | parsed->bytes[i];
+  return NodeId{number & (totem.clear_node_high_bit ? 0x7fffffffU : 0xffffffffU)};
 }
 
 std::uint16_t ClusterConfig::port_of(unsigned number) const {

@@ -1,60 +1,27 @@
 // Binding by address or by network: which address of this host each link gets.
-#include <arpa/inet.h>
-
-#include <array>
-#include <cstring>
-
-#include "base/address_text.h"
+#include "base/net/address.h"
 #include "membership/config/config.h"
 
 namespace systole::membership {
 namespace {
 
-struct Address {
-  std::array<std::uint8_t, 16> bytes{};
-  unsigned bits = 0;  // 32 or 128.
-};
-
-std::optional<Address> parse(const std::string& text) {
-  Address a;
-  const std::string plain = text.substr(0, text.find('%'));  // Without scope.
-  if (inet_pton(AF_INET, plain.c_str(), a.bytes.data()) == 1) {
-    a.bits = 32;
-  } else if (inet_pton(AF_INET6, plain.c_str(), a.bytes.data()) == 1) {
-    a.bits = 128;
-  } else {
-    return {};
-  }
-  return a;
-}
-
-bool same_network(const Address& a, const Address& b, unsigned prefix) {
-  if (a.bits != b.bits) return false;
-  for (unsigned bit = 0; bit < std::min(prefix, a.bits); ++bit) {
-    if (((a.bytes[bit / 8] ^ b.bytes[bit / 8]) >> (7 - bit % 8) & 1) != 0) return false;
-  }
-  return true;
-}
-
-std::string broadcast_of(const Interface& interface) {
-  auto a = parse(interface.address);
-  if (!a || a->bits != 32 || interface.prefix >= 31) return {};
-  for (unsigned bit = interface.prefix; bit < 32; ++bit)
-    a->bytes[bit / 8] = static_cast<std::uint8_t>(a->bytes[bit / 8] | (0x80U >> (bit % 8)));
-  return fmt::format("{}.{}.{}.{}", a->bytes[0], a->bytes[1], a->bytes[2], a->bytes[3]);
+std::string broadcast_on(const Interface& interface) {
+  const auto address = parse_scoped_ip(interface.address);
+  if (!address || address->v6() || interface.prefix >= 31) return {};
+  return to_string(broadcast_of(*address, interface.prefix));
 }
 
 // This host's interface for `wanted`: the one that has the address, or else one in whose network it is.
 const Interface* choose(const std::string& wanted, const std::vector<Interface>& interfaces) {
-  const auto address = parse(wanted);
+  const auto address = parse_scoped_ip(wanted);
   if (!address) return nullptr;
   for (const Interface& each : interfaces) {
-    const auto own = parse(each.address);
-    if (own && same_network(*address, *own, own->bits)) return &each;
+    const auto own = parse_scoped_ip(each.address);
+    if (own && *own == *address) return &each;
   }
   for (const Interface& each : interfaces) {
-    const auto own = parse(each.address);
-    if (own && same_network(*address, *own, each.prefix)) return &each;
+    const auto own = parse_scoped_ip(each.address);
+    if (own && within(*address, *own, each.prefix)) return &each;
   }
   return nullptr;
 }
@@ -110,19 +77,20 @@ Result<void> resolve_bindings(ClusterConfig& config, NodeId self, const std::vec
     const std::string network = config.link(link).bind_network;
     const Interface* own = choose(address, interfaces);
     const bool exact =
-        own != nullptr && (parse(own->address)->bytes == parse(address)->bytes || is_loopback(address));
+        own != nullptr && (parse_scoped_ip(own->address) == parse_scoped_ip(address) || is_loopback(address));
     // As in Corosync, an address of the nodelist that this host has wins: it is where the others send to. The
     // loopback counts for a host's own name in /etc/hosts, and for nodes on one host.
     const bool reachable = exact && !is_loopback(address);
     const Interface* named = network.empty() || reachable ? nullptr : choose(network, interfaces);
     if (named != nullptr && is_loopback(named->address) && !is_loopback(address)) named = nullptr;
     if (named != nullptr) {
-      const bool fits = exact && same_network(*parse(address), *parse(network), own->prefix);
-      config.local[link] = {fits ? address : named->address, broadcast_of(fits ? *own : *named)};
+      const bool fits = exact && within(*parse_scoped_ip(address), *parse_scoped_ip(network), own->prefix);
+      config.local[link] = {fits ? address : named->address, broadcast_on(fits ? *own : *named)};
       continue;
     }
-    config.local[link] = exact ? LocalLink{address, broadcast_of(*own)} : LocalLink{};
-    if (exact && !network.empty() && !same_network(*parse(address), *parse(network), own->prefix))
+    config.local[link] = exact ? LocalLink{address, broadcast_on(*own)} : LocalLink{};
+    if (exact && !network.empty() &&
+        !within(*parse_scoped_ip(address), *parse_scoped_ip(network), own->prefix))
       warn(
           "link {}: bindnetaddr {} is in a different network than ring{}_addr {}, which is used: remove "
           "bindnetaddr",

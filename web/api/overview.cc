@@ -36,9 +36,7 @@ class SystemWithoutDns : public balancer::System {
  public:
   Result<std::string> read_file(const std::string& path) const override { return real_.read_file(path); }
   std::vector<std::string> glob(const std::string& pattern) const override { return real_.glob(pattern); }
-  std::optional<balancer::Address> resolve_host(const std::string&, balancer::Family) const override {
-    return std::nullopt;
-  }
+  std::optional<Address> resolve_host(const std::string&, Family) const override { return std::nullopt; }
   std::optional<std::uint16_t> resolve_port(const std::string& name) const override {
     return real_.resolve_port(name);
   }

@@ -83,6 +83,11 @@ TEST(Proxies, OnlyWhatATrustedOneAppendsIsBelieved) {
   EXPECT_EQ(client_address(head, {"127.0.0.2"}), "127.0.0.1");
   EXPECT_EQ(client_name(client_address(head, {"127.0.0.1"})), "2001:db8::");
   EXPECT_EQ(client_name("::ffff:192.0.2.1"), "192.0.2.1");
+  EXPECT_EQ(client_address(head, {"::ffff:127.0.0.1"}), client_address(head, {"127.0.0.1"}));
+  EXPECT_EQ(client_name("fe80::1%eth0"), "fe80::");
+  EXPECT_EQ(client_name("::1"), "::1");
+  EXPECT_EQ(client_name("192.0.2.1%eth0"), "192.0.2.1%eth0");
+  EXPECT_FALSE(is_ip_address("fe80::1%eth0"));
 }
 
 }  // namespace

@@ -1,26 +1,21 @@
 #include "web/http/site.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <charconv>
 
+#include "base/net/address.h"
 #include "base/text.h"
 #include "web/http/target.h"
 
 namespace systole::web {
 namespace {
 
-bool is_address_of(int family, const std::string& host) {
-  in6_addr address{};
-  return ::inet_pton(family, host.c_str(), &address) == 1;
-}
-
-// IPv4 is mapped into IPv6.
-std::optional<in6_addr> binary_address(const std::string& text) {
-  const std::string mapped = is_address_of(AF_INET, text) ? "::ffff:" + text : text.substr(0, text.find('%'));
-  in6_addr address{};
-  return ::inet_pton(AF_INET6, mapped.c_str(), &address) == 1 ? std::optional(address) : std::nullopt;
+// An IPv6 address may have a scope. An IPv4 address that is mapped into IPv6 counts as IPv4.
+std::optional<Address> client_ip(const std::string& text) {
+  const auto address = parse_scoped_ip(text);
+  if (!address || !address->v6()) return parse_ip(text);
+  static const Address mapped = *parse_ip("::ffff:0:0");
+  return within(*address, mapped, 96) ? address_from(Family::kIpv4, &address->bytes[12]) : *address;
 }
 
 bool is_host_name(std::string_view host) {
@@ -30,24 +25,20 @@ bool is_host_name(std::string_view host) {
 
 }  // namespace
 
-bool is_ip_address(const std::string& host) {
-  return is_address_of(AF_INET, host) || is_address_of(AF_INET6, host);
-}
+bool is_ip_address(const std::string& host) { return parse_ip(host).has_value(); }
 
 std::string client_name(const std::string& address) {
-  auto binary = binary_address(address);
-  if (!binary) return address;
-  char text[INET6_ADDRSTRLEN] = {};
-  if (IN6_IS_ADDR_V4MAPPED(&*binary)) return ::inet_ntop(AF_INET, &binary->s6_addr[12], text, sizeof text);
-  if (!IN6_IS_ADDR_LOOPBACK(&*binary)) std::fill_n(&binary->s6_addr[8], 8, 0);
-  return ::inet_ntop(AF_INET6, &*binary, text, sizeof text);
+  auto client = client_ip(address);
+  if (!client) return address;
+  if (client->v6() && !client->loopback()) std::fill_n(&client->bytes[8], 8, 0);
+  return to_string(*client);
 }
 
 std::string client_address(const RequestHead& head, const std::vector<std::string>& proxies) {
   std::string address = head.address;
   const auto is_sender = [&address](const std::string& proxy) {
-    const auto a = binary_address(proxy), b = binary_address(address);
-    return a && b && IN6_ARE_ADDR_EQUAL(&*a, &*b);
+    const auto trusted = client_ip(proxy);
+    return trusted && trusted == client_ip(address);
   };
   for (auto hops = split(head.header("x-forwarded-for"), ", "); !hops.empty(); hops.pop_back()) {
     if (std::ranges::none_of(proxies, is_sender) || !is_ip_address(hops.back())) break;
@@ -61,7 +52,8 @@ std::optional<Authority> parse_authority(std::string_view text) {
   const std::size_t end = std::min(text.find(bracketed ? ']' : ':'), text.size());
   if (bracketed && end == text.size()) return {};
   Authority authority{lower_case(bracketed ? text.substr(1, end - 1) : text.substr(0, end))};
-  if (!(bracketed ? is_address_of(AF_INET6, authority.host) : is_host_name(authority.host))) return {};
+  const auto literal = parse_ip(authority.host);
+  if (!(bracketed ? literal && literal->v6() : is_host_name(authority.host))) return {};
 
   const std::string_view rest = text.substr(bracketed ? end + 1 : end);
   if (rest.empty()) return authority;

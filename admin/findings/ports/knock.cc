@@ -1,6 +1,5 @@
 #include "admin/findings/ports/knock.h"
 
-#include <netdb.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/ip_icmp.h>
@@ -12,29 +11,21 @@
 #include <cerrno>
 #include <cstring>
 #include <ctime>
-#include <memory>
 
 // It needs timespec.
 #include <linux/errqueue.h>
 
+#include "base/os/addresses.h"
 #include "base/os/fd.h"
 
 namespace systole::cli {
 namespace {
 
-using SocketAddress = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
-
-SocketAddress socket_address(const std::string& address, unsigned port) {
-  const addrinfo hints{.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
-  addrinfo* found = nullptr;
-  const bool valid = ::getaddrinfo(address.c_str(), std::to_string(port).c_str(), &hints, &found) == 0;
-  return {valid ? found : nullptr, ::freeaddrinfo};
-}
-
 Fd send_knock(const Knock& knock) {
-  const SocketAddress from = socket_address(knock.from, 0), to = socket_address(knock.to, knock.port);
+  const auto from = resolve_numeric(knock.from, 0),
+             to = resolve_numeric(knock.to, static_cast<std::uint16_t>(knock.port));
   if (!from || !to) return {};
-  Fd socket(::socket(to->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  Fd socket(::socket(to->family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   const auto set = [&](int level, int option, const auto& value) {
     return ::setsockopt(socket.get(), level, option, &value, sizeof value) == 0;
   };
@@ -42,9 +33,9 @@ Fd send_knock(const Knock& knock) {
   // packet of the handshake is held back, and a reset is sent in its place.
   const bool sent =
       set(IPPROTO_TCP, TCP_DEFER_ACCEPT, 1) && set(SOL_SOCKET, SO_LINGER, linger{1, 0}) &&
-      (to->ai_family == AF_INET ? set(IPPROTO_IP, IP_RECVERR, 1) : set(IPPROTO_IPV6, IPV6_RECVERR, 1)) &&
-      ::bind(socket.get(), from->ai_addr, from->ai_addrlen) == 0 &&
-      (::connect(socket.get(), to->ai_addr, to->ai_addrlen) == 0 || errno == EINPROGRESS);
+      (to->family() == AF_INET ? set(IPPROTO_IP, IP_RECVERR, 1) : set(IPPROTO_IPV6, IPV6_RECVERR, 1)) &&
+      ::bind(socket.get(), from->get(), from->size()) == 0 &&
+      (::connect(socket.get(), to->get(), to->size()) == 0 || errno == EINPROGRESS);
   return sent ? std::move(socket) : Fd();
 }
 

@@ -15,8 +15,6 @@
 namespace systole::cli {
 namespace {
 
-using balancer::Address;
-
 constexpr int kQuestions = 4;
 constexpr Milliseconds kAnswerWithin{250};
 constexpr int kNeighbourHopLimit = 255;  // RFC 4861, 7.1.1.
@@ -94,7 +92,7 @@ std::optional<bool> neighbour_answers(const HostNetwork& own, const Address& add
       ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&link), &size) != 0 ||
       link.sll_hatype != ARPHRD_ETHER)
     return std::nullopt;
-  if (address.family == balancer::Family::kIpv4) return ask_by_arp(socket, link, own, address);
+  if (address.family == Family::kIpv4) return ask_by_arp(socket, link, own, address);
   return ask_by_solicitation(link, own, address);
 }
 

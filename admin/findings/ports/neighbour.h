@@ -8,6 +8,6 @@ namespace systole::cli {
 
 // `own` has the family of `address`. Silence takes about a second. Nothing: this user may not ask, or the
 // interface is not Ethernet.
-std::optional<bool> neighbour_answers(const HostNetwork& own, const balancer::Address& address);
+std::optional<bool> neighbour_answers(const HostNetwork& own, const Address& address);
 
 }  // namespace systole::cli

@@ -1,15 +1,12 @@
 #include "admin/findings/ports/ports.h"
 
-#include <ifaddrs.h>
-#include <netdb.h>
-
 #include <fstream>
 #include <set>
 
 #include "admin/findings/ports/firewalld.h"
 #include "admin/findings/ports/ring_ports.h"
 #include "admin/session/host.h"
-#include "base/address_text.h"
+#include "base/os/addresses.h"
 #include "base/text.h"
 
 namespace systole::cli {
@@ -35,17 +32,8 @@ bool is_served(unsigned port) {
 
 std::vector<std::string> ring_interfaces(const ClusterInfo& info) {
   std::vector<std::string> names;
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return names;
-  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
-    char address[NI_MAXHOST];
-    if (each->ifa_addr != nullptr &&
-        ::getnameinfo(each->ifa_addr, sizeof(sockaddr_in6), address, sizeof address, nullptr, 0,
-                      NI_NUMERICHOST) == 0 &&
-        std::ranges::count(info.links, std::string(address), &ClusterInfo::Link::local) > 0)
-      names.emplace_back(each->ifa_name);
-  }
-  ::freeifaddrs(first);
+  for (const HostAddress& own : host_addresses().value_or(std::vector<HostAddress>()))
+    if (std::ranges::count(info.links, own.text(), &ClusterInfo::Link::local) > 0) names.push_back(own.label);
   return names;
 }
 

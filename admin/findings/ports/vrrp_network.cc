@@ -13,7 +13,7 @@ namespace {
 // An address resource, with the parameters that it has on this node.
 struct VirtualAddress {
   std::string resource, interface;
-  balancer::Address address;
+  Address address;
   std::string holder;  // Empty unless it runs undisturbed on one node that is online.
 };
 

@@ -17,7 +17,7 @@ bool replaces_vrrp(const cib::Document& document);
 
 struct VrrpProbes {
   std::vector<HostNetwork> networks;
-  std::function<std::optional<bool>(const HostNetwork& own, const balancer::Address&)> answers;
+  std::function<std::optional<bool>(const HostNetwork& own, const Address&)> answers;
   std::function<Result<cib::Document>()> fresh_document;
 };
 

@@ -1,11 +1,11 @@
 #include "agents/fence/ipmi/link.h"
 
-#include <netdb.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cstring>
-#include <memory>
+
+#include "base/os/addresses.h"
 
 namespace systole::fence::ipmi {
 namespace {
@@ -18,17 +18,10 @@ auto unreachable() { return fail(Errc::kUnavailable, "the BMC is unreachable ({}
 }  // namespace
 
 Result<void> Link::connect(const Endpoint& endpoint) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_DGRAM;
-  hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
-  addrinfo* found = nullptr;
-  const int error =
-      ::getaddrinfo(endpoint.address.c_str(), std::to_string(endpoint.port).c_str(), &hints, &found);
-  if (error != 0) return fail(Errc::kIo, "{}", gai_strerror(error));
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(found, freeaddrinfo);
-  socket_.reset(::socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket_.open() || ::connect(socket_.get(), found->ai_addr, found->ai_addrlen) != 0)
-    return unreachable();
+  const auto bmc = resolve_numeric(endpoint.address, static_cast<std::uint16_t>(endpoint.port));
+  if (!bmc) return fail(Errc::kIo, "{}", bmc.error().message);
+  socket_.reset(::socket(bmc->family(), SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (!socket_.open() || ::connect(socket_.get(), bmc->get(), bmc->size()) != 0) return unreachable();
   return {};
 }
 

@@ -1,10 +1,9 @@
 #include "agents/fence/protocol/bmc_address.h"
 
-#include <arpa/inet.h>
-
 #include <cstdio>
 
 #include "agents/fence/protocol/plugin.h"
+#include "base/net/address.h"
 
 namespace systole::fence {
 
@@ -23,10 +22,7 @@ Result<void> check_host_options(const Options& options) {
   if (!options.given("ip")) return fail(Errc::kInvalidConfig, "Parameter ip is required");
   // The fencer passes the node's name as the plug. An address there means that another BMC was intended.
   const std::string plug = options.text("plug");
-  in6_addr parsed{};
-  const bool address =
-      ::inet_pton(AF_INET, plug.c_str(), &parsed) == 1 || ::inet_pton(AF_INET6, plug.c_str(), &parsed) == 1;
-  if (address && plug != options.text("ip") && plug != options.text("nodename")) {
+  if (parse_ip(plug) && plug != options.text("ip") && plug != options.text("nodename")) {
     return fail(Errc::kInvalidConfig, "plug is {} but ip is {}. Set port_as_ip=1 if plug names the BMC", plug,
                 options.text("ip"));
   }

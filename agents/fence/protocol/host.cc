@@ -1,14 +1,12 @@
 #include "agents/fence/protocol/host.h"
 
 #include <fcntl.h>
-#include <netdb.h>
 
-#include <array>
 #include <cstdlib>
 #include <cstring>
-#include <memory>
 
 #include "base/fence_plugin.h"
+#include "base/os/addresses.h"
 #include "base/os/fd.h"
 #include "base/os/private_log.h"
 #include "base/os/run_program.h"
@@ -50,23 +48,10 @@ tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std
 
 Result<Endpoint> resolve_endpoint(const std::string& host, int port) {
   const bool bracketed = host.starts_with('[') && host.ends_with(']');
-  const std::string name = bracketed ? host.substr(1, host.size() - 2) : host;
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_DGRAM;
-  addrinfo* list = nullptr;
-  if (const int error = ::getaddrinfo(name.c_str(), nullptr, &hints, &list); error != 0)
-    return fail(Errc::kNotFound, "could not resolve {}: {}. Check ip", host, gai_strerror(error));
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(list, freeaddrinfo);
-  const addrinfo* chosen = list;
-  for (const addrinfo* each = list; each != nullptr && chosen->ai_family != AF_INET; each = each->ai_next) {
-    if (each->ai_family == AF_INET) chosen = each;
-  }
-  std::array<char, NI_MAXHOST> text{};
-  const int error =
-      ::getnameinfo(chosen->ai_addr, chosen->ai_addrlen, text.data(), NI_MAXHOST, nullptr, 0, NI_NUMERICHOST);
-  if (error != 0)
-    return fail(Errc::kNotFound, "could not resolve {}: {}. Check ip", host, gai_strerror(error));
-  return Endpoint{text.data(), chosen->ai_family == AF_INET6, port};
+  const auto found = resolve(bracketed ? host.substr(1, host.size() - 2) : host);
+  if (!found) return fail(Errc::kNotFound, "could not resolve {}: {}. Check ip", host, found.error().message);
+  const SocketAddress& chosen = preferring(Family::kIpv4, *found);
+  return Endpoint{scoped_text(chosen), chosen.address().v6(), port};
 }
 
 Result<std::string> secret_option(const Options& options, const std::string& name) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/address_text.h"
+#include "base/net/address.h"
 #include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {

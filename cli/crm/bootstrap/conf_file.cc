@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include "base/address_text.h"
 #include "base/check.h"
+#include "base/net/address.h"
 #include "membership/config/conf_tree.h"
 #include "membership/quorum/counted_device.h"
 

@@ -1,17 +1,14 @@
 #include "cli/crm/bootstrap/network.h"
 
-#include <ifaddrs.h>
-#include <net/if.h>
-#include <netdb.h>
 #include <sys/socket.h>
 
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <memory>
 #include <sstream>
 
 #include "admin/session/host.h"
+#include "base/os/addresses.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -19,31 +16,12 @@ namespace {
 constexpr unsigned kAnyPort = 9;  // connect() on a UDP socket needs one.
 constexpr int kMaxDatagrams = 1000;
 
-using AddressList = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
-
-AddressList look_up(const Endpoint& endpoint, int flags) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_DGRAM;
-  hints.ai_flags = flags;
-  addrinfo* first = nullptr;
-  if (::getaddrinfo(endpoint.address.c_str(), std::to_string(endpoint.port).c_str(), &hints, &first) != 0)
-    first = nullptr;
-  return {first, &::freeaddrinfo};
-}
-
-std::string address_text(const sockaddr* address) {
-  std::array<char, NI_MAXHOST> text{};
-  const socklen_t size = address->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
-  ::getnameinfo(address, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
-  return text.data();
-}
-
 // `attach` is bind or connect. The error's message is only the cause.
 Result<Fd> udp_socket(const Endpoint& endpoint, int (*attach)(int, const sockaddr*, socklen_t)) {
-  const AddressList address = look_up(endpoint, AI_NUMERICHOST);
+  const auto address = resolve_numeric(endpoint.address, static_cast<std::uint16_t>(endpoint.port));
   if (!address) return fail(Errc::kInvalidArgument, "not a numeric address");
-  Fd socket(::socket(address->ai_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket.open() || attach(socket.get(), address->ai_addr, address->ai_addrlen) != 0)
+  Fd socket(::socket(address->family(), SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (!socket.open() || attach(socket.get(), address->get(), address->size()) != 0)
     return fail(Errc::kIo, "{}", std::strerror(errno));
   return socket;
 }
@@ -52,14 +30,10 @@ Result<Fd> udp_socket(const Endpoint& endpoint, int (*attach)(int, const sockadd
 
 std::vector<InterfaceAddress> interface_addresses() {
   std::vector<InterfaceAddress> found;
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return found;
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> list(first, &::freeifaddrs);
-  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
-    if (each->ifa_addr == nullptr || (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP) continue;
-    if (each->ifa_addr->sa_family != AF_INET && each->ifa_addr->sa_family != AF_INET6) continue;
-    std::string address = address_text(each->ifa_addr);
-    if (!address.starts_with("fe80:")) found.push_back({each->ifa_name, std::move(address)});
+  for (const HostAddress& own : host_addresses().value_or(std::vector<HostAddress>())) {
+    std::string address = own.text();
+    if (own.up && !own.on_loopback && !address.starts_with("fe80:"))
+      found.push_back({own.label, std::move(address)});
   }
   return found;
 }
@@ -74,21 +48,17 @@ std::string default_route_interface() {
 
 std::vector<std::string> resolve_name(const std::string& name) {
   std::vector<std::string> found;
-  const AddressList list = look_up({name, 0}, 0);
-  for (const addrinfo* each = list.get(); each != nullptr; each = each->ai_next)
-    found.push_back(address_text(each->ai_addr));
+  for (const SocketAddress& each : resolve(name).value_or(std::vector<SocketAddress>()))
+    found.push_back(scoped_text(each));
   return found;
 }
 
 Result<std::string> source_address_for(const std::string& address) {
   const auto socket = udp_socket({address, kAnyPort}, ::connect);
   if (!socket) return fail(Errc::kIo, "No route to {}: {}", address, socket.error().message);
-  sockaddr_storage own{};
-  socklen_t size = sizeof own;
-  auto* generic = reinterpret_cast<sockaddr*>(&own);
-  if (::getsockname(socket->get(), generic, &size) != 0)
-    return fail(Errc::kIo, "No route to {}: {}", address, std::strerror(errno));
-  return address_text(generic);
+  const auto own = bound_address(socket->get());
+  if (!own) return fail(Errc::kIo, "No route to {}: {}", address, own.error().message);
+  return scoped_text(*own);
 }
 
 Result<void> send_datagram(const Endpoint& to, const std::string& text) {
