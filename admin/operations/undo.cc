@@ -4,7 +4,7 @@
 #include "admin/edit/merge.h"
 #include "admin/language/xml.h"
 #include "admin/operations/operations.h"
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 #include "cib/agents/parts.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"

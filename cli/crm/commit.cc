@@ -3,7 +3,7 @@
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
 #include "admin/changes/primaries.h"
-#include "admin/operations/expectation.h"
+#include "admin/operations/disruption/expectation.h"
 #include "cli/crm/consent.h"
 #include "pengine/analysis/replication_status.h"
 #include "report/format/output.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "admin/checks/commit.h"
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {

@@ -1,7 +1,7 @@
 // How the shell puts the check before a disruption to its user.
 #pragma once
 
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {

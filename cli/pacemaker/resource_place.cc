@@ -1,4 +1,4 @@
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 #include "admin/operations/operations.h"
 #include "admin/session/node_names.h"
 #include "admin/state/running.h"

@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 #include "agents/postgresql/backlog.h"
 #include "agents/postgresql/repair.h"
 #include "agents/process/record.h"

@@ -6,7 +6,7 @@
 
 #include "admin/checks/commit.h"
 #include "admin/operations/operations.h"
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 #include "web/api/json.h"
 
 namespace systole::web {

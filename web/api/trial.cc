@@ -6,7 +6,7 @@
 #include "admin/checks/judge.h"
 #include "admin/checks/validation.h"
 #include "admin/findings/config/configuration.h"
-#include "admin/operations/side_effects.h"
+#include "admin/operations/disruption/side_effects.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/document/values.h"

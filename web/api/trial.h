@@ -2,8 +2,8 @@
 #pragma once
 
 #include "admin/changes/forecast.h"
-#include "admin/operations/disruption.h"
-#include "admin/operations/expectation.h"
+#include "admin/operations/disruption/disruption.h"
+#include "admin/operations/disruption/expectation.h"
 #include "cib/fencing/levels.h"
 #include "web/api/actions.h"
 #include "web/api/mask.h"

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "admin/language/xml.h"
-#include "admin/operations/expectation.h"
+#include "admin/operations/disruption/expectation.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
 #include "cli/crm/consent.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/commands/move.h"

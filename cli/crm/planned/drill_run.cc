@@ -1,7 +1,7 @@
 #include "cli/crm/planned/drill_run.h"
 
 #include "admin/findings/outage.h"
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/rest.h"

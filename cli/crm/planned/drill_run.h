@@ -2,7 +2,7 @@
 // and judged.
 #pragma once
 
-#include "admin/operations/drill_verdict.h"
+#include "admin/operations/disruption/drill_verdict.h"
 #include "cli/crm/planned/planned.h"
 #include "cli/crm/shell.h"
 

@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"
 #include "base/os/fd.h"

@@ -2,9 +2,9 @@
 #include <set>
 
 #include "admin/findings/finding_json.h"
-#include "admin/operations/roll_plan.h"
-#include "admin/operations/roll_proof.h"
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_plan.h"
+#include "admin/operations/roll/roll_proof.h"
+#include "admin/operations/roll/roll_record.h"
 #include "admin/session/host.h"
 #include "admin/state/figures.h"
 #include "admin/state/votes.h"

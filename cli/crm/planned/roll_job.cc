@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 #include "admin/session/host.h"
 #include "cib/reading/named_words.h"
 #include "cli/crm/bootstrap/local_host.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 #include "admin/session/agent_call.h"
 #include "base/local_time.h"
 #include "base/ocf.h"

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "admin/operations/roll_proof.h"
-#include "admin/operations/roll_step.h"
+#include "admin/operations/roll/roll_proof.h"
+#include "admin/operations/roll/roll_step.h"
 #include "cli/crm/planned/roll_job.h"
 
 namespace systole::crm::roll {

@@ -1,6 +1,6 @@
 #include "cli/crm/planned/roll_worker.h"
 
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 #include "admin/session/host.h"
 #include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/bootstrap/systemctl.h"

@@ -1,7 +1,7 @@
 #include "cli/crm/planned/rolling_restart.h"
 
 #include "admin/changes/forecast.h"
-#include "admin/operations/rolling_restart.h"
+#include "admin/operations/disruption/rolling_restart.h"
 #include "admin/session/host.h"
 #include "cli/crm/consent.h"
 #include "cli/tool/signal_trap.h"

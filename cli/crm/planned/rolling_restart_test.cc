@@ -1,5 +1,5 @@
 // A rolling restart, on a cluster whose transitions and agents are simulated.
-#include "admin/operations/rolling_restart.h"
+#include "admin/operations/disruption/rolling_restart.h"
 
 #include <gmock/gmock.h>
 

@@ -1,7 +1,7 @@
 // The check before a disruption, as one user may see its answer.
 #pragma once
 
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 #include "web/api/json.h"
 #include "web/api/mask.h"
 #include "web/api/sight.h"

@@ -1,5 +1,5 @@
 // What the API says of a roll, and of the harm that an action would do.
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 #include "cib/reading/roll.h"
 #include "web/api/disruption/assessment.h"
 #include "web/testing/api_test_support.h"

@@ -1,4 +1,4 @@
-#include "admin/operations/expectation.h"
+#include "admin/operations/disruption/expectation.h"
 
 #include "admin/state/running.h"
 #include "admin/state/votes.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "admin/findings/readiness.h"
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 #include "cib/reading/drill.h"
 #include "ipc/systole.pb.h"
 

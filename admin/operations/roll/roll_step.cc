@@ -1,11 +1,11 @@
-#include "admin/operations/roll_step.h"
+#include "admin/operations/roll/roll_step.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "admin/findings/readiness.h"
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 
 namespace systole::crm::roll {
 namespace {

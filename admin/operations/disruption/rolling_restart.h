@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "admin/operations/rolling_plan.h"
+#include "admin/operations/disruption/rolling_plan.h"
 #include "admin/session/session.h"
 
 namespace systole::crm {

@@ -1,10 +1,10 @@
-#include "admin/operations/rolling_plan.h"
+#include "admin/operations/disruption/rolling_plan.h"
 
 #include <fmt/ranges.h>
 
 #include "admin/findings/database/upkeep.h"
+#include "admin/operations/disruption/side_effects.h"
 #include "admin/operations/operations.h"
-#include "admin/operations/side_effects.h"
 #include "base/shell_quoted.h"
 #include "report/format/output.h"
 #include "report/status/replication_words.h"

@@ -1,10 +1,10 @@
 // What a roll takes for proof, and what it does without one.
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
-#include "admin/operations/roll_step.h"
+#include "admin/operations/roll/roll_step.h"
 
 namespace systole::crm::roll {
 namespace {

@@ -1,4 +1,4 @@
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 
 #include <fmt/ranges.h>
 
@@ -6,10 +6,10 @@
 
 #include "admin/findings/host/sick_nodes.h"
 #include "admin/findings/planned_work.h"
-#include "admin/operations/expectation.h"
+#include "admin/operations/disruption/expectation.h"
+#include "admin/operations/disruption/power_readings.h"
+#include "admin/operations/disruption/side_effects.h"
 #include "admin/operations/operations.h"
-#include "admin/operations/power_readings.h"
-#include "admin/operations/side_effects.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/document/values.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/operations/drill.h"
+#include "admin/operations/disruption/drill.h"
 
 namespace systole::crm::drill {
 

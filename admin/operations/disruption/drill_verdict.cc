@@ -1,4 +1,4 @@
-#include "admin/operations/drill_verdict.h"
+#include "admin/operations/disruption/drill_verdict.h"
 
 #include <algorithm>
 #include <functional>

@@ -5,7 +5,7 @@
 #include "admin/edit/put_objects.h"
 #include "admin/edit/read_objects.h"
 #include "admin/findings/planned_work.h"
-#include "admin/operations/drill_verdict.h"
+#include "admin/operations/disruption/drill_verdict.h"
 #include "cib/reading/nodes.h"
 #include "pengine/xml.h"
 

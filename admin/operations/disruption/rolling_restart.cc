@@ -1,4 +1,4 @@
-#include "admin/operations/rolling_restart.h"
+#include "admin/operations/disruption/rolling_restart.h"
 
 #include <fmt/ranges.h>
 

@@ -1,6 +1,6 @@
-#include "admin/operations/roll_plan.h"
+#include "admin/operations/roll/roll_plan.h"
 
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/fencing_paths.h"

@@ -1,7 +1,7 @@
 // What the fencing devices say about nodes that a person takes to be off.
 #pragma once
 
-#include "admin/operations/disruption.h"
+#include "admin/operations/disruption/disruption.h"
 
 namespace systole::ipc {
 class FenceCheck;

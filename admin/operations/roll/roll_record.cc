@@ -1,4 +1,4 @@
-#include "admin/operations/roll_record.h"
+#include "admin/operations/roll/roll_record.h"
 
 #include "admin/changes/patch.h"
 #include "admin/operations/values.h"

@@ -1,4 +1,4 @@
-#include "admin/operations/side_effects.h"
+#include "admin/operations/disruption/side_effects.h"
 
 #include <fmt/format.h>
 

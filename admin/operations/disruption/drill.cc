@@ -1,9 +1,9 @@
-#include "admin/operations/drill.h"
+#include "admin/operations/disruption/drill.h"
 
 #include <array>
 
 #include "admin/findings/outage.h"
-#include "admin/operations/roll_plan.h"
+#include "admin/operations/roll/roll_plan.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/document/fail_counts.h"

@@ -3,8 +3,8 @@
 
 #include "admin/findings/host/drbd.h"
 #include "admin/findings/readiness.h"
-#include "admin/operations/roll_plan.h"
-#include "admin/operations/roll_step.h"
+#include "admin/operations/roll/roll_plan.h"
+#include "admin/operations/roll/roll_step.h"
 
 namespace systole::crm::roll {
 namespace {

@@ -1,4 +1,4 @@
-#include "admin/operations/power_readings.h"
+#include "admin/operations/disruption/power_readings.h"
 
 #include <fmt/format.h>
 

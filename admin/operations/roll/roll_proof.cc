@@ -1,4 +1,4 @@
-#include "admin/operations/roll_proof.h"
+#include "admin/operations/roll/roll_proof.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

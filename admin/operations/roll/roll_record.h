@@ -2,7 +2,7 @@
 #pragma once
 
 #include "admin/operations/change.h"
-#include "admin/operations/roll_step.h"
+#include "admin/operations/roll/roll_step.h"
 #include "admin/session/workspace.h"
 #include "cib/document/author.h"
 
