@@ -13,7 +13,7 @@ component(lrmd
   TESTS agent_log_test.cc agents_test.cc environment_test.cc executor_test.cc execd/helper_codec_test.cc health_check_test.cc
         host_settings_test.cc invocation_test.cc process_helper_test.cc systemd/unit_resources_test.cc testing/test_world.cc
         watched_processes_test.cc
-  DIRECTORIES secrets watch
+  DIRECTORIES executor secrets watch
   USES lrmd_agents base
   LINKS PkgConfig::PUGIXML)
 

@@ -2,137 +2,11 @@
 
 #include <algorithm>
 #include <csignal>
-#include <deque>
-#include <optional>
 
-#include "base/lifetime.h"
-#include "base/mutation.h"
-#include "base/ocf.h"
-#include "base/text.h"
-#include "lrmd/agent_log.h"
 #include "lrmd/agents.h"
-#include "lrmd/health_check.h"
-#include "lrmd/invocation.h"
-#include "lrmd/metadata.h"
-#include "lrmd/secrets/secret_processes.h"
-#include "lrmd/systemd/unit_files.h"
-#include "lrmd/watch/crash_watch.h"
-#include "lrmd/watch/watch.h"
-#include "lrmd/watch/watching_agents.h"
+#include "lrmd/executor/state.h"
 
 namespace systole::lrmd {
-namespace {
-
-// An alarm that is later than this says that the machine, or this process, stood still: so did the agent.
-constexpr Duration kStoodStill = Milliseconds(100);
-// What has not ended so long after SIGKILL cannot be killed (as the process helper has it).
-constexpr Duration kUnkillable = Seconds(5);
-// A health check gets this long even if the agent has used up the operation's time.
-constexpr Duration kLeastForCheck = Seconds(1);
-
-// One operation, from execute() to its only report, or, recurring, to its cancellation.
-struct Job {
-  Operation op;
-  Executor::Report report;  // Empty once nobody wants to hear of it.
-  int call_id = 0;
-  bool recurring = false;
-  bool cancelled = false;
-  bool queued = false;
-  Time due{};      // Since when it waits to be started.
-  Time started{};  // The last time.
-  WallTime run_at{};
-  Timers::Id timer = 0;  // Recurring: the next run. One-shot: the start delay, or limit_wait().
-  bool reported = false;
-  int last_rc = 0;
-  OpStatus last_status{};
-  WallTime changed_at{};
-  bool alarmed = false;          // Its next run is due to a watch.
-  bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
-  Watch* own_watch = nullptr;    // Set if one of watching_agents.h performs it.
-  std::string subject;           // What that agent offered to watch when it last ran.
-  AgentLog output;
-  std::optional<HealthCheck> check;
-
-  // Whether the agent has done the operation, and what runs now belongs to its health check.
-  bool is_checking() const { return check && check->step() != HealthCheck::Step::kAgent; }
-  const Operation& call() const { return is_checking() ? check->monitor() : op; }
-
-  bool has_failed() const {
-    return reported &&
-           (last_status != OpStatus::kDone || (last_rc != ocf::kOk && last_rc != ocf::kRunningPromoted));
-  }
-};
-using JobPtr = std::shared_ptr<Job>;
-using RecurringKey = std::pair<std::string, std::int64_t>;  // Task, interval in ms.
-
-struct Resource {
-  std::deque<JobPtr> queue;
-  std::map<RecurringKey, JobPtr> recurring;
-  JobPtr active;
-  Processes::Id process = 0;  // Of `active`; 0: it ended before it began.
-  Timers::Id timeout = 0;
-  bool timed_out = false;
-  bool stuck = false;  // `active` cannot be killed, and has been reported.
-  std::vector<JobPtr> delayed;
-};
-
-}  // namespace
-
-struct Executor::State {
-  State(Ports p, Logger l, Paths pa, std::string name)
-      : ports(p),
-        log(std::move(l)),
-        paths(std::move(pa)),
-        node(std::move(name)),
-        metadata(p, paths, node),
-        units(p, log, unit_program(paths), {"has ended", "only monitors notice failed units"}),
-        addresses(p, log, address_program(paths), {"was deleted", "only monitors notice deleted addresses"}),
-        programs(p, log, process_program(paths), {"has ended", "only monitors notice programs that end"}),
-        daemons(p, log),
-        agents(p, log, paths) {}
-
-  void enqueue(const std::string& name, const JobPtr& job);
-  void start_next(const std::string& name);
-  void begin(const std::string& name, Resource& resource, const JobPtr& job);
-  bool run_agent(const std::string& name, const JobPtr& job);
-  Watch* watch_of(const std::string& program);
-  void go_on_checking(const std::string& name);
-  void limit(const std::string& name, Duration time, bool last);
-  void kill(const std::string& name);
-  void stuck(const std::string& name);
-  void limit_wait(const std::string& name, const JobPtr& job);
-  void ended(const std::string& name, ProcessResult process);
-  void conclude(const std::string& name, const ProcessResult& process, Time latest);
-  void finish(const std::string& name, std::optional<OpResult> result);
-  void deliver(const JobPtr& job, OpResult result);
-  void schedule_again(const std::string& name, const JobPtr& job);
-  void watch(const std::string& name, const JobPtr& job);
-  void unwatch(const JobPtr& job);
-  void monitor_now(const std::string& name, const JobPtr& job, const std::string& news);
-  void drop(const JobPtr& job);
-  void hurry(const std::string& name);
-  static bool changes(const JobPtr& job) { return !job->recurring && job->op.task != "monitor"; }
-  static bool brings_up(const JobPtr& job) {
-    const std::string& task = job->op.task;
-    return task == "start" || task == "promote" || task == "migrate_to" || task == "migrate_from";
-  }
-  void fail_to_begin(const std::string& name, const JobPtr& job, const Error& error);
-
-  Ports ports;
-  Logger log;
-  Paths paths;
-  std::string node;
-  MetadataCache metadata;
-  Watch units, addresses, programs;
-  CrashWatch daemons;
-  SecretProcesses agents;
-  std::function<Environment()> inherited = [] { return Environment(); };
-  std::function<bool()> silent = [] { return false; };
-  std::map<std::string, Resource> resources;
-  int last_call = 0;
-  std::size_t in_flight = 0;
-  Lifetime alive;
-};
 
 Executor::Executor(Ports ports, Logger log, Paths paths, std::string node_name)
     : state_(std::make_unique<State>(ports, std::move(log), std::move(paths), std::move(node_name))) {}
@@ -154,7 +28,7 @@ bool Executor::is_silent() const { return state_->silent(); }
 
 void Executor::watch_helper(std::function<bool()> silent) { state_->silent = std::move(silent); }
 
-void Executor::watch_daemons(AdoptedProcesses& adopted) { state_->daemons.use(adopted); }
+void Executor::watch_daemons(AdoptedProcesses& adopted) { state_->watches.use(adopted); }
 
 int Executor::execute(Operation operation, Report report) {
   State& s = *state_;
@@ -289,7 +163,7 @@ std::vector<std::string> Executor::types(const std::string& agent_class, const s
 void Executor::State::drop(const JobPtr& job) {
   job->cancelled = true;
   job->report = nullptr;
-  unwatch(job);
+  watches.remove(job->op.resource, job->call_id);
   ports.timers->cancel(job->timer);
   job->timer = 0;
 }
@@ -334,121 +208,6 @@ void Executor::State::start_next(const std::string& name) {
   if (resource.recurring.empty() && resource.delayed.empty()) resources.erase(found);
 }
 
-void Executor::State::begin(const std::string& name, Resource& resource, const JobPtr& job) {
-  resource.active = job;
-  resource.timed_out = resource.stuck = false;
-  resource.process = 0;
-  ++in_flight;
-  job->started = ports.clock->now();
-  job->run_at = ports.clock->wall();
-  job->follows_failure =
-      std::ranges::any_of(resource.recurring, [](const auto& each) { return each.second->has_failed(); });
-  if (job->check) job->check->begin_run();
-  if (run_agent(name, job) && job->op.timeout > Milliseconds::zero()) limit(name, job->op.timeout, false);
-}
-
-// False: it cannot be run, and the job ends on a later turn.
-bool Executor::State::run_agent(const std::string& name, const JobPtr& job) {
-  const auto program = find_agent(job->op.agent, paths, *ports.files);
-  auto spec = program.and_then(
-      [&](const std::string& found) { return invocation(job->call(), found, paths, node, inherited()); });
-  if (!spec) {
-    fail_to_begin(name, job, spec.error());
-    return false;
-  }
-  job->own_watch = watch_of(*program);
-  if (job->own_watch != nullptr) spec->environment.emplace_back(kWatchVariable, "1");
-  // The DC waits for its first result, and limits itself how many it asks for at once.
-  spec->urgent = std::exchange(job->alarmed, false) || !job->reported;
-  // A mount that hangs in the kernel can still succeed after SIGKILL, and after a stop that found nothing. A
-  // stop that hangs is told at once: its node is to be fenced.
-  spec->until_gone = brings_up(job);
-  if (!job->recurring) log.debug("executing {} of {} ({})", job->call().task, name, to_string(job->op.agent));
-  resources[name].process = agents.start_operation(
-      name, job->call().task, std::move(*spec),
-      [this, guard = alive.watch(), name, job](const ProcessResult& process) {
-        if (!guard || (mutation("timeout-without-kill") && resources[name].active != job)) return;
-        ended(name, process);
-      });
-  return true;
-}
-
-Watch* Executor::State::watch_of(const std::string& program) {
-  if (program.ends_with(kAddressAgent)) return &addresses;
-  return program.ends_with(kProcessAgent) ? &programs : nullptr;
-}
-
-// Runs the next step of the active job's health check, or ends the job.
-void Executor::State::go_on_checking(const std::string& name) {
-  Resource& resource = resources[name];
-  const JobPtr job = resource.active;
-  HealthCheck& check = *job->check;
-  const Duration left = job->started + job->op.timeout - ports.clock->now();
-  const bool stop_waits =
-      std::ranges::any_of(resource.queue, [](const JobPtr& next) { return next->op.task == "stop"; });
-  if (job->cancelled || (stop_waits && job->recurring)) return finish(name, std::nullopt);
-  if (stop_waits) check.on_stop();
-  if (left <= Duration::zero() && job->op.timeout > Milliseconds::zero()) check.on_timeout();
-  if (check.step() == HealthCheck::Step::kDone) return finish(name, check.result());
-  resource.timed_out = false;
-  resource.process = 0;
-  if (check.step() == HealthCheck::Step::kCheck) {
-    resource.process = agents.start_device(name, check.invocation(paths, left),
-                                           [this, guard = alive.watch(), name](const ProcessResult& process) {
-                                             if (guard) ended(name, process);
-                                           });
-  } else if (!run_agent(name, job)) {
-    return;
-  }
-  if (job->op.timeout > Milliseconds::zero()) limit(name, std::max(left, kLeastForCheck), false);
-}
-
-// Kills the resource's agent after this time. Time in which nothing ran, as when a virtual machine is
-// suspended or moved, is not held against it: it gets as much again, once, and at least a second if its
-// timeout is as long.
-void Executor::State::limit(const std::string& name, Duration time, bool last) {
-  const Time due = ports.clock->now() + time;
-  resources[name].timeout = ports.timers->after(time, [this, name, due, last] {
-    Resource& slow = resources[name];
-    slow.timeout = 0;
-    const Duration late = ports.clock->now() - due;
-    if (late > kStoodStill && !last)
-      return limit(name, std::min<Duration>(slow.active->op.timeout, std::max<Duration>(late, Seconds(1))),
-                   true);
-    slow.timed_out = true;
-    if (mutation("timeout-without-kill")) return ended(name, {.end = ProcessResult::End::kKilledByUs});
-    kill(name);
-  });
-}
-
-void Executor::State::kill(const std::string& name) {
-  Resource& resource = resources[name];
-  agents.kill(resource.process, SIGKILL);
-  if (!brings_up(resource.active) || resource.stuck) return;
-  ports.timers->cancel(resource.timeout);
-  resource.timeout = ports.timers->after(kUnkillable, [this, name] { stuck(name); });
-}
-
-// The next operation of the resource still waits until it is gone, but whoever asked hears of both in time.
-void Executor::State::stuck(const std::string& name) {
-  Resource& resource = resources[name];
-  resource.timeout = 0;
-  resource.stuck = true;
-  for (const JobPtr& waiting : resource.queue) limit_wait(name, waiting);
-  const JobPtr job = resource.active;
-  if (job->cancelled) return;
-  ProcessResult process;
-  process.end = ProcessResult::End::kKilledByUs;
-  process.errors = fmt::format("it did not exit within {} s of SIGKILL: it is in uninterruptible sleep",
-                               kUnkillable / Seconds(1));
-  process.ran = ports.clock->now() - job->started;
-  OpResult result;
-  judge(job->op, process, true, result);
-  result.queue_time = job->started - job->due;
-  deliver(job, std::move(result));
-  drop(job);
-}
-
 void Executor::State::limit_wait(const std::string& name, const JobPtr& job) {
   if (job->recurring || job->op.timeout <= Milliseconds::zero()) return;
   job->timer = ports.timers->after(job->op.timeout, [this, name, job] {
@@ -462,71 +221,6 @@ void Executor::State::limit_wait(const std::string& name, const JobPtr& job) {
     result.queue_time = ports.clock->now() - job->due;
     deliver(job, std::move(result));
   });
-}
-
-void Executor::State::fail_to_begin(const std::string& name, const JobPtr& job, const Error& error) {
-  ports.timers->post([this, guard = alive.watch(), name, job, result = not_executed(error)] {
-    if (!guard) return;
-    if (!job->is_checking()) return finish(name, result);
-    job->check->on_agent(result);  // The start has run, although this monitor cannot.
-    go_on_checking(name);
-  });
-}
-
-void Executor::State::ended(const std::string& name, ProcessResult process) {
-  Resource& resource = resources[name];
-  const JobPtr job = resource.active;
-  ports.timers->cancel(resource.timeout);
-  resource.timeout = 0;
-  // Nothing is known of the resource then: it is asked again.
-  if (job->recurring && resource.timed_out && process.waited > process.ran) {
-    log.warning("Retrying {} of {}: this node is overloaded, and the agent waited {} ms to begin",
-                job->op.task, name, to_ms(process.waited));
-    return finish(name, std::nullopt);
-  }
-  if (job->check && job->check->step() == HealthCheck::Step::kCheck) {
-    if (!job->cancelled) job->check->on_check(process);
-    return go_on_checking(name);
-  }
-  if (job->own_watch != nullptr) job->subject = trimmed(std::exchange(process.output, {}));
-  if (!job->recurring) daemons.note_task(name, job->call().task, job->started);
-  constexpr Seconds kMetadataWait{1};
-  conclude(name, process, ports.clock->now() + kMetadataWait);
-}
-
-// An agent's text enters the cluster here, so its secrets are taken out here. A first probe may end before
-// the agent's metadata is known. If it quotes a parameter, it waits until `latest`; then all parameters count
-// as secret.
-void Executor::State::conclude(const std::string& name, const ProcessResult& process, Time latest) {
-  Resource& resource = resources[name];
-  const JobPtr job = resource.active;
-  const auto declared = metadata.private_parameters(to_string(job->op.agent));
-  SecretNames secret = declared.value_or(SecretNames());
-  if (!declared)
-    for (const auto& parameter : job->op.parameters) secret.insert(parameter.first);
-  ProcessResult masked = process;
-  masked.output = without_secrets(process.output, job->op.parameters, secret);
-  masked.errors = without_secrets(process.errors, job->op.parameters, secret);
-  const bool quotes = masked.output != process.output || masked.errors != process.errors;
-  if (quotes && !declared && ports.clock->now() < latest) {
-    ports.timers->after(Milliseconds(10), [this, guard = alive.watch(), name, process, latest] {
-      if (guard) conclude(name, process, latest);
-    });
-    return;
-  }
-  ports.timers->cancel(std::exchange(resource.timeout, 0));  // Set again if it was cancelled while it waited.
-  OpResult result;
-  judge(job->call(), process, resource.timed_out, result);
-  if (const int rc = result.rc; quotes) {  // A Heartbeat script's status is in its words.
-    judge(job->call(), masked, resource.timed_out, result);
-    result.rc = rc;
-  }
-  result.queue_time = process.waited;
-  if (!job->cancelled) job->output.record(log, job->call(), masked, result, ports.clock->now());
-  if (result.status == OpStatus::kDone && result.rc != ocf::kOk) result.obstacle = job->subject;
-  if (!job->check) return finish(name, std::move(result));
-  job->check->on_agent(std::move(result));
-  go_on_checking(name);
 }
 
 // Without a result where there is nothing to report.
@@ -573,36 +267,8 @@ void Executor::State::schedule_again(const std::string& name, const JobPtr& job)
     job->timer = 0;
     enqueue(name, job);
   });
-  const bool switched_off = std::ranges::any_of(
-      job->op.meta, [](const auto& each) { return monitor_option_in(each.first) == kMonitorOnCrash; });
-  if (switched_off || !runs) return unwatch(job);
-  watch(name, job);
-}
-
-// While a monitor succeeds, the end of what it monitors brings the next run forward.
-void Executor::State::watch(const std::string& name, const JobPtr& job) {
-  const auto with_news = [&](std::string news) {
-    return [this, name, job, news = std::move(news)] { monitor_now(name, job, news); };
-  };
-  if (job->op.agent.agent_class == "systemd") {
-    const std::string unit = unit_name(job->op.agent.type);
-    units.add(job->call_id, unit,
-              with_news(fmt::format("systemd reports that {} is no longer active", unit)));
-  } else if (job->own_watch == nullptr) {
-    daemons.add(name, job->call_id, std::bind_front(&State::monitor_now, this, name, job));
-  } else if (job->subject.empty()) {
-    unwatch(job);
-  } else {
-    job->own_watch->add(
-        job->call_id, job->subject,
-        with_news(job->own_watch == &addresses ? "The kernel reports that an address was deleted"
-                                               : "The kernel reports that a program has ended"));
-  }
-}
-
-void Executor::State::unwatch(const JobPtr& job) {
-  for (Watch* each : {&units, &addresses, &programs}) each->remove(job->call_id);
-  daemons.remove(job->op.resource, job->call_id);
+  if (!runs) return watches.remove(name, job->call_id);
+  watches.add(job->op, job->call_id, job->offer, std::bind_front(&State::monitor_now, this, name, job));
 }
 
 void Executor::State::monitor_now(const std::string& name, const JobPtr& job, const std::string& news) {

@@ -41,7 +41,7 @@ LAYERS = {
     "cib": "document reading tree rules fencing schema ops acl agents journal identity merge replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",
     "report": "format status availability",
-    "lrmd": "execd secrets systemd watch",
+    "lrmd": "execd secrets systemd watch executor",
     "stonith": "watchdog sbd devices power requests",
     "qdevice": "votes qnetd net disk",
     "controller": "records attributes sickness inputs local remote dc alerts fencing secrets availability health access api",
