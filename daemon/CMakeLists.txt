@@ -12,7 +12,7 @@ component(daemon_parts
   LINKS nlohmann_json::nlohmann_json)
 
 # systoled wires the modules to real ports, and does nothing else.
-program(systoled SOURCES systoled_main.cc USES daemon_parts $<TARGET_NAME_IF_EXISTS:membership_corosync>)
+program(systoled SOURCES daemon.cc systoled_main.cc USES daemon_parts $<TARGET_NAME_IF_EXISTS:membership_corosync>)
 program(systole-remote SOURCES remote/remote_main.cc USES daemon_parts)
 # mold takes what a shared library needs from the first file that has it. If libstdc++ came last, a function of std::string
 # that Protobuf calls would be taken from systoled's code, and all that calls would be linked too.

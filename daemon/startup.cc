@@ -122,12 +122,10 @@ Result<std::string_view> printed(const ProcessResult& result) {
 
 std::string roster_path(const Paths& paths) { return paths.state + "/nodes"; }
 
-std::vector<std::string> state_prefixes(const Paths& paths) {
-  return {paths.state + "/ring-", paths.state + "/quorum-", roster_path(paths), paths.run + "/joined",
-          paths.run + "/crashes"};
+std::unique_ptr<Files> daemon_files(const Paths& paths) {
+  return state_files({paths.state + "/ring-", paths.state + "/quorum-", roster_path(paths),
+                      paths.run + "/joined", paths.run + "/crashes"});
 }
-
-std::unique_ptr<Files> daemon_files(const Paths& paths) { return state_files(state_prefixes(paths)); }
 
 std::string certificate_folder(const Paths& paths) {
   return paths.conf.substr(0, paths.conf.rfind('/')) + "/qdevice/net/tls";

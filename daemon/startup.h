@@ -37,8 +37,6 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running = {})
 std::string roster_path(const Paths& paths);
 // The daemon's files. Those that it needs in order to be a member can be written on a full disk.
 std::unique_ptr<Files> daemon_files(const Paths& paths);
-// What the paths of those state files begin with.
-std::vector<std::string> state_prefixes(const Paths& paths);
 // Where the certificates for an arbitrator lie: beside corosync.conf, as corosync-qdevice's do.
 std::string certificate_folder(const Paths& paths);
 // Error where corosync.conf names another key file than this daemon uses: its next start would not find a key
