@@ -20,10 +20,20 @@ Result<void> advance_to(Document& document, const JournalEntry& entry) {
   return {};
 }
 
-// Visits the entries `first` to `last`. Before the journal's oldest whole document the CIB counts as empty.
-Result<void> visit_entries(JournalReader& journal, std::int64_t first, std::int64_t last,
-                           const EntryVisitor& visit) {
-  const auto entries = journal.range(first, last);
+using Entries = Result<std::vector<JournalEntry>>;
+
+// As JournalReader::range(), but empty if the CIB before entry `first` has been dropped. That entry would
+// seem to have created the whole configuration.
+Entries range_with_past(JournalReader& journal, std::int64_t first, std::int64_t last) {
+  Entries entries = journal.range(first, last);
+  if (entries && first > 1 && !entries->empty() &&
+      (entries->front().sequence >= first || entries->front().document.empty()))
+    entries->clear();
+  return entries;
+}
+
+// Visits the entries from `first` on. Before the journal's oldest whole document the CIB counts as empty.
+Result<void> visit_entries(const Entries& entries, std::int64_t first, const EntryVisitor& visit) {
   if (!entries) return fail(entries.error());
   Document document = Document::empty();
   const auto whole =
@@ -116,7 +126,7 @@ Result<std::string> entry_difference(JournalReader& journal, std::int64_t sequen
   std::optional<std::string> patch;
   bool superseded = false;
   const auto visited = visit_entries(
-      journal, sequence, sequence + 1,
+      range_with_past(journal, sequence, sequence + 1), sequence,
       [&](const JournalEntry& entry, const Document& before, const Document& after) {
         if (entry.sequence == sequence) {
           patch = configuration_patch(before, after);
@@ -137,7 +147,7 @@ Result<std::pair<std::string, std::string>> entry_sides(JournalReader& journal, 
     return copy.serialize();
   };
   std::optional<std::pair<std::string, std::string>> sides;
-  const auto visited = visit_entries(journal, sequence, sequence,
+  const auto visited = visit_entries(range_with_past(journal, sequence, sequence), sequence,
                                      [&](const JournalEntry&, const Document& before, const Document& after) {
                                        sides.emplace(without_status(before), without_status(after));
                                      });
@@ -163,7 +173,7 @@ Result<std::vector<DroppedChange>> find_dropped_changes(JournalReader& journal,
           {{entry.version, {}, entry.author, entry.when, {}, {}, {}}, delta_between(previous, after)});
     if (on_branch || entry.sequence == branch.base) previous = after.clone();
   };
-  const auto visited = visit_entries(journal, branch.base, winner_sequence, visit);
+  const auto visited = visit_entries(journal.range(branch.base, winner_sequence), branch.base, visit);
   if (!visited) return fail(visited.error());
   return list_lost(std::move(changes), winner);
 }

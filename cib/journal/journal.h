@@ -29,6 +29,10 @@ struct JournalEntry {
 // The note of an entry that only tells of a view with a majority: no change of the configuration.
 inline constexpr const char* kMajorityNote = "seen by a majority";
 
+// Commands show so many of the newest entries, not counting those of kMajorityNote. A journal may drop what
+// is not needed to rebuild these.
+inline constexpr std::size_t kShownEntries = 10'000;
+
 // Read access to a journal's entries, for Journal::inspect().
 class JournalReader {
  public:

@@ -427,12 +427,13 @@ void SqliteJournal::State::work() {
       write(std::move(batch));
     else
       write_records(std::move(batch));
+    if (store) store->trim();  // Also here, for a journal that is never quiet.
     if (store && store->log_is_long()) store->checkpoint();
   }
 }
 
 void SqliteJournal::State::tidy() {
-  untidy = false;
+  untidy = store && store->trim();
   if (store) store->tidy();
 }
 

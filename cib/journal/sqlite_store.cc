@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 #include <sys/statvfs.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/sha256.h"
@@ -11,7 +12,10 @@
 namespace systole::cib {
 namespace {
 
-constexpr std::int64_t kKeptEntries = 100000;  // Older ones are dropped when a whole document is written.
+// Entries of kMajorityNote do not count among those that are shown, so they need a limit of their own.
+constexpr std::int64_t kMostRows = 100'000;
+constexpr std::size_t kRowsPerTrim =
+    512;  // The most that one trim drops, and the least between two searches.
 constexpr std::uint64_t kPlenty = 64;          // So many times the log's blocks must be free to reserve them.
 // Locks within this process only, and the log's index in its memory: six system calls less for each commit.
 // Other processes cannot open the file meanwhile.
@@ -110,6 +114,8 @@ SqliteStore& SqliteStore::operator=(SqliteStore&& other) noexcept {
   std::swap(commit_, other.commit_);
   std::swap(log_pages_, other.log_pages_);
   std::swap(chain_, other.chain_);
+  std::swap(trim_before_, other.trim_before_);
+  std::swap(rows_until_trim_, other.rows_until_trim_);
   return *this;
 }
 
@@ -332,24 +338,46 @@ Result<void> SqliteStore::insert(const JournalEntry& e, const std::string& chain
 Result<void> SqliteStore::append(const std::vector<const JournalEntry*>& entries) {
   if (auto ok = step(begin_, "cannot use"); !ok) return ok;
   std::string chain = chain_;
-  bool whole = false;
   Result<void> result;
   for (const JournalEntry* e : entries) {
     chain = chain_digest(chain, *e);
-    whole = whole || !e->document.empty();
     if (result = insert(*e, chain); !result) break;
   }
-  if (result && whole)
-    result = run(fmt::format("DELETE FROM entry WHERE sequence <= (SELECT max(sequence) FROM entry) - {}",
-                             kKeptEntries)
-                     .c_str());
   if (result) result = step(commit_, "cannot write");
   if (!result) {
     sqlite3_exec(db_, "ROLLBACK", nullptr, nullptr, nullptr);
     return result;
   }
   chain_ = std::move(chain);
+  rows_until_trim_ -= std::min(rows_until_trim_, entries.size());
   return result;
+}
+
+// 0: all rows are needed, or they cannot be read.
+std::int64_t SqliteStore::first_needed() const {
+  const Statement shown(db_,
+                        fmt::format("SELECT sequence FROM entry WHERE note <> '{}' ORDER BY sequence DESC "
+                                    "LIMIT 1 OFFSET {}",
+                                    kMajorityNote, kShownEntries - 1));
+  const Statement last(db_, "SELECT max(sequence) FROM entry");
+  const int status = shown.step();
+  if ((status != SQLITE_ROW && status != SQLITE_DONE) || last.step() != SQLITE_ROW) return 0;
+  const std::int64_t oldest_shown = status == SQLITE_ROW ? sqlite3_column_int64(shown.get(), 0) : 0;
+  return newest_whole(
+      std::max<std::int64_t>(oldest_shown, sqlite3_column_int64(last.get(), 0) - kMostRows + 1));
+}
+
+bool SqliteStore::trim() {
+  if (rows_until_trim_ == 0) {
+    rows_until_trim_ = kRowsPerTrim;
+    trim_before_ = first_needed();
+  }
+  if (trim_before_ == 0) return false;
+  const std::string drop =
+      fmt::format("DELETE FROM entry WHERE sequence < min({}, (SELECT min(sequence) FROM entry) + {})",
+                  trim_before_, kRowsPerTrim);
+  if (!run(drop.c_str()) || std::cmp_less(sqlite3_changes(db_), kRowsPerTrim)) trim_before_ = 0;
+  return trim_before_ != 0;
 }
 
 }  // namespace systole::cib

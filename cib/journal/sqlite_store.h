@@ -53,6 +53,11 @@ class SqliteStore {
   // All of them in one durable transaction, or none. Error: kIo.
   Result<void> append(const std::vector<const JournalEntry*>& entries);
 
+  // Drops a limited number of the rows that are no longer needed, in one transaction. It keeps kShownEntries
+  // and the whole document before them. Returns whether more are to be dropped. If the disk refuses, the
+  // rows stay until a later call. The file does not shrink: new rows use the pages again.
+  bool trim();
+
   // A table that still has AUTOINCREMENT is copied into one that has not, or stays as it is when the disk
   // refuses.
   void drop_autoincrement();
@@ -70,6 +75,7 @@ class SqliteStore {
   Result<void> upgrade();
   std::vector<StoredEntry> select(const std::string& columns, const std::string& which, std::int64_t after,
                                   std::size_t most, bool& complete);
+  std::int64_t first_needed() const;
   void reserve_log();
   Result<void> run(const char* sql);
   Result<void> step(sqlite3_stmt* statement, const char* what);  // One that gives no rows.
@@ -82,6 +88,8 @@ class SqliteStore {
   sqlite3_stmt *begin_ = nullptr, *insert_ = nullptr, *commit_ = nullptr;
   std::unique_ptr<int> log_pages_ = std::make_unique<int>(0);  // In use; its place is known to SQLite.
   std::string chain_;                                          // Of the last row.
+  std::int64_t trim_before_ = 0;     // Rows before this one are to be dropped; 0: none.
+  std::size_t rows_until_trim_ = 0;  // After so many more rows, trim() looks for such rows again.
 };
 
 }  // namespace systole::cib
