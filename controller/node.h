@@ -104,7 +104,7 @@ class Node {
   const membership::Quorum& quorum() const;
   const std::string& name() const;  // This node's.
   NodeStatus status() const;
-  Result<void> check_invariants() const;  // For the simulator, between two events of the main loop.
+  Result<void> check_invariants() const;  // For tests, between two events of the main loop.
   bool ran_nothing() const;               // No resource has been probed or started here.
   // Sets the name of another node that corosync.conf does not name.
   void name_node(NodeId id, const std::string& name);

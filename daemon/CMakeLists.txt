@@ -7,7 +7,7 @@ component(daemon_parts
           startup.cc worker_scheduler.cc
   TESTS agent_environment_test.cc config_reader_test.cc director_reader_test.cc folders_test.cc host_test.cc identity_test.cc
         last_word_test.cc privileges_test.cc service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
-  DIRECTORIES alerts archive nodes remote watchdog
+  DIRECTORIES alerts archive invariants nodes remote watchdog
   USES qdevice controller ipc stonith lrmd pengine cib membership base
   LINKS nlohmann_json::nlohmann_json)
 

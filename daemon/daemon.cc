@@ -25,6 +25,7 @@
 #include "daemon/heap_trimmer.h"
 #include "daemon/host.h"
 #include "daemon/identity.h"
+#include "daemon/invariants/invariant_watch.h"
 #include "daemon/last_word.h"
 #include "daemon/node_device.h"
 #include "daemon/node_services.h"
@@ -60,7 +61,8 @@ class Daemon {
         notifier_(std::move(parts.notifier)),
         watchdog_(std::move(parts.watchdog)),
         agent_environment_(paths_, process_environment(), log_.named("lrmd")),
-        sbd_host_(std::move(parts.sbd)) {
+        sbd_host_(std::move(parts.sbd)),
+        violations_(std::move(parts.violations)) {
     const auto end = [this] {
       exit_ = 1;
       runtime_.stop();
@@ -101,6 +103,7 @@ class Daemon {
   AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
   std::unique_ptr<SbdHost> sbd_host_;
+  Fd violations_;
   Admission admission_{admission_parts()};
   std::unique_ptr<lrmd::RemoteProcesses> helper_;
   std::unique_ptr<lrmd::WatchedProcesses> processes_;
@@ -115,6 +118,7 @@ class Daemon {
   KeyedDialer dialer_{runtime_, *files_, lrmd::remote_key_path()};
   NodeLife self_;
   std::unique_ptr<controller::Node> node_;
+  std::optional<InvariantWatch> invariants_;
   std::unique_ptr<controller::Service> service_;
   std::unique_ptr<ipc::Server> server_;
   std::unique_ptr<boost::asio::signal_set> signals_;
@@ -174,7 +178,13 @@ Result<void> Daemon::join() {
   for (const std::string& warning : setup_.config.warnings) log_.warning("{}: {}", paths_.conf, warning);
   log_.notice("node {} (id {}) of cluster {}, incarnation {}, Systole " SYSTOLE_VERSION, setup_.name,
               raw(setup_.self), setup_.config.totem.cluster_name, raw(self_.incarnation));
-  return node_->start().map([this] { services_->started(*node_); });
+  if (auto started = node_->start(); !started) return started;
+  services_->started(*node_);
+  if (violations_.open()) {
+    invariants_.emplace(InvariantWatch::Parts{runtime_.timers(), log_, setup_.name, std::move(violations_),
+                                              [this] { return node_->check_invariants(); }});
+  }
+  return {};
 }
 
 Result<void> Daemon::start_ring() {
@@ -286,6 +296,7 @@ void Daemon::start_node() {
     };
   }
   parts.stopped = [this] {
+    invariants_.reset();  // They hold for a node that runs.
     // After a failure, systemd starts the next daemon, whose incarnation is high enough.
     if (ring_->status().dismissal == membership::Dismissal::kOutdated && !asked_to_stop_) exit_ = 1;
     // So it does after the guard has given up. The next daemon waits for the disks.

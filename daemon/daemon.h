@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "base/os/fd.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
 #include "daemon/watchdog/sbd_host.h"
@@ -21,6 +22,7 @@ struct DaemonParts {
   ServiceNotifier notifier;
   stonith::LocalWatchdog watchdog;
   std::unique_ptr<SbdHost> sbd;
+  Fd violations;  // Open if a test wants the invariants checked.
 };
 
 // Returns the exit status when the daemon has ended.

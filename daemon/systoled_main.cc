@@ -19,6 +19,7 @@
 #include "daemon/folders.h"
 #include "daemon/host.h"
 #include "daemon/identity.h"
+#include "daemon/invariants/invariant_watch.h"
 #include "daemon/privileges.h"
 #include "daemon/watchdog/linux_watchdog.h"
 #include "ipc/server.h"
@@ -117,6 +118,8 @@ int start(const std::string& helper_program, const std::string& user) {
         settings.device, settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout), reset_files);
   }
   auto sbd = std::make_unique<SbdHost>(std::move(*sbd_settings), reset_files);  // So are its openers.
+  auto violations = open_violations(process_environment());
+  if (!violations) return complain(violations.error());
   const auto writer = open_log(paths, *setup, *identity);
   if (!writer) return complain(writer.error());
   Logger log((*writer)->sink(), "systoled", level_of(setup->config));
@@ -132,7 +135,8 @@ int start(const std::string& helper_program, const std::string& user) {
                      .files = std::move(files),
                      .notifier = std::move(notifier),
                      .watchdog = {watchdog.get(), settings.missing, settings.timeout},
-                     .sbd = std::move(sbd)});
+                     .sbd = std::move(sbd),
+                     .violations = std::move(*violations)});
 }
 
 }  // namespace

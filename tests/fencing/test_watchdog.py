@@ -175,7 +175,7 @@ def guests(suite, count, *options, **description):
         yield lab
     finally:
         suite.lab = None
-        lab.vmlab("down", check=False)
+        lab.vmlab("down")
 
 
 def configure(lab, *lines):

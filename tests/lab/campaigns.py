@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import NoReturn, TypeVar
 
-from . import packages
+from . import invariants, packages
 from .client import LabError, binaries, end_orderly
 
 PROGRESS_SECONDS = 30
@@ -96,6 +96,7 @@ class Driver:
 
 def conclude(passed: int, failed: Sequence[str], skipped: Sequence[str] = ()) -> int:
     """Prints the closing lines, which tests/tools/results.py reads, and returns the exit status."""
+    failed = failed or invariants.FOUND
     for failure in failed:
         print(f"FAIL {failure}")
     for reason in skipped:

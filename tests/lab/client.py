@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from . import files, kernel, machine, packages, process, software as node_software
+from . import files, invariants, kernel, machine, packages, process, software as node_software
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 HOST = "host"
@@ -75,7 +75,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
             "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
             "links": list(links or range(nets)), "software": software, "release": release, "layers": list(layers), "hidden": [],
-            "losing_disks": losing_disks,
+            "losing_disks": losing_disks, "invariants": invariants.wanted(),
             "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
             "companion": COROSYNC if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
@@ -90,6 +90,7 @@ class Lab:
         except FileNotFoundError:
             raise LabError(f"no lab {name} is up: ./dev cluster up 3 --lab {name}") from None
         self._machines = {}
+        self.violation_files = [self.shared(invariants.FILE)]
 
     # Up and down ------------------------------------------------------------------------------------------
 
@@ -98,10 +99,8 @@ class Lab:
         """Builds the lab and starts its nodes. Mode auto: namespaces as root or as an ordinary user, or else, saying
         so, loopback. Raises LabError."""
         directory = f"{labs_directory()}/{name}"
-        if os.path.exists(f"{directory}/lab.json"):
-            if cls(name).running():
-                raise LabError(f"lab {name} is already up: ./dev cluster down --lab {name}")
-            cls(name).down()
+        if os.path.exists(f"{directory}/lab.json") and cls(name).running():
+            raise LabError(f"lab {name} is already up: ./dev cluster down --lab {name}")
         modes = [mode] if mode != "auto" else (["root"] if os.geteuid() == 0 else []) + ["user", "loopback"]
         if mode == "auto" and (description.get("software") or description.get("remotes")):
             modes.remove("loopback")
@@ -160,7 +159,7 @@ class Lab:
         return process.alive(warden["pid"], warden["started"])
 
     def down(self):
-        """Ends every process of the lab, and its folder."""
+        """Ends every process of the lab, and its folder. Raises LabError if a daemon has ever violated an invariant."""
         warden = self._warden()
         if self.running():
             try:
@@ -170,7 +169,10 @@ class Lab:
             if not self._gone(warden, 10):
                 process.send([warden["pid"]], signal.SIGKILL)  # The nodes die with it.
                 self._gone(warden, 10)
+        violations = invariants.collect(self.violation_files)
         shutil.rmtree(self.directory, ignore_errors=True)
+        if violations:
+            raise LabError("\n".join(violations))
 
     @staticmethod
     def _gone(warden, seconds):

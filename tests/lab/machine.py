@@ -7,7 +7,7 @@ import signal
 import socket
 import time
 
-from . import files, init, kernel, network, process
+from . import files, init, invariants, kernel, network, process
 
 _UNREAPED = []  # First processes that were dead but not yet ours to reap.
 NAMESPACES = kernel.NEWNET | kernel.NEWNS | kernel.NEWPID | kernel.NEWUTS | kernel.NEWIPC
@@ -56,6 +56,10 @@ class Machine:
         """What callers need to get into this machine."""
         return {"pid": self.pid, "started": self.started, "on": self.on(), "frozen": self.frozen,
                 "environment": self.environment()}
+
+    def invariants_in(self, shared):
+        """The variable that makes a daemon check its invariants. The machine sees the lab's shared folder as `shared`."""
+        return {invariants.VARIABLE: f"{shared}/{invariants.FILE}"} if self.lab["invariants"] else {}
 
     def freeze(self):
         process.stop_all(self.pids)
@@ -135,7 +139,7 @@ class NamespaceMachine(Machine):
     def environment(self):
         path = _PATH.removeprefix(f"{files.LAB_BIN}:") if self.lab["software"] else _PATH
         key = {"PCMK_authkey_location": "/etc/corosync/remote-key"} if files.has_remotes(self.lab) else {}
-        return {**base_environment(), "PATH": path, "SYSTOLE_LAB": self.lab["name"], **key}
+        return {**base_environment(), "PATH": path, "SYSTOLE_LAB": self.lab["name"], **key, **self.invariants_in("/run/lab")}
 
     def power_on(self):
         if self.on():
@@ -187,7 +191,8 @@ class LoopbackMachine(Machine):
                 "SYSTOLE_AUTHKEY": f"{disk}/corosync/authkey", "SYSTOLE_STATE_DIR": f"{disk}/systole",
                 "SYSTOLE_RUN_DIR": run, "SYSTOLE_CIB_DIR": f"{disk}/pacemaker/cib",
                 "SYSTOLE_PENGINE_DIR": f"{disk}/pacemaker/pengine", "SYSTOLE_LSB_DIR": f"{disk}/init.d",
-                "SYSTOLE_AGENTS_DIR": agents, "HA_RSCTMP": f"{run}/resource-agents"}
+                "SYSTOLE_AGENTS_DIR": agents, "HA_RSCTMP": f"{run}/resource-agents",
+                **self.invariants_in(f"{self.directory}/shared")}
 
     def power_on(self):
         if self.on():

@@ -18,7 +18,7 @@ if __package__ in (None, ""):
     __package__ = "lab"  # pylint: disable=redefined-builtin
     import lab as _package  # noqa: F401
 
-from . import files, kernel, machine, network  # noqa: E402
+from . import files, invariants, kernel, machine, network  # noqa: E402
 from .losing_disk import LosingDisk  # noqa: E402
 
 
@@ -78,6 +78,7 @@ class Warden:
         os.makedirs(shared, exist_ok=True)
         with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "power.sh"), "rb") as file:
             files.write(f"{shared}/power", file.read(), 0o755)
+        files.write(f"{shared}/{invariants.FILE}", "", 0o666)
         os.mkfifo(f"{shared}/power.in", 0o600)
 
     def end(self):

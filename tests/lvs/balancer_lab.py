@@ -179,7 +179,7 @@ class BalancerLab:
             server.stop()
         for node in self.namespaces.values():
             run("ip", "netns", "delete", node.netns, check=False)
-        run(*self.vmlab, "down", check=False)
+        run(*self.vmlab, "down")
 
 
 @contextlib.contextmanager

@@ -9,7 +9,8 @@ import tempfile
 
 import shipped  # noqa: F401  It makes the following importable.
 from servers import NETWORK, TESTBEDS, Servers, run, wait_for
-from lab import packages, releases
+from lab import invariants, packages, releases
+from lab.client import LabError
 
 PATIENCE = 600  # Seconds. QEMU emulates the processor.
 SOFTWARE = """auditd curl dbus iproute2 libnl-genl-3-200 libpam-runtime linux-image-cloud-amd64 nginx openssh-server
@@ -101,6 +102,9 @@ class Guests(Servers):
     def power_on(self, name, root):
         kernel = ("root=/dev/vda rw console=ttyS0 quiet mitigations=off net.ifnames=0 security=selinux enforcing=1 audit=1 "
                   f"audit_backlog_limit=8192 systemd.hostname={name} systemd.default_timeout_start_sec={PATIENCE}")
+        # The policy lets the daemon write to no file that outlasts the guest, so a violation goes through its log to the console.
+        kernel += (f" systemd.setenv={invariants.VARIABLE}=/dev/null"
+                   " systemd.journald.forward_to_console=1 systemd.journald.max_level_console=crit")
         self.machines.append(subprocess.Popen([
             *self.beside, "qemu-system-x86_64", "-nodefaults", "-display", "none", "-no-reboot", "-m", "1024",
             "-serial", f"file:{self.directory}/{name}.console", "-kernel", root / "vmlinuz", "-initrd", root / "initrd.img",
@@ -125,6 +129,8 @@ class Guests(Servers):
             machine.kill()
             machine.wait()
         run("ip", "netns", "delete", self.namespace, check=False)
+        if violations := invariants.collect(self.directory / f"{name}.console" for name in self.names):
+            raise LabError("\n".join(violations))
 
     def denials(self, name):
         """What the kernel, systemd and D-Bus have denied since the boot."""

@@ -197,4 +197,4 @@ def sbd_guests(suite, shape, label, *options):
         yield lab
     finally:
         suite.lab = None
-        lab.vmlab("down", check=False)
+        lab.vmlab("down")

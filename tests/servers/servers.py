@@ -132,4 +132,4 @@ def servers(suite, count, packages, keep_corosync=False, options=()):
         finally:
             suite.lab = None
             run(TESTBEDS / "ipmi-bmc", "stop", "--dir", lab.bmc_directory, check=False)
-            lab.vmlab("down", check=False)
+            lab.vmlab("down")

@@ -242,7 +242,7 @@ def units(suite):
         stops_in_order(suite, guest)
     finally:
         suite.lab = None
-        guest.vmlab("down", check=False)
+        guest.vmlab("down")
 
 
 if __name__ == "__main__":

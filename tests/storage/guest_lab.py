@@ -14,7 +14,7 @@ import sys
 
 from storage_lab import LIBVIRTD, TESTS
 
-from harness import LabError, accounts, files, wait_for
+from harness import LabError, accounts, files, invariants, wait_for
 from servers import PATIENCE, TESTBEDS, run
 
 sys.path.append(str(TESTS / "fencing"))
@@ -37,7 +37,7 @@ for module in /modules/*; do insmod $module; done
 hostname $node; ip link set lo up; ip addr add $address/24 dev eth0; ip link set eth0 up
 until [ -e /dev/vport*p1 ]; do sleep 0.1; done
 ln -s /dev/vport*p1 /run/lab/writes
-systoled &
+{invariants.VARIABLE}=/dev/console systoled &
 nc -ll -p 7 -e /serve &
 while :; do wait; sleep 1; done
 """
@@ -111,6 +111,7 @@ class Guests:
 
     def __init__(self, lab):
         self.lab = lab
+        lab.violation_files += [lab.shared(f"{node}.log") for node in self.names]
 
     def boot(self, make_key, key):
         """`make_key` is a script that creates the ssh key `key`. The guests get it, and the hypervisors accept it."""

@@ -12,7 +12,7 @@ import traceback
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from lab import accounts, files, web  # noqa: E402, F401  pylint: disable=unused-import,wrong-import-position
+from lab import accounts, files, invariants, web  # noqa: E402, F401  pylint: disable=unused-import,wrong-import-position
 from lab.client import Lab, LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
 from lab.cluster_view import FENCING, Cluster, WaitError, wait_for  # noqa: E402, F401  pylint: disable=wrong-import-position
 from lab.watch import Watch  # noqa: E402, F401  pylint: disable=wrong-import-position
@@ -138,5 +138,8 @@ def main(title, *scenarios, needs_programs=True):
             print(f"== {turn + 1} of {options.repeat}", flush=True)
         for scenario in chosen:
             suite.scenario(scenario)
+    if invariants.FOUND and not suite.failed:
+        suite.failed = 1
+        print(f"FAIL {invariants.FOUND[0]}")
     print(f"{suite.passed} passed, {suite.failed} failed, {len(suite.skipped)} skipped")
     sys.exit(1 if suite.failed else 0)
