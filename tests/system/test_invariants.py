@@ -6,10 +6,14 @@ import pathlib
 import subprocess
 import sys
 
-from harness import Cluster, LabError, expect, main
+from harness import LabError, expect, main, wait_for
 from lab import invariants, process
 
 VIOLATION = "invariant violated on n1: the test has planted it"
+
+
+def wait_for_start(lab, number):
+    wait_for(lambda: lab.log("n1").count("node n1 (id 1) of cluster") == number, 60, f"start {number} of the daemon")
 
 
 def violate(lab):
@@ -24,11 +28,11 @@ def violate(lab):
 
 def restarts_after_a_violation(suite):
     with suite.laboratory(1) as lab, suite.step("the node is back after a power loss"):
-        Cluster(lab).wait_online("n1")
+        wait_for_start(lab, 1)
         violate(lab)
         lab.kill("n1")
         lab.start("n1")
-        Cluster(lab).wait_online("n1")
+        wait_for_start(lab, 2)
 
 
 def expects_an_error(suite):
