@@ -67,7 +67,7 @@ class Action {
     const auto layout = instance_.layout();
     if (!layout) return refuse(layout.error());
     if (instance_.role() == Role::kStopped) return Ocf::kNotRunning;
-    if (name == "reload") return outcome(reload_parameters());
+    if (name == "reload") return outcome(instance_.take_parameters());
     return outcome(name == "promote" ? promote(*layout) : demote(*layout));
   }
 
@@ -81,17 +81,6 @@ class Action {
     const auto checked = find_layout().and_then(
         [&](const Layout& layout) { return check_installation(layout, 2, after(90)); });
     return checked ? Ocf::kSuccess : refuse(checked.error());
-  }
-
-  // The processes of release 0.3.0, which outlive an upgrade, do not read the stored values.
-  Result<void> reload_parameters() {
-    const bool are_old = !instance_.has_parameters();
-    if (auto taken = instance_.take_parameters(); !taken || !are_old || !instance_.has_parameters())
-      return taken;
-    return instance_.end(Process::kSentry)
-        .and_then([&] { return instance_.end(Process::kKeeper); })
-        .and_then([&] { return keep_watch(); })
-        .and_then([&] { return keep(Process::kKeeper); });
   }
 
   Result<ClusterView> read_cluster(Time deadline) {
@@ -342,8 +331,9 @@ class Action {
     return checked || is_left_to_sentry() ? Result<void>() : checked;
   }
 
+  // While the disk stalls, the sentry judges the server, because it knows if another node could do better.
   bool is_left_to_sentry() {
-    return instance_.disk().is_late() && sentry_judges_stalls(link_.read().value_or(ClusterView{}).facts);
+    return instance_.disk().is_late() && link_.read().value_or(ClusterView{}).facts.remedies_sickness;
   }
 
   Result<void> check_server(const Layout& layout) {

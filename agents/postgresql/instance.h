@@ -51,7 +51,6 @@ class Instance {
 
   // Those of the start or the last reload. If the environment's are invalid, a reload keeps the former ones.
   Parameters parameters() const;
-  bool has_parameters() const { return read("parameters").has_value(); }  // Not after a start by 0.3.0.
   Result<void> take_parameters();
   std::string bad_parameter() const { return read("bad-parameter").value_or(""); }
 

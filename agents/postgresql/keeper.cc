@@ -112,9 +112,6 @@ void Keeper::gather_server() {
   const Sight& sight = observer_.sight();
   has_answered_ |= sight.answers;
   if (server_.phase == kPrimary) flushed_ = server_.position.lsn;
-  // The keeper of release 0.3.0 may have removed its name and slot for the moment.
-  if (sight.runs && !sight.has_own_config && !instance_.has_parameters())
-    server_.starter = ServerFacts::Starter::kOldAgent;
   server_.taken_back = steward_.taken_back();
   if (!told_ && view_.published)
     server_.taken_back.insert(view_.published->taken_back.begin(), view_.published->taken_back.end());
@@ -282,9 +279,7 @@ Result<void> Keeper::apply_source(const Decision& decision) {
   if (!decision.follow || !decision.source)
     return decision.unfollow ? steward_.set_source("", "") : Result<void>();
   const std::string name =
-      decision.identity == Decision::Identity::kNone
-          ? ""
-          : replica_name(view_.facts.self, decision.identity == Decision::Identity::kOld);
+      decision.identity == Decision::Identity::kOwn ? replica_name(view_.facts.self) : "";
   return steward_.set_source(Source(layout_, *decision.source, parameters_).for_streaming(name), name);
 }
 

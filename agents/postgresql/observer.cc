@@ -19,7 +19,7 @@ constexpr const char* kUngranted = R"(
 // Each row begins with its kind. No field is empty, so that splitting keeps their places. The senders come
 // before the primary's position, so that none of them is ahead of it.
 constexpr const char* kFacts = R"(
-SELECT 'settings', '=' || current_setting('synchronous_standby_names'), '=' || current_setting('primary_slot_name'),
+SELECT 'settings', '=' || current_setting('synchronous_standby_names'),
   coalesce(current_setting('sync_replication_slots', true), 'off'), pg_conf_load_time();
 SELECT 'unsafe', name FROM unnest(ARRAY['fsync', 'full_page_writes', 'synchronous_commit']) AS name
   WHERE current_setting(name) NOT IN ('on', 'remote_apply');
@@ -98,7 +98,7 @@ ServerFacts Observer::look(const ClusterFacts& cluster, const Control& control, 
             .problem = read ? "its answer was not understood" : read.error().message};
   }
   sight_.answers = true;
-  if (proving_ && standby_names(*proving_, sight_.names) != sight_.standby_names) forget_proof();
+  if (proving_ && standby_names(*proving_) != sight_.standby_names) forget_proof();
   facts.proven = proven_;
   facts.forks = forks_of(layout_, facts.position.timeline);
   read_wal_directory(facts, control);
@@ -110,12 +110,10 @@ void Observer::read_row(const Session::Row& row, const ClusterFacts& cluster, Se
     return row.size() == fields && row[0] == kind;
   };
   const auto lsn = [&](std::size_t field) { return parse_lsn(row[field]).value_or(0); };
-  if (is("settings", 5)) {
+  if (is("settings", 4)) {
     sight_.standby_names = row[1].substr(1);
-    sight_.synchronizes_slots = row[3] == "on";
-    sight_.loaded = row[4];
-    if (!sight_.has_own_config && row[2].substr(1) == replica_name(cluster.self, true))
-      facts.starter = ServerFacts::Starter::kOldAgent;
+    sight_.synchronizes_slots = row[2] == "on";
+    sight_.loaded = row[3];
   } else if (is("replica", 6)) {
     facts.phase = ServerFacts::Phase::kReplica;
     facts.position.lsn = lsn(1);
@@ -163,11 +161,11 @@ void Observer::read_primary(const Session::Row& row, ServerFacts& facts) {
   if (row[8] != "off") facts.archived.timeline = facts.position.timeline;  // The files tell the rest.
 }
 
-// A slot counts under either of its node's names, so that its WAL is kept while the name changes.
+// A slot also counts under its old name, so that its WAL is kept until it is renamed.
 void Observer::read_slot(const Session::Row& row, ServerFacts& facts) {
   const std::uint64_t lsn = sight_.slots[row[1]] = parse_lsn(row[2]).value_or(0);
   for (const auto& [node, name] : sight_.names) {
-    if (row[1] != replica_name(node, true) && row[1] != replica_name(node, false)) continue;
+    if (row[1] != name && row[1] != old_slot_name(node)) continue;
     if (row[1] == name || !facts.slots.contains(node)) facts.slots[node] = lsn;
     if (row[3] == "t") facts.pinning_slots.insert(node);
   }

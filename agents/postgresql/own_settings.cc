@@ -137,29 +137,29 @@ bool is_left_by_stop(const Layout& layout, const std::string& name) {
           read_text(layout.auto_config()) == setting_line("synchronous_standby_names", kNobody));
 }
 
-std::string replica_name(const std::string& node, bool old) {
+std::string old_slot_name(const std::string& node) {
   constexpr std::size_t kLongest = 40, kDigits = 8;
   std::string name = node.substr(0, kLongest);
   for (char& c : name)
     if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) c = c >= 'A' && c <= 'Z' ? ascii_lower(c) : '_';
   Sha256 sum;
   sum.add(node);
-  return "systole_" + name + (name == node ? "" : "_" + hex(sum.finish()).substr(0, kDigits)) +
-         (old ? "" : "_node");
+  return "systole_" + name + (name == node ? "" : "_" + hex(sum.finish()).substr(0, kDigits));
 }
 
+std::string replica_name(const std::string& node) { return old_slot_name(node) + "_node"; }
+
 Names replica_names(const ClusterFacts& cluster) {
-  Names names = {{cluster.self, replica_name(cluster.self, false)}};
-  for (const auto& [node, peer] : cluster.peers) names[node] = replica_name(node, uses_old_name(peer));
+  Names names = {{cluster.self, replica_name(cluster.self)}};
+  for (const auto& [node, peer] : cluster.peers) names[node] = replica_name(node);
   return names;
 }
 
-std::string standby_names(const Awaited& awaited, const Names& names) {
+std::string standby_names(const Awaited& awaited) {
   if (awaited.blocked) return kNobody;
   std::vector<std::string> list;
   list.reserve(awaited.nodes.size());
-  for (const std::string& node : awaited.nodes)
-    list.push_back(names.contains(node) ? names.at(node) : replica_name(node, false));
+  for (const std::string& node : awaited.nodes) list.push_back(replica_name(node));
   return list.empty() ? "" : fmt::format("FIRST {} ({})", list.size(), fmt::join(list, ", "));
 }
 
@@ -168,7 +168,7 @@ Awaited awaited_by(std::string_view text, const Names& names) {
   const auto words = split(text, " ,()");
   for (const auto& [node, name] : names)
     if (std::ranges::count(words, name) > 0) awaited.nodes.insert(node);
-  return standby_names(awaited, names) == text ? awaited : Awaited{.blocked = true};
+  return standby_names(awaited) == text ? awaited : Awaited{.blocked = true};
 }
 
 }  // namespace systole::agents::postgresql

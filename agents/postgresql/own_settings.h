@@ -32,11 +32,13 @@ Result<void> make_replica(const Layout& layout);
 bool is_left_by_stop(const Layout& layout, const std::string& name);  // This file of the data directory.
 
 // A node's name as that of a replica and of its slot, which allow only a few characters.
-std::string replica_name(const std::string& node, bool old);
+std::string replica_name(const std::string& node);
+// A data directory from release 0.3.0 has the node's slot under this name.
+std::string old_slot_name(const std::string& node);
 using Names = std::map<std::string, std::string>;  // By node.
 Names replica_names(const ClusterFacts& cluster);
 // The value of synchronous_standby_names, and back. A name of no node blocks.
-std::string standby_names(const Awaited& awaited, const Names& names);
+std::string standby_names(const Awaited& awaited);
 Awaited awaited_by(std::string_view standby_names, const Names& names);
 
 }  // namespace systole::agents::postgresql

@@ -62,7 +62,7 @@ Result<Settings> Steward::settle(const Settings& lasting) {
 
 Result<bool> Steward::await(const Awaited& awaited, Settings lasting, Settings own) {
   constexpr Seconds kReloadEvery{2};
-  const std::string wanted = standby_names(awaited, sight_.names);
+  const std::string wanted = standby_names(awaited);
   if (mutation("identity-in-data"))
     std::erase_if(lasting, [](const auto& each) { return each.first.starts_with("primary_"); });
   lasting["synchronous_standby_names"] = wanted;
@@ -115,14 +115,13 @@ Result<void> Steward::keep_slots(const std::map<std::string, std::uint64_t>& slo
   std::string statements;
   std::set<std::string> wanted;
   for (const auto& [node, lsn] : slots) {
-    const std::string name = sight_.names.at(node), old = replica_name(node, true),
-                      other = name == old ? replica_name(node, false) : old;
-    const auto present = sight_.slots.find(name), former = sight_.slots.find(other);
+    const std::string name = sight_.names.at(node), old = old_slot_name(node);
+    const auto present = sight_.slots.find(name), former = sight_.slots.find(old);
     const bool is_renamed =
         present == sight_.slots.end() && former != sight_.slots.end() && former->second != 0;
-    if (is_renamed) wanted.insert(other);  // Until the next round.
+    if (is_renamed) wanted.insert(old);  // Until the next round.
     if (is_renamed)
-      statements += fmt::format("SELECT pg_copy_physical_replication_slot('{}', '{}');\n", other, name);
+      statements += fmt::format("SELECT pg_copy_physical_replication_slot('{}', '{}');\n", old, name);
     else if (present == sight_.slots.end())
       statements += fmt::format("SELECT pg_create_physical_replication_slot('{}', true);\n", name);
     else if (present->second != 0 && present->second < lsn)

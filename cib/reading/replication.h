@@ -55,7 +55,7 @@ struct Record {
   // The nodes that have every acknowledged transaction, the primary included. Only they may be promoted.
   std::map<std::string, Life> holders;
 
-  // WAL that a former primary may not have archived. The agent of release 0.3.0 drops these.
+  // WAL that a former primary may not have archived.
   struct Debt {
     Position from;               // The start of the first such segment.
     std::uint32_t timeline = 0;  // They reach to the end of this timeline.
@@ -107,7 +107,7 @@ enum class Obstacle : std::uint8_t {
   // `detail` says why no record without them is stored. Without `nodes`, only `detail` tells the cause.
   kWritesWait,
   kNoReplica,  // Writes wait for any replica, because of replication=strict.
-  // Readers derive these from the pulse. No report has them, because release 0.3.0 could not read it.
+  // Readers derive these from the pulse. No report has them.
   kDiskHangs,
   kDiskFails,
   kOutdated,
@@ -168,9 +168,8 @@ struct Report {
   std::string directory;    // The data directory.
   unsigned kept = 0;        // Directories named DIRECTORY.kept-* that hold what a repair has put aside.
 
-  // The agent of release 0.3.0 tells none of this group.
   unsigned level = 0;     // 1 since release 0.4.0.
-  bool old_name = false;  // This replica still streams under the name that release 0.3.0 gave it.
+  bool old_name = false;  // Only from release 0.4.0: the agent of 0.3.0 has started this replica.
   bool by_hand = false;   // A person has started this replica, so it is not in sync during the maintenance.
   // PostgreSQL was shut down cleanly as a primary, and stays stopped until some node is promoted. The state
   // is kWaiting.
@@ -186,8 +185,7 @@ struct Report {
   Checks checks;
   Backlog backlog;
 
-  // Only a primary tells the rest. Since level 1, other copies also tell `hosts` and `port` while there is
-  // no primary.
+  // Only a primary tells the rest. Other copies also tell `hosts` and `port` while there is no primary.
   struct Replica {
     std::uint64_t lag = 0;        // Bytes of WAL that it has not written to its disk.
     std::uint64_t kept_from = 0;  // The primary keeps WAL for it from here on. 0: it keeps none.
@@ -201,7 +199,6 @@ struct Report {
   std::vector<Position> forks;   // Where each of its latest former timelines ended.
   std::uint64_t oldest_wal = 0;  // It has no WAL before this.
   bool rewindable = false;       // It has made a checkpoint on its timeline, which pg_rewind needs.
-  // Since level 1:
   std::map<std::string, std::uint64_t> unreplayed;  // Bytes that each replica has written but not replayed.
   // By node, the address of another server that streams under that node's name.
   std::map<std::string, std::string> impostors;
@@ -213,6 +210,8 @@ struct Report {
   std::set<std::uint32_t> gaps;
 
   bool is_primary() const { return state == State::kPrimary || state == State::kPromoting; }
+  // The keeper of release 0.3.0 outlives an upgrade until its instance stops. It is no peer of this release.
+  bool is_of_old_agent() const { return level == 0; }
   bool operator==(const Report&) const = default;
   std::string text() const;
   static std::optional<Report> from(std::string_view text);
@@ -226,7 +225,7 @@ enum class Disk : std::uint8_t {
 };
 inline bool is_sick(Disk disk) { return disk == Disk::kHangs || disk == Disk::kFails; }
 
-// What an active instance tells without needing its disk. The agent of release 0.3.0 has none.
+// What an active instance tells without needing its disk.
 struct Pulse {
   std::uint64_t incarnation = 0;  // Of the node's daemon.
   Disk disk = Disk::kUnproven;

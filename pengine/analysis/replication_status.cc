@@ -57,7 +57,7 @@ void correct_by_pulse(DatabaseCopy& copy, replication::Report& report, const rep
 void take_lags(const replication::Report& primary, std::map<std::string, DatabaseCopy>& copies) {
   for (const auto& [name, replica] : primary.replicas) {
     copies[name].lag = replica.lag;
-    if (primary.level == 0 || !replica.connected) continue;
+    if (!replica.connected) continue;
     const auto unreplayed = primary.unreplayed.find(name);
     copies[name].replay_lag = unreplayed == primary.unreplayed.end() ? 0 : unreplayed->second;
   }

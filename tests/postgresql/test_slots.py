@@ -8,6 +8,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
 
 from harness import expect, main  # noqa: E402
+from postgresql.faults import is_keeper  # noqa: E402
 from postgresql.installation import Installation  # noqa: E402
 from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
 from postgresql.site import ADDRESS  # noqa: E402
@@ -51,6 +52,23 @@ def left_slots(suite):
             wait_for_vacuum(pair, "n1")
             pair.wait_healthy()
             expect(pair.value("n3", "select count(*) from pg_replication_slots where slot_name = 'harmless'") == "1", "it is gone")
+
+
+def old_slot(suite):
+    with Pair.up(Installation(segment=1, settings=SMALL_WAL)) as pair:
+        pair.begin()
+        with suite.step("a slot that release 0.3.0 has left for a stopped replica is renamed, and keeps its WAL"):
+            pair.shell("n1", "crm -w node standby n2")
+            slots = "select string_agg(slot_name || ' ' || restart_lsn, ' ') from pg_replication_slots where slot_name ~ '_n2'"
+            pair.write("n1")
+            before, keeper = pair.value("n1", slots), pair.process("n1", is_keeper)
+            pair.shell("n1", f"kill -STOP {keeper}")
+            pair.sql("n1", "checkpoint", "select pg_copy_physical_replication_slot('systole_n2_node', 'systole_n2')",
+                     "select pg_drop_replication_slot('systole_n2_node')")
+            pair.shell("n1", f"kill -CONT {keeper}")
+            pair.wait_value("n1", slots, before)
+            pair.shell("n1", "crm node online n2")
+            pair.wait_whole("n1")
 
 
 def failover_slots(suite):
@@ -105,5 +123,5 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (left_slots, failover_slots)
+    SCENARIOS = (left_slots, old_slot, failover_slots)
     main("postgresql-slots", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

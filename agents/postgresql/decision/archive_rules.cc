@@ -22,7 +22,7 @@ enum class Payment : std::uint8_t { kAwaited, kUnderWay, kPaid, kImpossible };
 
 // A node collects its backlog before it starts as a replica, so one that has come further has no more to pay.
 Payment payment_of(const Report* debtor, const Record::Debt& debt) {
-  if (debtor == nullptr || debtor->level == 0) return Payment::kAwaited;
+  if (debtor == nullptr) return Payment::kAwaited;
   if (debtor->backlog.files > 0) return Payment::kUnderWay;
   if (debtor->backlog.collected >= debt.timeline) return Payment::kPaid;
   const bool has_gone_on = debtor->state == State::kStreaming || debtor->state == State::kCopying ||

@@ -124,9 +124,8 @@ void describe_server(const Situation& at, Memory& memory, Report& report) {
   for (const auto& [name, time] : memory.taken_back)
     if (at.now - time < kToldFor) report.taken_back.insert(name);
   report.checks = at.server.checks;
-  const bool is_replica = !at.promoted && at.server.phase == ServerFacts::Phase::kReplica;
-  report.old_name = is_replica && at.server.starter == ServerFacts::Starter::kOldAgent;
-  report.by_hand = is_replica && at.server.starter == ServerFacts::Starter::kPerson;
+  report.by_hand = !at.promoted && at.server.phase == ServerFacts::Phase::kReplica &&
+                   at.server.starter == ServerFacts::Starter::kPerson;
 }
 
 // A promotion needs a new session, and commits go on only after a reload. A working primary must not be

@@ -49,12 +49,6 @@ struct ClusterFacts {
 
 inline constexpr unsigned kLevel = 1;  // See Report::level.
 
-// Every backup that was made under release 0.3.0 has the name that this release gave the node. So that name
-// counts only while the node itself is known to use it.
-inline bool uses_old_name(const ClusterFacts::Peer& peer) {
-  return peer.report && (peer.report->level == 0 || peer.report->old_name);
-}
-
 // What the test writes to the database's disk have shown.
 struct DiskFacts {
   static constexpr Seconds kLateAfter{1}, kHangsAfter{10};
@@ -126,7 +120,7 @@ struct ServerFacts {
   // A replica that takes no connections yet, and has no source. It sleeps if it needs WAL that it lacks.
   bool starts_alone = false, sleeps = false;
 
-  enum class Starter : std::uint8_t { kAgent, kOldAgent, kPerson };
+  enum class Starter : std::uint8_t { kAgent, kPerson };
   Starter starter = Starter::kAgent;
   Checks checks = {};
   std::set<std::string> taken_back = {};      // See Report::taken_back. These are new since the last round.
@@ -232,7 +226,7 @@ struct Decision {
   static constexpr int kNever = -1'000'000, kSecond = 400, kRestarted = 500, kInSync = 1000, kDormant = 1005,
                        kIsPrimary = 1010;
   // The name and the slot with which a replica streams.
-  enum class Identity : std::uint8_t { kOwn, kOld, kNone };
+  enum class Identity : std::uint8_t { kOwn, kNone };
 
   Step step = Step::kNone;
   Report report;
@@ -277,15 +271,11 @@ bool has_own_wal(const DataFacts& data, const Mark& mark);
 // delays nothing.
 inline bool needs_durable_cib(const ClusterFacts& cluster) { return cluster.by_majority; }
 
-// Whether the monitor leaves a server on a stalling disk to the sentry, which knows if another node could do
-// better.
-bool sentry_judges_stalls(const ClusterFacts& cluster);
-
 // The rest is for the sentry, which goes on while the keeper hangs on the disk. Its Situation has no facts of
 // the server, and of the data only what was last reported.
 
 struct KeeperProgress {
-  Time reported{};            // When it last confirmed its report. The keeper of release 0.3.0 does not tell.
+  Time reported{};            // When it last confirmed its report.
   std::uint64_t flushed = 0;  // The end of the WAL that it last saw a primary flush.
 };
 

@@ -533,14 +533,6 @@ TEST_F(Watching, AReplicaAnswersOnlyAfterAWriteThatBeganAfterTheQuestion) {
   EXPECT_EQ(hang(1).pulse.answer, 7U);
 }
 
-TEST_F(Watching, TheMonitorDefersOnlyToASentryThatCouldAct) {
-  EXPECT_FALSE(sentry_judges_stalls(at_.cluster));
-  hang(1);
-  EXPECT_TRUE(sentry_judges_stalls(at_.cluster));
-  at_.cluster.remedies_sickness = false;
-  EXPECT_FALSE(sentry_judges_stalls(at_.cluster));
-}
-
 TEST_F(Watching, AReplicaGivesUpItsPlaceOnlyWhenThePrimaryAsks) {
   const SentryDecision stays = hang(200);
   EXPECT_TRUE(stays.withdraw && !stays.end_life && !stays.failure);

@@ -48,6 +48,7 @@ class Follower {
     if (is_same_era() && standing_.is_holder())
       decision_.store = record_;  // A new primary waits until the holders show its record.
     const bool runs = keep_running(standing_, memory_, decision_);
+    if (primary_.is_of_old_agent()) return refuse_old_primary();
     offer_takeover(standing_, memory_, decision_);
     if (primary_.state != State::kPrimary) return;
     if (runs)
@@ -60,10 +61,8 @@ class Follower {
   // A server that a person has started reads only the data directory, and every backup would copy its name
   // from there.
   Decision::Identity identity() const {
-    if (at_.server.starter == ServerFacts::Starter::kPerson) return Decision::Identity::kNone;
-    return primary_.level == 0 || at_.server.starter == ServerFacts::Starter::kOldAgent
-               ? Decision::Identity::kOld
-               : Decision::Identity::kOwn;
+    return at_.server.starter == ServerFacts::Starter::kPerson ? Decision::Identity::kNone
+                                                               : Decision::Identity::kOwn;
   }
   bool is_same_era() const { return at_.data.record && at_.data.record->version.era == record_.version.era; }
   bool streams() const { return is_same_era() && at_.server.streams_timeline == primary_.position.timeline; }
@@ -89,6 +88,15 @@ class Follower {
     const bool excused = is_sick(standing_.pulse_of(record_.primary).disk);
     if (new_primary || excused || moved || streams() || at_.server.position.lsn == 0 || !memory_.stuck_since)
       memory_.stuck_since = at_.now;
+  }
+
+  // That primary has no slot for this node, and takes commits as confirmed by any server with the node's old
+  // name. So this copy gives up its place among the holders, and waits as it is.
+  void refuse_old_primary() {
+    if (standing_.is_in_sync()) decision_.step = Decision::Step::kNewLife;
+    if (report_.obstacle != Obstacle::kNone) return;
+    report_.obstacle = Obstacle::kNoConnection;
+    report_.detail = "the primary runs the agent of release 0.3.0";
   }
 
   void replicate() {

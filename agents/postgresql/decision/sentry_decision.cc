@@ -64,13 +64,6 @@ std::uint64_t answer_to_primary(const Standing& standing, SentryMemory& memory) 
 
 }  // namespace
 
-// It cannot if the remedy is off, or if a replica has the agent of release 0.3.0.
-bool sentry_judges_stalls(const ClusterFacts& cluster) {
-  return cluster.remedies_sickness && std::ranges::none_of(cluster.peers, [](const auto& peer) {
-           return peer.second.report && peer.second.report->promotable && !peer.second.pulse;
-         });
-}
-
 SentryDecision decide(const Situation& situation, const SentryFacts& facts, SentryMemory& memory) {
   const Standing standing(situation);
   const DiskFacts& disk = situation.disk;

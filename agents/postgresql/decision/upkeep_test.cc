@@ -11,19 +11,34 @@ using Starter = ServerFacts::Starter;
 
 TEST_F(Deciding, OnlyAReplicaThatTheAgentHasStartedGetsTheMembersName) {
   EXPECT_EQ(after().identity, Identity::kOwn);
-  peer().level = 0;
-  EXPECT_EQ(after().identity, Identity::kOld);
-  EXPECT_TRUE(uses_old_name(at_.cluster.peers["n1"]));
   at_.server.starter = Starter::kPerson;
   at_.cluster.left_alone = true;
   EXPECT_EQ(after().step, Step::kNewLife);
   restart();
   const Decision by_hand = after();
   EXPECT_TRUE(by_hand.follow && by_hand.identity == Identity::kNone && by_hand.report.by_hand);
-  at_.server.starter = Starter::kOldAgent;
-  EXPECT_TRUE(after().report.old_name);
   at_.cluster.left_alone = false;
   EXPECT_EQ(after().step, Step::kRestart);
+}
+
+TEST_F(Deciding, AReplicaOfTheOldAgentsPrimaryLeavesTheHoldersAndWaitsAsItIs) {
+  peer().level = 0;
+  const Decision leaves = after();
+  EXPECT_EQ(leaves.step, Step::kNewLife);
+  EXPECT_EQ(leaves.score, Decision::kNever);
+  restart();
+  leave_record();
+  memory_.replication_error = "";
+  const Decision waits = after(Seconds(600));
+  EXPECT_EQ(waits.step, Step::kNone);
+  EXPECT_EQ(waits.report.obstacle, Obstacle::kNoConnection);
+  EXPECT_FALSE(waits.follow || waits.report.promotable);
+  const Report primary = peer();
+  lose_peer(true);
+  EXPECT_FALSE(after().promotion);
+  at_.cluster.peers["n1"] = {1, false, primary};
+  peer().level = kLevel;
+  EXPECT_TRUE(after().follow);
 }
 
 TEST_F(Deciding, AHolderThatSaysItDoesNotStreamIsDismissedWhoeverConfirmsInItsName) {
