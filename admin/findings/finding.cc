@@ -33,6 +33,7 @@ const char* Finding::kind_name() const {
                                      "replication",
                                      "archive",
                                      "upkeep",
+                                     "postgresql-old-agent",
                                      "crash-loop",
                                      "kept-off",
                                      "stuck-action",

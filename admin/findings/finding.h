@@ -73,6 +73,7 @@ struct Finding {
     kReplication,
     kArchive,
     kUpkeep,
+    kPostgresqlOldAgent,
     kCrashLoop,
     kKeptOff,
     kStuckAction,

@@ -484,10 +484,7 @@ TEST_F(Replicated, WhatAnAdministratorHasLeftUnfinishedIsANote) {
 
 TEST_F(Replicated, StatusShowsTheReplayLagAndADormantCopy) {
   agent_.report("n1",
-                {.state = State::kPrimary,
-                 .level = 1,
-                 .replicas = {{"n2", {0, 1, true}}},
-                 .unreplayed = {{"n2", 2048}}},
+                {.state = State::kPrimary, .replicas = {{"n2", {0, 1, true}}}, .unreplayed = {{"n2", 2048}}},
                 "1010");
   EXPECT_THAT(status(), HasSubstr("n2: streaming, in sync, lag 0 B, replay lag 2.0 KiB\n"));
   EXPECT_THAT(status({.format = StatusFormat::kJson}), HasSubstr(R"("replay_lag_bytes": 2048)"));
@@ -495,6 +492,18 @@ TEST_F(Replicated, StatusShowsTheReplayLagAndADormantCopy) {
   configure("clone db-clone db meta promotable=true target-role=Unpromoted");
   agent_.report("n1", {.state = State::kWaiting, .dormant = true});
   EXPECT_THAT(status(), HasSubstr("n1: waiting, in sync, dormant"));
+  EXPECT_THAT(findings(), IsEmpty());
+}
+
+TEST_F(Replicated, HealthFailsWhileTheAgentOfRelease030Runs) {
+  agent_.report("n2", {.state = State::kStreaming, .promotable = true}, "1000", 0);
+  EXPECT_THAT(finding(), AllOf(HasSubstr("wrong postgresql-old-agent: db on n2 still has"),
+                               HasSubstr("node standby NODE"), Not(HasSubstr("is down"))));
+  agent_.report("n1", {.state = State::kPrimary}, "1010", 0);
+  agent_.report("n2", {.state = State::kStreaming, .promotable = true, .old_name = true}, "1000");
+  EXPECT_THAT(finding(),
+              AllOf(HasSubstr("db on n1, n2 still has"), HasSubstr("down while n1 is in standby")));
+  agent_.replicate("n1", "n2");
   EXPECT_THAT(findings(), IsEmpty());
 }
 

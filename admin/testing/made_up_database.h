@@ -26,7 +26,9 @@ class MadeUpDatabase {
         record.text());
   }
   // A report has the database, unless it says "none".
-  void report(const std::string& node, Report report, const std::string& score = "-INFINITY") {
+  void report(const std::string& node, Report report, const std::string& score = "-INFINITY",
+              unsigned level = 1) {
+    report.level = level;
     report.system = report.system == "none" ? "" : report.system.empty() ? "7" : report.system;
     report.directory = "/srv/pg";
     const pugi::xml_node state = cib::node_state(document_, node);

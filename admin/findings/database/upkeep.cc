@@ -25,6 +25,7 @@ class UpkeepJudge {
       note_failover_slots(copy);
       judge_timeline(copy);
     }
+    judge_old_agents();
     note_pending_restarts();
     judge_archive_mode();
     note_differences();
@@ -117,6 +118,25 @@ class UpkeepJudge {
          "slot is synchronized only after its subscriber has read on from it"});
   }
 
+  void judge_old_agents() {
+    Names nodes;
+    for (const Copy& copy : database_.copies)
+      if (copy.runs && copy.report && (copy.report->is_of_old_agent() || copy.report->old_name))
+        nodes.insert(copy.node);
+    if (nodes.empty()) return;
+    std::string remedy =
+        "put each node in standby and bring it back, one at a time: crm --wait node standby NODE, and then "
+        "crm --wait node online NODE";
+    if (nodes.contains(database_.primary))
+      remedy += fmt::format(". If no replica is in sync, the database is down while {} is in standby",
+                            database_.primary);
+    add(Grade::kWrong,
+        fmt::format("{} on {} still has processes of the agent of release 0.3.0, with which this release "
+                    "does not replicate",
+                    database_.id, fmt::join(nodes, ", ")),
+        remedy, Finding::Kind::kPostgresqlOldAgent);
+  }
+
   void note_pending_restarts() {
     std::map<Names, Names> nodes_by_settings;
     for (const Copy& copy : database_.copies)
@@ -165,9 +185,9 @@ class UpkeepJudge {
         "only one node");
   }
 
-  void add(Grade grade, const std::string& text, const std::string& remedy) {
-    findings_.push_back(
-        {grade, "resource", printable(text), printable(remedy), Finding::Kind::kUpkeep, database_.id});
+  void add(Grade grade, const std::string& text, const std::string& remedy,
+           Finding::Kind kind = Finding::Kind::kUpkeep) {
+    findings_.push_back({grade, "resource", printable(text), printable(remedy), kind, database_.id});
   }
   void add(Grade grade, const Copy& copy, const ServerFault& fault) {
     add(grade, fmt::format("{} on {} {}", database_.id, copy.node, fault.text), fault.remedy);
