@@ -109,7 +109,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   check_fencing(status);
   append(findings_, vrrp_fault_findings(document, status));
   check_services(status);
-  append(findings_, outdated_import_findings(document, status, info_));
+  append(findings_, outdated_import_findings(document));
   append(findings_, agent_findings(document, local_time(in_.now)));
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));

@@ -39,7 +39,7 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
     if (each.follows == kRollIdentity && each.kind != kNotRunning && each.kind != kNoPrimary)
       each.grade = Finding::Grade::kWrong;
   std::erase_if(health, [&](const Finding& each) {
-    if (each.kind == kOutdatedImport) return true;  // It appears in the last turn of the roll that upgrades.
+    if (each.kind == kOutdatedImport) return true;  // The manual promises that it holds up no roll.
     if (each.kind == kNotRunning || each.kind == kNoPrimary)
       return each.grade != Finding::Grade::kWrong && !awaited.contains(each.object);
     return each.grade != Finding::Grade::kWrong && each.kind != kUnmanaged && each.kind != kHidden &&

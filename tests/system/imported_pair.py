@@ -51,22 +51,15 @@ class ImportedPair:
         said = self.cluster.crm("n1", "cluster", "health", "--skip=host,failover", "--output-as=json", check=False).stdout
         return {each["object"]: each for each in json.loads(said)["findings"] if each["kind"] == kind}
 
-    def commands(self, before):
-        """The command lines that health's remedies have after these words, once each router has one."""
-        def offered():
-            remedies = [each["remedy"] for each in self.findings("outdated-import").values()]
-            return len(remedies) == len(ADDRESSES) and all(before in each for each in remedies) and remedies
-        return [each.partition(before)[2]
-                for each in wait_for(offered, PATIENCE, before, 0.2, lambda: self.findings("outdated-import"))]
-
     def convert(self):
-        """Pastes the commands of health."""
+        """Imports the file again, as health advises."""
         wait_for(lambda: self.scripts("n1", "DB")[-1] == "MASTER", PATIENCE, "the script for MASTER")
-        before = self.disturbances()
-        for words in ("Ask health for the second after this one: ", "the second and last step is: "):
-            for line in self.commands(words):
-                self.shell(line)
+        found = self.findings("outdated-import")
+        expect({group: each["grade"] for group, each in found.items()} == dict.fromkeys(ADDRESSES, "wrong"), found)
+        self.lab.write("n1", "/srv/keepalived.conf", CONFIGURATION.with_suffix(".conf").read_text())
+        command = found["DB"]["remedy"].partition(": ")[2]
+        self.shell("cd /srv && " + command.replace("FILE...", "keepalived.conf").replace("NODE,NODE", "n1,n2"))
         wait_for(lambda: "listening" not in self.cluster.text("n1"), PATIENCE, "the end of listening", 0.2)
-        expect((after := self.disturbances()) == before, f"before: {before}\nafter: {after}")
+        self.wait_holders(DB="n1", GATE="n1")
         expect(not self.findings("outdated-import"), self.findings("outdated-import"))
         expect(not self.cluster.view("n1").failures, self.cluster.text("n1"))

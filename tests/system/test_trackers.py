@@ -153,7 +153,7 @@ def imported_pair(suite):
         if lab.loopback:
             return suite.skip("imported_pair", "the nodes have no namespaces of their own")
         pair, words = ImportedPair(lab), "the script exited with 3: service: connection refused"
-        with suite.step("the commands of health convert an import of release 0.3.0, move nothing and run no script"):
+        with suite.step("health names an import of release 0.3.0, until it is imported again"):
             pair.load()
             pair.convert()
         with suite.step("a changed tracker or notifier moves nothing and runs no script"):

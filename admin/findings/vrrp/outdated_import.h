@@ -4,13 +4,9 @@
 
 #include "admin/findings/finding.h"
 #include "cib/document.h"
-#include "pengine/analysis/cluster_status.h"
-#include "report/status/cluster_info.h"
 
 namespace systole::cli {
 
-// The remedy ends with the command line of the next step: first the parameters, and then the rule.
-Findings outdated_import_findings(const cib::Document& document, const pengine::ClusterStatus& status,
-                                  const ClusterInfo& info);
+Findings outdated_import_findings(const cib::Document& document);
 
 }  // namespace systole::cli
