@@ -5,7 +5,7 @@
 namespace systole::controller {
 namespace {
 
-constexpr std::uint32_t kListedByDefault = 50, kListedAtMost = 10'000;
+constexpr std::uint32_t kListedByDefault = 50, kListedAtMost = cib::kShownEntries;
 
 Response history_response(const std::vector<cib::JournalEntry>& entries) {
   Response response;
