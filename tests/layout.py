@@ -2,8 +2,10 @@
 """Source checks: data goes one way, and no module touches the world by itself (docs/design.md, sections 1 to 3).
 
 Fails on an include against the direction of data, and on a clock, random source, socket, file, thread or process
-used outside the files that implement a port, and on a second reader of the CIB. Run by ./dev lint and ./dev test.
+used outside the files that implement a port, and on a second reader of the CIB. It also fails on a test script that
+imports another one or another part's helpers, or edits sys.path (tests/lab/README.md). Run by ./dev lint and ./dev test.
 """
+import ast
 import collections
 import pathlib
 import re
@@ -203,6 +205,28 @@ def check_heads(problems):
                 problems.append(f"{name}: does not say at its head what it is")
 
 
+def check_scripts(problems):
+    tests = ROOT / "tests"
+    scripts = [path for path in sorted(tests.rglob("*.py")) if not path.is_symlink()]
+    shared = {"lab", "tools", *(path.stem for path in tests.glob("*.py")), *sys.stdlib_module_names}
+    private = {name for path in scripts for name in (path.stem, path.parent.name)} - shared
+    for path in scripts:
+        name = path.relative_to(ROOT).as_posix()
+        for node in ast.walk(ast.parse(path.read_text(), name)):
+            modules = []
+            if isinstance(node, ast.Import):
+                modules = [alias.name for alias in node.names]
+            elif isinstance(node, ast.ImportFrom) and not node.level:
+                modules = [f"{node.module}.{alias.name}" for alias in node.names]
+            elif isinstance(node, ast.Attribute) and node.attr == "path" and ast.unparse(node.value) == "sys":
+                modules = ["sys.path"]
+            if "sys.path" in modules and name != "tests/lab/lab.py":
+                problems.append(f"{name}:{node.lineno}: uses sys.path; link lab.py in its directory to ../lab/lab.py")
+            for first in sorted({module.partition(".")[0] for module in modules} & private):
+                if first.startswith("test_") or not path.with_name(f"{first}.py").exists():
+                    problems.append(f"{name}:{node.lineno}: must not import {first}; move what it needs into tests/lab")
+
+
 def main():
     problems = []
     check_includes(problems)
@@ -211,6 +235,7 @@ def main():
     check_world(problems)
     check_readers(problems)
     check_heads(problems)
+    check_scripts(problems)
     for problem in problems:
         print(problem)
     print(f"layout: {len(problems)} problems")

@@ -74,7 +74,10 @@ def scripts_in(directory: str) -> list[str]:
 
 
 def has_deadlines(path: str) -> bool:
-    return os.path.basename(path).startswith("test_") and "deadline(" in (ROOT / path).read_text()
+    """The scenarios that a system test shares with other scripts count as its own."""
+    sources = {ROOT / path, ROOT / path.replace("tests/system/test_", "tests/lab/scenarios/")}
+    return (os.path.basename(path).startswith("test_") and
+            any(source.exists() and "deadline(" in source.read_text() for source in sources))
 
 
 def suite_jobs(preset: str, wanted: Filter, **environment: str) -> Iterable[Job]:
@@ -146,7 +149,7 @@ class Plan:
         borrowed = [name.split(".") for name in scenarios_of(OVER_COROSYNC) if "." in name]
         for path in scripts_in("system") + scripts_in("fencing"):
             if os.path.basename(path) not in WITHOUT_PROVIDER:
-                without = [name for script, name in borrowed if path.endswith(f"/{script}.py")]
+                without = [name for module, name in borrowed if path == f"tests/system/test_{module}.py"]
                 jobs += jobs_of(path, "corosync-", without, SYSTOLE_LAB_PROVIDER="corosync")
         self.add("corosync", jobs, self.programs(), at_once=CORES + 1)
 
@@ -328,7 +331,7 @@ def plan_changed(files: set[str]) -> Plan:
     scripts = Scripts(ROOT)
     likely = {part: [path for path in scripts_in(part) if scripts.likely_touched(path, files)] for part in SUBJECTS}
     system = likely.pop("system")
-    if any(file.startswith(("agents/postgresql/", "tests/postgresql/")) for file in sources):
+    if any(file.startswith(("agents/postgresql/", "tests/lab/postgresql/")) for file in sources):
         system.append("tests/system/test_postgresql.py")
     if touched("systoled", sources) or touched("systole", sources):
         system.append("tests/system/test_failover.py")

@@ -12,6 +12,8 @@ Exit status: 0 if both agree on all documents, 1 if not, 2 if nothing could be c
 """
 import argparse
 import concurrent.futures
+import functools
+import importlib.util
 import json
 import os
 import pathlib
@@ -203,10 +205,18 @@ def judge(compare, want, have):
     return {level: verdicts[level] for level in LEVELS if not verdicts[level]["pass"]}
 
 
+@functools.cache
+def comparer(suite):
+    """The module compare.py that comes with the cases."""
+    spec = importlib.util.spec_from_file_location("compare", suite / "compare.py")
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
 def compare_runs(options, case, xml):
     """Levels on which the two differ on a document; None if the peer refuses it."""
-    sys.path.insert(0, str(options.suite))
-    import compare  # The suite's.
+    compare = comparer(options.suite)
     with tempfile.TemporaryDirectory(prefix="scheduler-peer-") as name:
         folder = pathlib.Path(name)
         path = folder / "in.xml"

@@ -38,15 +38,12 @@ import threading
 import time
 from collections.abc import Iterator
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [f"{TESTS}/lvs", TESTS]
-
-from address_directors import CONNECTIONS, running_directors  # noqa: E402
-from address_pair import CONNECTION_FAULTS, FAULTS, Pair, running_pair  # noqa: E402
-from address_products import INTERVALS, PRODUCTS, AddressKeeper  # noqa: E402
-from address_table import Results  # noqa: E402
-from lab import kernel, packages  # noqa: E402
-from lab.client import Lab, LabError, binaries, end_orderly  # noqa: E402
+from lab import kernel, packages
+from lab.benchmarks.address_directors import CONNECTIONS, running_directors
+from lab.benchmarks.address_pair import CONNECTION_FAULTS, FAULTS, Pair, running_pair
+from lab.benchmarks.address_products import INTERVALS, PRODUCTS, AddressKeeper
+from lab.benchmarks.address_table import Results
+from lab.client import Lab, LabError, binaries, end_orderly
 
 PARTS = ("gaps", "connections", "pauses", "load")
 # In advertisement intervals. With the backup's priority of 100, keepalived survives 2.61 to 3.61, depending on the phase.

@@ -13,17 +13,14 @@ import subprocess
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-
-import arbitrator  # noqa: E402  pylint: disable=wrong-import-position
-import engine  # noqa: E402  pylint: disable=wrong-import-position
-import formation  # noqa: E402  pylint: disable=wrong-import-position
-import measures  # noqa: E402  pylint: disable=wrong-import-position
-import ring  # noqa: E402  pylint: disable=wrong-import-position
-import targets  # noqa: E402  pylint: disable=wrong-import-position
-from lab.client import LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
-from lab.products import PEER, SYSTOLE  # noqa: E402  pylint: disable=wrong-import-position
+import arbitrator
+import engine
+import formation
+import measures
+import ring
+import targets
+from lab.client import LabError, binaries, end_orderly
+from lab.products import PEER, SYSTOLE
 
 TimesPeer = collections.namedtuple("TimesPeer", "factor")  # A target: a multiple of the peer's figure in the same run.
 AS_PEER = TimesPeer(1)

@@ -11,11 +11,9 @@ import os
 import statistics
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-
-from lab.client import Lab, LabError, end_orderly  # noqa: E402
-from lab.cluster_view import Cluster  # noqa: E402
-from lab.pacemaker import Pacemaker  # noqa: E402
+from lab.client import Lab, LabError, end_orderly
+from lab.cluster_view import Cluster
+from lab.pacemaker import Pacemaker
 
 COMMANDS = ("crm status", "crm configure show")
 SPEED_GOAL, GROWTH_GOAL = 20, 12

@@ -21,12 +21,10 @@ import subprocess
 import sys
 import threading
 
-sys.path[1:1] = [os.path.dirname(os.path.dirname(os.path.abspath(__file__)))]
-
-from crash_runs import NGINX, SETTINGS, Crash, crashes  # noqa: E402
-from lab import packages  # noqa: E402
-from lab.client import LabError, binaries, end_orderly  # noqa: E402
-from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
+from crash_runs import NGINX, SETTINGS, Crash, crashes
+from lab import packages
+from lab.client import LabError, binaries, end_orderly
+from lab.products import PEER, SYSTOLE, Manager
 
 KILLS = 12
 FACTOR = 20

@@ -9,8 +9,8 @@ import threading
 import time
 from collections.abc import Iterator
 
-from address_client import punctual
 from lab import kernel, process, web
+from lab.benchmarks.address_client import punctual
 from lab.client import HOST, Lab, LabError
 from lab.cluster_view import Cluster
 from lab.products import PEER, SYSTOLE, Manager

@@ -25,15 +25,13 @@ import subprocess
 import sys
 from collections.abc import Callable
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
-
-from database_products import OURS, PACKAGE, PAF, PATRONI, PRODUCTS, Database  # noqa: E402
-from database_runs import FAULTS, PRIMARY_DISK, REPLICA_DISK, Run, Trial, run_together  # noqa: E402
-from lab import packages  # noqa: E402
-from lab.client import LabError, binaries, end_orderly  # noqa: E402
-from pair import NODES  # noqa: E402
-from power_lab import install_devices  # noqa: E402
+from database_products import OURS, PACKAGE, PAF, PATRONI, PRODUCTS, Database
+from database_runs import FAULTS, PRIMARY_DISK, REPLICA_DISK, Run, Trial, run_together
+from lab import packages
+from lab.client import LabError, binaries, end_orderly
+from lab.fencing.pair import NODES
+from lab.fencing.power_lab import install_devices
+from lab.paths import TESTS
 
 REPLICA_TIMEOUT = 5  # Seconds. It is the agent's default.
 Results = dict[tuple[str, Database], list[Run]]  # By the fault and the product.

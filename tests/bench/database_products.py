@@ -5,11 +5,11 @@ import subprocess
 from typing import Any
 
 from lab import packages, products
+from lab.benchmarks.two_node_runs import HEAD_START
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View, wait_for
+from lab.fencing.pair import ADDRESS, LAB, NODES, PATIENCE, SERVICE_NET, Fencing, other
 from lab.stores import PostgreSQL
-from pair import ADDRESS, LAB, NODES, PATIENCE, SERVICE_NET, Fencing, other
-from two_node_runs import HEAD_START
 
 PACKAGE, PROGRAMS = packages.postgresql()
 DATA = "/srv/pg/data"

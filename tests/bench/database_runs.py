@@ -12,9 +12,9 @@ from collections.abc import Callable
 from database_products import DATA, Database, store
 from lab.client import Lab, LabError
 from lab.cluster_view import wait_for
+from lab.fencing.pair import NODES, PATIENCE, other
 from lab.write_judge import Write, longest_gap, lost
 from lab.writer import Writer
-from pair import NODES, PATIENCE, other
 
 REST = 6  # Seconds between the end of the setup and the earliest fault, in which the checks that follow a change come to an end.
 AFTERMATH = 3  # Seconds for which writes must go on succeeding before a recovery counts.

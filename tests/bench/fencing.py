@@ -15,13 +15,10 @@ import sys
 import tempfile
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[:0] = [f"{TESTS}/fencing", TESTS]
-
-from devices import LOOPBACK, Device, Relay  # noqa: E402
-from lab.client import binaries, end_orderly  # noqa: E402
-from power_lab import TESTBEDS  # noqa: E402
-from redfish_bmc import RedfishBmc, make_certificate  # noqa: E402
+from lab.client import binaries, end_orderly
+from lab.fencing.devices import LOOPBACK, Device, Relay
+from lab.fencing.redfish_bmc import RedfishBmc, make_certificate
+from lab.paths import TESTBEDS
 
 IPMI = "lanplus=1 cipher=3 username=admin password=secret"
 V3 = "snmp_version=3 username=admin password=authsecret snmp_sec_level=authPriv snmp_auth_prot=SHA snmp_priv_prot=AES"

@@ -3,7 +3,7 @@ import os
 import subprocess
 import sys
 
-from lab.client import ROOT
+from lab.paths import ROOT
 from ring import COROSYNC
 
 _RING = ["systole-bench-ring", "ring_formation", "systole-sim", *(["systole-bench-cpg"] if os.path.exists(COROSYNC) else [])]

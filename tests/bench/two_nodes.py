@@ -29,17 +29,14 @@ import subprocess
 import sys
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
-
-from lab import packages  # noqa: E402
-from lab.client import LabError, binaries, end_orderly  # noqa: E402
-from lab.products import PEER, SYSTOLE  # noqa: E402
-from pair import NODES  # noqa: E402
-from pauses import longest_survived  # noqa: E402
-from power_lab import install_devices  # noqa: E402
-from two_node_runs import FAULTS, LEFT_OUT, SETTINGS, TOKEN, Row, Runner  # noqa: E402
-from two_node_table import HEAD, Comparison, summary, targets  # noqa: E402
+from lab import packages
+from lab.benchmarks.two_node_runs import FAULTS, LEFT_OUT, SETTINGS, TOKEN, Row, Runner
+from lab.benchmarks.two_node_table import HEAD, Comparison, summary, targets
+from lab.client import LabError, binaries, end_orderly
+from lab.fencing.pair import NODES
+from lab.fencing.power_lab import install_devices
+from lab.products import PEER, SYSTOLE
+from pauses import longest_survived
 
 
 def parse():

@@ -12,12 +12,9 @@ import statistics
 import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS / "web"), str(TESTS)]
-
-from browser import ENTER, Browser  # noqa: E402
-from console_lab import ConsoleLab  # noqa: E402
-from lab.client import Lab, LabError, end_orderly  # noqa: E402
+from lab.client import Lab, LabError, end_orderly
+from lab.web_console.browser import ENTER, Browser
+from lab.web_console.console_lab import ConsoleLab
 
 PATIENCE = 900
 NODES, RESOURCES, MANY_RESOURCES, PAGES = 3, 200, 2000, 50

@@ -9,7 +9,8 @@ from configuration import trial_configuration
 from etc_corosync import EtcCorosync
 from events import NAME, OLD_AGE, Disk, Trial
 from lab import files
-from lab.client import ROOT, Lab, binaries
+from lab.client import Lab, binaries
+from lab.paths import ROOT
 from products import HERE
 
 JOURNAL, EXPORT = "systole/journal.sqlite*", "pacemaker/cib/cib.xml*"

@@ -5,7 +5,7 @@ import pathlib
 from events import Setup
 from lab import files
 from lab.client import Lab
-from test_quorum_devices import Qnetd
+from lab.clusters.quorum_devices import Qnetd
 
 CONF, KEY = "/etc/corosync/corosync.conf", "/etc/corosync/authkey"
 FIRST_PORT = 5413  # Each arbitrator has a port of its own.

@@ -8,24 +8,20 @@ import argparse
 import dataclasses
 import itertools
 import json
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
-
-import table  # noqa: E402
-from campaign import Campaign, Result  # noqa: E402
-from draw import KINDS, draw, fits, with_app  # noqa: E402
-from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for  # noqa: E402
-from draw_past import EVENTS, draw_with_past, first_shapes  # noqa: E402
-from draw_sickness import STORIES, draw_with_sickness, shapes_for  # noqa: E402
-from judge import Outcome  # noqa: E402
-from lab import campaigns  # noqa: E402
-from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
-from plan import BRIEF, BROKEN_STOPS, MIXED, Plan  # noqa: E402
-from products import has_process_agent, lacks  # noqa: E402
-from shapes import SHAPES  # noqa: E402
+import table
+from campaign import Campaign, Result
+from draw import KINDS, draw, fits, with_app
+from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for
+from draw_past import EVENTS, draw_with_past, first_shapes
+from draw_sickness import STORIES, draw_with_sickness, shapes_for
+from judge import Outcome
+from lab import campaigns
+from lab.paths import TESTS
+from lab.products import PEER, SYSTOLE, Manager
+from plan import BRIEF, BROKEN_STOPS, MIXED, Plan
+from products import has_process_agent, lacks
+from shapes import SHAPES
 
 ROUNDS = 20
 ANY = "any"  # The value of --past, --sick and --chores that leaves the choice to the seed.

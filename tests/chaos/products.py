@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from lab import files
 from lab.client import Lab, binaries
+from lab.clusters.quorum_devices import with_arbitrator
 from lab.files import LAB_BIN
 from lab.products import PEER, Manager
+from lab.roll.bed import systemd_layer
 from plan import SICK_DISKS, TOKEN, Fault, Plan
-from roll.bed import systemd_layer
 from shapes import Shape
-from test_quorum_devices import with_arbitrator
 
 HERE = "/run/lab/chaos"  # Where the nodes see the files of node/.
 

@@ -6,38 +6,34 @@ import fcntl
 import math
 import os
 import pathlib
-import sys
 import tempfile
 import time
 from unittest import mock
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
-
-import locks  # noqa: E402
-import table  # noqa: E402
-from campaign import Campaign, Result  # noqa: E402
-from chores import Chore, Task, Update  # noqa: E402
-from draw import KINDS, draw, with_app  # noqa: E402
-from draw_chores import CHORE_STORIES, draw_with_chores  # noqa: E402
-from draw_past import CALM, EVENTS, draw_with_past  # noqa: E402
-from draw_sickness import STORIES, draw_with_sickness  # noqa: E402
-from events import Disk  # noqa: E402
-from faults import APP_VICTIMS, Faults  # noqa: E402
-from harness import Suite, expect, main  # noqa: E402
-from journal import Journal  # noqa: E402
-from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
-from lab import process  # noqa: E402
-from lab.client import LabError  # noqa: E402
-from lab.products import PEER, SYSTOLE  # noqa: E402
-from machines import Machines  # noqa: E402
-from main import confirmations, failures  # noqa: E402
-from patience import losses  # noqa: E402
-from plan import BRIEF, FAILOVER, KILLS, MIXED, OF_COROSYNC, SECONDS, SICKNESSES, TOKEN, Command, Fault, Step  # noqa: E402
-from records import Record, What  # noqa: E402
-from shapes import SHAPES  # noqa: E402
-from stalls import StallWatch  # noqa: E402
-from truth import Truth  # noqa: E402
+import locks
+import table
+from campaign import Campaign, Result
+from chores import Chore, Task, Update
+from draw import KINDS, draw, with_app
+from draw_chores import CHORE_STORIES, draw_with_chores
+from draw_past import CALM, EVENTS, draw_with_past
+from draw_sickness import STORIES, draw_with_sickness
+from events import Disk
+from faults import APP_VICTIMS, Faults
+from journal import Journal
+from judge import Evidence, Offence, Outcome, Verdict, Violation, judge
+from lab import process
+from lab.client import LabError
+from lab.harness import Suite, expect, main
+from lab.products import PEER, SYSTOLE
+from machines import Machines
+from main import confirmations, failures
+from patience import losses
+from plan import BRIEF, FAILOVER, KILLS, MIXED, OF_COROSYNC, SECONDS, SICKNESSES, TOKEN, Command, Fault, Step
+from records import Record, What
+from shapes import SHAPES
+from stalls import StallWatch
+from truth import Truth
 
 BUSY_CRASHES = "; ".join(f"0.5 {node} began cache stop; 1 {node} struck crash; 2 {node} launched" for node in ("n2", "n3"))
 REJOINED = "5 n2 began cache start; 5 n3 began cache start"

@@ -7,17 +7,15 @@ import pathlib
 import socket
 import ssl
 import subprocess
-import sys
 import tempfile
 import threading
 import urllib.request
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-AGENTS = ROOT / "agents/alerts"
-sys.path.insert(0, str(ROOT / "tests/system"))
+from lab import packages
+from lab.harness import wait_for
+from lab.paths import ROOT
 
-from harness import wait_for  # noqa: E402
-from lab import packages  # noqa: E402
+AGENTS = ROOT / "agents/alerts"
 
 
 class Webhook(http.server.ThreadingHTTPServer):

@@ -1,19 +1,15 @@
 """What the tests of other projects' clients share: a drop-in cluster, and questions about its state."""
 import contextlib
-import os
-import sys
 from xml.etree import ElementTree
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-import harness  # noqa: E402
-from harness import Cluster, expect, main  # noqa: E402, F401
+from lab import harness
+from lab.harness import Cluster, expect
 
 PATIENCE = 60
 harness.LOG_LINES = 5  # Many steps of a session may fail.
 
 
-class Site:
+class NodeShell:
     """Shell commands on n1."""
 
     def __init__(self, lab):
@@ -40,6 +36,6 @@ class Site:
 def drop_in(suite, count=2, release=None):
     """With the crmsh and pcs of that release of Debian; by default of this host's."""
     with suite.laboratory(count, software="drop-in", release=release, two_node=count == 2, token=10000) as lab:
-        site = Site(lab)
+        site = NodeShell(lab)
         site.cluster.wait_online(*lab.names, seconds=PATIENCE)
         yield site

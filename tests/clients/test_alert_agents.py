@@ -10,7 +10,7 @@ import threading
 import time
 
 from alert_receivers import AGENTS, Webhook, alertmanager, free_udp_address, snmptrapd
-from harness import expect, main, wait_for
+from lab.harness import expect, main, wait_for
 
 AWKWARD = """-v "a\\b" 'c' $(id) `id` %s é @/etc/hostname"""
 PROBLEM = {"kind": "health", "cluster": "web", "node": "", "desc": AWKWARD, "summary": AWKWARD, "timestamp": "12:00",

@@ -10,9 +10,9 @@ import subprocess
 import tempfile
 
 import command_lines
-from drop_in import PATIENCE, expect, main
-from harness import Cluster, Failed, Lab
+from drop_in import PATIENCE
 from lab import packages, releases
+from lab.harness import Cluster, Failed, Lab, expect, main
 from lab.pacemaker import UNTHROTTLED, Pacemaker
 from lab.peer_results import LAB, PeerResults
 

@@ -7,9 +7,8 @@ import subprocess
 import tempfile
 from xml.etree import ElementTree
 
-from drop_in import expect, main
-from harness import binaries
 from lab import packages
+from lab.harness import binaries, expect, main
 
 INPUTS = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "inputs", "crm")
 TEXTS = ("crmsh-grammar.crm", "backslash.crm", "rule-without-score.crm", "guides.crm")  # The last is also shown.

@@ -12,10 +12,9 @@ import re
 import shlex
 import tempfile
 
-from drop_in import expect, main
-from harness import Failed
 from lab import releases
 from lab.file_tools import run
+from lab.harness import Failed, expect, main
 
 CIB = pathlib.Path(__file__).resolve().parent / "lines" / "monitored.xml"
 HEALTHY = ["crm_simulate -S --node-up n1 --node-up n2 --node-up n3", "crm_simulate -S"]

@@ -6,9 +6,9 @@ import os
 import re
 import time
 
-from drop_in import PATIENCE, drop_in, expect, main
-from harness import Failed
+from drop_in import PATIENCE, drop_in
 from lab import releases
+from lab.harness import Failed, expect, main
 
 # Before it waits, crmsh 5 asks systemd for pacemaker.service, which systole-compat makes a name of our unit. The lab
 # has no systemd, so this stands for it; tests/servers/test_pacemaker_unit.py tries the real name.

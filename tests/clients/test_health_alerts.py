@@ -7,7 +7,7 @@ import tempfile
 import time
 
 from alert_receivers import AGENTS, Webhook
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 PATIENCE = 300
 FENCING_OFF = "property stonith-enabled=false"  # Loopback nodes have no power switch.

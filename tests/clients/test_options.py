@@ -11,9 +11,8 @@ import re
 import subprocess
 
 import command_lines
-from drop_in import expect, main
-from harness import Failed, binaries
 from lab import packages, releases
+from lab.harness import Failed, binaries, expect, main
 
 PROGRAMS = ("attrd_updater", "cibadmin", "crm_attribute", "crm_diff", "crm_error", "crm_mon", "crm_node", "crm_resource",
             "crm_rule",

@@ -2,8 +2,9 @@
 """A remote node that still runs Debian's pacemaker-remote is named as such."""
 import subprocess
 
-from drop_in import PATIENCE, Cluster, expect, main
+from drop_in import PATIENCE
 from lab import packages
+from lab.harness import Cluster, expect, main
 
 
 def other_daemon(suite):

@@ -3,9 +3,9 @@
 import contextlib
 import re
 
-from drop_in import drop_in, expect, main
-from harness import Failed
+from drop_in import drop_in
 from lab import releases
+from lab.harness import Failed, expect, main
 
 
 # Effects. Each is a function of the site and of what pcs printed.

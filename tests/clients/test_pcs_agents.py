@@ -5,9 +5,9 @@ import pathlib
 import shlex
 from xml.etree import ElementTree
 
-from drop_in import drop_in, expect, main
-from harness import Failed, binaries
+from drop_in import drop_in
 from lab import releases
+from lab.harness import Failed, binaries, expect, main
 
 BUILD = pathlib.Path(binaries()).parent
 OCF_AGENTS = sorted(f"ocf:{path.parent.name}:{path.name}" for path in BUILD.glob("resource.d/*/*"))

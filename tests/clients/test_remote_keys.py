@@ -6,14 +6,11 @@ The remote node r1 runs a service and a replica, the member n2 runs the other re
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import FENCING, expect, main, wait_for  # noqa: E402
-from lab.files import LAB_BIN  # noqa: E402
-from remote_site import PATIENCE, Observer, Site, hosts, promoted  # noqa: E402
+from lab.clusters.remote_site import PATIENCE, Observer, Site, hosts, promoted
+from lab.files import LAB_BIN
+from lab.harness import FENCING, expect, main, wait_for
 
 KEY = "/etc/corosync/remote-key"
 SSHD = "/usr/sbin/sshd"

@@ -9,10 +9,9 @@ import subprocess
 import time
 from collections.abc import Iterator
 
-from drop_in import Cluster, expect, main
-from harness import FENCING, Suite, wait_for
 from lab import process
 from lab.client import Lab
+from lab.harness import FENCING, Cluster, Suite, expect, main, wait_for
 
 RESOURCES, PATIENCE = 2000, 300
 MOST_SECONDS, MOST_GROWTH_MIB = 120, 64  # Of one burst of calls, and of a daemon's peak memory in it.

@@ -3,9 +3,10 @@
 import pathlib
 import shlex
 
-from drop_in import drop_in, expect, main
+from drop_in import drop_in
 from lab import packages, releases
 from lab.files import LAB_AGENTS
+from lab.harness import expect, main
 
 OURS = f"{LAB_AGENTS}/pacemaker"
 # It answers as the file that is named as the drive.

@@ -3,8 +3,9 @@
 import pathlib
 import shlex
 
-from drop_in import PATIENCE, Site, expect, main
+from drop_in import PATIENCE, NodeShell
 from lab import packages, releases
+from lab.harness import expect, main
 
 EXTRAS = pathlib.Path(__file__).resolve().parents[2] / "packaging/sos/systole"
 
@@ -12,7 +13,7 @@ EXTRAS = pathlib.Path(__file__).resolve().parents[2] / "packaging/sos/systole"
 def collectors(suite):
     sos = packages.unpacked("sos", releases.TRIXIE)
     with suite.laboratory(2, software="drop-in", release=releases.TRIXIE, layers=[sos], two_node=True, token=10000) as lab:
-        site = Site(lab)
+        site = NodeShell(lab)
         site.cluster.wait_online(*lab.names, seconds=PATIENCE)
         site.cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:pacemaker:Dummy params passwd=5e5a3e5e")
         site.wait(lambda view: view.running_on("app"), "app to run")

@@ -4,8 +4,9 @@ import os
 import subprocess
 import tempfile
 
-from drop_in import drop_in, expect, main
+from drop_in import drop_in
 from lab import packages
+from lab.harness import expect, main
 
 CONFIGURATION = """property stonith-enabled=false
 primitive a ocf:pacemaker:Dummy params fake=x op monitor interval=10s

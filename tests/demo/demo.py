@@ -11,12 +11,10 @@ import subprocess
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-
-from lab import web  # noqa: E402  pylint: disable=wrong-import-position
-from lab.client import Lab, LabError, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
-from lab.cluster_view import FENCING, Cluster, wait_for  # noqa: E402  pylint: disable=wrong-import-position
-from lab.watch import Watch  # noqa: E402  pylint: disable=wrong-import-position
+from lab import web
+from lab.client import Lab, LabError, end_orderly
+from lab.cluster_view import FENCING, Cluster, wait_for
+from lab.watch import Watch
 
 ADDRESS = "10.77.0.100"
 _COLOUR = sys.stdout.isatty() and os.environ.get("TERM", "dumb") != "dumb" and "NO_COLOR" not in os.environ

@@ -1,15 +1,12 @@
 #!/usr/bin/env python3
 """./dev demo lvs: a client, two clustered directors and two real servers, each in a virtual machine."""
 import os
-import pathlib
 import subprocess
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "lvs"))
-
-from balancer_lab import AGENTS, VIP, BalancerLab, Node, balancer_lab, eventually  # noqa: E402
-from director_pair import SERVICE, DirectorPair, knows_connection  # noqa: E402
-from lab.client import LabError, end_orderly  # noqa: E402
+from lab.client import LabError, end_orderly
+from lab.lvs.balancer_lab import AGENTS, VIP, BalancerLab, Node, balancer_lab, eventually
+from lab.lvs.director_pair import SERVICE, DirectorPair, knows_connection
 
 REAL1, REAL2 = "10.77.0.14", "10.77.0.15"
 SERVERS = f"{REAL1},weight=3 {REAL2}"

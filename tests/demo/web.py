@@ -6,12 +6,10 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-
-from lab import web  # noqa: E402
-from lab.client import Lab, LabError, end_orderly  # noqa: E402
-from lab.cluster_view import FENCING, Cluster  # noqa: E402
-from lab.console import PORT, Console  # noqa: E402
+from lab import web
+from lab.client import Lab, LabError, end_orderly
+from lab.cluster_view import FENCING, Cluster
+from lab.console import PORT, Console
 
 SERVICES = [
     'primitive address ocf:systole:IPaddr2 description="Service address" params ip=10.77.0.100 op monitor interval=10s',

@@ -16,13 +16,11 @@ import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
-
-from documents import text_of  # noqa: E402
-from lab.client import binaries  # noqa: E402
-from lab.packages import unpacked  # noqa: E402
-from main import seed_list  # noqa: E402
-from programs import Ours, Reference  # noqa: E402
+from documents import text_of
+from lab.client import binaries
+from lab.packages import unpacked
+from main import seed_list
+from programs import Ours, Reference
 
 EMPTY = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"
 have-quorum="1" dc-uuid="1">

@@ -16,16 +16,15 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent))
+from documents import text_of
+from judge import HARMLESS, judge
+from lab.client import binaries
+from lab.packages import PackageError, unpacked
+from programs import Ours, Reference
+from shrinking import shrink
+from situations import Situations
 
-from documents import text_of  # noqa: E402
-from judge import HARMLESS, judge  # noqa: E402
-from lab.client import binaries  # noqa: E402
-from lab.packages import PackageError, unpacked  # noqa: E402
-from programs import Ours, Reference  # noqa: E402
-from shrinking import shrink  # noqa: E402
-from situations import Situations  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 PROGRESS_SECONDS = 20
 

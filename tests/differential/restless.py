@@ -11,13 +11,12 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ET
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent))
+from lab.client import binaries
+from lab.packages import PackageError, unpacked
+from plans import Plan
+from programs import Ours, Program, ProgramError, Reference
 
-from lab.client import binaries  # noqa: E402
-from lab.packages import PackageError, unpacked  # noqa: E402
-from plans import Plan  # noqa: E402
-from programs import Ours, Program, ProgramError, Reference  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 SETTLING_PLANS, JUDGED_PLANS = 6, 6
 FEATURE_SET = "3.16.1"  # Pacemaker 2.1.5 records no result in a CIB with a later one.

@@ -11,7 +11,7 @@ import select
 import struct
 import time
 
-from devices import Server
+from lab.fencing.devices import Server
 
 CRYPTO = ctypes.CDLL("libcrypto.so.3")
 GUID, USER, PASSWORD = bytes(range(16)), b"admin", b"secret"

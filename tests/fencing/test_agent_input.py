@@ -2,18 +2,14 @@
 """What a fence agent receives from Systole and from Debian's Pacemaker, in each case of agent_cases.py."""
 import concurrent.futures
 import contextlib
-import os
 import pathlib
 import re
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import Failed, expect, main  # noqa: E402
-import agent_calls  # noqa: E402
-from agent_cases import CASES, Case, device  # noqa: E402
-from lab import packages  # noqa: E402
-from lab.peer_results import LAB, PeerResults  # noqa: E402
+from lab import packages
+from lab.fencing import agent_calls
+from lab.fencing.agent_cases import CASES, Case, device
+from lab.harness import Failed, expect, main
+from lab.peer_results import LAB, PeerResults
 
 REFERENCE = pathlib.Path(__file__).parents[2] / "docs/reference"
 LABS = 2  # For each fencer. They mostly wait.
@@ -65,8 +61,7 @@ def choice(suite):
 
 def comparison(suite):
     shares = [CASES[i::LABS] for i in range(LABS)]
-    code = [pathlib.Path(__file__).with_name(name) for name in ("agent_calls.py", "agent_cases.py", "fence_record")]
-    kept, failed = PeerResults("agent-input", [packages.unpacked("pacemaker"), LAB, __file__, *code]), suite.failed
+    kept, failed = PeerResults("agent-input", [packages.unpacked("pacemaker"), LAB, __file__]), suite.failed
 
     def of_pacemaker(cases):
         return kept.get([case.title for case in cases], lambda: outcomes(agent_calls.pacemaker, cases))

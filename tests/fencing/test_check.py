@@ -1,15 +1,11 @@
 #!/usr/bin/env python3
 """crm fencing check, the fencing history and secrets, when devices, cables and files are wrong."""
 import hashlib
-import os
-import sys
 import time
 from xml.etree import ElementTree
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import FENCING, expect, main, own_ring, wait_for  # noqa: E402
-from switch_lab import PASSWORD, SECRETS, SwitchLab, device, switch_lab  # noqa: E402
+from lab.fencing.switch_lab import PASSWORD, SECRETS, SwitchLab, device, switch_lab
+from lab.harness import FENCING, expect, main, own_ring, wait_for
 
 PATIENCE = 90
 

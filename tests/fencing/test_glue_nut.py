@@ -2,13 +2,10 @@
 """external/nut through systole-fence-glue, against NUT's upsd and dummy driver in a lab's own network."""
 import pathlib
 import re
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
-
-from harness import Cluster, expect, main, wait_for  # noqa: E402
-from servers import TESTBEDS, run  # noqa: E402
+from lab.guests.servers import run
+from lab.harness import Cluster, expect, main, wait_for
+from lab.paths import TESTBEDS
 
 SERVER = "/run/lab/nut"
 FILES = {

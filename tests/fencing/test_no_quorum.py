@@ -1,11 +1,6 @@
 #!/usr/bin/env python3
 """no-quorum-policy=suicide with real daemons."""
-import os
-import sys
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
-
-from harness import FENCING, Cluster, expect, main, wait_for  # noqa: E402
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 
 def suicide(suite):

@@ -3,15 +3,11 @@
 import concurrent.futures
 import os
 import signal
-import sys
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [TESTS, f"{TESTS}/system"]
-
-from harness import Cluster, expect, main, wait_for  # noqa: E402
-from lab import products  # noqa: E402
-from lab.client import LabError  # noqa: E402
+from lab import products
+from lab.client import LabError
+from lab.harness import Cluster, expect, main, wait_for
 
 TOKEN = 3000  # With the default `consensus`, the limit is 6.6 s.
 SHORTER, LONGER = 3.8, 9.5  # Corosync survives only about 4.5 s. The benchmarks find how much each product does.

@@ -4,16 +4,13 @@ import concurrent.futures
 import os
 import signal
 import subprocess
-import sys
 import threading
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import binaries, expect, main, wait_for  # noqa: E402
-from devices import LOOPBACK, Device, Relay, Server, udp_socket  # noqa: E402
-from power_lab import install_devices  # noqa: E402
-from scripted_bmc import COMMANDS, SETUP, ScriptedBmc, frame  # noqa: E402
+from lab.fencing.devices import LOOPBACK, Device, Relay, Server, udp_socket
+from lab.fencing.power_lab import install_devices
+from lab.harness import binaries, expect, main, wait_for
+from scripted_bmc import COMMANDS, SETUP, ScriptedBmc, frame
 
 ON, FAILED, OFF, LOGIN_REFUSED = 0, 1, 2, 3
 BY_FENCER = {"SYSTOLE_FENCE_TIME_MS": "600000"}

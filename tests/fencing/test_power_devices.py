@@ -1,17 +1,13 @@
 #!/usr/bin/env python3
 """Three nodes, each behind a BMC and two outlets: whatever fails, the service never runs twice."""
-import os
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import Cluster, expect, main, wait_for  # noqa: E402
-from observer import RESOURCE, Observer  # noqa: E402
-from power_lab import PowerLab  # noqa: E402
+from lab.fencing.observer import RESOURCE, Observer
+from lab.fencing.power_lab import PowerLab
+from lab.harness import Cluster, expect, main, wait_for
 
 
-class Site:
+class PoweredCluster:
     """With no-quorum-policy=freeze a node that is cut off goes on writing, so only fencing prevents a second copy."""
 
     def __init__(self, lab):
@@ -49,7 +45,7 @@ class Site:
 def failures(suite):
     with suite.laboratory(3, token=2000) as lab:
         with suite.step("three BMCs, two PDUs and a topology are accepted"):
-            site = Site(lab)
+            site = PoweredCluster(lab)
         for what, hurt in (("is cut off", lab.cut), ("freezes", lab.freeze)):
             with suite.step(f"the holder {what}: its BMC fences it, and the service moves"):
                 hurt(site.holder)
@@ -72,7 +68,7 @@ def failures(suite):
 def lies(suite):
     with suite.laboratory(3, token=2000) as lab:
         with suite.step("a BMC says ok and leaves the node on: the PDUs fence it"):
-            site = Site(lab)
+            site = PoweredCluster(lab)
             site.power.lie("bmc", site.holder)
             lab.cut(site.holder)
             site.recover()

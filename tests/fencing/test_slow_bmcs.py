@@ -2,17 +2,13 @@
 """stonith:redfish in a cluster, with the delays that users report of Dell's and HPE's BMCs, and with a wrong password."""
 import os
 import subprocess
-import sys
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [TESTS, f"{TESTS}/system"]
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab import products  # noqa: E402
-from power_lab import TESTBEDS  # noqa: E402
-from redfish_lab import RedfishLab  # noqa: E402
-from switch_lab import SwitchLab  # noqa: E402
+from lab import products
+from lab.fencing.redfish_lab import RedfishLab
+from lab.fencing.switch_lab import SwitchLab
+from lab.harness import expect, main, wait_for
+from lab.paths import TESTBEDS
 
 PATIENCE = 90
 REBOOTED = [("reboot", "success", [])]

@@ -6,12 +6,10 @@ import subprocess
 import sys
 import tempfile
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [f"{TESTS}/system", f"{TESTS}/bench"]
-
-from harness import expect, main  # noqa: E402
-from two_node_runs import Row, Run  # noqa: E402
-from two_node_table import Comparison, median_ratio, summary, targets  # noqa: E402
+from lab.benchmarks.two_node_runs import Row, Run
+from lab.benchmarks.two_node_table import Comparison, median_ratio, summary, targets
+from lab.harness import expect, main
+from lab.paths import TESTS
 
 
 def row(ours, peer, setting="head-start", fault="cable"):

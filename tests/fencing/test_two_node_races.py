@@ -2,16 +2,12 @@
 """Two nodes behind fence_ipmilan: who is switched off, how often, and what the fencing waits for."""
 import contextlib
 import math
-import os
 import re
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab import previous_release  # noqa: E402
-from pair import LAB, NODES, PATIENCE, SERVICE_NET, Fencing, Pair, other  # noqa: E402
+from lab import previous_release
+from lab.fencing.pair import LAB, NODES, PATIENCE, SERVICE_NET, Fencing, Pair, other
+from lab.harness import expect, main, wait_for
 
 HEAD_START, TURN, CONFIGURED = "(stonith-head-start)", "(stonith-head-start=turns)", "configured delay"
 LATE = 3.5  # Seconds that a slow BMC takes. The default head start covers 4.

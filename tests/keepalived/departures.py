@@ -1,8 +1,8 @@
 """The differences that are accepted. docs/reference/departures.md has an entry for each, which names its rule."""
 from collections.abc import Callable
 
-from .judge import Difference, Kind, Scene, differences, winner_of_split
-from .plan import Act, Fault, other
+from judge import Difference, Kind, Scene, differences, winner_of_split
+from plan import Act, Fault, other
 
 
 def winner_restarts_address(scene: Scene, difference: Difference) -> bool:

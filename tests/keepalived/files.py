@@ -1,5 +1,5 @@
 """The files that both products get: a keepalived.conf for each node, and its scripts."""
-from .plan import HIGH, LOW, Fault, Setup
+from plan import HIGH, LOW, Fault, Setup
 
 NOTE, CHECK, TRACE = "/srv/note", "/srv/check", "trace"
 ADDRESSES = {"A": "10.77.0.100", "B": "10.77.1.100"}  # By instance.

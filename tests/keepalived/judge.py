@@ -5,8 +5,8 @@ import itertools
 import math
 from collections.abc import Iterator
 
-from .files import LOWER_HEARD
-from .plan import HIGH, LOW, NODES, Act, Fault, Setup, Step
+from files import LOWER_HEARD
+from plan import HIGH, LOW, NODES, Act, Fault, Setup, Step
 
 CLEARLY = 0.2  # Seconds. What is closer than this under keepalived has no order.
 SOONER, LATER = 0.5, 3.0  # Seconds by which Systole's wait may differ from keepalived's.

@@ -9,20 +9,17 @@ import concurrent.futures
 import dataclasses
 import itertools
 import pathlib
-import sys
 import threading
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS), str(TESTS / "bench")]
-
-from keepalived.departures import faults_of, rule_for  # noqa: E402
-from keepalived.judge import TRACKER_INTERVAL, Scene, differences  # noqa: E402
-from keepalived.mutants import MUTANTS  # noqa: E402
-from keepalived.pairs import Pair, both_pairs  # noqa: E402
-from keepalived.plan import Plan, Step, draw  # noqa: E402
-from lab import campaigns, packages  # noqa: E402
-from lab.client import LabError  # noqa: E402
+from departures import faults_of, rule_for
+from judge import TRACKER_INTERVAL, Scene, differences
+from lab import campaigns, packages
+from lab.client import LabError
+from lab.paths import TESTS
+from mutants import MUTANTS
+from pairs import Pair, both_pairs
+from plan import Plan, Step, draw
 
 ROUNDS, MUTANT_ROUNDS = 40, 3
 GRACE = 10  # Further seconds in which the products may come to the same end.

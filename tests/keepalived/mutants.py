@@ -6,10 +6,9 @@ import re
 import subprocess
 from collections.abc import Callable
 
+from judge import Difference, Kind, Scene
 from lab.client import Lab, LabError
-
-from .judge import Difference, Kind, Scene
-from .plan import NODES, Act, Fault, Plan, Setup, Step
+from plan import NODES, Act, Fault, Plan, Setup, Step
 
 _RULE = r"^location [^\n]*(?:\\\n[^\n]*)?\bnot_defined vrrp-[^\n]*\n"
 _NEW_PARAMETER = (r"\b(?:name=vrrp-[\w.-]+|(?:advert_int|interfaces|weight_attributes|notify_master_rx_lower_pri\w*)="

@@ -8,15 +8,14 @@ import socket
 import time
 from collections.abc import Callable, Iterator
 
-from address_products import FILE, KEEPALIVED, SYSTOLE, AddressKeeper
+import files
+from address_log import AddressLog
+from judge import Outcome, scripts_in
 from lab import kernel
+from lab.benchmarks.address_products import FILE, KEEPALIVED, SYSTOLE, AddressKeeper
 from lab.client import HOST, Lab
 from lab.cluster_view import Cluster
-
-from . import files
-from .address_log import AddressLog
-from .judge import Outcome, scripts_in
-from .plan import NODES, Act, Fault, Setup, Step
+from plan import NODES, Act, Fault, Setup, Step
 
 PATIENCE = 60
 SLOW_PORT, STUTTER = 1.8, 1.3  # In advertisement intervals.

@@ -1,17 +1,12 @@
 #!/usr/bin/env python3
 """The judge of the comparison with keepalived, on made-up steps. Each verdict must fire, and must spare its innocent neighbour."""
 import dataclasses
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from keepalived.departures import faults_of  # noqa: E402
-from keepalived.files import LOWER_HEARD  # noqa: E402
-from keepalived.judge import Kind, Outcome, Scene, Script  # noqa: E402
-from keepalived.plan import NODES, Act, Fault, Setup, Step, draw  # noqa: E402
+from departures import faults_of
+from files import LOWER_HEARD
+from judge import Kind, Outcome, Scene, Script
+from lab.harness import expect, main
+from plan import NODES, Act, Fault, Setup, Step, draw
 
 RECOVERY = Step(Act.END, "n1", Fault.TRACKER)
 RETURN = "0 n1 BACKUP 150; 3.4 n2 BACKUP 100; 3.4 n1 MASTER 150"

@@ -6,18 +6,14 @@ node must copy those keys before it becomes MASTER, or else the other node copie
 """
 import concurrent.futures
 import contextlib
-import pathlib
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS), *(str(TESTS / name) for name in ("bench", "migration", "system"))]
-
-from address_products import FILE, KEEPALIVED, SYSTOLE  # noqa: E402
-from harness import Cluster, expect, main, wait_for  # noqa: E402
-from imported import ADDRESS, PATIENCE, import_and_start, wait_holder  # noqa: E402
-from keepalived.pairs import laboratory  # noqa: E402
-from lab.stores import Redis  # noqa: E402
+from lab.benchmarks.address_products import FILE, KEEPALIVED, SYSTOLE
+from lab.clusters.imported import ADDRESS, PATIENCE, import_and_start, wait_holder
+from lab.harness import Cluster, expect, main, wait_for
+from lab.paths import TESTS
+from lab.stores import Redis
+from pairs import laboratory
 
 INPUTS = TESTS / "inputs" / "keepalived"
 ROUNDS, KEYS = 10, 100

@@ -14,8 +14,8 @@ import sys
 import time
 
 from . import files, invariants, kernel, machine, packages, process, software as node_software
+from .paths import ROOT
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 HOST = "host"
 # Without the right to real-time priority, with which it could starve the laboratories that run beside it.
 COROSYNC = ["/usr/bin/setpriv", "--bounding-set=-sys_nice", "/usr/sbin/corosync", "-f"]

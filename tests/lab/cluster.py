@@ -4,12 +4,7 @@ import argparse
 import os
 import sys
 
-if __package__ in (None, ""):
-    sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-    __package__ = "lab"  # pylint: disable=redefined-builtin
-    import lab as _package  # noqa: F401
-
-from .client import Lab, LabError, all_labs  # noqa: E402
+from lab.client import Lab, LabError, all_labs
 
 _EPILOG = """examples:
   ./dev cluster up 3 --token 1000        nodes n1 n2 n3 and a client's host, daemons started

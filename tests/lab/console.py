@@ -9,8 +9,9 @@ import subprocess
 import typing
 
 from . import accounts, files, process
-from .client import ROOT, Lab, LabError
+from .client import Lab, LabError
 from .cluster_view import wait_for
+from .paths import ROOT
 
 PORT = 7630
 TOKEN_FILE = "/etc/corosync/metrics.token"

@@ -12,7 +12,8 @@ import subprocess
 from typing import NamedTuple
 
 from . import files, packages
-from .client import ROOT, Lab, LabError
+from .client import Lab, LabError
+from .paths import ROOT
 
 
 class Release(NamedTuple):

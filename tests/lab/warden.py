@@ -13,13 +13,8 @@ import subprocess
 import sys
 import time
 
-if __package__ in (None, ""):
-    sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-    __package__ = "lab"  # pylint: disable=redefined-builtin
-    import lab as _package  # noqa: F401
-
-from . import files, invariants, kernel, machine, network  # noqa: E402
-from .losing_disk import LosingDisk  # noqa: E402
+from lab import files, invariants, kernel, machine, network
+from lab.losing_disk import LosingDisk
 
 
 class Warden:

@@ -3,9 +3,9 @@ import glob
 import os
 import subprocess
 
-from server_bed import TESTS, until
-
 from lab import packages
+from lab.paths import TESTS
+from server_bed import until
 
 PACKAGES = ("nginx-light dnsmasq-base slapd postgresql mariadb-server-core vsftpd dovecot-imapd dovecot-pop3d freeradius "
             "openssl").split()

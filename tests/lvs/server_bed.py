@@ -3,14 +3,11 @@ import contextlib
 import os
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, f"{TESTS}/system")
-from harness import expect  # noqa: E402
+from lab.harness import expect
 
 
 def until(condition, what, seconds=90):

@@ -5,16 +5,14 @@ import re
 import sys
 import tempfile
 
-from balancer_lab import ROOT, equal, eventually, run
-
-sys.path[1:1] = [str(ROOT / "tests" / folder) for folder in ("system", "bench")]
-
-from address_client import Request, seconds_while  # noqa: E402
-from address_directors import CONNECTIONS, running_directors  # noqa: E402
-from address_pair import Run  # noqa: E402
-from address_products import KEEPALIVED, SYSTOLE  # noqa: E402
-from address_table import Results  # noqa: E402
-from harness import expect, main  # noqa: E402
+from lab.benchmarks.address_client import Request, seconds_while
+from lab.benchmarks.address_directors import CONNECTIONS, running_directors
+from lab.benchmarks.address_pair import Run
+from lab.benchmarks.address_products import KEEPALIVED, SYSTOLE
+from lab.benchmarks.address_table import Results
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import equal, eventually, run
+from lab.paths import ROOT
 
 
 def rows(*pairs):

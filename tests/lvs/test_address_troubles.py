@@ -1,14 +1,10 @@
 #!/usr/bin/env python3
 """The long cases of tests/system/test_address_recovery.py. They run in namespaces, and need no IPVS."""
-import os
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab.neighbour import neighbour_of  # noqa: E402
-from test_address_recovery import ADDRESS, PATIENCE, VIP, Pair, running_pair  # noqa: E402
+from lab.clusters.address_pair import ADDRESS, PATIENCE, VIP, Pair, running_pair
+from lab.harness import expect, main, wait_for
+from lab.neighbour import neighbour_of
 
 MONITORED, HOME = f"{VIP} op monitor interval=1s", "location home vip 100: n1"
 MAC = "00:00:5e:00:01:07"

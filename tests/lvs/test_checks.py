@@ -12,12 +12,11 @@ import subprocess
 import sys
 import time
 
-from debian_servers import (install_servers, start_dnsmasq, start_dovecot, start_exim, start_freeradius, start_mariadb,
-                            start_nginx, start_postgresql, start_slapd, start_vsftpd)
+from debian_servers import (install_servers, start_dnsmasq, start_dovecot, start_exim, start_freeradius, start_mariadb, start_nginx,
+                            start_postgresql, start_slapd, start_vsftpd)
+from lab.harness import binaries, deadline, expect, main
 from scripted_servers import SIP, WEB
 from server_bed import ServerBed, answer, dialogue, hang, until
-
-from harness import binaries, deadline, expect, main
 
 CLOSED = 9
 

@@ -8,13 +8,13 @@ import shutil
 import ssl
 import time
 
-from balancer_lab import CLONE_NEWNET, TESTBEDS, balancer_lab, run
 from debian_servers import ALL_SERVERS, install_servers
 from generated_services import DEBIAN, FILES, SHARE, Generator
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import CLONE_NEWNET, balancer_lab, run
+from lab.paths import TESTBEDS
 from scripted_servers import ELSEWHERE, NETWORK, PAGE, ScriptedServer
 from server_bed import ServerBed, answer, hang, until
-
-from harness import expect, main
 
 SERVERS, THEIRS, LAST = "10.77.0.21", "10.77.0.12", "10.78.253.1"
 PHASES = 2

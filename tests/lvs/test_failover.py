@@ -1,13 +1,8 @@
 #!/usr/bin/env python3
 """Two clustered directors with direct routing: weights, health, drain, and a power loss under an open connection."""
-import sys
-
-from balancer_lab import ROOT, VIP, balancer_lab, equal, eventually, run
-from director_pair import DirectorPair, knows_connection
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import VIP, balancer_lab, equal, eventually, run
+from lab.lvs.director_pair import DirectorPair, knows_connection
 
 REAL1, REAL2 = "10.77.0.21", "10.77.0.22"
 

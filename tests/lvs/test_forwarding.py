@@ -2,14 +2,10 @@
 """One director, driven through its agent: each forwarding method, schedulers, persistence, and the host's settings."""
 import collections
 import socket
-import sys
 
-from balancer_lab import ROOT, VIP, VIP6, balancer_lab, equal, eventually, scenarios_in
-from traffic import TIMEOUT, UDP_PORT
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import VIP, VIP6, balancer_lab, equal, eventually, scenarios_in
+from lab.lvs.traffic import TIMEOUT, UDP_PORT
 
 REAL1, REAL2, NAT1, NAT2, FAR = "10.77.0.21", "10.77.0.22", "10.77.1.31", "10.77.1.32", "10.77.2.12"
 CLIENTS = [f"10.77.0.{number}" for number in range(50, 58)]

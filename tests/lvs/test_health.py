@@ -2,13 +2,9 @@
 """Health checks change a real table: from a resource's parameters, an ldirectord.cf and a keepalived.conf."""
 import contextlib
 import re
-import sys
 
-from balancer_lab import LOG, ROOT, VIP, balancer_lab, equal, eventually, scenarios_in
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import LOG, VIP, balancer_lab, equal, eventually, scenarios_in
 
 REAL1, REAL2, LOCAL = "10.77.0.21", "10.77.0.22", "127.0.0.1"
 LDIRECTORD_CF = f"""checktimeout=3

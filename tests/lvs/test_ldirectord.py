@@ -3,14 +3,10 @@
 
 The real servers are addresses on the guest's loopback interface. Each is healthy while /run/up/ADDRESS exists.
 """
-import sys
-
-from balancer_lab import BUILD, ROOT, TESTBEDS, balancer_lab, equal, eventually, run, scenarios_in
 from debian_servers import exim_files
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import BUILD, balancer_lab, equal, eventually, run, scenarios_in
+from lab.paths import TESTBEDS
 
 ONE, TWO, SORRY = "127.0.0.21", "127.0.0.22", "127.0.0.29"
 FILE = "/etc/ha.d/web.cf"

@@ -1,13 +1,8 @@
 #!/usr/bin/env python3
 """What needs IPVS and nftables in one kernel: firewall marks, masquerading and full NAT."""
-import sys
-
-from balancer_lab import ROOT, VIP, VIP6, balancer_lab, equal, eventually, scenarios_in
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
-from lab.confinement import confined, silenced  # noqa: E402
+from lab.confinement import confined, silenced
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import VIP, VIP6, balancer_lab, equal, eventually, scenarios_in
 
 INSIDE, CLIENT = "10.77.1.11", "10.77.0.50"
 PLAIN = {"ip": VIP, "port": 80, "scheduler": "rr", "check": "none"}

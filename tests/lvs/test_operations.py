@@ -3,15 +3,11 @@
 import concurrent.futures
 import contextlib
 import json
-import sys
 
-from balancer_lab import LOG, ROOT, VIP, balancer_lab, equal, eventually, run, scenarios_in
-from director_pair import DirectorPair, knows_connection
-from traffic import Load
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import LOG, VIP, balancer_lab, equal, eventually, run, scenarios_in
+from lab.lvs.director_pair import DirectorPair, knows_connection
+from lab.lvs.traffic import Load
 
 CLIENTS = [f"10.77.0.{number}" for number in range(50, 62)]
 # These have no connections from before persistence. IPVS sends a reused source port to the server of its old entry.

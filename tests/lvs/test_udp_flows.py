@@ -1,15 +1,11 @@
 #!/usr/bin/env python3
 """A client that keeps sending from one UDP port, while its real server is removed or drained."""
 import contextlib
-import sys
 
-from balancer_lab import LOG, ROOT, VIP, balancer_lab, equal, eventually, scenarios_in
-from director_pair import DirectorPair
-from traffic import UDP_PORT
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import LOG, VIP, balancer_lab, equal, eventually, scenarios_in
+from lab.lvs.director_pair import DirectorPair
+from lab.lvs.traffic import UDP_PORT
 
 SERVERS = {"nat1": "10.77.2.31", "nat2": "10.77.2.32"}
 CHECKED = {"scheduler": "rr", "method": "nat", "check": "connect", "check_port": 8080, "check_interval": "1s", "logfile": LOG}

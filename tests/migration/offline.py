@@ -1,15 +1,10 @@
 """Runs the tools without a cluster: imports a text, loads it into a file, and simulates what then happens."""
 import os
-import pathlib
 import re
 import subprocess
-import sys
 import xml.etree.ElementTree as ElementTree
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TESTS / "system"))
-
-from harness import binaries, expect  # noqa: E402
+from lab.harness import binaries, expect
 
 
 def tool(*words, code=0, **variables):

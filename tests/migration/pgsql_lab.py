@@ -1,18 +1,14 @@
 """PostgreSQL with synchronous streaming replication under Debian's pgsql agent, and a client that uses and watches it."""
 import contextlib
-import pathlib
 import subprocess
-import sys
 import threading
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TESTS / "system"))
-
-from harness import FENCING, Cluster, expect, wait_for  # noqa: E402
-from lab.packages import postgresql  # noqa: E402
-from lab.stores import Psql  # noqa: E402
-from lab.write_judge import longest_gap, lost  # noqa: E402
-from lab.writer import Writer  # noqa: E402
+from lab.harness import FENCING, Cluster, expect, wait_for
+from lab.packages import postgresql
+from lab.paths import TESTS
+from lab.stores import Psql
+from lab.write_judge import longest_gap, lost
+from lab.writer import Writer
 
 PATIENCE = 240
 POSTGRES_PACKAGE, POSTGRES = postgresql()

@@ -2,9 +2,9 @@
 """A cman cluster, imported and run in namespaces: failover domains, recovery by relocation, and fence methods."""
 import subprocess
 
-from imported import ADDRESS, PATIENCE, TESTS, import_and_start, wait_holder, wait_page
-
-from harness import expect, main, web
+from lab.clusters.imported import ADDRESS, PATIENCE, import_and_start, wait_holder, wait_page
+from lab.harness import expect, main, web
+from lab.paths import TESTS
 
 NODE = """<clusternode name="n{number}" nodeid="{number}"><fence>
     <method name="first"><device name="broken"/></method>

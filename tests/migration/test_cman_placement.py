@@ -8,9 +8,9 @@ import random
 import subprocess
 import tempfile
 
-from offline import TESTS, Simulated, cluster_conf, domain, tool
-
-from harness import expect, main
+from lab.harness import expect, main
+from lab.paths import TESTS
+from offline import Simulated, cluster_conf, domain, tool
 
 ADDRESSES = itertools.cycle(range(1, 255))
 

@@ -3,16 +3,13 @@
 import os
 import pathlib
 import shutil
-import sys
 import tempfile
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
-
-from harness import binaries, expect, main, wait_for  # noqa: E402
-from lab.cluster_view import View  # noqa: E402
-from lab.packages import postgresql  # noqa: E402
-from servers import PATIENCE, TESTBEDS, run, servers  # noqa: E402
+from lab.cluster_view import View
+from lab.guests.servers import PATIENCE, run, servers
+from lab.harness import binaries, expect, main, wait_for
+from lab.packages import postgresql
+from lab.paths import TESTBEDS
 
 SHARE = "/run/vmlab/share"
 PROGRAMS = ("systoled", "systole", "systole-execd", "systole-keygen", "systole-fence-ipmi", "crm", "crm_attribute", "crm_master",

@@ -2,9 +2,9 @@
 """Heartbeat pairs, imported and run in namespaces: a web server with failback, and ipfail without it."""
 import subprocess
 
-from imported import ADDRESS, PATIENCE, TESTS, import_and_start, wait_holder, wait_page
-
-from harness import expect, main, wait_for, web
+from lab.clusters.imported import ADDRESS, PATIENCE, import_and_start, wait_holder, wait_page
+from lab.harness import expect, main, wait_for, web
+from lab.paths import TESTS
 
 GATEWAY = "10.77.0.200"
 

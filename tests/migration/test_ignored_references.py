@@ -1,17 +1,13 @@
 #!/usr/bin/env python3
 """After the import, a clone with an id-ref starts with the parameters that Pacemaker 2.1.5 and 3.0.0 give it. On files only."""
 import contextlib
-import os
 import pathlib
-import sys
 import tempfile
 from xml.etree import ElementTree
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import Failed, expect, main  # noqa: E402
-from lab import releases  # noqa: E402
-from lab.file_tools import run  # noqa: E402
+from lab import releases
+from lab.file_tools import run
+from lab.harness import Failed, expect, main
 
 PACEMAKERS = {releases.BOOKWORM: ("2.1.5-a3f44794f94", "3.16.2"), releases.TRIXIE: ("3.0.0-3.0.0", "3.20.0")}
 CIB = """<cib crm_feature_set="{features}" validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"

@@ -9,9 +9,9 @@ import re
 import subprocess
 import tempfile
 
-from offline import TESTS, load, tool
-
-from harness import expect, main
+from lab.harness import expect, main
+from lab.paths import TESTS
+from offline import load, tool
 
 CASES = TESTS / "migration" / "cases"
 INPUTS = ("keepalived.conf", "ha.cf", "haresources", "authkeys", "cluster.conf")

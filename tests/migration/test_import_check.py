@@ -6,9 +6,9 @@ import pathlib
 import subprocess
 import tempfile
 
-from offline import TESTS, cluster_conf, domain, load, tool, write_program
-
-from harness import expect, main
+from lab.harness import expect, main
+from lab.paths import TESTS
+from offline import cluster_conf, domain, load, tool, write_program
 
 WEB = "<service name='web' {}><ip address='192.0.2.10'/></service>"
 TWO_NODES = "<cman two_node='1' expected_votes='1'/>"

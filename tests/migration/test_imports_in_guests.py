@@ -1,16 +1,12 @@
 #!/usr/bin/env python3
 """Imported clusters that need a kernel of their own: Heartbeat with pages and MySQL on NFS, and a keepalived director."""
 import os
-import pathlib
 import re
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "system"), str(TESTS / "lvs")]
-
-from balancer_lab import BUILD, TESTBEDS, VIP, balancer_lab, equal, eventually, run  # noqa: E402
-from harness import main, wait_for, web  # noqa: E402
-from lab.cluster_view import View  # noqa: E402
+from lab.cluster_view import View
+from lab.harness import main, wait_for, web
+from lab.lvs.balancer_lab import BUILD, VIP, balancer_lab, equal, eventually, run
+from lab.paths import TESTBEDS
 
 AGENTS = f"SYSTOLE_AGENTS_DIR={BUILD}/resource.d"
 EXPORT = """modprobe nfsd; mount -t nfsd nfsd /proc/fs/nfsd || true

@@ -4,9 +4,9 @@ import pathlib
 import subprocess
 import time
 
-from imported import ADDRESS, PATIENCE, TESTS, import_and_start, wait_holder, wait_page
-
-from harness import expect, main, wait_for, web
+from lab.clusters.imported import ADDRESS, PATIENCE, import_and_start, wait_holder, wait_page
+from lab.harness import expect, main, wait_for, web
+from lab.paths import TESTS
 
 INSTANCE = """vrrp_instance SITE {{
     state {state}

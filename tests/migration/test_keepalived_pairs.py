@@ -2,9 +2,8 @@
 """Imported keepalived pairs whose nodes differ, whose scripts stop keepalived, or whose ring has another way."""
 import pathlib
 
-from imported import ADDRESS, PATIENCE, import_and_start, wait_holder
-
-from harness import expect, main, wait_for
+from lab.clusters.imported import ADDRESS, PATIENCE, import_and_start, wait_holder
+from lab.harness import expect, main, wait_for
 
 INSTANCE = """vrrp_instance site {{
     state BACKUP

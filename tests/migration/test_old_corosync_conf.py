@@ -1,14 +1,10 @@
 #!/usr/bin/env python3
 """Clusters whose corosync.conf leaves nodes or their names open: growth, partitions, restarts and upgrades."""
 import os
-import pathlib
 import re
-import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import Cluster, expect, main, rewrite, wait_for  # noqa: E402
-from test_node_lists import MULTICAST, PATIENCE, wait_votes, without_names  # noqa: E402
+from lab.clusters.node_lists import MULTICAST, PATIENCE, wait_votes, without_names
+from lab.harness import Cluster, expect, main, rewrite, wait_for
 
 
 def start(lab, *nodes):

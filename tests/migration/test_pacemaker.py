@@ -1,13 +1,10 @@
 #!/usr/bin/env python3
 """From a running Pacemaker and Corosync cluster to Systole and back, as docs/guide/migration.md says. No service restarts."""
 import os
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import Cluster, expect, main, wait_for  # noqa: E402
-from lab.cluster_view import View  # noqa: E402
-from lab.pacemaker import Pacemaker  # noqa: E402
+from lab.cluster_view import View
+from lab.harness import Cluster, expect, main, wait_for
+from lab.pacemaker import Pacemaker
 
 PATIENCE = 120
 ADDRESS = "10.77.0.100"
@@ -43,7 +40,7 @@ op_defaults timeout=60s
 """
 
 
-class Site:
+class RecordedCluster:
     def __init__(self, lab):
         self.lab, self.pacemaker = lab, Pacemaker(lab)
         for node in lab.names:
@@ -78,7 +75,7 @@ def there_and_back(suite):
         suite.skip("migration from Pacemaker", "Pacemaker needs root")
         return
     with suite.laboratory(3, software="pacemaker", start=False, token=10000) as lab:
-        site = Site(lab)
+        site = RecordedCluster(lab)
         with suite.step("Pacemaker runs an address, a daemon, a clone and a promoted resource"):
             site.pacemaker.start()
             site.run("crm_ticket -t here --grant --force && crm_ticket -t idle --grant --force")

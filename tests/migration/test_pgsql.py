@@ -3,9 +3,8 @@
 import os
 import time
 
+from lab.harness import Cluster, deadline, expect, main
 from pgsql_lab import ADDRESS, FAILING, JAM, PATIENCE, PREPARE, as_in_the_tutorial, database
-
-from harness import Cluster, deadline, expect, main  # pgsql_lab has put it on the path.
 
 WAL_SENDER_TIMEOUT = 60  # Seconds; PostgreSQL's default.
 

@@ -3,9 +3,8 @@
 import contextlib
 import time
 
-from imported import ADDRESS, PATIENCE, import_and_start, wait_holder
-
-from harness import expect, main, wait_for
+from lab.clusters.imported import ADDRESS, PATIENCE, import_and_start, wait_holder
+from lab.harness import expect, main, wait_for
 from lab.neighbour import neighbour_of
 
 MAC = "00:00:5e:00:01:07"

@@ -3,9 +3,8 @@
 import contextlib
 import time
 
-from imported import ADDRESS, PATIENCE
-
-from harness import expect, main, wait_for
+from lab.clusters.imported import ADDRESS, PATIENCE
+from lab.harness import expect, main, wait_for
 from lab.neighbour import neighbour_of
 
 SECOND, FOREIGN, ADDRESS6, MAC, LINK = "10.77.0.101", "192.0.2.100", "fd77::100", "00:00:5e:00:01:07", "vmac.000107"

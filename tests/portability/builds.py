@@ -4,21 +4,13 @@
 A Debian root stays in ~/.cache/systole/roots until the next run, so that a failure can be examined with
 tests/testbeds/debian-root. With SYSTOLE_KEEP_ROOT=1 the next run continues in it, and is then no test of a bare system.
 """
-import os
-import pathlib
 import re
-import shutil
-import subprocess
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "system"))
+from lab.guests.debian_root import INSTALL, Debian
+from lab.harness import expect, main
+from lab.paths import ROOT
+from tools.results import WARNING
 
-from harness import Failed, expect, main  # noqa: E402
-from lab import packages  # noqa: E402
-from tools.results import WARNING  # noqa: E402
-
-INSTALL = "tests/testbeds/install-packages"
 PACKAGES = ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd", "systole-remote"]
 # Feature -> the packages that only it needs.
 OPTIONAL = {"COROSYNC": "libcfg-dev libcmap-dev libcpg-dev libquorum-dev libvotequorum-dev", "LDAP": "libldap-dev",
@@ -28,35 +20,6 @@ OPTIONAL = {"COROSYNC": "libcfg-dev libcmap-dev libcpg-dev libquorum-dev libvote
 def required(*groups):
     rows = [line.split() for line in (ROOT / "packaging" / "requirements.txt").read_text().splitlines()]
     return [row[1] for row in rows if row and row[0] in groups]
-
-
-class Debian:
-    """A minimal system with a clone of this repository in /src."""
-
-    def __init__(self, suite, name, release):
-        if os.geteuid() != 0:
-            suite.skip(name, "a Debian root needs root")
-            raise Failed(name)
-        self.root = pathlib.Path(packages.cache_directory()).parent / "roots" / name
-        self.enter = [ROOT / "tests" / "testbeds" / "debian-root", release, self.root]
-        if not os.environ.get("SYSTOLE_KEEP_ROOT"):
-            shutil.rmtree(self.root, ignore_errors=True)
-        with suite.step(f"Debian {release} is installed in {self.root}"):
-            git = ["git", "-C", self.root / "src"]
-            for command in ([*self.enter, "mkdir", "-p", "/src"], [*git, "init", "-q"], [*git, "fetch", "-q", ROOT, "HEAD"],
-                            [*git, "checkout", "-qf", "FETCH_HEAD"]):
-                subprocess.run(command, check=True)
-
-    def run(self, script, status=0):
-        """Shows the output as it comes, and returns it."""
-        lines = []
-        with subprocess.Popen([*self.enter, "bash", "-ec", f"cd /src\n{script}"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, errors="replace") as process:
-            for line in process.stdout:
-                print(line if line.startswith("[") else f"     {line}", end="", flush=True)
-                lines.append(line)
-        expect(process.returncode == status, f"exit status {process.returncode} of: {script}")
-        return "".join(lines)
 
 
 def without_warnings(output):

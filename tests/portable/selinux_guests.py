@@ -7,10 +7,11 @@ import shutil
 import subprocess
 import tempfile
 
-import shipped  # noqa: F401  It makes the following importable.
-from servers import NETWORK, TESTBEDS, Servers, run, wait_for
 from lab import invariants, packages, releases
 from lab.client import LabError
+from lab.cluster_view import wait_for
+from lab.guests.servers import NETWORK, Servers, run
+from lab.paths import TESTBEDS
 
 PATIENCE = 600  # Seconds. QEMU emulates the processor.
 SOFTWARE = """auditd curl dbus iproute2 libnl-genl-3-200 libpam-runtime linux-image-cloud-amd64 nginx openssh-server

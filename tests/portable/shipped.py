@@ -1,12 +1,9 @@
 """The portable packages under test. SYSTOLE_PORTABLE_PACKAGES names another directory than ./dev package --portable fills."""
 import os
 import pathlib
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "tests" / name) for name in ("system", "servers", "portability")]
-
-from harness import expect  # noqa: E402
+from lab.harness import expect
+from lab.paths import ROOT
 
 DIRECTORY = pathlib.Path(os.environ.get("SYSTOLE_PORTABLE_PACKAGES", ROOT / "build/packages/portable")).resolve()
 

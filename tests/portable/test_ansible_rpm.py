@@ -6,10 +6,11 @@ Both servers are Debian 12, where an empty package stands for the libraries that
 import shutil
 
 import shipped
-from harness import expect, main
-from servers import NETWORK, TESTBEDS, run, servers
-from test_ansible import CURRENT, OLDEST, Control, daemons
-from test_real_servers import HOST_PACKAGES, scratch_directory
+from lab.guests.ansible import CURRENT, OLDEST, Control, daemons
+from lab.guests.installation import HOST_PACKAGES, scratch_directory
+from lab.guests.servers import NETWORK, run, servers
+from lab.harness import expect, main
+from lab.paths import TESTBEDS
 
 MANAGERS = {"n1": "dnf", "n2": "zypper"}
 CONFIGURATION = f"""

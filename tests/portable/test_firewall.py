@@ -5,14 +5,11 @@ import json
 import pathlib
 import re
 import subprocess
-import sys
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import Cluster, deadline, expect, main, own_ring, rewrite, wait_for  # noqa: E402
-from lab import packages  # noqa: E402
+from lab import packages
+from lab.harness import Cluster, deadline, expect, main, own_ring, rewrite, wait_for
+from lab.paths import ROOT
 
 PATIENCE = 90  # Seconds.
 TOKEN = 10000  # Milliseconds. A lost node stays a member for that long.

@@ -6,14 +6,12 @@ import platform
 import re
 import socket
 import subprocess
-import sys
+
+from lab import files, process
+from lab.harness import FENCING, Cluster, binaries, expect, main, rewrite, wait_for
+from old_kernel import STRAY
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "system"))
-
-from harness import FENCING, Cluster, binaries, expect, main, rewrite, wait_for  # noqa: E402
-from lab import files, process  # noqa: E402
-from old_kernel import STRAY  # noqa: E402
 
 PATIENCE = 90  # Seconds.
 STATX = {"x86_64": 332, "aarch64": 291}[platform.machine()]  # It and all later calls came after Linux 4.10.

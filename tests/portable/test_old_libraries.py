@@ -13,9 +13,10 @@ import sys
 import tempfile
 
 import shipped
-from harness import Cluster, Failed, expect, main
 from lab import packages
-from servers import TESTBEDS, run
+from lab.guests.servers import run
+from lab.harness import Cluster, Failed, expect, main
+from lab.paths import TESTBEDS
 
 # Directory -> what is installed there, and the files that are taken from it. libcurl 7.76 brings an OpenSSL 1.1 of its own.
 ENVIRONMENTS = {"base": (["--no-deps", "sysroot_linux-64=2.34", "openssl=3.0.2", "libgcc-ng=11.2.0"],

@@ -7,8 +7,8 @@ files in the places of theirs.
 import shutil
 
 import shipped
-from builds import INSTALL, Debian
-from harness import expect, main
+from lab.guests.debian_root import INSTALL, Debian
+from lab.harness import expect, main
 
 AGENTS, ALERTS = "/usr/lib/ocf/resource.d", "/usr/share/pacemaker/alerts"
 UNITS = "/usr/lib/systemd/system"

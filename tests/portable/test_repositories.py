@@ -17,9 +17,9 @@ import tempfile
 import threading
 
 import shipped
-from builds import INSTALL, Debian
-from harness import expect, main
-from servers import run
+from lab.guests.debian_root import INSTALL, Debian
+from lab.guests.servers import run
+from lab.harness import expect, main
 
 MANUAL = (shipped.ROOT / "docs/guide/install.md").read_text()
 MANUAL_URL = "https://packages.example.org/systole"

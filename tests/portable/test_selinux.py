@@ -4,8 +4,10 @@ import os
 import re
 
 import shipped
-from harness import expect, main
-from selinux_guests import NETWORK, PATIENCE, RED_HAT_TYPES, debian_with, guests, in_root, wait_for
+from lab.cluster_view import wait_for
+from lab.guests.servers import NETWORK
+from lab.harness import expect, main
+from selinux_guests import PATIENCE, RED_HAT_TYPES, debian_with, guests, in_root
 
 CONF = f"""
 totem {{

@@ -4,8 +4,8 @@ import os
 import pathlib
 
 import shipped
-from harness import expect, main
 from lab import packages
+from lab.harness import expect, main
 from selinux_guests import RED_HAT_TYPES, in_root
 
 PREPARE = """

@@ -6,12 +6,9 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import LabError, binaries, expect, main, wait_for  # noqa: E402
+from lab.harness import LabError, binaries, expect, main, wait_for
+from lab.paths import ROOT
 
 PATIENCE = 240  # Seconds. Guests are slow, and slower on a busy machine.
 SHARE = "/run/vmlab/share"

@@ -7,19 +7,18 @@ import re
 import time
 from collections.abc import Callable, Iterable
 
+import health
+from copies import OUTSIDE, Copy
+from game import PATIENCE, Game
 from lab import files
 from lab.client import LabError
+from lab.postgresql.archiver import Archiver
+from lab.postgresql.backups import Backup, Backups
+from lab.postgresql.faults import is_postmaster
+from lab.postgresql.site import ADDRESS
 from lab.write_judge import Offence, Violation
-
-from . import health
-from .archiver import Archiver
-from .backups import Backup, Backups
-from .copies import OUTSIDE, Copy
-from .faults import is_postmaster
-from .game import PATIENCE, Game
-from .plan import OWN_SETTINGS, Chore, Story, Task
-from .rollbacks import archive_faults
-from .site import ADDRESS
+from plan import OWN_SETTINGS, Chore, Story, Task
+from rollbacks import archive_faults
 
 GRACE = 25  # Seconds for which health may pass while a commit or vacuum fails. The agent examines a server every 10 s.
 _REPORT = "select pg_sleep(3600) from reports"

@@ -4,9 +4,8 @@ import itertools
 import shlex
 
 from lab.client import LabError
-
-from .archiver import TOP
-from .backups import BASE_BACKUP, Backups
+from lab.postgresql.archiver import TOP
+from lab.postgresql.backups import BASE_BACKUP, Backups
 
 OUTSIDE = "r1"  # A machine that is no part of the cluster. Site.up() provides it with the arguments WITH_OUTSIDE.
 WITH_OUTSIDE = {"remotes": 1, "remote_daemon": ["/bin/sleep", "infinity"]}

@@ -9,18 +9,17 @@ import time
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
+import health
 from lab import write_judge as judge
 from lab.client import LabError
+from lab.postgresql.archiver import FOLDER
+from lab.postgresql.backups import Backups
+from lab.postgresql.faults import Faults
+from lab.postgresql.site import Site
 from lab.write_judge import Offence, Violation
-
-from . import health
-from .archiver import FOLDER
-from .backups import Backups
-from .faults import Faults
-from .plan import Plan
-from .rollbacks import Rollback, owed, undone
-from .site import Site
-from .work import Work
+from plan import Plan
+from rollbacks import Rollback, owed, undone
+from work import Work
 
 PATIENCE = 90  # Seconds. It only ends a wait that would last for ever.
 T = TypeVar("T")

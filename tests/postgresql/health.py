@@ -10,9 +10,8 @@ import time
 from collections.abc import Iterator
 
 from lab.client import LabError
+from lab.postgresql.site import Site
 from lab.write_judge import Offence, Violation, Write, longest_gap
-
-from .site import Site
 
 LAG = 15  # Seconds by which they may be behind.
 

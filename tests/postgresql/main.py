@@ -7,23 +7,20 @@ import dataclasses
 import os
 import pathlib
 import random
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0] = str(TESTS)
-
-from lab import campaigns, files  # noqa: E402
-from lab.client import binaries  # noqa: E402
-from lab.write_judge import Offence, Violation  # noqa: E402
-from postgresql.administrator import Administrator  # noqa: E402
-from postgresql.copies import WITH_OUTSIDE  # noqa: E402
-from postgresql.game import Game  # noqa: E402
-from postgresql.plan import Plan, Shape, Story, Task, draw, draw_with_administrator  # noqa: E402
-from postgresql.site import Site  # noqa: E402
-from postgresql.stories import Teller  # noqa: E402
-from postgresql.tasks import TaskTeller  # noqa: E402
-from postgresql.work import Work  # noqa: E402
+from administrator import Administrator
+from copies import WITH_OUTSIDE
+from game import Game
+from lab import campaigns, files
+from lab.client import binaries
+from lab.paths import TESTS
+from lab.postgresql.site import Site
+from lab.write_judge import Offence, Violation
+from plan import Plan, Shape, Story, Task, draw, draw_with_administrator
+from stories import Teller
+from tasks import TaskTeller
+from work import Work
 
 ROUNDS, ADMINISTRATOR_ROUNDS, MUTANT_ROUNDS = 100, 60, 10
 STORIES: dict[str, Story | Task] = {story.value: story for story in (*Story, *Task)}

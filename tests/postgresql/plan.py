@@ -4,8 +4,8 @@ import enum
 import itertools
 import random
 
-from .archiver import Archiver
-from .installation import RELEASES, Installation
+from lab.postgresql.archiver import Archiver
+from lab.postgresql.installation import RELEASES, Installation
 
 
 class Shape(enum.Enum):

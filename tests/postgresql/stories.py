@@ -2,13 +2,12 @@
 import random
 import time
 
+from game import Game
 from lab.client import LabError
+from lab.postgresql.faults import SICKNESS, Fault, Mend, is_postmaster
 from lab.write_judge import Offence, Violation, stale_writers
-
-from .faults import SICKNESS, Fault, Mend, is_postmaster
-from .game import Game
-from .plan import DISK_TIMEOUT, Shape, Story
-from .work import Lookout, Work
+from plan import DISK_TIMEOUT, Shape, Story
+from work import Lookout, Work
 
 ON_ONE_NODE = [fault for fault in Fault if fault not in (Fault.BLACKOUT, Fault.STOP, *SICKNESS)]
 HANDOVERS = (Fault.MOVE, Fault.STANDBY, Fault.SHUTDOWN)

@@ -3,18 +3,17 @@ import random
 import subprocess
 import time
 
+import health
+from administrator import GRACE, Administrator
+from copies import OUTSIDE, Copy
 from lab.client import LabError
+from lab.postgresql.archiver import Archiver
+from lab.postgresql.faults import Fault
+from lab.postgresql.installation import HOME, LOGS
 from lab.write_judge import Offence, stale_writers
-
-from . import health
-from .administrator import GRACE, Administrator
-from .archiver import Archiver
-from .copies import OUTSIDE, Copy
-from .faults import Fault
-from .installation import HOME, LOGS
-from .plan import Task
-from .rollbacks import Rollback
-from .stories import HANDOVERS, Teller
+from plan import Task
+from rollbacks import Rollback
+from stories import HANDOVERS, Teller
 
 TYPOS = ("log_min_duration_statment = 500", "work_mem = 8 MB")  # For each of them, PostgreSQL refuses a whole reload.
 WATCH = 8  # Seconds in which a cluster without a primary would have promoted a node, if it were to.

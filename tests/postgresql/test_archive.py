@@ -1,17 +1,12 @@
 #!/usr/bin/env python3
 """The WAL archive has no holes, although archive_command is slow, fails or hangs while the primary changes."""
 import os
-import pathlib
 import re
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.archiver import FOLDER, Archiver  # noqa: E402
-from postgresql.archiving import FAIL, HANG, up  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.archiver import FOLDER, Archiver
+from lab.postgresql.archiving import FAIL, HANG, up
+from lab.postgresql.faults import Fault
 
 
 def planned_changes(suite):

@@ -1,19 +1,14 @@
 #!/usr/bin/env python3
 """Backups are restored as the guide says, and copies of the database run beside the cluster without passing for a member."""
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.archiver import Archiver  # noqa: E402
-from postgresql.backups import Backups  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
-from postgresql.site import ADDRESS  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.archiver import Archiver
+from lab.postgresql.backups import Backups
+from lab.postgresql.faults import Fault
+from lab.postgresql.installation import Installation
+from lab.postgresql.pair import SMALL_WAL, Pair
+from lab.postgresql.site import ADDRESS
 
 CONFIRMERS = "select count(*) from pg_stat_replication where sync_state <> 'async'"
 

@@ -2,19 +2,14 @@
 """A running pair under Debian's pgsql or under PAF is changed over to ocf:systole:PostgreSQL, with no new copy and no lost row."""
 import glob
 import os
-import pathlib
-import sys
 from collections.abc import Callable
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import FENCING, Suite, deadline, expect, main, wait_for  # noqa: E402
-from lab import packages  # noqa: E402
-from lab.write_judge import longest_gap, lost  # noqa: E402
-from lab.writer import Writer  # noqa: E402
-from postgresql.installation import HOME, LOGS, Installation  # noqa: E402
-from postgresql.site import ADDRESS, PATIENCE, RESOURCES, Site  # noqa: E402
+from lab import packages
+from lab.harness import FENCING, Suite, deadline, expect, main, wait_for
+from lab.postgresql.installation import HOME, LOGS, Installation
+from lab.postgresql.site import ADDRESS, PATIENCE, RESOURCES, Site
+from lab.write_judge import longest_gap, lost
+from lab.writer import Writer
 
 
 class WithPaf(Installation):

@@ -1,16 +1,11 @@
 #!/usr/bin/env python3
 """PostgreSQL's programs lose the descriptors that SELinux would take from them."""
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab.confinement import confined, silenced  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.site import PATIENCE, Site  # noqa: E402
+from lab.confinement import confined, silenced
+from lab.harness import expect, main, wait_for
+from lab.postgresql.installation import Installation
+from lab.postgresql.site import PATIENCE, Site
 
 WRAPPERS = "/srv/confined"
 PROGRAMS = ("postgres", "psql", "pg_ctl", "pg_isready", "pg_controldata", "pg_rewind", "pg_basebackup")

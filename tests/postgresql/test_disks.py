@@ -5,12 +5,8 @@ import os
 import pathlib
 import signal
 import subprocess
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import Suite, expect, main, wait_for  # noqa: E402
+from lab.harness import Suite, expect, main, wait_for
 
 WRITE = """cd "$1"; rm -f new
 echo synced >kept; echo synced >overwritten; echo synced >appended; sync kept overwritten appended .

@@ -2,17 +2,12 @@
 """The agent with real PostgreSQL in cases that the random rounds lack: settings, backups, archives, links and full disks."""
 import contextlib
 import os
-import pathlib
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.faults import Fault, is_keeper, is_sentry  # noqa: E402
-from postgresql.installation import HOME, HOSTS_VERSION, LOGS, Installation  # noqa: E402
-from postgresql.pair import BALLAST, SMALL_WAL, Pair  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.faults import Fault, is_keeper, is_sentry
+from lab.postgresql.installation import HOME, HOSTS_VERSION, LOGS, Installation
+from lab.postgresql.pair import BALLAST, SMALL_WAL, Pair
 
 DEBIAN = Installation(segment=1, settings=SMALL_WAL)
 OWN_FILES = Installation(debian=False, segment=1, settings=SMALL_WAL)  # Its postgresql.conf is in the data directory.

@@ -2,19 +2,14 @@
 """Health, the status and the availability record tell what is in force, and the checks behind them cost nothing."""
 import json
 import os
-import pathlib
 import subprocess
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab.leases import writers_held  # noqa: E402
-from postgresql.faults import Fault, is_keeper, is_postmaster  # noqa: E402
-from postgresql.installation import LOGS, Installation  # noqa: E402
-from postgresql.pair import BALLAST, SMALL_WAL, Pair  # noqa: E402
+from lab.harness import expect, main, wait_for
+from lab.leases import writers_held
+from lab.postgresql.faults import Fault, is_keeper, is_postmaster
+from lab.postgresql.installation import LOGS, Installation
+from lab.postgresql.pair import BALLAST, SMALL_WAL, Pair
 
 DEBIAN = Installation(segment=1, settings=SMALL_WAL)
 MISTYPED = "log_min_duration_statment"

@@ -2,22 +2,17 @@
 """The plans of the rounds, and their judge on real servers that are promoted by hand at the wrong time."""
 import contextlib
 import os
-import pathlib
-import sys
 import threading
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import Suite, expect, main  # noqa: E402
-from lab.write_judge import Offence, Write  # noqa: E402
-from postgresql.archiver import Archiver  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
-from postgresql.game import Game  # noqa: E402
-from postgresql.health import Answer, advised_node, contradictions  # noqa: E402
-from postgresql.plan import Chore, Shape, Story, Task, draw, draw_with_administrator  # noqa: E402
-from postgresql.rollbacks import Rollback, archive_faults, owed, undone  # noqa: E402
-from postgresql.site import ADDRESS, Site  # noqa: E402
+from game import Game
+from health import Answer, advised_node, contradictions
+from lab.harness import Suite, expect, main
+from lab.postgresql.archiver import Archiver
+from lab.postgresql.faults import Fault
+from lab.postgresql.site import ADDRESS, Site
+from lab.write_judge import Offence, Write
+from plan import Chore, Shape, Story, Task, draw, draw_with_administrator
+from rollbacks import Rollback, archive_faults, owed, undone
 
 
 def plans(suite: Suite) -> None:

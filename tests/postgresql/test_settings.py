@@ -3,21 +3,16 @@
 import concurrent.futures
 import itertools
 import os
-import pathlib
-import sys
 import threading
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from lab import write_judge  # noqa: E402
-from lab.stores import NODE_NAME, PostgreSQL  # noqa: E402
-from lab.writer import Writer  # noqa: E402
-from postgresql.faults import Fault, is_keeper  # noqa: E402
-from postgresql.installation import HOME, Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
-from postgresql.site import ADDRESS  # noqa: E402
+from lab import write_judge
+from lab.harness import expect, main
+from lab.postgresql.faults import Fault, is_keeper
+from lab.postgresql.installation import HOME, Installation
+from lab.postgresql.pair import SMALL_WAL, Pair
+from lab.postgresql.site import ADDRESS
+from lab.stores import NODE_NAME, PostgreSQL
+from lab.writer import Writer
 
 DEBIAN = Installation(segment=1, settings=SMALL_WAL)
 MONITORS = 13  # Seconds in which each instance has had a monitor.

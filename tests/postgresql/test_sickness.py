@@ -2,20 +2,15 @@
 """The agent with real PostgreSQL on disks that hang, fail or turn read-only, and the cases in which its remedy must not act."""
 import contextlib
 import os
-import pathlib
 import re
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab import write_judge  # noqa: E402
-from postgresql import health  # noqa: E402
-from postgresql.faults import Fault, is_keeper  # noqa: E402
-from postgresql.installation import HOME, Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
+import health
+from lab import write_judge
+from lab.harness import expect, main, wait_for
+from lab.postgresql.faults import Fault, is_keeper
+from lab.postgresql.installation import HOME, Installation
+from lab.postgresql.pair import SMALL_WAL, Pair
 
 SHORT = {"disk_timeout": "20s"}
 BEYOND_SHORT = 35  # Seconds after which that limit would have acted.

@@ -1,17 +1,12 @@
 #!/usr/bin/env python3
 """Replication slots: none that a former primary leaves holds back vacuum unseen, and failover slots follow the primary."""
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.faults import is_keeper  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
-from postgresql.site import ADDRESS  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.faults import is_keeper
+from lab.postgresql.installation import Installation
+from lab.postgresql.pair import SMALL_WAL, Pair
+from lab.postgresql.site import ADDRESS
 
 FEEDBACK = SMALL_WAL + "hot_standby_feedback = on\nwal_receiver_status_interval = 1s\nwal_level = logical\nautovacuum = off\n"
 SUBSCRIBER = 5440  # Its port.

@@ -1,19 +1,14 @@
 #!/usr/bin/env python3
 """Copies that have gone back in time, as after the restore of a snapshot, cost no row without a person's choice."""
 import os
-import pathlib
 import subprocess
-import sys
 import tempfile
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.faults import Fault
+from lab.postgresql.installation import Installation
+from lab.postgresql.pair import SMALL_WAL, Pair
 
 QUIET = 10  # Seconds in which a wrong promotion or repair would have happened.
 _DISKS = ("/srv/postgresql", "/var/lib/systole")

@@ -4,17 +4,12 @@
 tests/system/test_postgresql.py has the simplest kind, in which the node fails before its server is promoted.
 """
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.archiver import TOP, Archiver  # noqa: E402
-from postgresql.archiving import FAIL, up  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
-from postgresql.test_upgrades import install_agent  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.archiver import TOP, Archiver
+from lab.postgresql.archiving import FAIL, up
+from lab.postgresql.faults import Fault
+from lab.postgresql.old_agent import install_agent
 
 REFUSALS = "select count(*) from pg_stat_archiver where last_failed_wal like '%.history'"
 

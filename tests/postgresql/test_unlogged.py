@@ -1,17 +1,12 @@
 #!/usr/bin/env python3
 """Unlogged tables outlast the first start by the cluster, and each clean stop after which the same node is the primary."""
 import os
-import pathlib
 import signal
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from postgresql.faults import is_postmaster  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
+from lab.harness import expect, main
+from lab.postgresql.faults import is_postmaster
+from lab.postgresql.installation import Installation
+from lab.postgresql.pair import SMALL_WAL, Pair
 
 DEBIAN = Installation(segment=1, settings=SMALL_WAL)
 FILL, COUNT = "create unlogged table sessions as select generate_series(1, 1000)", "select count(*) from sessions"

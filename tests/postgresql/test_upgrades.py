@@ -1,19 +1,14 @@
 #!/usr/bin/env python3
 """Major upgrades of PostgreSQL, a second instance on the same hosts, and upgrades of the agent itself."""
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
+from lab import previous_release
+from lab.harness import expect, main
+from lab.postgresql.faults import Fault
+from lab.postgresql.installation import HOME, Installation
+from lab.postgresql.old_agent import install_agent
+from lab.postgresql.pair import SMALL_WAL, Pair
 
-from harness import expect, main  # noqa: E402
-from lab import files, previous_release  # noqa: E402
-from postgresql.faults import Fault  # noqa: E402
-from postgresql.installation import HOME, Installation  # noqa: E402
-from postgresql.pair import SMALL_WAL, Pair  # noqa: E402
-
-AGENT = f"{files.LAB_AGENTS}/systole/PostgreSQL"
 
 
 class TwoVersions(Installation):
@@ -75,17 +70,6 @@ def major_upgrade(suite):
             site.power_on("n2")
             pair.wait_whole("n1")
             pair.wait_healthy()
-
-
-def install_agent(pair, node, previous, release=previous_release.PREVIOUS):
-    """As a package does, it replaces the file and restarts nothing. The choice outlasts a power loss."""
-    if not os.path.exists(pair.lab.shared("old-agent")):
-        old = pathlib.Path(previous_release.programs(release)).with_name("resource.d") / "systole/PostgreSQL"
-        files.write(pair.lab.shared("old-agent"), old.read_bytes(), 0o755)
-        with open(pair.lab.shared("mounts"), "a", encoding="utf-8") as file:
-            file.write(f"[ ! -e /srv/old-agent ] || mount --bind /run/lab/old-agent {AGENT}\n")
-    pair.shell(node, f"touch /srv/old-agent; mount --bind /run/lab/old-agent {AGENT}" if previous else
-               f"rm /srv/old-agent; umount --lazy {AGENT}")
 
 
 def mixed_agents(suite):

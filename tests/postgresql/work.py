@@ -4,8 +4,7 @@ import os
 import time
 
 from lab.client import LabError
-
-from .site import Site
+from lab.postgresql.site import Site
 
 _HARMLESS = {"-V", "--version", "--dry-run"}  # With these options a tool changes nothing.
 

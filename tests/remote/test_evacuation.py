@@ -1,12 +1,9 @@
 #!/usr/bin/env python3
 """OpenStack's instance HA: a fence agent marks a lost compute node with evacuate=yes, and a resource on a member acts on that."""
 import pathlib
-import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import FENCING, expect, main, wait_for  # noqa: E402
-from remote_site import PATIENCE, Site  # noqa: E402
+from lab.clusters.remote_site import PATIENCE, Site
+from lab.harness import FENCING, expect, main, wait_for
 
 # Makes the call of fence_compute, whose Debian 12 package does not run on that release's Python.
 NOVA = """#!/bin/sh

@@ -1,14 +1,10 @@
 #!/usr/bin/env python3
 """A promotable resource on a remote node, on a guest node and in a bundle, each through the loss of that node, of its
 connection and of the member that holds it. An observer outside the lab never sees two primaries."""
-import pathlib
-import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import FENCING, expect, main, wait_for  # noqa: E402
-from remote_site import Observer, Site, promoted  # noqa: E402
+from lab.clusters.remote_site import Observer, Site, promoted
+from lab.harness import FENCING, expect, main, wait_for
 
 PATIENCE = 120
 DB = "primitive db ocf:trial:Primary op monitor interval=1s role=Promoted op monitor interval=2s"

@@ -4,13 +4,10 @@ import dataclasses
 import filecmp
 import os
 import pathlib
-import sys
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import expect, main, wait_for  # noqa: E402
-from remote_site import PATIENCE, Site  # noqa: E402
+from lab.clusters.remote_site import PATIENCE, Site
+from lab.harness import expect, main, wait_for
 
 ADDRESS = "10.77.0.120"
 HAS_ADDRESS = f"ip -o address | grep -q ' {ADDRESS}/'"

@@ -7,7 +7,8 @@ import subprocess
 from collections.abc import Callable, Sequence
 
 from lab import packages, stores
-from lab.client import ROOT, Lab
+from lab.client import Lab
+from lab.paths import ROOT
 
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
 Shell = Callable[[str], object]  # Runs a script beside a server: in its container, or on its host.

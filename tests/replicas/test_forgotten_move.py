@@ -1,9 +1,7 @@
 #!/usr/bin/env python3
 """A move that nobody clears does not promote an empty copy of Debian's Redis."""
-from trial import Suite
-
-from harness import expect, main, wait_for  # trial has put it on the path.
-from test_redis import PATIENCE, promoted, redis_without_pacemakers_tools
+from lab.harness import Suite, expect, main, wait_for
+from lab.scenarios.redis import PATIENCE, promoted, redis_without_pacemakers_tools
 
 
 def move_and_return(suite, cluster, redis):

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 """Debian's redis, galera and pgsql agents in podman bundles keep every acknowledged row, wherever they do under Pacemaker."""
-from trial import CONTAINER, HOLDER, HOST, Layout, Suite, compare
-
-from harness import main  # trial has put it on the path.
+from lab.harness import Suite, main
 from services import Galera, Postgres, Redis
+from trial import CONTAINER, HOLDER, HOST, Layout, compare
 
 # n3 has no replica, and holds the connection to r1. The client begins on r1, and is on a member after r1's loss.
 THREE = Layout(members=3, remotes=1, hosts=("r1", "n1", "n2"), bundle=True)

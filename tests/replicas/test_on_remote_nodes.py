@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 """Debian's redis, galera and pgsql agents on remote nodes keep every acknowledged row, wherever they do under Pacemaker."""
-from trial import HOST, Layout, Suite, compare
-
-from harness import main  # trial has put it on the path.
+from lab.harness import Suite, main
 from services import Galera, Postgres, Redis
+from trial import HOST, Layout, compare
 
 # The connections are held by different members.
 TWO = Layout(members=2, remotes=2, hosts=("r1", "r2"), bundle=False)

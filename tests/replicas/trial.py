@@ -6,23 +6,20 @@ import itertools
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 from xml.etree import ElementTree
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import Cluster, Lab, LabError, Suite, WaitError, accounts, binaries, expect, wait_for  # noqa: E402
-from image import write_image  # noqa: E402
-from lab import packages  # noqa: E402
-from lab.peer_results import LAB, PeerResults  # noqa: E402
-from lab.products import PEER, SYSTOLE, Manager  # noqa: E402
-from lab.write_judge import longest_gap, lost  # noqa: E402
-from lab.writer import Writer  # noqa: E402
-from remote_site import PODMAN_SETTINGS  # noqa: E402
-from services import Service  # noqa: E402
+from image import write_image
+from lab import packages
+from lab.clusters.remote_site import PODMAN_SETTINGS
+from lab.harness import Cluster, Lab, LabError, Suite, WaitError, accounts, binaries, expect, wait_for
+from lab.peer_results import LAB, PeerResults
+from lab.products import PEER, SYSTOLE, Manager
+from lab.write_judge import longest_gap, lost
+from lab.writer import Writer
+from services import Service
 
 PATIENCE = 300
 ROWS = 10  # So many rows must be acknowledged after each loss.
@@ -307,7 +304,7 @@ def play_both(service: Service, layout: Layout, losses: Sequence[Loss]) -> tuple
         return len(outcomes) == len(losses) and all(each.replicates and not each.lost and not each.fenced for each in outcomes)
 
     roots = [*map(packages.unpacked, ("pacemaker", "pacemaker-remote")), *service.layers]
-    kept = PeerResults("replicas", [*roots, LAB, pathlib.Path(__file__).parent, LAB.with_name("system") / "remote_site.py"])
+    kept = PeerResults("replicas", [*roots, LAB, pathlib.Path(__file__).parent])
     question = layout, [loss.what for loss in losses], as_xml(configuration(service, layout))
     with concurrent.futures.ThreadPoolExecutor() as pool:
         ours = pool.submit(play, SYSTOLE, service, layout, losses)

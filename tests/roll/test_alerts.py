@@ -2,14 +2,10 @@
 """A faultless roll sends no health alert, and a roll hides no failure."""
 import os
 import pathlib
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, files, main, wait_for  # noqa: E402
-from roll.bed import PATIENCE, UPDATE, bed  # noqa: E402
+from lab.harness import expect, files, main, wait_for
+from lab.roll.bed import PATIENCE, UPDATE, bed
 
 ALERT = "alert log /usr/share/systole/alerts/alert_file meta select-health=only to /run/lab/alerts"
 DATABASE = ("primitive db ocf:pacemaker:Stateful op monitor interval=2s role=Promoted op monitor interval=3s",

@@ -4,16 +4,12 @@ import json
 import os
 import pathlib
 import re
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab.cluster_view import FENCING  # noqa: E402
-from roll.bed import CHECK, CHECKED, PATIENCE, bed  # noqa: E402
-from test_quorum_devices import with_arbitrator  # noqa: E402
+from lab.cluster_view import FENCING
+from lab.clusters.quorum_devices import with_arbitrator
+from lab.harness import expect, main, wait_for
+from lab.roll.bed import CHECK, CHECKED, PATIENCE, bed
 
 STICKY = "location home web 10: n1", "rsc_defaults resource-stickiness=100"
 

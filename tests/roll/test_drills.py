@@ -3,17 +3,13 @@
 import os
 import pathlib
 import subprocess
-import sys
 import time
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from fencing.power_lab import PowerLab, bmc_address, install_devices  # noqa: E402
-from harness import expect, main, wait_for  # noqa: E402
-from postgresql.installation import Installation  # noqa: E402
-from postgresql.pair import Pair  # noqa: E402
-from roll.bed import CHECKED, PATIENCE, bed  # noqa: E402
+from lab.fencing.power_lab import PowerLab, bmc_address, install_devices
+from lab.harness import expect, main, wait_for
+from lab.postgresql.installation import Installation
+from lab.postgresql.pair import Pair
+from lab.roll.bed import CHECKED, PATIENCE, bed
 
 OTHER_OUTLET = """#!/bin/sh
 if [ "$1" = status ]; then ! grep -s off "/srv/outlet.$2" || exit 2; else echo "$1" >"/srv/outlet.$2"; fi

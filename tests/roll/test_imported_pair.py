@@ -2,14 +2,10 @@
 """A roll of an imported keepalived pair, whose nodes listen before they can take the addresses."""
 import os
 import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main  # noqa: E402
-from imported_pair import ImportedPair  # noqa: E402
-from roll.bed import bed  # noqa: E402
+from lab.clusters.imported_pair import ImportedPair
+from lab.harness import expect, main
+from lab.roll.bed import bed
 
 
 def listening(suite):

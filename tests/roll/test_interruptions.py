@@ -1,15 +1,10 @@
 #!/usr/bin/env python3
 """A roll that is interrupted at each of its steps, and one that meets a person's own changes."""
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system")]
-
-from harness import expect, main, wait_for  # noqa: E402
-from lab import files, previous_release  # noqa: E402
-from roll.bed import PATIENCE, UPDATE, bed  # noqa: E402
+from lab import files, previous_release
+from lab.harness import expect, main, wait_for
+from lab.roll.bed import PATIENCE, UPDATE, bed
 
 ROLL = f"crm cluster roll --run '{UPDATE}' --reboot --prove 2s"
 POINTS = ("emptying", "stopping", "command", "rebooting", "starting", "serving")  # The last: the service moves back.

@@ -5,16 +5,11 @@ SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of buildi
 """
 import json
 import os
-import pathlib
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[0:1] = [str(TESTS), str(TESTS / "system"), str(TESTS / "tutorials")]
-
-from harness import expect, main, wait_for  # noqa: E402
-from test_tutorials import LONG, NEW_POSTGRESQL, expect_every_row, fenced_cluster, new_writer, wait_for_writes  # noqa: E402
-from servers import servers  # noqa: E402
-from test_real_servers import build_packages, follow_readme  # noqa: E402
+from lab.guests.installation import build_packages, follow_readme
+from lab.guests.servers import servers
+from lab.guests.tutorials import LONG, NEW_POSTGRESQL, expect_every_row, fenced_cluster, new_writer, wait_for_writes
+from lab.harness import expect, main, wait_for
 
 # It notes each number only after the server has confirmed it.
 NFS_WRITER = """n=0; while [ ! -e /run/enough ]; do n=$((n + 1))

@@ -7,10 +7,10 @@ import random
 import sys
 import time
 
-from sbd_lab import TESTBEDS, WATCHDOG, Shape, install, run, sbd_guests
-
-from harness import Suite, end_orderly, expect, wait_for
-from servers import PATIENCE
+from lab.guests.sbd_lab import WATCHDOG, Shape, install, sbd_guests
+from lab.guests.servers import PATIENCE, run
+from lab.harness import Suite, end_orderly, expect, wait_for
+from lab.paths import TESTBEDS
 
 # A seed plays on the shape at its remainder. The seeds of one shape share their guests.
 SHAPES = (Shape(2, 1), Shape(3, 3), Shape(2, 1, with_sbd="n2"), Shape(3, 1, with_sbd="n3"), Shape(2, 3, corosync=True),

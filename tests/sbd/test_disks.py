@@ -3,11 +3,11 @@
 import os
 import time
 
-from sbd_lab import SHARE, WATCHDOG, Guests, Shape, install, sbd_guests
-
-from harness import expect, main, wait_for
-from servers import PATIENCE, ROOT, TESTBEDS, run
-from test_watchdog import USELESS_SOFTDOG
+from lab.guests.sbd_lab import WATCHDOG, Shape, install, sbd_guests
+from lab.guests.servers import PATIENCE, run
+from lab.guests.watchdog import SHARE, USELESS_SOFTDOG, Guests
+from lab.harness import expect, main, wait_for
+from lab.paths import ROOT, TESTBEDS
 
 SET_UP_HOST = f"""
 cp {SHARE}/systole.service /etc/systemd/system/

@@ -8,14 +8,11 @@ import os
 import pathlib
 import re
 import shutil
-import sys
 
-from servers import NETWORK, ROOT, TESTBEDS, run, servers
-from test_real_servers import HOST_PACKAGES
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import binaries, expect, main  # noqa: E402
+from lab.guests.installation import HOST_PACKAGES
+from lab.guests.servers import NETWORK, run, servers
+from lab.harness import binaries, expect, main
+from lab.paths import ROOT, TESTBEDS
 
 INSTALL = """
 install -d /usr/lib/systole

@@ -5,10 +5,9 @@ SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of buildi
 """
 import os
 
-from servers import servers
-from test_real_servers import build_packages, expect, files_of, main, needs_root, scratch_directory
-from test_systemd_units import COROSYNC_CONF
-
+from lab.guests.installation import COROSYNC_CONF, build_packages, files_of, needs_root, scratch_directory
+from lab.guests.servers import servers
+from lab.harness import expect, main
 from lab.packages import downloaded
 
 # The roll and the remote daemon cannot run on this member, so a sleeper stands in for their programs. needrestart sees only units.

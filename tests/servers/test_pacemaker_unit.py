@@ -6,10 +6,9 @@ SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of buildi
 import os
 import pathlib
 
-from servers import servers
-from test_real_servers import build_packages, expect, main, needs_root, scratch_directory, wait_for
-from test_systemd_units import COROSYNC_CONF, PATIENCE
-
+from lab.guests.installation import COROSYNC_CONF, build_packages, needs_root, scratch_directory
+from lab.guests.servers import PATIENCE, servers
+from lab.harness import expect, main, wait_for
 from lab.packages import downloaded
 
 ALIAS = "/usr/lib/systole/bin/systole-unit-alias"

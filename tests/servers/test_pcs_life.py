@@ -7,9 +7,9 @@ SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of buildi
 import os
 import re
 
-from servers import NETWORK, PATIENCE, servers
-from test_real_servers import build_packages, expect, main, needs_root, scratch_directory, wait_for
-
+from lab.guests.installation import build_packages, needs_root, scratch_directory
+from lab.guests.servers import NETWORK, PATIENCE, servers
+from lab.harness import expect, main, wait_for
 from lab.packages import downloaded
 
 ADDRESS = f"{NETWORK}100"
@@ -34,7 +34,7 @@ sync
 SETUP = "cluster setup {} n1 addr=10.77.0.11 n2 addr=10.77.0.12 totem token=10000 --start --wait=800"
 
 
-class Site:
+class Pcs:
     def __init__(self, lab):
         self.lab = lab
 
@@ -259,7 +259,7 @@ def life(suite):
         with suite.step("Systole and pcs are installed"):
             lab.on_each(lab.names, INSTALL + ADAPT, timeout=SLOW)
         for stage in STAGES:
-            stage(suite, Site(lab))
+            stage(suite, Pcs(lab))
 
 
 if __name__ == "__main__":

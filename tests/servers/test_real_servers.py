@@ -4,81 +4,17 @@
 The packages of a commit are built once, and stay in build/commit-packages for the other scripts that install them.
 SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead.
 """
-import atexit
-import fcntl
-import functools
 import json
 import os
-import pathlib
 import re
 import shlex
-import shutil
-import sys
-import tempfile
 
-from servers import NETWORK, PATIENCE, ROOT, TESTBEDS, run, servers
-
-sys.path.insert(0, str(ROOT / "tests" / "system"))
-
-from harness import expect, main, wait_for  # noqa: E402
-from tools import doc_links  # noqa: E402
-
-HOST_PACKAGES = """user-mode-linux kmod nftables ipvsadm openipmi ipmitool fence-agents resource-agents
-    openssh-server dbus systemd nginx redis-server corosync sbd curl""".split()
-README_NETWORK = "192.0.2."
-
-
-def readme_commands():
-    """The commands of "On real servers" as (hosts, command). Each has a prompt such as "build$" or "n1,n2#"."""
-    section = re.search(r"^## On real servers\n(.*?)(?=^## |\Z)", (ROOT / "README.md").read_text(), re.M | re.S)
-    expect(section, 'README.md has no section "On real servers"')
-    lines = [line for line in section[1].replace("\\\n", " ").splitlines() if line.startswith("    ")]
-    matches = [re.fullmatch(r" +([\w,]+)[$#] +(.*)", line) for line in lines]
-    expect(all(matches), f"a command in the README has no prompt: {lines}")
-    expect(0 < len(matches) <= 10, f"the README has {len(matches)} commands")
-    return [(match[1].split(","), match[2]) for match in matches]
-
-
-def scratch_directory():
-    directory = tempfile.mkdtemp(prefix="systole-servers-")
-    atexit.register(shutil.rmtree, directory, ignore_errors=True)
-    return pathlib.Path(directory)
-
-
-def packages_of_the_commit():
-    """Runs the README's commands for the build machine in a fresh clone, once for each commit. Returns the packages' directory."""
-    kept = ROOT / "build" / "commit-packages"
-    kept.mkdir(parents=True, exist_ok=True)
-    with open(f"{kept}.lock", "w", encoding="utf-8") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)  # Another script may be building them.
-        directory = kept / run("git", "rev-parse", "HEAD", cwd=ROOT).stdout.strip()
-        if directory.exists():
-            print(f"     the packages in {directory} are reused", flush=True)
-        else:
-            clone = scratch_directory() / "systole"
-            run("git", "clone", "--quiet", ROOT.as_uri(), clone)
-            for hosts, command in readme_commands():
-                if hosts == ["build"]:
-                    run("bash", "-ec", command, cwd=clone, timeout=None)
-            shutil.rmtree(kept)
-            shutil.copytree(clone / "build" / "packages", kept / "new").rename(directory)
-        return shutil.copytree(directory, scratch_directory() / "packages")  # A build of a later commit deletes the original.
-
-
-@functools.cache
-def build_packages():
-    """Returns the packages by name."""
-    run(TESTBEDS / "install-packages", *HOST_PACKAGES, timeout=None)
-    directory = os.environ.get("SYSTOLE_PACKAGES") or packages_of_the_commit()
-    packages = {path.name.split("_")[0]: path for path in pathlib.Path(directory).resolve().glob("*.deb")}
-    expect(sorted(packages) == ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd", "systole-remote"],
-           f"{directory} has {sorted(packages)}")
-    return packages
-
-
-def files_of(package):
-    listing = run("dpkg-deb", "--contents", package).stdout.splitlines()
-    return {line.split()[5][1:] for line in listing if not line.startswith("d")}
+from lab.guests.installation import build_packages, files_of, follow_readme, needs_root, page, scratch_directory
+from lab.guests.servers import NETWORK, PATIENCE, run, servers
+from lab.harness import expect, main, wait_for
+from lab.paths import ROOT, TESTBEDS
+from lab.scenarios.redis import promoted
+from tools import doc_links
 
 
 def installed_with(*wanted):
@@ -137,19 +73,6 @@ def another_prefix(suite):
         expect(not (prefix / "sbin" / "crm_mon").exists(), "Pacemaker's names were installed unasked")
         broken = [path for path in prefix.rglob("*") if not path.exists()]
         expect(not broken, f"broken links: {broken}")
-
-
-def page(lab):
-    return lab.shell("host", f"curl --silent --noproxy '*' --max-time 2 http://{NETWORK}100/", check=False).stdout.strip()
-
-
-def follow_readme(suite, lab):
-    # Each server's page is its name. nginx runs, as it does after its package has been installed.
-    lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl enable --now nginx")
-    for hosts, command in readme_commands():
-        if hosts != ["build"]:
-            with suite.step(f"{','.join(hosts)}# {' '.join(command.split())[:90]}"):
-                lab.on_each(hosts, command.replace(README_NETWORK, NETWORK))
 
 
 def readme_web_server(suite):
@@ -229,11 +152,6 @@ primitive redis ocf:heartbeat:redis op start timeout=120s op stop timeout=120s o
   op notify timeout=90s op monitor interval=15s timeout=120s op monitor interval=16s timeout=120s role=Promoted
 clone redis-clone redis meta promotable=true notify=true
 """
-
-
-def promoted(view):
-    return [node.get("name") for resource in view.root.iter("resource")
-            if resource.get("role") == "Promoted" and not resource.get("pending") for node in resource.findall("node")]
 
 
 def redis_without_pacemakers_tools(suite):
@@ -370,10 +288,6 @@ def web_console_as_a_unit(suite):
             lab.wait("n1", lambda view: view.running_on("app") == ["n1"], "app runs")
             metrics = ask("metrics", '-H "Authorization: Bearer $(cat /etc/systole/metrics.token)"')
             expect("systole_up 1" in metrics, metrics)
-
-
-def needs_root(suite):
-    suite.skip("real servers", "the virtual machines need root")
 
 
 if __name__ == "__main__":

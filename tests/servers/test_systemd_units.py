@@ -6,15 +6,13 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TESTS / "system"))
+from lab.cluster_view import View
+from lab.guests.installation import COROSYNC_CONF
+from lab.guests.servers import PATIENCE
+from lab.harness import LabError, binaries, expect, main, wait_for
+from lab.paths import TESTS
 
-from harness import LabError, binaries, expect, main, wait_for  # noqa: E402
-from lab.cluster_view import View  # noqa: E402
-
-PATIENCE = 240  # Seconds. Guests are slow, and slower on a busy machine.
 SHARE = "/run/vmlab/share"
 PROGRAMS = ("systoled", "systole-execd", "systole-unit", "systole-keygen", "systole", "crm", "crm_attribute", "crm_mon",
             "crm_resource", "cibadmin")
@@ -36,8 +34,6 @@ FILES = {
     "echo.service": SLEEPER,
     "srv-data.mount": "[Mount]\nWhat=data\nWhere=/srv/data\nType=tmpfs\n",
 }
-COROSYNC_CONF = """totem {\n version: 2\n cluster_name: units\n token: 10000\n}\nquorum {\n provider: corosync_votequorum\n}
-nodelist {\n node {\n  name: n1\n  nodeid: 1\n  ring0_addr: 10.77.0.11\n }\n}\n"""
 PREPARE = f"""
 cp -a {SHARE}/bin /opt/bin
 cp {SHARE}/units/* /etc/systemd/system/

@@ -10,16 +10,12 @@ import runpy
 import shlex
 import shutil
 import subprocess
-import sys
 
-from storage_lab import LIBVIRTD, TESTS
-
-from harness import LabError, accounts, files, invariants, wait_for
-from servers import PATIENCE, TESTBEDS, run
-
-sys.path.append(str(TESTS / "fencing"))
-
-from observer import WRITER  # noqa: E402
+from lab.fencing.observer import WRITER
+from lab.guests.servers import PATIENCE, run
+from lab.harness import LabError, accounts, files, invariants, wait_for
+from lab.paths import TESTBEDS
+from storage_lab import LIBVIRTD
 
 HYPERVISORS = {"hv1": "n1", "hv2": "n2"}  # Their names in the lab.
 ADDRESSES = {"n1": "10.77.0.11", "n2": "10.77.0.12"}

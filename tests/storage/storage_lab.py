@@ -4,14 +4,11 @@ import os
 import pathlib
 import re
 import shlex
-import sys
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
-
-from harness import expect, wait_for  # noqa: E402
-from lab.packages import downloaded  # noqa: E402
-from servers import PATIENCE, ROOT, TESTBEDS, run  # noqa: E402
+from lab.guests.servers import PATIENCE, run
+from lab.harness import expect, wait_for
+from lab.packages import downloaded
+from lab.paths import ROOT, TESTBEDS
 
 DISK = "/dev/ubdb"
 COROSYNC_CONF = ("totem {\n version: 2\n cluster_name: hacluster\n token: 10000\n transport: udpu\n}\n"

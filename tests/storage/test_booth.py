@@ -2,11 +2,11 @@
 """docs/guide/two-sites.md with Debian's booth: n1 and n2 are a site each, and n3 is the arbitrator."""
 import tempfile
 
-from storage_lab import SLOW, block_with, packages, until
-
-from harness import expect, main
+from lab.guests.servers import NETWORK, run, servers
+from lab.harness import expect, main
 from lab.packages import downloaded
-from servers import NETWORK, TESTBEDS, run, servers
+from lab.paths import TESTBEDS
+from storage_lab import SLOW, block_with, packages, until
 
 GUIDE = "two-sites.md"
 SITES = {"n1": "101", "n2": "102"}

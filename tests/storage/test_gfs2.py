@@ -2,10 +2,9 @@
 """docs/guide/shared-storage.md on three virtual servers: a lost node's locks are given away when it is fenced, and no sooner."""
 import time
 
+from lab.guests.servers import servers
+from lab.harness import expect, main
 from storage_lab import DISK, PREPARE, SLOW, block_with, configure, everywhere, fence_devices, packages, switched_off, until
-
-from harness import expect, main
-from servers import servers
 
 GUIDE = "shared-storage.md"
 FILE = "/srv/data/file"

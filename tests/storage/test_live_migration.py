@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 """docs/guide/virtual-machines.md with libvirt and QEMU, without KVM, on two nodes in namespaces."""
+from lab.guests.servers import PATIENCE
+from lab.harness import Cluster, expect, main, wait_for
 from storage_lab import LIBVIRTD, block_with, install_libvirt
-
-from harness import Cluster, expect, main, wait_for
-from servers import PATIENCE
 
 GUIDE = "virtual-machines.md"
 # The guest is a boot sector. It notes the time of its boot at BOOTED, and counts timer ticks at TICKS:

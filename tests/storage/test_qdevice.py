@@ -3,13 +3,10 @@
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import FENCING, Cluster, expect, main, rewrite, wait_for  # noqa: E402
-from lab.packages import downloaded  # noqa: E402
+from lab.harness import FENCING, Cluster, expect, main, rewrite, wait_for
+from lab.packages import downloaded
 
 NODES = ["n1", "n2"]
 DEVICE = "device {\n model: net\n votes: 1\n net {\n host: 10.77.0.3\n tls: off\n algorithm: ffsplit\n }\n }\n"

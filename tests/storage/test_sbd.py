@@ -3,11 +3,11 @@
 import contextlib
 import tempfile
 
-from storage_lab import (DISK, IDENTITY, PREPARE, TESTBEDS, block_with, configure_pacemaker, dry_run, import_cib, keep_corosync,
-                         return_to_pacemaker, run, stop_pacemaker, until, with_pacemaker)
-
-from harness import expect, main
-from servers import servers
+from lab.guests.servers import run, servers
+from lab.harness import expect, main
+from lab.paths import TESTBEDS
+from storage_lab import (DISK, IDENTITY, PREPARE, block_with, configure_pacemaker, dry_run, import_cib, keep_corosync,
+                         return_to_pacemaker, stop_pacemaker, until, with_pacemaker)
 
 GUIDE = "migration.md"
 TIMEOUT = 20  # Of the watchdog. Guests stall for seconds on a busy machine.

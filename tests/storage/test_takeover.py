@@ -2,11 +2,10 @@
 """A mounted GFS2 cluster changes from Debian's Pacemaker to Systole and back, as docs/guide/migration.md says."""
 import tempfile
 
+from lab.guests.servers import servers
+from lab.harness import expect, main
 from storage_lab import (DISK, IDENTITY, PREPARE, SLOW, block_with, configure_pacemaker, dry_run, everywhere, fence_devices,
                          import_cib, keep_corosync, return_to_pacemaker, stop_pacemaker, switched_off, until, with_pacemaker)
-
-from harness import expect, main
-from servers import servers
 
 GUIDE = "migration.md"
 RESOURCES = f"""property no-quorum-policy=freeze load-threshold=10000%

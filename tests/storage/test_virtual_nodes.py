@@ -4,12 +4,11 @@ import re
 import time
 
 from guest_lab import HYPERVISORS, Guests
+from lab.fencing.observer import RESOURCE, Observer
+from lab.fencing.power_lab import PowerLab, install_devices
+from lab.guests.servers import PATIENCE
+from lab.harness import Cluster, expect, main, wait_for
 from storage_lab import block_with, install_libvirt
-
-from harness import Cluster, expect, main, wait_for
-from observer import RESOURCE, Observer
-from power_lab import PowerLab, install_devices
-from servers import PATIENCE
 
 GUIDE = "virtual-nodes.md"
 KEY = "/etc/corosync/fence_key"

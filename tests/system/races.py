@@ -8,8 +8,8 @@ import os
 import pathlib
 import subprocess
 
-from harness import FENCING, Cluster, binaries, expect, main, wait_for
-from test_quorum_devices import configure, quorum
+from lab.clusters.quorum_devices import configure, quorum
+from lab.harness import FENCING, Cluster, binaries, expect, main, wait_for
 
 # Ten times slower and more is what such daemons are, and on a busy machine more than that.
 TOKEN = 10000

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What an agent writes into the configuration stays when an administrator restores an earlier one."""
-from harness import Cluster, expect, main, wait_for
-from remote_site import Site
+from lab.clusters.remote_site import Site
+from lab.harness import Cluster, expect, main, wait_for
 
 AGENT = """#!/bin/sh
 # Dummy, whose monitor runs a script once.

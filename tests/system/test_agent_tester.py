@@ -6,9 +6,9 @@ import os
 import pathlib
 import re
 
-from harness import expect, main
+from lab.harness import expect, main
+from lab.paths import ROOT
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 INPUTS = ROOT / "tests/inputs/agents"
 PATIENCE = 240
 CRASH = "start succeeds after a crash without a stop"

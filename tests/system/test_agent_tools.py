@@ -2,8 +2,8 @@
 """An agent from `systole agent new` runs in a cluster, and our node attribute agents publish what they should."""
 import os
 
-from harness import Cluster, expect, main, wait_for
-from test_redis import promoted
+from lab.harness import Cluster, expect, main, wait_for
+from lab.scenarios.redis import promoted
 
 PATIENCE = 120
 AGENT = "/usr/lib/ocf/resource.d/local/shop"

@@ -5,8 +5,8 @@ import pathlib
 import re
 import time
 
-from harness import Cluster, expect, main, wait_for
-from remote_site import Site
+from lab.clusters.remote_site import Site
+from lab.harness import Cluster, expect, main, wait_for
 
 PATIENCE = 60
 # It answers 503 on a node while /run/lab/down or /run/lab/down-NODE exists.

@@ -2,7 +2,7 @@
 """What scripts and agents ask of a running cluster: configure apply, a declared failure, notifications and a report."""
 import json
 
-from harness import Cluster, expect, main, wait_for
+from lab.harness import Cluster, expect, main, wait_for
 
 CONFIGURATION = """property stonith-enabled=false
 primitive web ocf:heartbeat:Dummy params fake=hunter2-hunter2 op monitor interval=10s

@@ -3,8 +3,8 @@
 import json
 import re
 
-from harness import FENCING, expect, main, wait_for
-from remote_site import PATIENCE, Observer, Site, hosts, promoted
+from lab.clusters.remote_site import PATIENCE, Observer, Site, hosts, promoted
+from lab.harness import FENCING, expect, main, wait_for
 
 BUNDLE = ('bundle box podman image=localhost/tiny replicas=2 promoted-max=1 network=host network control-port=3122 '
           'storage storage-mapping source-dir=/run/lab target-dir=/run/lab '

@@ -5,7 +5,7 @@ import re
 import sqlite3
 import subprocess
 
-from harness import Cluster, binaries, expect, main, wait_for
+from lab.harness import Cluster, binaries, expect, main, wait_for
 
 WARNING = "has no quorum"
 

@@ -3,8 +3,8 @@
 import os
 import shutil
 
-from harness import Cluster, accounts, expect, main, wait_for
 from lab.confinement import confined, silenced
+from lab.harness import Cluster, accounts, expect, main, wait_for
 
 ADDRESS = "10.77.0.100"
 # As dlm_controld_t and drbd_t are: root, in no further group, and bound by the modes of files.

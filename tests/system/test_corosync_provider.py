@@ -8,14 +8,10 @@ import shutil
 import signal
 import time
 
-import test_bad_input
-import test_failover
-import test_incidents
-import test_reconfigured
-import test_two_nodes
-from harness import FENCING, Cluster, expect, main, rewrite, wait_for
 from lab.client import COROSYNC
-from test_ring_changes import reload
+from lab.clusters.ring import reload
+from lab.harness import FENCING, Cluster, expect, main, rewrite, wait_for
+from lab.scenarios import bad_input, failover, incidents, reconfigured, two_nodes
 
 os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
 
@@ -497,9 +493,9 @@ def absent(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (test_two_nodes.session, test_failover.deaths, test_failover.daemon_killed, test_failover.device_fails,
-                 test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away, test_bad_input.people,
-                 test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match, nodes_come_and_go, figures,
+    SCENARIOS = (two_nodes.session, failover.deaths, failover.daemon_killed, failover.device_fails,
+                 reconfigured.while_it_runs, reconfigured.while_the_daemon_is_away, bad_input.people, bad_input.agents,
+                 bad_input.full_disk, incidents.death_match, nodes_come_and_go, figures,
                  waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs, corosync_hangs,
                  every_corosync_is_silent, the_first_corosync_wakes, silence_without_fencing, corosync_dies,
                  a_lone_corosync_dies, corosync_has_another_file, corosync_starts_slowly, corosync_is_asked_to_end, libraries)

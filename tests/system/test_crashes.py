@@ -2,7 +2,7 @@
 """Daemons that crash during a resource action, or again and again, beside a service that outlives its agent."""
 import time
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, switched_off, wait_for
 
 # Like a database. It leaves its agent's process group, and answers only after its recovery. When it is told to stop, it
 # stops answering at once and goes on writing. Each copy notes its beginning and its end in a file that all nodes share.
@@ -49,10 +49,6 @@ def crash(lab, node):
     lab.kill_daemon(node)
     time.sleep(1)  # RestartSec
     lab.start(node)
-
-
-def switched_off(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
 def during_a_start(suite):

@@ -4,7 +4,7 @@ import os
 import pathlib
 import signal
 
-from harness import FENCING, Cluster, expect, main, own_ring, rewrite, wait_for
+from lab.harness import FENCING, Cluster, expect, main, own_ring, rewrite, wait_for
 
 # Runs the daemon with a standard error that is a full pipe, which nobody reads.
 WITH_FULL_PIPE = """import fcntl, os

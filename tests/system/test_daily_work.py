@@ -4,18 +4,17 @@
 A lab has neither systemd, apt nor ssh. So the lab starts and reboots the nodes, and nothing is installed.
 """
 import os
-import pathlib
 import re
 import shutil
 import signal
 import threading
 import time
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
+from lab.paths import ROOT
+from lab.postgresql import site as postgresql
 from lab.write_judge import missing_rows
-from postgresql import site as postgresql
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs" / "guide"
 WEB = "primitive web ocf:pacemaker:Dummy op monitor interval=1s"
 WEB_STATE = "/run/resource-agents/Dummy-web.state"
@@ -41,7 +40,7 @@ def maintenance_commands(scope):
     return [(["n1"], row[1])], [(["n1"], row[2])]
 
 
-class Site(Cluster):
+class GuidedCluster(Cluster):
     def configure(self):
         self.wait_online(*self.lab.names)
         self.load("n1", FENCING.format(nodes=" ".join(self.lab.names)), WEB, "location home web 10: n1")
@@ -220,7 +219,7 @@ def cold_starts(suite, site):
 
 def three_nodes(suite):
     with suite.laboratory(3, token=2000) as lab:
-        site = Site(lab)
+        site = GuidedCluster(lab)
         with suite.step("three nodes run web"):
             site.configure()
         for part in (move, maintain, patch, restore, cold_starts):
@@ -229,7 +228,7 @@ def three_nodes(suite):
 
 def two_nodes(suite):
     with suite.laboratory(2, token=2000, two_node=True) as lab:
-        site = Site(lab)
+        site = GuidedCluster(lab)
         with suite.step("one node of two starts the service when its wait is ended, and the other joins later"):
             site.configure()
             site.shell("n1", "crm configure property dc-deadtime=1s")
@@ -244,7 +243,7 @@ def two_nodes(suite):
 
 def waiting_for_all(suite):
     with suite.laboratory(3, options={"quorum.wait_for_all": "1"}, token=2000) as lab:
-        site = Site(lab)
+        site = GuidedCluster(lab)
         with suite.step("one node of three that waits for all starts the service, also if it has no DC yet"):
             site.configure()
             site.shell("n1", "crm configure property dc-deadtime=4s")
@@ -259,7 +258,7 @@ def waiting_for_all(suite):
 
 def waiting_for_startup(suite):
     with suite.laboratory(3, token=2000) as lab:
-        site = Site(lab)
+        site = GuidedCluster(lab)
         site.wait_online(*lab.names)
         site.stop_cluster("n2")
         lab.cut("n2")
@@ -282,7 +281,7 @@ def restart_under_a_database(suite):
         return
     with postgresql.Site.up(f"daily-work-{os.getpid()}", 2, token=3000) as database, database.writer() as clients:
         suite.lab = database.lab
-        site = Site(database.lab)
+        site = GuidedCluster(database.lab)
 
         def servers():
             return [database.query(node, "select pg_postmaster_start_time(), pg_is_in_recovery()") for node in database.nodes]
@@ -319,7 +318,7 @@ def restart_under_a_database(suite):
 
 def unfinished_restarts(suite):
     with suite.laboratory(1) as lab:
-        site = Site(lab)
+        site = GuidedCluster(lab)
         site.wait_online("n1")
         site.load("n1", "property stonith-enabled=false", "primitive web ocf:pacemaker:Dummy params op_sleep=2 "
                   "meta target-role=Started", "group site web")
@@ -349,7 +348,7 @@ def unfinished_restarts(suite):
 
 def fail_counts_by_hand(suite):
     with suite.laboratory(1) as lab:
-        site = Site(lab)
+        site = GuidedCluster(lab)
         site.wait_online("n1")
         site.load("n1", "property stonith-enabled=false", f"{WEB} meta migration-threshold=3")
         with suite.step("a fail count that is set without an operation counts against migration-threshold"):

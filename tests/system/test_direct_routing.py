@@ -1,14 +1,9 @@
 #!/usr/bin/env python3
 """The load balancer end to end: a director in a virtual machine, a client and two real servers. See also tests/lvs."""
 import os
-import pathlib
-import sys
 
-from harness import expect, main
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "lvs"))
-
-from balancer_lab import AGENTS, VIP, VIP6, balancer_lab, equal, eventually  # noqa: E402
+from lab.harness import expect, main
+from lab.lvs.balancer_lab import AGENTS, VIP, VIP6, balancer_lab, equal, eventually
 
 REAL1, REAL2 = "10.77.0.21", "10.77.0.22"
 SERVICE = {"ip": VIP, "port": 80, "scheduler": "wrr", "real_servers": f"{REAL1},weight=3 {REAL2}", "check": "http",

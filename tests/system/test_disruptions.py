@@ -3,9 +3,9 @@
 import os
 import sys
 
-from harness import expect, main, wait_for
 from lab.cluster_view import FENCING
-from roll.bed import PATIENCE, bed
+from lab.harness import expect, main, wait_for
+from lab.roll.bed import PATIENCE, bed
 
 # It runs a command on a terminal, and types the answer when it is asked.
 ON_TERMINAL = """

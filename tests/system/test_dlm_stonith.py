@@ -4,16 +4,12 @@ import concurrent.futures
 import re
 import time
 
-from harness import FENCING, Cluster, expect, main, rewrite, wait_for
 from lab.client import COROSYNC
+from lab.harness import FENCING, Cluster, expect, main, rewrite, switched_off, wait_for
 
 
 def ask(lab, node, seconds=60):
     return lab.exec("n1", "dlm_stonith", input=f"node={node[1:]}\nfail_time={int(time.time())}\n", timeout=seconds)
-
-
-def switched_off(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
 def answers(suite):

@@ -2,13 +2,9 @@
 """With default timers, a node that loses power is recovered long before the token expires, and a pause still costs nothing."""
 import time
 
-from harness import FENCING, Cluster, deadline, expect, main, wait_for
+from lab.harness import FENCING, Cluster, deadline, expect, main, switched_off, wait_for
 
 VIP = "10.77.0.100"
-
-
-def switched_off(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
 def power_loss_and_pause(suite):

@@ -1,14 +1,10 @@
 #!/usr/bin/env python3
 """Fencing devices that refuse, fail and recover. tests/fencing/test_slow_bmcs.py has the delays of real BMCs."""
 import os
-import sys
 
-from harness import expect, main, own_ring, wait_for
-from switch_lab import PASSWORD, SwitchLab, device, switch_lab
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "fencing"))
-
-from redfish_lab import RedfishLab  # noqa: E402
+from lab.fencing.redfish_lab import RedfishLab
+from lab.fencing.switch_lab import PASSWORD, SwitchLab, device, switch_lab
+from lab.harness import expect, main, own_ring, wait_for
 
 PATIENCE = 90
 

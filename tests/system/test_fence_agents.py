@@ -1,13 +1,8 @@
 #!/usr/bin/env python3
 """A device as Pacemaker's users configure it, and the warning about sbd's disk. tests/fencing/test_agent_input.py has more."""
-import os
-import sys
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "fencing"))
-
-from harness import expect, main  # noqa: E402
-import agent_calls  # noqa: E402
-from agent_cases import LISTING, one  # noqa: E402
+from lab.fencing import agent_calls
+from lab.fencing.agent_cases import LISTING, one
+from lab.harness import expect, main
 
 CLOUD = one("a cloud", agent=LISTING + "_status", action="off", fail="monitor:1", pcmk_host_map=r"n3:VM\ three",
             pcmk_host_check="dynamic-list", count=1500)

@@ -1,15 +1,10 @@
 #!/usr/bin/env python3
 """stonith:ipmi, stonith:pdu and stonith:redfish in a cluster, against simulated devices. tests/fencing has the longer cases."""
-import os
-import sys
 import time
 
-from harness import Cluster, expect, main, own_ring, wait_for
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "fencing"))
-
-from power_lab import PowerLab  # noqa: E402
-from redfish_lab import RedfishLab  # noqa: E402
+from lab.fencing.power_lab import PowerLab
+from lab.fencing.redfish_lab import RedfishLab
+from lab.harness import Cluster, expect, main, own_ring, wait_for
 
 
 def plugins(suite):

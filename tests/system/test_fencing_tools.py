@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Secrets, crm fencing check and the fencing history, with real daemons."""
-from harness import expect, main
-from switch_lab import PASSWORD, SECRETS, device, switch_lab
+from lab.fencing.switch_lab import PASSWORD, SECRETS, device, switch_lab
+from lab.harness import expect, main
 
 
 def secret_check_history(suite):

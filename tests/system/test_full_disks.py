@@ -2,18 +2,8 @@
 """Every node's disk is full, and so is /run. Daemons restart and crash, and a node is fenced: no other node or service is lost."""
 import os
 
-from harness import FENCING, Cluster, expect, main, wait_for
-
-# Corosync itself does not start with a full /run.
-DISKS = ["/var/lib/systole"] + ([] if os.environ.get("SYSTOLE_LAB_PROVIDER") == "corosync" else ["/run/systole"])
-FILLERS = [f"{disk}/filler" for disk in DISKS]
-
-
-def fill(lab, node):
-    # Without a free inode not even an empty file can be made, as on a full XFS.
-    script = ("mount -o remount,size=8m /run; for file in " + " ".join(FILLERS) + "; do cat /dev/zero >$file; done; "
-              "cd /var/lib/systole; mount -o remount,nr_inodes=$(df --output=iused . | tail -1 | tr -d ' ') .")
-    lab.exec(node, "sh", "-c", script)
+from lab.clusters.breakage import DISKS, FILLERS, fill
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 
 def health(lab):

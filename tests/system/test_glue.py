@@ -2,7 +2,7 @@
 """cluster-glue's fencing plugins are listed, described and run (docs/guide/fencing.md)."""
 import os
 
-from harness import Cluster, expect, main, wait_for
+from lab.harness import Cluster, expect, main, wait_for
 
 
 def meatware(suite):

@@ -6,7 +6,7 @@ Configuration examples are committed to a copy of the cluster's CIB, so nothing 
 import pathlib
 import re
 
-from harness import FENCING, Cluster, expect, main
+from lab.harness import FENCING, Cluster, expect, main
 
 GUIDES = sorted((pathlib.Path(__file__).resolve().parents[2] / "docs" / "guide").glob("*.md"))
 STATEMENT = re.compile(r"(primitive|group|clone|bundle|colocation|order|location|fencing_topology|property) ")

@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import tempfile
 
-from harness import binaries, expect, main
+from lab.harness import binaries, expect, main
 from tools import doc_links
 
 SOURCE = doc_links.ROOT

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """No client can take a node on which a service may run out of the scheduler's sight."""
-from harness import FENCING, expect, main, wait_for
-from remote_site import PATIENCE, Site
+from lab.clusters.remote_site import PATIENCE, Site
+from lab.harness import FENCING, expect, main, wait_for
 
 WITHOUT_N2 = "cibadmin -Q >/run/copy.xml; CIB_file=/run/copy.xml cibadmin -D --xpath '//nodes/node[@uname=\"n2\"]'"
 

@@ -5,8 +5,8 @@ import threading
 from collections.abc import Iterator
 from unittest import mock
 
-from harness import LabError, Suite, expect, main, wait_for
 from lab import write_judge as judge
+from lab.harness import LabError, Suite, expect, main, wait_for
 from lab.stores import Session, Store
 from lab.write_judge import Write
 from lab.writer import Writer

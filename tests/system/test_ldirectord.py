@@ -11,8 +11,8 @@ import subprocess
 import tempfile
 import threading
 
-from harness import binaries, expect, main
 from lab.cluster_view import wait_for
+from lab.harness import binaries, expect, main
 from lab.leases import writers_held
 
 CONFIGURATION = """logfile="{directory}/log"

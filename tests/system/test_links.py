@@ -3,10 +3,11 @@
 host's refusals: known at once, never wrongly."""
 import os
 import re
-import statistics
 import time
 
-from harness import Cluster, Suite, deadline, expect, main, own_ring, rewrite, wait_for
+from lab.clusters.ring import all_links, counters, key, links
+from lab.harness import Cluster, Suite, deadline, expect, main, own_ring, rewrite, wait_for
+from lab.scenarios.links import work
 
 FORGER = """
 import socket, struct, sys, time
@@ -31,49 +32,6 @@ while time.monotonic() < end:
     time.sleep(0.002)
 print(sent)
 """
-
-
-def key(lab, node, name):
-    found = re.search(r"= (.*)", lab.exec(node, "corosync-cmapctl", "-g", name).stdout)
-    return found[1] if found else None
-
-
-def counters(lab):
-    """Per node: views installed and tokens lost since its start."""
-    return {n: (key(lab, n, "stats.ring.views"), key(lab, n, "stats.ring.token_losses")) for n in lab.names}
-
-
-def links(lab, node):
-    """(peer, link) -> connected, as corosync-cfgtool -n says."""
-    found, peer = {}, 0
-    for line in lab.exec(node, "corosync-cfgtool", "-n").stdout.splitlines():
-        if line.startswith("nodeid:"):
-            peer = int(line.split()[1])
-        elif match := re.match(r"\s+LINK: (\d+) udp .* enabled (\w+)", line):
-            found[peer, int(match[1])] = match[2] == "connected"
-    return found
-
-
-def all_links(lab, wanted):
-    """Whether each link of each node is as `wanted`: link number -> connected."""
-    return all(links(lab, n) == {(p, k): up for p in (1, 2, 3) if f"n{p}" != n for k, up in wanted.items()}
-               for n in lab.names)
-
-
-def work(lab, seconds, slowest=1.0):
-    """Every node changes the configuration in turn; each change is acknowledged in good time. How many, the slowest."""
-    taken, end, number = [], time.monotonic() + seconds, 0
-    while time.monotonic() < end:
-        node = lab.names[number % len(lab.names)]
-        number += 1
-        began = time.monotonic()
-        lab.exec(node, "crm_attribute", "-t", "crm_config", "-n", "links-test", "-v", str(number), check=True)
-        taken.append(time.monotonic() - began)
-    deadline(max(taken), slowest, "the slowest change took")
-    print(f"     {len(taken)} changes, median {statistics.median(taken) * 1000:.0f} ms")
-    values = {n: lab.exec(n, "crm_attribute", "-t", "crm_config", "-n", "links-test", "-G", "-q").stdout.strip()
-              for n in lab.names}
-    expect(set(values.values()) == {str(number)}, f"the nodes differ: {values}, {number} was last")
 
 
 def two_networks(suite: Suite, mode="passive"):

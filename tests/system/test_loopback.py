@@ -3,7 +3,7 @@
 and a node that is stopped in good order, and run it again elsewhere."""
 import time
 
-from harness import Cluster, expect, main
+from lab.harness import Cluster, expect, main
 
 OPTIONS = ("property stonith-enabled=false", "primitive d ocf:pacemaker:Dummy op monitor interval=2s")
 

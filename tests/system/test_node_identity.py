@@ -3,17 +3,13 @@
 import re
 import time
 
-from harness import FENCING, Cluster, expect, main, own_ring, rewrite, wait_for
+from lab.harness import FENCING, Cluster, expect, main, own_ring, rewrite, switched_off, wait_for
 
 PATIENCE = 60
 
 
 def without(name):
     return lambda text: re.sub(r"(?ms)^\s*node \{[^}]*name: " + name + r"\n[^}]*\}\n", "", text)
-
-
-def switched_off(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
 def health(lab, node):

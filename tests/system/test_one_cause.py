@@ -3,7 +3,7 @@
 import json
 import pathlib
 
-from harness import FENCING, Cluster, expect, files, main, wait_for
+from lab.harness import FENCING, Cluster, expect, files, main, wait_for
 
 PATIENCE = 120
 SITES = [f"site{number}" for number in range(1, 31)]

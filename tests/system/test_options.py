@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Nothing is accepted and then ignored: options on a running node (docs/reference/options.md)."""
-from harness import Cluster, expect, main
+from lab.harness import Cluster, expect, main
 
 LONG = "x" * 140_000
 LONG_XML = ('<primitive id="big" class="ocf" provider="pacemaker" type="Dummy"><instance_attributes id="big-set">'

@@ -5,7 +5,7 @@ import json
 import os
 import re
 
-from harness import FENCING, Cluster, accounts, expect, files, main, wait_for
+from lab.harness import FENCING, Cluster, accounts, expect, files, main, wait_for
 
 ALERTS = """<alerts>
 <alert id="hang" path="/run/lab/hang"><meta_attributes id="hm"><nvpair id="ht" name="timeout" value="2s"/></meta_attributes>

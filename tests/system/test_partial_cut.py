@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Five nodes are split into two pairs and a lone node, and the network between the pairs heals except for one path."""
-from harness import FENCING, Cluster, expect, main, own_ring, wait_for
+from lab.harness import FENCING, Cluster, expect, main, own_ring, wait_for
 
 
 @own_ring("the merges")

@@ -9,8 +9,8 @@ import tempfile
 from collections.abc import Iterator
 from unittest import mock
 
-from harness import LabError, Suite, expect, main
 from lab import peer_results
+from lab.harness import LabError, Suite, expect, main
 from lab.peer_results import PeerResults
 
 

@@ -3,8 +3,8 @@
 import json
 import os
 
-from harness import expect, main, wait_for
-from roll.bed import CHECKED, PATIENCE, UPDATE, bed
+from lab.harness import expect, main, wait_for
+from lab.roll.bed import CHECKED, PATIENCE, UPDATE, bed
 
 ROLL = f"crm cluster roll --run '{UPDATE}' --reboot --prove 2s"
 

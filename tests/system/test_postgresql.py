@@ -3,12 +3,12 @@
 import os
 import pathlib
 
-from harness import Suite, expect, main, wait_for
 from lab import write_judge as judge
+from lab.harness import Suite, expect, main, wait_for
 from lab.leases import writers_held
-from postgresql import archiving
-from postgresql.faults import is_keeper
-from postgresql.site import PATIENCE, Site
+from lab.postgresql import archiving
+from lab.postgresql.faults import is_keeper
+from lab.postgresql.site import PATIENCE, Site
 
 
 def failover_and_return(suite: Suite) -> None:

@@ -3,8 +3,8 @@
 import contextlib
 import os
 
-from harness import expect, main, wait_for
-from remote_site import PATIENCE, Site
+from lab.clusters.remote_site import PATIENCE, Site
+from lab.harness import expect, main, wait_for
 
 SECRET = "PLANTED"
 PLACES = "/var/lib/heartbeat /var/log /srv"

@@ -5,7 +5,7 @@ import os
 import re
 import stat
 
-from harness import Cluster, accounts, expect, main, wait_for
+from lab.harness import Cluster, accounts, expect, main, wait_for
 
 STRANGER = 54321  # No account, in no group.
 # Those that it may keep at most, of capabilities(7); on a port above 1023 and where root may raise limits only the first.

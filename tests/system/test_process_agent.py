@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import time
 
-from harness import binaries, expect, main, wait_for
+from lab.harness import binaries, expect, main, wait_for
 
 AGENT = str(pathlib.Path(binaries()).parent / "resource.d/systole/Process")
 # Each worker holds the file "alive" open, so the test sees it whatever the agent believes. One ends slowly, one ignores

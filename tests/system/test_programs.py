@@ -6,7 +6,7 @@ import re
 import subprocess
 import tempfile
 
-from harness import binaries, expect, main
+from lab.harness import binaries, expect, main
 
 
 def run(name, *words, out=subprocess.PIPE, **environment):

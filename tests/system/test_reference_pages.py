@@ -5,7 +5,7 @@ import os
 import pathlib
 import re
 
-from harness import Cluster, binaries, expect, main, own_ring
+from lab.harness import Cluster, binaries, expect, main, own_ring
 from tools.doc_links import ROOT
 from tools.reference_pages import Generator
 

@@ -14,7 +14,7 @@ import sys
 import tempfile
 from unittest import mock
 
-from harness import Suite, deadline, expect, main, own_ring, wait_for
+from lab.harness import Suite, deadline, expect, main, own_ring, wait_for
 import release
 import run
 from tools import history, scenarios, touched
@@ -271,8 +271,9 @@ def real_jobs(suite):
             expect(check.draws_seeds == ("campaigns.seeds(" in text and not {"--first", "--seed"} & {*check.job.command}), name)
             expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
     with suite.step("every script with a deadline has a job that judges it"):
-        imported = r"^from harness import (.*|\([^)]*)\bdeadline\b|harness\.deadline\("
-        timed = {path for path in scripts.paths if re.search(imported, (ROOT / path).read_text(), re.M)}
+        imported = r"^from lab\.harness import (.*|\([^)]*)\bdeadline\b|harness\.deadline\("
+        timed = {path.replace("tests/lab/scenarios/", "tests/system/test_")
+                 for path in scripts.paths if re.search(imported, (ROOT / path).read_text(), re.M)}
         judged = {check.job.command[1] for check in listed if check.has_deadlines}
         expect(timed == judged and "tests/system/test_failover.py" in timed, timed ^ judged)
     with suite.step("the table of modules has a row for every file of the product, and names only what exists"):
@@ -295,13 +296,17 @@ def real_jobs(suite):
                              ("docs/guide/install.md", (guides, packages)), ("docs/design/testing.md", (packages,)),
                              ("docs/guide/shared-storage.md", (guides, packages, gfs2)),
                              ("docs/tutorials/nfs.md", (roll, packages)),
-                             ("docs/reference/options.md", (unit, packages)), ("tests/tutorials/pages.py", (roll,)),
-                             ("tests/roll/systemctl", (roll, unit, asan)), ("tests/web/test_access.py", ())):
+                             ("docs/reference/options.md", (unit, packages)), ("tests/lab/guests/tutorial_pages.py", (roll,)),
+                             ("tests/lab/roll/systemctl", (roll, unit, asan)), ("tests/web/test_access.py", ())):
             due = tuple(name for name in names if scripts.made_due(checks[name].subject, {file}))
             expect(due == wanted, f"{file} makes {due} due")
-    with suite.step("./dev test changed takes a script for its subject and for the helpers in its folder"):
-        for file, wanted in (("web/assets.h", True), ("tests/web/console_lab.py", True), ("tests/lab/client.py", False)):
+    with suite.step("./dev test changed takes a script for its subject and for the helpers that it uses"):
+        for file, wanted in (("web/assets.h", True), ("tests/lab/web_console/console_lab.py", True),
+                             ("tests/lab/web_console/previews.py", False), ("tests/lab/client.py", False)):
             expect(scripts.likely_touched("tests/web/test_browser.py", {file}) == wanted, file)
+        for file, wanted in (("tests/lab/power.sh", True), ("tests/lab/writer.py", True),
+                             ("tests/lab/scenarios/failover.py", True), ("tests/lab/web_console/console_lab.py", False)):
+            expect(scripts.likely_touched("tests/system/test_failover.py", {file}) == wanted, file)
 
 
 def formatting(suite):

@@ -4,8 +4,8 @@ import json
 import re
 import time
 
-from harness import FENCING, expect, main, wait_for
-from remote_site import PATIENCE, Site, hosts, promoted
+from lab.clusters.remote_site import PATIENCE, Site, hosts, promoted
+from lab.harness import FENCING, expect, main, wait_for
 
 
 def ordinary_work(suite, site):

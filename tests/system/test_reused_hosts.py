@@ -1,20 +1,11 @@
 #!/usr/bin/env python3
 """Hosts with a past: the cluster keeps its configuration, and cib.xml means what it means to other tools."""
-import glob
 import os
 import pathlib
 import re
 
-from harness import Cluster, expect, main, own_ring, wait_for
-
-CIB = "/var/lib/pacemaker/cib"
-
-
-def configure(lab, nodes, name, listed):
-    entries = "".join(f"node {{\nname: {n}\nnodeid: {n[1:]}\nring0_addr: {lab.address(n)}\n}}\n" for n in listed)
-    for node in nodes:
-        lab.write(node, "/etc/corosync/corosync.conf",
-                  f"totem {{\ncluster_name: {name}\ntoken: 4000\n}}\nnodelist {{\n{entries}}}\n")
+from lab.clusters.reused_hosts import CIB, configure, delete, expect_only, health
+from lab.harness import Cluster, expect, main, own_ring, wait_for
 
 
 def start(cluster, *nodes):
@@ -31,23 +22,6 @@ def stop(lab, *nodes):
 def add_service(cluster, node, name):
     cluster.load(node, "property stonith-enabled=false", f"primitive {name} ocf:pacemaker:Dummy")
     cluster.wait_running(name, asking=node)
-
-
-def expect_only(cluster, node, *names):
-    for name in names:
-        cluster.wait_running(name, asking=node)
-    found = re.findall(r"^primitive (\S+)", cluster.crm(node, "configure", "show").stdout, re.M)
-    expect(sorted(found) == sorted(names), f"the cluster has {found}")
-
-
-def health(cluster, node):
-    return cluster.crm(node, "cluster", "health", check=False).stdout
-
-
-def delete(lab, nodes, directory, pattern):
-    for node in nodes:
-        for path in glob.glob(f"{lab.disk(node, directory)}/{pattern}"):
-            os.remove(path)
 
 
 @own_ring("a change of the nodelist")

@@ -7,9 +7,9 @@ import subprocess
 import threading
 import time
 
-from harness import Cluster, expect, main, own_ring, rewrite, wait_for
-from test_links import all_links, counters, key, work
-
+from lab.clusters.ring import all_links, counters, key, reload
+from lab.harness import Cluster, expect, main, own_ring, rewrite, wait_for
+from lab.scenarios.links import work
 
 # Prints the code points of the UDP packets that leave within a second, on any interface.
 MARKS = r"""
@@ -28,10 +28,6 @@ print(*sorted(marks))
 
 def sent_marks(lab):
     return lab.exec("n1", "python3", "-c", MARKS, check=True).stdout.strip()
-
-
-def reload(lab, node="n1"):
-    return lab.exec(node, "corosync-cfgtool", "-R")
 
 
 class Working:

@@ -6,7 +6,7 @@ import pty
 import re
 import subprocess
 
-from harness import Cluster, expect, main, own_ring, wait_for
+from lab.harness import Cluster, expect, main, own_ring, wait_for
 
 
 def tool(lab, node, *words, code=0):

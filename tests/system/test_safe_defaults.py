@@ -2,15 +2,11 @@
 """A corosync.conf without timers, and a topology that names every node's device: only the right node loses power."""
 import time
 
-from harness import Cluster, expect, main, wait_for
+from lab.harness import Cluster, expect, main, switched_off, wait_for
 
 # Like a BMC, each device switches its own node, whichever node is to be fenced.
 DEVICE = ("primitive f-{0} stonith:fence_test params command='/run/lab/power %a {0}' "
           "status_command='/run/lab/power status {0}' pcmk_host_list={0}")
-
-
-def switched_off(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
 def pause_and_cut(suite):

@@ -3,8 +3,8 @@
 import hashlib
 import shutil
 
-from harness import expect, files, main, wait_for
-from switch_lab import PASSWORD, SECRETS, switch_lab
+from lab.fencing.switch_lab import PASSWORD, SECRETS, switch_lab
+from lab.harness import expect, files, main, wait_for
 
 KEY = "/etc/corosync/keys/remote"
 DAEMON = ["/usr/bin/env", f"PCMK_authkey_location={KEY}", f"{files.LAB_BIN}/systoled"]

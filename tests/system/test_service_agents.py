@@ -2,7 +2,7 @@
 """Changed parameters (reload, maintenance), ocf:pacemaker:ping, and an address that several nodes serve."""
 import collections
 
-from harness import Cluster, expect, main, wait_for
+from lab.harness import Cluster, expect, main, wait_for
 
 ADDRESS, GATEWAY = "10.77.0.100", "10.77.0.200"
 SERVER = """

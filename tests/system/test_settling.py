@@ -7,7 +7,7 @@ import os
 import re
 import xml.etree.ElementTree as ET
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 PATIENCE = 60
 # Its promotion lasts until /run/lab/go exists. /run/db holds the monitor's exit code.

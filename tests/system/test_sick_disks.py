@@ -2,7 +2,7 @@
 """One of two nodes has a disk that hangs, and later one that is read-only."""
 import os
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 # What agents write during a recovery.
 WRITES = {"pgsql and PAF": "crm_attribute -l forever -N n1 -n db-data-status -v DISCONNECT",

@@ -6,7 +6,8 @@ Real daemons in network namespaces, with a fencing device that really cuts their
 """
 import os
 
-from harness import FENCING, Cluster, expect, files, main, wait_for
+from lab.clusters.breakage import DATABASE
+from lab.harness import FENCING, Cluster, expect, files, main, switched_off, wait_for
 
 PATIENCE = 60
 AGENT = """#!/bin/sh
@@ -16,16 +17,6 @@ case $1 in
 start) touch /run/stubborn ;;
 stop) rm -f /run/stubborn ;;
 status) [ -e /run/stubborn ] || exit 3 ;;
-esac
-"""
-DATABASE = """#!/bin/sh
-# An init script that fails on the node that /run/lab/broken names, also after a reboot. "status n2" names one action there.
-echo "$1 $(hostname)" >>/run/lab/calls
-grep -qxe "$(hostname)" -e "$1 $(hostname)" /run/lab/broken 2>/dev/null && exit 4
-case $1 in
-start) touch "/run/${0##*/}" ;;
-stop) rm -f "/run/${0##*/}" ;;
-status) [ -e "/run/${0##*/}" ] || exit 3 ;;
 esac
 """
 PRIMARY = """#!/bin/sh
@@ -42,10 +33,6 @@ stop) [ ! -e /srv/stuck ] || exit 1; rm -f /run/db ;;
 monitor) [ -e /run/db ] || exit 7; exit "$(cat /run/db)" ;;
 esac
 """
-
-
-def fencings(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
 def probed(lab, resource):
@@ -108,7 +95,7 @@ def resources_that_cannot_run(suite):
                 create(xml)
                 wait_for(lambda name=name: probed(lab, name), PATIENCE, f"{name} probed on all nodes")
                 cluster.idle("n1", PATIENCE)
-                expect(fencings(lab) == [], f"fenced: {fencings(lab)}")
+                expect(switched_off(lab) == [], f"fenced: {switched_off(lab)}")
                 expect("FAILED" not in cluster.text("n1") and f"* {name}\t" not in cluster.text("n1"), cluster.text("n1"))
         with suite.step("with unique_clone_address each instance of a unique clone has its own address"):
             create(address_clone("own", ip="10.77.0.130", unique_clone_address="true"))
@@ -121,17 +108,17 @@ def resources_that_cannot_run(suite):
                      last=lambda: cluster.text("n1"))
         with suite.step("the unrelated resource has run all along"):
             expect_bystander_undisturbed(lab, cluster)
-            expect(fencings(lab) == [], f"fenced: {fencings(lab)}")
+            expect(switched_off(lab) == [], f"fenced: {switched_off(lab)}")
 
 
 def resource_that_cannot_stop(suite):
     def wait_blocked(node):
         wait_for(lambda: f"Resource stubborn is blocked on {node}" in cluster.text("n1"), PATIENCE,
                  f"stubborn blocked on {node}", last=lambda: cluster.text("n1"))
-        wait_for(lambda: fencings(lab), PATIENCE, "a fencing")
+        wait_for(lambda: switched_off(lab), PATIENCE, "a fencing")
         cluster.wait_online("n1", "n2", seconds=PATIENCE)
         cluster.idle("n1", PATIENCE)
-        expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
+        expect(switched_off(lab) == ["n2"], f"fenced: {switched_off(lab)}")
 
     with suite.laboratory(2, two_node=True) as lab:
         for node in lab.names:
@@ -168,12 +155,12 @@ def resource_that_cannot_stop(suite):
             cluster.crm("n1", "resource", "stop", "stubborn")
             wait_for(lambda: "stubborn is kept off n2" in cluster.text("n1"), PATIENCE, "stubborn kept off n2",
                      last=lambda: cluster.text("n1"))
-            expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
+            expect(switched_off(lab) == ["n2", "n2"], f"fenced: {switched_off(lab)}")
         with suite.step("deleting the resource leaves nothing of it behind"):
             cluster.crm("n1", "-F", "configure", "delete", "stubborn")
             wait_for(lambda: "stubborn" not in lab.exec("n1", "cibadmin", "-Q").stdout, PATIENCE, "stubborn gone from the CIB",
                      last=lambda: cluster.text("n1"))
-            expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
+            expect(switched_off(lab) == ["n2", "n2"], f"fenced: {switched_off(lab)}")
 
 
 def broken_node(suite):
@@ -186,7 +173,7 @@ def broken_node(suite):
         cluster.idle("n1", PATIENCE)
         expect(cluster.view("n1").running_on("db") == ["n1"], cluster.text("n1"))
         expect("stop n1" not in calls(), "the healthy copy was stopped")
-        expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
+        expect(switched_off(lab) == ["n2"], f"fenced: {switched_off(lab)}")
 
     with suite.laboratory(2, two_node=True) as lab:
         for node in lab.names:
@@ -224,7 +211,7 @@ def broken_node(suite):
                      last=lambda: cluster.text("n1"))
             lab.exec("n2", "sh", "-c", "kill $(cat /run/systole/systoled.pid)", check=True)
             cluster.wait_running("db", "n1", seconds=PATIENCE, asking="n1")
-            expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
+            expect(switched_off(lab) == ["n2", "n2"], f"fenced: {switched_off(lab)}")
 
 
 def broken_node_under_a_group(suite):
@@ -246,7 +233,7 @@ def broken_node_under_a_group(suite):
                      last=lambda: cluster.text("n1"))
             cluster.idle("n1", PATIENCE)
             expect("stop n1" not in lab.exec("n1", "cat", "/run/lab/calls", check=True).stdout, "a healthy copy was stopped")
-            expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
+            expect(switched_off(lab) == ["n2"], f"fenced: {switched_off(lab)}")
 
 
 def stop_fails_after_a_change(suite):
@@ -266,7 +253,7 @@ def stop_fails_after_a_change(suite):
             cluster.crm("n1", "resource", "cleanup", "db")
             cluster.idle("n1", PATIENCE)
             expect("blocked" not in cluster.text("n1") and cluster.view("n1").running_on("db") == ["n2"], cluster.text("n1"))
-            expect(not fencings(lab), f"fenced: {fencings(lab)}")
+            expect(not switched_off(lab), f"fenced: {switched_off(lab)}")
 
 
 def primary_that_cannot_stop(suite):

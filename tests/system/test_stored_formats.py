@@ -8,9 +8,9 @@ import subprocess
 import tempfile
 import time
 
-from harness import Cluster, Lab, Suite, binaries, expect, main, own_ring, wait_for
-from switch_lab import SECRETS
-from test_reused_hosts import CIB, configure, expect_only, health
+from lab.clusters.reused_hosts import CIB, configure, expect_only, health
+from lab.fencing.switch_lab import SECRETS
+from lab.harness import Cluster, Lab, Suite, binaries, expect, main, own_ring, wait_for
 
 FIXTURES = pathlib.Path(__file__).resolve().parents[1] / "fixtures"
 PATIENCE = 60

@@ -2,7 +2,7 @@
 """A process helper that hangs while its daemon runs."""
 import os
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 SERVICE = """#!/bin/sh
 case $1 in

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import tempfile
 
-from harness import expect, main
+from lab.harness import expect, main
 from tools import history, results, suites
 from tools.jobs import Job, Runner, Stage
 

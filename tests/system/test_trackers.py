@@ -10,9 +10,9 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from harness import expect, main, wait_for
-from imported_pair import ImportedPair
-from test_virtual_router import cib_file
+from lab.clusters.cib_file import cib_file
+from lab.clusters.imported_pair import ImportedPair
+from lab.harness import expect, main, wait_for
 from tools.doc_links import ROOT
 
 PATIENCE = 60

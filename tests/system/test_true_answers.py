@@ -2,7 +2,7 @@
 """What health, what-if, explain, commits and the log say about a real cluster is what then happens in it."""
 import json
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 
 PATIENCE = 60
 AGENT = """#!/bin/sh

@@ -2,7 +2,7 @@
 """Resources that cannot be run get no node fenced, unless they may be active."""
 import re
 
-from harness import FENCING, Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, switched_off, wait_for
 
 AGENT = "/etc/init.d/vanishing"
 SCRIPT = """#!/bin/sh
@@ -27,10 +27,6 @@ interval="0" call-id="1" rc-code="{rc}" op-status="{status}" transition-key="1:1
 PATIENCE = 60
 
 
-def fenced(lab):
-    return [event["node"] for event in lab.events() if event["what"] == "off"]
-
-
 def create(lab, name, agent_class, agent_type):
     lab.exec("n1", "cibadmin", "--force", "-C", "-o", "resources", "-X",
              f'<primitive id="{name}" class="{agent_class}" type="{agent_type}"><operations>'
@@ -48,7 +44,7 @@ def unrunnable_resources(suite):
             cluster.idle("n1")
             history = lab.exec("n1", "cibadmin", "-Q", "-o", "status", check=True).stdout
             expect('rc-code="5"' in history and 'operation="stop"' not in history, history)
-            expect("blocked" not in cluster.text("n1") and not fenced(lab), cluster.text("n1"))
+            expect("blocked" not in cluster.text("n1") and not switched_off(lab), cluster.text("n1"))
         with suite.step("so are unpassable parameters and an earlier release's \"not supported\", but not a probe that failed"):
             for rc, status, acts in ((6, 9, False), (3, 3, False), (1, 0, True)):
                 plan = lab.exec("n1", "crm_simulate", "-R", "-p", input=PROBED.format(rc=rc, status=status), check=True).stdout
@@ -72,7 +68,7 @@ def unrunnable_resources(suite):
             cluster.wait_running("unseen", seconds=PATIENCE)
             health = cluster.crm("n1", "cluster", "health", check=False)
             expect(health.returncode == 1 and "WRONG  resource the agent of unseen cannot be executed on n3" in health.stdout
-                   and not fenced(lab), health.stdout)
+                   and not switched_off(lab), health.stdout)
         with suite.step("an agent that vanishes between probe and start gets nobody fenced"):
             for node in lab.names:
                 lab.write(node, AGENT, SCRIPT, 0o755)
@@ -82,7 +78,7 @@ def unrunnable_resources(suite):
             cluster.crm("n1", "resource", "start", "late")
             holder = cluster.wait_running("late", "n1", "n3", seconds=PATIENCE)
             expect("late has not run on this node and needs no stop" in lab.log("n2"), lab.log("n2")[-2000:])
-            expect(not fenced(lab), f"fenced: {fenced(lab)}")
+            expect(not switched_off(lab), f"fenced: {switched_off(lab)}")
         with suite.step("a running resource whose agent has vanished does not pass for stopped: its node is fenced"):
             other = "n3" if holder == "n1" else "n1"
             cluster.idle(other)
@@ -90,7 +86,7 @@ def unrunnable_resources(suite):
             lab.exec(other, "crm_resource", "--refresh", "-r", "late", "-N", holder)
             wait_for(lambda: lab.exec(other, "test", "-e", "/run/vanishing").returncode == 0, PATIENCE, f"late on {other}",
                      every=0.2, last=lambda: cluster.text(other))
-            expect(fenced(lab) == [holder], f"fenced: {fenced(lab)}")
+            expect(switched_off(lab) == [holder], f"fenced: {switched_off(lab)}")
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ import os
 import pathlib
 import time
 
-from harness import Cluster, expect, main, rewrite, wait_for
+from lab.harness import Cluster, expect, main, rewrite, wait_for
 
 ADDRESS, PATIENCE = "10.77.0.100", 60
 LISTENING = 3 * 1  # Without the skew time. Corosync takes up to 2.5 s to rejoin, and the listening must outlast that.

@@ -38,7 +38,7 @@ def names_in(node: ast.expr, constants: dict[str, ast.expr]) -> Iterator[str]:
 
 
 def scenarios_of(path: str) -> list[str]:
-    """What the script passes to main(). A scenario of another script has that script's name before its own."""
+    """What the script passes to main(). A scenario that is taken from a module has that module's name before its own."""
     module = ast.parse((ROOT / path).read_text(), path)
     statements = [inner for outer in module.body for inner in (outer.body if isinstance(outer, ast.If) else [outer])]
     constants = {ast.unparse(node.targets[0]): node.value for node in statements if isinstance(node, ast.Assign)}

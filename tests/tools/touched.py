@@ -13,7 +13,8 @@ from typing import Iterator
 from .suites import TEST_SOURCES
 
 # By folder of tests/: the files whose change all of its scripts are likely to notice.
-SUBJECTS = {"system": ["tests/lab/*"],
+# The system tests also stand for the modules that are directly in tests/lab/.
+SUBJECTS = {"system": ["tests/lab/power.sh", "tests/lab/fence_bench"],
             "servers": ["tests/testbeds/*", "packaging/*", "debian/*", "cmake/install.cmake"],
             "fencing": ["agents/fence/*"],
             "lvs": ["agents/lvs/*", "balancer/ipvs/*"],
@@ -80,8 +81,8 @@ PARTS_OF = {
     "tests/inputs/*": "clients lvs migration",
     "tests/inputs/confine": "postgresql",
     "tests/inputs/keepalived/*": "keepalived",
-    "tests/lab/*": "",
     "tests/lab/fence_bench": "fencing replicas",
+    "tests/lab/power.sh": "",
     "tests/testbeds/*": "fencing lvs migration portable roll servers storage tutorials",
     **dict.fromkeys(("dev", ".*", "LICENSE", "NOTICE"), ""),
 }
@@ -135,7 +136,7 @@ class Scripts:
 
     def __init__(self, root: pathlib.Path) -> None:
         self.root = root
-        self.paths = {str(path.relative_to(root)) for path in root.glob("tests/**/*.py")}
+        self.paths = {str(path.relative_to(root)) for path in root.glob("tests/**/*.py") if not path.is_symlink()}
         self.strings: dict[str, str] = {}
         self.named: dict[str, set[str]] = {}
 
@@ -169,8 +170,10 @@ class Scripts:
 
     def likely_touched(self, script: str, files: set[str]) -> bool:
         folder = script.split("/")[1]
+        if folder == "system" and any(re.fullmatch(r"tests/lab/\w+\.py", file) for file in files):
+            return True
         return (any(fnmatch.filter(files, pattern) for pattern in SUBJECTS[folder]) or
-                any(file.startswith(f"tests/{folder}/") for file in files & self.used_by([script])))
+                any(re.match(rf"tests/({folder}|lab/\w+)/", file) for file in files & self.used_by([script])))
 
     def made_due(self, job: Subject, files: set[str]) -> bool:
         used = self.used_by(job.command)
@@ -185,10 +188,10 @@ class Scripts:
             return RUNNER in used or self.mention(r"^\*?\.cc$|\bcorpus\b", used)
         if rows := [parts for pattern, parts in PARTS_OF.items() if fnmatch.fnmatch(file, pattern)]:
             return job.default or job.part in " ".join(rows).split() or (job.part == SANITIZED and file.endswith((".cc", ".h")))
-        folder = re.match(r"tests(/\w+/)", file)
+        folder = re.match(r"tests((?:/lab)?/\w+/)", file)
         if folder and any(path.startswith(folder[0]) for path in self.paths):  # The data of that folder's scripts.
             return (RUNNER in used or any(path.startswith(folder[0]) for path in used) or
-                    self.mention(rf"{folder[1]}|(^|/){re.escape(file.split('/')[2])}$", used))
+                    self.mention(rf"{folder[1]}|(^|/){re.escape(file[folder.end():].split('/')[0])}$", used))
         return True
 
     def reads(self, page: str, job: Subject, used: set[str]) -> bool:

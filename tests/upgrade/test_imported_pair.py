@@ -1,13 +1,8 @@
 #!/usr/bin/env python3
 """A keepalived pair that release 0.3.0 has imported runs on through an upgrade from the previous release."""
-import pathlib
-import sys
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-
-from harness import expect, main  # noqa: E402
-from imported_pair import PATIENCE, ImportedPair  # noqa: E402
-from lab import previous_release  # noqa: E402
+from lab import previous_release
+from lab.clusters.imported_pair import PATIENCE, ImportedPair
+from lab.harness import expect, main
 
 
 def start_old(suite, lab):

@@ -1,14 +1,10 @@
 #!/usr/bin/env python3
 """Health alerts in a cluster with the previous release."""
-import os
 import pathlib
 import re
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import FENCING, Cluster, Suite, expect, files, main, wait_for  # noqa: E402
-from lab import previous_release  # noqa: E402
+from lab import previous_release
+from lab.harness import FENCING, Cluster, Suite, expect, files, main, wait_for
 
 PATIENCE = 120
 

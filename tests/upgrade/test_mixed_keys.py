@@ -1,12 +1,7 @@
 #!/usr/bin/env python3
 """The keys of remote nodes in a cluster with a member and a systole-remote of the previous release."""
-import os
-import sys
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import Cluster, Suite, expect, main  # noqa: E402
-from lab import previous_release  # noqa: E402
+from lab import previous_release
+from lab.harness import Cluster, Suite, expect, main
 
 PATIENCE = 120
 KEY = "/etc/corosync/remote-key"

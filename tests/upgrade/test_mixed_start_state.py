@@ -1,11 +1,7 @@
 #!/usr/bin/env python3
 """PCMK_node_start_state on a member whose DC has the previous release."""
-import os
-import sys
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "migration"))
-
-from test_start_state import fenced_member, main  # noqa: E402
+from lab.clusters.start_state import fenced_member
+from lab.harness import main
 
 
 def mixed(suite):

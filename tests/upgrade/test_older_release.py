@@ -1,17 +1,13 @@
 #!/usr/bin/env python3
 """Release 0.3.0 cannot be a member beside this one, and no service runs twice if somebody tries. The remote daemon, arbitrator
 and tools of the previous release still work."""
-import os
 import pathlib
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import FENCING, Cluster, Lab, Suite, expect, main, wait_for  # noqa: E402
-from lab import files, previous_release  # noqa: E402
-from lab.previous_release import OLDER, PREVIOUS, Release  # noqa: E402
-from test_quorum_devices import Qnetd, configure, quorum  # noqa: E402
+from lab import files, previous_release
+from lab.clusters.quorum_devices import Qnetd, configure, quorum
+from lab.harness import FENCING, Cluster, Lab, Suite, expect, main, wait_for
+from lab.previous_release import OLDER, PREVIOUS, Release
 
 PATIENCE = 120
 WAY = f"upgrade all nodes to {PREVIOUS.version} first, or stop all nodes and upgrade them together"

@@ -2,15 +2,11 @@
 """A cluster under load is upgraded from the previous release and downgraded again, node by node, with failovers in between."""
 import contextlib
 import json
-import os
-import sys
 from typing import Iterator
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import FENCING, Cluster, Lab, Suite, expect, main, wait_for  # noqa: E402
-from lab import previous_release  # noqa: E402
-from load import ADDRESS, INIT_SCRIPT, RESOURCES, Load  # noqa: E402
+from lab import previous_release
+from lab.harness import FENCING, Cluster, Lab, Suite, expect, main, wait_for
+from load import ADDRESS, INIT_SCRIPT, RESOURCES, Load
 
 PATIENCE = 120
 OLD = previous_release.PREVIOUS.version

@@ -3,9 +3,9 @@ import contextlib
 import functools
 import os
 
-from browser import ENTER, Browser
-from console_lab import console_lab
-from harness import expect
+from lab.harness import expect
+from lab.web_console.browser import ENTER, Browser
+from lab.web_console.console_lab import console_lab
 
 CLEANUP = contextlib.ExitStack()
 

@@ -5,8 +5,8 @@ import pathlib
 import socket
 import ssl
 
-from console_lab import PATIENCE, Client, console_lab, refused
-from harness import expect, main, wait_for
+from lab.harness import expect, main, wait_for
+from lab.web_console.console_lab import PATIENCE, Client, console_lab, refused
 
 READING = ["overview", "lvs", "resource?id=app", "explanation?resource=app", "constraints?resource=app", "whatif", "agents",
            "agent?name=ocf:pacemaker:Dummy", "configuration", "availability", "history?kind=all", "health", "incidents",

@@ -2,13 +2,10 @@
 """The availability record against a client that pings the service every 10 ms."""
 import json
 import os
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
-
-from harness import FENCING, Cluster, Watch, deadline, expect, main, wait_for  # noqa: E402
-from lab import previous_release  # noqa: E402
+from lab import previous_release
+from lab.harness import FENCING, Cluster, Watch, deadline, expect, main, wait_for
 
 VIP = "10.77.0.100"
 MONITOR = 1.0  # Seconds.

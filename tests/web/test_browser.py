@@ -3,9 +3,9 @@
 
 With SYSTOLE_SCREENSHOTS=DIRECTORY, the scenario every_page saves each page there: light, dark and narrow.
 """
-from browser import DOWN, ENTER, ESCAPE, PATIENCE
 from console_user import CLEANUP, inspect_page, visiting
-from harness import expect, main
+from lab.harness import expect, main
+from lab.web_console.browser import DOWN, ENTER, ESCAPE, PATIENCE
 
 APP = "primitive app ocf:pacemaker:Dummy op monitor interval=10s"
 ON_N1 = "location app-on-n1 app 100: n1"

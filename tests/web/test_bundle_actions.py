@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """The actions of a podman bundle and its replicas: what the console offers, and what the cluster then does."""
-from console_lab import PATIENCE, refused
 from console_user import inspect_page, visiting
-from harness import expect, main, wait_for
-from remote_site import Observer, Site, hosts, promoted
-from test_previews import Judge, device, of_node, on
+from lab.clusters.remote_site import Observer, Site, hosts, promoted
+from lab.harness import expect, main, wait_for
+from lab.web_console.console_lab import PATIENCE, refused
+from lab.web_console.previews import Judge, device, of_node, on
 
 BUNDLE = ("bundle box podman image=localhost/tiny replicas=2 promoted-max=1 network=host network control-port=3122 "
           "storage storage-mapping source-dir=/run/lab target-dir=/run/lab primitive db meta container-attribute-target=host")

@@ -4,8 +4,8 @@ import json
 import os
 import time
 
-from console_lab import PATIENCE, console_lab
-from harness import expect, files, main, wait_for
+from lab.harness import expect, files, main, wait_for
+from lab.web_console.console_lab import PATIENCE, console_lab
 
 SERVICE = """#!/bin/sh
 # An init script whose action fails while /run/lab/fail-RESOURCE-ACTION-NODE exists.

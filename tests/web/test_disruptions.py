@@ -6,10 +6,10 @@ import time
 import urllib.parse
 
 import flagged_agent
-from browser import ESCAPE, PATIENCE
-from console_lab import refused
 from console_user import CLEANUP, inspect_page, visiting
-from harness import expect, main, wait_for
+from lab.harness import expect, main, wait_for
+from lab.web_console.browser import ESCAPE, PATIENCE
+from lab.web_console.console_lab import refused
 
 SITES = [f"site{number}" for number in range(1, 5)]
 MARKUP = "<b>dpkg</b> has failed"

@@ -15,11 +15,11 @@ import subprocess
 import tarfile
 import tempfile
 
-from console_lab import PATIENCE, Client, console_lab, refused
-from harness import expect, main, wait_for
 from lab.files import LAB_BIN
+from lab.harness import expect, main, wait_for
+from lab.paths import ROOT
+from lab.web_console.console_lab import PATIENCE, Client, console_lab, refused
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 APP = "primitive app ocf:pacemaker:Dummy"
 STOP = {"action": "stop", "resource": "app"}
 

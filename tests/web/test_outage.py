@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The console in Chromium on the night of an outage, and its forms. SYSTOLE_SCREENSHOTS=DIRECTORY saves each page."""
-from browser import ENTER, ESCAPE, PATIENCE
 from console_user import CLEANUP, inspect_page, visiting
-from harness import expect, main
+from lab.harness import expect, main
+from lab.web_console.browser import ENTER, ESCAPE, PATIENCE
 
 POWER = {"command": "/run/lab/power %a %n", "status_command": "/run/lab/power status %n", "pcmk_host_list": "n1 n2 n3"}
 PAGES = {"overview": ".findings", "resource?id=site": "main:has(.graph):has(.group) [aria-label=Definition] pre",

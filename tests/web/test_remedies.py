@@ -7,11 +7,11 @@ import tempfile
 import time
 
 import flagged_agent
-from browser import ENTER, ESCAPE, PATIENCE
-from console_lab import refused
 from console_user import CLEANUP, inspect_page, visiting
 from flagged_agent import DATABASE, SHOP, flag
-from harness import FENCING, expect, main, wait_for
+from lab.harness import FENCING, expect, main, wait_for
+from lab.web_console.browser import ENTER, ESCAPE, PATIENCE
+from lab.web_console.console_lab import refused
 
 GROUPS = 8
 SPACE = " "

@@ -8,12 +8,12 @@ import re
 import shlex
 import shutil
 
-from console_lab import PATIENCE, ConsoleLab
 from console_user import CLEANUP, User, inspect_page
-from harness import expect, main, wait_for
-from postgresql.installation import Installation
-from postgresql.site import ADDRESS, Site
-from test_metrics import Scrape
+from lab.harness import expect, main, wait_for
+from lab.postgresql.installation import Installation
+from lab.postgresql.site import ADDRESS, Site
+from lab.web_console.console_lab import PATIENCE, ConsoleLab
+from lab.web_console.metrics import Scrape
 
 ALERT_FILE = pathlib.Path(__file__).resolve().parents[2] / "agents/alerts/alert_file"
 

@@ -4,9 +4,9 @@ import pathlib
 import re
 import subprocess
 
-from console_lab import PATIENCE, console_lab
-from harness import expect, main, wait_for
 from lab import packages
+from lab.harness import expect, main, wait_for
+from lab.web_console.console_lab import PATIENCE, console_lab
 
 HERE = pathlib.Path(__file__).resolve().parent
 RULES = HERE.parents[1] / "packaging/prometheus/systole.rules.yml"

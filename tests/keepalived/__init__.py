@@ -1,1 +1,0 @@
-"""An imported pair beside Debian's keepalived: ./dev test keepalived."""

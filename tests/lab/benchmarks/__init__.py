@@ -1,0 +1,1 @@
+"""The runs and tables of benchmarks that have tests of their own."""

@@ -1,0 +1,1 @@
+"""Special clusters in namespaces, and the means to set them up and read their state."""

@@ -1,0 +1,1 @@
+"""Load balancers in guests, with their real servers and clients."""

@@ -1,0 +1,1 @@
+"""Clusters that run real PostgreSQL servers under ocf:systole:PostgreSQL."""

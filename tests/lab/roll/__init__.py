@@ -1,0 +1,1 @@
+"""The cluster on which rolls and drills are tried."""

@@ -1,0 +1,1 @@
+"""The clients of the web console, and the judges of its answers."""

@@ -1,1 +1,0 @@
-"""Tests of `crm cluster roll` and `crm cluster drill`."""
