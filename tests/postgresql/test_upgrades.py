@@ -10,7 +10,6 @@ from lab.postgresql.old_agent import install_agent
 from lab.postgresql.pair import SMALL_WAL, Pair
 
 
-
 class TwoVersions(Installation):
     def layers(self):
         return [*super().layers(), *Installation(version=17).layers()]

@@ -6,8 +6,8 @@ import pathlib
 import subprocess
 import sys
 
-from harness import LabError, expect, main, wait_for
 from lab import invariants, process
+from lab.harness import LabError, expect, main, wait_for
 
 VIOLATION = "invariant violated on n1: the test has planted it"
 

@@ -297,9 +297,11 @@ def real_jobs(suite):
                              ("docs/guide/shared-storage.md", (guides, packages, gfs2)),
                              ("docs/tutorials/nfs.md", (roll, packages)),
                              ("docs/reference/options.md", (unit, packages)), ("tests/lab/guests/tutorial_pages.py", (roll,)),
-                             ("tests/lab/roll/systemctl", (roll, unit, asan)), ("tests/web/test_access.py", ())):
+                             ("tests/roll/Flagged", (roll, unit, asan)), ("tests/web/test_access.py", ())):
             due = tuple(name for name in names if scripts.made_due(checks[name].subject, {file}))
             expect(due == wanted, f"{file} makes {due} due")
+        for name, wanted in (("roll-test_alerts", True), (roll, False)):
+            expect(scripts.made_due(checks[name].subject, {"tests/lab/roll/systemctl"}) == wanted, f"the lab's data, and {name}")
     with suite.step("./dev test changed takes a script for its subject and for the helpers that it uses"):
         for file, wanted in (("web/assets.h", True), ("tests/lab/web_console/console_lab.py", True),
                              ("tests/lab/web_console/previews.py", False), ("tests/lab/client.py", False)):
