@@ -3,7 +3,7 @@
 #include <charconv>
 #include <filesystem>
 
-#include "base/pasted_text.h"
+#include "base/input/encoding.h"
 #include "base/text.h"
 
 namespace systole::importers {

@@ -38,7 +38,7 @@ MAY_USE = {
 # A module's subdirectories, lowest first. Each may include only those before it. Files at the top of a module are its
 # interface and wiring, and testing/ may use everything, so neither is ranked.
 LAYERS = {
-    "base": "net os",
+    "base": "input net os",
     "membership": "config crypto transport quorum totem node corosync",
     "cib": "document reading tree rules fencing schema ops acl agents journal identity merge replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis rights",

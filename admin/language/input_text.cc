@@ -1,10 +1,8 @@
 #include "admin/language/input_text.h"
 
-#include <iconv.h>
-
 #include <algorithm>
-#include <cstring>
 
+#include "base/input/encoding.h"
 #include "base/text.h"
 #include "cib/document/bzip2.h"
 #include "cib/document/saved.h"
@@ -40,24 +38,6 @@ std::string_view declared_encoding(std::string_view xml) {
   return close == std::string_view::npos ? std::string_view() : xml.substr(open + 1, close - open - 1);
 }
 
-Result<std::string> to_utf8(std::string text, const std::string& encoding) {
-  const iconv_t converter = iconv_open("UTF-8", encoding.c_str());
-  if (converter == reinterpret_cast<iconv_t>(-1))
-    return fail(Errc::kParse, "The XML declares the unknown encoding \"{}\"; save it as UTF-8",
-                printable(encoding));
-  std::string converted(text.size() * 4, '\0');
-  char *in = text.data(), *out = converted.data();
-  std::size_t unread = text.size(), room = converted.size();
-  iconv(converter, &in, &unread, &out, &room);
-  iconv_close(converter);
-  if (unread != 0)
-    return fail(Errc::kParse, "The XML is not valid {} at byte {}", encoding, text.size() - unread);
-  converted.resize(converted.size() - room);
-  if (const std::string_view name = declared_encoding(converted); !name.empty())
-    converted.replace(static_cast<std::size_t>(name.data() - converted.data()), name.size(), "UTF-8");
-  return converted;
-}
-
 // The quoted value, or else the line, that holds the byte at `offset`.
 std::string_view value_around(std::string_view xml, std::size_t offset) {
   const std::size_t before = xml.find_last_of("\"'\n", offset);
@@ -74,7 +54,7 @@ std::string_view line_from(std::string_view xml, std::size_t offset) {
 // The offset of text that precedes the root element, which the tree parser would skip. npos: there is none,
 // or no markup follows it, which the parser reports.
 std::size_t text_before_root(std::string_view xml) {
-  std::size_t at = xml.starts_with("\xEF\xBB\xBF") ? 3 : 0;
+  std::size_t at = 0;
   while ((at = xml.find_first_not_of(kXmlBlanks, at)) != std::string_view::npos) {
     const std::string_view rest = xml.substr(at);
     if (!rest.starts_with('<')) return rest.find('<') == std::string_view::npos ? std::string_view::npos : at;
@@ -98,14 +78,14 @@ Result<void> check_text(std::string_view what, std::string_view value) {
 
 Result<std::string> decode_xml(std::string xml) {
   if (cib::is_bzip2(xml)) return cib::bunzip2(xml, cib::kMaxSavedDocument);
-  const bool wide = xml.starts_with("\xFF\xFE") || xml.starts_with("\xFE\xFF");
-  const std::string encoding(wide ? "UTF-16" : declared_encoding(xml));
+  const std::string declared = printable(declared_encoding(xml));
   // A file that declares UTF-16 and has no byte order mark was converted by an editor.
-  if (wide || (!encoding.empty() && strncasecmp(encoding.c_str(), "UTF", 3) != 0)) {
-    auto converted = to_utf8(std::move(xml), encoding);
-    if (!converted) return converted;
-    xml = std::move(*converted);
-  }
+  auto converted =
+      to_utf8(std::move(xml), BadBytes::kRefuse, lower_case(declared).starts_with("utf") ? "" : declared);
+  if (!converted) return converted;
+  xml = std::move(*converted);
+  if (const std::string_view name = declared_encoding(xml); !name.empty())
+    xml.replace(static_cast<std::size_t>(name.data() - xml.data()), name.size(), "UTF-8");
   const std::size_t bad = first_bad_byte(xml);
   if (bad != std::string_view::npos)
     return fail(Errc::kParse, "{}: \"{}\" {}; save the XML as UTF-8, or declare its encoding",

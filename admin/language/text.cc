@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/input/encoding.h"
 #include "cib/document/xml_scan.h"
 
 namespace systole::crm {
@@ -15,23 +16,17 @@ struct TypographicSign {
   Typography kind = Typography::kNone;
 };
 
-constexpr std::string_view kByteOrderMark = "\ufeff";
-
 // The sign that `text` begins with.
 TypographicSign sign_at(std::string_view text) {
   using enum Typography;
   static constexpr TypographicSign kSigns[] = {
-      {"\u00a0", kBlank},       {"\u2002", kBlank},       {"\u2003", kBlank},       {"\u2004", kBlank},
-      {"\u2005", kBlank},       {"\u2006", kBlank},       {"\u2007", kBlank},       {"\u2008", kBlank},
-      {"\u2009", kBlank},       {"\u200a", kBlank},       {"\u202f", kBlank},       {"\u205f", kBlank},
-      {"\u3000", kBlank},       {"\u00ad", kInvisible},   {"\u200b", kInvisible},   {"\u200c", kInvisible},
-      {"\u200d", kInvisible},   {"\u200e", kInvisible},   {"\u200f", kInvisible},   {"\u2060", kInvisible},
-      {"\ufeff", kInvisible},   {"\u2010", kDash},        {"\u2011", kDash},        {"\u2012", kDash},
-      {"\u2013", kDash},        {"\u2014", kDash},        {"\u2212", kDash},        {"\u201c", kDoubleQuote},
-      {"\u201d", kDoubleQuote}, {"\u201e", kDoubleQuote}, {"\u2033", kDoubleQuote}, {"\u00ab", kDoubleQuote},
-      {"\u00bb", kDoubleQuote}, {"\u2018", kSingleQuote}, {"\u2019", kSingleQuote}, {"\u201a", kSingleQuote},
-      {"\u2032", kSingleQuote}};
+      {"\u2010", kDash},        {"\u2011", kDash},        {"\u2012", kDash},        {"\u2013", kDash},
+      {"\u2014", kDash},        {"\u2212", kDash},        {"\u201c", kDoubleQuote}, {"\u201d", kDoubleQuote},
+      {"\u201e", kDoubleQuote}, {"\u2033", kDoubleQuote}, {"\u00ab", kDoubleQuote}, {"\u00bb", kDoubleQuote},
+      {"\u2018", kSingleQuote}, {"\u2019", kSingleQuote}, {"\u201a", kSingleQuote}, {"\u2032", kSingleQuote}};
   if (text.empty() || static_cast<unsigned char>(text.front()) < 0xc2) return {};
+  if (const UnicodeBlank* blank = unicode_blank_at(text))
+    return {blank->text, blank->has_width ? kBlank : kInvisible};
   for (const auto& sign : kSigns)
     if (text.starts_with(sign.text)) return sign;
   return {};
@@ -41,35 +36,8 @@ TypographicSign sign_at(std::string_view text) {
 std::size_t blank_length(std::string_view text) {
   if (text.empty()) return 0;
   if (std::string_view(" \t\r\n").find(text.front()) != std::string_view::npos) return 1;
-  const auto sign = sign_at(text);
-  return sign.kind == Typography::kBlank || sign.kind == Typography::kInvisible ? sign.text.size() : 0;
-}
-
-void append_utf8(char32_t code, std::string& out) {
-  const unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  constexpr char32_t kLead[] = {0x00, 0xc0, 0xe0, 0xf0};
-  out += static_cast<char>(kLead[more] | (code >> (6 * more)));
-  for (unsigned i = more; i-- > 0;) out += static_cast<char>(0x80U | ((code >> (6 * i)) & 0x3fU));
-}
-
-// A half of a surrogate pair, or of a unit, becomes bytes that are not UTF-8.
-std::string from_utf16(std::string_view bytes, bool big_endian) {
-  const auto unit = [&](std::size_t at) -> char32_t {
-    const char32_t first = static_cast<unsigned char>(bytes[at]),
-                   second = static_cast<unsigned char>(bytes[at + 1]);
-    return big_endian ? (first << 8U) | second : (second << 8U) | first;
-  };
-  std::string out;
-  for (std::size_t at = 0; at + 1 < bytes.size(); at += 2) {
-    char32_t code = unit(at);
-    if ((code & 0xfc00U) == 0xd800 && at + 3 < bytes.size() && (unit(at + 2) & 0xfc00U) == 0xdc00) {
-      at += 2;
-      code = 0x10000 + ((code & 0x3ffU) << 10U) + (unit(at) & 0x3ffU);
-    }
-    append_utf8(code, out);
-  }
-  if (bytes.size() % 2 != 0) out += '\xff';
-  return out;
+  const UnicodeBlank* blank = unicode_blank_at(text);
+  return blank != nullptr ? blank->text.size() : 0;
 }
 
 tl::unexpected<Error> refuse_byte(const std::string& before, unsigned char byte) {
@@ -96,12 +64,9 @@ std::string_view last_word(std::string_view text) { return text.substr(text.find
 }  // namespace
 
 Result<std::string> decode_text(std::string_view bytes) {
-  std::string converted;
-  if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff")) {
-    converted = from_utf16(bytes, bytes.front() == '\xfe');
-    bytes = converted;
-  }
-  if (bytes.starts_with(kByteOrderMark)) bytes.remove_prefix(kByteOrderMark.size());
+  const auto converted = to_utf8(std::string(bytes));
+  if (!converted) return fail(converted.error());
+  bytes = *converted;
   if (bytes.ends_with('\x1a')) bytes.remove_suffix(1);  // The end of a file under DOS.
   std::string text;
   text.reserve(bytes.size());

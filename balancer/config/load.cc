@@ -4,6 +4,7 @@
 
 #include "balancer/config/front_ends.h"
 #include "balancer/config/values.h"
+#include "base/input/encoding.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -83,7 +84,8 @@ void ServiceList::add(VirtualService service) {
 
 // Every statement of ldirectord.cf is NAME=VALUE, and none of keepalived.conf is, so the first one decides.
 Format detect_format(std::string_view text) {
-  for (const std::string& line : lines_of(text)) {
+  // If the text cannot be converted, the reader of either format says so.
+  for (const std::string& line : lines_of(to_utf8(std::string(text), BadBytes::kTolerate).value_or(""))) {
     const std::string_view statement = trimmed(line);
     if (statement.empty() || statement.starts_with('#')) continue;
     if (std::string_view("!$@~").find(statement[0]) != std::string_view::npos) return Format::kKeepalived;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/pasted_text.h"
+#include "base/input/encoding.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -38,7 +38,9 @@ std::string shown(std::string_view text) {
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
-  const std::string plain = with_plain_blanks(without_byte_order_mark(text));
+  const auto decoded = to_utf8(std::string(text), BadBytes::kTolerate);
+  if (!decoded) refuse_file("{}", decoded.error().message);
+  const std::string plain = with_plain_blanks(*decoded);
   const char line_end = plain.find('\n') == std::string::npos ? '\r' : '\n';
   std::vector<std::string> lines;
   for (std::size_t start = 0; start < plain.size();) {

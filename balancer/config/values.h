@@ -49,7 +49,7 @@ decltype(auto) at(const std::string& place, Read&& read) {
 
 // In quotes, shortened, and without control characters: for messages.
 std::string shown(std::string_view text);
-// Without a byte order mark and line ends, and with plain blanks (base/pasted_text.h).
+// In UTF-8, without line ends, and with plain blanks (base/input/encoding.h).
 std::vector<std::string> lines_of(std::string_view text);
 // A command line's words. Quotes and backslashes work as in a shell; nothing is expanded.
 std::vector<std::string> command_words(std::string_view text);

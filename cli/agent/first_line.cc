@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "admin/session/host.h"
+#include "base/input/encoding.h"
 
 namespace systole::cli::agent {
 
@@ -10,7 +11,7 @@ std::string first_line_fault(const std::string& path) {
   const auto text = read_file(path);
   if (!text || text->starts_with("\177ELF")) return {};
   const std::string line = text->substr(0, text->find('\n'));
-  if (line.starts_with("\xef\xbb\xbf"))
+  if (line.starts_with(kUtf8ByteOrderMark))
     return "The script begins with a byte order mark; save it without one";
   if (!line.starts_with("#!")) return "The script does not begin with a line such as #!/bin/sh";
   if (line.find('\r') != std::string::npos)

@@ -156,8 +156,8 @@ Result<pugi::xml_document> parse_strictly(std::string_view xml) {
   constexpr std::size_t kLargest = 1 << 20;
   auto text = decode_xml(std::string(xml));
   if (!text) return fail(std::move(text.error()));
-  const std::size_t start = text->starts_with("\xef\xbb\xbf") ? 3 : 0, declaration = text->find("<?xml ");
-  if (declaration != start && declaration < text->find("<resource-agent"))
+  const std::size_t declaration = text->find("<?xml ");
+  if (declaration != 0 && declaration < text->find("<resource-agent"))
     return fail(Errc::kParse, "{}: nothing may precede the XML declaration, not even an empty line",
                 cib::position_in(*text, declaration));
   blank_document_type(*text);

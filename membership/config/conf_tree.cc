@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/pasted_text.h"
+#include "base/input/encoding.h"
 #include "base/text.h"
 #include "membership/config/config_device.h"
 
@@ -58,11 +58,13 @@ void collect_entries(const ConfEntry& section, std::string_view path, std::vecto
 }  // namespace
 
 ConfTree::ConfTree(std::string_view text) {
-  std::string plain = without_byte_order_mark(text);
+  const auto decoded = to_utf8(std::string(text), BadBytes::kTolerate);
+  std::string plain = decoded.value_or("");
   if (plain.find('\n') == std::string::npos) std::ranges::replace(plain, '\r', '\n');
   for (std::size_t begin = 0; begin < plain.size(); begin += lines_.back().size())
     lines_.push_back(plain.substr(begin, std::min(plain.find('\n', begin), plain.size()) - begin + 1));
   parse();
+  if (!decoded) refuse(1, decoded.error().message);
 }
 
 void ConfTree::parse() {

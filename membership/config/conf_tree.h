@@ -29,7 +29,7 @@ class ConfTree {
   // Error: kInvalidConfig, with the line and the remedy.
   const Result<void>& syntax() const { return syntax_; }
   const ConfEntry& root() const { return root_; }  // Its closing line is the last of the file.
-  // The text without a byte order mark, and with LF for the line ends of a file that has only CR.
+  // The text in UTF-8 without a byte order mark, and with LF for the line ends of a file that has only CR.
   std::string text() const;
 
   // A path is the names of the enclosing sections and of the entry, such as nodelist.node.name. The results
