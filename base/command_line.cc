@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
-#include <charconv>
 #include <cstdio>
 
 #include "base/roff.h"
+#include "base/text.h"
 #include "base/version.h"
 
 namespace systole {
@@ -51,11 +51,9 @@ std::string option_words(const CLI::App& app) {
 }  // namespace
 
 std::string WholeNumber::operator()(const std::string& text) const {
-  std::uint64_t value = 0;
-  const char* end = text.data() + text.size();
-  const auto [at, error] = std::from_chars(text.data(), end, value);
+  const auto value = number_from<std::uint64_t>(text);
   const bool octal = text.size() > 1 && text.front() == '0';
-  if (error == std::errc{} && at == end && !octal && value >= least && value <= most) return "";
+  if (value && !octal && *value >= least && *value <= most) return "";
   return fmt::format("Invalid value {}: use a whole number from {} to {}", text, least, most);
 }
 

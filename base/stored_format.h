@@ -1,12 +1,12 @@
 // Version checks shared by all stored formats (docs/reference/stored-formats.md).
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <string_view>
 
 #include "base/result.h"
+#include "base/text.h"
 
 namespace systole {
 
@@ -28,9 +28,8 @@ struct StoredFormat {
 inline std::uint64_t version_after(std::string_view prefix, std::string_view text) {
   if (!text.starts_with(prefix)) return 0;
   text.remove_prefix(prefix.size());
-  std::uint64_t version = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), version);
-  return parsed.ec == std::errc::result_out_of_range ? std::numeric_limits<std::uint64_t>::max() : version;
+  const bool has_digits = !text.empty() && text.front() >= '0' && text.front() <= '9';
+  return has_digits ? leading_number(text, std::numeric_limits<std::uint64_t>::max()) : 0;
 }
 
 }  // namespace systole

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <cstdlib>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 namespace systole {
@@ -79,19 +81,50 @@ constexpr bool is_one_of(std::string_view word, std::string_view space_separated
   return false;
 }
 
-// Nothing unless the whole text is a decimal number that fits.
+// Removes the number with which the text begins. Nothing if there is none. If it does not fit, its digits are
+// removed too, and nothing is returned.
 template <typename Number>
-std::optional<Number> number_from(std::string_view text) {
+std::optional<Number> take_number(std::string_view& text, int base = 10) {
   Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+  std::from_chars_result read{};
+  if constexpr (std::is_integral_v<Number>)
+    read = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  else
+    read = std::from_chars(text.data(), text.data() + text.size(), number);
+  text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
+  return read.ec == std::errc() ? std::optional(number) : std::nullopt;
 }
 
-// The decimal number with which the text begins.
+// Nothing unless the whole text is a number that fits.
 template <typename Number>
-Number leading_number(std::string_view text, Number otherwise = 0) {
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
+std::optional<Number> number_from(std::string_view text, int base = 10) {
+  const auto number = take_number<Number>(text, base);
+  return text.empty() ? number : std::nullopt;
+}
+
+// The number with which the text begins.
+template <typename Number>
+Number leading_number(std::string_view text, Number otherwise = 0, int base = 10) {
+  return take_number<Number>(text, base).value_or(otherwise);
+}
+
+// The number with which the text begins, as C programs read it: blanks and a plus sign may precede it, and
+// one that does not fit becomes the nearest that does.
+template <typename Number>
+  requires std::is_same_v<Number, std::int64_t> || std::is_same_v<Number, double>
+std::optional<Number> lenient_number(const std::string& text) {
+  char* end = nullptr;
+  Number number{};
+  if constexpr (std::is_integral_v<Number>)
+    number = std::strtoll(text.c_str(), &end, 10);
+  else
+    number = std::strtod(text.c_str(), &end);
+  return end != text.c_str() ? std::optional(number) : std::nullopt;
+}
+
+// The byte that two hexadecimal digits at the beginning of the text stand for.
+inline std::optional<std::uint8_t> leading_hex_byte(std::string_view text) {
+  return text.size() < 2 ? std::nullopt : number_from<std::uint8_t>(text.substr(0, 2), 16);
 }
 
 }  // namespace systole

@@ -9,6 +9,8 @@
 #include <cstring>
 #include <mutex>
 
+#include "base/text.h"
+
 namespace systole::daemon {
 namespace {
 
@@ -20,7 +22,9 @@ constexpr int kKeptAtTop = 4 << 20;
 std::int64_t status_bytes(Files& files, std::string_view field) {
   const std::string status(as_text(files.read("/proc/self/status").value_or(Bytes())));
   const std::size_t at = status.find(field);
-  return at == std::string::npos ? 0 : std::strtoll(status.c_str() + at + field.size(), nullptr, 10) * 1024;
+  return at == std::string::npos
+             ? 0
+             : leading_number<std::int64_t>(trimmed(status.substr(at + field.size()))) * 1024;
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
 #include "daemon/startup.h"
 
-#include <charconv>
 #include <sstream>
 
 #include "base/features.h"
 #include "base/os/state_files.h"
+#include "base/text.h"
 #include "cib/journal/sqlite_file.h"
 #include "controller/local/started_format.h"
 #include "daemon/host.h"
@@ -248,20 +248,15 @@ ProcessSpec print_key(const std::string& keyfile) {
 Result<std::uint32_t> checked_key(const ProcessResult& result) {
   const auto text = printed(result);
   if (!text) return fail(text.error());
-  std::uint32_t fingerprint = 0;
-  std::from_chars(text->data(), text->data() + text->size(), fingerprint, 16);
-  return fingerprint;
+  return leading_number<std::uint32_t>(*text, 0, 16);
 }
 
 Result<Bytes> printed_key(const ProcessResult& result) {
   const auto text = printed(result);
   if (!text) return fail(text.error());
   Bytes key;
-  std::uint8_t byte = 0;
-  for (const char* at = text->data(); at + 2 <= text->data() + text->size(); at += 2) {
-    if (std::from_chars(at, at + 2, byte, 16).ptr != at + 2) break;
-    key.push_back(byte);
-  }
+  for (std::string_view rest = *text; const auto byte = leading_hex_byte(rest); rest.remove_prefix(2))
+    key.push_back(*byte);
   return key;
 }
 

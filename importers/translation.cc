@@ -1,6 +1,5 @@
 #include "importers/translation.h"
 
-#include <charconv>
 #include <filesystem>
 
 #include "base/input/encoding.h"
@@ -12,9 +11,7 @@ namespace {
 std::pair<std::string_view, unsigned> file_and_line(std::string_view place) {
   const std::size_t colon = place.rfind(':');
   if (colon == std::string_view::npos || !balancer::is_number(place.substr(colon + 1))) return {place, 0};
-  unsigned line = 0;
-  std::from_chars(place.data() + colon + 1, place.data() + place.size(), line);
-  return {place.substr(0, colon), line};
+  return {place.substr(0, colon), leading_number<unsigned>(place.substr(colon + 1))};
 }
 
 }  // namespace

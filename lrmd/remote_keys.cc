@@ -2,10 +2,9 @@
 
 #include <openssl/hmac.h>
 
-#include <charconv>
-
 #include "base/check.h"
 #include "base/sha256.h"
+#include "base/text.h"
 
 namespace systole::lrmd {
 namespace {
@@ -37,8 +36,9 @@ Result<KeyFile> KeyFile::parse(Bytes content) {
   }
   bool whole = text.starts_with(kOwnKeyHeader) && text.size() >= kOwnKeyHeader.size() + 2 * file.own_.size();
   for (std::size_t i = 0; whole && i < file.own_.size(); ++i) {
-    const char* digits = text.data() + kOwnKeyHeader.size() + 2 * i;
-    whole = std::from_chars(digits, digits + 2, file.own_.at(i), 16).ptr == digits + 2;
+    const auto byte = leading_hex_byte(text.substr(kOwnKeyHeader.size() + 2 * i));
+    whole = byte.has_value();
+    file.own_.at(i) = byte.value_or(0);
   }
   if (!whole) return fail(Errc::kParse, "it is damaged, or of a later release");
   return file;

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <vector>
 
 #include "base/sha256.h"
+#include "base/text.h"
 
 namespace systole::lrmd {
 namespace {
@@ -24,10 +24,9 @@ std::vector<std::string_view> separated_by(char separator, std::string_view text
 bool add_replaced(SecretCopy::History& history, std::string_view field) {
   const std::size_t equals = field.find('=');
   if (equals == std::string_view::npos) return false;
-  const char* end = field.data() + field.size();
-  const auto read =
-      std::from_chars(field.data() + equals + 1, end, history[std::string(field.substr(0, equals))]);
-  return read.ec == std::errc() && read.ptr == end;
+  const auto number = number_from<unsigned>(field.substr(equals + 1));
+  if (number) history[std::string(field.substr(0, equals))] = *number;
+  return number.has_value();
 }
 
 }  // namespace

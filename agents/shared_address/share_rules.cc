@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/text.h"
 
 namespace systole::agents {
 namespace {
@@ -30,10 +31,8 @@ std::set<unsigned> numbers_between(std::string_view text, std::string_view begin
   text.remove_prefix(at + begin.size());
   text = text.substr(0, text.find(end));
   while (!text.empty()) {
-    unsigned number = 0;
-    const auto [next, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error == std::errc()) numbers.insert(number);
-    text.remove_prefix(std::max<std::size_t>(1, static_cast<std::size_t>(next - text.data())));
+    if (const auto number = take_number<unsigned>(text)) numbers.insert(*number);
+    if (!text.empty()) text.remove_prefix(1);
   }
   return numbers;
 }

@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "balancer/checks/probe.h"
+#include "base/text.h"
 
 namespace systole::balancer::checks {
 namespace {
@@ -27,7 +28,7 @@ class FileProbe final : public Probe {
       return finish(unreadable);
     }
     constexpr std::int64_t kLimit = std::int64_t{1} << 31;
-    const auto value = std::clamp<std::int64_t>(std::strtoll(text.data(), nullptr, 10), -kLimit, kLimit);
+    const auto value = std::clamp(lenient_number<std::int64_t>(text.data()).value_or(0), -kLimit, kLimit);
     const std::string reason = fmt::format("{} holds {}", file.path, value);
     if (file.weight == 0) return finish(value == 0 ? passed(reason) : failed(reason));
     const std::int64_t product = value * file.weight * (file.reverse ? -1 : 1);

@@ -1,8 +1,8 @@
 // FTP (RFC 959, RFC 2428): log in, and retrieve a file in passive mode if one is named. libcurl is not used:
 // it waits for some replies without returning to the event loop.
-#include <charconv>
 
 #include "balancer/checks/socket.h"
+#include "base/text.h"
 
 namespace systole::balancer::checks {
 namespace {
@@ -10,10 +10,11 @@ namespace {
 // From "229 ... (|||port|)" or "227 ... (a,b,c,d,high,low)"; 0 if there is none. The address is ignored.
 std::uint16_t passive_port(std::string_view reply) {
   std::vector<unsigned> numbers;
-  for (std::size_t at = 4; (at = reply.find_first_of("0123456789", at)) != std::string_view::npos;)
-    at = static_cast<std::size_t>(
-        std::from_chars(reply.data() + at, reply.data() + reply.size(), numbers.emplace_back()).ptr -
-        reply.data());
+  std::string_view rest = reply;
+  for (std::size_t at = 4; (at = rest.find_first_of("0123456789", at)) != std::string_view::npos; at = 0) {
+    rest.remove_prefix(at);
+    numbers.push_back(take_number<unsigned>(rest).value_or(0));
+  }
   unsigned port = 0;
   if (reply.starts_with("229") && !numbers.empty()) port = numbers.back();
   if (reply.starts_with("227") && numbers.size() >= 6) port = numbers[4] * 256 + numbers[5];

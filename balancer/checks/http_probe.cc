@@ -7,6 +7,7 @@
 #include "balancer/checks/http.h"
 #include "balancer/checks/socket.h"
 #include "base/os/libcurl.h"
+#include "base/text.h"
 
 namespace systole::balancer::checks {
 namespace {
@@ -45,7 +46,7 @@ std::optional<HttpRequest> parse_url(const std::string& base, const std::string&
   if (scheme != "http" && scheme != "https") return std::nullopt;
   return HttpRequest{.tls = scheme == "https",
                      .host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
-                     .port = static_cast<std::uint16_t>(std::stoi(part(CURLUPART_PORT, CURLU_DEFAULT_PORT))),
+                     .port = leading_number<std::uint16_t>(part(CURLUPART_PORT, CURLU_DEFAULT_PORT)),
                      .target = request_target(part(CURLUPART_PATH) + (query.empty() ? "" : "?" + query)),
                      .host_header = port.empty() ? host : host + ":" + port,
                      .login = user.empty() ? "" : user + ":" + part(CURLUPART_PASSWORD, CURLU_URLDECODE)};

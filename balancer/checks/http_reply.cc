@@ -1,7 +1,6 @@
 #include "balancer/checks/http_reply.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "base/text.h"
@@ -11,12 +10,9 @@ namespace {
 
 using State = ReplyReader::State;
 
-std::optional<std::uint64_t> leading_number(std::string_view text, int base) {
-  std::uint64_t number = 0;
+std::optional<std::uint64_t> length_in(std::string_view text, int base) {
   text = trimmed(text);
-  if (std::from_chars(text.data(), text.data() + text.size(), number, base).ec != std::errc())
-    return std::nullopt;
-  return number;
+  return take_number<std::uint64_t>(text, base);
 }
 
 // The three digits after the first word; 0 if there are none.
@@ -84,7 +80,7 @@ class DecodingReader final : public ReplyReader {
     const std::size_t colon = line.find(':');
     if (colon == std::string_view::npos) return State::kIncomplete;
     const std::string_view name = trimmed(line.substr(0, colon)), value = trimmed(line.substr(colon + 1));
-    if (equal_ignoring_case(name, "Content-Length")) left_ = leading_number(value, 10);
+    if (equal_ignoring_case(name, "Content-Length")) left_ = length_in(value, 10);
     if (equal_ignoring_case(name, "Transfer-Encoding")) chunked_ = lower_case(value).ends_with("chunked");
     if (equal_ignoring_case(name, "Location")) sink_.location = value;
     return State::kIncomplete;
@@ -105,7 +101,7 @@ class DecodingReader final : public ReplyReader {
 
   State on_chunk_size(std::string_view line) {
     if (line.empty()) return State::kIncomplete;  // The line end after a chunk.
-    left_ = leading_number(line, 16);
+    left_ = length_in(line, 16);
     part_ = Part::kBody;
     return left_.value_or(0) == 0 ? State::kComplete : State::kIncomplete;
   }
@@ -154,7 +150,7 @@ class RawReader final : public ReplyReader {
     if (sink_.status == 0) return State::kInvalid;
     sink_.has_header = true;
     if (const std::size_t length = header.find(kLength); length != std::string_view::npos)
-      left_ = leading_number(header.substr(length + kLength.size()), 10).value_or(left_);
+      left_ = length_in(header.substr(length + kLength.size()), 10).value_or(left_);
     return digest(all.substr(end + kEnd.size()));
   }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include "base/text.h"
 
@@ -151,10 +150,8 @@ bool flag_in(const Statement* statement, bool otherwise) {
 Milliseconds timer_in(const Statement* statement, Milliseconds otherwise) {
   return read_statement(statement, otherwise, [](const Statement& found) {
     const std::string& text = argument(found);
-    double seconds = -1;
-    const char* end =
-        std::from_chars(text.data(), text.data() + text.size(), seconds, std::chars_format::fixed).ptr;
-    if (end != text.data() + text.size() || !(seconds >= 0 && seconds <= kLongestSeconds)) {
+    const double seconds = number_from<double>(text).value_or(-1);
+    if (text.find_first_of("eE") != std::string::npos || !(seconds >= 0 && seconds <= kLongestSeconds)) {
       refuse("invalid time {}; use seconds, such as 3 or 0.5", shown(text));
     }
     return Milliseconds(std::llround(seconds * 1000));

@@ -1,7 +1,6 @@
 #include "balancer/config/keepalived_tree.h"
 
 #include <algorithm>
-#include <charconv>
 #include <random>
 
 #include "balancer/config/keepalived_words.h"
@@ -31,11 +30,9 @@ bool is_definition(std::string_view line) {
 
 std::int64_t read_sequence_number(std::string_view text) {
   if (!text.starts_with("0x")) return read_integer(text, -kLargestInt, kLargestInt);
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data() + 2, text.data() + text.size(), value, 16);
-  if (error != std::errc() || end != text.data() + text.size())
-    refuse("invalid hexadecimal number {}", shown(text));
-  return value;
+  const auto value = number_from<std::uint32_t>(text.substr(2), 16);
+  if (!value) refuse("invalid hexadecimal number {}", shown(text));
+  return *value;
 }
 
 std::vector<std::string> comma_items(std::string_view text) {

@@ -1,7 +1,5 @@
 #include "balancer/config/keepalived_words.h"
 
-#include <charconv>
-
 #include "balancer/config/values.h"
 #include "base/text.h"
 
@@ -12,13 +10,10 @@ namespace {
 char take_escape(std::string_view& rest) {
   const char letter = rest[0];
   const bool is_hex = letter == 'x';
-  const std::string_view digits = is_hex ? rest.substr(1, 2) : rest.substr(0, 3);
-  unsigned code = 0;
-  const auto [end, error] =
-      std::from_chars(digits.data(), digits.data() + digits.size(), code, is_hex ? 16 : 8);
-  if (error == std::errc()) {
-    rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
-    return static_cast<char>(code);
+  std::string_view digits = is_hex ? rest.substr(1, 2) : rest.substr(0, 3);
+  if (const auto code = take_number<unsigned>(digits, is_hex ? 16 : 8)) {
+    rest.remove_prefix(static_cast<std::size_t>(digits.data() - rest.data()));
+    return static_cast<char>(*code);
   }
   rest.remove_prefix(1);
   if (letter == 'c' && !rest.empty()) {

@@ -81,12 +81,9 @@ CheckAddress read_check_url(std::string_view url) {
 std::string without_escapes(std::string_view text) {
   std::string plain;
   for (std::size_t at = 0; at < text.size(); ++at) {
-    unsigned char code = 0;
-    const char* digits = text.data() + at + 1;
-    const bool escaped = text[at] == '%' && at + 2 < text.size() &&
-                         std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2;
-    plain += escaped ? static_cast<char>(code) : text[at];
-    if (escaped) at += 2;
+    const auto code = text[at] == '%' ? leading_hex_byte(text.substr(at + 1)) : std::nullopt;
+    plain += code ? static_cast<char>(*code) : text[at];
+    if (code) at += 2;
   }
   return plain;
 }

@@ -1,7 +1,6 @@
 #include "cib/document/values.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include "base/text.h"
 
@@ -41,15 +40,11 @@ std::string_view without_blanks(std::string_view text) {
 
 // Removes the number that `text` begins with.
 std::optional<std::int64_t> take_count(std::string_view& text, ScannedDuration& duration) {
-  std::int64_t count = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (error == std::errc::invalid_argument) return std::nullopt;
-  if (error == std::errc::result_out_of_range) {
-    count = INT32_MAX;
-    duration.regular = false;
-  }
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return count;
+  const std::size_t size = text.size();
+  const auto count = take_number<std::int64_t>(text);
+  if (count || text.size() == size) return count;
+  duration.regular = false;  // It is too large.
+  return INT32_MAX;
 }
 
 std::optional<ScannedDuration> scan_with_unit(std::string_view text, Milliseconds bare_unit) {
@@ -153,11 +148,10 @@ std::optional<std::int64_t> parse_int(std::string_view text) {
   const auto space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
   while (!text.empty() && space(text.front())) text.remove_prefix(1);
   if (!text.empty() && text.front() == '+') text.remove_prefix(1);
-  std::int64_t value = 0;
-  const auto error = std::from_chars(text.data(), text.data() + text.size(), value).ec;
-  if (error == std::errc::result_out_of_range) return text.front() == '-' ? INT64_MIN : INT64_MAX;
-  if (error != std::errc{}) return std::nullopt;
-  return value;
+  std::string_view rest = text;
+  const auto value = take_number<std::int64_t>(rest);
+  if (value || rest.size() == text.size()) return value;
+  return text.front() == '-' ? INT64_MIN : INT64_MAX;
 }
 
 int parse_score(std::string_view text, int fallback) {

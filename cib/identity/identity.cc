@@ -28,7 +28,7 @@ std::string percent_decoded(std::string_view text) {
   for (std::size_t at = 0; at < text.size(); ++at) {
     auto byte = static_cast<unsigned char>(text[at]);
     if (byte == '%' && at + 2 < text.size()) {
-      std::from_chars(text.data() + at + 1, text.data() + at + 3, byte, 16);
+      byte = leading_number(text.substr(at + 1, 2), byte, 16);
       at += 2;
     }
     decoded += static_cast<char>(byte);

@@ -2,7 +2,6 @@
 // and moves wait until then and go to their places in ascending order, since positions are those of the
 // result.
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 #include <set>
 #include <unordered_map>
@@ -107,10 +106,7 @@ class Patcher {
     pugi::xml_node node = (*found)[0];
     if (nameless) {
       const auto type = last == "comment" ? pugi::node_comment : pugi::node_pcdata;
-      std::size_t position = 0;
-      const std::string_view text = place.value();
-      std::from_chars(text.data(), text.data() + text.size(), position);
-      node = place_at(node, position).node;
+      node = place_at(node, leading_number<std::size_t>(place.value())).node;
       if (!node || node.type() != type) return {};
     }
     if (node == edit_.root()) return fail(Errc::kInvalidArgument, "the patch deletes the root element");

@@ -1,9 +1,9 @@
 #include "cib/reading/counting.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::cib {
@@ -15,8 +15,7 @@ int counting_operand(std::string_view text) {
   if (text == "INFINITY" || text == "+INFINITY") return kInfiniteScore;
   if (text == "-INFINITY") return -kInfiniteScore;
   if (text.starts_with('+')) text.remove_prefix(1);
-  std::int64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto value = leading_number<std::int64_t>(text);
   return static_cast<int>(std::clamp<std::int64_t>(value, -kInfiniteScore, kInfiniteScore));
 }
 

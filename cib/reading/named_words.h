@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string>
@@ -39,9 +38,9 @@ inline bool unescape(std::string_view text, std::string& out) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     auto byte = static_cast<unsigned char>(text[i]);
     if (text[i] == '%') {
-      const std::string_view digits = text.substr(i + 1, 2);
-      const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-      if (error != std::errc() || end - digits.data() != 2) return false;
+      const auto code = leading_hex_byte(text.substr(i + 1));
+      if (!code) return false;
+      byte = *code;
       i += 2;
     }
     out += static_cast<char>(byte);

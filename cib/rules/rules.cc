@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "base/text.h"
 #include "base/unix_time.h"
 #include "cib/document.h"
 #include "cib/document/values.h"
@@ -79,9 +80,8 @@ int compare_typed(const std::string& type, const std::string& a, const std::stri
       const auto x = parse_int(a), y = parse_int(b);
       if (x && y) return *x < *y ? -1 : *x > *y;
     } else {
-      char *end_x = nullptr, *end_y = nullptr;
-      const double x = std::strtod(a.c_str(), &end_x), y = std::strtod(b.c_str(), &end_y);
-      if (end_x != a.c_str() && end_y != b.c_str()) return x < y ? -1 : x > y;
+      const auto x = lenient_number<double>(a), y = lenient_number<double>(b);
+      if (x && y) return *x < *y ? -1 : *x > *y;
     }
   }
   std::string x = a, y = b;

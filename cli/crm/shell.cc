@@ -40,7 +40,7 @@ Shell::Shell(cli::Context& context) : Workspace(context), path_{&root_level()} {
   options_.editor = context.variable("EDITOR");
   options_.pager = context.variable("PAGER");
   constexpr long kNarrowest = 40;
-  if (const long columns = std::strtol(context.variable("COLUMNS").c_str(), nullptr, 10);
+  if (const auto columns = lenient_number<std::int64_t>(context.variable("COLUMNS")).value_or(0);
       columns >= kNarrowest)
     options_.columns = static_cast<std::size_t>(columns);
 }

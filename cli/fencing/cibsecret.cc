@@ -1,7 +1,7 @@
 // cibsecret: keeps sensitive resource parameters out of the CIB.
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "cli/fencing/secret_store.h"
 #include "cli/fencing/secrets.h"
 #include "cli/tool/options.h"
@@ -31,11 +31,10 @@ Result<std::string> serve_exchange(Console& console, const std::string& director
   const auto unknown = [&] {
     return fail(Errc::kInvalidArgument, "--local has no action {} with these arguments", printable(action));
   };
-  unsigned group = 0;
-  if (words.size() != 5 ||
-      std::from_chars(words[4].data(), words[4].data() + words[4].size(), group).ec != std::errc())
-    return unknown();
-  const SecretStore store(directory, words[2], {words[3], group});
+  std::string_view digits = words.size() == 5 ? words[4] : std::string_view();
+  const auto group = take_number<unsigned>(digits);
+  if (!group) return unknown();
+  const SecretStore store(directory, words[2], {words[3], *group});
   const auto nothing = [](auto&&...) { return std::string(); };
   if (action == "list") return store.list().map(lrmd::copies_text);
   if (action == "give") return store.read(name);

@@ -1,6 +1,7 @@
 // crm_simulate: what the cluster would do, with the live configuration or a saved one, after changes of your
 // choice. The engine is pengine's; here are its options and files.
 #include "report/crm_simulate.h"
+#include "base/text.h"
 
 #include <algorithm>
 #include <ctime>
@@ -77,7 +78,7 @@ Manual crm_simulate_manual() {
 // A year has four digits; more are seconds since 1970.
 std::optional<std::int64_t> epoch_seconds_of(const std::string& text, WallTime now) {
   const bool digits = text.find_first_not_of("0123456789") == std::string::npos;
-  if (digits && text.size() > 4 && text.size() < 15) return std::stoll(text);
+  if (digits && text.size() > 4 && text.size() < 15) return number_from<std::int64_t>(text);
   return cib::rules::parse_date(text, local_time(now).utc_offset);
 }
 
@@ -245,7 +246,8 @@ int profile(Context& context, const Parsed& parsed) {
   if (error)
     return report(context, Error{Errc::kNotFound, fmt::format("{}: {}", folder.string(), error.message())});
   std::sort(files.begin(), files.end());
-  const int times = std::max(1, std::atoi(parsed.value("repeat").c_str()));
+  const int times =
+      std::max(1, static_cast<int>(lenient_number<std::int64_t>(parsed.value("repeat")).value_or(0)));
   std::string text = "Timings:\n";
   XmlResult xml(context);
   pugi::xml_node timings = add(xml.root(), "timings");

@@ -1,6 +1,5 @@
 #include "importers/heartbeat/ha_cf.h"
 
-#include <charconv>
 #include <cmath>
 
 #include "base/directories.h"
@@ -44,9 +43,9 @@ constexpr Untranslated kUntranslated[] = {
 // Seconds, or a number with "ms" or "us".
 Milliseconds heartbeat_time(const Directive& directive) {
   const std::string text = directive.argument() + (directive.words.size() > 2 ? directive.words[2] : "");
-  double number = 0;
-  const char* end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  const std::string unit = lower_case(end);
+  std::string_view rest = text;
+  const double number = take_number<double>(rest).value_or(0);
+  const std::string unit = lower_case(rest);
   const double factor = unit.starts_with("ms") ? 1 : unit.starts_with("us") ? 0.001 : 1000;
   if (!(number > 0 && number * factor <= 3'600'000) ||
       !(unit.empty() || is_one_of(unit, "s sec ms msec us usec")))

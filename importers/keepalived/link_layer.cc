@@ -14,8 +14,9 @@ std::string normal_mac(const std::string& text) {
   std::vector<unsigned> octets;
   bool valid = true;
   for (const std::string& part : split(text, ":")) {
-    const char* end = part.data() + part.size();
-    valid &= part.size() <= 2 && std::from_chars(part.data(), end, octets.emplace_back(), 16).ptr == end;
+    const auto octet = number_from<unsigned>(part, 16);
+    valid &= part.size() <= 2 && octet.has_value();
+    octets.push_back(octet.value_or(0));
   }
   if (!valid || octets.size() < 5 || octets.size() > 6 || octets[0] % 2 != 0)
     refuse("{} is not a unicast MAC address of five or six octets", shown(text));

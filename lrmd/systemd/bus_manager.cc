@@ -11,6 +11,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/text.h"
 #include "lrmd/systemd/manager.h"
 
 namespace systole::lrmd {
@@ -153,7 +154,7 @@ class BusUnitManager : public UnitManager {
     const char* object = "";
     sd_bus_message_read(reply->get(), "o", &object);
     const std::string path = object;  // It ends with the job's id.
-    return static_cast<std::uint32_t>(std::strtoul(path.c_str() + path.rfind('/') + 1, nullptr, 10));
+    return leading_number<std::uint32_t>(path.substr(path.rfind('/') + 1));
   }
 
   Result<std::vector<QueuedJob>> blockers(std::uint32_t job) override {

@@ -2,10 +2,10 @@
 // program of its own because it needs root and libsystemd, and because its calls block.
 #include <sysexits.h>
 
-#include <charconv>
 #include <cstdio>
 
 #include "base/ocf.h"
+#include "base/text.h"
 #include "base/version_option.h"
 #include "lrmd/invocation.h"
 #include "lrmd/systemd/unit_control.h"
@@ -39,12 +39,11 @@ UnitOutcome perform(UnitControl& control, const std::string& action) {
 int operate(const std::vector<std::string>& words) {
   const bool managed = words.size() == 4 && words[3] == "--managed";
   if (words.size() != 3 && !managed) return usage();
-  std::uint32_t timeout_ms = 0;
-  const std::string& timeout = words[2];
-  const auto parsed = std::from_chars(timeout.data(), timeout.data() + timeout.size(), timeout_ms);
-  if (parsed.ec != std::errc() || !is_unit_name(words[1])) return usage();
+  std::string_view timeout = words[2];
+  const auto timeout_ms = take_number<std::uint32_t>(timeout);
+  if (!timeout_ms || !is_unit_name(words[1])) return usage();
   UnitControl::Options options{.managed = managed};
-  if (timeout_ms > 0) options.timeout = Milliseconds(timeout_ms);
+  if (*timeout_ms > 0) options.timeout = Milliseconds(*timeout_ms);
   const auto manager = bus_unit_manager();
   UnitControl control(*manager, words[1], options, [](const std::string& line) { print_line(stderr, line); });
   const UnitOutcome outcome = perform(control, words[0]);

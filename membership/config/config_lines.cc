@@ -1,6 +1,5 @@
 // The walk through corosync.conf's sections, and the forms of its values.
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include "base/directories.h"
@@ -41,14 +40,12 @@ tl::unexpected<Error> ConfigParser::bad(const Line& line, const std::string& wha
 }
 
 Result<std::uint64_t> ConfigParser::number(const Line& line, std::uint64_t least, std::uint64_t most) {
-  std::uint64_t value = 0;
-  const char* end = line.value.data() + line.value.size();
-  const auto [at, error] = std::from_chars(line.value.data(), end, value);
-  if (error != std::errc{} || at != end || line.value.empty() || value < least || value > most) {
+  const auto value = number_from<std::uint64_t>(line.value);
+  if (!value || *value < least || *value > most) {
     return bad(line, fmt::format("{}: invalid value \"{}\": use a whole number from {} to {}",
                                  shown(line.key), shown(line.value), least, most));
   }
-  return value;
+  return *value;
 }
 
 Result<bool> ConfigParser::flag(const Line& line) {

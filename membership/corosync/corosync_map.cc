@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstring>
 #include <utility>
 
+#include "base/text.h"
 #include "membership/corosync/corosync_libraries.h"
 
 namespace systole::membership {
@@ -120,10 +120,9 @@ std::optional<bool> CorosyncMap::take_reload() {
 std::set<NodeId> CorosyncMap::nodes() const {
   std::set<NodeId> ids;
   for (const auto& [name, value] : read_map(settings_, kNodes)) {
-    std::uint32_t id = 0;
-    const char* const end = value.text.data() + value.text.size();
-    if (name.ends_with(".nodeid") && std::from_chars(value.text.data(), end, id).ec == std::errc())
-      ids.insert(NodeId{id});
+    std::string_view text = value.text;
+    if (const auto id = take_number<std::uint32_t>(text); id && name.ends_with(".nodeid"))
+      ids.insert(NodeId{*id});
   }
   return ids;
 }

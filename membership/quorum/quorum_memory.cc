@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
+
+#include "base/text.h"
 
 namespace systole::membership {
 namespace {
@@ -25,11 +26,9 @@ std::optional<std::vector<std::uint64_t>> numbers(std::string_view text) {
   while (!text.empty()) {
     if (text.front() != ' ') return {};
     text.remove_prefix(1);
-    std::uint64_t value = 0;
-    const auto part = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (part.ec != std::errc{}) return {};
-    found.push_back(value);
-    text.remove_prefix(static_cast<std::size_t>(part.ptr - text.data()));
+    const auto value = take_number<std::uint64_t>(text);
+    if (!value) return {};
+    found.push_back(*value);
   }
   return found;
 }

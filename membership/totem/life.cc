@@ -1,10 +1,10 @@
 #include "membership/totem/life.h"
 
-#include <charconv>
 #include <optional>
 
 #include "base/mutation.h"
 #include "base/stored_format.h"
+#include "base/text.h"
 
 namespace systole::membership {
 namespace {
@@ -20,17 +20,17 @@ std::optional<Content> parse(std::string_view text) {
   if (!text.starts_with(kHead) || !text.ends_with('\n')) return {};
   text.remove_prefix(kHead.size());
   text.remove_suffix(1);
-  Content s;
-  const char* end = text.data() + text.size();
-  auto part = std::from_chars(text.data(), end, s.incarnation);
-  if (part.ec != std::errc{} || part.ptr == end || *part.ptr != ' ') return {};
-  part = std::from_chars(part.ptr + 1, end, s.sequence);
-  if (part.ec != std::errc{}) return {};
-  if (part.ptr == end) return s;  // Of a version without levels.
-  if (*part.ptr != ' ') return {};
-  part = std::from_chars(part.ptr + 1, end, s.level);
-  if (part.ec != std::errc{} || (part.ptr != end && *part.ptr != ' ')) return {};
-  return s;
+  const auto field = [&text] {
+    const std::string_view word = text.substr(0, text.find(' '));
+    text.remove_prefix(std::min(word.size() + 1, text.size()));
+    return word;
+  };
+  const bool has_level = std::ranges::count(text, ' ') > 1;  // Not in a version without levels.
+  const auto incarnation = number_from<std::uint64_t>(field());
+  const auto sequence = number_from<std::uint64_t>(field());
+  const auto level = has_level ? number_from<unsigned>(field()) : 0U;
+  if (!incarnation || !sequence || !level) return {};
+  return Content{*incarnation, *sequence, *level};
 }
 
 // Damaged: the file is kept aside, and a new one begins.

@@ -1,6 +1,6 @@
 // Changes that a person can make, applied to a document.
-#include <charconv>
 
+#include "base/text.h"
 #include "cib/document/fail_counts.h"
 #include "cib/reading/nodes.h"
 #include "pengine/analysis/explain.h"
@@ -83,9 +83,7 @@ void clean_up(cib::Document& d, const Change& change) {
         const pugi::xml_node next = op.next_sibling("lrm_rsc_op");
         const std::string_view key = op.attribute("transition-key").value();
         const std::size_t first = key.find(':'), second = key.find(':', first + 1);
-        int target = 0;
-        if (second != std::string_view::npos)
-          std::from_chars(key.data() + second + 1, key.data() + key.size(), target);
+        const int target = second == std::string_view::npos ? 0 : leading_number<int>(key.substr(second + 1));
         if (op.attribute("rc-code").as_int() != target && op.attribute("op-status").as_int() != -1)
           r.remove_child(op);
         op = next;

@@ -1,7 +1,6 @@
 #include "pengine/analysis/simulate.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include "base/text.h"
@@ -385,12 +384,11 @@ Result<InjectedOp> parse_injected_op(std::string_view text) {
   op.resource = key.substr(0, task);
   op.task = key.substr(task + 1, last - task - 1);
   op.node = text.substr(at + 1, equals - at - 1);
-  const auto interval = key.substr(last + 1);
-  const auto a = std::from_chars(interval.data(), interval.data() + interval.size(), op.interval_ms);
-  const auto b = std::from_chars(code.data(), code.data() + code.size(), op.rc);
-  if (a.ec != std::errc{} || a.ptr != interval.data() + interval.size() || b.ec != std::errc{} ||
-      b.ptr != code.data() + code.size())
-    return wrong();
+  const auto interval = number_from<std::int64_t>(key.substr(last + 1));
+  const auto rc = number_from<int>(code);
+  if (!interval || !rc) return wrong();
+  op.interval_ms = *interval;
+  op.rc = *rc;
   return op;
 }
 

@@ -1,5 +1,6 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
 #include "base/ocf.h"
+#include "base/text.h"
 #include "pengine/analysis/holdups.h"
 #include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"
@@ -285,7 +286,7 @@ class Text {
   // What an attribute of ocf:pacemaker:ping means.
   std::string connectivity(const AttributeValue& a) const {
     const auto expected = expected_ping(view_, document_, a);
-    const int value = std::atoi(a.value.c_str());
+    const auto value = lenient_number<std::int64_t>(a.value).value_or(0);
     if (!expected || value >= *expected) return "";
     return value <= 0 ? "\t: Connectivity is lost"
                       : fmt::format("\t: Connectivity is degraded (Expected={})", *expected);

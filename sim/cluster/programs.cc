@@ -3,6 +3,8 @@
 #include <cerrno>
 #include <csignal>
 
+#include "base/text.h"
+
 namespace systole::sim {
 namespace {
 
@@ -229,7 +231,7 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
   for (const auto& [name, value] : spec.environment) {
     if (name == "OCF_RESOURCE_INSTANCE") resource = value;
     if (name == "OCF_RESKEY_address") address = value;
-    if (name == "OCF_RESKEY_CRM_meta_activation") token = std::stoull(value);
+    if (name == "OCF_RESKEY_CRM_meta_activation") token = number_from<std::uint64_t>(value).value();
     if (name == "OCF_RESKEY_CRM_meta_notify_type") when = value + "-";
     if (name == "OCF_RESKEY_CRM_meta_notify_operation") of = value;
   }

@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/text.h"
 
 namespace systole::stonith {
 namespace {
@@ -15,10 +16,9 @@ constexpr Milliseconds kSlowProbe{2000};  // Probes that all take this long stil
 std::optional<std::uint64_t> take_labelled(std::string_view& text, std::string_view label) {
   if (!text.starts_with(label)) return {};
   text.remove_prefix(label.size());
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc()) return {};
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  std::string_view rest = text;
+  const auto number = take_number<std::uint64_t>(rest);
+  if (number) text = rest;
   return number;
 }
 

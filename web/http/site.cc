@@ -1,7 +1,6 @@
 #include "web/http/site.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/net/address.h"
 #include "base/text.h"
@@ -57,10 +56,8 @@ std::optional<Authority> parse_authority(std::string_view text) {
 
   const std::string_view rest = text.substr(bracketed ? end + 1 : end);
   if (rest.empty()) return authority;
-  const char* last = rest.data() + rest.size();
-  const auto [at, error] = std::from_chars(rest.data() + 1, last, authority.port);
-  const bool is_port = error == std::errc{} && at == last && authority.port >= 1 && authority.port <= 65535;
-  return rest.front() == ':' && is_port ? std::optional(authority) : std::nullopt;
+  authority.port = number_from<std::uint16_t>(rest.substr(1)).value_or(0);
+  return rest.front() == ':' && authority.port != 0 ? std::optional(authority) : std::nullopt;
 }
 
 Site::Site(std::vector<std::string> names) : names_(std::move(names)) {

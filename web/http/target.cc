@@ -1,7 +1,6 @@
 #include "web/http/target.h"
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include "base/text.h"
 
@@ -23,11 +22,10 @@ Result<std::string> percent_decoded(std::string_view text) {
       plain += text[at] == '+' ? ' ' : text[at];
       continue;
     }
-    const std::string_view digits = text.substr(at + 1, 2);
-    unsigned byte = 0;
-    if (std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16).ptr - digits.data() != 2)
+    const auto byte = leading_hex_byte(text.substr(at + 1));
+    if (!byte)
       return fail(Errc::kInvalidArgument, "The query has a % that is not followed by two hexadecimal digits");
-    plain += static_cast<char>(byte);
+    plain += static_cast<char>(*byte);
     at += 2;
   }
   if (!is_plain_text(plain))

@@ -1,10 +1,10 @@
 #include "agents/fence/ipmi/bmc.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "agents/fence/ipmi/session.h"
 #include "agents/fence/protocol/bmc_address.h"
+#include "base/text.h"
 
 namespace systole::fence::ipmi {
 namespace {
@@ -18,9 +18,9 @@ Result<Bytes> kg_option(const Options& options) {
   if (digits.starts_with("0x")) digits.remove_prefix(2);
   Bytes key;
   for (; digits.size() >= 2 && key.size() < 20; digits.remove_prefix(2)) {
-    std::uint8_t byte = 0;
-    if (std::from_chars(digits.begin(), digits.begin() + 2, byte, 16).ptr != digits.begin() + 2) break;
-    key.push_back(byte);
+    const auto byte = leading_hex_byte(digits);
+    if (!byte) break;
+    key.push_back(*byte);
   }
   if (!digits.empty())
     return fail(Errc::kInvalidConfig,

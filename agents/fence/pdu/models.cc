@@ -1,6 +1,6 @@
 #include "agents/fence/pdu/models.h"
 
-#include <charconv>
+#include "base/text.h"
 
 namespace systole::fence::pdu {
 namespace {
@@ -11,11 +11,12 @@ constexpr std::size_t kLongestOid = 128;  // RFC 2578.
 std::optional<Oid> parse_oid(std::string_view text) {
   if (text.starts_with('.')) text.remove_prefix(1);
   Oid name;
-  for (const char *at = text.data(), *end = at + text.size(); name.size() < kLongestOid - 1;) {
-    const auto [stop, error] = std::from_chars(at, end, name.emplace_back());
-    if (error != std::errc() || (stop != end && *stop != '.')) break;
-    if (stop == end) return name.size() >= 2 ? std::optional(name) : std::nullopt;
-    at = stop + 1;
+  while (name.size() < kLongestOid - 1) {
+    const auto number = take_number<Oid::value_type>(text);
+    if (!number || (!text.empty() && text.front() != '.')) break;
+    name.push_back(*number);
+    if (text.empty()) return name.size() >= 2 ? std::optional(name) : std::nullopt;
+    text.remove_prefix(1);
   }
   return std::nullopt;
 }

@@ -2,7 +2,6 @@
 // and its elements; a struct is its fields().
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,6 +9,8 @@
 #include <tuple>
 #include <type_traits>
 #include <vector>
+
+#include "base/text.h"
 
 namespace systole::crm::bootstrap {
 
@@ -85,9 +86,11 @@ class Decoder {
   }
 
  private:
-  static bool parse(std::string_view text, auto& number) {
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    return error == std::errc{} && end == text.data() + text.size();
+  template <typename Number>
+  static bool parse(std::string_view text, Number& number) {
+    const auto value = number_from<Number>(text);
+    if (value) number = *value;
+    return value.has_value();
   }
 
   std::string_view rest_;

@@ -1,7 +1,6 @@
 #include "cli/crm/commands/explain_time.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "base/text.h"
@@ -57,11 +56,10 @@ class TimeText {
 
  private:
   std::optional<int> number(std::size_t digits, int most) {
-    const std::string_view field = rest_.substr(0, digits);
-    int value = 0;
-    const auto parsed = std::from_chars(field.data(), field.data() + field.size(), value);
-    if (parsed.ec != std::errc() || value < 0 || value > most) return {};
-    rest_.remove_prefix(static_cast<std::size_t>(parsed.ptr - field.data()));
+    std::string_view field = rest_.substr(0, digits);
+    const auto value = take_number<int>(field);
+    if (!value || *value < 0 || *value > most) return {};
+    rest_.remove_prefix(static_cast<std::size_t>(field.data() - rest_.data()));
     return value;
   }
 

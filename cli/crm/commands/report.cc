@@ -37,7 +37,7 @@ std::string usual_time(std::string time) {
   const auto digits = time.find_first_not_of("0123456789");
   const std::string suffix = digits == std::string::npos ? "" : lower_case(time.substr(digits));
   if (digits == 0 || digits > 2 || (suffix != "am" && suffix != "pm")) return time;
-  return fmt::format("{:02}:00", std::stoi(time) % 12 + (suffix == "pm" ? 12 : 0));
+  return fmt::format("{:02}:00", leading_number<int>(time) % 12 + (suffix == "pm" ? 12 : 0));
 }
 
 Result<ReportRequest> parse_report(const Words& args) {

@@ -1,7 +1,7 @@
 // The history level: the versions of the configuration that the cluster's journal keeps.
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/commands/dropped_commands.h"
 #include "cli/crm/commands/move.h"
@@ -46,7 +46,8 @@ bool run_log(Shell& shell, const Invocation& call) {
   if (call.args.size() > 1) return shell.usage(call);
   if (!call.args.empty()) {
     const std::string& text = call.args[0];
-    if (std::from_chars(text.data(), text.data() + text.size(), most).ec != std::errc{} || most == 0)
+    most = leading_number<unsigned>(text);
+    if (most == 0)
       return shell.error(fmt::format(
           "'{}' is not a number of versions. A node's log is not offered here: use `journalctl -u "
           "systole` on it",
