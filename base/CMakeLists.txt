@@ -13,6 +13,6 @@ component(shared_library SOURCES os/libcurl.cc os/shared_library.cc LINKS ${CMAK
 target_include_directories(shared_library SYSTEM PUBLIC ${LIBCURL_INCLUDE_DIRS})
 component(base
   SOURCES command_line.cc fence_cause.cc local_time.cc log.cc paths.cc pattern.cc result.cc roff.cc secrets.cc sha256.cc
-  TESTS base_test.cc command_line_test.cc net/address_test.cc secrets_test.cc
+  TESTS base_test.cc command_line_test.cc net/address_test.cc secrets_test.cc text_test.cc
   DIRECTORIES input os WITHOUT os/addresses.cc os/libcurl.cc os/run_program.cc os/shared_library.cc USES addresses run_program
   LINKS spdlog::spdlog OpenSSL::Crypto Threads::Threads CLI11::CLI11)

@@ -104,6 +104,8 @@ TEST(Compatibility, ADeclaredEncodingIsConverted) {
   EXPECT_EQ(outcome.err, "");
   EXPECT_THAT(bench.document.serialize(), HasSubstr("description=\"caf\xc3\xa9\""));
   EXPECT_EQ(decode_xml(std::string("\xFF\xFE<\0\xe9\0/\0>\0", 10)).value(), "<\xc3\xa9/>");
+  EXPECT_EQ(decode_xml("\ufeff<?xml version='1.0' encoding='latin1'?><\u00e9/>").value(),
+            "<?xml version='1.0' encoding='UTF-8'?><\u00e9/>");
   EXPECT_THAT(decode_xml("<?xml version='1.0' encoding='klingon'?><a/>").error().message,
               HasSubstr("klingon"));
 }

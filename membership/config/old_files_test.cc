@@ -1,6 +1,7 @@
 // corosync.conf as Corosync 1 and 2 have it, and as it arrives from editors and web pages.
 #include <gmock/gmock.h>
 
+#include "membership/config/conf_tree.h"
 #include "membership/config/config.h"
 
 namespace systole::membership {
@@ -31,6 +32,18 @@ TEST(OldCorosyncConf, PastedTextIsRead) {
     EXPECT_EQ(config.totem.token, Milliseconds(5000));
     EXPECT_EQ(config.nodes.at(0).name, "n1");
     EXPECT_THAT(config.warnings, testing::IsEmpty());
+  }
+}
+
+TEST(OldCorosyncConf, Utf16IsReadEvenWithAStrayLastByte) {
+  std::string text = "\xff\xfe";
+  for (const char c : std::string_view("totem {\r\ncluster_name: caf\xe9\r\n}\r\nnodelist {\r\nnode {\r\n"
+                                       "ring0_addr: 10.0.0.1\r\nname: n1\r\n}\r\n}\r\n"))
+    text += {c, '\0'};
+  for (const char* stray : {"", "\n"}) {
+    const ConfTree tree(text + stray);
+    EXPECT_TRUE(tree.syntax());
+    EXPECT_THAT(tree.values("totem.cluster_name"), testing::ElementsAre("caf\u00e9"));
   }
 }
 
