@@ -97,6 +97,13 @@ READERS = [
      "base/net/address.h or base/os/addresses.h", "base/net/address.cc base/os/addresses.cc"),
 ]
 
+# Jobs that have one home: what the product must not have elsewhere, and the files of the home.
+HOMES = [
+    (r"\b(from_chars|strto(u?ll?|[ui]max|f|l?d)|sto(i|u?ll?|f|l?d)|ato(i|ll?|f))\s*\(", "reads a number", "base/text.h"),
+    (r"\biconv(_open)?\(|<iconv\.h>|(?i:\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff|\\ufeff|\b0xfeff\b)", "decodes text",
+     "base/input/encoding.h base/input/encoding.cc"),
+]
+
 WORLD = [
     (r"(steady|system|high_resolution)_clock::now", "reads a clock"),
     (r"\b(gettimeofday|clock_gettime|time\(nullptr\)|time\(NULL\))", "reads a clock"),
@@ -195,6 +202,16 @@ def check_readers(problems):
                      for name in sorted(set(excused.split()) - found)]
 
 
+def check_homes(problems: list[str]) -> None:
+    for folder in MAY_USE:
+        for path, name in sources(folder):
+            if name.endswith("_test.cc") or "/testing/" in name:
+                continue
+            text = path.read_text()
+            problems += [f"{name}: {what} by itself; use {home.split()[0]}" for pattern, what, home in HOMES
+                         if name not in home.split() and re.search(pattern, text)]
+
+
 def check_heads(problems):
     for folder in MAY_USE:
         for path, name in sources(folder):
@@ -234,6 +251,7 @@ def main():
     check_sizes(problems)
     check_world(problems)
     check_readers(problems)
+    check_homes(problems)
     check_heads(problems)
     check_scripts(problems)
     for problem in problems:
