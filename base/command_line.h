@@ -1,5 +1,5 @@
 // CommandLine: a daemon's or small program's options, read by CLI11, which only this module compiles: it
-// takes longer than most of the programs. The cluster's tools have cli/tool/options.h instead.
+// takes longer than most of the programs. The cluster's tools have base/input/options.h instead.
 #pragma once
 
 #include <cstdint>

@@ -1,36 +1,22 @@
-// Options: command lines as GNU getopt reads them. Short ones bundle (-Ql, -LVVV), long ones take --x=v or
-// --x v, options come before and after operands in any order, "--" ends them. --help and --version are
-// everyone's.
+// A tool's command line and its manual. base/input/options.h describes the syntax.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "admin/session/context.h"
+#include "base/input/options.h"
 #include "base/result.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
 
-struct Option {
-  enum class Takes { kNothing, kValue, kMaybe };  // kMaybe: --x=v, -x3, or a next word without a dash.
-  const char* key;                                // Long name, and what the tool asks by.
-  char letter = 0;                                // 0: none.
-  Takes takes = Takes::kNothing;
-  const char* value = "";  // Its name in the help.
-  const char* help = "";   // Null: accepted, not shown.
-  const char* also = "";   // Other long names, separated by blanks.
-};
+using systole::Option;
+using systole::OptionGroup;
+using systole::Parsed;
 
-// A titled group of options in the help.
-struct OptionGroup {
-  const char* title;
-  std::vector<Option> options;
-  bool refused = false;  // Pacemaker has them and Systole has not. The help of each says what to use instead.
-};
 OptionGroup refused_options(std::vector<Option> options);
 
 inline constexpr const char* kExits = "0 on success; crm_error -X explains the others.";
@@ -46,20 +32,7 @@ struct Manual {
   bool redirects = true;                  // False: the tool sees to --output-to and --output-as=none itself.
 };
 
-class Parsed {
- public:
-  bool has(std::string_view key) const { return count(key) > 0; }
-  int count(std::string_view key) const;
-  std::string value(std::string_view key, std::string otherwise = "") const;  // The last one given.
-  std::vector<std::string> values(std::string_view key) const;
-  // Of the keys named, the one given last; empty: none. For commands of which the last wins.
-  std::string last_of(const std::vector<std::string_view>& keys) const;
-
-  std::vector<std::pair<std::string, std::string>> given;  // In order.
-  std::vector<std::string> operands;
-};
-
-// Error: kInvalidArgument, naming the option and a close one.
+// read_options(), which also refuses a value that the CIB could not hold.
 Result<Parsed> parse_options(const Manual& manual, const std::vector<std::string>& args);
 std::string help_text(const std::string& tool, const Manual& manual);
 // The same as a page for man(1), and as the words that a shell completes. Every tool answers --man and

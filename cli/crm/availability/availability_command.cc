@@ -6,6 +6,7 @@
 #include "admin/state/figures.h"
 #include "cli/crm/availability/availability_text.h"
 #include "cli/crm/commands/explain_time.h"
+#include "cli/crm/support/command_options.h"
 
 namespace systole::crm {
 namespace {
@@ -52,20 +53,10 @@ bool run_availability(Shell& shell, const Invocation& call) {
   request.set_until_ms(*until);
   request.set_most_outages(UINT32_MAX);
   request.set_most_events(1);  // The results of drills come only with events.
-  bool json = false;
-  for (auto word = words.begin(); word != words.end(); ++word) {
-    if (*word == "--output-as" && word + 1 != words.end()) {
-      ++word;
-      word->insert(0, "--output-as=");
-    }
-    if (*word == "--output-as=json" || *word == "--json") {
-      json = true;
-    } else if (!word->starts_with('-')) {
-      request.add_resources(*word);
-    } else if (*word != "--output-as=text") {
-      return shell.usage(call);
-    }
-  }
+  const auto parsed = command_options({call.command, words, call.raw}, {kOutputAs, {"json"}});
+  if (!parsed) return shell.error(parsed.error());
+  for (const std::string& resource : parsed->operands) request.add_resources(resource);
+  const bool json = wants_json(*parsed);
   const auto record = shell.session().and_then(
       [&request](cli::Session* session) { return read_availability(*session, request); });
   if (!record) return shell.error(record.error());

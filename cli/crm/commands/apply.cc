@@ -16,6 +16,7 @@
 #include "cib/tree/marks.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/consent.h"
+#include "cli/crm/support/command_options.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
 
@@ -27,29 +28,19 @@ struct ApplyRequest {
   bool xml = false, dry_run = false, prune = false, delete_running = false, end_marked = false, json = false;
 };
 
-std::optional<ApplyRequest> parse_apply(const Words& args) {
-  ApplyRequest request;
-  for (std::size_t i = 0; i < args.size(); ++i) {
-    std::string word = args[i];
-    if (word == "--output-as" && i + 1 < args.size()) word += '=' + args[++i];
-    if (word == "--dry-run")
-      request.dry_run = true;
-    else if (word == "--prune")
-      request.prune = true;
-    else if (word == "--end-marked")
-      request.end_marked = true;
-    else if (word == "--delete-running")
-      request.delete_running = true;
-    else if (word == "--output-as=json" || word == "--output-as=text")
-      request.json = word.ends_with("json");
-    else if (word == "xml" && i == 0 && args.size() > 1)
-      request.xml = true;
-    else if (!request.file.empty() || (word.starts_with('-') && word != "-"))
-      return std::nullopt;
-    else
-      request.file = word;
-  }
-  return request.file.empty() ? std::nullopt : std::optional(request);
+// The file is empty unless exactly one is named.
+Result<ApplyRequest> parse_apply(const Invocation& call) {
+  const auto parsed =
+      command_options(call, {{"dry-run"}, {"prune"}, {"delete-running"}, {"end-marked"}, kOutputAs});
+  if (!parsed) return fail(parsed.error());
+  const bool xml = call.args.size() > 1 && call.args.front() == "xml";
+  return ApplyRequest{.file = parsed->operands.size() == (xml ? 2U : 1U) ? parsed->operands.back() : "",
+                      .xml = xml,
+                      .dry_run = parsed->has("dry-run"),
+                      .prune = parsed->has("prune"),
+                      .delete_running = parsed->has("delete-running"),
+                      .end_marked = parsed->has("end-marked"),
+                      .json = wants_json(*parsed)};
 }
 
 // What the difference of the objects does not tell.
@@ -285,8 +276,9 @@ bool would_commit(Shell& shell, const WorkingCopy& copy, Scrutiny scrutiny) {
 }  // namespace
 
 bool run_apply(Shell& shell, const Invocation& call) {
-  const auto request = parse_apply(call.args);
-  if (!request) return shell.usage(call);
+  const auto request = parse_apply(call);
+  if (!request) return shell.error(request.error());
+  if (request->file.empty()) return shell.usage(call);
   if (shell.changed())
     return shell.error("there are changes that are not committed: use `commit` or `refresh` first");
   const auto text = request->file == "-" ? shell.context().console->input() : cli::read_file(request->file);

@@ -18,6 +18,7 @@
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/report_nodes.h"
 #include "cli/crm/commands/report_versions.h"
+#include "cli/crm/support/command_options.h"
 #include "cli/crm/support/scratch.h"
 #include "cli/crm/support/tools.h"
 #include "membership/config/conf_tree.h"
@@ -40,35 +41,36 @@ std::string usual_time(std::string time) {
   return fmt::format("{:02}:00", leading_number<int>(time) % 12 + (suffix == "pm" ? 12 : 0));
 }
 
-Result<ReportRequest> parse_report(const Words& args) {
-  ReportRequest request;
-  for (std::size_t i = 0; i < args.size(); ++i) {
-    const std::string& word = args[i];
-    const bool takes_value = word.size() == 2 && word[0] == '-' &&
-                             std::string_view("ftlEpnuX").find(word[1]) != std::string_view::npos;
-    if (takes_value && i + 1 == args.size()) return fail(Errc::kInvalidArgument, "{} needs a value", word);
-    if (word == "-f" || word == "-t")
-      (word == "-f" ? request.from : request.to) = args[++i];
-    else if (word == "-n")
-      std::ranges::move(split(args[++i], " ,"), std::back_inserter(request.nodes));
-    else if (word == "-u")
-      request.user = args[++i];
-    else if (word == "-X")
-      request.remote_shell.insert(request.remote_shell.begin() + 1, {"-o", args[++i]});  // The first wins.
-    else if (takes_value)
-      (word == "-p" ? request.patterns : request.logs).push_back(args[++i]);
-    else if (word == "-S")
-      request.single_node = true;
-    else if (word == "-Z" || word == "-d")
-      (word == "-Z" ? request.overwrite : request.directory) = true;
-    else if (word == "-s" || word == "-D" || word == "-v")
-      continue;  // Secrets removed, no editor, progress: as it always is.
-    else if (word.starts_with('-') || !request.destination.empty())
-      return fail(Errc::kInvalidArgument, "report {} is not offered: `crm help report` lists the options",
-                  word);
-    else
-      request.destination = word;
-  }
+Result<ReportRequest> parse_report(const Invocation& call) {
+  // -s, -D and -v ask for what is always so: secrets removed, no editor, progress.
+  const auto parsed = command_options(call, {{"-f", 'f', kWithValue, "TIME"},
+                                             {"-t", 't', kWithValue, "TIME"},
+                                             {"-n", 'n', kWithValue, "NODES"},
+                                             {"-u", 'u', kWithValue, "USER"},
+                                             {"-X", 'X', kWithValue, "OPTION"},
+                                             {"-l", 'l', kWithValue, "FILE"},
+                                             {"-l", 'E', kWithValue, "FILE"},
+                                             {"-p", 'p', kWithValue, "PATTERN"},
+                                             {"-S", 'S'},
+                                             {"-Z", 'Z'},
+                                             {"-d", 'd'},
+                                             {"-s", 's'},
+                                             {"-D", 'D'},
+                                             {"-v", 'v'}});
+  if (!parsed) return fail(parsed.error());
+  if (parsed->operands.size() > 1) return fail(Errc::kInvalidArgument, "report takes one name");
+  ReportRequest request{.from = parsed->value("-f"),
+                        .to = parsed->value("-t"),
+                        .destination = parsed->operands.empty() ? "" : parsed->operands.front(),
+                        .logs = parsed->values("-l"),
+                        .patterns = parsed->values("-p"),
+                        .nodes = split(join(parsed->values("-n"), ","), " ,"),
+                        .single_node = parsed->has("-S"),
+                        .overwrite = parsed->has("-Z"),
+                        .directory = parsed->has("-d")};
+  request.user = parsed->value("-u", request.user);
+  for (const std::string& option : parsed->values("-X"))
+    request.remote_shell.insert(request.remote_shell.begin() + 1, {"-o", option});  // The first wins.
   return request;
 }
 
@@ -294,7 +296,7 @@ Result<void> deliver_report(const cli::Context& context, const ScratchDirectory&
 }  // namespace
 
 bool run_report(Shell& shell, const Invocation& call) {
-  const auto request = parse_report(call.args);
+  const auto request = parse_report(call);
   return request ? make_report(shell, *request) : shell.error(request.error());
 }
 

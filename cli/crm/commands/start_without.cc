@@ -7,6 +7,7 @@
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
 #include "cli/crm/consent.h"
+#include "cli/crm/support/command_options.h"
 #include "pengine/analysis/whatif.h"
 #include "report/format/output.h"
 
@@ -83,12 +84,12 @@ std::string cold_start_text(const Change& change, const cli::ClusterInfo& info, 
 }  // namespace
 
 bool run_start_without(Shell& shell, const Invocation& call) {
-  StartWithout request{call.args};
-  const bool dry_run = std::erase(request.nodes, "--dry-run") > 0;
-  request.ignore_power = std::erase(request.nodes, "--ignore-power") > 0;
-  if (request.nodes.empty() ||
-      std::ranges::any_of(request.nodes, [](const std::string& word) { return word.starts_with('-'); }))
-    return shell.usage(call);
+  const auto parsed = command_options(call, {{"dry-run"}, {"ignore-power"}});
+  if (!parsed) return shell.error(parsed.error());
+  if (parsed->operands.empty()) return shell.usage(call);
+  StartWithout request{parsed->operands};
+  request.ignore_power = parsed->has("ignore-power");
+  const bool dry_run = parsed->has("dry-run");
   const auto session = shell.session();
   if (!session) return shell.error(session.error());
   const auto prepared = [&] {

@@ -6,6 +6,7 @@
 #include "base/os/asio_runtime.h"
 #include "cli/crm/import/import_output.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/command_options.h"
 #include "cli/crm/takeover/takeover.h"
 #include "cli/tool/output.h"
 #include "importers/import.h"
@@ -19,43 +20,21 @@ struct ImportOptions {
   bool json = false, check = true;
 };
 
-Result<void> set_import_option(ImportOptions& options, const std::string& name, const std::string& value) {
-  if (name == "--corosync-conf") {
-    options.corosync_conf = value;
-  } else if (name == "--output-as" && (value == "text" || value == "json")) {
-    options.json = value == "json";
-  } else if (name == "--output-as") {
-    return fail(Errc::kInvalidArgument, "--output-as is text or json");
-  } else {
-    auto nodes = importers::parse_nodes(value);
+Result<ImportOptions> read_import_options(const Invocation& call) {
+  const auto parsed = command_options(
+      call,
+      {{"nodes", 0, kWithValue, "NODES"}, {"corosync-conf", 0, kWithValue, "FILE"}, {"no-check"}, kOutputAs});
+  if (!parsed) return fail(parsed.error());
+  ImportOptions options{.corosync_conf = parsed->value("corosync-conf"),
+                        .json = wants_json(*parsed),
+                        .check = !parsed->has("no-check")};
+  if (parsed->has("corosync-conf") && options.corosync_conf.empty())
+    return fail(Errc::kInvalidArgument, "--corosync-conf needs a value");
+  options.request.files = parsed->operands;
+  for (const std::string& list : parsed->values("nodes")) {
+    auto nodes = importers::parse_nodes(list);
     if (!nodes) return fail(nodes.error());
     options.request.nodes = std::move(*nodes);
-  }
-  return {};
-}
-
-Result<ImportOptions> read_import_options(const Words& words) {
-  ImportOptions options;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (!words[i].starts_with('-')) {
-      options.request.files.push_back(words[i]);
-      continue;
-    }
-    if (words[i] == "--no-check") {
-      options.check = false;
-      continue;
-    }
-    const std::size_t equals = words[i].find('=');
-    const std::string name = words[i].substr(0, equals);
-    if (name != "--nodes" && name != "--corosync-conf" && name != "--output-as")
-      return fail(Errc::kInvalidArgument,
-                  "Unknown option {}; use --nodes, --corosync-conf, --output-as or --no-check",
-                  name == "--no-check" ? words[i] : name);
-    const std::string value = equals != std::string::npos ? words[i].substr(equals + 1)
-                              : i + 1 < words.size()      ? words[++i]
-                                                          : "";
-    if (value.empty()) return fail(Errc::kInvalidArgument, "{} needs a value", name);
-    if (auto set = set_import_option(options, name, value); !set) return fail(set.error());
   }
   std::error_code ignored;
   options.request.directory = std::filesystem::current_path(ignored).string();
@@ -85,7 +64,7 @@ std::vector<balancer::Network> addresses_of(const std::string& interface) {
 
 template <importers::Format kFormat>
 bool run_import(Shell& shell, const Invocation& call) {
-  auto options = read_import_options(call.args);
+  auto options = read_import_options(call);
   if (!options) return shell.error(options.error());
   if (options->request.files.empty()) return shell.usage(call);
   ImportCheck check(shell.context());

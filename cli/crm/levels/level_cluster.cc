@@ -12,6 +12,7 @@
 #include "cli/crm/consent.h"
 #include "cli/crm/planned/planned.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/command_options.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "pengine/analysis/cluster_status.h"
@@ -124,19 +125,14 @@ bool run_status(Shell& shell, const Invocation& call) {
 }
 
 bool run_health(Shell& shell, const Invocation& call) {
-  constexpr std::string_view kSkip = "--skip=", kIgnore = "--ignore=";
-  bool json = false;
-  Words skipped, ignored;
-  for (const std::string& word : call.args) {
-    if (word.starts_with(kSkip) && word != kSkip)
-      std::ranges::copy(split(word.substr(kSkip.size()), ","), std::back_inserter(skipped));
-    else if (word.starts_with(kIgnore) && word != kIgnore)
-      std::ranges::copy(split(word.substr(kIgnore.size()), ","), std::back_inserter(ignored));
-    else if (word == "--output-as=json" || word == "--output-as=text")
-      json = word.ends_with("json");
-    else
-      return shell.usage(call);
-  }
+  const auto parsed = command_options(
+      call, {{"skip", 0, kWithValue, "CHECKS"}, {"ignore", 0, kWithValue, "KINDS"}, kOutputAs});
+  if (!parsed) return shell.error(parsed.error());
+  const auto lacks_value = [](const auto& option) { return option.second.empty(); };
+  if (!parsed->operands.empty() || std::ranges::any_of(parsed->given, lacks_value)) return shell.usage(call);
+  const bool json = wants_json(*parsed);
+  Words skipped = split(join(parsed->values("skip"), ","), ",");
+  const Words ignored = split(join(parsed->values("ignore"), ","), ",");
   const bool of_host = std::erase(skipped, "host") == 0;
   const cli::SkippedChecks checks{std::erase(skipped, "failover") > 0, std::erase(skipped, "secrets") > 0};
   if (!skipped.empty())
@@ -184,10 +180,9 @@ bool run_reload(Shell& shell, const Invocation& call) {
 }
 
 bool run_rotate_key(Shell& shell, const Invocation& call) {
-  const auto parsed = cli::parse_options(
-      {"", "", {{"", {{"remote"}, {"withdraw", 0, cli::Option::Takes::kValue, "NODE"}}}}, ""}, call.args);
+  const auto parsed = command_options(call, {{"remote"}, {"withdraw", 0, kWithValue, "NODE"}});
   if (!parsed) return shell.error(parsed.error());
-  if (!parsed->operands.empty() || parsed->has("help") || parsed->has("version")) return shell.usage(call);
+  if (!parsed->operands.empty()) return shell.usage(call);
   if (parsed->has("remote") || parsed->has("withdraw"))
     return bootstrap::run_remote_key_rotation(shell, parsed->values("withdraw"));
   auto session = shell.context().cluster();

@@ -103,8 +103,9 @@ TEST_F(Levels, ArgumentFormsWork) {
   for (const auto& [line, says] : cases) EXPECT_THAT(run_ok(line), HasSubstr(says)) << line;
   for (const char* line : {"configure load update https://example.invalid/x", "cib new",
                            "corosync status qnetd", "history diff 1 2", "history log node1",
-                           "maintenance action a start ssh", "report -Q", "options output uppercase"})
+                           "maintenance action a start ssh", "options output uppercase"})
     EXPECT_THAT(run_fails(line), HasSubstr("not offered")) << line;
+  EXPECT_THAT(run_fails("report -Q"), HasSubstr("unknown option -Q"));
 }
 
 TEST_F(Levels, CommandsChangeWhatTheySay) {

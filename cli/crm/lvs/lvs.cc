@@ -1,29 +1,22 @@
 #include "cli/crm/lvs/lvs.h"
 
-#include "cib/document/values.h"
+#include "cli/crm/support/command_options.h"
 
 namespace systole::crm {
 namespace {
 
 bool set_drained(Shell& shell, const Invocation& call, bool on) {
-  constexpr std::string_view kTimeout = "--timeout=";
-  Drain drain{.on = on};
-  bool waits = false;
-  std::optional<Milliseconds> timeout;
-  for (const std::string& word : call.args) {
-    if ((word == "--now" && on) || word == "--wait") {
-      (word == "--now" ? drain.now : waits) = true;
-    } else if (word.starts_with(kTimeout)) {
-      timeout = cib::parse_duration(word.substr(kTimeout.size()));
-      if (!timeout)
-        return shell.error(fmt::format("Invalid time in {}; write it like --timeout=10min", word));
-    } else if (word.starts_with('-')) {
-      return shell.usage(call);
-    } else {
-      (drain.server.empty() ? drain.server : drain.directors.emplace_back()) = word;
-    }
-  }
-  if (drain.server.empty()) return shell.usage(call);
+  const auto parsed = command_options(call, {{"now"}, {"wait"}, {"timeout", 0, kWithValue, "TIME"}});
+  if (!parsed) return shell.error(parsed.error());
+  const Words& words = parsed->operands;
+  if (words.empty() || words.front().empty() || (parsed->has("now") && !on)) return shell.usage(call);
+  Drain drain{.server = words.front(), .on = on};
+  drain.directors.assign(words.begin() + 1, words.end());
+  drain.now = parsed->has("now");
+  const bool waits = parsed->has("wait");
+  const auto limit = cli::time_option(*parsed, "timeout");
+  if (!limit) return shell.error(limit.error());
+  const std::optional<Milliseconds> timeout = *limit;
   if (timeout && !waits) return shell.error("--timeout limits --wait; add --wait, or leave it out");
   if (waits && !shell.live())
     return shell.error("--wait needs the running cluster, not a file or a shadow configuration");

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/crm/lvs/lvs.h"
+#include "cli/crm/support/command_options.h"
 #include "report/format/output.h"
 
 namespace systole::crm {
@@ -68,22 +69,14 @@ std::string director_text(LvsJson& status, std::int64_t now) {
 }  // namespace
 
 bool run_lvs_status(Shell& shell, const Invocation& call) {
-  Words ids;
-  bool json = false;
-  for (const std::string& word : call.args) {
-    if (word == "--output-as=json" || word == "--json")
-      json = true;
-    else if (!word.starts_with('-'))
-      ids.push_back(word);
-    else if (word != "--output-as=text")
-      return shell.usage(call);
-  }
-  const auto survey = survey_directors(shell, ids);
+  const auto parsed = command_options(call, {kOutputAs, {"json"}});
+  if (!parsed) return shell.error(parsed.error());
+  const auto survey = survey_directors(shell, parsed->operands);
   if (!survey) return shell.error(survey.error());
   const WallTime now = shell.context().now();
   LvsJson all = LvsJson::array();
   for (const DirectorResource& director : survey->directors) all.push_back(survey->status(director));
-  if (json)
+  if (wants_json(*parsed))
     shell.out(LvsJson{{"directors", all}}.dump(2, ' ', false, LvsJson::error_handler_t::replace) + "\n");
   else if (all.empty())
     shell.out("No resource of ocf:systole:LVS or ocf:systole:ldirectord is configured\n");

@@ -11,6 +11,7 @@
 #include "cib/reading/resources.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/command_options.h"
 #include "cli/crm/takeover/conversion.h"
 #include "cli/crm/takeover/host_settings.h"
 #include "cli/crm/takeover/lost_patience.h"
@@ -326,10 +327,11 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
 }  // namespace takeover
 
 bool run_import_pacemaker(Shell& shell, const Invocation& call) {
-  Words files = call.args;
-  const bool dry = std::erase(files, "--dry-run") > 0;
-  const bool own_arbitrator = dry && std::erase(files, "--systole-qnetd") > 0;
-  if (files.size() > 1 || (!files.empty() && files.front().starts_with("--"))) return shell.usage(call);
+  const auto parsed = command_options(call, {{"dry-run"}, {"systole-qnetd"}});
+  if (!parsed) return shell.error(parsed.error());
+  const Words& files = parsed->operands;
+  const bool dry = parsed->has("dry-run"), own_arbitrator = parsed->has("systole-qnetd");
+  if (files.size() > 1 || (own_arbitrator && !dry)) return shell.usage(call);
   if (shell.changed())
     return shell.error("The configure level has changes that are not committed; commit or drop them first");
   auto pacemaker = takeover::read_cib(
