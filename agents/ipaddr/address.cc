@@ -1,7 +1,5 @@
 #include "agents/ipaddr/address.h"
 
-#include <charconv>
-
 #include "base/text.h"
 
 namespace systole::agents {
@@ -31,8 +29,9 @@ std::optional<Mac> parse_mac_digits(std::string_view text) {
   Mac mac{};
   if (digits.size() != 2 * mac.size()) return std::nullopt;
   for (std::size_t i = 0; i < mac.size(); ++i) {
-    const char* first = digits.data() + 2 * i;
-    if (std::from_chars(first, first + 2, mac[i], 16).ptr != first + 2) return std::nullopt;
+    const auto byte = leading_hex_byte(std::string_view(digits).substr(2 * i));
+    if (!byte) return std::nullopt;
+    mac[i] = *byte;
   }
   return mac;
 }

@@ -1,6 +1,6 @@
 #include "cib/journal/notes.h"
 
-#include <charconv>
+#include "base/text.h"
 
 namespace systole::cib {
 namespace {
@@ -22,9 +22,9 @@ std::string_view text_after(std::string_view lead, std::string_view text) {
 std::optional<Version> parse_version(std::string_view text) {
   Version version;
   for (std::uint64_t* part : {&version.admin_epoch, &version.epoch, &version.num_updates}) {
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), *part);
-    if (parsed.ec != std::errc{}) return std::nullopt;
-    text.remove_prefix(static_cast<std::size_t>(parsed.ptr - text.data()));
+    const auto number = take_number<std::uint64_t>(text);
+    if (!number) return std::nullopt;
+    *part = *number;
     if (text.starts_with('.')) text.remove_prefix(1);
   }
   return version;

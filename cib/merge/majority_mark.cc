@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 #include <tuple>
+
+#include "base/text.h"
 
 namespace systole::cib {
 namespace {
@@ -19,9 +20,10 @@ std::string place_text(const MajorityMark::Place& place) {
 std::optional<MajorityMark::Place> take_place(std::string_view& text) {
   std::array<std::uint64_t, 3> numbers{};
   for (std::uint64_t& number : numbers) {
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (read.ec != std::errc{}) return std::nullopt;
-    text.remove_prefix(std::min(text.size(), static_cast<std::size_t>(read.ptr - text.data()) + 1));
+    const auto read = take_number<std::uint64_t>(text);
+    if (!read) return std::nullopt;
+    number = *read;
+    if (!text.empty()) text.remove_prefix(1);
   }
   return MajorityMark::Place{{numbers[0], NodeId{static_cast<std::uint32_t>(numbers[1])}}, numbers[2]};
 }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 
+#include "base/text.h"
 #include "ipc/systole.pb.h"
 #include "membership/node/ring_node.h"
 #include "membership/transport/links.h"
@@ -163,12 +163,7 @@ using Keys = std::map<std::string, membership::EngineKeys::Value>;
 
 std::optional<std::uint64_t> number_of(const Keys& keys, const std::string& name) {
   const auto found = keys.find(name);
-  std::uint64_t number = 0;
-  if (found == keys.end()) return {};
-  const std::string& text = found->second.text;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? std::optional(number)
-                                                                         : std::nullopt;
+  return found == keys.end() ? std::nullopt : number_from<std::uint64_t>(found->second.text);
 }
 
 void put_keys(google::protobuf::Map<std::string, ipc::Status::EngineKey>& out, const Keys& keys) {

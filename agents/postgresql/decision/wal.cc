@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/text.h"
 
@@ -11,9 +10,7 @@ namespace systole::agents::postgresql {
 namespace {
 
 std::optional<std::uint32_t> hexadecimal(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, 16);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+  return number_from<std::uint32_t>(text, 16);
 }
 
 }  // namespace
