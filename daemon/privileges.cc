@@ -1,6 +1,5 @@
 #include "daemon/privileges.h"
 
-#include <grp.h>
 #include <linux/capability.h>
 #include <linux/securebits.h>
 #include <sys/prctl.h>
@@ -11,6 +10,8 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+
+#include "base/os/process/user.h"
 
 namespace systole::daemon {
 namespace {
@@ -68,9 +69,9 @@ bool uses_privileged_port(const membership::ClusterConfig& config) {
   return false;
 }
 
-tl::unexpected<Error> denied(const char* what, const Identity& identity) {
+tl::unexpected<Error> denied(const char* what, const Identity& identity, int error = errno) {
   return fail(Errc::kDenied, "cannot become {} ({}:{}): {}: {}", identity.name, identity.uid, identity.gid,
-              what, std::strerror(errno));
+              what, std::strerror(error));
 }
 
 }  // namespace
@@ -114,9 +115,14 @@ Result<void> become(const Identity& identity, const Capabilities& kept) {
       0, 0, 0);
   if (identity.changes) {
     if (::prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0) return denied("keeping capabilities", identity);
-    if (::setgroups(1, &identity.gid) != 0) return denied("its groups", identity);
-    if (::setresgid(identity.gid, identity.gid, identity.gid) != 0) return denied("its group", identity);
-    if (::setresuid(identity.uid, identity.uid, identity.uid) != 0) return denied("its user", identity);
+    if (const auto changed = become_user(UserIds::with_one_group(identity.uid, identity.gid)); !changed) {
+      using enum StepError::Step;
+      const auto [step, error] = changed.error();
+      return denied(step == kGroups  ? "its groups"
+                    : step == kGroup ? "its group"
+                                     : "its user",
+                    identity, error);
+    }
     ::prctl(PR_SET_KEEPCAPS, 0, 0, 0, 0);
   }
   if (!set_capabilities(kept)) return denied("its capabilities", identity);

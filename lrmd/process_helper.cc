@@ -1,14 +1,12 @@
 #include "lrmd/process_helper.h"
 
-#include <fcntl.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <cstring>
 #include <filesystem>
 
-#include "lrmd/execd/spawn.h"
+#include "base/os/process/child.h"
 
 namespace systole::lrmd {
 namespace {
@@ -39,21 +37,11 @@ Result<HelperHandle> start_process_helper(const std::string& program) {
     return fail(Errc::kIo, "cannot make a socket pair for the process helper: {}", std::strerror(errno));
   }
   Fd ours(ends[0]);
-  // dup2 onto itself would keep close-on-exec: move their end out of the way of descriptor 3.
-  const Fd original(ends[1]);
-  const Fd theirs(::fcntl(ends[1], F_DUPFD_CLOEXEC, 10));
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  int error = ::posix_spawn_file_actions_adddup2(&actions, theirs.get(), 3);
-  // Without close_range(), the C library reads /proc, and fails the start if it cannot.
-  if (error == 0) error = ::posix_spawn_file_actions_addclosefrom_np(&actions, 4);
-  char* argv[] = {const_cast<char*>("systole-execd"), nullptr};
-  pid_t pid = -1;
-  if (error == 0) error = ::posix_spawn(&pid, path->c_str(), &actions, nullptr, argv, environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0)
-    return fail(Errc::kIo, "cannot start the process helper {}: {}", *path, std::strerror(error));
-  return HelperHandle{ours.release(), pid};
+  const Fd theirs(ends[1]);
+  const auto pid = start_child({.words = {"systole-execd"}, .file = *path},
+                               {.channel = theirs.get(), .close_others = true});
+  if (!pid) return fail(Errc::kIo, "cannot start the process helper {}: {}", *path, pid.error().text());
+  return HelperHandle{ours.release(), *pid};
 }
 
 }  // namespace systole::lrmd

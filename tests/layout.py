@@ -104,11 +104,20 @@ HOMES = [
      "base/input/encoding.h base/input/encoding.cc"),
 ]
 
+# One home for starting a process and for changing its user. Tests may make these calls, and so may the files named here.
+PROCESS_CALLS = (r"(?<![\w.>])(v?fork|forkpty|posix_spawnp?|popen|setgroups|initgroups|getgrouplist|setres[ug]id|setgid)\("
+                 r"|std::system\(")
+PROCESS_HOME = "base/os/process/"
+PROCESS_EXCEPTIONS = {
+    "sim/jobs.cc",  # The simulator's workers are no part of the product.
+}
+
 WORLD = [
     (r"(steady|system|high_resolution)_clock::now", "reads a clock"),
     (r"\b(gettimeofday|clock_gettime|time\(nullptr\)|time\(NULL\))", "reads a clock"),
     (r"std::random_device|RAND_bytes|(?<![.\w>])s?rand\(", "draws random numbers"),
-    (r"::(fork|vfork|execve?|posix_spawnp?|popen|system)\(|\bpopen\(|std::system\(", "starts a process"),
+    (r"::(fork|vfork|execve?|posix_spawnp?|popen|system)\(|\bpopen\(|std::system\("
+     r"|\b(start_child|begin_child|fork_copy|fork_orphan|replace_process)\(", "starts a process"),
     (r"::(socket|bind|connect|sendto|recvfrom|sendmsg|recvmsg)\(", "opens a socket"),
     (r"std::(i|o)?fstream|\bfopen\(|::open\(", "opens a file"),
     (r"std::(j?thread|async)\b|sleep_for|usleep\(|::sleep\(", "has a thread or sleeps"),
@@ -193,6 +202,15 @@ def check_world(problems):
             problems.append(f"tests/ports.txt: {name} does not exist")
 
 
+def check_processes(problems):
+    found = {name for folder in MAY_USE for path, name in sources(folder)
+             if not name.startswith(PROCESS_HOME) and not name.endswith("_test.cc")
+             and re.search(PROCESS_CALLS, re.sub(r"//.*", "", path.read_text()))}
+    problems += [f"{name}: starts a process or changes its user by itself; use {PROCESS_HOME}"
+                 for name in sorted(found - PROCESS_EXCEPTIONS)]
+    problems += [f"{name}: take it out of PROCESS_EXCEPTIONS" for name in sorted(PROCESS_EXCEPTIONS - found)]
+
+
 def check_readers(problems):
     for folders, pattern, instead, excused in READERS:
         found = {name for folder in folders.split() for path, name in sources(folder)
@@ -250,6 +268,7 @@ def main():
     check_layers(problems)
     check_sizes(problems)
     check_world(problems)
+    check_processes(problems)
     check_readers(problems)
     check_homes(problems)
     check_heads(problems)

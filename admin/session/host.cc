@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <pwd.h>
 #include <signal.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -24,6 +23,7 @@
 #include "admin/session/tcp_ports.h"
 #include "base/os/addresses.h"
 #include "base/os/fd.h"
+#include "base/os/process/user.h"
 #include "base/text.h"
 
 namespace systole::cli {
@@ -60,8 +60,8 @@ std::string host_name() {
 std::string user_name() {
   if (geteuid() == 0)
     return "root";  // scripts run thousands of tools: the user database is not asked for this one
-  const passwd* entry = getpwuid(geteuid());
-  return entry != nullptr ? entry->pw_name : std::to_string(geteuid());
+  const auto user = find_user(geteuid());
+  return user ? user->name : std::to_string(geteuid());
 }
 
 Result<std::string> read_file(const std::string& path, std::size_t most) {

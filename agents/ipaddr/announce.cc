@@ -1,8 +1,5 @@
 #include "agents/ipaddr/announce.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
 #include <thread>
@@ -10,6 +7,7 @@
 #include "agents/ipaddr/netlink.h"
 #include "agents/ipaddr/packet.h"
 #include "balancer/ipvs/machine.h"
+#include "base/os/process/child.h"
 
 namespace systole::agents {
 namespace {
@@ -41,14 +39,6 @@ void rest_of_train(PacketSocket& socket, const Address& address, const Link& lin
   }
 }
 
-// In the child: nothing of the executor's pipes stays open, so that it sees the agent's end.
-void let_go_of_parent() {
-  ::setsid();
-  const int null = ::open("/dev/null", O_RDWR);
-  for (int fd = 0; fd < 3; ++fd) ::dup2(null, fd);
-  if (null > 2) ::close(null);
-}
-
 }  // namespace
 
 Result<void> announce(const Address& address, const Link& link, const AnnounceOptions& options) {
@@ -62,13 +52,10 @@ Result<void> announce(const Address& address, const Link& link, const AnnounceOp
     rest_of_train(*socket, address, link, options);
     return {};
   }
-  const pid_t child = ::fork();
-  if (child < 0) return fail(Errc::kIo, "could not start a process for the remaining announcements");
-  if (child == 0) {
-    let_go_of_parent();
-    rest_of_train(*socket, address, link, options);
-    ::_exit(0);
-  }
+  // Nothing of the executor's pipes stays open, so that it sees the agent's end.
+  if (!fork_copy({.grouping = ChildSetup::Grouping::kOwnSession, .streams = ChildSetup::kNoStreams},
+                 [&] { rest_of_train(*socket, address, link, options); }))
+    return fail(Errc::kIo, "could not start a process for the remaining announcements");
   return {};
 }
 

@@ -1,49 +1,44 @@
 #include "agents/postgresql/child.h"
 
-#include <fcntl.h>
 #include <poll.h>
-#include <sys/prctl.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <array>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
-#include <fstream>
 #include <thread>
 
-#include "base/os/exec_arguments.h"
 #include "base/os/private_log.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
 namespace {
 
-[[noreturn]] void become(const Owner& owner, const Child::Call& call, int input, int output) {
+// A failure goes to the child's output, so that the agent never waits for a disk that hangs.
+[[noreturn]] void become(const Owner& owner, const Child::Call& call, pid_t agent, int input, int output) {
+  using enum ChildSetup::Grouping;
   const bool server = !call.log.empty();
-  std::vector<std::string> words = call.words;
   std::vector<std::string> environment = {"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + owner.home,
                                           "USER=" + owner.name, server ? "LANG=C" : "LC_ALL=C"};
-  if (server) {
-    // When memory runs out, the kernel should end a session, and not the postmaster with all of them.
-    const AsRoot root;
-    std::ofstream("/proc/self/oom_score_adj") << "-900";
-    environment.emplace_back("PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj");
-  }
-  ::dup2(input, STDIN_FILENO);
-  ::dup2(output, STDOUT_FILENO);
-  ::dup2(output, STDERR_FILENO);
-  ::umask(0077);
+  if (server) environment.emplace_back("PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj");
+  const AsRoot root;
+  // When memory runs out, the kernel should end a session, and not the postmaster with all of them.
+  auto ready = set_up_process({.grouping = call.own_group ? kOwnGroup : kInherited,
+                               .umask = 0077,
+                               .oom_score = server ? "-900" : nullptr,
+                               .name = server ? "postgres" : nullptr,
+                               .streams = {input, output, output},
+                               .user = UserIds{owner.uid, owner.gid},  // act_as() has set the groups.
+                               .death_signal = server ? 0 : SIGKILL,
+                               .directory = call.directory},
+                              agent);
   // A stop finds a server by its name and directory, so it has both before it leaves the agent's process
   // group.
-  if (server) ::prctl(PR_SET_NAME, "postgres");
-  if (call.own_group) ::setpgid(0, 0);
-  if (::setresgid(owner.gid, owner.gid, owner.gid) == 0 &&
-      ::setresuid(owner.uid, owner.uid, owner.uid) == 0 && ::chdir(call.directory.c_str()) == 0 &&
-      (server ? ::setsid() > 0 : ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0))
-    ::execve(words.front().c_str(), pointers_to(words).data(), pointers_to(environment).data());
-  fmt::print(stderr, "cannot run {}: {}\n", words.front(), std::strerror(errno));
+  if (ready && server) ready = set_up_process({.grouping = kOwnSession});
+  const StepError error = ready ? replace_process({call.words, environment}) : ready.error();
+  fmt::print(stderr, "cannot run {}: {}\n", call.words.front(), error.text());
   ::_exit(127);
 }
 
@@ -54,32 +49,35 @@ void pause_for(Duration time) { std::this_thread::sleep_for(time); }
 Result<std::unique_ptr<Child>> Child::start(const Owner& owner, const Call& call) {
   ProgramInput input;
   ProgramPipe output;
-  Fd nothing;
-  const auto failure = [&] {
-    return fail(Errc::kIo, "cannot run {}: {}", call.words.front(), std::strerror(errno));
+  const auto failure = [&](int error) {
+    return fail(Errc::kIo, "cannot run {}: {}", call.words.front(), std::strerror(error));
   };
   if (call.log.empty()) {
-    if (!input.open() || !output.open(ProgramPipe::Direction::kFromProgram)) return failure();
+    if (!input.open() || !output.open(ProgramPipe::Direction::kFromProgram)) return failure(errno);
   } else {
-    nothing.reset(::open("/dev/null", O_RDONLY | O_CLOEXEC));
     output.theirs = open_private_log(call.log);
     if (!output.theirs.open())
       return fail(Errc::kIo, "cannot write to {}: {}", call.log.string(), std::strerror(errno));
   }
-  const pid_t pid = ::fork();
-  if (pid < 0) return failure();
-  if (pid == 0) become(owner, call, (call.log.empty() ? input.theirs() : nothing).get(), output.theirs.get());
-  return std::make_unique<Child>(pid, std::move(output.ours), std::move(input), call.own_group);
+  const pid_t agent = ::getpid();
+  const auto pid = fork_copy({}, [&] {
+    become(owner, call, agent, call.log.empty() ? input.theirs().get() : ChildSetup::kNull,
+           output.theirs.get());
+  });
+  if (!pid) return failure(pid.error().number);
+  return std::make_unique<Child>(*pid, std::move(output.ours), std::move(input), call.own_group);
 }
 
-Result<std::unique_ptr<Child>> Child::fork(const std::function<std::string()>& work) {
+Result<std::unique_ptr<Child>> Child::copy(const std::function<std::string()>& work) {
   ProgramPipe output;
-  const pid_t pid = output.open(ProgramPipe::Direction::kFromProgram) ? ::fork() : -1;
-  if (pid < 0) return fail(Errc::kIo, "cannot make a process: {}", std::strerror(errno));
-  if (pid > 0) return std::make_unique<Child>(pid, std::move(output.ours));
-  output.ours.reset();
-  ::dprintf(output.theirs.get(), "%s\n", work().c_str());
-  ::_exit(0);  // The destructors would end the parent's children.
+  if (!output.open(ProgramPipe::Direction::kFromProgram))
+    return fail(Errc::kIo, "cannot make a process: {}", std::strerror(errno));
+  const auto pid = fork_copy({}, [&] {
+    output.ours.reset();
+    ::dprintf(output.theirs.get(), "%s\n", work().c_str());
+  });
+  if (!pid) return fail(Errc::kIo, "cannot make a process: {}", pid.error().text());
+  return std::make_unique<Child>(*pid, std::move(output.ours));
 }
 
 Child::~Child() {

@@ -29,7 +29,7 @@ class Child {
   };
   static Result<std::unique_ptr<Child>> start(const Owner& owner, const Call& call);
   // Runs a function in a copy of this process. What it returns is the child's only line.
-  static Result<std::unique_ptr<Child>> fork(const std::function<std::string()>& work);
+  static Result<std::unique_ptr<Child>> copy(const std::function<std::string()>& work);
   Child(pid_t pid, Fd output, ProgramInput input = {}, bool own_group = false)
       : pid_(pid), output_(std::move(output)), input_(std::move(input)), own_group_(own_group) {}
   ~Child();  // Kills it, unless it is a server.

@@ -119,7 +119,7 @@ void Examiner::begin(const Postmaster& postmaster, const Order& order, bool read
   began_ = clock_now();
   due_ = began_ + kEvery;
   examined_ = postmaster.pid;
-  auto forked = Child::fork([&] {
+  auto forked = Child::copy([&] {
     const auto checks = examine(layout_, postmaster, order, reads_files);
     return checks ? Report{.checks = *checks}.text() : "";
   });

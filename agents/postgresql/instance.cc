@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "agents/postgresql/child.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {
@@ -253,31 +254,28 @@ Result<void> Instance::become(Process process) {
 Result<void> Instance::start(Process process) {
   const AsRoot root;
   std::error_code error;
-  std::string program = std::filesystem::read_symlink("/proc/self/exe", error),
-              action = kProcessArguments.at(static_cast<std::size_t>(process));
+  std::string program = std::filesystem::read_symlink("/proc/self/exe", error);
   // An upgrade has replaced the file of a process that has run since before it.
   if (constexpr std::string_view kGone = " (deleted)"; program.ends_with(kGone))
     program.resize(program.size() - kGone.size());
   create_directories(directory_, error);
-  const std::array<char*, 3> words = {program.data(), action.data(), nullptr};
-  std::array<int, 2> ends = {-1, -1};
-  const pid_t pid = ::pipe2(ends.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
-  const Fd from_child(ends[0]);
-  Fd to_action(ends[1]);
-  if (pid < 0) return fail(Errc::kIo, "cannot start the {}: {}", process_name(process), std::strerror(errno));
-  if (pid == 0) {
-    const int nothing = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-    ::dup2(to_action.get(), STDOUT_FILENO);
-    for (const int standard : {STDIN_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
-    if (::setsid() > 0 && ::chdir("/") == 0 && ::setegid(::getgid()) == 0)
-      ::execv(program.c_str(), words.data());
-    ::_exit(127);
-  }
-  started_.push_back(pid);
-  to_action.reset();
-  pollfd answer{.fd = from_child.get(), .events = POLLIN, .revents = 0};
+  const auto failure = [&](int number) {
+    return fail(Errc::kIo, "cannot start the {}: {}", process_name(process), std::strerror(number));
+  };
+  Pipe begun;
+  if (!begun.open()) return failure(errno);
+  const auto child =
+      begin_child({.words = {program, kProcessArguments.at(static_cast<std::size_t>(process))}},
+                  {.grouping = ChildSetup::Grouping::kOwnSession,
+                   .streams = {ChildSetup::kNull, begun.write.get(), ChildSetup::kNull},
+                   .user = UserIds{::getuid(), ::getgid()},
+                   .directory = "/"});
+  if (!child) return failure(child.error().number);
+  started_.push_back(child->pid);
+  begun.write.reset();
+  pollfd answer{.fd = begun.read.get(), .events = POLLIN, .revents = 0};
   if (::poll(&answer, 1, static_cast<int>(to_ms(kBeginWithin))) == 1 && runs(process)) return {};
-  ::kill(pid, SIGKILL);
+  ::kill(child->pid, SIGKILL);
   return fail(Errc::kIo, "the agent's {} does not start", process_name(process));
 }
 

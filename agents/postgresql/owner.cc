@@ -1,7 +1,5 @@
 #include "agents/postgresql/owner.h"
 
-#include <grp.h>
-#include <pwd.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -9,18 +7,16 @@
 namespace systole::agents::postgresql {
 
 Result<Owner> find_owner(const std::string& name) {
-  const passwd* entry = ::getpwnam(name.c_str());
-  if (entry == nullptr)
-    return fail(Errc::kNotFound, "the user {} does not exist; is PostgreSQL installed?", name);
-  if (entry->pw_uid == 0)
+  auto user = find_user(name);
+  if (!user) return fail(Errc::kNotFound, "the user {} does not exist; is PostgreSQL installed?", name);
+  if (user->uid == 0)
     return fail(Errc::kInvalidArgument, "the parameter user: PostgreSQL does not run as root");
-  return Owner{name, entry->pw_dir, entry->pw_uid, entry->pw_gid};
+  user->name = name;  // A directory service may spell it in another way than the database's role.
+  return *user;
 }
 
 Result<void> act_as(const Owner& owner) {
-  if (::seteuid(0) != 0 || ::initgroups(owner.name.c_str(), owner.gid) != 0 || ::setegid(owner.gid) != 0 ||
-      ::seteuid(owner.uid) != 0)
-    return fail(Errc::kDenied, "only root can act as the user {}", owner.name);
+  if (!act_as_user(owner)) return fail(Errc::kDenied, "only root can act as the user {}", owner.name);
   return {};
 }
 

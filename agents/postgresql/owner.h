@@ -5,15 +5,12 @@
 
 #include <string>
 
+#include "base/os/process/user.h"
 #include "base/result.h"
 
 namespace systole::agents::postgresql {
 
-struct Owner {
-  std::string name, home;
-  uid_t uid = 0;
-  gid_t gid = 0;
-};
+using Owner = User;
 
 Result<Owner> find_owner(const std::string& name);  // kNotFound
 Result<void> act_as(const Owner& owner);            // From now on, except within an AsRoot.

@@ -10,8 +10,9 @@
 #include <map>
 
 #include "agents/process/record.h"
-#include "base/os/descriptors.h"
 #include "base/os/log_writer.h"
+#include "base/os/pipes.h"
+#include "base/os/process/child.h"
 #include "base/secrets.h"
 
 namespace systole::agents::process {
@@ -21,17 +22,6 @@ constexpr std::size_t kKeptOutput = 2048, kLongestLoggedLine = 4096, kPipeSize =
 // What the keeper writes to the agent when the program runs. Anything else is an error. It closes the pipe
 // when the program has ended.
 constexpr std::string_view kLaunched = "\n";
-
-struct Pipe {
-  Fd from, to;
-};
-
-Result<Pipe> make_pipe() {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    return fail(Errc::kIo, "cannot make a pipe: {}", std::strerror(errno));
-  return Pipe{Fd(ends[0]), Fd(ends[1])};
-}
 
 void tell(const Fd& pipe, std::string_view text) {
   [[maybe_unused]] const ssize_t written = ::write(pipe.get(), text.data(), text.size());
@@ -43,32 +33,6 @@ std::string hear(const Fd& pipe) {
   const ssize_t size = ::read(pipe.get(), text.data(), text.size());
   text.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
   return text;
-}
-
-void set_all_signals(void (*handler)(int)) {
-  for (int number = 1; number < NSIG; ++number)
-    if (number != SIGCHLD) std::signal(number, handler);
-}
-
-Result<pid_t> spawn_program(const Program& program, const Fd& output) {
-  auto failure = make_pipe();
-  if (!failure) return fail(failure.error());
-  const pid_t child = ::fork();
-  if (child < 0) return fail(Errc::kIo, "cannot start a process: {}", std::strerror(errno));
-  if (child == 0) {
-    ::setsid();  // A script's `kill 0` must not reach the keeper.
-    sigset_t none;
-    ::sigemptyset(&none);
-    ::sigprocmask(SIG_SETMASK, &none, nullptr);
-    set_all_signals(SIG_DFL);
-    ::dup2(output.get(), STDOUT_FILENO);
-    ::dup2(output.get(), STDERR_FILENO);
-    tell(failure->to, become(program));
-    ::_exit(127);
-  }
-  failure->to.reset();
-  const std::string error = hear(failure->from);
-  return error.empty() ? Result<pid_t>(child) : fail(Errc::kIo, "{}", error);
 }
 
 // Empty: the lines go to syslog, under the resource's name.
@@ -147,35 +111,35 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
   // Until it has the mark, it stays in the agent's process group. So if the start is killed, the keeper
   // either dies with it or is found by the stop.
   if (auto joined = family.join(); !joined) return joined;
-  const int nothing = ::open("/dev/null", O_RDWR);
-  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
-  if (::setsid() < 0 || ::chdir("/") != 0 || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0 ||
-      !close_descriptors_but(agent.get(), STDERR_FILENO + 1))
-    return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(errno));
-  ::prctl(PR_SET_NAME, "systole-keeper");
-  set_all_signals(SIG_IGN);
-  std::signal(SIGCHLD, SIG_DFL);
-  sigset_t children;
-  ::sigemptyset(&children);
-  ::sigaddset(&children, SIGCHLD);
-  ::sigprocmask(SIG_BLOCK, &children, nullptr);
+  const auto failure = [](int error) {
+    return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(error));
+  };
+  const sigset_t children = signal_set({SIGCHLD});
+  const auto detached = set_up_process({.grouping = ChildSetup::Grouping::kOwnSession,
+                                        .blocked = children,
+                                        .name = "systole-keeper",
+                                        .streams = ChildSetup::kNoStreams,
+                                        .close_others = true,
+                                        .kept = agent.get(),
+                                        .directory = "/"});
+  if (!detached) return failure(detached.error().number);
+  for (int number = 1; number < NSIG; ++number) std::signal(number, number == SIGCHLD ? SIG_DFL : SIG_IGN);
   const Fd signals(::signalfd(-1, &children, SFD_CLOEXEC));
-  auto output = make_pipe();
-  if (!output || !signals.open())
-    return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(errno));
+  Pipe output;
+  if (!signals.open() || !output.open() || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) return failure(errno);
   // Many programs open /dev/stdout anew, which only the pipe's owner may do.
-  if (program.account && ::fchown(output->to.get(), program.account->user, program.account->group) != 0)
+  if (program.account && ::fchown(output.write.get(), program.account->uid, program.account->gid) != 0)
     return fail(Errc::kDenied, "cannot become the user {}: {}", parameter("user", "root"),
                 std::strerror(errno));
-  const auto started = spawn_program(program, output->to);
+  const auto started = start_program(program, output.write.get());
   if (!started) return fail(started.error());
-  output->to.reset();
+  output.write.reset();
   const Record record{.keeper = ::getpid(), .program = *started};
   // Without a record the start fails. The keeper stays for the stop that follows.
   const auto stored = store(record, path);
   tell(agent, stored ? kLaunched : stored.error().message);
   OutputLog log(name);
-  keep(record, path, log, std::move(output->from), signals, std::move(agent));
+  keep(record, path, log, std::move(output.read), signals, std::move(agent));
   Family::leave();  // That tells a stop that nothing is left, even if the log's disk hangs.
   return {};
 }
@@ -186,20 +150,18 @@ Result<void> launch(const Program& program, const Family& family, const std::str
                     const std::string& record) {
   if (const std::string file = output_file(name); !file.empty() && std::getenv("SYSTOLE_LOG") == nullptr)
     say(fmt::format("This host has no syslog, so the program's output goes to {}", file));
-  auto pipe = make_pipe();
-  if (!pipe) return fail(pipe.error());
-  const pid_t keeper = ::fork();
-  if (keeper < 0) return fail(Errc::kIo, "cannot start a process: {}", std::strerror(errno));
-  if (keeper == 0) {
-    pipe->from.reset();
-    if (const auto kept = run_keeper(program, family, name, record, pipe->to); !kept)
-      tell(pipe->to, kept.error().message);
-    ::_exit(0);
-  }
-  pipe->to.reset();
-  if (const std::string answer = hear(pipe->from); answer != kLaunched)
+  Pipe pipe;
+  if (!pipe.open()) return fail(Errc::kIo, "cannot make a pipe: {}", std::strerror(errno));
+  const auto keeper = fork_copy({}, [&] {
+    pipe.read.reset();
+    if (const auto kept = run_keeper(program, family, name, record, pipe.write); !kept)
+      tell(pipe.write, kept.error().message);
+  });
+  if (!keeper) return fail(Errc::kIo, "cannot start a process: {}", keeper.error().text());
+  pipe.write.reset();
+  if (const std::string answer = hear(pipe.read); answer != kLaunched)
     return fail(Errc::kIo, "{}", answer.empty() ? "the program's keeper was killed" : answer);
-  pollfd closed{pipe->from.get(), POLLIN, 0};
+  pollfd closed{pipe.read.get(), POLLIN, 0};
   if (::poll(&closed, 1, static_cast<int>(program.start_wait.count())) == 0) return {};
   const Record ended = load_record(record);
   return fail(Errc::kIo, "{}{} {}",

@@ -1,7 +1,5 @@
 #include "agents/process/program.h"
 
-#include <grp.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,7 +8,7 @@
 #include <map>
 
 #include "balancer/config/values.h"
-#include "base/os/exec_arguments.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 #include "cib/document/values.h"
 
@@ -73,26 +71,17 @@ Result<std::string> find_command(const std::string& command, const std::string& 
 // Also adds the variables that a login would set.
 Result<void> read_account(Program& program, Variables& variables) {
   const std::string user_name = parameter("user"), group_name = parameter("group");
-  const passwd* user = user_name.empty() ? ::getpwuid(::geteuid()) : ::getpwnam(user_name.c_str());
-  if (const auto number = number_from<uid_t>(user_name); user == nullptr && number)
-    user = ::getpwuid(*number);
-  if (user == nullptr && user_name.empty() && group_name.empty()) return {};
-  if (user == nullptr) return fail(Errc::kNotFound, "the user {} does not exist", parameter("user", "root"));
-  const std::string name = user->pw_name;
-  variables.insert({{"USER", name}, {"LOGNAME", name}, {"HOME", user->pw_dir}, {"SHELL", user->pw_shell}});
-  Program::Account account{user->pw_uid, user->pw_gid, {}};
-  if (!group_name.empty()) {
-    const group* found = ::getgrnam(group_name.c_str());
-    const auto id = found != nullptr ? found->gr_gid : number_from<gid_t>(group_name);
-    if (!id) return fail(Errc::kNotFound, "the group {} does not exist", group_name);
-    account.group = *id;
-  }
-  if (account.user == ::geteuid() && account.group == ::getegid()) return {};
-  int count = 0;
-  while (::getgrouplist(name.c_str(), account.group, account.groups.data(), &count) < 0)
-    account.groups.resize(static_cast<std::size_t>(count));
-  account.groups.resize(static_cast<std::size_t>(count));
-  program.account = std::move(account);
+  auto user = user_name.empty() ? find_user(::geteuid()) : find_user(user_name);
+  if (const auto number = number_from<uid_t>(user_name); !user && number) user = find_user(*number);
+  if (!user && user_name.empty() && group_name.empty()) return {};
+  if (!user) return fail(Errc::kNotFound, "the user {} does not exist", parameter("user", "root"));
+  variables.insert(
+      {{"USER", user->name}, {"LOGNAME", user->name}, {"HOME", user->home}, {"SHELL", user->shell}});
+  auto group = group_name.empty() ? user->gid : find_group(group_name);
+  if (!group) group = number_from<gid_t>(group_name);
+  if (!group) return fail(Errc::kNotFound, "the group {} does not exist", group_name);
+  if (user->uid != ::geteuid() || *group != ::getegid())
+    program.account = UserIds{user->uid, *group, member_groups(*user, *group)};
   return {};
 }
 
@@ -176,19 +165,26 @@ Result<Program> read_program() {
   return program;
 }
 
-std::string become(Program program) {
-  if (const auto& account = program.account;
-      account && (::setgroups(account->groups.size(), account->groups.data()) != 0 ||
-                  ::setgid(account->group) != 0 || ::setuid(account->user) != 0))
-    return fmt::format("cannot become the user {}: {}", parameter("user", "root"), std::strerror(errno));
-  if (::chdir(program.directory.c_str()) != 0)
-    return fmt::format("cannot enter the directory {}: {}", program.directory, std::strerror(errno));
-  ::execve(program.words.front().c_str(), pointers_to(program.words).data(),
-           pointers_to(program.environment).data());
-  const int error = errno;
-  return fmt::format("cannot execute {}: {}{}", program.words.front(), std::strerror(error),
-                     error == ENOEXEC  ? "; a script needs a first line such as #!/bin/sh"
-                     : error == ENOENT ? "; the interpreter in its first line is missing"
+Result<pid_t> start_program(const Program& program, int output) {
+  // It has a session of its own, because a script's `kill 0` must not reach the keeper.
+  const auto child =
+      start_child({program.words, program.environment}, {.grouping = ChildSetup::Grouping::kOwnSession,
+                                                         .restored = every_signal(),
+                                                         .blocked = signal_set({}),
+                                                         .streams = {ChildSetup::kInherit, output, output},
+                                                         .user = program.account,
+                                                         .directory = program.directory});
+  if (child) return *child;
+  const StepError error = child.error();
+  if (error.concerns_user())
+    return fail(Errc::kIo, "cannot become the user {}: {}", parameter("user", "root"), error.text());
+  if (error.step == StepError::Step::kDirectory)
+    return fail(Errc::kIo, "cannot enter the directory {}: {}", program.directory, error.text());
+  if (error.step != StepError::Step::kExec)
+    return fail(Errc::kIo, "cannot start a process: {}", error.text());
+  return fail(Errc::kIo, "cannot execute {}: {}{}", program.words.front(), error.text(),
+              error.number == ENOEXEC  ? "; a script needs a first line such as #!/bin/sh"
+              : error.number == ENOENT ? "; the interpreter in its first line is missing"
                                        : "");
 }
 

@@ -8,20 +8,16 @@
 #include <vector>
 
 #include "agents/agent.h"
+#include "base/os/process/user.h"
 #include "base/time.h"
 
 namespace systole::agents::process {
 
 struct Program {
-  struct Account {
-    uid_t user = 0;
-    gid_t group = 0;
-    std::vector<gid_t> groups;
-  };
   std::vector<std::string> words;        // The first is an absolute path.
   std::vector<std::string> environment;  // NAME=VALUE; all that it gets.
   std::string directory;
-  std::optional<Account> account;  // Nothing: the agent's.
+  std::optional<UserIds> account;  // Nothing: the agent's.
   Milliseconds start_wait{0};
 };
 
@@ -32,7 +28,7 @@ std::vector<AgentParameter> program_parameters();
 Result<Program> read_program();
 Result<int> read_stop_signal();
 
-// Replaces this process, or returns why it cannot.
-std::string become(Program program);
+// `output` becomes its standard output and error.
+Result<pid_t> start_program(const Program& program, int output);
 
 }  // namespace systole::agents::process

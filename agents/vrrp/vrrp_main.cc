@@ -2,7 +2,6 @@
 //
 //   VRRP_STATE_FILE=FILE systole-vrrp ACTION
 //   systole-vrrp tracked NAME VALUE SOCKET...
-#include <fcntl.h>
 #include <sys/socket.h>
 
 #include <csignal>
@@ -10,8 +9,8 @@
 
 #include "agents/ocf.h"
 #include "agents/vrrp/keeper.h"
-#include "base/os/descriptors.h"
 #include "base/os/local_socket.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 #include "base/version_option.h"
 
@@ -44,25 +43,24 @@ void kill_keeper(const Fd& keeper) {
 // The child listens itself, so that the socket tells its process id. The parent returns once it does.
 Result<void> start_keeper(const std::string& state_file, const Settings& settings) {
   std::array<int, 2> ends{};
-  const pid_t child = ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? ::fork() : -1;
-  if (child < 0) return fail(Errc::kIo, "cannot start the keeper: {}", std::strerror(errno));
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return fail(Errc::kIo, "cannot start the keeper: {}", std::strerror(errno));
   const Fd from_child(ends[0]);
   Fd to_parent(ends[1]);
-  if (child > 0) {
-    to_parent.reset();
-    const std::string error = receive_all(from_child.get()).value_or("");
-    return error.empty() ? Result<void>() : fail(Errc::kIo, "{}", error);
-  }
-  auto listener = listen_at(socket_beside(state_file));
-  if (!listener) {
-    send_all(to_parent.get(), listener.error().message);
-    ::_exit(1);
-  }
-  const int nothing = ::open("/dev/null", O_RDWR);
-  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
-  if (::setsid() < 0 || ::chdir("/") != 0 || !close_descriptors_but(listener->get(), STDERR_FILENO + 1))
-    ::_exit(1);
-  run_keeper(std::move(*listener), state_file, settings, own_environment());
+  const auto child = fork_copy({}, [&] {
+    auto listener = listen_at(socket_beside(state_file));
+    if (!listener) return send_all(to_parent.get(), listener.error().message);
+    if (set_up_process({.grouping = ChildSetup::Grouping::kOwnSession,
+                        .streams = ChildSetup::kNoStreams,
+                        .close_others = true,
+                        .kept = listener->get(),
+                        .directory = "/"}))
+      run_keeper(std::move(*listener), state_file, settings, own_environment());
+  });
+  if (!child) return fail(Errc::kIo, "cannot start the keeper: {}", child.error().text());
+  to_parent.reset();
+  const std::string error = receive_all(from_child.get()).value_or("");
+  return error.empty() ? Result<void>() : fail(Errc::kIo, "{}", error);
 }
 
 Ocf refuse(Ocf code, std::string_view reason) {

@@ -3,7 +3,6 @@
 //
 //   systole-check PATIENCE    repeats a check that fails, for up to so many milliseconds
 //   systole-check validate    only says whether the check can be run on this host
-#include <grp.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -12,6 +11,7 @@
 #include "balancer/checks/checker.h"
 #include "balancer/config/resource_check.h"
 #include "balancer/config/system.h"
+#include "base/os/process/user.h"
 #include "base/text.h"
 #include "base/version_option.h"
 
@@ -40,9 +40,7 @@ HealthCheckOptions options_in_environment() {
 // It reads what a server sends, and no check needs root for that. A user namespace may lack the user.
 void give_up_root() {
   constexpr uid_t kNobody = 65534;
-  if (::geteuid() == 0 && ::setgroups(0, nullptr) == 0 && ::setgid(kNobody) == 0) {
-    [[maybe_unused]] const int changed = ::setuid(kNobody);
-  }
+  if (::geteuid() == 0) std::ignore = become_user({kNobody, kNobody, std::vector<gid_t>()});
 }
 
 std::optional<Address> address_of(const std::string& host) {

@@ -56,6 +56,18 @@ TEST_F(CheckerTest, AFailureIsRetriedOnlyWhileTheServerCountsAsHealthy) {
   EXPECT_EQ(results_[1].second.reason, "Exit status 1: 4");
 }
 
+TEST_F(CheckerTest, AProgramOfAnotherUserHasOnlyItsGroup) {
+  if (::geteuid() != 0) GTEST_SKIP() << "it needs root";
+  const Check check{.kind = CheckKind::kExternal,
+                    .timeout = Seconds(60),
+                    .external = {.arguments = {"sh", "-c", "echo $(id -un; grep Groups /proc/self/status)"},
+                                 .user = "nobody",
+                                 .group = "root"}};
+  checker_->set({&check});
+  run_until([&] { return !results_.empty(); });
+  EXPECT_EQ(results_[0].second.reason, "Exit status 0: nobody Groups: 0");
+}
+
 TEST_F(CheckerTest, AShortageOfDescriptorsIsNotAFailureOfTheServer) {
   const Check check{.kind = CheckKind::kExternal,
                     .interval = Milliseconds(10),

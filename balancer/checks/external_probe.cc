@@ -1,9 +1,5 @@
 // Runs a program. Its exit status decides, and the first line of its output becomes part of the reason.
-#include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 #include <sys/epoll.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #include <array>
@@ -13,68 +9,28 @@
 #include "balancer/checks/children.h"
 #include "balancer/checks/probe.h"
 #include "base/os/child_end.h"
-#include "base/os/descriptors.h"
+#include "base/os/pipes.h"
+#include "base/os/process/child.h"
 
 namespace systole::balancer::checks {
 namespace {
 
-struct Account {
-  uid_t user = ::geteuid();
-  gid_t group = ::getegid();
-};
-
-Result<Account> account_of(const ExternalCheck& external) {
-  Account account;
-  if (!external.user.empty()) {
-    const passwd* entry = ::getpwnam(external.user.c_str());
-    if (entry == nullptr)
-      return fail(Errc::kNotFound, "The check's user \"{}\" does not exist", external.user);
-    account = {entry->pw_uid, entry->pw_gid};
-  }
-  if (!external.group.empty()) {
-    const group* entry = ::getgrnam(external.group.c_str());
-    if (entry == nullptr)
-      return fail(Errc::kNotFound, "The check's group \"{}\" does not exist", external.group);
-    account.group = entry->gr_gid;
-  }
-  return account;
-}
-
-// In the child. If the program cannot be started, errno is written to `errors`.
-[[noreturn]] void become_check(char* const* arguments, const Account& account, const rlimit& descriptors,
-                               int output, int errors) {
-  ::setpgid(0, 0);
-  sigset_t none;
-  ::sigemptyset(&none);
-  for (int number = 1; number < NSIG; ++number) std::signal(number, SIG_DFL);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  const bool same = account.user == ::geteuid() && account.group == ::getegid();
-  const int input = ::open("/dev/null", O_RDONLY);
-  if (input >= 0 && ::dup2(output, 1) >= 0 && ::dup2(output, 2) >= 0 && ::dup2(input, 0) >= 0 &&
-      close_descriptors(Closing::kAtExec, 3) &&
-      (same || (::setgroups(1, &account.group) == 0 && ::setgid(account.group) == 0 &&
-                ::setuid(account.user) == 0))) {
-    ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-    ::setrlimit(RLIMIT_NOFILE, &descriptors);
-    ::execvp(arguments[0], arguments);
-  }
-  const int error = errno;
-  ::_exit(::write(errors, &error, sizeof error) > 0 ? 127 : 1);
-}
-
-bool open_pipe(Fd& read_end, Fd& write_end) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return false;
-  read_end.reset(ends[0]);
-  write_end.reset(ends[1]);
-  return ::fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0;
+// Nothing: the check runs with the ids and groups of this process.
+Result<std::optional<UserIds>> account_of(const ExternalCheck& external) {
+  const auto user =
+      external.user.empty() ? User{.uid = ::geteuid(), .gid = ::getegid()} : find_user(external.user);
+  if (!user) return fail(Errc::kNotFound, "The check's user \"{}\" does not exist", external.user);
+  const auto group = external.group.empty() ? user->gid : find_group(external.group);
+  if (!group) return fail(Errc::kNotFound, "The check's group \"{}\" does not exist", external.group);
+  if (user->uid == ::geteuid() && *group == ::getegid()) return std::nullopt;
+  return UserIds::with_one_group(user->uid, *group);
 }
 
 class ExternalProbe final : public Probe {
  public:
   using Probe::Probe;
   ~ExternalProbe() override {
-    if (pid_ > 0) context_.children.abandon(pid_);
+    if (child_.pid > 0) context_.children.abandon(child_.pid);
   }
 
  private:
@@ -82,21 +38,22 @@ class ExternalProbe final : public Probe {
     if (context_.children.overwhelmed()) return finish(system_failure(EAGAIN));
     const auto account = account_of(check_.external);
     if (!account) return finish(library_failure(account.error().message));
-    std::vector<char*> arguments;
-    arguments.reserve(check_.external.arguments.size() + 1);
-    for (const std::string& argument : check_.external.arguments)
-      arguments.push_back(const_cast<char*>(argument.c_str()));
-    arguments.push_back(nullptr);
-    Fd child_output, child_errors;
-    if (!open_pipe(output_, child_output) || !open_pipe(errors_, child_errors))
-      return finish(system_failure(errno));
-    pid_ = ::fork();
-    if (pid_ < 0) return finish(system_failure(errno));
-    if (pid_ == 0)
-      become_check(arguments.data(), *account, context_.children.descriptor_limit(), child_output.get(),
-                   child_errors.get());
-    ::setpgid(pid_, pid_);
-    process_ = child_end(pid_);
+    ProgramPipe output;
+    if (!output.open(ProgramPipe::Direction::kFromProgram)) return finish(system_failure(errno));
+    auto child = begin_child({.words = check_.external.arguments,
+                              .may_be_shell_text = true,
+                              .open_files = context_.children.descriptor_limit()},
+                             {.grouping = ChildSetup::Grouping::kOwnGroup,
+                              .restored = every_signal(),
+                              .blocked = signal_set({}),
+                              .streams = {ChildSetup::kNull, output.theirs.get(), output.theirs.get()},
+                              .close_others = true,
+                              .user = *account,
+                              .death_signal = SIGTERM});
+    if (!child) return finish(system_failure(child.error().number));
+    child_ = std::move(*child);
+    output_ = std::move(output.ours);
+    process_ = child_end(child_.pid);
     if (process_.open())
       watch_or_finish(exit_watch_, process_.get(), EPOLLIN);
     else
@@ -116,16 +73,16 @@ class ExternalProbe final : public Probe {
 
   void on_exit() {
     int status = 0;
-    const pid_t reaped = ::waitpid(pid_, &status, WNOHANG);
+    const pid_t reaped = ::waitpid(child_.pid, &status, WNOHANG);
     if (reaped == 0 && !process_.open()) exit_poll_.after(kChildPollInterval);
     if (reaped == 0) return;
-    pid_ = -1;
+    child_.pid = -1;
     exit_watch_.cancel();
     if (reaped < 0) return finish({{.reason = "The exit status of a check program was lost"}, true});
-    if (int error = 0; ::read(errors_.get(), &error, sizeof error) > 0) {
+    if (const auto error = child_.take_failure()) {
       Outcome refused =
-          failed(fmt::format("Could not run {}: {}", check_.external.arguments[0], std::strerror(error)));
-      refused.shortage = system_failure(error).shortage;
+          failed(fmt::format("Could not run {}: {}", check_.external.arguments[0], error->text()));
+      refused.shortage = system_failure(error->number).shortage;
       return finish(refused);
     }
     if (WIFSIGNALED(status))
@@ -139,8 +96,8 @@ class ExternalProbe final : public Probe {
     finish(judged);
   }
 
-  pid_t pid_ = -1;
-  Fd process_, output_, errors_;
+  StartingChild child_;
+  Fd process_, output_;
   Watch exit_watch_{context_.poller, [this](std::uint32_t) { on_exit(); }};
   Timer exit_poll_{context_.poller, [this] { on_exit(); }};
   Watch output_watch_{context_.poller, [this](std::uint32_t) { read_output(); }};

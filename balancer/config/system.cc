@@ -4,13 +4,13 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <netdb.h>
-#include <pwd.h>
 #include <sys/utsname.h>
 
 #include <cstring>
 
 #include "base/os/addresses.h"
 #include "base/os/fd.h"
+#include "base/os/process/user.h"
 
 namespace systole::balancer {
 namespace {
@@ -59,7 +59,7 @@ class RealSystem final : public System {
     return ntohs(static_cast<std::uint16_t>(entry->s_port));
   }
 
-  bool has_user(const std::string& name) const override { return getpwnam(name.c_str()) != nullptr; }
+  bool has_user(const std::string& name) const override { return find_user(name).has_value(); }
 
   std::string host_name() const override {
     utsname names{};

@@ -1,8 +1,6 @@
 #include "balancer/director/background.h"
 
 #include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 
 #include <condition_variable>
 #include <csignal>
@@ -16,23 +14,13 @@
 namespace systole::balancer {
 namespace {
 
-using Identity = ProgramCall::Identity;
-
-Result<std::optional<Identity>> identity_for(const Command& command) {
+Result<std::optional<UserIds>> identity_for(const Command& command) {
   if (command.user.empty()) return std::nullopt;
-  std::vector<char> buffer(64 << 10);
-  passwd user{};
-  passwd* found_user = nullptr;
-  getpwnam_r(command.user.c_str(), &user, buffer.data(), buffer.size(), &found_user);
-  if (found_user == nullptr) return fail(Errc::kNotFound, "there is no user {}", command.user);
-  Identity identity{user.pw_uid, user.pw_gid};
-  if (command.group.empty()) return identity;
-  group entry{};
-  group* found_group = nullptr;
-  getgrnam_r(command.group.c_str(), &entry, buffer.data(), buffer.size(), &found_group);
-  if (found_group == nullptr) return fail(Errc::kNotFound, "there is no group {}", command.group);
-  identity.group = entry.gr_gid;
-  return identity;
+  const auto user = find_user(command.user);
+  if (!user) return fail(Errc::kNotFound, "there is no user {}", command.user);
+  const auto group = command.group.empty() ? user->gid : find_group(command.group);
+  if (!group) return fail(Errc::kNotFound, "there is no group {}", command.group);
+  return UserIds::with_one_group(user->uid, *group);
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "balancer/director/commands.h"
 
-#include <fcntl.h>
 #include <net/if.h>
 #include <sys/socket.h>
 
@@ -13,7 +12,7 @@
 #include "balancer/config/values.h"
 #include "balancer/director/daemon.h"
 #include "base/ocf.h"
-#include "base/os/descriptors.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -87,37 +86,39 @@ int reload_director(const Instance& instance) {
 // Whoever started the director waits for all its descriptors to close, and must not kill it with its own
 // group.
 Result<void> detach_from_caller(int kept) {
-  setsid();
-  std::ignore = chdir("/");
-  const int null = open("/dev/null", O_RDWR);
-  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(null, standard);
-  if (close_descriptors_but(kept, STDERR_FILENO + 1)) return {};
-  return fail(Errc::kIo, "cannot close the caller's descriptors (is /proc mounted?): {}",
-              std::strerror(errno));
+  const auto detached = set_up_process({.grouping = ChildSetup::Grouping::kOwnSession,
+                                        .streams = ChildSetup::kNoStreams,
+                                        .close_others = true,
+                                        .kept = kept,
+                                        .directory = "/"});
+  if (detached) return {};
+  return fail(Errc::kIo, "cannot close the caller's descriptors (are /dev and /proc mounted?): {}",
+              detached.error().text());
 }
 
 int start_in_background(const Instance& instance, Loaded loaded) {
+  const auto failure = [&](int error) {
+    return report_error(instance,
+                        {Errc::kIo, fmt::format("cannot start the director: {}", std::strerror(error))});
+  };
   const pid_t starter = getpid();
   std::array<int, 2> ends{};
-  const pid_t child = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? fork() : -1;
-  if (child < 0)
-    return report_error(instance,
-                        {Errc::kIo, fmt::format("cannot start the director: {}", std::strerror(errno))});
-  if (child > 0) {
-    close(ends[1]);
-    return report_outcome(instance, decode_outcome(receive_all(ends[0])));
-  }
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return failure(errno);
+  const Fd director(ends[0]);
   Fd caller(ends[1]);
-  if (const auto detached = detach_from_caller(caller.get()); !detached) {
-    send_all(caller.get(), encode_outcome(fail(detached.error())));
-    std::_Exit(1);
-  }
-  const auto outcome = run_director(instance, std::move(loaded), starter, [&] {
-    send_all(caller.get(), encode_outcome(std::string()));
-    caller.reset();
+  const auto child = fork_copy({}, [&] {
+    const auto outcome = detach_from_caller(caller.get()).and_then([&] {
+      return run_director(instance, std::move(loaded), starter, [&] {
+        send_all(caller.get(), encode_outcome(std::string()));
+        caller.reset();
+      });
+    });
+    if (!outcome && caller.open()) send_all(caller.get(), encode_outcome(fail(outcome.error())));
+    std::_Exit(outcome ? 0 : 1);
   });
-  if (!outcome && caller.open()) send_all(caller.get(), encode_outcome(fail(outcome.error())));
-  std::_Exit(outcome ? 0 : 1);
+  if (!child) return failure(child.error().number);
+  caller.reset();
+  return report_outcome(instance, decode_outcome(receive_all(director.get())));
 }
 
 int start_director(const Instance& instance) {

@@ -1,7 +1,6 @@
 #include "balancer/director/instance.h"
 
 #include <fcntl.h>
-#include <grp.h>
 #include <sys/stat.h>
 
 #include <cstring>
@@ -9,6 +8,7 @@
 #include <fstream>
 
 #include "balancer/checks/checker.h"
+#include "base/os/process/user.h"
 #include "base/paths.h"
 
 namespace systole::balancer {
@@ -109,11 +109,8 @@ void Instance::remove_files() const {
 }
 
 void open_to_cluster_group(const std::string& path) {
-  group entry{};
-  group* found = nullptr;
-  std::vector<char> buffer(64U << 10);
-  if (getgrnam_r("haclient", &entry, buffer.data(), buffer.size(), &found) != 0 || found == nullptr) return;
-  if (lchown(path.c_str(), static_cast<uid_t>(-1), entry.gr_gid) == 0) chmod(path.c_str(), 0660);
+  const auto group = find_group("haclient");
+  if (group && lchown(path.c_str(), static_cast<uid_t>(-1), *group) == 0) chmod(path.c_str(), 0660);
 }
 
 // One letter, then text: '+' and the warnings, or 'A' plus the error code, and the message.

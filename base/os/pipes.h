@@ -16,6 +16,20 @@
 
 namespace systole {
 
+// Both ends block, and are closed by exec().
+struct Pipe {
+  Fd read, write;
+
+  // False: errno says why.
+  [[nodiscard]] bool open() {
+    int ends[2];
+    if (::pipe2(ends, O_CLOEXEC) != 0) return false;
+    read.reset(ends[0]);
+    write.reset(ends[1]);
+    return true;
+  }
+};
+
 // The program's end blocks, as programs expect. Our end does not. Both are closed by exec().
 struct ProgramPipe {
   enum class Direction { kToProgram, kFromProgram };
@@ -23,10 +37,11 @@ struct ProgramPipe {
 
   // False: errno says why.
   [[nodiscard]] bool open(Direction direction) {
-    int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) return false;
-    ours.reset(ends[direction == Direction::kToProgram ? 1 : 0]);
-    theirs.reset(ends[direction == Direction::kToProgram ? 0 : 1]);
+    Pipe pipe;
+    if (!pipe.open()) return false;
+    ours = std::move(pipe.read);
+    theirs = std::move(pipe.write);
+    if (direction == Direction::kToProgram) std::swap(ours, theirs);
     return ::fcntl(ours.get(), F_SETFL, O_NONBLOCK) == 0;
   }
 };

@@ -11,12 +11,10 @@
 #include <tuple>
 
 #include <fcntl.h>
-#include <grp.h>
 #include "base/os/child_end.h"
-#include "base/os/descriptors.h"
-#include "base/os/exec_arguments.h"
 #include "base/os/fd.h"
 #include "base/os/pipes.h"
+#include "base/os/process/child.h"
 
 namespace systole {
 namespace {
@@ -53,71 +51,45 @@ struct Streams {
 // A process that the program has left running still has the pipe, and would die of SIGPIPE when it next
 // prints. So `cat` takes our place. It is nobody's child here, and ends with the pipe's last writer.
 void discard_the_rest(const Fd& pipe) {
-  const pid_t pid = ::fork();
-  if (pid > 0) TEMP_FAILURE_RETRY(::waitpid(pid, nullptr, 0));
-  if (pid != 0) return;
-  ::setsid();
-  if (::fork() != 0) ::_exit(0);
-  ::dup2(pipe.get(), STDIN_FILENO);
-  ::fcntl(STDIN_FILENO, F_SETFL, 0);
-  const int nothing = ::open("/dev/null", O_WRONLY);
-  for (const int standard : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(nothing, standard);
-  if (::chdir("/") == 0 && close_descriptors(Closing::kNow, STDERR_FILENO + 1))
-    ::execl("/bin/cat", "cat", static_cast<char*>(nullptr));
-  ::_exit(127);
+  ::fcntl(pipe.get(), F_SETFL, 0);
+  fork_orphan({.grouping = ChildSetup::Grouping::kOwnSession,
+               .streams = {pipe.get(), ChildSetup::kNull, ChildSetup::kNull},
+               .close_others = true,
+               .directory = "/"},
+              [] { ::execl("/bin/cat", "cat", static_cast<char*>(nullptr)); });
 }
 
-// In the child of a process that may have threads: nothing here may allocate.
-bool prepare_child(const ProgramCall& call, const Streams& streams) {
+ChildSetup setup_for(const ProgramCall& call, const Streams& streams) {
   using enum ProgramCall::Capture;
-  if (call.own_session) ::setsid();
-  ::signal(SIGPIPE, SIG_DFL);
-  const auto& who = call.identity;
-  const auto give = [&](const Fd& pipe, int standard) {
+  ChildSetup setup{.restored = signal_set({SIGPIPE}), .close_others = true, .user = call.identity};
+  if (call.own_session) setup.grouping = ChildSetup::Grouping::kOwnSession;
+  const auto give = [&](const Fd& pipe, std::size_t standard) {
     // A script may open /dev/stdin or /dev/stdout anew, which only the pipe's owner may do.
-    if (who) std::ignore = ::fchown(pipe.get(), who->user, who->group);
-    ::dup2(pipe.get(), standard);
+    if (setup.user) std::ignore = ::fchown(pipe.get(), setup.user->uid, setup.user->gid);
+    setup.streams.at(standard) = pipe.get();
   };
   give(streams.input.theirs(), STDIN_FILENO);
   if (call.capture != kNothing) give(streams.output.pipe.theirs, STDOUT_FILENO);
   if (call.capture == kMerged) give(streams.output.pipe.theirs, STDERR_FILENO);
   if (call.capture == kApart) give(streams.errors.pipe.theirs, STDERR_FILENO);
-  if (!close_descriptors(Closing::kAtExec, STDERR_FILENO + 1)) return false;
-  return !who || (::setgroups(1, &who->group) == 0 && ::setgid(who->group) == 0 && ::setuid(who->user) == 0);
+  return setup;
 }
 
-Result<pid_t> start_program(ProgramCall& call, Streams& streams) {
+Result<pid_t> start_program(const ProgramCall& call, Streams& streams) {
   const auto failure = [&](int error) {
     return fail(error == ENOENT ? Errc::kNotFound : Errc::kIo, "Could not run {}: {}", call.words.front(),
                 std::strerror(error));
   };
-  int ends[2];
-  if (!streams.input.open() || !streams.output.open() || !streams.errors.open() ||
-      ::pipe2(ends, O_CLOEXEC) != 0)
-    return failure(errno);
-  Fd from_child(ends[0]), to_parent(ends[1]);  // Carries errno if the program does not start.
+  if (!streams.input.open() || !streams.output.open() || !streams.errors.open()) return failure(errno);
   streams.input.send(call.input);
   streams.input.end();
-  const std::vector<char*> arguments = pointers_to(call.words);
-  const std::vector<char*> variables =
-      call.environment ? pointers_to(*call.environment) : std::vector<char*>();
-  const auto execute =
-      call.may_be_shell_text || call.words.front().find('/') == std::string::npos ? ::execvpe : ::execve;
-  const pid_t pid = ::fork();
-  if (pid < 0) return failure(errno);
-  int error = 0;
-  if (pid == 0) {
-    if (prepare_child(call, streams))
-      execute(arguments[0], arguments.data(), call.environment ? variables.data() : environ);
-    error = errno;
-    ::_exit(::write(to_parent.get(), &error, sizeof error) > 0 ? 0 : 127);
-  }
-  to_parent.reset();
+  const auto pid = start_child(
+      {.words = call.words, .environment = call.environment, .may_be_shell_text = call.may_be_shell_text},
+      setup_for(call, streams));
+  if (!pid) return failure(pid.error().number);
   streams.output.pipe.theirs.reset();
   streams.errors.pipe.theirs.reset();
-  if (TEMP_FAILURE_RETRY(::read(from_child.get(), &error, sizeof error)) <= 0) return pid;
-  ::waitpid(pid, nullptr, 0);
-  return failure(error);
+  return *pid;
 }
 
 // The status that waitpid() gives.

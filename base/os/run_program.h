@@ -2,10 +2,10 @@
 // threads, not for the daemon.
 #pragma once
 
-#include <sys/types.h>
 #include <optional>
 #include <string>
 #include <vector>
+#include "base/os/process/user.h"
 #include "base/result.h"
 #include "base/time.h"
 
@@ -18,10 +18,6 @@ struct ProgramCall {
     kApart,
     kNothing,
   };
-  struct Identity {
-    uid_t user = 0;
-    gid_t group = 0;
-  };
 
   std::vector<std::string> words;  // The first is searched in PATH unless it has a slash.
   std::optional<std::vector<std::string>> environment;  // NAME=VALUE; by default the caller's.
@@ -29,7 +25,7 @@ struct ProgramCall {
   Capture capture = Capture::kOutput;
   std::optional<Duration> timeout;
   bool own_session = false;  // A timeout then kills what it has started, too.
-  std::optional<Identity> identity;
+  std::optional<UserIds> identity;
   std::size_t most_kept = 1 << 20;  // Bytes of each stream.
   bool may_be_shell_text =
       false;  // A file without a #! line is then run by /bin/sh, as one from PATH always is.

@@ -96,7 +96,7 @@ TEST(RunProgram, AProgramOfAnotherUserCanOpenItsStreamsAnew) {
   if (::geteuid() != 0) GTEST_SKIP() << "it needs root";
   const auto end = run_program({.words = {"sh", "-c", "cat /dev/stdin >/dev/stdout"},
                                 .input = "text",
-                                .identity = ProgramCall::Identity{65534, 65534}});
+                                .identity = UserIds::with_one_group(65534, 65534)});
   EXPECT_EQ(end.value().output, "text");
 }
 

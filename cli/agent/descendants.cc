@@ -1,6 +1,5 @@
 #include "cli/agent/descendants.h"
 
-#include <fcntl.h>
 #include <fmt/ranges.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -16,6 +15,8 @@
 
 #include "admin/session/host.h"
 #include "base/os/fd.h"
+#include "base/os/pipes.h"
+#include "base/os/process/child.h"
 #include "base/os/process_table.h"
 #include "base/text.h"
 
@@ -66,18 +67,13 @@ Result<ProgramEnd> receive_end(const Fd& pipe) {
 // The keeper only collects, as init would, because an agent may be waiting for an id to disappear. A child of
 // it runs the program. The pipe ends when that child is gone, so that it is never taken for one of the run's.
 [[noreturn]] void be_keeper(Fd pipe, const std::function<Result<ProgramEnd>()>& work) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) ::_exit(1);
-  const pid_t runner = ::fork();
-  if (runner < 0) ::_exit(1);
-  if (runner == 0) {
-    send_end(pipe, work());
-    ::_exit(0);
-  }
+  const auto runner = fork_copy({}, [&] { send_end(pipe, work()); });
+  if (!runner) ::_exit(1);
   for (;;) {
     const auto ended = TEMP_FAILURE_RETRY(::wait(nullptr));
     if (ended < 0) ::_exit(0);
-    if (ended == runner) pipe.reset();
+    if (ended == *runner) pipe.reset();
   }
 }
 
@@ -149,18 +145,15 @@ Descendants::~Descendants() {
 Result<ProgramEnd> Descendants::run(const ProgramCall& call, const std::function<Result<void>()>& prepare) {
   if (resolved_path("/proc/self") != fmt::format("/proc/{}", ::getpid()))
     return fail(Errc::kIo, "/proc is not mounted, or it shows the processes of another namespace");
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    return fail(Errc::kIo, "Could not make a pipe: {}", std::strerror(errno));
-  const Fd from_keeper(ends[0]);
-  Fd to_parent(ends[1]);
-  const pid_t keeper = ::fork();
-  if (keeper < 0) return fail(Errc::kIo, "Could not start a process: {}", std::strerror(errno));
-  if (keeper == 0)
-    be_keeper(std::move(to_parent), [&] { return prepare().and_then([&] { return run_program(call); }); });
-  keeper_ = keeper;
-  to_parent.reset();
-  return receive_end(from_keeper);
+  Pipe end;
+  if (!end.open()) return fail(Errc::kIo, "Could not make a pipe: {}", std::strerror(errno));
+  const auto keeper = fork_copy({.death_signal = SIGKILL}, [&] {
+    be_keeper(std::move(end.write), [&] { return prepare().and_then([&] { return run_program(call); }); });
+  });
+  if (!keeper) return fail(Errc::kIo, "Could not start a process: {}", keeper.error().text());
+  keeper_ = *keeper;
+  end.write.reset();
+  return receive_end(end.read);
 }
 
 bool Descendants::keeper_runs() {

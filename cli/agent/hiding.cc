@@ -3,11 +3,9 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/mount.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -15,6 +13,8 @@
 
 #include "admin/session/host.h"
 #include "base/os/fd.h"
+#include "base/os/pipes.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 
 namespace systole::cli::agent {
@@ -42,8 +42,8 @@ std::string program_run_by(const Process& process) {
   return process.words.size() > 1 && is_program(process.words[1]) ? process.words[1] : process.executable;
 }
 
-tl::unexpected<Error> cannot(std::string_view what) {
-  return fail(Errc::kUnsupported, "{} failed: {}", what, std::strerror(errno));
+tl::unexpected<Error> cannot(std::string_view what, int error = errno) {
+  return fail(Errc::kUnsupported, "{} failed: {}", what, std::strerror(error));
 }
 
 // Makes `entry` appear at `place`, with all that is mounted below it.
@@ -81,25 +81,19 @@ Result<void> cover_directory(const fs::path& directory, const Programs& hidden) 
 // An agent whose program is missing may run `pkill -f "$(which program)"`, which matches every process. So it
 // gets a namespace without the host's. The child is init there, and ends with this process.
 Result<void> hide_processes() {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0 || ::unshare(CLONE_NEWPID) != 0)
-    return cannot("making a namespace for processes");
-  const Fd from_init(ends[0]);
-  Fd to_parent(ends[1]);
-  const pid_t init = ::fork();
-  if (init < 0) return cannot("starting a process");
+  Pipe mounted;
+  if (!mounted.open() || ::unshare(CLONE_NEWPID) != 0) return cannot("making a namespace for processes");
   int error = 0;
-  if (init == 0) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  const auto init = fork_copy({.death_signal = SIGKILL}, [&] {
     ::signal(SIGCHLD, SIG_IGN);  // Orphans are then collected.
     if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0) error = errno;
-    if (::write(to_parent.get(), &error, sizeof error) < 0) ::_exit(1);
+    if (::write(mounted.write.get(), &error, sizeof error) < 0) return;
     for (;;) ::pause();
-  }
-  to_parent.reset();
-  if (::read(from_init.get(), &error, sizeof error) != sizeof error) error = ECHILD;
-  errno = error;
-  if (error != 0) return cannot("mounting /proc");
+  });
+  if (!init) return cannot("starting a process", init.error().number);
+  mounted.write.reset();
+  if (::read(mounted.read.get(), &error, sizeof error) != sizeof error) error = ECHILD;
+  if (error != 0) return cannot("mounting /proc", error);
   return {};
 }
 

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <histedit.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -17,9 +16,8 @@
 #include <sstream>
 
 #include "admin/session/host.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
-
-extern char** environ;
 
 namespace systole::crm {
 namespace {
@@ -239,22 +237,17 @@ Result<std::string> edit_in(const std::string& editor, const std::string& text) 
   ::close(fd);
   if (auto written = cli::write_file(path, text); !written) return fail(written.error());
   argv_words->push_back(path);
-  std::vector<char*> argv;
-  for (auto& word : *argv_words) argv.push_back(word.data());
-  argv.push_back(nullptr);
-  pid_t child = 0;
-  const int failed = ::posix_spawnp(&child, argv[0], nullptr, nullptr, argv.data(), environ);
+  const auto child = start_child({*argv_words});
   int status = 0;
-  if (failed == 0)
-    while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-    }
+  if (child) TEMP_FAILURE_RETRY(::waitpid(*child, &status, 0));
   auto edited = cli::read_file(path);
   ::unlink(path);
-  if (failed != 0)
-    return fail(Errc::kIo, "the editor {} could not be started: {}; set $EDITOR", argv[0],
-                std::strerror(failed));
+  if (!child)
+    return fail(Errc::kIo, "the editor {} could not be started: {}; set $EDITOR", argv_words->front(),
+                child.error().text());
   if (status != 0)
-    return fail(Errc::kCancelled, "the editor {} ended with status {}; nothing was changed", argv[0], status);
+    return fail(Errc::kCancelled, "the editor {} ended with status {}; nothing was changed",
+                argv_words->front(), status);
   return edited;
 }
 

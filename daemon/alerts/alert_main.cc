@@ -1,9 +1,7 @@
 // systole-alert [--keep-user] UID GID PROGRAM [ARGUMENT...]: gives up root and executes an alert agent or the
 // health check. Standard input has its environment, each NAME=VALUE ended by a zero byte. See
 // unprivileged_processes.h.
-#include <grp.h>
 #include <linux/securebits.h>
-#include <pwd.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -16,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/os/process/child.h"
 #include "base/version_option.h"
 
 namespace {
@@ -24,8 +23,8 @@ constexpr int kCannotRun = 127;
 constexpr int kNice = 5;  // Resource agents come first.
 constexpr uid_t kNobody = 65534;
 
-[[noreturn]] void give_up(const char* what) {
-  std::fprintf(stderr, "%s: %s\n", what, std::strerror(errno));
+[[noreturn]] void give_up(const char* what, int error) {
+  std::fprintf(stderr, "%s: %s\n", what, std::strerror(error));
   std::_Exit(kCannotRun);
 }
 
@@ -37,33 +36,38 @@ bool parse_id(const char* text, unsigned& id) {
 
 // False: the ids do not exist in this user namespace.
 bool become(uid_t uid, gid_t gid) {
-  if (::setresgid(gid, gid, gid) != 0) {
-    if (errno == EINVAL) return false;
-    give_up("cannot change the group");
-  }
-  const passwd* account = ::getpwuid(uid);
-  // A user namespace may forbid setgroups() altogether.
-  if ((account == nullptr || ::initgroups(account->pw_name, gid) != 0) && ::setgroups(0, nullptr) != 0 &&
-      errno != EPERM)
-    give_up("cannot change the supplementary groups");
-  if (::setresuid(uid, uid, uid) != 0) give_up("cannot change the user");
-  return true;
+  using enum systole::StepError::Step;
+  const auto account = systole::find_user(uid);
+  const std::vector<gid_t> none;
+  auto changed = systole::become_user({uid, gid, account ? systole::member_groups(*account, gid) : none});
+  const auto refused = [&](systole::StepError::Step step) {
+    return !changed && changed.error().step == step;
+  };
+  // A user namespace may lack one of the groups, or forbid setgroups() altogether.
+  if (refused(kGroups)) changed = systole::become_user({uid, gid, none});
+  if (refused(kGroups) && changed.error().number == EPERM) changed = systole::become_user({uid, gid});
+  if (refused(kGroup) && changed.error().number == EINVAL) return false;
+  if (changed) return true;
+  give_up(refused(kGroups)  ? "cannot change the supplementary groups"
+          : refused(kGroup) ? "cannot change the group"
+                            : "cannot change the user",
+          changed.error().number);
 }
 
 void drop_root(uid_t uid, gid_t gid, bool keep_user) {
   if (uid != 0) {
-    if (!become(uid, gid)) give_up("cannot change the group");
+    if (!become(uid, gid)) give_up("cannot change the group", EINVAL);
     return;
   }
   if (keep_user) {
     // The user id 0 then gives the program no capabilities.
     if (::prctl(PR_SET_SECUREBITS, SECBIT_NOROOT | SECBIT_NOROOT_LOCKED) != 0)
-      give_up("cannot drop the capabilities");
+      give_up("cannot drop the capabilities", errno);
     return;
   }
   // The daemon itself is root. In a namespace of one user there is nobody else to become.
-  const passwd* account = ::getpwnam("hacluster");
-  if (account == nullptr || !become(account->pw_uid, account->pw_gid)) become(kNobody, kNobody);
+  const auto account = systole::find_user("hacluster");
+  if (!account || !become(account->uid, account->gid)) become(kNobody, kNobody);
 }
 
 // The account's variables replace those that the daemon inherited from root.
@@ -76,10 +80,10 @@ std::vector<std::string> read_environment() {
       variables.back() += static_cast<char>(c);
   }
   variables.pop_back();
-  const passwd* account = ::getpwuid(::geteuid());
-  if (account == nullptr) return variables;
-  for (const auto& [name, value] : {std::pair("HOME=", account->pw_dir), std::pair("USER=", account->pw_name),
-                                    std::pair("LOGNAME=", account->pw_name)}) {
+  const auto account = systole::find_user(::geteuid());
+  if (!account) return variables;
+  for (const auto& [name, value] : {std::pair("HOME=", account->home), std::pair("USER=", account->name),
+                                    std::pair("LOGNAME=", account->name)}) {
     std::erase_if(variables,
                   [prefix = name](const std::string& variable) { return variable.starts_with(prefix); });
     variables.push_back(std::string(name) + value);
@@ -106,11 +110,8 @@ int main(int argc, char** argv) {
   }
   if (::geteuid() == 0) drop_root(uid, gid, keep_user);
   ::setpriority(PRIO_PROCESS, 0, kNice);
-  std::vector<std::string> variables = read_environment();
-  std::vector<char*> environment;
-  environment.reserve(variables.size() + 1);
-  for (std::string& variable : variables) environment.push_back(variable.data());
-  environment.push_back(nullptr);
-  ::execve(argv[3], argv + 3, environment.data());
-  give_up("it cannot be executed by the cluster's user");
+  const auto error = systole::replace_process({.words = std::vector<std::string>(argv + 3, argv + argc),
+                                               .environment = read_environment(),
+                                               .file = argv[3]});
+  give_up("it cannot be executed by the cluster's user", error.number);
 }

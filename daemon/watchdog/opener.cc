@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 
@@ -12,12 +11,12 @@
 #include <csignal>
 #include <cstring>
 
-#include "base/os/descriptors.h"
+#include "base/os/process/child.h"
 
 namespace systole::daemon {
 namespace {
 
-constexpr int kOpenerSocket = 3;
+constexpr int kOpenerSocket = ChildSetup::kChannel;
 constexpr int kOpenerPatienceMs = 1000;
 constexpr int kPowerOffPatienceMs = 2000;  // No watchdog has a shorter timeout.
 constexpr Milliseconds kLookAtTimer{500};  // Nothing wakes the process when the daemon starts the timer.
@@ -92,10 +91,7 @@ int sleep_ms(const BackupTimer& timer) {
   return static_cast<int>(std::clamp(left, Milliseconds(), kLookAtTimer).count());
 }
 
-[[noreturn]] void serve_daemon(int socket, const char* path, const ResetFiles& files, BackupTimer& timer) {
-  ::dup2(socket, kOpenerSocket);
-  if (!close_descriptors_but(kOpenerSocket, 0)) ::_exit(1);  // The daemon reports that this process is gone.
-  ::prctl(PR_SET_NAME, "watchdog-opener");
+void serve_daemon(const char* path, const ResetFiles& files, BackupTimer& timer) {
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, SIG_IGN);
   ::mlockall(MCL_CURRENT);  // The reset must not wait for its code to be read from a disk that hangs.
   pollfd daemon{kOpenerSocket, POLLIN, 0};
@@ -109,7 +105,6 @@ int sleep_ms(const BackupTimer& timer) {
       timer.on_daemon_ended();
     }
   }
-  ::_exit(0);
 }
 
 const char* open_remedy(int error) {
@@ -126,7 +121,12 @@ DeviceOpener::DeviceOpener(std::string path, const ResetFiles& files)
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return;
   socket_.reset(ends[0]);
   const Fd theirs(ends[1]);
-  if (::fork() == 0) serve_daemon(theirs.get(), path_.c_str(), files, timer_);
+  // If it does not start, open() reports that.
+  std::ignore = fork_copy({.name = "watchdog-opener",
+                           .streams = {ChildSetup::kClose, ChildSetup::kClose, ChildSetup::kClose},
+                           .channel = theirs.get(),
+                           .close_others = true},
+                          [&] { serve_daemon(path_.c_str(), files, timer_); });
 }
 
 void DeviceOpener::end_host(Ending how) {

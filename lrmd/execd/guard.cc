@@ -8,22 +8,18 @@
 
 #include <algorithm>
 
+#include "base/os/process/child.h"
+
 namespace systole::lrmd {
 namespace {
 
 constexpr std::size_t kMostGroups = 16384;  // Of more than that only the leaders die: see spawn.cc.
 constexpr timespec kTimeToExit{5, 0};       // For the helper, once the daemon has ended.
 
-[[noreturn]] void stand_guard(const std::atomic<pid_t>* groups, pid_t helper, int socket) {
-  ::prctl(PR_SET_NAME, "execd-guard");  // Who kills the helper by its name shall not hit its guard.
-  sigset_t death;
-  ::sigemptyset(&death);
-  ::sigaddset(&death, SIGHUP);
-  ::sigprocmask(SIG_BLOCK, &death, nullptr);
+void stand_guard(const std::atomic<pid_t>* groups, pid_t helper, int socket) {
   ::prctl(PR_SET_PDEATHSIG, SIGHUP);
   ::signal(SIGHUP, [](int) {});  // It interrupts ppoll().
-  sigset_t none;
-  ::sigemptyset(&none);
+  const sigset_t none = signal_set({});
   pollfd daemon{socket, 0, 0};
   while (::getppid() == helper && daemon.revents == 0) ::ppoll(&daemon, 1, nullptr, &none);
   std::for_each(groups, groups + kMostGroups, [](const std::atomic<pid_t>& slot) {
@@ -31,7 +27,6 @@ constexpr timespec kTimeToExit{5, 0};       // For the helper, once the daemon h
   });
   if (::getppid() == helper) ::ppoll(nullptr, 0, &kTimeToExit, &none);
   if (::getppid() == helper) ::kill(helper, SIGKILL);
-  ::_exit(0);
 }
 
 }  // namespace
@@ -42,7 +37,9 @@ Guard::Guard(int socket) {
   if (shared == MAP_FAILED) return;
   groups_ = static_cast<std::atomic<pid_t>*>(shared);
   const pid_t helper = ::getpid();
-  if (::fork() == 0) stand_guard(groups_, helper, socket);
+  // Who kills the helper by its name shall not hit its guard.
+  std::ignore = fork_copy({.blocked = signal_set({SIGHUP}), .name = "execd-guard"},
+                          [&] { stand_guard(groups_, helper, socket); });
 }
 
 void Guard::add(pid_t group) {

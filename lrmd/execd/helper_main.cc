@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <cstdio>
 
-#include "base/os/descriptors.h"
+#include "base/os/process/child.h"
 #include "base/version_option.h"
 #include "lrmd/execd/spawn.h"
 #include "lrmd/execd/supervisor.h"
@@ -20,12 +20,15 @@ int main(int argc, char** argv) {
     std::fputs("systole-execd is started by systoled, with a socket as descriptor 3; not by hand\n", stderr);
     return 64;
   }
-  if (!systole::close_descriptors(systole::Closing::kNow, 4)) {
-    std::perror("systole-execd cannot close the descriptors that it has inherited (is /proc mounted?)");
+  const auto clean =
+      systole::set_up_process({.restored = systole::every_signal(), .close_others = true, .kept = 3});
+  if (!clean) {
+    std::fprintf(stderr,
+                 "systole-execd cannot close the descriptors that it has inherited (is /proc mounted?): %s\n",
+                 clean.error().text());
     return 71;
   }
   // Our end is the socket's: a signal to the whole service must not come before systoled's orderly stop.
-  systole::lrmd::restore_signals();
   for (const int signal : systole::lrmd::kIgnoredSignals) ::signal(signal, SIG_IGN);
   // A helper that had to read its own code from a stalled disk would be taken for hanging. Without the right
   // to lock memory it runs all the same. Its children do not inherit the lock.

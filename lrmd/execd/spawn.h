@@ -10,13 +10,14 @@
 #include <utility>
 
 #include "base/os/fd.h"
+#include "base/os/process/child.h"
 #include "base/ports.h"
 
 namespace systole::lrmd {
 
 // Signals that the helper ignores and programs do not. All others are at their defaults from its start on.
-inline constexpr int kIgnoredSignals[] = {SIGTERM, SIGINT, SIGHUP, SIGPIPE, SIGUSR1, SIGUSR2};
-void restore_signals();  // All of them; whatever systoled was started with.
+inline constexpr std::initializer_list<int> kIgnoredSignals = {SIGTERM, SIGINT,  SIGHUP,
+                                                               SIGPIPE, SIGUSR1, SIGUSR2};
 
 // What the helper has changed for itself, and programs get back.
 struct Usual {
@@ -24,16 +25,14 @@ struct Usual {
   rlimit open_files{};
 };
 
-struct Spawned {
-  pid_t pid = -1;
+struct Spawned : StartingChild {
   Fd input;   // Ours to write; closed when the specification has no input.
   Fd output;  // Ours to read, as `errors`.
   Fd errors;
-  Fd failure;  // Carries errno (int) if the program could not be executed; else just closes.
 };
 
 // All our descriptors are non-blocking. Returns errno on failure of pipes or fork; a program that cannot be
-// executed is told through `failure`, so that a hanging file system does not hang the caller.
+// executed is told through `report`, so that a hanging file system does not hang the caller.
 int spawn(const ProcessSpec& spec, const Usual& usual, Spawned& out);
 
 }  // namespace systole::lrmd

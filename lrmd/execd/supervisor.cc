@@ -30,9 +30,7 @@ Duration monotonic() {
 }
 
 Fd child_signals() {
-  sigset_t children;
-  ::sigemptyset(&children);
-  ::sigaddset(&children, SIGCHLD);
+  const sigset_t children = signal_set({SIGCHLD});
   ::sigprocmask(SIG_BLOCK, &children, nullptr);
   return Fd(::signalfd(-1, &children, SFD_NONBLOCK | SFD_CLOEXEC));
 }
@@ -87,7 +85,7 @@ void Supervisor::turn() {
   fds.push_back({signals_.get(), POLLIN, 0});
   for (auto& [id, job] : jobs_) {
     const Spawned& p = job.process;
-    for (const Fd* fd : {&p.output, &p.errors, &p.failure}) {
+    for (const Fd* fd : {&p.output, &p.errors, &p.report}) {
       if (fd->open()) fds.push_back({fd->get(), POLLIN, 0});
     }
     if (p.input.open()) fds.push_back({p.input.get(), POLLOUT, 0});
@@ -229,12 +227,7 @@ void Supervisor::pump(Job& job) {
   const std::size_t limit = job.request.spec.output_limit;
   if (p.output.open()) drain(p.output, job.result.output, limit, job.result.output_truncated);
   if (p.errors.open()) drain(p.errors, job.result.errors, limit, job.result.output_truncated);
-  if (p.failure.open()) {
-    int error = 0;
-    const ssize_t n = ::read(p.failure.get(), &error, sizeof error);
-    if (n == sizeof error) job.exec_error = error;
-    if (n >= 0 || (errno != EAGAIN && errno != EINTR)) p.failure.reset();
-  }
+  if (const auto failure = p.take_failure()) job.exec_error = failure->number;
   if (p.input.open()) {
     const std::string& input = job.request.spec.input;
     const ssize_t n = ::write(p.input.get(), input.data() + job.input_sent, input.size() - job.input_sent);

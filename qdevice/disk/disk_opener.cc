@@ -1,23 +1,20 @@
 #include "qdevice/disk/disk_opener.h"
 
-#include <fcntl.h>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <string>
 
-#include "base/os/descriptors.h"
+#include "base/os/process/child.h"
 #include "base/text.h"
 
 namespace systole::qdevice {
 namespace {
 
-constexpr int kSocket = 3;           // In the opener.
+constexpr int kSocket = ChildSetup::kChannel;  // In the opener.
 constexpr int kPause = 1000;         // Milliseconds between two attempts.
 constexpr std::size_t kMost = 1024;  // Of a message.
 
@@ -48,15 +45,6 @@ void say(char first, const std::string& text, const Fd* disk) {
   ::sendmsg(kSocket, &message, MSG_NOSIGNAL);
 }
 
-// Nothing else of the daemon's may stay open here, should the disk hang for ever.
-void leave_the_daemon(int socket) {
-  const int kept = ::fcntl(socket, F_DUPFD, 10), null = ::open("/dev/null", O_RDWR);
-  for (const int fd : {0, 1, 2}) ::dup2(null, fd);
-  ::dup2(kept, kSocket);
-  if (!close_descriptors(Closing::kNow, kSocket + 1)) ::_exit(1);  // The daemon reports that it is gone.
-  ::prctl(PR_SET_NAME, "qdisk-opener");
-}
-
 // False: the daemon has ended.
 bool hand_over(const DiskOpener::Open& open) {
   std::string said;
@@ -74,11 +62,10 @@ bool hand_over(const DiskOpener::Open& open) {
   return false;
 }
 
-[[noreturn]] void serve(const DiskOpener::Open& open) {
+void serve(const DiskOpener::Open& open) {
   char asked = 0;
   while (hand_over(open) && ::recv(kSocket, &asked, 1, 0) == 1) {
   }
-  ::_exit(0);
 }
 
 }  // namespace
@@ -91,14 +78,13 @@ DiskOpener::DiskOpener(const Open& open) {
   }
   socket_.reset(ends[0]);
   const Fd theirs(ends[1]);
-  const pid_t pid = ::fork();
-  if (pid == 0) {
-    // A child's child: init looks after its end.
-    if (::fork() != 0) ::_exit(0);
-    leave_the_daemon(theirs.get());
-    serve(open);
-  }
-  if (pid > 0) ::waitpid(pid, nullptr, 0);
+  // Nothing else of the daemon's may stay open there, should the disk hang for ever. If the process does not
+  // start, take() reports that.
+  fork_orphan({.name = "qdisk-opener",
+               .streams = ChildSetup::kNoStreams,
+               .channel = theirs.get(),
+               .close_others = true},
+              [&] { serve(open); });
 }
 
 bool DiskOpener::again(Error why) {

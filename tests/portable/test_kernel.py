@@ -19,7 +19,7 @@ PIDFD_SEND_SIGNAL, CLONE3, CLOSE_RANGE, FACCESSAT2 = 424, 435, 436, 439
 KERNELS = {
     "an old kernel": ("ENOSYS", f"{STATX}-999"),
     "a container": ("EPERM", f"{PIDFD_SEND_SIGNAL}-{CLONE3 - 1},{CLONE3 + 1}-{FACCESSAT2 - 1},{FACCESSAT2 + 1}-999"),
-    "a kernel that lacks the flag of close_range": ("EINVAL", str(CLOSE_RANGE)),
+    "a kernel that rejects the arguments of close_range": ("EINVAL", str(CLOSE_RANGE)),
 }
 LISTER = "#!/bin/sh\nls /proc/self/fd >>{}\n"  # The list has what ls has inherited, and one descriptor of its own.
 AGENT = LISTER.format("/run/lab/descriptors") + 'exec /usr/lib/ocf/resource.d/heartbeat/Dummy "$@"\n'

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <vector>
 
+#include "base/os/process/child.h"
 #include "base/text.h"
 
 namespace systole::web {
@@ -98,13 +99,12 @@ class DescriptorMessage {
   msghdr message_{};
 };
 
-[[noreturn]] void check_once(const Fd& asker, const CheckAccount& check, Seconds patience) {
+void check_once(const Fd& asker, const CheckAccount& check, Seconds patience) {
   std::signal(SIGCHLD, SIG_DFL);  // PAM modules wait for their own helpers.
   ::alarm(static_cast<unsigned>(patience.count()));
   const Fields question = receive_fields(asker);
   if (question.size() == 2) send_answer(asker, check({question[0], std::nullopt, question[1]}));
   if (question.size() == 3) send_answer(asker, check({question[0], question[2], question[1]}));
-  ::_exit(0);
 }
 
 [[noreturn]] void serve_checks(Fd control, const CheckAccount& check, Seconds patience) {
@@ -112,10 +112,10 @@ class DescriptorMessage {
   for (;;) {
     const Fd asker = DescriptorMessage().receive(control);
     if (!asker.open()) ::_exit(0);
-    if (::fork() == 0) {
+    std::ignore = fork_copy({}, [&] {
       control.reset();
       check_once(asker, check, patience);
-    }
+    });
   }
 }
 
@@ -125,15 +125,14 @@ Result<LoginHelper> LoginHelper::start(const std::function<Result<void>()>& prep
                                        const CheckAccount& check, Seconds patience) {
   auto ends = socket_pair();
   if (!ends) return fail(ends.error());
-  const pid_t pid = ::fork();
-  if (pid < 0) return fail(Errc::kIo, "Cannot start the login helper: {}", std::strerror(errno));
-  if (pid == 0) {
+  const auto helper = fork_copy({}, [&] {
     ends->first.reset();
     const auto prepared = prepare().map([] { return Account(); });
     send_answer(ends->second, prepared);
     if (!prepared) ::_exit(1);
     serve_checks(std::move(ends->second), check, patience);
-  }
+  });
+  if (!helper) return fail(Errc::kIo, "Cannot start the login helper: {}", helper.error().text());
   ends->second.reset();
   if (const auto ready = receive_answer(ends->first); !ready) return fail(ready.error());
   return LoginHelper(std::move(ends->first));

@@ -1,7 +1,5 @@
 #include "web/access/pam_account.h"
 
-#include <grp.h>
-#include <pwd.h>
 #include <security/pam_appl.h>
 
 #include <algorithm>
@@ -11,6 +9,7 @@
 #include <vector>
 
 #include <shadow.h>
+#include "base/os/process/user.h"
 #include "base/time.h"
 #include "web/access/privileges.h"
 #include "web/access/secret.h"
@@ -23,19 +22,14 @@ constexpr Seconds kRefusalTime{2};
 
 // The account, if it is a member of haclient.
 Result<Account> member_named(const std::string& user) {
-  const passwd* account = ::getpwnam(user.c_str());
+  const auto account = find_user(user);
   // The name stays out of the log: it may be a password typed into the wrong field.
-  if (account == nullptr) return fail(Errc::kDenied, "there is no account of that name");
-  std::string name = account->pw_name;
-  const uid_t uid = account->pw_uid;
-  const gid_t primary = account->pw_gid;
-
-  int count = 0;
-  ::getgrouplist(name.c_str(), primary, nullptr, &count);
-  std::vector<gid_t> groups(static_cast<std::size_t>(count), primary);
-  ::getgrouplist(name.c_str(), primary, groups.data(), &count);
-  const group* wanted = ::getgrnam(kClusterGroup);
-  if (wanted == nullptr || std::find(groups.begin(), groups.end(), wanted->gr_gid) == groups.end())
+  if (!account) return fail(Errc::kDenied, "there is no account of that name");
+  const std::string& name = account->name;
+  const uid_t uid = account->uid;
+  const std::vector<gid_t> groups = member_groups(*account, account->gid);
+  const auto wanted = find_group(kClusterGroup);
+  if (!wanted || std::find(groups.begin(), groups.end(), *wanted) == groups.end())
     return fail(Errc::kDenied, "{} is not a member of {}", name, kClusterGroup);
   // PAM's check of an account does not look at the lock that `passwd -l` puts before the hash.
   const spwd* shadow = ::getspnam(name.c_str());

@@ -1,8 +1,6 @@
 #include "web/access/privileges.h"
 
-#include <grp.h>
 #include <linux/capability.h>
-#include <pwd.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -11,6 +9,8 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+
+#include "base/os/process/user.h"
 
 namespace systole::web {
 namespace {
@@ -49,20 +49,20 @@ bool keep_only_reading() {
 
 Result<Privileges> Privileges::choose(const std::string& run_directory) {
   Privileges chosen;
-  const passwd* user = ::getpwnam(kClusterUser);
+  const auto user = find_user(kClusterUser);
   if (!is_real_root()) {
-    if ((user != nullptr && user->pw_uid == ::geteuid()) || owns(run_directory)) return chosen;
+    if ((user && user->uid == ::geteuid()) || owns(run_directory)) return chosen;
     return fail(Errc::kDenied,
                 "Start systole-web as root or {}: the daemon lets nobody else act for other users",
                 kClusterUser);
   }
-  const group* members = ::getgrnam(kClusterGroup);
-  if (user == nullptr || members == nullptr)
+  const auto members = find_group(kClusterGroup);
+  if (!user || !members)
     return fail(Errc::kInvalidConfig, "The user {} or the group {} does not exist; run: systemd-sysusers",
                 kClusterUser, kClusterGroup);
   chosen.changes_ = true;
-  chosen.uid_ = user->pw_uid;
-  chosen.gid_ = members->gr_gid;
+  chosen.uid_ = user->uid;
+  chosen.gid_ = *members;
   chosen.shadow_ = shadow_group();
   chosen.shadow_needs_capability_ = !chosen.shadow_ && ::access(kShadowFile, R_OK) == 0 &&
                                     ::prctl(PR_CAPBSET_READ, CAP_DAC_READ_SEARCH, 0, 0, 0) == 1;
@@ -86,12 +86,12 @@ bool Privileges::reads_local_passwords() const {
 
 // Leaving user id 0 clears the capabilities. Other processes of hacluster must not read this one's memory.
 Result<void> Privileges::become(std::optional<gid_t> further_group) const {
-  const gid_t groups[] = {gid_, further_group.value_or(gid_)};
-  const bool changed =
-      !changes_ || (::setgroups(further_group ? 2 : 1, groups) == 0 && ::setresgid(gid_, gid_, gid_) == 0 &&
-                    ::setresuid(uid_, uid_, uid_) == 0);
+  UserIds ids = UserIds::with_one_group(uid_, gid_);
+  if (further_group) ids.groups->push_back(*further_group);
+  const auto changed = changes_ ? become_user(ids) : StepResult<void>();
   if (!changed || ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
-    return fail(Errc::kDenied, "Cannot become {}: {}", kClusterUser, std::strerror(errno));
+    return fail(Errc::kDenied, "Cannot become {}: {}", kClusterUser,
+                std::strerror(changed ? errno : changed.error().number));
   return {};
 }
 

@@ -1,7 +1,6 @@
 #include "cli/crm/bootstrap/local_host.h"
 
 #include <fcntl.h>
-#include <grp.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -12,6 +11,7 @@
 #include "admin/session/host.h"
 #include "admin/session/systemd.h"
 #include "admin/session/tcp_ports.h"
+#include "base/os/process/user.h"
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/keys/key_file.h"
 #include "cli/crm/bootstrap/network.h"
@@ -167,10 +167,9 @@ class LocalHost final : public Host {
   }
 
   Result<void> give_to_daemon(const std::string& path) override {
-    const group* daemons = ::getgrnam("haclient");
-    if (daemons == nullptr) return fail(Errc::kNotFound, "{}: there is no group haclient", name_);
-    if (::chown(path.c_str(), static_cast<uid_t>(-1), daemons->gr_gid) == 0 &&
-        ::chmod(path.c_str(), 0640) == 0)
+    const auto daemons = find_group("haclient");
+    if (!daemons) return fail(Errc::kNotFound, "{}: there is no group haclient", name_);
+    if (::chown(path.c_str(), static_cast<uid_t>(-1), *daemons) == 0 && ::chmod(path.c_str(), 0640) == 0)
       return {};
     return fail(Errc::kIo, "{}: cannot let haclient read {}: {}", name_, path, std::strerror(errno));
   }

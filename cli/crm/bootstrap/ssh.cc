@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,6 +12,8 @@
 #include <cstring>
 
 #include "base/os/fd.h"
+#include "base/os/pipes.h"
+#include "base/os/process/child.h"
 #include "base/os/run_program.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/wire.h"
@@ -60,18 +61,6 @@ bool take_frame(std::string& buffer, std::string& message) {
   return true;
 }
 
-struct Pipe {
-  Fd read, write;
-
-  bool open() {
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return false;
-    read.reset(ends[0]);
-    write.reset(ends[1]);
-    return true;
-  }
-};
-
 std::vector<std::string> ssh_command(const std::string& destination, HostKeys host_keys,
                                      const char* program) {
   std::vector<std::string> command{
@@ -80,32 +69,6 @@ std::vector<std::string> ssh_command(const std::string& destination, HostKeys ho
   if (host_keys == HostKeys::kKnownOnly) command.emplace_back("-oStrictHostKeyChecking=yes");
   command.insert(command.end(), {"--", destination, program});
   return command;
-}
-
-// ssh stays in the terminal's process group to prompt there. It must outlive Ctrl-C, as the undo needs it.
-Result<pid_t> spawn_ssh(std::vector<std::string> command, const std::array<int, 3>& streams) {
-  std::vector<char*> arguments;
-  arguments.reserve(command.size() + 1);
-  for (std::string& word : command) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  int target = 0;
-  for (const int stream : streams) posix_spawn_file_actions_adddup2(&files, stream, target++);
-  sigset_t blocked;
-  sigemptyset(&blocked);
-  sigaddset(&blocked, SIGINT);
-  sigaddset(&blocked, SIGHUP);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  posix_spawnattr_setsigmask(&attributes, &blocked);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-  pid_t pid = 0;
-  const int error = posix_spawnp(&pid, arguments[0], &files, &attributes, arguments.data(), ::environ);
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  if (error != 0) return fail(Errc::kIo, "Cannot run ssh: {}. Install openssh-client", std::strerror(error));
-  return pid;
 }
 
 class SshSession {
@@ -149,9 +112,12 @@ class SshSession {
     Pipe in, out, err;
     if (!in.open() || !out.open() || !err.open())
       return fail(Errc::kIo, "Cannot create a pipe for ssh: {}", std::strerror(errno));
-    const auto pid = spawn_ssh(ssh_command(destination_, host_keys_, "systole crm cluster serve"),
-                               {in.read.get(), out.write.get(), err.write.get()});
-    if (!pid) return fail(pid.error());
+    // ssh stays in the terminal's process group to prompt there. It must outlive Ctrl-C, as the undo needs
+    // it.
+    const auto pid = start_child({ssh_command(destination_, host_keys_, "systole crm cluster serve")},
+                                 {.blocked = signal_set({SIGINT, SIGHUP}),
+                                  .streams = {in.read.get(), out.write.get(), err.write.get()}});
+    if (!pid) return fail(Errc::kIo, "Cannot run ssh: {}. Install openssh-client", pid.error().text());
     pid_ = *pid;
     requests_ = std::move(in.write);
     replies_ = std::move(out.read);
