@@ -114,16 +114,12 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
   const auto failure = [](int error) {
     return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(error));
   };
-  const sigset_t children = signal_set({SIGCHLD});
-  const auto detached = set_up_process({.grouping = ChildSetup::Grouping::kOwnSession,
-                                        .blocked = children,
-                                        .name = "systole-keeper",
-                                        .streams = ChildSetup::kNoStreams,
-                                        .close_others = true,
-                                        .kept = agent.get(),
-                                        .directory = "/"});
+  const auto detached = set_up_process(ChildSetup::detached(agent.get()));
   if (!detached) return failure(detached.error().number);
+  ::prctl(PR_SET_NAME, "systole-keeper");
   for (int number = 1; number < NSIG; ++number) std::signal(number, number == SIGCHLD ? SIG_DFL : SIG_IGN);
+  const sigset_t children = signal_set({SIGCHLD});
+  ::sigprocmask(SIG_BLOCK, &children, nullptr);
   const Fd signals(::signalfd(-1, &children, SFD_CLOEXEC));
   Pipe output;
   if (!signals.open() || !output.open() || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) return failure(errno);

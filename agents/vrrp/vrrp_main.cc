@@ -50,11 +50,7 @@ Result<void> start_keeper(const std::string& state_file, const Settings& setting
   const auto child = fork_copy({}, [&] {
     auto listener = listen_at(socket_beside(state_file));
     if (!listener) return send_all(to_parent.get(), listener.error().message);
-    if (set_up_process({.grouping = ChildSetup::Grouping::kOwnSession,
-                        .streams = ChildSetup::kNoStreams,
-                        .close_others = true,
-                        .kept = listener->get(),
-                        .directory = "/"}))
+    if (set_up_process(ChildSetup::detached(listener->get())))
       run_keeper(std::move(*listener), state_file, settings, own_environment());
   });
   if (!child) return fail(Errc::kIo, "cannot start the keeper: {}", child.error().text());

@@ -86,11 +86,7 @@ int reload_director(const Instance& instance) {
 // Whoever started the director waits for all its descriptors to close, and must not kill it with its own
 // group.
 Result<void> detach_from_caller(int kept) {
-  const auto detached = set_up_process({.grouping = ChildSetup::Grouping::kOwnSession,
-                                        .streams = ChildSetup::kNoStreams,
-                                        .close_others = true,
-                                        .kept = kept,
-                                        .directory = "/"});
+  const auto detached = set_up_process(ChildSetup::detached(kept));
   if (detached) return {};
   return fail(Errc::kIo, "cannot close the caller's descriptors (are /dev and /proc mounted?): {}",
               detached.error().text());

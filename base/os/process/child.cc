@@ -119,6 +119,14 @@ class PreparedExec {
 
 }  // namespace
 
+ChildSetup ChildSetup::detached(int descriptor) {
+  return {.grouping = Grouping::kOwnSession,
+          .streams = kNoStreams,
+          .close_others = true,
+          .kept = descriptor,
+          .directory = "/"};
+}
+
 sigset_t signal_set(std::initializer_list<int> signals) {
   sigset_t set;
   ::sigemptyset(&set);

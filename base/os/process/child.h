@@ -44,6 +44,9 @@ struct ChildSetup {
   std::optional<UserIds> user;
   int death_signal = 0;   // The child gets it when the thread that has started it ends.
   std::string directory;  // It is entered with the rights of `user`.
+
+  // For a copy that outlives its caller, and must hold nothing of the caller's but one descriptor.
+  static ChildSetup detached(int descriptor);
 };
 
 struct Executable {
