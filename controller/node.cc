@@ -278,6 +278,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
 // On a later turn: what is submitted from within would be sent twice.
 void Node::State::on_synced(const membership::View& at, const std::vector<NodeId>& joined) {
   majority.on_synced();
+  for (const auto& observer : sync_observers) observer();
   leave_if_fenced_meanwhile();
   if (joining.has_outlived_fencing()) start_state.begin(false);
   runner.look_for_leftovers();
@@ -614,6 +615,9 @@ void Node::on_view(std::function<void(const membership::View&)> observer) {
 }
 void Node::on_view_end(std::function<void()> observer) {
   state_->view_end_observers.push_back(std::move(observer));
+}
+void Node::on_synced(std::function<void()> observer) {
+  state_->sync_observers.push_back(std::move(observer));
 }
 void Node::on_silence(std::function<void(const membership::Silence&)> observer) {
   state_->silence_observers.push_back(std::move(observer));

@@ -143,6 +143,7 @@ class Node {
   void on_change(std::function<void(const cib::Change&)> observer);
   void on_view(std::function<void(const membership::View&)> observer);
   void on_view_end(std::function<void()> observer);  // The next view may still wait for a quorum device.
+  void on_synced(std::function<void()> observer);    // At the same place in the order on all members.
   void on_silence(std::function<void(const membership::Silence&)> observer);
   void on_fence_order(std::function<void(const stonith::Request&)> observer);  // Fencer::Effects::ordered
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);

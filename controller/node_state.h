@@ -123,7 +123,7 @@ struct Node::State {
   // Targets whose success is held back, with the DC's requests that it has ended.
   std::map<std::string, std::vector<std::function<void(const stonith::Outcome&)>>> held_fencings;
   std::vector<std::function<void(const Recorded&)>> operation_observers;
-  std::vector<std::function<void()>> view_end_observers;
+  std::vector<std::function<void()>> view_end_observers, sync_observers;
   std::vector<std::function<void(const stonith::Request&)>> fence_order_observers;
   std::vector<std::function<void(const membership::Silence&)>> silence_observers;
   std::size_t silent_members = 0;

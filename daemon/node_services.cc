@@ -89,9 +89,15 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
                    controller::secrets::Store::Place{paths_, node.config().totem.cluster_name,
                                                      lrmd::remote_key_path(), ::getegid()});
   const Logger log = log_.named("availability");
-  recorder_.emplace(ports_, log, node, [this](const RecordFile::Batch& batch) { record_file_->add(batch); });
-  record_file_.emplace(*ports_.timers, *ports_.files, log, paths_.state + "/availability",
-                       [this](RecordFile::Record stored) { recorder_->loaded(std::move(stored)); });
+  const auto open = [this, log](const std::string& set_aside,
+                                std::function<void(RecordFile::Record)> loaded) {
+    record_file_ =
+        std::make_unique<RecordFile>(*ports_.timers, *ports_.files, log, paths_.state + "/availability",
+                                     std::move(loaded), set_aside, std::move(record_file_));
+  };
+  recorder_.emplace(ports_, log, node,
+                    controller::availability::Recorder::File{
+                        open, [this](const RecordFile::Batch& batch) { record_file_->add(batch); }});
 }
 
 controller::Service::Host NodeServices::for_api() {
@@ -104,7 +110,7 @@ controller::Service::Host NodeServices::for_api() {
               if (std::ranges::count(warnings, warning) == 0) warnings.push_back(std::move(warning));
             for (const std::string& warning : archiver_.warnings()) warnings.push_back(warning);
             if (exporter_ && !exporter_->warning().empty()) warnings.push_back(exporter_->warning());
-            if (std::string warning = record_file_->warning(); !warning.empty())
+            if (std::string warning = record_file_ ? record_file_->warning() : ""; !warning.empty())
               warnings.push_back(std::move(warning));
             return warnings;
           },
@@ -152,6 +158,7 @@ void NodeServices::started(controller::Node& node) {
       std::bind_front(&cib::Replica::export_record, &replica),
       std::bind_front(&cib::Replica::set_aside_export, &replica)});
   exporter_->export_soon();
+  recorder_->start();
 }
 
 void NodeServices::finish(std::function<void()> done) {

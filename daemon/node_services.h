@@ -50,7 +50,7 @@ class NodeServices {
   std::optional<HealthCommand> health_command_;
   std::optional<controller::health::HealthAlerts> health_alerts_;
   std::optional<HostHealth> host_health_;
-  std::optional<RecordFile> record_file_;
+  std::unique_ptr<RecordFile> record_file_;  // Null until the recorder opens it.
   std::optional<controller::availability::Recorder> recorder_;
   std::optional<controller::secrets::Exchange> secrets_;
   std::optional<lrmd::PassingFailures> passing_failures_;

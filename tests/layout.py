@@ -46,7 +46,7 @@ LAYERS = {
     "lrmd": "execd secrets systemd watch executor",
     "stonith": "watchdog sbd devices power requests",
     "qdevice": "votes qnetd net disk",
-    "controller": "records attributes sickness inputs local remote dc alerts fencing secrets availability health access api",
+    "controller": "records attributes sickness inputs local remote dc alerts sharing fencing secrets availability health access api",
     "balancer": "config checks ipvs director",
     "admin": "language edit session state changes findings checks operations",
     "cli": "tool fencing agent pacemaker corosync crm",

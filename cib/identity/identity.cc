@@ -11,6 +11,7 @@ namespace systole::cib {
 namespace {
 
 constexpr std::string_view kIdentityLead = "systole-cluster 1 ";
+constexpr std::string_view kSetAsideField = " aside=";
 constexpr std::string_view kOwnProperties = "cluster-infrastructure cluster-name dc-version have-watchdog";
 
 // A comment must not contain two hyphens, so only letters and digits stand for themselves.
@@ -76,12 +77,20 @@ std::optional<ClusterIdentity> ClusterIdentity::parse(std::string_view text) {
   return identity;
 }
 
-std::string ClusterIdentity::as_comment() const { return fmt::format("<!-- {} -->", text()); }
+std::string ClusterIdentity::as_comment(std::string_view set_aside) const {
+  return fmt::format("<!-- {}{}{} -->", text(), set_aside.empty() ? "" : kSetAsideField, set_aside);
+}
 
-std::optional<ClusterIdentity> ClusterIdentity::take_from(Document& stored) {
+std::optional<ClusterIdentity> ClusterIdentity::take_from(Document& stored, std::string* set_aside) {
   const pugi::xml_node comment = stored.root().previous_sibling();
   if (comment.type() != pugi::node_comment) return std::nullopt;
-  auto identity = parse(trimmed(comment.value()));
+  const std::string text(trimmed(comment.value()));
+  auto identity = parse(text);
+  if (const std::size_t field = text.find(kSetAsideField);
+      set_aside != nullptr && field != std::string::npos) {
+    const std::size_t value = field + kSetAsideField.size();
+    *set_aside = text.substr(value, text.find(' ', value) - value);
+  }
   stored.root().parent().remove_child(comment);
   return identity;
 }

@@ -30,9 +30,10 @@ struct ClusterIdentity {
   std::string text() const;  // One line that can stand in an XML comment.
   static std::optional<ClusterIdentity> parse(std::string_view text);
 
-  std::string as_comment() const;
+  // `set_aside` is Replica::last_set_aside(). It is one node's own, so it is no part of the identity.
+  std::string as_comment(std::string_view set_aside = {}) const;
   // Removes the comment from a document that the journal has loaded. None if it has no such comment.
-  static std::optional<ClusterIdentity> take_from(Document& stored);
+  static std::optional<ClusterIdentity> take_from(Document& stored, std::string* set_aside = nullptr);
   // For a CIB that has none: the name is that of its property cluster-name.
   static ClusterIdentity infer(const Document& document);
 };

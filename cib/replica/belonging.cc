@@ -39,6 +39,11 @@ void Belonging::start_over() {
   former_.reset();
 }
 
+void Belonging::note_set_aside(std::string id) {
+  set_aside_ = std::move(id);
+  keeper_.restore_identity(identity_.as_comment(set_aside_));
+}
+
 void Belonging::set(ClusterIdentity identity) {
   if (!identity.counts) identity.label = site_.label;
   if (identity == identity_) return;
@@ -47,7 +52,7 @@ void Belonging::set(ClusterIdentity identity) {
   else if (identity_.counts)
     former_ = identity_;
   identity_ = std::move(identity);
-  keeper_.change_identity(identity_.as_comment());
+  keeper_.change_identity(identity_.as_comment(set_aside_));
 }
 
 Allegiance Belonging::state(const Document& document) const {

@@ -26,7 +26,8 @@ class Belonging {
 
   // `stored` is what the journal had with `document`. `unused_id` is unique to this incarnation.
   void start(const std::optional<ClusterIdentity>& stored, const Document& document, std::string unused_id);
-  void start_over();  // As a blank cluster.
+  void start_over();                    // As a blank cluster.
+  void note_set_aside(std::string id);  // The journal stores it with each whole CIB from now on.
 
   Allegiance state(const Document& document) const;
   // The CIB is about to become that of this cluster, or is it already.
@@ -37,6 +38,7 @@ class Belonging {
 
   const ClusterIdentity& identity() const { return identity_; }
   const std::optional<ClusterIdentity>& former() const { return former_; }
+  const std::string& last_set_aside() const { return set_aside_; }
   bool running() const { return running_; }
 
  private:
@@ -49,7 +51,7 @@ class Belonging {
   std::function<void()> began_running_;
   ClusterIdentity identity_;
   std::optional<ClusterIdentity> former_;  // Set aside for the blank cluster that this node is in now.
-  std::string unused_id_;
+  std::string unused_id_, set_aside_;
   bool running_ = false, announced_ = false;
   Timer quorum_lasts_;  // Pending while the partition has only kQuorum and does not count as running yet.
   Timer renamed_;       // Pending while the merge is still told that the CIB had another label.

@@ -128,9 +128,9 @@ Op Leftovers::loading(const Document& present) const {
 }
 
 void Leftovers::settle(const Document& present, const ClusterIdentity& identity, bool has_started) {
-  const bool is_lost = std::exchange(offered_, false) &&
-                       !have_same_configuration(*found_.document, present) &&
-                       !set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, has_started);
+  const bool is_lost =
+      std::exchange(offered_, false) && !have_same_configuration(*found_.document, present) &&
+      set_aside(Notice::Kind::kFileNotLoaded, *found_.document, {}, has_started).path.empty();
   // Otherwise the file would be loaded again, over later changes, if a full disk kept it from being exported.
   if (found_.state == ExportState::kReplaced && !is_lost) record_ = {found_.digest, {}};
   if (found_.state == ExportState::kGone && has_started && identity.counts)
@@ -165,8 +165,8 @@ void Leftovers::doubt_renaming(const Document& taken, const std::string& former_
   notify_(notice);
 }
 
-bool Leftovers::set_aside(Notice::Kind kind, const Document& document, const std::string& cluster,
-                          bool doubtful) {
+Notice Leftovers::set_aside(Notice::Kind kind, const Document& document, const std::string& cluster,
+                            bool doubtful) {
   Notice notice = notice_about(kind, document);
   notice.cluster = cluster;
   notice.doubtful = doubtful;
@@ -180,7 +180,7 @@ bool Leftovers::set_aside(Notice::Kind kind, const Document& document, const std
       log_.error("Could not write the configuration that is set aside: {}", written.error().message);
   }
   notify_(notice);
-  return !notice.path.empty();
+  return notice;
 }
 
 }  // namespace systole::cib

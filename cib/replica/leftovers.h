@@ -36,8 +36,8 @@ class Leftovers {
   void settle(const Document& present, const ClusterIdentity& identity, bool has_started);
 
   void doubt_renaming(const Document& taken, const std::string& former_name);
-  // Whether the file was written.
-  bool set_aside(Notice::Kind kind, const Document& document, const std::string& cluster, bool doubtful);
+  // The notice has no path if the file could not be written.
+  Notice set_aside(Notice::Kind kind, const Document& document, const std::string& cluster, bool doubtful);
 
  private:
   void keep_nodes_removed(const Document& present, Document& wanted) const;

@@ -48,7 +48,8 @@ Result<void> Replica::State::start() {
   auto loaded = keeper.load(&loaded_records, &missed_majority);
   if (!loaded) return fail(std::move(loaded.error()));
   noted_majority = missed_majority;
-  const auto stored = ClusterIdentity::take_from(*loaded);
+  std::string last_set_aside;
+  const auto stored = ClusterIdentity::take_from(*loaded, &last_set_aside);
   loaded->track_digest();
   document = IndexedDocument(std::move(*loaded));
   stamped.reset();
@@ -62,6 +63,7 @@ Result<void> Replica::State::start() {
   const bool was_downgraded = !stored && !former_id.empty() && ClusterIdentity::infer(*document).counts;
   belonging.start(stored, *document,
                   was_downgraded ? former_id : ExportRecord::digest_of(unique).substr(0, kIdLength));
+  belonging.note_set_aside(std::move(last_set_aside));
   // Release 0.3.0 leaves the record as it is while it exports, so the record is valid only with an identity.
   leftovers.examine(stored ? ExportRecord::parse(loaded_records[ExportRecord::kKey]) : ExportRecord{},
                     *document);
@@ -323,6 +325,8 @@ void Replica::set_aside_export(const Document& file) {
   state_->leftovers.set_aside(Notice::Kind::kFileNotLoaded, file, {}, false);
 }
 const ClusterIdentity& Replica::identity() const { return state_->belonging.identity(); }
+const std::string& Replica::last_set_aside() const { return state_->belonging.last_set_aside(); }
+bool Replica::is_journaled() const { return state_->keeper.journaled().has_value(); }
 Result<void> Replica::check_invariants() const { return state_->check_invariants(); }
 bool Replica::synced() const { return state_->synced(); }
 const Document& Replica::document() const { return *state_->document; }

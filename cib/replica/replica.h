@@ -117,6 +117,10 @@ class Replica {
   void set_aside_export(const Document& file);
 
   const ClusterIdentity& identity() const;
+  // The id of the notice with which this node last gave up its configuration for another cluster's, in this
+  // life or an earlier one. Empty: it never has.
+  const std::string& last_set_aside() const;
+  bool is_journaled() const;  // False from the replacement of the whole CIB until the disk has the new one.
   Result<void> check_invariants() const;
   bool synced() const;
   const Document& document() const;

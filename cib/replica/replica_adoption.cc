@@ -18,7 +18,8 @@ constexpr const char* kAncestryRecord = "ancestry";
 void Replica::State::start_over() {
   dropped.forget_all();
   if (belonging.identity().counts)
-    leftovers.set_aside(Notice::Kind::kNewCluster, *document, belonging.identity().label.name, false);
+    belonging.note_set_aside(
+        leftovers.set_aside(Notice::Kind::kNewCluster, *document, belonging.identity().label.name, false).id);
   belonging.start_over();
   Document blank = Document::empty();
   blank.track_digest();
@@ -107,9 +108,11 @@ bool Replica::State::adopt(const std::string& xml) {
 
 void Replica::State::set_aside(const Ancestry& winner) {
   dropped.forget_all();
-  leftovers.set_aside(Notice::Kind::kOtherCluster, *document, belonging.identity().label.name,
-                      round.decision.members.at(self.node).standing != Decision::Standing::kForeign);
+  const Notice notice =
+      leftovers.set_aside(Notice::Kind::kOtherCluster, *document, belonging.identity().label.name,
+                          round.decision.members.at(self.node).standing != Decision::Standing::kForeign);
   keeper.keep_loser(set_aside_note(winner.head(), name_of_source()));
+  belonging.note_set_aside(notice.id);  // Not earlier, because a crash can leave the loser as the newest CIB.
 }
 
 // The cluster whose configuration this node had set aside has won after all.

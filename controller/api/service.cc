@@ -33,7 +33,7 @@ Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection,
            [this](const Request& request, const MemberPoll::Respond& respond) {
              do_members_part(request, respond);
            }),
-      fence_history(log, node),
+      fence_history(*ports.timers, log, node),
       wiring(*ports.timers, log, node, fence_history),
       down_hosts(*ports.clock, *ports.timers,
                  [&n](auto done) { n.membership().read_engine(std::move(done)); }) {}
@@ -144,7 +144,6 @@ void Service::State::observe() {
     if (!self || self->over) return;
     const auto kind = static_cast<Shared>(message[0]);
     self->poll.on_message(sender, kind, message.subspan(1));
-    self->fence_history.on_message(sender, kind, message.subspan(1));
     self->wiring.on_message(sender, kind, message.subspan(1));
   });
 }

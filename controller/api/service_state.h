@@ -14,6 +14,7 @@
 #include "controller/attributes/known_attributes.h"
 #include "controller/fencing/device_retries.h"
 #include "controller/fencing/down_hosts.h"
+#include "controller/fencing/member_poll.h"
 #include "controller/fencing/wiring_watch.h"
 #include "ipc/systole.pb.h"
 #include "pengine/rights/refusals.h"

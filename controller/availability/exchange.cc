@@ -28,11 +28,6 @@ std::optional<Greeting> decode_greeting(ByteView bytes) {
   return greeting;
 }
 
-void Exchange::add(NodeId sender, Greeting greeting) {
-  std::erase_if(greetings_, [sender](const auto& entry) { return entry.first == sender; });
-  greetings_.emplace_back(sender, std::move(greeting));
-}
-
 std::optional<NodeId> Exchange::recorder() const {
   const auto best = std::ranges::max_element(greetings_, {}, [](const auto& entry) {
     const Greeting& greeting = entry.second;
@@ -41,22 +36,6 @@ std::optional<NodeId> Exchange::recorder() const {
   });
   if (best == greetings_.end() || !best->second.watching) return {};
   return best->first;
-}
-
-std::vector<std::int64_t> Exchange::parts_to_send(NodeId self) const {
-  std::vector<std::int64_t> keys;
-  const auto own =
-      std::ranges::find_if(greetings_, [self](const auto& entry) { return entry.first == self; });
-  if (own == greetings_.end()) return keys;
-  for (const auto& part : own->second.digests) {
-    const auto has_same = [&part](const auto& entry) {
-      const auto theirs = entry.second.digests.find(part.first);
-      return theirs != entry.second.digests.end() && theirs->second == part.second;
-    };
-    if (!std::ranges::all_of(greetings_, has_same) && std::ranges::find_if(greetings_, has_same) == own)
-      keys.push_back(part.first);
-  }
-  return keys;
 }
 
 }  // namespace systole::controller::availability

@@ -1,5 +1,5 @@
 // Exchange: in each view every member introduces itself once. From these greetings, which all get in one
-// order, follow who records, and which parts of the record each member sends to the others. Pure.
+// order, follows who records. Pure.
 #pragma once
 
 #include <optional>
@@ -24,17 +24,15 @@ std::optional<Greeting> decode_greeting(ByteView bytes);
 
 class Exchange {
  public:
-  void add(NodeId sender, Greeting greeting);  // Replaces the sender's earlier one.
+  void add(NodeId sender, Greeting greeting) { greetings_.insert_or_assign(sender, std::move(greeting)); }
   std::size_t size() const { return greetings_.size(); }
 
   // The member that knows most: the last recorder, or else the longest witness, or the newest record's
   // holder.
   std::optional<NodeId> recorder() const;
-  // Keys of the digests in which members differ, where `self` was the first to greet with its version.
-  std::vector<std::int64_t> parts_to_send(NodeId self) const;
 
  private:
-  std::vector<std::pair<NodeId, Greeting>> greetings_;  // In order of delivery.
+  std::map<NodeId, Greeting> greetings_;
 };
 
 }  // namespace systole::controller::availability

@@ -109,15 +109,12 @@ TEST(AvailabilityFile, ValuesOutOfRangeAreRefused) {
   EXPECT_FALSE(decode(encode(Batch{{}, {{0, INT64_MAX, 0}}})));
 }
 
-TEST(AvailabilityExchange, TheBestInformedRecordsAndEachVersionOfADayIsSentOnce) {
+TEST(AvailabilityExchange, TheBestInformedRecords) {
   Exchange exchange;
-  exchange.add(NodeId{1}, {.watching = true, .record_end = 5, .digests = {{1, 7}}});
-  exchange.add(NodeId{3}, {.watching = true, .record_end = 9, .digests = {{1, 7}, {2, 8}}});
-  exchange.add(NodeId{2}, {.watching = true, .record_end = 9, .digests = {{1, 7}, {2, 8}}});
+  exchange.add(NodeId{1}, {.watching = true, .record_end = 5});
+  exchange.add(NodeId{3}, {.watching = true, .record_end = 9});
+  exchange.add(NodeId{2}, {.watching = true, .record_end = 9});
   EXPECT_EQ(exchange.recorder(), NodeId{2});
-  EXPECT_TRUE(exchange.parts_to_send(NodeId{1}).empty());
-  EXPECT_TRUE(exchange.parts_to_send(NodeId{2}).empty());
-  EXPECT_EQ(exchange.parts_to_send(NodeId{3}), std::vector<std::int64_t>{2});
   exchange.add(NodeId{1}, {.watching = true, .watched_ms = 1000});
   EXPECT_EQ(exchange.recorder(), NodeId{1});
 }

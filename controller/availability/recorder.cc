@@ -3,7 +3,6 @@
 #include "controller/availability/encoding.h"
 #include "controller/availability/entry_writer.h"
 #include "controller/availability/summary.h"
-#include "controller/fencing/member_poll.h"
 #include "controller/records/properties.h"
 #include "ipc/systole.pb.h"
 
@@ -17,22 +16,30 @@ constexpr std::int64_t kClockToleranceMs = 50;  // A smaller change of the wall 
 
 }  // namespace
 
-Recorder::Recorder(Ports ports, Logger log, Node& node, Save save)
+Recorder::Recorder(Ports ports, Logger log, Node& node, File file)
     : ports_(ports),
       log_(std::move(log)),
       node_(node),
-      save_(std::move(save)),
+      file_(std::move(file)),
+      shared_(*ports.timers, log_, node,
+              {.name = "availability record",
+               .greeting = tagged(Shared::kAvailability, tagged(Message::kGreeting)),
+               .kind = Shared::kAvailability,
+               .on_greeting = std::bind_front(&Recorder::on_greeting, this),
+               .on_message = std::bind_front(&Recorder::on_message, this),
+               .pages = std::bind_front(&Recorder::pages, this),
+               .pause = kPartPause,
+               .storage = std::bind_front(&Recorder::open_file, this),
+               .forget = [this] { forget(); }}),
       last_tick_(monotonic_ms()),
       tick_timer_(*ports.timers),
       review_timer_(*ports.timers),
       settle_timer_(*ports.timers),
-      part_timer_(*ports.timers),
       write_timer_(*ports.timers),
       catalog_timer_(*ports.timers),
       gap_timer_(*ports.timers) {
   node.on_view([this](const membership::View& view) { on_view(view); });
   node.on_change([this](const cib::Change& change) { on_change(change); });
-  node.on_shared([this](NodeId sender, ByteView message) { on_message(sender, message); });
   node.on_fence_order(
       [this](const stonith::Request& request) { fenced_.on_order(request, is_running(request)); });
   node.on_fencing(
@@ -44,17 +51,33 @@ Recorder::Recorder(Ports ports, Logger log, Node& node, Save save)
   tick_timer_.start(kHeartbeat, [this] { tick(); });
 }
 
-void Recorder::loaded(Record stored) {
-  stored.merge(record_.everything());
-  record_ = std::move(stored);
-  loaded_ = true;
-  review();
+void Recorder::open_file(const std::string& set_aside) {
+  opened_ = set_aside;
+  file_.open(set_aside, [this, set_aside](Record stored) {
+    if (opened_ != set_aside) return;
+    stored.merge(record_.everything());
+    record_ = std::move(stored);
+    loaded_ = true;
+    review();
+  });
+  save(record_.everything());
+}
+
+// The watch has already ended, when the CIB was replaced.
+void Recorder::forget() {
+  record_ = Record();
+  opened_.reset();
+}
+
+void Recorder::save(const Batch& batch) const {
+  if (opened_ && !batch.empty()) file_.add(batch);
 }
 
 void Recorder::finish() {
   if (is_recorder()) write(true);
   end_watch(monotonic_ms());
   finished_ = true;
+  shared_.finish();
 }
 
 Result<ipc::Availability> Recorder::answer(const ipc::AvailabilityRequest& request) {
@@ -138,7 +161,6 @@ void Recorder::on_view(const membership::View& view) {
   greeted_as_watching_.reset();
   settled_ = false;
   settle_timer_.cancel();
-  unsent_parts_.clear();
   review_timer_.start(kReviewEvery, [this] { review(); });
 }
 
@@ -171,7 +193,7 @@ void Recorder::review() {
     begin_watch();
   }
   if (!was_watching) was_recorder_ = false;
-  if (loaded_ && greeted_as_watching_ != tracker_.has_value()) greet();
+  if (loaded_ && (greeted_as_watching_ != tracker_.has_value() || !shared_.has_greeted())) greet();
 }
 
 void Recorder::begin_watch() {
@@ -191,7 +213,7 @@ void Recorder::begin_watch() {
 void Recorder::end_watch(std::int64_t known_until) {
   if (!tracker_) return;
   const Span last = unvouched(known_until);
-  if (unwritten_.empty() && last.begin < last.end) save_(record_.merge({{}, {last}}));
+  if (unwritten_.empty() && last.begin < last.end) save(record_.merge({{}, {last}}));
   tracker_.reset();
   unwritten_.clear();
   shift_.reset();
@@ -201,39 +223,30 @@ void Recorder::end_watch(std::int64_t known_until) {
 
 // --- Exchanging -------------------------------------------------------------------------------------------
 
-bool Recorder::send(Message kind, const Bytes& body) {
-  std::string message(1, static_cast<char>(kind));
-  message += as_text(body);
-  const auto sent = share(node_, Shared::kAvailability, message);
-  if (sent) return true;
-  log_.debug("Could not send the availability record; the next exchange makes up for it: {}",
-             sent.error().message);
-  greeted_as_watching_.reset();
-  return false;
+std::string Recorder::message_of(Message kind, const Batch& batch) {
+  return tagged(kind, as_text(encode(batch)));
 }
 
 void Recorder::greet() {
   greeted_as_watching_ = tracker_.has_value();
   // In whole seconds, so that among nodes that began together the newest record decides.
   const std::int64_t watched = tracker_ ? (monotonic_ms() - watched_since_) / 1000 * 1000 : 0;
-  send(Message::kGreeting,
-       encode(Greeting{node_.view().id, tracker_.has_value(), was_recorder_ || is_recorder(), watched,
-                       record_.end(), record_.digests()}));
+  shared_.greet(as_text(encode(Greeting{node_.view().id, tracker_.has_value(), was_recorder_ || is_recorder(),
+                                        watched, record_.end(), record_.digests()})));
 }
 
 void Recorder::on_message(NodeId sender, ByteView message) {
-  if (finished_ || message.size() < 2 || Shared{message[0]} != Shared::kAvailability) return;
-  const Message kind{message[1]};
-  if (kind == Message::kGreeting) {
-    if (auto greeting = decode_greeting(message.subspan(2))) on_greeting(sender, std::move(*greeting));
-  } else if (kind == Message::kPart || kind == Message::kNews) {
-    if (const auto batch = decode(message.subspan(2))) on_batch(sender, kind, *batch);
-  }
+  if (message.empty()) return;
+  const Message kind{message[0]};
+  if (kind != Message::kPart && kind != Message::kNews) return;
+  if (const auto batch = decode(message.subspan(1))) on_batch(sender, kind, *batch);
 }
 
-void Recorder::on_greeting(NodeId sender, Greeting greeting) {
-  if (greeting.view != node_.view().id) return;
-  exchange_.add(sender, std::move(greeting));
+void Recorder::on_greeting(NodeId sender, ByteView body) {
+  auto greeting = decode_greeting(body);
+  if (!greeting || greeting->view != node_.view().id) return;
+  shared_.holders().add(sender, std::exchange(greeting->digests, {}));
+  exchange_.add(sender, std::move(*greeting));
   if (settled_ || exchange_.size() == node_.view().members.size()) return settle();
   if (!settle_timer_.pending()) settle_timer_.start(kGreetingWait, [this] { settle(); });
 }
@@ -242,25 +255,23 @@ void Recorder::settle() {
   settle_timer_.cancel();
   settled_ = true;
   recorder_ = exchange_.recorder();
-  Batch differing;
-  for (const std::int64_t key : exchange_.parts_to_send(node_.self().node)) record_.copy_part(key, differing);
-  unsent_parts_.clear();
-  for (Batch& part : split(std::move(differing))) unsent_parts_.push_back(std::move(part));
-  send_part();
+  shared_.send_owed_parts();
   must_compare_ = true;
   if (is_recorder()) write(true);
 }
 
-void Recorder::send_part() {
-  if (unsent_parts_.empty() || !send(Message::kPart, encode(unsent_parts_.front()))) return;
-  unsent_parts_.pop_front();
-  part_timer_.start(kPartPause, [this] { send_part(); });
+std::vector<std::string> Recorder::pages(const Record::Digests& parts) const {
+  Batch differing;
+  for (const auto& [key, digest] : parts) record_.copy_part(key, differing);
+  std::vector<std::string> all;
+  for (const Batch& page : split(std::move(differing))) all.push_back(message_of(Message::kPart, page));
+  return all;
 }
 
 void Recorder::on_batch(NodeId sender, Message kind, const Batch& batch) {
   if (sender == node_.self().node) return;
   const Batch news = record_.merge(batch);
-  if (!news.empty()) save_(news);
+  save(news);
   if (is_recorder()) {
     must_compare_ |= !news.entries.empty();
     return write_soon();
@@ -279,8 +290,8 @@ void Recorder::note(Entry event, std::int64_t at) {
   if (const auto series = record_.events().find(event.resource); series != record_.events().end())
     for (const Entry* earlier : series->second) event.at += earlier->at == event.at ? 1 : 0;
   const Batch news = record_.merge({{std::move(event)}, {}});
-  save_(news);
-  send(Message::kPart, encode(news));
+  save(news);
+  shared_.send(message_of(Message::kPart, news));
 }
 
 void Recorder::note_membership() {
@@ -325,8 +336,8 @@ void Recorder::write(bool vouch) {
   Batch batch{writer.take_written(), {unvouched(now)}};
   if (batch.entries.empty() && !saw_something && !vouch) return;
   record_.add(batch.spans.front());
-  save_(batch);
-  for (const Batch& part : split(std::move(batch))) send(Message::kNews, encode(part));
+  save(batch);
+  for (const Batch& part : split(std::move(batch))) shared_.send(message_of(Message::kNews, part));
 }
 
 }  // namespace systole::controller::availability

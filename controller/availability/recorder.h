@@ -4,14 +4,12 @@
 // that all hold the same entries with one clock's times. It only observes the node, and touches no disk.
 #pragma once
 
-#include <deque>
-
 #include "base/timer.h"
 #include "controller/availability/exchange.h"
 #include "controller/availability/last_alive.h"
 #include "controller/availability/membership_witness.h"
 #include "controller/availability/tracker.h"
-#include "controller/node.h"
+#include "controller/sharing/shared_record.h"
 
 namespace systole::ipc {
 class Availability;  // ipc/systole.pb.h
@@ -22,14 +20,19 @@ namespace systole::controller::availability {
 
 class Recorder {
  public:
-  using Save = std::function<void(const Batch&)>;  // Gets what is new to the record. Must not block.
+  // Neither function may block.
+  struct File {
+    // As SharedRecord::OpenFile. Until `loaded` is called, this node only takes what others send.
+    std::function<void(const std::string& set_aside, std::function<void(Record)> loaded)> open;
+    std::function<void(const Batch&)> add;  // Gets what is new to the record.
+  };
   static constexpr Seconds kHeartbeat{10};         // How often the recorder vouches for the time since.
   static constexpr Seconds kGreetingWait{2};       // For members that are still reading their record.
 
   // Before the node's first view. The node must not call its observers after the recorder is destroyed.
-  Recorder(Ports ports, Logger log, Node& node, Save save);
+  Recorder(Ports ports, Logger log, Node& node, File file);
 
-  void loaded(Record stored);  // Once. Until then this node only takes what others send.
+  void start() { shared_.load(); }  // After Node::start().
   void finish();               // The node has left the cluster.
   // Puts one of cluster_events.h on record, whichever member is the recorder.
   void note(Entry event) { note(std::move(event), monotonic_ms()); }
@@ -40,10 +43,14 @@ class Recorder {
  private:
   enum class Message : std::uint8_t { kGreeting = 1, kPart, kNews };
 
+  void open_file(const std::string& set_aside);
+  void forget();
+  void save(const Batch& batch) const;
+
   void on_view(const membership::View& view);
   void on_change(const cib::Change& change);
   void on_message(NodeId sender, ByteView message);
-  void on_greeting(NodeId sender, Greeting greeting);
+  void on_greeting(NodeId sender, ByteView body);
   void on_batch(NodeId sender, Message kind, const Batch& batch);
   void tick();
 
@@ -54,13 +61,13 @@ class Recorder {
   void end_watch(std::int64_t known_until);
   void greet();
   void settle();
-  void send_part();
+  std::vector<std::string> pages(const Record::Digests& parts) const;
   void note(Entry event, std::int64_t at);
   void note_membership();
   void review_gaps();
   void write_soon();
   void write(bool vouch);
-  bool send(Message kind, const Bytes& body);
+  static std::string message_of(Message kind, const Batch& batch);
 
   std::int64_t monotonic_ms() const;
   std::int64_t last_alive(NodeId node) const;
@@ -71,8 +78,10 @@ class Recorder {
   Ports ports_;
   Logger log_;
   Node& node_;
-  Save save_;
+  File file_;
+  std::optional<std::string> opened_;  // With this id. None: the file is not this record's.
   Record record_;
+  SharedRecord shared_;
   bool loaded_ = false, finished_ = false;
 
   // Watching. Times are monotonic milliseconds.
@@ -91,9 +100,8 @@ class Recorder {
   std::optional<bool> greeted_as_watching_;
   bool settled_ = false, was_recorder_ = false;
   std::optional<NodeId> recorder_;
-  std::deque<Batch> unsent_parts_;
 
-  Timer tick_timer_, review_timer_, settle_timer_, part_timer_, write_timer_, catalog_timer_, gap_timer_;
+  Timer tick_timer_, review_timer_, settle_timer_, write_timer_, catalog_timer_, gap_timer_;
 };
 
 }  // namespace systole::controller::availability

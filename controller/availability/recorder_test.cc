@@ -35,10 +35,13 @@ class AvailabilityRecorder : public testing::Test {
     machine.timers = std::make_unique<LifeTimers>(cluster.loop);
     machine.recorder = std::make_unique<Recorder>(
         Ports{machine.clock.get(), machine.timers.get()}, Logger(), cluster.node(name),
-        [&machine](const Batch& batch) { machine.disk.merge(batch); });
-    Record stored;
-    stored.merge(machine.disk.everything());
-    machine.recorder->loaded(std::move(stored));
+        Recorder::File{[&machine](const std::string&, const std::function<void(Record)>& loaded) {
+                         Record stored;
+                         stored.merge(machine.disk.everything());
+                         loaded(std::move(stored));
+                       },
+                       [&machine](const Batch& batch) { machine.disk.merge(batch); }});
+    machine.recorder->start();
   }
   void crash(const std::string& name) {
     if (machines.contains(name)) machines[name].timers->end();

@@ -7,8 +7,6 @@
 namespace systole::controller {
 namespace {
 
-constexpr const char* kFenceHistoryRecord = "fencing-history";
-
 std::string view_prefix(const membership::View& view) { return fmt::format("{} ", view.id.sequence); }
 
 ipc::FenceOutcome event_of_request(const stonith::Request& request) {
@@ -95,21 +93,32 @@ const stonith::Outcome* crossed_success(const std::vector<stonith::Outcome>& out
   return nullptr;
 }
 
-void HistoryKeeper::load() {
-  if (std::exchange(loaded_, true)) return;
-  const std::string text = node_.cib().loaded_record(kFenceHistoryRecord);
-  if (text.empty()) return;
-  const auto merged = history_.merge(text);
-  node_.fencer().set_miswired(history_.miswired());
-  if (merged) return;
-  if (merged.error().code == Errc::kUnsupported) read_only_ = merged.error();
-  log_.error("{}. This node starts with an empty fencing history{}", merged.error().message,
-             read_only_ ? " and does not store it" : "");
+HistoryKeeper::HistoryKeeper(Timers& timers, Logger log, Node& node)
+    : log_(std::move(log)),
+      node_(node),
+      shared_(timers, log_, node,
+              {.name = "fencing history",
+               .greeting = tagged(Shared::kHistoryDigest),
+               .kind = Shared::kHistoryPage,
+               .on_greeting = std::bind_front(&HistoryKeeper::on_greeting, this),
+               .on_message = std::bind_front(&HistoryKeeper::on_page, this),
+               .pages = [this](const Holders::Digests&) { return history_.pages(); },
+               .storage = SharedRecord::InJournal{"fencing-history", [this] { return history_.text(); },
+                                                  std::bind_front(&HistoryKeeper::restore, this)},
+               .forget =
+                   [this] {
+                     history_ = {};
+                     node_.fencer().set_miswired({});
+                   },
+               .may_greet = [this] { greet(); }}) {}
+
+Result<void> HistoryKeeper::restore(std::string_view text) {
+  return history_.merge(text).map([this](bool) { node_.fencer().set_miswired(history_.miswired()); });
 }
 
 // The fencer also learns of events from older daemons.
 void HistoryKeeper::refresh() {
-  load();
+  shared_.load();
   bool changed = false;
   const std::vector<stonith::Outcome> outcomes = node_.fencer().history();
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
@@ -135,12 +144,12 @@ void HistoryKeeper::clean(const std::string& target, Stored done) {
 }
 
 void HistoryKeeper::record(WallTime completed, const ipc::FenceOutcome& event, bool tell) {
-  load();
+  shared_.load();
   if (history_.add(completed, event)) store();
   if (!tell) return;
   FenceHistory news;
   news.add(completed, event);
-  send(Shared::kHistoryPage, news.text());
+  shared_.send(news.text());
 }
 
 bool HistoryKeeper::survived(const stonith::Outcome& outcome) const {
@@ -167,51 +176,33 @@ void HistoryKeeper::withdraw_failed_power_ons() {
 void HistoryKeeper::on_view() {
   refresh();
   withdraw_failed_power_ons();
-  digests_.clear();
-  speaks_ = false;
-  if (node_.view().members.size() > 1)
-    send(Shared::kHistoryDigest,
-         view_prefix(node_.view()) + std::to_string(std::hash<std::string>()(history_.text())));
 }
 
-void HistoryKeeper::on_message(NodeId sender, Shared kind, ByteView body) {
-  if (kind == Shared::kHistoryDigest) return on_digest(sender, std::string(body.begin(), body.end()));
-  if (kind != Shared::kHistoryPage) return;
-  load();
-  const auto changed = history_.merge(std::string(body.begin(), body.end()));
+void HistoryKeeper::greet() {
+  if (node_.view().members.size() > 1)
+    shared_.greet(view_prefix(node_.view()) + std::to_string(std::hash<std::string>()(history_.text())));
+}
+
+void HistoryKeeper::on_greeting(NodeId sender, ByteView body) {
+  const std::string prefix = view_prefix(node_.view());
+  if (!as_text(body).starts_with(prefix)) return;
+  const auto digest = number_from<std::uint64_t>(as_text(body).substr(prefix.size()));
+  if (!digest) return;
+  shared_.holders().add(sender, {{0, *digest}});
+  shared_.send_owed_parts();
+}
+
+void HistoryKeeper::on_page(NodeId sender, ByteView page) {
+  const auto changed = history_.merge(as_text(page));
   if (!changed)
     return log_.warning("The fencing history of node {} is ignored: {}", raw(sender),
                         changed.error().message);
   if (*changed) store();
 }
 
-void HistoryKeeper::on_digest(NodeId sender, const std::string& digest) {
-  if (!digest.starts_with(view_prefix(node_.view()))) return;
-  if (digests_.insert(digest).second && sender == node_.self().node) speaks_ = true;
-  if (digests_.size() < 2 || !std::exchange(speaks_, false)) return;
-  for (const std::string& page : history_.pages()) send(Shared::kHistoryPage, page);
-}
-
-void HistoryKeeper::send(Shared kind, std::string_view body) {
-  if (const auto sent = share(node_, kind, body); !sent)
-    log_.warning("The fencing history was not sent to the other nodes: {}", sent.error().message);
-}
-
 void HistoryKeeper::store(Stored done) {
   node_.fencer().set_miswired(history_.miswired());
-  if (read_only_) return done ? done(fail(*read_only_)) : void();
-  if (done) waiting_.push_back(std::move(done));
-  store_again_ = std::exchange(storing_, true);
-  if (store_again_) return;
-  node_.journal().store(
-      {{kFenceHistoryRecord, history_.text()}},
-      [this, alive = alive_.watch(), waiting = std::exchange(waiting_, {})](const Result<void>& stored) {
-        if (!alive) return;
-        storing_ = false;
-        if (!stored) log_.warning("The fencing history was not stored: {}", stored.error().message);
-        if (store_again_) store();
-        for (const Stored& each : waiting) each(stored);
-      });
+  shared_.store(std::move(done));
 }
 
 }  // namespace systole::controller

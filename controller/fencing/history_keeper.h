@@ -1,13 +1,8 @@
 // HistoryKeeper: keeps this node's fencing history in the journal, and equal to that of the other members.
-// In each view every member sends a digest of its history. If digests differ, the first sender of each sends
-// its history, and all merge.
 #pragma once
 
-#include <optional>
-
-#include "base/lifetime.h"
 #include "controller/fencing/fence_history.h"
-#include "controller/fencing/member_poll.h"
+#include "controller/sharing/shared_record.h"
 
 namespace systole::controller {
 
@@ -23,9 +18,8 @@ const stonith::Outcome* crossed_success(const std::vector<stonith::Outcome>& out
 
 class HistoryKeeper {
  public:
-  using Stored = std::function<void(const Result<void>&)>;
-  HistoryKeeper(Logger log, Node& node) : log_(std::move(log)), node_(node) {}
-  ~HistoryKeeper() { alive_.end(); }
+  using Stored = SharedRecord::Stored;
+  HistoryKeeper(Timers& timers, Logger log, Node& node);
 
   std::vector<ipc::FenceOutcome> events();  // Newest first.
   // On this node; an empty target means all. `done` is called when the result is on the disk.
@@ -37,25 +31,19 @@ class HistoryKeeper {
 
   void refresh();  // Takes over the fencer's outcomes.
   void on_view();
-  void on_message(NodeId sender, Shared kind, ByteView body);
 
  private:
-  void load();
   void withdraw_failed_power_ons();
-  void on_digest(NodeId sender, const std::string& digest);
-  void send(Shared kind, std::string_view body);
+  void greet();
+  void on_greeting(NodeId sender, ByteView body);
+  void on_page(NodeId sender, ByteView page);
+  Result<void> restore(std::string_view text);
   void store(Stored done = {});
 
   Logger log_;
   Node& node_;
   FenceHistory history_;
-  bool loaded_ = false;
-  std::optional<Error> read_only_;  // The journal has a newer format, which must stay as it is.
-  bool storing_ = false, store_again_ = false;
-  std::vector<Stored> waiting_;    // For the next write.
-  std::set<std::string> digests_;  // Of this view.
-  bool speaks_ = false;  // This node was the first with its digest, and has not sent its history yet.
-  Lifetime alive_;
+  SharedRecord shared_;
 };
 
 }  // namespace systole::controller

@@ -4,12 +4,6 @@
 
 namespace systole::controller {
 
-Result<void> share(Node& node, Shared kind, std::string_view body) {
-  std::string message(1, static_cast<char>(kind));
-  message += body;
-  return node.share(message);
-}
-
 MemberPoll::MemberPoll(Ports ports, Logger log, Node& node, Handler handler)
     : timers_(*ports.timers),
       log_(std::move(log)),

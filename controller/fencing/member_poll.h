@@ -5,23 +5,10 @@
 #include <memory>
 
 #include "base/lifetime.h"
-#include "controller/node.h"
+#include "controller/sharing/shared.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::controller {
-
-// The first byte of what Node::share() carries. Unknown kinds are ignored.
-enum class Shared : std::uint8_t {
-  kQuestion = 1,
-  kAnswer = 3,  // Release 0.3.0 still sends the kind 2, which nobody reads.
-  kHistoryDigest,
-  kHistoryPage,
-  kAvailability,
-  kFenceTest,
-  kHealthAlerts,
-  kSecrets
-};
-Result<void> share(Node& node, Shared kind, std::string_view body);
 
 class MemberPoll {
  public:

@@ -4,13 +4,11 @@
 #include "cib/reading/nodes.h"
 #include "cib/reading/sickness.h"
 #include "cib/rules/alerts.h"
-#include "controller/fencing/member_poll.h"
 #include "controller/records/properties.h"
 
 namespace systole::controller::health {
 namespace {
 
-constexpr const char* kIncidentsRecord = "health-alerts";
 constexpr Milliseconds kSyncPoll{100};
 constexpr Seconds kReviewPeriod{10};              // Date rules can enable an alert.
 constexpr std::size_t kIncidentsPerMessage = 32;  // Even with the longest texts, the ring takes that.
@@ -36,6 +34,17 @@ HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, 
       node_(node),
       check_(std::move(check)),
       started_(ports.clock->now()),
+      shared_(*ports.timers, log_, node,
+              {.name = "record of health alerts",
+               .greeting = tagged(Shared::kHealthAlerts, tagged(Message::kGreeting)),
+               .kind = Shared::kHealthAlerts,
+               .on_greeting = std::bind_front(&HealthAlerts::on_greeting, this),
+               .on_message = std::bind_front(&HealthAlerts::on_message, this),
+               .pages = [this](const Holders::Digests&) { return messages(Message::kLedger, ledger_.all()); },
+               .storage =
+                   SharedRecord::InJournal{"health-alerts", [this] { return incidents_text(ledger_.all()); },
+                                           std::bind_front(&HealthAlerts::restore, this)},
+               .forget = [this] { forget(); }}),
       cluster_{Pacer(ports, kClusterPeriod, [this] { this->check(cluster_); })},
       host_{Pacer(ports, kHostPeriod, [this] { this->check(host_); })},
       courier_(
@@ -61,15 +70,12 @@ HealthAlerts::HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, 
         (change.configuration && (host_.pacer.active() || has_alerts(node_.cib().document()))))
       review_timer_.start(Duration::zero(), [this] { review(); });
   });
-  node.on_shared([this](NodeId sender, ByteView message) {
-    if (message.size() >= 2 && Shared{message[0]} == Shared::kHealthAlerts && !finished_)
-      on_message(sender, Message{message[1]}, message.subspan(2));
-  });
   if (!node.view().members.empty()) on_view();
 }
 
 void HealthAlerts::finish() {
   finished_ = true;
+  shared_.finish();
   review();
   if (save_timer_.pending()) save();
 }
@@ -86,7 +92,7 @@ std::vector<std::string> HealthAlerts::warnings() const {
 void HealthAlerts::on_view() {
   roll_ = {};
   greeted_.reset();
-  waited_ = sent_ledger_ = agreed_ = false;
+  waited_ = agreed_ = false;
   greeting_timer_.cancel();
   review_timer_.start(kSyncPoll, [this] { review(); });
 }
@@ -97,8 +103,8 @@ void HealthAlerts::review() {
   if (!finished_ && !node_.cib().synced()) return review_timer_.start(kSyncPoll, [this] { review(); });
   const bool wanted = !finished_ && !health_recipients(document, node_.local_now()).empty();
   if (!finished_ && has_alerts(document)) review_timer_.start(kReviewPeriod, [this] { review(); });
-  const bool was_agreed =
-      std::exchange(agreed_, wanted && (waited_ || roll_.complete(node_.view().members.size())));
+  const bool was_agreed = std::exchange(
+      agreed_, wanted && (waited_ || roll_.complete(node_.view().members.size(), shared_.holders())));
   if (agreed_ || !wanted) {
     announcer_ = agreed_ && roll_.announcer() == node_.self().node;
     with_quorum_ = node_.quorum().quorate;
@@ -126,11 +132,11 @@ bool HealthAlerts::is_able() const {
 
 void HealthAlerts::greet() {
   const Standing standing{is_able(), announcer_ && with_quorum_};
-  if (greeted_ == standing) return;
-  load();
+  if (std::exchange(greeted_, standing) == standing && shared_.has_greeted()) return;
+  shared_.load();
   Writer body;
   body.ring(node_.view().id).u8(standing.able ? 1 : 0).u8(standing.announcing ? 1 : 0).u64(ledger_.digest());
-  if (send(Message::kGreeting, as_text(body.take()))) greeted_ = standing;
+  shared_.greet(as_text(body.take()));
 }
 
 void HealthAlerts::on_greeting(NodeId sender, ByteView body) {
@@ -139,9 +145,11 @@ void HealthAlerts::on_greeting(NodeId sender, ByteView body) {
   const Standing standing{reader.boolean(), reader.boolean()};
   const std::uint64_t digest = reader.u64();
   if (!reader.ok() || view != node_.view().id) return;
-  roll_.greeted(sender, standing, digest);
-  if (roll_.owes_ledger(node_.self().node) && !sent_ledger_)
-    sent_ledger_ = send(Message::kLedger, ledger_.all());
+  roll_.greeted(sender, standing);
+  // A member greets again when its standing changes. Only its first digest counts.
+  if (!shared_.holders().has(sender)) shared_.holders().add(sender, {{0, digest}});
+  shared_.send_owed_parts();
+  review_timer_.start(Duration::zero(), [this] { review(); });
   if (sender != node_.self().node || waited_ || greeting_timer_.pending()) return;
   greeting_timer_.start(kGreetingWait, [this] {
     waited_ = true;
@@ -149,18 +157,18 @@ void HealthAlerts::on_greeting(NodeId sender, ByteView body) {
   });
 }
 
-void HealthAlerts::on_message(NodeId sender, Message kind, ByteView body) {
-  if (kind == Message::kGreeting) {
-    on_greeting(sender, body);
-  } else if (kind == Message::kLedger || kind == Message::kNews || kind == Message::kBeginnings) {
-    if (auto incidents = parse_incidents(as_text(body)))
+void HealthAlerts::on_message(NodeId sender, ByteView message) {
+  if (message.empty()) return;
+  const Message kind{message[0]};
+  if (kind == Message::kLedger || kind == Message::kNews || kind == Message::kBeginnings) {
+    if (auto incidents = parse_incidents(as_text(message.subspan(1))))
       merge(std::move(*incidents));
     else
       log_.warning("Ignoring a message from node {}: {}", raw(sender), incidents.error().message);
   }
   if (kind == Message::kLedger) roll_.sent_ledger(sender);
   if (kind == Message::kBeginnings) {
-    save([this] {
+    save([this](const Result<void>&) {
       unsaved_timer_.cancel();
       dispatch();
     });
@@ -273,22 +281,19 @@ void HealthAlerts::record(Tracker::Decision decision, Watch& watch) {
 
 // --- The ledger -------------------------------------------------------------------------------------------
 
-void HealthAlerts::load() {
-  if (storage_ != Storage::kUnread) return;
-  storage_ = Storage::kWritable;
-  const std::string text = node_.cib().loaded_record(kIncidentsRecord);
-  if (text.empty()) return;
-  auto stored = parse_incidents(text);
-  if (stored) {
-    ledger_.merge(std::move(*stored));
-    return;
-  }
-  if (stored.error().code == Errc::kUnsupported) storage_ = Storage::kNewerFormat;
-  log_.error("{}. This node takes the record of the other members", stored.error().message);
+Result<void> HealthAlerts::restore(std::string_view text) {
+  return parse_incidents(text).map(
+      [this](std::vector<Incident> stored) { ledger_.merge(std::move(stored)); });
+}
+
+// Having announced for another cluster gives this node no claim to announce for this one.
+void HealthAlerts::forget() {
+  ledger_ = {};
+  host_.tracker = {};
+  announcer_ = false;
 }
 
 void HealthAlerts::merge(std::vector<Incident> incidents) {
-  load();
   if (const std::size_t dropped = ledger_.merge(std::move(incidents)); dropped > 0)
     log_.warning("More than {} ended incidents wait for a recipient; dropping the oldest {}",
                  Ledger::kMostUnsettled, dropped);
@@ -300,36 +305,23 @@ void HealthAlerts::publish(std::vector<Incident> incidents, Message kind) {
   std::vector<const Incident*> listed;
   listed.reserve(incidents.size());
   for (const Incident& each : incidents) listed.push_back(&each);
-  if (!finished_) send(kind, listed);
+  for (const std::string& message : messages(kind, listed)) shared_.send(message);
   merge(std::move(incidents));
   if (finished_) save();
 }
 
-bool HealthAlerts::send(Message kind, std::string_view body) {
-  std::string message(1, static_cast<char>(kind));
-  const auto sent = share(node_, Shared::kHealthAlerts, message.append(body));
-  if (!sent) log_.warning("The other members were not told of health alerts: {}", sent.error().message);
-  return sent.has_value();
-}
-
-// In several messages if they are many. The last one has the kind.
-bool HealthAlerts::send(Message kind, std::span<const Incident* const> incidents) {
+// Several if the incidents are many. The last one has the kind.
+std::vector<std::string> HealthAlerts::messages(Message kind, std::span<const Incident* const> incidents) {
+  std::vector<std::string> all;
   for (; incidents.size() > kIncidentsPerMessage; incidents = incidents.subspan(kIncidentsPerMessage))
-    if (!send(Message::kNews, incidents_text(incidents.first(kIncidentsPerMessage)))) return false;
-  return send(kind, incidents_text(incidents));
+    all.push_back(tagged(Message::kNews, incidents_text(incidents.first(kIncidentsPerMessage))));
+  all.push_back(tagged(kind, incidents_text(incidents)));
+  return all;
 }
 
-void HealthAlerts::save(const std::function<void()>& then) {
+void HealthAlerts::save(SharedRecord::Stored then) {
   save_timer_.cancel();
-  if (storage_ != Storage::kWritable) return;
-  node_.journal().store({{kIncidentsRecord, incidents_text(ledger_.all())}},
-                        [this, alive = alive_.watch(), then](const Result<void>& stored) {
-                          if (!alive) return;
-                          if (!stored)
-                            log_.warning("The record of health alerts was not stored: {}",
-                                         stored.error().message);
-                          if (then) then();
-                        });
+  shared_.store(std::move(then));
 }
 
 void HealthAlerts::dispatch() {

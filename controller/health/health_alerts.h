@@ -52,7 +52,7 @@ class HealthAlerts {
   };
 
   void on_view();
-  void on_message(NodeId sender, Message kind, ByteView body);
+  void on_message(NodeId sender, ByteView message);
   void on_greeting(NodeId sender, ByteView body);
   void review();
   bool is_able() const;
@@ -64,12 +64,12 @@ class HealthAlerts {
   void checked(Watch& watch, Evaluation evaluation, Result<std::vector<Finding>> findings);
   void record(Tracker::Decision decision, Watch& watch);
 
-  void load();
+  Result<void> restore(std::string_view text);
+  void forget();
   void merge(std::vector<Incident> incidents);
   void publish(std::vector<Incident> incidents, Message kind = Message::kNews);
-  bool send(Message kind, std::string_view body);
-  bool send(Message kind, std::span<const Incident* const> incidents);
-  void save(const std::function<void()>& then = {});
+  static std::vector<std::string> messages(Message kind, std::span<const Incident* const> incidents);
+  void save(SharedRecord::Stored then = {});
   void dispatch();
 
   Ports ports_;
@@ -78,7 +78,7 @@ class HealthAlerts {
   Check check_;
   Time started_;
   Ledger ledger_;
-  enum class Storage : std::uint8_t { kUnread, kWritable, kNewerFormat } storage_ = Storage::kUnread;
+  SharedRecord shared_;
   Watch cluster_, host_;
   Courier courier_;
   bool finished_ = false;
@@ -88,7 +88,7 @@ class HealthAlerts {
   // Of this view.
   Roll roll_;
   std::optional<Standing> greeted_;
-  bool waited_ = false, sent_ledger_ = false;
+  bool waited_ = false;
   bool agreed_ = false;  // The members have the same ledger, and know their announcer.
 
   Timer review_timer_, greeting_timer_, save_timer_;

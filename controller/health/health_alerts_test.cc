@@ -466,5 +466,38 @@ TEST_F(HealthAlertsTest, ATestReportsEachRecipient) {
   EXPECT_THAT(test("none"), ElementsAre("there is no alert none"));
 }
 
+TEST_F(HealthAlertsTest, AReusedHostSetsItsIncidentsAside) {
+  cluster = std::make_unique<TestCluster>(3);
+  boot("n3");
+  pass(1);
+  configure_fencing(false);
+  add_alert("pager", "only");
+  full_disks = {"n3"};
+  pass(120);
+  const std::vector<const Incident*> incidents = lives.at("n3")->health.ledger().all();
+  ASSERT_THAT(incidents, testing::Not(IsEmpty()));
+  const std::string former = incidents.front()->id;
+  crash("n3");
+  full_disks.clear();
+  has_alerts = false;
+  for (const char* name : {"n1", "n2"}) boot(name);
+  pass(1);
+  configure_fencing(false);
+  add_alert("mail", "only");
+  pass(5);
+  boot("n3");
+  pass(5);
+  for (const auto& [name, life] : lives) {
+    EXPECT_EQ(life->health.ledger().find(former), nullptr) << name;
+    EXPECT_EQ(life->health.announces(), name == "n2") << name;
+  }
+  crash("n3");
+  boot("n3");
+  const cib::Replica& replica = cluster->node("n3").cib();
+  EXPECT_THAT(replica.loaded_record("health-alerts.set-aside-" + replica.last_set_aside()),
+              HasSubstr(former));
+  EXPECT_THAT(replica.loaded_record("health-alerts"), testing::Not(HasSubstr(former)));
+}
+
 }  // namespace
 }  // namespace systole::controller::health

@@ -1,5 +1,5 @@
 // Roll: in each view every member greets the others. From the greetings, which all
-// get in one order, follow who announces incidents and whose ledgers must be exchanged. Pure.
+// get in one order, follow who announces incidents and whether the ledgers have been exchanged. Pure.
 #pragma once
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 #include <set>
 #include <tuple>
 
-#include "base/ids.h"
+#include "controller/sharing/shared_record.h"
 
 namespace systole::controller::health {
 
@@ -20,20 +20,13 @@ struct Standing {
 
 class Roll {
  public:
-  // A member greets again when its standing changes. Only its first digest counts.
-  void greeted(NodeId member, Standing standing, std::uint64_t digest) {
-    if (standings_.insert_or_assign(member, standing).second) holders_.try_emplace(digest, member);
-  }
+  void greeted(NodeId member, Standing standing) { standings_.insert_or_assign(member, standing); }
   void sent_ledger(NodeId member) { senders_.insert(member); }
 
-  // If the ledgers differ, each is sent by the first member that greeted with it.
-  bool owes_ledger(NodeId member) const {
-    return holders_.size() > 1 && !senders_.contains(member) &&
-           std::ranges::any_of(holders_, [member](const auto& holder) { return holder.second == member; });
-  }
-  bool complete(std::size_t members) const {
-    return standings_.size() == members &&
-           std::ranges::none_of(holders_, [this](const auto& holder) { return owes_ledger(holder.second); });
+  bool complete(std::size_t members, const Holders& holders) const {
+    return standings_.size() == members && std::ranges::all_of(standings_, [&](const auto& each) {
+             return senders_.contains(each.first) || holders.owed_by(each.first).empty();
+           });
   }
   // The DC is the member with the lowest id and has the most work, so the highest id is preferred.
   std::optional<NodeId> announcer() const {
@@ -45,7 +38,6 @@ class Roll {
 
  private:
   std::map<NodeId, Standing> standings_;
-  std::map<std::uint64_t, NodeId> holders_;  // By digest.
   std::set<NodeId> senders_;
 };
 

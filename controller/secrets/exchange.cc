@@ -4,7 +4,7 @@
 
 #include "cib/reading/nodes.h"
 #include "cib/reading/used_secrets.h"
-#include "controller/fencing/member_poll.h"
+#include "controller/sharing/shared.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 

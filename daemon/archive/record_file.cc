@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <pthread.h>
 
+#include <filesystem>
+
 #include "base/os/fd.h"
 #include "controller/availability/encoding.h"
 #include "daemon/heap_trimmer.h"
@@ -24,10 +26,12 @@ bool append_to(const std::string& path, ByteView bytes) {
 }  // namespace
 
 RecordFile::RecordFile(Timers& timers, Files& files, Logger log, std::string path,
-                       std::function<void(Record)> loaded)
-    : files_(files), log_(std::move(log)), path_(std::move(path)) {
-  thread_ = std::thread([this, &timers, done = std::move(loaded)] {
+                       std::function<void(Record)> loaded, std::string set_aside,
+                       std::unique_ptr<RecordFile> former)
+    : files_(files), log_(std::move(log)), path_(std::move(path)), set_aside_(std::move(set_aside)) {
+  thread_ = std::thread([this, &timers, done = std::move(loaded), former = std::move(former)]() mutable {
     pthread_setname_np(pthread_self(), "availability");
+    former.reset();
     auto stored = read();
     if (!stored) report(fail(stored.error()));
     timers.post([done, record = std::make_shared<Record>(stored ? std::move(*stored) : Record())] {
@@ -58,8 +62,27 @@ std::string RecordFile::warning() const {
   return warning_;
 }
 
+// No new record is written before the id is, so a crash between the two steps only repeats them.
+Result<void> RecordFile::follow_configuration() {
+  if (set_aside_.empty()) return {};
+  const std::string id_path = path_ + ".last-set-aside", aside = path_ + ".set-aside-" + set_aside_;
+  const auto id = files_.read(id_path);
+  if (!id && id.error().code != Errc::kNotFound) return fail(id.error());
+  if (!id || as_text(*id) != set_aside_) {
+    std::error_code error;
+    if (!std::filesystem::exists(aside, error) && !error) std::filesystem::rename(path_, aside, error);
+    if (error && error != std::errc::no_such_file_or_directory)
+      return fail(Errc::kIo, "Cannot rename {}: {}", path_, error.message());
+    if (auto written = files_.write_atomic(id_path, as_bytes(set_aside_), kRecordMode); !written)
+      return written;
+  }
+  set_aside_.clear();
+  return {};
+}
+
 Result<RecordFile::Record> RecordFile::read() {
   appendable_ = false;
+  if (auto followed = follow_configuration(); !followed) return fail(followed.error());
   const auto content = files_.read(path_);
   if (!content && content.error().code == Errc::kNotFound) return Record();
   if (!content) return fail(content.error());

@@ -22,7 +22,9 @@ class RecordFile {
   static constexpr std::size_t kSlack = 1U << 20;  // Bytes that may be appended to a small file.
 
   // `loaded` is called once, through `timers`, with an empty record if the file is missing or unusable.
-  RecordFile(Timers& timers, Files& files, Logger log, std::string path, std::function<void(Record)> loaded);
+  // `set_aside` is Replica::last_set_aside(). A file from before that is renamed, once `former` has ended.
+  RecordFile(Timers& timers, Files& files, Logger log, std::string path, std::function<void(Record)> loaded,
+             std::string set_aside = {}, std::unique_ptr<RecordFile> former = {});
   ~RecordFile();  // Writes what is left.
   RecordFile(const RecordFile&) = delete;
   RecordFile& operator=(const RecordFile&) = delete;
@@ -31,6 +33,7 @@ class RecordFile {
   std::string warning() const;  // Why the record is not being saved; empty if it is.
 
  private:
+  Result<void> follow_configuration();
   Result<Record> read();
   void work();
   Result<void> save(const Record& news);
@@ -40,6 +43,7 @@ class RecordFile {
   Files& files_;
   Logger log_;
   std::string path_;
+  std::string set_aside_;    // Empty once the file is known to be from after that.
   bool appendable_ = false;  // The file ends in a whole frame.
   std::size_t size_ = 0, rewritten_size_ = 0;
 

@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
 """Hosts with a past: the cluster keeps its configuration, and cib.xml means what it means to other tools."""
+import contextlib
 import os
 import pathlib
 import re
+import sqlite3
 
 from lab.clusters.reused_hosts import CIB, configure, delete, expect_only, health
 from lab.harness import Cluster, expect, main, own_ring, wait_for
+
+STATE = "/var/lib/systole"
 
 
 def start(cluster, *nodes):
@@ -24,6 +28,10 @@ def add_service(cluster, node, name):
     cluster.wait_running(name, asking=node)
 
 
+def outages(lab, node, pattern="availability"):
+    return b"".join(path.read_bytes() for path in pathlib.Path(lab.disk(node, STATE)).glob(pattern))
+
+
 @own_ring("a change of the nodelist")
 def reused_host(suite):
     with suite.laboratory(3, start=False) as lab:
@@ -32,6 +40,10 @@ def reused_host(suite):
             configure(lab, ["n3"], "production", ["n3"])
             start(cluster, "n3")
             add_service(cluster, "n3", "toy")
+            lab.exec("n3", "cibadmin", "--create", "-o", "nodes", "-X", '<node id="9" uname="former-peer"/>', check=True)
+            lab.exec("n3", "stonith_admin", "--confirm", "former-peer", check=True)
+            cluster.crm("n3", "node", "delete", "former-peer")
+            wait_for(lambda: b"toy" in outages(lab, "n3"), 30, "toy in the availability record")
             stop(lab, "n3")
             start(cluster, "n3")
             stop(lab, "n3")
@@ -43,6 +55,19 @@ def reused_host(suite):
             lab.start("n3")
             cluster.wait_online(*lab.names)
             expect_only(cluster, "n3", "shop")
+        with suite.step("its fencing history and availability record are set aside too, and reach no node"):
+            wait_for(lambda: b"shop" in outages(lab, "n3"), 30, "the cluster's availability record on n3")
+            expect(b"toy" in outages(lab, "n3", "availability.set-aside-*"), "the former availability record is lost")
+            stop(lab, "n3")
+            with contextlib.closing(sqlite3.connect(lab.disk("n3", f"{STATE}/journal.sqlite"))) as journal:
+                kept = [text for key, text in journal.execute("SELECT * FROM record") if "history.set-aside-" in key]
+            expect("former-peer" in str(kept), f"the former fencing history is lost: {kept}")
+            lab.start("n3")
+            cluster.wait_online(*lab.names)
+            for node in lab.names:
+                history = cluster.crm(node, "fencing", "history").stdout
+                expect("former-peer" not in history, history)
+                expect(b"toy" not in outages(lab, node), f"{node} has the former availability record")
         with suite.step("health on another node says where the host's configuration is, and its command brings that back"):
             said = health(cluster, "n1")
             named = re.search(r"note .*set aside in (\S+) on n3.*run on n3: crm (history reapply \w+)", said, re.S)
