@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -15,6 +14,7 @@
 #include <vector>
 
 #include "base/os/process/child.h"
+#include "base/text.h"
 #include "base/version_option.h"
 
 namespace {
@@ -26,12 +26,6 @@ constexpr uid_t kNobody = 65534;
 [[noreturn]] void give_up(const char* what, int error) {
   std::fprintf(stderr, "%s: %s\n", what, std::strerror(error));
   std::_Exit(kCannotRun);
-}
-
-bool parse_id(const char* text, unsigned& id) {
-  const char* const end = text + std::strlen(text);
-  const auto parsed = std::from_chars(text, end, id);
-  return parsed.ec == std::errc() && parsed.ptr == end;
 }
 
 // False: the ids do not exist in this user namespace.
@@ -100,15 +94,16 @@ int main(int argc, char** argv) {
     --argc;
     ++argv;
   }
-  unsigned uid = 0, gid = 0;
-  if (argc < 4 || !parse_id(argv[1], uid) || !parse_id(argv[2], gid)) {
+  const auto uid = systole::number_from<uid_t>(argc < 4 ? "" : argv[1]);
+  const auto gid = systole::number_from<gid_t>(argc < 4 ? "" : argv[2]);
+  if (!uid || !gid) {
     std::fputs(
         "Usage: systole-alert [--keep-user] UID GID PROGRAM [ARGUMENT...]\nsystoled runs alert agents with "
         "it.\n",
         stderr);
     return 64;
   }
-  if (::geteuid() == 0) drop_root(uid, gid, keep_user);
+  if (::geteuid() == 0) drop_root(*uid, *gid, keep_user);
   ::setpriority(PRIO_PROCESS, 0, kNice);
   const auto error = systole::replace_process({.words = std::vector<std::string>(argv + 3, argv + argc),
                                                .environment = read_environment(),

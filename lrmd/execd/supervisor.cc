@@ -10,9 +10,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <ctime>
+
+#include "base/text.h"
 
 namespace systole::lrmd {
 namespace {
@@ -323,10 +324,8 @@ Duration Supervisor::stalled() const {
   if (n <= 0) return {};
   const std::string_view line(text, static_cast<std::size_t>(n));
   const auto at = line.find("total=");
-  std::int64_t total = 0;
   if (at == std::string_view::npos) return {};
-  std::from_chars(line.data() + at + 6, line.data() + line.size(), total);
-  return std::chrono::microseconds(total);
+  return std::chrono::microseconds(leading_number<std::int64_t>(line.substr(at + 6)));
 }
 
 }  // namespace systole::lrmd

@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include <charconv>
 #include <tuple>
 
 #include "base/check.h"
 #include "base/os/pipes.h"
+#include "base/text.h"
 
 namespace systole {
 namespace {
@@ -31,11 +31,9 @@ bool close_descriptors(unsigned first, unsigned last) {
     for (ssize_t at = 0; at < size;) {
       const auto* entry = reinterpret_cast<const dirent64*>(entries + at);
       at += entry->d_reclen;
-      const char* name = entry->d_name;
-      unsigned number = 0;
-      if (std::from_chars(name, name + std::strlen(name), number).ec != std::errc()) continue;
-      const int fd = static_cast<int>(number);
-      if (number >= first && number <= last && fd != listing.get()) ::close(fd);
+      const auto number = number_from<unsigned>(entry->d_name);
+      if (!number || *number < first || *number > last) continue;
+      if (const int fd = static_cast<int>(*number); fd != listing.get()) ::close(fd);
     }
   }
 }
