@@ -186,8 +186,7 @@ def imported_pair(suite):
             done = pair.cluster.crm("n1", "cluster", "health", "--skip=host", "--ignore=fencing-disabled", check=False)
             expect(done.returncode == 1 and "n2 is in FAULT" in done.stdout and "n1 is in FAULT" not in done.stdout, done)
         with suite.step("health fails while a notifier waits for an attribute that no tracker sets"):
-            named = pair.shell("crm resource param notify-GATE show fault_attributes").strip()
-            pair.shell(f"crm -w resource param notify-GATE set fault_attributes '{named} track-gone'")
+            pair.shell("crm -w resource param notify-GATE set fault_attributes track-gone")
             expect(pair.findings("vrrp-fault")["notify-GATE:track-gone"]["grade"] == "wrong", pair.findings("vrrp-fault"))
         with suite.step("the check before a stop of the notifier names the address"):
             done = pair.cluster.crm("n1", "resource", "stop", "notify-DB-clone")

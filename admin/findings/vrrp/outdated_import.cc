@@ -90,8 +90,9 @@ Findings outdated_import_findings(const cib::Document& document) {
              printable(fmt::format("{} is configured as release 0.3.0 imported it, so a node that starts or "
                                    "recovers may take its addresses without first waiting as BACKUP",
                                    id)),
-         .remedy = "import keepalived's files again, which can stop the addresses for some seconds: "
-                   "crm import keepalived FILE... --nodes NODE,NODE >cluster.crm && "
+         .remedy = "import keepalived's files again (crm import keepalived FILE... --nodes NODE,NODE "
+                   ">cluster.crm), and repeat in cluster.crm what you have changed since, such as "
+                   "stonith-enabled. Then load it, which can stop the addresses for some seconds: "
                    "crm configure load update cluster.crm",
          .kind = Finding::Kind::kOutdatedImport,
          .object = id});

@@ -58,8 +58,10 @@ class ImportedPair:
         found = self.findings("outdated-import")
         expect({group: each["grade"] for group, each in found.items()} == dict.fromkeys(ADDRESSES, "wrong"), found)
         self.lab.write("n1", "/srv/keepalived.conf", CONFIGURATION.with_suffix(".conf").read_text())
-        command = found["DB"]["remedy"].partition(": ")[2]
-        self.shell("cd /srv && " + command.replace("FILE...", "keepalived.conf").replace("NODE,NODE", "n1,n2"))
+        for command in ("crm import keepalived FILE... --nodes NODE,NODE >cluster.crm", "crm configure load update cluster.crm"):
+            expect(command in found["DB"]["remedy"], found)
+            self.shell("cd /srv && " + command.replace("FILE...", "keepalived.conf").replace("NODE,NODE", "n1,n2"))
+        self.cluster.idle("n1")
         wait_for(lambda: "listening" not in self.cluster.text("n1"), PATIENCE, "the end of listening", 0.2)
         self.wait_holders(DB="n1", GATE="n1")
         expect(not self.findings("outdated-import"), self.findings("outdated-import"))
