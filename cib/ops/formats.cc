@@ -12,13 +12,10 @@ namespace {
 constexpr const char* kLatestKnownSchema = "pacemaker-4.0";
 constexpr std::pair kLatestKnownFeatures{3UL, 20UL};
 
-bool is_newer_feature_set(const std::string& text) {
-  const auto number = [&](std::size_t at) {
-    return static_cast<unsigned long>(lenient_number<std::int64_t>(text.substr(at)).value_or(0));
-  };
-  const std::size_t end = text.find_first_not_of("0123456789", text.find_first_of("0123456789"));
-  const bool has_minor = end != std::string::npos && text[end] == '.';
-  return std::pair(number(0), has_minor ? number(end + 1) : 0) > kLatestKnownFeatures;
+bool is_newer_feature_set(std::string_view text) {
+  const unsigned long major = take_number<unsigned long>(text).value_or(0);
+  const unsigned long minor = text.starts_with('.') ? leading_number<unsigned long>(text.substr(1)) : 0;
+  return std::pair(major, minor) > kLatestKnownFeatures;
 }
 
 // What the CIB already says is accepted, so that one that an earlier release stored can still be replaced.

@@ -45,6 +45,8 @@ Requires(post,preun): systemd
 Requires:       libcurl.so.4%{bits}
 Recommends:     libmariadb.so.3%{bits}, libnetsnmp.so.40%{bits}, libpq.so.5%{bits}, (openldap or libldap-2_4-2)
 Recommends:     (fence-agents-ipmilan or fence-agents), iputils, nftables, openssh-clients, resource-agents
+# On SUSE, iconv needs it for files in UTF-16.
+Recommends:     glibc-locale-base
 Suggests:       curl, (net-snmp-utils or net-snmp)
 
 %description

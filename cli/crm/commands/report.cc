@@ -59,6 +59,8 @@ Result<ReportRequest> parse_report(const Invocation& call) {
                                              {"-v", 'v'}});
   if (!parsed) return fail(parsed.error());
   if (parsed->operands.size() > 1) return fail(Errc::kInvalidArgument, "report takes one name");
+  if (std::ranges::count(parsed->operands, "-") > 0)
+    return fail(Errc::kInvalidArgument, "report cannot write to standard output; give it a name");
   ReportRequest request{.from = parsed->value("-f"),
                         .to = parsed->value("-t"),
                         .destination = parsed->operands.empty() ? "" : parsed->operands.front(),

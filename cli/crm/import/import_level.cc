@@ -30,6 +30,8 @@ Result<ImportOptions> read_import_options(const Invocation& call) {
                         .check = !parsed->has("no-check")};
   if (parsed->has("corosync-conf") && options.corosync_conf.empty())
     return fail(Errc::kInvalidArgument, "--corosync-conf needs a value");
+  if (std::ranges::count(parsed->operands, "-") > 0)
+    return fail(Errc::kInvalidArgument, "an import cannot read standard input; name a file");
   options.request.files = parsed->operands;
   for (const std::string& list : parsed->values("nodes")) {
     auto nodes = importers::parse_nodes(list);
