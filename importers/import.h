@@ -36,6 +36,7 @@ struct Request {
   std::function<std::optional<std::set<std::string>>(const std::string& agent)> fence_parameters = {};
   // The addresses of an interface of this host, with their prefixes. No function: they are not known.
   std::function<std::vector<balancer::Network>(const std::string& interface)> interface_addresses = {};
+  bool cluster_fences = false;  // This host's cluster has fencing, which the result must not switch off.
 };
 
 // Something in the files that the result does not express in the same way.
@@ -66,6 +67,7 @@ struct Imported {
   Quorum quorum;
   // The attributes that agents set on a node where all is well, and that location rules ask for.
   std::map<std::string, std::string> healthy_attributes;
+  bool needs_present_fencing = false;  // It has no device, and leaves fencing on.
 
   bool has_errors() const { return std::ranges::count(reports, Report::Kind::kError, &Report::kind) > 0; }
 };

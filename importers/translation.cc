@@ -66,8 +66,18 @@ std::string Translation::first_warnings() const {
 }
 
 Imported Translation::finish() {
-  return {crm_.text(), nodes().empty() ? "" : corosync_conf(membership_), reports_by_line(),
-          membership_.quorum(), healthy_attributes_};
+  return {crm_.text(),         nodes().empty() ? "" : corosync_conf(membership_),
+          reports_by_line(),   membership_.quorum(),
+          healthy_attributes_, needs_present_fencing_};
+}
+
+bool Translation::switch_fencing_off(const std::string& place) {
+  needs_present_fencing_ = request_.cluster_fences;
+  if (request_.cluster_fences)
+    note(place, "this host's cluster has fencing, so the result does not set stonith-enabled=false");
+  else
+    crm_.set_property("stonith-enabled", "false");
+  return !request_.cluster_fences;
 }
 
 bool is_host_name(std::string_view text) {

@@ -31,6 +31,9 @@ class Translation {
   // Sets the nodes that the files name. --nodes gives them addresses, or adds others.
   void set_nodes(std::vector<Node> found);
 
+  // For files without a fencing device. Returns false if the cluster has fencing, which then stays on.
+  bool switch_fencing_off(const std::string& place);
+
   void set_healthy_value(const std::string& attribute, const std::string& value) {
     healthy_attributes_[attribute] = value;
   }
@@ -64,6 +67,7 @@ class Translation {
   Membership membership_;
   std::set<Report> reports_;
   std::map<std::string, std::string> healthy_attributes_;
+  bool needs_present_fencing_ = false;
 };
 
 bool is_host_name(std::string_view text);

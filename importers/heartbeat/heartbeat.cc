@@ -64,8 +64,7 @@ void translate_heartbeat(Translation& translation) {
   if (resources.empty())
     translation.warn(first, "there is no line of haresources, so no service is imported");
   translate_haresources(translation, resources, policy);
-  if (policy.fences) return;
-  translation.crm().set_property("stonith-enabled", "false");
+  if (policy.fences || !translation.switch_fencing_off(first)) return;
   translation.warn(
       first,
       "there is no stonith directive, so fencing is off: two nodes that lose each other both run "

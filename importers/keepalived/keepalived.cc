@@ -161,12 +161,12 @@ void set_membership(Translation& translation, const std::vector<VrrpConfig>& con
   for (const VrrpConfig& config : configs)
     timers.insert(timers.end(), config.timers.begin(), config.timers.end());
   set_ring_timers(translation, std::move(timers), configs.size() > 1);
-  translation.crm().set_property("stonith-enabled", "false");
   const std::string& path = translation.request().files[0];
-  translation.note(
-      path,
-      "fencing is off, as with keepalived; a node does not take an address while another host "
-      "answers for it, even if that host's daemon hangs, and takes it about 1 s after the answers end");
+  if (translation.switch_fencing_off(path))
+    translation.note(
+        path,
+        "fencing is off, as with keepalived; a node does not take an address while another host "
+        "answers for it, even if that host's daemon hangs, and takes it about 1 s after the answers end");
   if (!configs[0].routers.empty())
     translation.note(
         path,

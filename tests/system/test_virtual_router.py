@@ -4,7 +4,7 @@ import re
 import time
 
 from lab.clusters.cib_file import PATIENCE, cib_file
-from lab.harness import Cluster, expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
 from lab.neighbour import neighbour_of
 
 ADDRESS, MAC, DELAY = "10.77.0.100", "00:00:5e:00:01:07", 3
@@ -117,6 +117,11 @@ def import_on_file(suite):
                                  ("garp_master_refresh 100000", False, "WARNING.*100000 becomes 86400")):
         with suite.step(f"the import reports {line}"), cib_file() as cib:
             cib.translate(re.sub(line.split()[0] + ".*", line, CONF), says=[message], fails=fails)
+    with suite.step("a new import leaves the fencing on that was added after the first"), cib_file() as cib:
+        cib.load(cib.translate(CONF, says=["stonith-enabled=false"]))
+        cib.load(FENCING.format(nodes="n1 n2") + "\nproperty stonith-enabled=true", "--force")
+        cib.load(cib.translate(CONF, says=["has fencing"]))
+        cib.run("crm_attribute", "--query", "--name", "stonith-enabled", says=["value=true"])
 
 
 if __name__ == "__main__":

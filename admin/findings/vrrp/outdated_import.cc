@@ -91,8 +91,8 @@ Findings outdated_import_findings(const cib::Document& document) {
                                    "recovers may take its addresses without first waiting as BACKUP",
                                    id)),
          .remedy = "import keepalived's files again (crm import keepalived FILE... --nodes NODE,NODE "
-                   ">cluster.crm), and repeat in cluster.crm what you have changed since, such as "
-                   "stonith-enabled. Then load it, which can stop the addresses for some seconds: "
+                   ">cluster.crm), and repeat in cluster.crm what you have changed since, "
+                   "if anything. Then load it, which can stop the addresses for some seconds: "
                    "crm configure load update cluster.crm",
          .kind = Finding::Kind::kOutdatedImport,
          .object = id});

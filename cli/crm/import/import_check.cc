@@ -123,8 +123,11 @@ std::vector<UncheckedAgent> ImportCheck::unchecked_agents(const cib::Document& l
 }
 
 CheckedImport ImportCheck::run(const importers::Imported& imported) {
-  const Operation load = PutObjects{
-      read_objects(imported.configuration, false), Configuration::Put::kUpdate, {}, Definitions::From::kFile};
+  // The cluster on paper has none of the real one's devices, so it would start nothing with fencing on.
+  const std::string text =
+      imported.configuration + (imported.needs_present_fencing ? "\nproperty stonith-enabled=false\n" : "");
+  const Operation load =
+      PutObjects{read_objects(text, false), Configuration::Put::kUpdate, {}, Definitions::From::kFile};
   auto change = new_cluster(imported, context_.paths).and_then([&](cib::Document cluster) {
     return prepare(workspace_, std::move(cluster), load);
   });

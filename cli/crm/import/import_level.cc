@@ -10,6 +10,7 @@
 #include "cli/crm/takeover/takeover.h"
 #include "cli/tool/output.h"
 #include "importers/import.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::crm {
 namespace {
@@ -64,6 +65,16 @@ std::vector<balancer::Network> addresses_of(const std::string& interface) {
   return found;
 }
 
+// An import needs no cluster, so it is no error if none answers.
+bool cluster_fences(const cli::Context& context) {
+  const auto session = context.session();
+  if (!session) return false;
+  const auto document = (*session)->document();
+  if (!document) return false;
+  const auto properties = pengine::cluster_status(*document, local_time(context.now())).properties;
+  return properties.fencing && properties.can_fence;
+}
+
 template <importers::Format kFormat>
 bool run_import(Shell& shell, const Invocation& call) {
   auto options = read_import_options(call);
@@ -73,6 +84,7 @@ bool run_import(Shell& shell, const Invocation& call) {
   options->request.format = kFormat;
   options->request.fence_parameters = [&](const std::string& type) { return check.fence_parameters(type); };
   options->request.interface_addresses = addresses_of;
+  options->request.cluster_fences = cluster_fences(shell.context());
   const auto imported = importers::import_files(options->request, balancer::real_system());
   if (!imported) return shell.error(imported.error());
   if (!options->corosync_conf.empty()) {
