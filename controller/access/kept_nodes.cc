@@ -25,8 +25,10 @@ bool is_part_of_node(pugi::xml_node element) {
 }
 
 // Deleting it hides no resource, and has the monitor run again. Rolls and drills get their proofs that way.
+// The entry of a failure is no such entry, because it may be the only sign that the resource is active.
 bool is_monitor_entry(pugi::xml_node element) {
-  return name_of(element) == "lrm_rsc_op" && element.attribute("interval").as_llong() > 0;
+  return name_of(element) == "lrm_rsc_op" && element.attribute("interval").as_llong() > 0 &&
+         !std::string_view(element.attribute("id").value()).ends_with("_last_failure_0");
 }
 
 bool holds_nodes(pugi::xml_node element) {
