@@ -107,6 +107,30 @@ TEST_F(Patience, AChangeOfTheMembershipDoesNotShortenIt) {
   }
 }
 
+class ShortAbsence : public Patience, public testing::WithParamInterface<std::tuple<int, bool>> {};
+
+TEST_P(ShortAbsence, CostsNothingBesideARestart) {
+  const auto [milliseconds, paused] = GetParam();
+  run({.nodes = 5});
+  stop("n5");
+  if (paused) {
+    cluster_->disturb();
+    machine("n3").host->pause(Milliseconds(milliseconds));
+  } else {
+    isolate("n3");
+  }
+  pass(Milliseconds(100));
+  start("n5");
+  pass(Milliseconds(milliseconds - 100));
+  world_.heal();
+  pass(Seconds(30));
+  EXPECT_EQ(machine("n1").view.members.size(), 5U);
+  expect_untouched();
+}
+
+INSTANTIATE_TEST_SUITE_P(EachLength, ShortAbsence,
+                         testing::Combine(testing::Range(200, 4200, 330), testing::Bool()));
+
 TEST_F(Patience, PausesThatOverlapCostNothing) {
   run({});
   for (const auto& [first, second] : {std::pair{"n2", "n3"}, {"n3", "n2"}, {"n1", "n3"}, {"n3", "n1"}}) {
