@@ -493,6 +493,7 @@ TEST_F(HealthAlertsTest, AReusedHostSetsItsIncidentsAside) {
   }
   crash("n3");
   boot("n3");
+  pass(1);
   const cib::Replica& replica = cluster->node("n3").cib();
   EXPECT_THAT(replica.loaded_record("health-alerts.set-aside-" + replica.last_set_aside()),
               HasSubstr(former));

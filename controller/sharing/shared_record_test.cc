@@ -131,6 +131,7 @@ TEST_F(SharedRecords, ANodeThatReturnsKeepsItsRecordsAndAllGetWhatTheyMissed) {
   restart_alone("n3");
   expect_records("n3", {"present"});
   note("n3", "former");
+  pass();
   note("n1", "later");
   pass();
   cluster->partition({});
