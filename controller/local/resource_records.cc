@@ -1,7 +1,5 @@
 #include "controller/local/resource_records.h"
 
-#include <algorithm>
-
 #include "base/check.h"
 #include "base/mutation.h"
 #include "controller/local/started_format.h"
@@ -64,8 +62,6 @@ void ResourceRecords::load_started() {
                    content ? "it is damaged" : content.error().message);
       continue;
     }
-    numbers_[stored.action().resource()] = stored.number();
-    last_number_ = std::max(last_number_, stored.number());
     ResourceRecord& record = entry(stored.action().resource());
     record.started = shared_action(stored.action());
     record.promoted = stored.promoted();
@@ -107,7 +103,6 @@ void ResourceRecords::change(const std::string& resource, const std::function<vo
   edit(after);
   if (const auto sound = after.check_invariants(); !sound) check(false, sound.error().message.c_str());
   check(after.left_alone || !before.left_alone, "only a boot ends the doubt about what was left alone");
-  if (after.started != before.started) numbers_[resource] = ++last_number_;
   // A full /run still takes the empty mark, so the next daemon does not take the resource for idle.
   if ((after.started != before.started || after.promoted != before.promoted) &&
       !store_started(resource, after))
@@ -130,7 +125,6 @@ Result<void> ResourceRecords::write(const std::string& folder, const std::string
 bool ResourceRecords::store_started(const std::string& resource, const ResourceRecord& record) {
   const std::string name = resource + ".started";
   if (!record.started) {
-    numbers_.erase(resource);
     if (const auto removed = files_.remove(record_path(folder_, name)); !removed)
       log_.warning("Could not remove the start record of {}; a restarted daemon will probe for it: {}",
                    resource, removed.error().message);
@@ -138,7 +132,6 @@ bool ResourceRecords::store_started(const std::string& resource, const ResourceR
   }
   if (is_of_device(*record.started)) return true;
   wire::Started stored = stored_form(*record.started);
-  stored.set_number(numbers_.at(resource));
   stored.set_promoted(record.promoted);
   const auto written = write(folder_, name, stored.SerializeAsString());
   if (!written)

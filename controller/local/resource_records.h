@@ -47,9 +47,6 @@ class ResourceRecords {
   Logger log_;
   ResourceRecord blank_;                           // Of a resource of which nothing is known.
   std::map<std::string, ResourceRecord> records_;  // None is blank.
-  // The files number the starts, because release 0.3.0 stops resources in the reverse order.
-  std::map<std::string, std::uint64_t> numbers_;
-  std::uint64_t last_number_ = 0;
 };
 
 }  // namespace systole::controller

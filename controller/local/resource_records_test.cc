@@ -83,7 +83,7 @@ TEST_F(StartedTest, WhatWasLeftAloneIsNotIdleUntilTheNextBoot) {
   EXPECT_TRUE(life()["db"].is_unused());
 }
 
-TEST_F(StartedTest, ALaterLifeKnowsItAndTheOrder) {
+TEST_F(StartedTest, ALaterLifeKnowsIt) {
   {
     ResourceRecords started = life();
     remember(started, action("b", "start", "10.0.0.1"));
@@ -92,19 +92,10 @@ TEST_F(StartedTest, ALaterLifeKnowsItAndTheOrder) {
     started.change("gone", &ResourceRecord::forget_start);
   }
   ResourceRecords started = life();
-  const auto number = [&](const char* resource) {
-    const Bytes content = files.read(fmt::format("/run/started/{}.started", resource)).value();
-    wire::Started stored;
-    EXPECT_TRUE(stored.ParseFromArray(content.data(), static_cast<int>(content.size())));
-    return stored.number();
-  };
   EXPECT_EQ(active_in(started), (Resources{"a", "b"}));
   started.change("b", [](ResourceRecord& record) { record.promoted = true; });
   EXPECT_TRUE(life()["b"].promoted);
-  EXPECT_LT(number("b"), number("a"));
   EXPECT_EQ(address(*started["b"].started), "10.0.0.1");
-  remember(started, action("b", "start", "10.0.0.1"));
-  EXPECT_LT(number("a"), number("b"));
 }
 
 TEST_F(StartedTest, WhatIsForgottenOrSeenIsNotLookedForAgain) {
