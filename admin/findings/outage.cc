@@ -56,10 +56,7 @@ std::string outage_text(const ipc::FenceCheck& check, const ipc::FenceCheck::Tar
 }
 
 std::string why_no_recovery(const ipc::FenceCheck& check, const ipc::FenceCheck::Target& target) {
-  const bool daemon_forecasts = check.usual_detection_ms() > 0;
-  if (!check.enabled() || !daemon_forecasts || !target.member() || target.remote() ||
-      expected_outage(check, target))
-    return {};
+  if (!check.enabled() || !target.member() || target.remote() || expected_outage(check, target)) return {};
   return target.has_forecast() ? "no other member can fence it"
                                : "the remaining members would have no quorum";
 }

@@ -99,7 +99,7 @@ std::vector<Finding> judge_fire(const FireObservation& seen) {
     found(Finding::Grade::kWrong,
           fmt::format("{} was not tested: {} fenced {} with {}", seen.first_level, seen.event.executed_by,
                       seen.target, device),
-          "test again when no other request is open and all members run this release");
+          "test again when no other request is open");
   }
   if (findings.empty())
     found(Finding::Grade::kGood,

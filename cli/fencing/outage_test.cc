@@ -51,7 +51,7 @@ TEST_F(OutageTest, WithoutADeviceOnlyAWatchdogGivesOne) {
   EXPECT_THAT(outage_text(check, target), testing::StartsWith("13.0 s until recovery starts"));
 }
 
-TEST_F(OutageTest, ThereIsNoneWithoutFencingOrFromAnOlderDaemon) {
+TEST_F(OutageTest, ThereIsNoneWithoutFencingOrWithoutAForecast) {
   check.set_enabled(false);
   EXPECT_FALSE(expected_outage(check, target));
   check.set_enabled(true);
@@ -108,8 +108,6 @@ TEST_F(OutageTest, WhereNoRecoveryWouldStartTheReasonReplacesTheFigure) {
   EXPECT_EQ(outage_findings(check)[0].grade, Finding::Grade::kNote);
   EXPECT_THAT(check_text(check, {}), HasSubstr("no recovery: the remaining members would have no quorum"));
   EXPECT_THAT(check_text(check, {}), testing::Not(HasSubstr("until recovery starts")));
-  check.clear_usual_detection_ms();
-  EXPECT_TRUE(outage_findings(check).empty()) << "an older daemon";
 }
 
 }  // namespace

@@ -25,8 +25,7 @@ std::optional<HealthFindings> parse_health(const std::string& output, const std:
       if (text("grade") == "ok") continue;
       findings.push_back({text("area"), text("kind"), text("object"), text("scope") == "host" ? host : "",
                           text("text"), text("remedy"), text("grade") == "wrong"});
-      // After a downgrade, the command may be of an older release than the daemon.
-      findings.back().follows = each.value("follows", "");
+      each.at("follows").get_to(findings.back().follows);
       if (each.at("since").is_number())
         findings.back().since = WallTime(Seconds(each.at("since").get<std::uint32_t>()));
     }

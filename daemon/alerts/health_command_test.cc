@@ -38,7 +38,7 @@ TEST_F(HealthCommandTest, ReadsWhatIsNotWell) {
   check({.host = true});
   EXPECT_EQ(last_argument, "--skip=failover,secrets");
   end({.code = 1, .output = R"({"findings":[{"grade":"ok"},
-    {"grade":"wrong","area":"disk","kind":"disk-full","object":"/","text":"t","remedy":"r","scope":"host","since":null},
+    {"grade":"wrong","area":"disk","kind":"disk-full","object":"/","text":"t","remedy":"r","scope":"host","since":null,"follows":""},
     {"grade":"note","area":"resource","kind":"no-primary","object":"db","text":"","remedy":"","scope":"cluster","since":5,"follows":"a/b/c"}]})"});
   ASSERT_EQ(answer.value().size(), 2U);
   EXPECT_EQ(answer->at(0).subject(), "n1/disk/disk-full//");

@@ -342,9 +342,8 @@ RefusalWords refusal_words(std::string_view reason) {
       {"malformed", {"are not cluster traffic", "compare the versions of both nodes"}},
       {"old-life",
        {"of an earlier incarnation of their sender",
-        "if that node has lost its ring state, start its daemon again (if it or all members run "
-        "release 0.3.0, first upgrade it and one member); otherwise look for a twin of it, or for who "
-        "replays them"}},
+        "if that node has lost its ring state, start its daemon again; otherwise look for a twin of it, "
+        "or for who replays them"}},
       {"reflected", {"this node's own, come back", "look for a loop in the network"}},
       {"replay", {"came a second time", "find out who replays them"}},
       {"twin", {"of another host with this node's id", "give each node a nodeid of its own"}},

@@ -32,8 +32,7 @@ class SbdJudge {
         judge_node(node, reports_[node] = std::move(*report));
       } else if (is_target(node)) {
         add(Grade::kNote, node, fmt::format("{} has not reported who reads its SBD slots", node),
-            "if it runs an older release, make sure that sbd.service runs there: a fencing would succeed "
-            "without it");
+            "run this again, and see that node's log if it has still not reported");
       }
     }
     judge_lists();

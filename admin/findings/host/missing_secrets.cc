@@ -30,10 +30,6 @@ Result<ipc::Response> check_on_members(Session& session, const UsedSecret& secre
   return session.ask_daemon(request, kSecretCheckTime);
 }
 
-bool gave_no_answer(const ipc::NodeAnswer& answer) {
-  return answer.state() == ipc::NodeAnswer::OLD_DAEMON || answer.timed_out();
-}
-
 // A ban by a rule may end at any time, so it does not count.
 bool is_banned_for_good(const cib::Document& document, const std::string& resource, const std::string& node) {
   return !document.section("constraints")
@@ -95,7 +91,7 @@ std::vector<Finding> secret_findings(Session& session, const cib::Document& docu
       return findings;
     }
     for (const ipc::NodeAnswer& answer : response->answers()) {
-      if (gave_no_answer(answer)) {
+      if (answer.timed_out()) {
         if (silent.insert(answer.node()).second)
           findings.push_back(unchecked_secrets(fmt::format("{}: {}", answer.node(), answer.message())));
       } else if (answer.state() == ipc::NodeAnswer::FAILED) {

@@ -72,10 +72,12 @@ TEST(MissingSecretsTest, ASilentMemberEndsTheCheckWithANote) {
   EXPECT_EQ(session.asked.size(), 1U);
 }
 
-TEST(MissingSecretsTest, AnOldMemberDoesNotHideWhatAnotherLacks) {
+TEST(MissingSecretsTest, ASilentMemberDoesNotHideWhatAnotherLacks) {
   SecretsSession session;
   session.n1.set_state(ipc::NodeAnswer::FAILED);
-  session.more.add_answers()->set_state(ipc::NodeAnswer::OLD_DAEMON);
+  ipc::NodeAnswer& silent = *session.more.add_answers();
+  silent.set_state(ipc::NodeAnswer::FAILED);
+  silent.set_timed_out(true);
   const std::vector<Finding> findings = session.findings();
   ASSERT_EQ(findings.size(), 2U);
   EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);

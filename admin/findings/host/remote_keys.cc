@@ -148,10 +148,6 @@ Result<ipc::Response> ask_for_remote_keys(Session& session, bool renew) {
 Findings remote_key_findings(const ipc::Response& answer) {
   Findings findings = KeyComparison(answer.remote_keys()).findings();
   for (const ipc::NodeAnswer& member : answer.answers()) {
-    if (member.state() == ipc::NodeAnswer::OLD_DAEMON)
-      findings.push_back(
-          unchecked_keys(member.node(), member.node() + " runs a release that cannot check them",
-                         "upgrade it, or compare the key file with: crm cluster diff FILE --checksum"));
     if (member.state() == ipc::NodeAnswer::FAILED)
       findings.push_back(unchecked_keys(member.node(), fmt::format("{}: {}", member.node(), member.message()),
                                         "run this again when it answers"));
@@ -169,9 +165,7 @@ Findings remote_key_findings(Session& session, const pengine::ClusterStatus& sta
   };
   if (std::ranges::none_of(status.nodes, is_remote)) return {};
   const auto answer = ask_for_remote_keys(session);
-  if (!answer)
-    return {
-        unchecked_keys("", answer.error().message, "run this as root on a member, with an upgraded daemon")};
+  if (!answer) return {unchecked_keys("", answer.error().message, "run this as root on a member")};
   // Such as after an import, whose remote nodes are stopped until they have got their keys.
   const bool none_in_use =
       std::ranges::none_of(status.nodes, [&](const auto& node) { return is_remote(node) && node.online; }) &&

@@ -68,7 +68,7 @@ TEST_F(RemoteKeyFindings, WhatWasNotCheckedIsNotCalledGood) {
   member("n1", {1});
   EXPECT_THAT(verdicts(), ElementsAre("ok "));
   node("r1", "n1", 0);
-  answer_.add_answers()->set_state(ipc::NodeAnswer::OLD_DAEMON);
+  answer_.add_answers()->set_state(ipc::NodeAnswer::FAILED);
   answer_.mutable_answers(0)->set_node("n2");
   member("n3", {});
   EXPECT_THAT(verdicts(), ElementsAre("wrong n3", "note r1", "note n2"));

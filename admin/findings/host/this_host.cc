@@ -62,7 +62,7 @@ Findings file_findings(const HealthInput& input) {
   };
   if (!input.files) {
     add(Finding::Grade::kNote, "corosync.conf and the key on this node's disk could not be checked",
-        "see this node's log; after an upgrade restart the cluster on it");
+        "see this node's log");
     return findings;
   }
   const FilesOnDisk& files = *input.files;

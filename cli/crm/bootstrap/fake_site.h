@@ -32,7 +32,6 @@ struct FakeMachine {
        reads_sbd_slots = false, locked = false;
   std::vector<std::string> probes;
   std::map<std::string, std::string> replica_keys;  // By the replica's name.
-  bool old_release = false;
   std::optional<std::string> arbitrates;  // If it runs an arbitrator: what that lists of the cluster.
   std::string installation;               // Of its arbitrator. Another one accepts other certificates.
   bool refuses_nodes = false, withholds_vote = false;  // Its arbitrator does.
@@ -355,10 +354,7 @@ class FakeHost final : public Host {
     EXPECT_TRUE(site_.connections.emplace(name, server).second);
     return {};
   }
-  Result<std::string> remote_key_path() override {
-    if (machine_.old_release) return fail(Errc::kUnsupported, "Unknown request");
-    return lrmd::kRemoteKeyPath;
-  }
+  Result<std::string> remote_key_path() override { return lrmd::kRemoteKeyPath; }
   Result<void> write_remote_key(const std::string& path, const FileContent& content,
                                 const std::string& model) override {
     EXPECT_TRUE(machine_.files.contains(model));

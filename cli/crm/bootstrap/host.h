@@ -160,7 +160,7 @@ class Host {
   // kInvalidArgument, kExists: no remote node can have this name.
   virtual Result<RemoteNodeState> remote_node(const std::string& name) = 0;
   virtual Result<void> add_connection(const std::string& name, const std::string& server) = 0;
-  // These three are as in keys/key_file.h and lrmd/replica_keys.h. kUnsupported: the host has release 0.2.0.
+  // These three are as in keys/key_file.h and lrmd/replica_keys.h.
   virtual Result<std::string> remote_key_path() = 0;
   virtual Result<void> write_remote_key(const std::string& path, const FileContent& content,
                                         const std::string& model) = 0;

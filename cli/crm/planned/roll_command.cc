@@ -164,8 +164,8 @@ Result<roll::Record> enlist_nodes(Shell& shell, roll::Record record, const roll:
     if (!unit) return fail(unit.error());
     if (!unit->installed)
       return fail(Errc::kUnsupported,
-                  "{} lacks {}. A roll needs systemd and the packages of Systole 0.3.0 or later on each node",
-                  node, bootstrap::kRollUnit);
+                  "{} lacks {}. A roll needs systemd and the packages of Systole on each node", node,
+                  bootstrap::kRollUnit);
     if (!(*host)->unit(bootstrap::kUnit).value_or(bootstrap::UnitState()).active)
       return fail(Errc::kUnsupported, "the cluster on {} was not started by {}", node, bootstrap::kUnit);
     roll::Job own = node == record.node() ? present : job;

@@ -68,14 +68,8 @@ class KeyRotation {
   // Error also if a member has not answered.
   Result<ipc::Response> ask(bool renew) const {
     auto answer = cluster_.keys(renew);
-    if (!answer && answer.error().code == Errc::kUnsupported)
-      return fail(Errc::kUnsupported,
-                  "The daemon on this node cannot accept two keys. Upgrade all members first");
     if (!answer) return answer;
     for (const ipc::NodeAnswer& member : answer->answers()) {
-      if (member.state() == ipc::NodeAnswer::OLD_DAEMON)
-        return fail(Errc::kUnsupported, "{} runs a release that cannot accept two keys. Upgrade it first",
-                    member.node());
       if (member.state() != ipc::NodeAnswer::DONE)
         return fail(
             Errc::kUnavailable,
@@ -98,15 +92,6 @@ class KeyRotation {
     return {};
   }
 
-  // Also finds out whether the host's tools know the requests of a rotation.
-  static Result<std::string> key_path_on(Machine& machine) {
-    auto path = machine.host->remote_key_path();
-    if (!path && path.error().code == Errc::kUnsupported)
-      return fail(Errc::kUnsupported,
-                  "{} has a release of Systole that cannot change its key. Upgrade it first", machine.name());
-    return path;
-  }
-
   Result<void> reach_members(const LiveCluster& live, const ipc::RemoteKeys& report) {
     for (const ConfiguredNode& node : live.conf.config().nodes) {
       const auto reported = std::ranges::find(report.members(), node.name, &ipc::RemoteKeys::Member::name);
@@ -115,7 +100,6 @@ class KeyRotation {
                     node.name);
       const auto machine = op_.reach(live.conf, node);
       if (!machine) return fail(machine.error());
-      if (const auto capable = key_path_on(**machine); !capable) return fail(capable.error());
       if (auto read = read_member(members_.emplace_back(KeyHolder{node.name, *machine, reported->path()}));
           !read)
         return read;
@@ -175,7 +159,7 @@ class KeyRotation {
   Result<void> reach_node(const KeyedNode& node) {
     const auto machine = op_.reach(node.address);
     if (!machine) return fail(machine.error());
-    const auto path = key_path_on(**machine);
+    const auto path = (*machine)->host->remote_key_path();
     if (!path) return fail(path.error());
     const auto key = (*machine)->host->read(*path);
     if (!key) return fail(key.error());

@@ -131,8 +131,6 @@ TEST(RemoteKeyRotation, IsSafeWhereverItFailsAndTheNextRunWithdrawsEveryEarlierK
 TEST(RemoteKeyRotation, RefusesBeforeAnyChangeWhatItCouldNotComplete) {
   const std::vector<std::pair<const char*, std::function<void(KeyedSite&)>>> obstacles{
       {"n2 would not get it", [](KeyedSite& s) { s.state_of_n2 = ipc::NodeAnswer::ABSENT; }},
-      {"n2 runs a release", [](KeyedSite& s) { s.state_of_n2 = ipc::NodeAnswer::OLD_DAEMON; }},
-      {"n4 has a release", [](KeyedSite& s) { s.site.machines["n4"].old_release = true; }},
       {"Cannot log in to n4", [](KeyedSite& s) { s.site.machines["n4"].reachable = false; }},
       {"on n3 is not the key of n4", [](KeyedSite& s) { s.nodes[1].address = "n3"; }},
       {"n2 has another key",

@@ -5,8 +5,8 @@
       members=$(systole crm_node --partition) || return
       [ "$(echo "$members" | wc -w)" = {{ groups[systole_group] | length }} ] || { echo "The members are only: $members"; return 1; }
       systole crm_resource --wait --timeout=30s || return
-      # An old import can be converted only after the upgrade. Release 0.3.0 lacks the option.
-      systole crm cluster health || systole crm cluster health --ignore=outdated-import >/dev/null 2>&1
+      # An old import can be converted only after the upgrade.
+      systole crm cluster health --ignore=outdated-import
     }
     until said=$(healthy 2>&1); do
       [ "$(date +%s)" -lt "$deadline" ] || { echo "$said" >&2; exit 1; }
