@@ -10,6 +10,7 @@
 #include "base/local_time.h"
 #include "base/log.h"
 #include "base/os/asio_runtime.h"
+#include "base/os/log_writer.h"
 #include "base/sha256.h"
 #include "base/text.h"
 
@@ -183,14 +184,14 @@ TEST(Log, AFileThatWasMovedAwayIsMadeAnew) {
     return std::string(as_text(posix_files()->read(of).value()));
   };
   {
-    Logger first(spdlog_sink(path, "n1"), "test");
+    Logger first(LogWriter({path}, "n1").sink(), "test");
     std::filesystem::rename(path, moved);
     first.notice("one");
     EXPECT_NE(content(path).find("[test] notice: one"), std::string::npos);
     EXPECT_EQ(content(moved), "");
   }
   {
-    Logger second(spdlog_sink(path, "n1"), "test");
+    Logger second(LogWriter({path}, "n1").sink(), "test");
     std::filesystem::rename(path, moved);
     std::filesystem::create_directory(path);
     second.notice("two");  // No file can be made: the old one has it.

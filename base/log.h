@@ -92,8 +92,4 @@ class Logger {
 
 std::string_view level_name(Level level);  // "debug", "info", "notice", "warning", "error", "critical"
 
-// The production sink: spdlog to standard error, or to `file` when not empty. Lines look like Pacemaker's:
-// "Nov 20 13:12:01.123 node1 systoled [controller] notice: message".
-Logger::SubjectSink spdlog_sink(const std::string& file, const std::string& node);
-
 }  // namespace systole

@@ -436,6 +436,4 @@ void Server::send(Connection to, const Response& response) {
   }
 }
 
-std::size_t Server::connections() const { return state_->sessions.size(); }
-
 }  // namespace systole::ipc

@@ -62,7 +62,6 @@ class Server {
   Result<void> listen(const std::string& path);
   // Nothing happens when the connection is gone.
   void send(Connection to, const Response& response);
-  std::size_t connections() const;
 
   struct State;
 

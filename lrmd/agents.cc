@@ -135,33 +135,6 @@ Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& 
               fmt::join(places, ", nor "));
 }
 
-// "class:provider:type", "class::provider:type", "class:type".
-Result<AgentId> parse_agent(std::string_view text) {
-  std::vector<std::string> parts;
-  for (std::size_t start = 0;;) {
-    const auto colon = text.find(':', start);
-    parts.emplace_back(text.substr(start, colon - start));
-    if (colon == std::string_view::npos) break;
-    start = colon + 1;
-    if (start < text.size() && text[start] == ':' && parts.size() == 1) ++start;
-  }
-  const auto malformed = [&] {
-    return fail(Errc::kInvalidArgument,
-                "\"{}\" does not name an agent: write class:type or class:provider:type, as in lsb:nginx or "
-                "ocf:heartbeat:IPaddr2",
-                text);
-  };
-  for (const auto& part : parts) {
-    if (!is_plain_name(part)) return malformed();
-  }
-  if (parts[0] == "ocf") {
-    if (parts.size() != 3) return malformed();
-    return AgentId{parts[0], parts[1], parts[2]};
-  }
-  if (parts.size() != 2) return malformed();
-  return AgentId{parts[0], "", parts[1]};
-}
-
 std::string to_string(const AgentId& agent) {
   if (agent.provider.empty()) return agent.agent_class + ":" + agent.type;
   return agent.agent_class + ":" + agent.provider + ":" + agent.type;

@@ -21,23 +21,9 @@ class Agents : public testing::Test {
   Paths paths;
 };
 
-TEST(ParseAgent, ReadsTheFormsPeopleWrite) {
-  EXPECT_EQ(parse_agent("ocf:heartbeat:IPaddr2").value(), (AgentId{"ocf", "heartbeat", "IPaddr2"}));
-  EXPECT_EQ(parse_agent("ocf::heartbeat:IPaddr2").value(), (AgentId{"ocf", "heartbeat", "IPaddr2"}));
-  EXPECT_EQ(parse_agent("lsb:httpd").value(), (AgentId{"lsb", "", "httpd"}));
-  EXPECT_EQ(parse_agent("stonith:fence_ipmilan").value(), (AgentId{"stonith", "", "fence_ipmilan"}));
+TEST(AgentName, HasAProviderOnlyIfTheAgentHasOne) {
   EXPECT_EQ(to_string(AgentId{"ocf", "heartbeat", "IPaddr2"}), "ocf:heartbeat:IPaddr2");
   EXPECT_EQ(to_string(AgentId{"lsb", "", "httpd"}), "lsb:httpd");
-}
-
-TEST(ParseAgent, RefusesWhatIsNoName) {
-  for (const char* text :
-       {"", ":", "httpd", "ocf:heartbeat", "ocf:heartbeat:", "lsb:a:b", "lsb:../../bin/sh", "lsb:-x",
-        "ocf:heartbeat:a/b", "ocf:..:Dummy", "lsb:a b", "a::::b", "lsb:.hidden"}) {
-    const auto agent = parse_agent(text);
-    ASSERT_FALSE(agent) << text;
-    EXPECT_EQ(agent.error().code, Errc::kInvalidArgument);
-  }
 }
 
 TEST_F(Agents, AnOcfAgentIsTheEcosystemsFirstAndOursOtherwise) {

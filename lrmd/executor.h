@@ -149,8 +149,6 @@ class Executor {
 // kDenied: the file is there, but is not executable.
 Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& files);
 
-// "ocf:heartbeat:IPaddr2", "ocf::heartbeat:IPaddr2", "lsb:httpd", "stonith:fence_ipmilan". kInvalidArgument.
-Result<AgentId> parse_agent(std::string_view text);
 std::string to_string(const AgentId& agent);
 
 }  // namespace systole::lrmd

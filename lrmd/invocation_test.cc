@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "base/ocf.h"
+#include "base/text.h"
 #include "lrmd/legacy_metadata.h"
 #include "lrmd/metadata.h"
 
@@ -17,7 +18,8 @@ using End = ProcessResult::End;
 Operation operation(const std::string& agent, const std::string& task) {
   Operation op;
   op.resource = "web";
-  op.agent = parse_agent(agent).value();
+  const std::vector<std::string> parts = split(agent, ":");
+  op.agent = {parts.front(), parts.size() == 3 ? parts[1] : "", parts.back()};
   op.task = task;
   return op;
 }

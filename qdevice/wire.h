@@ -20,7 +20,6 @@ class ToArbiter;
 
 inline constexpr std::uint32_t kProtocol = 1;
 inline constexpr std::size_t kMaxFrame = 32 << 10;  // Bytes of one message.
-inline constexpr std::uint16_t kPort = 5403;
 
 struct Greeting {
   std::string cluster;

@@ -162,7 +162,7 @@ std::vector<OpenRequest> Fencer::open_requests() const {
   const Time now = s.context.now();
   std::map<RequestId, OpenRequest> open = s.origin.open_requests();
   const auto entry_of = [&](const RequestId& id, const Request& request, WallTime since) -> OpenRequest& {
-    const OpenRequest fresh{.request = request, .asked_on = s.roster.name_of(id.origin.node), .since = since};
+    const OpenRequest fresh{.request = request, .since = since};
     return open.try_emplace(id, fresh).first->second;
   };
   for (const auto& [id, order] : s.orders.entries())

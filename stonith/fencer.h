@@ -115,7 +115,6 @@ enum class Wait : std::uint8_t {
 // A request of any member that has not ended.
 struct OpenRequest {
   Request request;
-  std::string asked_on;  // The member that was asked.
   std::string executor;  // Empty: none is named yet.
   Wait wait = Wait::kNone;
   Milliseconds time_left{0};  // Of the wait, at most.

@@ -232,11 +232,7 @@ Traffic traffic_of(const Attributes& server) {
   return {server.get<std::uint32_t>(IPVS_DEST_ATTR_ACTIVE_CONNS),
           server.get<std::uint32_t>(IPVS_DEST_ATTR_INACT_CONNS),
           server.get<std::uint32_t>(IPVS_DEST_ATTR_PERSIST_CONNS),
-          totals.get<std::uint64_t>(IPVS_STATS_ATTR_CONNS),
-          totals.get<std::uint64_t>(IPVS_STATS_ATTR_INPKTS),
-          totals.get<std::uint64_t>(IPVS_STATS_ATTR_OUTPKTS),
-          totals.get<std::uint64_t>(IPVS_STATS_ATTR_INBYTES),
-          totals.get<std::uint64_t>(IPVS_STATS_ATTR_OUTBYTES)};
+          totals.get<std::uint64_t>(IPVS_STATS_ATTR_CONNS)};
 }
 
 ConnectionSync daemon_of(const Attributes& daemon) {

@@ -15,12 +15,7 @@ struct Traffic {
   std::uint32_t active = 0;      // Established connections.
   std::uint32_t inactive = 0;    // Connections in other states, and UDP flows.
   std::uint32_t persistent = 0;  // Clients pinned to the server.
-  // Totals since the server entered the table.
-  std::uint64_t connections = 0;
-  std::uint64_t packets_in = 0;
-  std::uint64_t packets_out = 0;
-  std::uint64_t bytes_in = 0;
-  std::uint64_t bytes_out = 0;
+  std::uint64_t connections = 0;  // Since the server entered the table.
 };
 
 // The master daemon sends this host's connections; the backup daemon receives those of other hosts.

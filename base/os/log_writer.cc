@@ -293,8 +293,4 @@ Logger::SubjectSink LogWriter::sink() const {
   };
 }
 
-Logger::SubjectSink spdlog_sink(const std::string& file, const std::string& node) {
-  return LogWriter({file, file.empty()}, node).sink();
-}
-
 }  // namespace systole

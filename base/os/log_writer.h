@@ -30,6 +30,7 @@ class LogWriter {
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
 
+  // Lines look like Pacemaker's: "Nov 20 13:12:01.123 node1 systoled[712] [controller] notice: message".
   Logger::SubjectSink sink() const;
   // Once, when the process may have threads. Until then lines are written at once to the file, and to
   // standard error unless that is blocked. They wait for the other targets. If this is never called, the

@@ -9,8 +9,3 @@ int run_crm(cli::Context& context) {
 }
 
 }  // namespace systole::crm
-
-int crm_main(int argc, char** argv) {
-  auto context = systole::cli::process_context("crm", std::vector<std::string>(argv + 1, argv + argc));
-  return systole::crm::run_crm(context);
-}

@@ -18,6 +18,3 @@ int run_crm(cli::Context& context);
 int run_crm_report(cli::Context& context);
 
 }  // namespace systole::crm
-
-// The same from main().
-int crm_main(int argc, char** argv);

@@ -47,9 +47,8 @@ class TerminalTest : public testing::Test {
     ::setenv("HOME", folder_.c_str(), 1);
     ::setenv("TERM", "dumb", 1);
     ::unsetenv("XDG_DATA_HOME");
-    char name[] = "crm";
-    char* argv[] = {name, nullptr};
-    ::_exit(crm_main(1, argv));
+    auto context = cli::process_context("crm", {});
+    ::_exit(run_crm(context));
   }
   void end() {
     if (child_ <= 0) return;

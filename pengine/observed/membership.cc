@@ -148,7 +148,6 @@ NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node
     // One that has left in good order needs no fencing either.
     state.was_fenced = is_nonzero(xml.attribute("node_fenced").value()) || xml.attribute("left").as_bool();
     state.keeps_history = xml.attribute("remote-life");
-    state.told_maintenance = is_nonzero(xml.attribute("node_in_maintenance").value());
     return state;
   }
   const Report report(xml);

@@ -38,7 +38,6 @@ struct NodeState {
   bool probes = true;             // False: a remote node with resource-discovery-enabled=false.
   bool keeps_history = false;     // A remote or guest node that will tell what it runs once it is connected.
   bool was_fenced = false;        // A remote node that has been fenced and not connected since.
-  bool told_maintenance = false;  // A remote node: what its connection was last told (node_in_maintenance).
   bool unfenced = false;          // #node-unfenced is set.
   std::vector<ResourceId> stale_unfencing;  // Devices whose definition changed since they unfenced it.
   std::vector<ResourceId> active;           // The primitives that are active there.

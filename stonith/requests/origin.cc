@@ -320,7 +320,6 @@ std::map<RequestId, OpenRequest> Origin::open_requests() const {
   for (const auto& [key, p] : pending_) {
     OpenRequest& entry = open[p.id];
     entry.request = p.request;
-    entry.asked_on = context.name;
     if (raw(p.executor.node) != 0) entry.executor = parts_.roster.name_of(p.executor.node);
     entry.since = context.ports.clock->wall() - (now - p.began);
     if (p.wait_until <= now) continue;

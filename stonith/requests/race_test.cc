@@ -416,8 +416,7 @@ TEST(Waits, EveryMemberShowsAGraceAndThenTheConfiguredDelay) {
     for (const unsigned node : {1U, 2U}) {
       const auto open = c.nodes[node]->fencer->open_requests();
       ASSERT_EQ(open.size(), 1U);
-      EXPECT_EQ(std::tuple(open[0].request.target, open[0].asked_on, open[0].wait),
-                std::tuple("n3", "n2", wait));
+      EXPECT_EQ(std::tuple(open[0].request.target, open[0].wait), std::tuple("n3", wait));
       EXPECT_EQ(std::chrono::round<Seconds>(open[0].time_left).count(), left);
     }
   }
