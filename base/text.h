@@ -60,6 +60,13 @@ inline std::string_view trimmed(std::string_view text) {
                             : text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
 }
 
+// Removes what comes before `separator`, or all of `text`, and returns it. The separator is removed too.
+constexpr std::string_view take_until(std::string_view& text, char separator) {
+  const std::string_view first = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(first.size() + 1, text.size()));
+  return first;
+}
+
 // The parts between any of the `separators`. Empty parts are left out.
 template <typename Part = std::string>
 std::vector<Part> split(std::string_view text, std::string_view separators = " \t\r\n") {
@@ -73,11 +80,8 @@ std::vector<Part> split(std::string_view text, std::string_view separators = " \
 }
 
 constexpr bool is_one_of(std::string_view word, std::string_view space_separated) {
-  for (std::string_view rest = space_separated; !rest.empty();) {
-    const std::size_t end = std::min(rest.find(' '), rest.size());
-    if (end > 0 && rest.substr(0, end) == word) return true;
-    rest.remove_prefix(std::min(end + 1, rest.size()));
-  }
+  while (!word.empty() && !space_separated.empty())
+    if (take_until(space_separated, ' ') == word) return true;
   return false;
 }
 

@@ -14,11 +14,8 @@ namespace {
 
 std::vector<std::string_view> nonblank_lines(std::string_view text) {
   std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
+  for (const std::string_view line : split<std::string_view>(text, "\n"))
     if (line.find_first_not_of(" \t\r") != std::string_view::npos) lines.push_back(line);
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
-  }
   return lines;
 }
 

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "base/os/private_log.h"
+#include "base/text.h"
 
 namespace systole::lrmd {
 namespace {
@@ -95,10 +96,9 @@ std::string shield_traces(std::vector<std::string>& variables) {
 
 void shield_fence_trace(std::string_view input) {
   while (!input.empty()) {
-    const std::string_view line = input.substr(0, input.find('\n'));
+    const std::string_view line = take_until(input, '\n');
     if (line.starts_with("debug_file=") || line.starts_with("debug="))
       shield_file(std::string(line.substr(line.find('=') + 1)));
-    input.remove_prefix(std::min(input.size(), line.size() + 1));
   }
 }
 

@@ -6,6 +6,8 @@
 #include <array>
 #include <vector>
 
+#include "base/text.h"
+
 namespace systole::lrmd {
 namespace {
 
@@ -39,11 +41,8 @@ bool is_private_variable(std::string_view name) {
 // Each directory once. Relative ones are dropped: agents run as root.
 std::string search_path(std::string_view list) {
   std::vector<std::string_view> directories;
-  while (!list.empty()) {
-    const std::string_view next = list.substr(0, list.find(':'));
+  for (const std::string_view next : split<std::string_view>(list, ":"))
     if (next.starts_with('/') && std::ranges::count(directories, next) == 0) directories.push_back(next);
-    list.remove_prefix(std::min(list.size(), next.size() + 1));
-  }
   return fmt::format("{}", fmt::join(directories, ":"));
 }
 

@@ -13,9 +13,7 @@ std::map<std::string, std::string> init_info(std::string_view script) {
   bool inside = false;
   std::string last;
   while (!script.empty() && info.size() < 64) {
-    const auto newline = script.find('\n');
-    const std::string_view line = script.substr(0, newline);
-    script.remove_prefix(newline == script.npos ? script.size() : newline + 1);
+    const std::string_view line = take_until(script, '\n');
     if (line.starts_with("### BEGIN INIT INFO")) {
       inside = true;
     } else if (line.starts_with("### END INIT INFO")) {

@@ -1,5 +1,6 @@
 // A change that an explanation suggests, as a phrase and as a command.
 #include "base/shell_quoted.h"
+#include "base/text.h"
 #include "report/explain_text.h"
 
 namespace systole::report {
@@ -108,14 +109,12 @@ std::string change_command(const Change& change) {
       return fmt::format("crm_ticket --ticket {} --grant", shell_quoted(change.id));
     case Kind::kCapacity: {
       std::string text;
-      for (std::size_t at = 0; at < change.value.size();) {
-        const std::size_t blank = std::min(change.value.find(' ', at), change.value.size());
-        const std::string word = change.value.substr(at, blank - at);
+      for (std::string_view rest = change.value; !rest.empty();) {
+        const std::string_view word = take_until(rest, ' ');
         const std::size_t equals = word.find('=');
         text += fmt::format("{}crm node utilization {} set {} {}", text.empty() ? "" : "; ",
                             shell_quoted(change.node), shell_quoted(word.substr(0, equals)),
                             equals == std::string::npos ? "" : shell_quoted(word.substr(equals + 1)));
-        at = blank + 1;
       }
       return text;
     }

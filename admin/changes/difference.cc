@@ -6,6 +6,7 @@
 #include "admin/edit/configuration.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
+#include "base/text.h"
 
 namespace systole::crm {
 namespace {
@@ -14,8 +15,7 @@ namespace {
 Words definition_lines(std::string_view text) {
   Words lines;
   while (!text.empty()) {
-    std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    std::string_view line = take_until(text, '\n');
     if (line.ends_with(" \\")) line.remove_suffix(2);
     lines.emplace_back(line);
   }

@@ -36,23 +36,18 @@ std::string paragraphs(string_view text, string_view indent) {
     paragraph.clear();
     if (one.empty()) return;
     std::string line(indent);
-    for (std::size_t at = 0; at < one.size();) {
-      auto end = one.find(' ', at);
-      if (end == std::string::npos) end = one.size();
-      if (line.size() + (end - at) > 78 && line.size() > indent.size()) {
+    for (const std::string& word : split(one, " ")) {
+      if (line.size() + word.size() > 78 && line.size() > indent.size()) {
         result += line + '\n';
         line = indent;
       }
       if (line.size() > indent.size()) line += ' ';
-      line += one.substr(at, end - at);
-      at = end + 1;
+      line += word;
     }
     result += line + '\n';
   };
   while (!text.empty()) {
-    const auto end = text.find('\n');
-    const auto line = text.substr(0, end);
-    text.remove_prefix(end == string_view::npos ? text.size() : end + 1);
+    const auto line = take_until(text, '\n');
     if (squeeze(line).empty()) flush();
     paragraph += ' ';
     paragraph += line;

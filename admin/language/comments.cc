@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/language/text.h"
+#include "base/text.h"
 
 namespace systole::crm {
 namespace {
@@ -35,9 +36,7 @@ Words comments_of(pugi::xml_node element) {
   for (const auto child : element.children()) {
     if (child.type() != pugi::node_comment) continue;
     for (std::string_view rest = child.value(); !rest.empty();) {
-      const auto end = std::min(rest.find('\n'), rest.size());
-      const auto line = trim_blanks(rest.substr(0, end));
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      const auto line = trim_blanks(take_until(rest, '\n'));
       if (!line.empty()) lines.push_back((line.starts_with('#') ? "" : "# ") + restore_dashes(line));
     }
   }

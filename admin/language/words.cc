@@ -106,11 +106,7 @@ bool is_continued(std::string_view line) { return trim_blanks(line).ends_with('\
 
 std::vector<LogicalLine> logical_lines(std::string_view text) {
   LineJoiner joiner;
-  for (int number = 1; !text.empty(); ++number) {
-    const auto end = std::min(text.find('\n'), text.size());
-    joiner.add(text.substr(0, end), number);
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
+  for (int number = 1; !text.empty(); ++number) joiner.add(take_until(text, '\n'), number);
   return joiner.take();
 }
 

@@ -188,12 +188,9 @@ class Validator {
   void check_one_of(pugi::xml_node element, const Grammar::Element& grammar) {
     std::string_view rest = grammar.one_of;
     while (!rest.empty()) {
-      const std::size_t end = std::min(rest.find(','), rest.size());
-      const std::string_view names = rest.substr(0, end);
-      rest.remove_prefix(std::min(end + 1, rest.size()));
-      bool there = false;
-      for_each_word(names, [&](const std::string& name) {
-        there = there || element.attribute(name.c_str()) || element.child(name.c_str());
+      const std::string_view names = take_until(rest, ',');
+      const bool there = std::ranges::any_of(split(names, " "), [&](const std::string& name) {
+        return element.attribute(name.c_str()) || element.child(name.c_str());
       });
       if (!there) report(element, fmt::format("{}: one of these is required: {}", named(element), names));
     }
@@ -220,10 +217,8 @@ class Validator {
         report(element, fmt::format("{}: <{}> is missing in it", named(element), c.name));
     if (grammar.one_child_of.empty()) return;
     int of_these = 0;
-    for_each_word(grammar.one_child_of, [&](const std::string& name) {
-      const auto found = counts.find(name);
-      if (found != counts.end()) of_these += found->second;
-    });
+    for (const std::string& name : split(grammar.one_child_of, " "))
+      if (const auto found = counts.find(name); found != counts.end()) of_these += found->second;
     if (of_these != 1)
       report(element,
              fmt::format("{}: it must contain exactly one of: {}", named(element), grammar.one_child_of));

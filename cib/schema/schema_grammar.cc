@@ -3,6 +3,7 @@
 #include <unordered_map>
 
 #include "base/check.h"
+#include "base/text.h"
 
 namespace systole::cib {
 namespace {
@@ -131,23 +132,14 @@ Grammar::Attribute attribute_of(std::string_view word) {
   }
   out.type = Grammar::Type::kEnum;
   type = type.substr(5, type.size() - 6);
-  while (!type.empty()) {
-    const std::size_t bar = std::min(type.find('|'), type.size());
-    out.values.emplace_back(type.substr(0, bar));
-    type.remove_prefix(std::min(bar + 1, type.size()));
-  }
+  while (!type.empty()) out.values.emplace_back(take_until(type, '|'));
   return out;
 }
 
 class Table {
  public:
   Table() {
-    std::string_view rest = kTable;
-    while (!rest.empty()) {
-      const std::size_t end = std::min(rest.find('\n'), rest.size());
-      if (end > 0) line(rest.substr(0, end));
-      rest.remove_prefix(std::min(end + 1, rest.size()));
-    }
+    for (const std::string_view each : split<std::string_view>(kTable, "\n")) line(each);
   }
   const Grammar::Element* find(std::string_view name) const {
     const auto at = elements_.find(name);

@@ -13,13 +13,4 @@ std::string type_error(const Grammar::Attribute& attribute, std::string_view val
 std::string names_of(const Grammar::Element& element);     // Its attributes: "id, class, type".
 std::string children_of(const Grammar::Element& element);  // "none" without any.
 
-template <typename Visit>
-void for_each_word(std::string_view words, const Visit& visit) {
-  while (!words.empty()) {
-    const std::size_t end = std::min(words.find(' '), words.size());
-    if (end > 0) visit(std::string(words.substr(0, end)));
-    words.remove_prefix(std::min(end + 1, words.size()));
-  }
-}
-
 }  // namespace systole::cib

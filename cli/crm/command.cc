@@ -18,12 +18,8 @@ bool has_name(const Command& command, string_view word) {
   // As in crmsh, '-' and '_' are the same in a command's name.
   const auto hyphen = [](char sign) { return sign == '_' ? '-' : sign; };
   if (std::ranges::equal(command.name, word, {}, hyphen, hyphen)) return true;
-  string_view names = command.other_names;
-  while (!names.empty()) {
-    const auto comma = names.find(',');
-    if (names.substr(0, comma) == word) return true;
-    names.remove_prefix(comma == string_view::npos ? names.size() : comma + 1);
-  }
+  for (string_view names = command.other_names; !names.empty();)
+    if (take_until(names, ',') == word) return true;
   return false;
 }
 
@@ -46,9 +42,7 @@ bool run_cd(Shell& shell, const Invocation& call) {
     while (!shell.level().name.empty())
       if (!shell.go_up()) return false;
   while (!path.empty()) {
-    const auto slash = path.find('/');
-    const auto step = path.substr(0, slash);
-    path.remove_prefix(slash == string_view::npos ? path.size() : slash + 1);
+    const auto step = take_until(path, '/');
     if (step.empty() || step == ".") continue;
     if (step == "..") {
       if (!shell.go_up()) return false;

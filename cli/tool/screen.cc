@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "admin/session/host.h"
+#include "base/text.h"
 #include "cli/tool/output.h"
 #include "cli/tool/screen_layout.h"
 
@@ -66,11 +67,9 @@ class Screen {
 std::vector<ScreenRow> rows_of(const std::string& text,
                                const std::function<Paint(const std::string&)>& paint) {
   std::vector<ScreenRow> rows;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    const std::string line = text.substr(at, end - at);
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string line(take_until(rest, '\n'));
     for (std::string& row : wrapped(line, COLS)) rows.push_back({std::move(row), paint(line)});
-    at = end + 1;
   }
   return rows;
 }

@@ -40,9 +40,7 @@ std::optional<std::string_view> assigned_value(std::string_view text) {
 Assignments parse_assignments(std::string_view text) {
   Assignments found;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trimmed(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view line = trimmed(take_until(text, '\n'));
     if (is_only_comment(line)) continue;
     const std::string_view name = line.substr(0, line.find('='));
     const auto value =

@@ -121,10 +121,8 @@ class ScriptAudit {
   void read(const std::string& path, const std::string& text, int depth) {
     UseFinder finder;
     std::size_t number = 0;
-    for (std::size_t begin = 0; begin < text.size();) {
-      const std::size_t end = std::min(text.find('\n', begin), text.size());
-      const std::string line = text.substr(begin, end - begin);
-      begin = end + 1;
+    for (std::string_view rest = text; !rest.empty();) {
+      const std::string line(take_until(rest, '\n'));
       ++number;
       Words earlier;
       for (const std::string& command : commands_in(line)) {

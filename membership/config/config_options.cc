@@ -408,15 +408,10 @@ Result<void> ConfigParser::tie_breaker(const Line& line) {
     return {};
   }
   q.tie_breaker = QuorumOptions::TieBreaker::kList;
-  std::string_view rest = line.value;
-  while (!rest.empty()) {
-    const std::size_t end = std::min(rest.find_first_of(" \t"), rest.size());
-    if (end > 0) {
-      const auto id = number({line.number, line.key, rest.substr(0, end)}, 1, UINT32_MAX);
-      if (!id) return fail(id.error());
-      q.tie_breaker_nodes.push_back(NodeId{static_cast<std::uint32_t>(*id)});
-    }
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+  for (const std::string_view word : split<std::string_view>(line.value, " \t")) {
+    const auto id = number({line.number, line.key, word}, 1, UINT32_MAX);
+    if (!id) return fail(id.error());
+    q.tie_breaker_nodes.push_back(NodeId{static_cast<std::uint32_t>(*id)});
   }
   if (q.tie_breaker_nodes.empty())
     return bad(line, "auto_tie_breaker_node is lowest, highest, or a list of node ids separated by spaces");

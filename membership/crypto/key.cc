@@ -4,20 +4,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text.h"
+
 namespace systole::membership {
 namespace {
-
-std::vector<std::string_view> words_of(std::string_view line) {
-  std::vector<std::string_view> words;
-  while (true) {
-    const auto begin = line.find_first_not_of(" \t\r");
-    if (begin == std::string_view::npos) return words;
-    line.remove_prefix(begin);
-    const auto end = std::min(line.find_first_of(" \t\r"), line.size());
-    words.push_back(line.substr(0, end));
-    line.remove_prefix(end);
-  }
-}
 
 // Heartbeat's authkeys (ha.cf's manual): the lines as words, without comments. Empty: it is none, but random
 // bytes.
@@ -25,12 +15,10 @@ std::vector<std::vector<std::string_view>> authkeys_lines(std::string_view text)
   std::vector<std::vector<std::string_view>> lines;
   bool has_auth = false;
   while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view line = take_until(text, '\n');
     if (std::ranges::any_of(line, [](unsigned char c) { return c < 32 && c != '\t' && c != '\r'; }))
       return {};
-    auto words = words_of(line);
+    auto words = split<std::string_view>(line);
     if (words.empty() || words[0].starts_with('#')) continue;
     has_auth |= words[0] == "auth" && words.size() == 2;
     if (words[0] != "auth" && words[0].find_first_not_of("0123456789") != std::string_view::npos) return {};

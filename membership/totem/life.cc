@@ -20,11 +20,7 @@ std::optional<Content> parse(std::string_view text) {
   if (!text.starts_with(kHead) || !text.ends_with('\n')) return {};
   text.remove_prefix(kHead.size());
   text.remove_suffix(1);
-  const auto field = [&text] {
-    const std::string_view word = text.substr(0, text.find(' '));
-    text.remove_prefix(std::min(word.size() + 1, text.size()));
-    return word;
-  };
+  const auto field = [&text] { return take_until(text, ' '); };
   const bool has_level = std::ranges::count(text, ' ') > 1;  // Not in a version without levels.
   const auto incarnation = number_from<std::uint64_t>(field());
   const auto sequence = number_from<std::uint64_t>(field());

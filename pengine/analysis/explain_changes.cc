@@ -107,16 +107,9 @@ void drop_attribute(cib::Document& d, const std::string& node, std::string_view 
 void set_capacity(cib::Document& d, const Change& change) {
   pugi::xml_node node = node_of(d, change.node);
   if (!node) return;
-  std::string_view rest = change.value;
-  while (!rest.empty()) {
-    const std::size_t blank = std::min(rest.find(' '), rest.size());
-    const std::string_view word = rest.substr(0, blank);
-    const std::size_t equals = word.find('=');
-    if (equals != std::string_view::npos)
-      set_pair(node, "utilization", std::string(word.substr(0, equals)),
-               std::string(word.substr(equals + 1)));
-    rest.remove_prefix(std::min(blank + 1, rest.size()));
-  }
+  for (const std::string& word : split(change.value, " "))
+    if (const std::size_t equals = word.find('='); equals != std::string::npos)
+      set_pair(node, "utilization", word.substr(0, equals), word.substr(equals + 1));
 }
 
 void everywhere_up(cib::Document& d, const std::string& id, const char* name, const char* value) {

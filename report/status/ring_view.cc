@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/text.h"
 #include "report/format/bytes_text.h"
 #include "report/format/output.h"
 
@@ -187,9 +188,8 @@ std::string links_text(const ClusterInfo& info, const Rates& rates, std::size_t 
 // the line's text.
 std::string broken(const std::string& text, std::size_t columns) {
   std::string out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = text.find('\n', at);
-    std::string line = text.substr(at, end - at);
+  for (std::string_view rest = text; !rest.empty();) {
+    std::string line(take_until(rest, '\n'));
     const std::string indent(line.starts_with("  * ") ? 6 : 13, ' ');
     while (line.size() > columns) {
       std::size_t space = line.rfind(' ', columns);
@@ -201,7 +201,6 @@ std::string broken(const std::string& text, std::size_t columns) {
       line.replace(0, space + 1, indent);
     }
     out += line + "\n";
-    at = end + 1;
   }
   return out;
 }

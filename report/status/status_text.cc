@@ -236,11 +236,8 @@ class Text {
       text_ += body;
       return;
     }
-    for (std::size_t at = 0; at < body.size();) {
-      const std::size_t end = body.find('\n', at);
-      text_ += painted(body.substr(at, end - at)) + "\n";
-      at = end + 1;
-    }
+    for (std::string_view rest = body; !rest.empty();)
+      text_ += painted(std::string(take_until(rest, '\n'))) + "\n";
   }
 
   void replication() {

@@ -47,12 +47,8 @@ Result<std::vector<std::string>> command_argv(const Device& device, const std::s
     return fail(Errc::kInvalidConfig, "device {} has no parameter \"{}\"", device.id, parameter);
   }
   std::vector<std::string> argv;
-  const std::string& text = command->second;
-  for (std::size_t at = 0; (at = text.find_first_not_of(" \t", at)) != std::string::npos;) {
-    const std::size_t end = std::min(text.find_first_of(" \t", at), text.size());
-    argv.push_back(replaced(replaced(text.substr(at, end - at), "%a", action), "%n", target));
-    at = end;
-  }
+  for (const std::string& word : split(command->second, " \t"))
+    argv.push_back(replaced(replaced(word, "%a", action), "%n", target));
   if (argv.empty() || argv[0].front() != '/') {
     return fail(Errc::kInvalidConfig,
                 "device {}: {} must begin with the absolute path of a program, not \"{}\"", device.id,
@@ -237,16 +233,8 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
 }
 
 std::set<std::string> parse_list(std::string_view output) {
-  std::set<std::string> names;
-  while (!output.empty()) {
-    const auto start = output.find_first_not_of(" ,;\t\r\n");
-    if (start == output.npos) break;
-    output.remove_prefix(start);
-    const auto end = std::min(output.find_first_of(" ,;\t\r\n"), output.size());
-    names.emplace(output.substr(0, end));
-    output.remove_prefix(end);
-  }
-  return names;
+  const std::vector<std::string> names = split(output, " ,;\t\r\n");
+  return {names.begin(), names.end()};
 }
 
 }  // namespace systole::stonith

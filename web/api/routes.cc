@@ -21,10 +21,8 @@ constexpr int kDefaultDepth = 2;
 Response respond(const Result<Json>& answer) {
   if (answer) return {.status = answer->contains("error") ? 422U : 200U, .body = json_line(*answer)};
   std::vector<std::string> lines;
-  for (std::string_view rest = answer.error().message; !rest.empty() || lines.empty();) {
-    lines.emplace_back(rest.substr(0, rest.find('\n')));
-    rest.remove_prefix(std::min(lines.back().size() + 1, rest.size()));
-  }
+  for (std::string_view rest = answer.error().message; !rest.empty() || lines.empty();)
+    lines.emplace_back(take_until(rest, '\n'));
   const std::string message = lines.front();
   lines.erase(lines.begin());
   if (answer.error().code == Errc::kInvalidConfig) return error_response(422, "rejected", message, lines);

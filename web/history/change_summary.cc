@@ -8,6 +8,8 @@
 #include <set>
 #include <span>
 
+#include "base/text.h"
+
 namespace systole::web {
 namespace {
 
@@ -50,8 +52,7 @@ struct PathEnd {
 PathEnd end_of_path(std::string_view path) {
   PathEnd end;
   while (!path.empty()) {
-    const std::string_view step = path.substr(0, path.find('/'));
-    path.remove_prefix(std::min(step.size() + 1, path.size()));
+    const std::string_view step = take_until(path, '/');
     const std::size_t open = step.find('\''), close = step.rfind('\'');
     std::string name = object_name(step.substr(0, step.find('[')),
                                    open == close ? "" : step.substr(open + 1, close - open - 1));

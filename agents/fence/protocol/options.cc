@@ -143,8 +143,7 @@ class FlagReader {
 Result<Assignments> parse_input(std::string_view input) {
   Assignments found;
   for (int number = 1; !input.empty(); ++number) {
-    std::string_view line = input.substr(0, input.find('\n'));
-    input.remove_prefix(std::min(line.size() + 1, input.size()));
+    std::string_view line = take_until(input, '\n');
     if (trimmed(line).empty() || trimmed(line).front() == '#') continue;
     if (line.ends_with('\r')) line.remove_suffix(1);
     const std::size_t equals = line.find('=');

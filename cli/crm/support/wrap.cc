@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text.h"
+
 namespace systole::crm {
 
 std::string wrap_line(std::string_view line, std::size_t columns, std::size_t margin) {
@@ -28,8 +30,7 @@ std::string wrap_text(std::string_view text, std::size_t columns) {
     paragraph.clear();
   };
   while (!text.empty()) {
-    const auto line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const auto line = take_until(text, '\n');
     const bool heading = line.ends_with(':') && line.find(' ') == std::string_view::npos;
     if (line.empty() || line.front() == ' ' || heading) {
       end_paragraph();
