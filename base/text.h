@@ -41,6 +41,17 @@ inline std::size_t utf8_length(std::string_view text, std::uint32_t& code) {
 
 constexpr char ascii_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
+// An ASCII letter or digit, '_', '-' or '.'.
+constexpr bool is_id_character(char c) {
+  return (ascii_lower(c) >= 'a' && ascii_lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-' ||
+         c == '.';
+}
+
+// False for an empty text.
+constexpr bool all_digits(std::string_view text) {
+  return !text.empty() && text.find_first_not_of("0123456789") == text.npos;
+}
+
 // These two know the case of ASCII letters only, whatever the locale is.
 inline std::string lower_case(std::string_view text) {
   std::string lower(text);
@@ -58,6 +69,16 @@ inline std::string_view trimmed(std::string_view text) {
   const std::size_t first = text.find_first_not_of(kBlanks);
   return first == text.npos ? std::string_view()
                             : text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
+}
+
+// In double quotes, with a backslash before each double quote and backslash.
+inline std::string double_quoted(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + '"';
 }
 
 // Removes what comes before `separator`, or all of `text`, and returns it. The separator is removed too.

@@ -10,7 +10,7 @@ namespace {
 
 std::pair<std::string_view, unsigned> file_and_line(std::string_view place) {
   const std::size_t colon = place.rfind(':');
-  if (colon == std::string_view::npos || !balancer::is_number(place.substr(colon + 1))) return {place, 0};
+  if (colon == std::string_view::npos || !all_digits(place.substr(colon + 1))) return {place, 0};
   return {place.substr(0, colon), leading_number<unsigned>(place.substr(colon + 1))};
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text.h"
 #include "lrmd/executor.h"
 #include "lrmd/systemd/unit_files.h"
 
@@ -13,12 +14,8 @@ namespace {
 // A name that is a single path component and nothing surprising.
 bool is_plain_name(std::string_view name) {
   if (name.empty() || name.size() > 255 || name.front() == '.' || name.front() == '-') return false;
-  for (const char c : name) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '_' || c == '-' || c == '.' || c == '@' || c == '+' || c == '\\';
-    if (!plain) return false;
-  }
-  return true;
+  return std::ranges::all_of(name,
+                             [](char c) { return is_id_character(c) || c == '@' || c == '+' || c == '\\'; });
 }
 
 bool is_program(const std::string& path, Files& files) {

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "base/text.h"
 #include "pengine/dependencies/relations.h"
 #include "pengine/graph/names.h"
 #include "pengine/workings.h"
@@ -15,13 +16,9 @@ using pengine::Action;
 using StepFate = pengine::engine::Fate;
 using pengine::engine::StepId, pengine::engine::Workings;
 
-std::string dot_string(const std::string& name) {
-  std::string text = "\"";
-  for (const char c : name) {
-    if (c == '"' || c == '\\') text += '\\';
-    text += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
-  }
-  return text + '"';
+std::string dot_string(std::string name) {
+  std::ranges::replace_if(name, [](unsigned char c) { return c < 0x20; }, ' ');
+  return double_quoted(name);
 }
 
 std::string dot_name(const Action& a) {

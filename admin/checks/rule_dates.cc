@@ -4,6 +4,7 @@
 #include <array>
 
 #include "admin/language/xml.h"
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "cib/rules/rules.h"
 #include "pengine/config/basics.h"
@@ -29,7 +30,7 @@ constexpr std::array<CalendarField, 10> kCalendarFields = {{{"seconds", 0, 59},
 
 // Nothing unless it is all digits.
 std::optional<std::int64_t> calendar_number(std::string_view text) {
-  if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos) return std::nullopt;
+  if (!all_digits(text)) return std::nullopt;
   return cib::parse_int(text);
 }
 

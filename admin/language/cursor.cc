@@ -46,9 +46,7 @@ std::string parse_score(std::string_view text) {
   if (!digits.empty() && (digits.front() == '-' || digits.front() == '+')) digits.remove_prefix(1);
   if (equal_ignoring_case(digits, "inf") || equal_ignoring_case(digits, "infinity"))
     return negative ? "-INFINITY" : "INFINITY";
-  const bool number = !digits.empty() && std::all_of(digits.begin(), digits.end(), [](char c) {
-    return std::isdigit(static_cast<unsigned char>(c));
-  });
+  const bool number = all_digits(digits);
   return number ? std::string(text) : std::string{};
 }
 

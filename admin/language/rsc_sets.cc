@@ -156,8 +156,7 @@ Result<RscRef> parse_rsc(const Cursor& c, string_view word, Qualifier qualifier)
   if (!valid_id(ref.id)) return c.error(fmt::format("'{}' cannot be a resource's id", ref.id));
   if (colon == string_view::npos) return ref;
   const auto given = word.substr(colon + 1);
-  if (!given.empty() && given.find_first_not_of("0123456789") == string_view::npos)
-    return RscRef{ref.id, {}, std::string(given)};
+  if (all_digits(given)) return RscRef{ref.id, {}, std::string(given)};
   if (qualifier == Qualifier::kRole)
     return parse_role_name(c, given).map([&](const std::string& role) { return RscRef{ref.id, role}; });
   for (const auto action : kActions)

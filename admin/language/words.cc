@@ -169,20 +169,12 @@ bool is_clause_word(std::string_view word) {
 }
 
 std::string quote(std::string_view value) {
-  const auto plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == '.' || c == '-' || (static_cast<unsigned char>(c) & 0x80) != 0;
-  };
+  const auto plain = [](char c) { return is_id_character(c) || (static_cast<unsigned char>(c) & 0x80) != 0; };
   if (!value.empty() && std::all_of(value.begin(), value.end(), plain) && !has_typography(value))
     return std::string(value);
   const bool escapes = value.find_first_of("\"\\") != std::string_view::npos;
   if (escapes && value.find('\'') == std::string_view::npos) return fmt::format("'{}'", value);
-  std::string quoted = "\"";
-  for (const char c : value) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + '"';
+  return double_quoted(value);
 }
 
 std::string join(const Words& words, std::string_view separator) {

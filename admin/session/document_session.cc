@@ -44,8 +44,7 @@ std::string xpath_literal(std::string_view text) {
 std::string xml_id(std::string_view text) {
   std::string id(text);
   for (char& c : id) {
-    const bool good = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                      c == '-' || c == '_' || c == '.' || (static_cast<unsigned char>(c) & 0x80) != 0;
+    const bool good = is_id_character(c) || (static_cast<unsigned char>(c) & 0x80) != 0;
     if (!good) c = '.';
   }
   return id;

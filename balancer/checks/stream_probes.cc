@@ -2,6 +2,8 @@
 // libcurl has three of these, but it waits for the reply to QUIT without returning to the event loop.
 #include "balancer/checks/socket.h"
 
+#include "base/text.h"
+
 namespace systole::balancer::checks {
 namespace {
 
@@ -63,15 +65,6 @@ struct DialogueStep {
   std::string second_try;  // A command for when the first is refused.
 };
 
-std::string imap_string(const std::string& text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + '"';
-}
-
 std::vector<DialogueStep> smtp_dialogue(const Check& check) {
   const std::string name = check.request.empty() ? full_host_name(local_host_name()) : check.request;
   if (check.dialect == Dialect::kKeepalived)
@@ -85,8 +78,9 @@ std::vector<DialogueStep> dialogue_of(const Check& check) {
   switch (check.kind) {
     case CheckKind::kImap:
       if (!login) return {{"", "* OK", "Greeting"}};
-      return {{"", "* OK", "Greeting"},
-              {"a LOGIN " + imap_string(check.login) + " " + imap_string(check.password), "a OK", "Login"}};
+      return {
+          {"", "* OK", "Greeting"},
+          {"a LOGIN " + double_quoted(check.login) + " " + double_quoted(check.password), "a OK", "Login"}};
     case CheckKind::kPop:
       if (!login) return {{"", "+OK", "Greeting"}};
       return {{"", "+OK", "Greeting"},

@@ -2,6 +2,7 @@
 #include "balancer/config/front_ends.h"
 #include "balancer/config/keepalived_block.h"
 #include "balancer/config/keepalived_pruner.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {
@@ -101,7 +102,7 @@ ConnectionSync sync_in(const Statement& statement) {
       sync.group = read_address(argument(statement, ++i));
     } else if (word == "inst") {
       ++i;
-    } else if (i == 3 && is_number(word)) {
+    } else if (i == 3 && all_digits(word)) {
       sync.id = read_number<std::uint8_t>(word, 0, 255);
     } else if (i != 2) {  // The second word may name the VRRP instance.
       refuse("unknown option {}; use inst, id, maxlen, port, ttl or group", shown(word));

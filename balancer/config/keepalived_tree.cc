@@ -18,7 +18,7 @@ constexpr std::size_t kMostLines = 1'000'000;  // After expansion, like the next
 constexpr std::size_t kMostBytes = 64 << 20;
 
 std::size_t variable_name_length(std::string_view text) {
-  if (text.empty() || is_number(text.substr(0, 1))) return 0;
+  if (text.empty() || all_digits(text.substr(0, 1))) return 0;
   return std::min(text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"),
                   text.size());
 }

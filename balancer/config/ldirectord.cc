@@ -129,7 +129,7 @@ RealOptions read_real_options(std::string_view rest) {
   bool has_weight = false;
   while (!rest.empty()) {
     const auto [word, is_quoted] = take_real_word(rest);
-    if ((word.starts_with("l:") || word.starts_with("u:")) && is_number(word.substr(2))) {
+    if ((word.starts_with("l:") || word.starts_with("u:")) && all_digits(word.substr(2))) {
       (word[0] == 'l' ? destination.lower_threshold : destination.upper_threshold) =
           read_number<std::uint32_t>(word.substr(2), 0, 65535);
     } else if (is_quoted) {
@@ -209,7 +209,7 @@ class SectionReader {
 
   void read_id() {
     ServiceId& id = service_.id;
-    const bool is_mark = is_number(section_.head.value);
+    const bool is_mark = all_digits(section_.head.value);
     id.endpoint.address.family = family_;
     if (is_mark) {
       id.mark = read_number<std::uint32_t>(section_.head.value, 1, 0xffffffff);
@@ -254,7 +254,7 @@ class SectionReader {
 
   void read_check_type() {
     check_type_ = settings_.read("checktype", std::string("negotiate"), [&](std::string_view value) {
-      if (!is_number(value)) {
+      if (!all_digits(value)) {
         read_choice(value, "connect external external-perl negotiate off on ping");
         return lower_case(value);
       }

@@ -197,7 +197,7 @@ class ParameterReader {
     const auto ports = [&](std::string_view value) {
       std::vector<std::pair<int, int>> ranges;
       for (const std::string& item : list_items(value.empty() ? "0" : value)) {
-        const int single = is_number(item.substr(0, 1)) ? -1 : read_port(item, system_);
+        const int single = all_digits(item.substr(0, 1)) ? -1 : read_port(item, system_);
         ranges.push_back(single < 0 ? read_range(item, 0, 65535) : std::pair(single, single));
       }
       return ranges;

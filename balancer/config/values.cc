@@ -85,10 +85,6 @@ std::string suggestion(std::string_view word, std::span<const std::string_view> 
   return advice;
 }
 
-bool is_number(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
-
 std::int64_t read_integer(std::string_view text, std::int64_t least, std::int64_t most) {
   const auto value = number_from<std::int64_t>(text);
   if (!value || *value < least || *value > most) {
@@ -109,7 +105,7 @@ std::size_t read_choice(std::string_view text, std::string_view choices) {
 }
 
 std::uint16_t read_port(std::string_view text, const System& system) {
-  if (is_number(text)) return read_number<std::uint16_t>(text, 0, 65535);
+  if (all_digits(text)) return read_number<std::uint16_t>(text, 0, 65535);
   if (const auto port = system.resolve_port(std::string(text))) return *port;
   refuse("unknown port {}; use a number or a name from /etc/services", shown(text));
 }
@@ -168,7 +164,7 @@ unsigned read_scheduler_flags(std::string_view text, const std::string& schedule
 
 std::optional<Address> read_netmask(std::string_view text, Family family) {
   const unsigned host = host_prefix(family);
-  const Address mask = is_number(text) || family == Family::kIpv6
+  const Address mask = all_digits(text) || family == Family::kIpv6
                            ? netmask_of(family, read_number<unsigned>(text, 1, host))
                            : read_address(text);
   if (mask.family != family) refuse("the netmask {} is not IPv4; write it like 255.255.255.0", shown(text));

@@ -56,7 +56,6 @@ std::vector<std::string> command_words(std::string_view text);
 // "; did you mean X?" if one of `known` is close to `word`, else "".
 std::string suggestion(std::string_view word, std::span<const std::string_view> known);
 
-bool is_number(std::string_view text);
 std::int64_t read_integer(std::string_view text, std::int64_t least, std::int64_t most);
 template <typename T>
 T read_number(std::string_view text, std::int64_t least, std::int64_t most) {

@@ -12,10 +12,6 @@
 namespace systole::cib {
 namespace {
 
-bool all_digits(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
-
 bool is_integer_value(std::string_view text) {
   return all_digits(text.starts_with('-') || text.starts_with('+') ? text.substr(1) : text);
 }

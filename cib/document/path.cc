@@ -3,6 +3,7 @@
 #include <cstring>
 #include <optional>
 
+#include "base/text.h"
 #include "cib/document/digest.h"
 
 namespace systole::cib {
@@ -24,14 +25,9 @@ struct Path {
   std::vector<Step> steps;
 };
 
-bool name_char(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-' ||
-         c == '.';
-}
-
 std::string_view take_name(std::string_view& text) {
   std::size_t n = 0;
-  while (n < text.size() && name_char(text[n])) ++n;
+  while (n < text.size() && is_id_character(text[n])) ++n;
   const std::string_view name = text.substr(0, n);
   text.remove_prefix(n);
   return name;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/path.h"
 
 namespace systole::cib {
@@ -34,12 +35,8 @@ class Checker {
     skip_spaces();
     return true;
   }
-  static bool in_name(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == '-' || c == '.';
-  }
   std::string_view name() const {
-    const auto end = std::find_if_not(rest_.begin(), rest_.end(), in_name);
+    const auto end = std::find_if_not(rest_.begin(), rest_.end(), is_id_character);
     return rest_.substr(0, static_cast<std::size_t>(end - rest_.begin()));
   }
   bool take_name() {

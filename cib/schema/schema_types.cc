@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
+
 namespace systole::cib {
 namespace {
 
@@ -22,7 +24,7 @@ bool is_ncname(std::string_view text) {
 
 bool is_number(std::string_view text, bool sign) {
   if (sign && (text.starts_with('-') || text.starts_with('+'))) text.remove_prefix(1);
-  return !text.empty() && std::all_of(text.begin(), text.end(), digit);
+  return all_digits(text);
 }
 
 bool is_score(std::string_view text) {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "membership/config/conf_tree.h"
 
 namespace systole::cli {
@@ -16,9 +17,7 @@ namespace {
 
 using membership::ConfEntry;
 
-bool is_natural_number(std::string_view text) {
-  return !text.empty() && text.size() < 20 && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
+bool is_natural_number(std::string_view text) { return all_digits(text) && text.size() < 20; }
 
 // As Corosync types them; a text where it expects a number stays one.
 const char* type_of(std::string_view section, std::string_view key, std::string_view value) {

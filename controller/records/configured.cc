@@ -2,21 +2,18 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::controller {
 namespace {
 
-bool is_number(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
-
 // "ip-10.0.0.1", "podman-0", or of the connection to what is inside only "0".
 bool is_part(std::string_view name) {
   if (name.starts_with("ip-")) return true;
   for (const std::string_view agent : {"docker-", "podman-", "rkt-"})
-    if (name.starts_with(agent)) return is_number(name.substr(agent.size()));
-  return is_number(name);
+    if (name.starts_with(agent)) return all_digits(name.substr(agent.size()));
+  return all_digits(name);
 }
 
 }  // namespace

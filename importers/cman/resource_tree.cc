@@ -12,7 +12,7 @@ std::ptrdiff_t start_rank(Element element) {
   return std::ranges::find(kStartOrder, std::string_view(element.name())) - std::begin(kStartOrder);
 }
 
-std::string rgmanager_time(const std::string& text) { return balancer::is_number(text) ? text + "s" : text; }
+std::string rgmanager_time(const std::string& text) { return all_digits(text) ? text + "s" : text; }
 
 }  // namespace
 

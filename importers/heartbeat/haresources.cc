@@ -74,7 +74,7 @@ Pairs address_parameters(const Arguments& arguments) {
   for (std::size_t i = 1; i < fields.size(); ++i) {
     const std::string& field = fields[i];
     const auto dotted = balancer::parse_address(field);
-    if (i == 1 && balancer::is_number(field)) {
+    if (i == 1 && all_digits(field)) {
       const auto bits = balancer::read_integer(field, 0, host_prefix(address->family));
       parameters.set("cidr_netmask", std::to_string(bits));
     } else if (i == 1 && dotted && prefix_of(*dotted)) {
@@ -179,7 +179,7 @@ class ResourceLine {
     for (const auto& [operation, name] :
          {std::pair(&delay.start, "startdelay"), std::pair(&delay.stop, "stopdelay")}) {
       const std::string value = delay.params.get(name);
-      if (balancer::is_number(value))
+      if (all_digits(value))
         operation->set("timeout", fmt::format("{}s", balancer::read_integer(value, 0, 86400) + 60));
     }
     delay.monitor = {};

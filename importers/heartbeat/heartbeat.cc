@@ -1,5 +1,6 @@
 #include "importers/heartbeat/heartbeat.h"
 
+#include "base/text.h"
 #include "importers/heartbeat/haresources.h"
 
 namespace systole::importers {
@@ -16,7 +17,7 @@ HeartbeatFile kind_of_file(const std::string& path, const std::vector<Directive>
   if (name.find("haresources") != std::string::npos) return HeartbeatFile::kHaresources;
   if (name.find("ha.cf") != std::string::npos || lines.empty()) return HeartbeatFile::kHaCf;
   const std::string& first = lines[0].words[0];
-  if (first == "auth" || balancer::is_number(first)) return HeartbeatFile::kAuthkeys;
+  if (first == "auth" || all_digits(first)) return HeartbeatFile::kAuthkeys;
   return is_ha_cf_keyword(first) ? HeartbeatFile::kHaCf : HeartbeatFile::kHaresources;
 }
 

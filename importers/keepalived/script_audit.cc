@@ -65,8 +65,7 @@ Words words_in(std::string command) {
 // The program that the command runs, or nothing.
 std::string program_of(const Words& words) {
   const auto found = std::ranges::find_if(words, [](const std::string& word) {
-    return !is_one_of(base_name(word), kPrefixes) && word != "$" && word[0] != '-' &&
-           !balancer::is_number(word);
+    return !is_one_of(base_name(word), kPrefixes) && word != "$" && word[0] != '-' && !all_digits(word);
   });
   return found == words.end() ? "" : *found;
 }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "balancer/config/values.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {
@@ -50,15 +51,6 @@ void write_totem(ConfWriter& conf, const Membership& membership) {
     conf.close();
   }
   conf.close();
-}
-
-std::string double_quoted(std::string_view text) {
-  std::string word = "\"";
-  for (const char letter : text) {
-    if (letter == '"' || letter == '\\') word += '\\';
-    word += letter;
-  }
-  return word + '"';
 }
 
 void write_heuristics(ConfWriter& conf, const QuorumDisk& disk) {

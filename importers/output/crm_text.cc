@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "balancer/config/values.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {
@@ -69,11 +70,6 @@ std::string ban_outside(const std::set<std::string>& nodes) {
 std::string_view without_suffix(std::string_view operand) { return operand.substr(0, operand.find(':')); }
 
 }  // namespace
-
-bool is_id_character(char letter) {
-  return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-         (letter >= '0' && letter <= '9') || letter == '_' || letter == '-' || letter == '.';
-}
 
 std::string shell_word(std::string_view text) {
   const auto plain = [](char letter) {

@@ -80,7 +80,6 @@ class CrmText {
   Pairs capacity_, properties_;
 };
 
-bool is_id_character(char letter);
 // One word for a shell, and for crm, which splits words in the same way.
 std::string shell_word(std::string_view text);
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "base/text.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -29,8 +30,7 @@ bool is_free_text(std::string_view name) {
 // Only what every JSON reader holds exactly.
 bool is_plain_integer(std::string_view text) {
   if (text.starts_with('-')) text.remove_prefix(1);
-  return !text.empty() && text.size() <= 15 && (text.size() == 1 || text[0] != '0') &&
-         text.find_first_not_of("0123456789") == std::string_view::npos;
+  return all_digits(text) && text.size() <= 15 && (text.size() == 1 || text[0] != '0');
 }
 
 Json json_of(pugi::xml_attribute attribute) {

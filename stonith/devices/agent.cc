@@ -13,12 +13,8 @@ namespace {
 
 // A file name that cannot leave its directory, break a line, or be taken for an option.
 bool is_plain_name(std::string_view name) {
-  const auto alphanumeric = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-  };
-  return !name.empty() && name.size() <= 128 && alphanumeric(name.front()) &&
-         std::ranges::all_of(name,
-                             [&](char c) { return alphanumeric(c) || c == '_' || c == '-' || c == '.'; });
+  return !name.empty() && name.size() <= 128 && name.find_first_of("_-.") != 0 &&
+         std::ranges::all_of(name, is_id_character);
 }
 
 bool names_only(const Device& device, const std::string& node) {
