@@ -37,16 +37,6 @@ tl::unexpected<Error> failed(const char* verb, const std::string& path) {
   return fail(code, "cannot {} {}: {}", verb, path, std::strerror(error));
 }
 
-bool write_all(int fd, std::string_view content) {
-  while (!content.empty()) {
-    const ssize_t n = ::write(fd, content.data(), content.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return false;
-    content.remove_prefix(static_cast<std::size_t>(n));
-  }
-  return true;
-}
-
 }  // namespace
 
 WallTime host_now() { return std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now()); }

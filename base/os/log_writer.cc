@@ -56,13 +56,8 @@ class DescriptorSink : public spdlog::sinks::base_sink<std::mutex> {
   void sink_it_(const Line& message) override {
     spdlog::memory_buf_t line;
     formatter_->format(message, line);
-    const int fd = descriptor();
-    for (std::size_t done = 0; done < line.size();) {
-      const ssize_t n = ::write(fd, line.data() + done, line.size() - done);
-      if (n < 0 && errno == EINTR) continue;
-      if (n < 0) throw std::system_error(errno, std::generic_category());
-      done += static_cast<std::size_t>(n);
-    }
+    if (!write_all(descriptor(), {line.data(), line.size()}))
+      throw std::system_error(errno, std::generic_category());
   }
   void flush_() override {}
 };

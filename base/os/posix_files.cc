@@ -95,12 +95,7 @@ class PosixFiles : public Files {
     const Fd fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, mode));
     if (fd.get() < 0) return failed("create", path);
     if (::fchmod(fd.get(), mode) != 0) return failed("set the mode of", path);
-    while (!content.empty()) {
-      const ssize_t n = ::write(fd.get(), content.data(), content.size());
-      if (n < 0 && errno == EINTR) continue;
-      if (n < 0) return failed("write", path);
-      content = content.subspan(static_cast<std::size_t>(n));
-    }
+    if (!write_all(fd.get(), as_text(content))) return failed("write", path);
     if (::fsync(fd.get()) != 0) return failed("sync", path);
     return {};
   }

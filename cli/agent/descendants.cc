@@ -39,11 +39,7 @@ void send_end(const Fd& pipe, const Result<ProgramEnd>& end) {
   std::string bytes(sizeof header, '\0');
   std::memcpy(bytes.data(), &header, sizeof header);
   bytes += end ? end->output + end->errors : end.error().message;
-  for (std::string_view rest = bytes; !rest.empty();) {
-    const ssize_t written = TEMP_FAILURE_RETRY(::write(pipe.get(), rest.data(), rest.size()));
-    if (written <= 0) return;
-    rest.remove_prefix(static_cast<std::size_t>(written));
-  }
+  write_all(pipe.get(), bytes);
 }
 
 Result<ProgramEnd> receive_end(const Fd& pipe) {

@@ -29,20 +29,10 @@ constexpr std::chrono::seconds kLoginLimit{300};   // A person may be typing a p
 constexpr std::chrono::seconds kReplyLimit{1800};  // ssh's keepalives notice a dead host much sooner.
 constexpr int kSshFailed = 255, kCommandNotFound = 127;
 
-bool send_bytes(int fd, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return false;
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
-}
-
 bool send_frame(int fd, const std::string& message) {
   Encoder frame;
   frame.put(message);
-  return send_bytes(fd, frame.bytes());
+  return write_all(fd, frame.bytes());
 }
 
 // False: the stream has ended, or has sent too much.
@@ -218,7 +208,7 @@ Result<std::string> run_script_over_ssh(const std::string& destination, const st
 
 Result<void> serve_requests(Host& host) {
   std::string buffer, request;
-  bool open = send_bytes(STDOUT_FILENO, kGreeting);
+  bool open = write_all(STDOUT_FILENO, kGreeting);
   while (open && receive_bytes(STDIN_FILENO, buffer))
     if (take_frame(buffer, request)) open = send_frame(STDOUT_FILENO, answer_request(host, request));
   if (!buffer.empty()) return fail(Errc::kParse, "The input is not a request of crm cluster");
