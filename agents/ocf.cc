@@ -12,8 +12,6 @@ void line(std::string_view prefix, std::string_view text) {
   std::fwrite(whole.data(), 1, whole.size(), stderr);
 }
 
-std::optional<unsigned> whole_number(std::string_view text) { return number_from<unsigned>(text); }
-
 }  // namespace
 
 std::string parameter(const char* name, std::string_view otherwise) {
@@ -29,7 +27,7 @@ bool boolean_parameter(const char* name, bool otherwise) {
 }
 
 unsigned number_parameter(const char* name, unsigned otherwise, unsigned most) {
-  const auto number = whole_number(parameter(name));
+  const auto number = number_from<unsigned>(parameter(name));
   return number && *number <= most ? *number : otherwise;
 }
 
@@ -44,7 +42,7 @@ Result<void> check_boolean_parameter(const char* name) {
 
 Result<void> check_number_parameter(const char* name, unsigned most) {
   const std::string value = parameter(name, "0");
-  if (const auto number = whole_number(value); number && *number <= most) return {};
+  if (const auto number = number_from<unsigned>(value); number && *number <= most) return {};
   return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is not a number from 0 to {}", name, value,
               most);
 }
@@ -55,9 +53,9 @@ std::optional<unsigned> unique_instance() {
   const char* variable = std::getenv("OCF_RESOURCE_INSTANCE");
   const std::string_view name = variable != nullptr ? variable : "";
   if (const std::size_t colon = name.rfind(':'); colon != std::string_view::npos)
-    return whole_number(name.substr(colon + 1));
+    return number_from<unsigned>(name.substr(colon + 1));
   if (!boolean_parameter("CRM_meta_globally_unique", false)) return std::nullopt;
-  return whole_number(parameter("CRM_meta_clone"));
+  return number_from<unsigned>(parameter("CRM_meta_clone"));
 }
 
 std::string state_directory() {

@@ -18,8 +18,6 @@ std::string contents(const char* path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-std::optional<std::uint32_t> number(std::string_view text) { return number_from<std::uint32_t>(text); }
-
 using Fields = std::vector<std::string>;
 
 // The line of an account file whose field `index` is `value`. Lines shorter than what is read of them do not
@@ -59,7 +57,7 @@ std::string name_of(const Accounts& accounts, uid_t uid) {
 
 std::optional<gid_t> daemon_group(const Accounts& accounts) {
   const auto line = find_line(accounts.group, 0, kDaemonGroup, 3);
-  return line ? number((*line)[2]) : std::nullopt;
+  return line ? number_from<std::uint32_t>((*line)[2]) : std::nullopt;
 }
 
 struct Ids {
@@ -70,15 +68,15 @@ struct Ids {
 // NAME, UID or UID:GID.
 std::optional<Ids> look_up(const std::string& user, const Accounts& accounts) {
   const std::string first = user.substr(0, user.find(':'));
-  const auto given = number(first);
+  const auto given = number_from<std::uint32_t>(first);
   if (given && first.size() < user.size()) {
-    const auto gid = number(std::string_view(user).substr(first.size() + 1));
+    const auto gid = number_from<std::uint32_t>(std::string_view(user).substr(first.size() + 1));
     return gid ? std::optional(Ids{*given, *gid}) : std::nullopt;
   }
   const auto line = given ? account(accounts, 2, first) : account(accounts, 0, user);
-  const auto uid = given ? given : line ? number((*line)[2]) : std::nullopt;
+  const auto uid = given ? given : line ? number_from<std::uint32_t>((*line)[2]) : std::nullopt;
   if (!uid) return {};
-  const auto own = line ? number((*line)[3]) : std::nullopt;
+  const auto own = line ? number_from<std::uint32_t>((*line)[3]) : std::nullopt;
   return Ids{*uid, daemon_group(accounts).value_or(own.value_or(*uid))};
 }
 

@@ -4,14 +4,12 @@
 
 namespace systole::cli {
 
-bool same_node_name(std::string_view a, std::string_view b) { return equal_ignoring_case(a, b); }
-
 pugi::xml_node find_node_entry(pugi::xml_node nodes, std::string_view name) {
   pugi::xml_node found;
   for (const pugi::xml_node entry : nodes.children("node")) {
     const std::string_view uname = entry.attribute("uname").value();
     if (uname == name) return entry;
-    if (!found && same_node_name(uname, name)) found = entry;
+    if (!found && equal_ignoring_case(uname, name)) found = entry;
   }
   return found;
 }

@@ -8,8 +8,6 @@
 
 namespace systole::cli {
 
-bool same_node_name(std::string_view a, std::string_view b);
-
 // The child of `nodes`, a <nodes> section, with this name; one with the same spelling first. Null: none.
 pugi::xml_node find_node_entry(pugi::xml_node nodes, std::string_view name);
 

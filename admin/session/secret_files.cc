@@ -16,6 +16,7 @@
 
 #include "admin/session/host.h"
 #include "base/os/fd.h"
+#include "base/sha256.h"
 #include "lrmd/secrets/secret.h"
 #include "report/format/output.h"
 
@@ -24,9 +25,7 @@ namespace systole::cli {
 std::string secret_digest(const std::string& value) {
   unsigned char sum[MD5_DIGEST_LENGTH];
   MD5(reinterpret_cast<const unsigned char*>(value.data()), value.size(), sum);
-  std::string text;
-  for (const unsigned char byte : sum) text += fmt::format("{:02x}", byte);
-  return text;
+  return hex(sum);
 }
 #pragma GCC diagnostic pop
 

@@ -83,10 +83,7 @@ Machine& real_machine() {
 }
 
 std::string squeeze_blanks(const std::string& text) {
-  std::istringstream words(text);
-  std::string squeezed;
-  for (std::string word; words >> word;) squeezed += (squeezed.empty() ? "" : " ") + word;
-  return squeezed;
+  return fmt::format("{}", fmt::join(split(text, " \t\r\n\f\v"), " "));
 }
 
 }  // namespace systole::balancer

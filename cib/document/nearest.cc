@@ -4,6 +4,8 @@
 #include <cctype>
 #include <numeric>
 
+#include "base/text.h"
+
 namespace systole::cib {
 namespace {
 
@@ -12,8 +14,7 @@ constexpr std::size_t kLongestCompared = 256;  // The cost is quadratic.
 // Optimal string alignment distance.
 std::size_t count_slips(std::string_view a, std::string_view b) {
   const auto same = [&](std::size_t i, std::size_t j) {
-    return std::tolower(static_cast<unsigned char>(a[i - 1])) ==
-           std::tolower(static_cast<unsigned char>(b[j - 1]));
+    return ascii_lower(a[i - 1]) == ascii_lower(b[j - 1]);
   };
   std::vector<std::size_t> older(b.size() + 1), previous(b.size() + 1), row(b.size() + 1);
   std::iota(row.begin(), row.end(), std::size_t{0});

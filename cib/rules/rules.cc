@@ -84,13 +84,7 @@ int compare_typed(const std::string& type, const std::string& a, const std::stri
       if (x && y) return *x < *y ? -1 : *x > *y;
     }
   }
-  std::string x = a, y = b;
-  auto lower = [](std::string& s) {
-    for (auto& ch : s) ch = static_cast<char>(std::tolower(static_cast<unsigned char>(ch)));
-  };
-  lower(x);
-  lower(y);
-  return x.compare(y);
+  return lower_case(a).compare(lower_case(b));
 }
 
 bool attribute_holds(const Rule& r, const RuleInput& in) {

@@ -6,6 +6,7 @@
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/simulate.h"
 #include "pengine/analysis/vrrp/agents.h"
+#include "pengine/xml.h"
 
 namespace systole::pengine {
 namespace {
@@ -14,12 +15,6 @@ using Kind = Change::Kind;
 
 pugi::xml_node by_id(pugi::xml_node below, const std::string& id) {
   return below.find_node([&](pugi::xml_node n) { return id == n.attribute("id").value(); });
-}
-
-void set_attribute(pugi::xml_node node, const char* name, const std::string& value) {
-  pugi::xml_attribute a = node.attribute(name);
-  if (!a) a = node.append_attribute(name);
-  a = value.c_str();
 }
 
 // Sets `name` in the first set of that kind, whatever rule it has elsewhere: other sets lose theirs.
@@ -33,11 +28,11 @@ void set_pair(pugi::xml_node owner, const char* set_tag, const std::string& name
   }
   pugi::xml_node set = owner.prepend_child(set_tag);
   const std::string id = fmt::format("{}-tried-{}", owner.attribute("id").value(), name);
-  set_attribute(set, "id", id);
+  pengine::set(set, "id", id);
   pugi::xml_node pair = set.append_child("nvpair");
-  set_attribute(pair, "id", id + "-pair");
-  set_attribute(pair, "name", name);
-  set_attribute(pair, "value", value);
+  pengine::set(pair, "id", id + "-pair");
+  pengine::set(pair, "name", name);
+  pengine::set(pair, "value", value);
 }
 
 pugi::xml_node resource_of(cib::Document& d, const std::string& id) {
@@ -123,15 +118,15 @@ void set_property(cib::Document& d, const std::string& name, const std::string& 
   pugi::xml_node set = config.child("cluster_property_set");
   if (!set) {
     set = config.append_child("cluster_property_set");
-    set_attribute(set, "id", "cib-bootstrap-options");
+    pengine::set(set, "id", "cib-bootstrap-options");
   }
   pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name.c_str());
   if (!pair) {
     pair = set.append_child("nvpair");
-    set_attribute(pair, "id", "tried-" + name);
-    set_attribute(pair, "name", name);
+    pengine::set(pair, "id", "tried-" + name);
+    pengine::set(pair, "name", name);
   }
-  set_attribute(pair, "value", value);
+  pengine::set(pair, "value", value);
 }
 
 }  // namespace
@@ -142,10 +137,10 @@ void apply(const Change& change, cib::Document& d) {
       return remove_constraint(d, change.id);
     case Kind::kPrefer: {
       pugi::xml_node location = d.section("constraints").append_child("rsc_location");
-      set_attribute(location, "id", "tried-" + change.id + "-" + change.node);
-      set_attribute(location, "rsc", change.id);
-      set_attribute(location, "node", change.node);
-      return set_attribute(location, "score", change.value);
+      pengine::set(location, "id", "tried-" + change.id + "-" + change.node);
+      pengine::set(location, "rsc", change.id);
+      pengine::set(location, "node", change.node);
+      return pengine::set(location, "score", change.value);
     }
     case Kind::kStickiness:
       if (pugi::xml_node r = resource_of(d, change.id))
@@ -183,9 +178,9 @@ void apply(const Change& change, cib::Document& d) {
       return set_property(d, change.id, change.value);
     case Kind::kFencing: {
       pugi::xml_node device = d.section("resources").append_child("primitive");
-      set_attribute(device, "id", "tried-fencing-device");
-      set_attribute(device, "class", "stonith");
-      return set_attribute(device, "type", "external/tried");
+      pengine::set(device, "id", "tried-fencing-device");
+      pengine::set(device, "class", "stonith");
+      return pengine::set(device, "type", "external/tried");
     }
   }
 }

@@ -59,8 +59,6 @@ Result<Credentials> credential_options(const Options& options) {
                      *privacy};
 }
 
-std::optional<Number> outlet_number(std::string_view plug) { return number_from<Number>(plug); }
-
 // A name from the device, made fit for one line of output.
 std::string printable_name(std::string name) {
   std::ranges::replace_if(
@@ -200,7 +198,7 @@ class Outlets : public PowerDevice {
     if (options_.text("action").starts_with("list")) return {};
     std::vector<std::string> wanted;
     for (const std::string& plug : split_list(options_.text("plug"), options_.text("plug_separator"))) {
-      if (const auto number = outlet_number(plug))
+      if (const auto number = number_from<Number>(plug))
         outlets_.insert(*number);
       else
         wanted.push_back(plug);

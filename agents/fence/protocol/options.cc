@@ -20,15 +20,10 @@ std::string underscored(std::string_view name) {
   return result;
 }
 
-template <typename Number>
-std::optional<Number> whole_number(std::string_view text) {
-  return number_from<Number>(text);
-}
-
 std::optional<Milliseconds> seconds_value(std::string_view text) {
   const bool milliseconds = text.ends_with("ms");
   text.remove_suffix(milliseconds ? 2 : text.ends_with('s') ? 1 : 0);
-  const auto number = whole_number<double>(text);
+  const auto number = number_from<double>(text);
   if (!number) return std::nullopt;
   const double seconds = milliseconds ? *number / 1000 : *number;
   if (std::isnan(seconds) || seconds < 0 || seconds > kMostSeconds) return std::nullopt;
@@ -48,7 +43,7 @@ Result<std::string> checked_value(const Parameter& parameter, const std::string&
       if (is("0") || is("false") || is("no") || is("off")) return "0";
       return invalid("true or false");
     case ValueType::kInteger:
-      if (whole_number<int>(value).value_or(-1) < 0) return invalid("a whole number, 0 or more");
+      if (number_from<int>(value).value_or(-1) < 0) return invalid("a whole number, 0 or more");
       return value;
     case ValueType::kSeconds:
       if (!seconds_value(value)) return invalid("seconds, such as 5 or 0.5");
@@ -184,7 +179,7 @@ std::string Options::text(const std::string& name) const {
   return found == defaults_.end() ? std::string() : found->second;
 }
 
-int Options::integer(const std::string& name) const { return whole_number<int>(text(name)).value_or(0); }
+int Options::integer(const std::string& name) const { return number_from<int>(text(name)).value_or(0); }
 
 Milliseconds Options::time(const std::string& name) const {
   return seconds_value(text(name)).value_or(Milliseconds::zero());

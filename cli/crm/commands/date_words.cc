@@ -22,8 +22,6 @@ unsigned place_among(const std::array<std::string_view, N>& names, std::string_v
   return 0;
 }
 
-std::optional<unsigned> whole_number(std::string_view word) { return number_from<unsigned>(word); }
-
 bool is_own_zone(std::string_view word) {
   ::tzset();
   return word == ::tzname[0] || word == ::tzname[1];
@@ -33,7 +31,7 @@ class DateWordReader {
  public:
   // False: the word is not part of a date, or repeats one.
   bool take(const std::string& word) {
-    const auto number = whole_number(word);
+    const auto number = number_from<unsigned>(word);
     if (date_.month == 0 && place_among(kMonthNames, word) != 0) {
       date_.month = place_among(kMonthNames, word);
     } else if (number && word.size() == 4 && !date_.year) {
@@ -62,7 +60,7 @@ class DateWordReader {
     if (zone_) return false;
     if (equal_ignoring_case(word, "am") || equal_ignoring_case(word, "pm")) {
       const std::size_t colon = date_.time.find(':');
-      const unsigned hour = whole_number(date_.time.substr(0, colon)).value_or(0);
+      const unsigned hour = number_from<unsigned>(date_.time.substr(0, colon)).value_or(0);
       date_.time.replace(0, colon, std::to_string(hour % 12 + (equal_ignoring_case(word, "pm") ? 12 : 0)));
       return hour >= 1 && hour <= 12;
     }

@@ -32,7 +32,7 @@ Result<std::vector<ReportNode>> other_nodes(Shell& shell, const ReportRequest& r
     std::ranges::for_each(membership::ConfTree(*conf).values("nodelist.node.name"), add_node);
   }
   const std::string local = info ? info->local_node : cli::host_name();
-  std::erase_if(nodes, [&](const ReportNode& node) { return cli::same_node_name(node.name, local); });
+  std::erase_if(nodes, [&](const ReportNode& node) { return equal_ignoring_case(node.name, local); });
   for (const ReportNode& node : nodes)
     if (node.name.starts_with('-') || node.name.starts_with('.') || node.name.find('/') != std::string::npos)
       return fail(Errc::kInvalidArgument, "'{}' is not the name of a node", node.name);
