@@ -41,4 +41,10 @@ std::string hex(std::span<const std::uint8_t> bytes) {
   return out;
 }
 
+std::string sha256_hex(std::string_view text) {
+  Sha256 sha;
+  sha.add(text);
+  return hex(sha.finish());
+}
+
 }  // namespace systole

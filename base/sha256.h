@@ -33,5 +33,6 @@ class Sha256 {
 };
 
 std::string hex(std::span<const std::uint8_t> bytes);  // Lower case.
+std::string sha256_hex(std::string_view text);
 
 }  // namespace systole

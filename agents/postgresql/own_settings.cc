@@ -142,9 +142,7 @@ std::string old_slot_name(const std::string& node) {
   std::string name = node.substr(0, kLongest);
   for (char& c : name)
     if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) c = c >= 'A' && c <= 'Z' ? ascii_lower(c) : '_';
-  Sha256 sum;
-  sum.add(node);
-  return "systole_" + name + (name == node ? "" : "_" + hex(sum.finish()).substr(0, kDigits));
+  return "systole_" + name + (name == node ? "" : "_" + sha256_hex(node).substr(0, kDigits));
 }
 
 std::string replica_name(const std::string& node) { return old_slot_name(node) + "_node"; }

@@ -25,9 +25,8 @@ std::string remark_for(const Document& document) {
     if (agent_of(placed.part, record, configuration, configuration))
       for (const pugi::xml_node element : placed.elements) state += key + to_xml(element) + '\n';
   if (state.empty()) return {};
-  Sha256 sha;
-  sha.add(to_string(configuration_version(document.version())) + state);
-  return std::string(kBaseMark) + hex(sha.finish()).substr(0, kDigits);
+  return std::string(kBaseMark) +
+         sha256_hex(to_string(configuration_version(document.version())) + state).substr(0, kDigits);
 }
 
 std::string_view remark_in(pugi::xml_node root) {

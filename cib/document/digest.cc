@@ -44,9 +44,7 @@ std::string hash_sums(std::initializer_list<Fingerprint::Sum> sums) {
   for (const Fingerprint::Sum& sum : sums)
     for (const std::uint64_t word : sum)
       for (unsigned shift = 0; shift < 64; shift += 8) bytes += static_cast<char>(word >> shift);
-  Sha256 sha;
-  sha.add(std::string_view(bytes));
-  return hex(sha.finish());
+  return sha256_hex(bytes);
 }
 
 }  // namespace

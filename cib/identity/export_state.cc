@@ -20,11 +20,7 @@ bool is_from_pacemaker(const Document& document, bool is_signed) {
 
 }  // namespace
 
-std::string ExportRecord::digest_of(std::string_view content) {
-  Sha256 sha;
-  sha.add(content);
-  return hex(sha.finish());
-}
+std::string ExportRecord::digest_of(std::string_view content) { return sha256_hex(content); }
 
 bool ExportRecord::knows(std::string_view content) const {
   const std::string digest = digest_of(content);

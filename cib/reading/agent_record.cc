@@ -6,9 +6,7 @@ namespace systole::cib {
 
 std::string record_entry_id(const std::string& key) {
   constexpr std::size_t kDigits = 16;
-  Sha256 sha;
-  sha.add(key);
-  return fmt::format("{}-{}", kAgentRecord, hex(sha.finish()).substr(0, kDigits));
+  return fmt::format("{}-{}", kAgentRecord, sha256_hex(key).substr(0, kDigits));
 }
 
 pugi::xml_node record_entry(const Document& document, const std::string& key) {

@@ -26,11 +26,7 @@ std::string random_secret() {
   return hex(bytes);
 }
 
-std::string digest_of(std::string_view secret) {
-  Sha256 sum;
-  sum.add(secret);
-  return hex(sum.finish());
-}
+std::string digest_of(std::string_view secret) { return sha256_hex(secret); }
 
 bool same_secret(std::string_view presented, std::string_view real) {
   return !real.empty() && digest_of(presented) == digest_of(real);

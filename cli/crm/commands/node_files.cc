@@ -65,12 +65,6 @@ Result<std::string> read_on(Shell& shell, const ClusterHost& host, const std::st
   return std::move(**content);
 }
 
-std::string checksum_of(std::string_view content) {
-  Sha256 sum;
-  sum.add(content);
-  return hex(sum.finish());
-}
-
 std::string absolute_path(const std::string& file) {
   std::error_code ignored;
   return std::filesystem::absolute(file, ignored).lexically_normal().string();
@@ -115,7 +109,7 @@ bool compare_on_nodes(Shell& shell, const std::string& file, Words words) {
     Result<std::string> shown = content;
     if (content && !first) first.emplace(host.name, *content);
     if (content && checksums)
-      shown = fmt::format("{}: {}\n", host.name, checksum_of(*content));
+      shown = fmt::format("{}: {}\n", host.name, sha256_hex(*content));
     else if (content)
       shown = text_difference(shell.context(), first->first, first->second, host.name, *content);
     if (shown)
