@@ -7,6 +7,20 @@
 namespace systole {
 namespace {
 
+TEST(Text, TakeUntilKeepsEmptyPartsAndEndsWithTheText) {
+  std::string_view text = "a,,b";
+  EXPECT_EQ(take_until(text, ','), "a");
+  EXPECT_EQ(take_until(text, ','), "");
+  EXPECT_EQ(take_until(text, ','), "b");
+  EXPECT_TRUE(text.empty());
+  EXPECT_EQ(take_until(text, ','), "");
+}
+
+TEST(Text, DoubleQuotedEscapesQuotesAndBackslashes) {
+  EXPECT_EQ(double_quoted(""), "\"\"");
+  EXPECT_EQ(double_quoted("a\"b\\"), "\"a\\\"b\\\\\"");
+}
+
 TEST(Numbers, TheWholeTextMustBeANumberThatFits) {
   EXPECT_EQ(number_from<int>("-12"), -12);
   EXPECT_EQ(number_from<unsigned>("fF", 16), 255U);

@@ -3,6 +3,7 @@
 // typed, indexed structures.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,7 +18,11 @@ namespace systole::pengine {
 
 // ±1,000,000 is infinity; sums saturate, -INFINITY wins over INFINITY.
 constexpr int kInfinity = 1'000'000;
-int add_scores(int a, int b);
+constexpr int add_scores(int a, int b) {
+  if (a <= -kInfinity || b <= -kInfinity) return -kInfinity;
+  if (a >= kInfinity || b >= kInfinity) return kInfinity;
+  return std::clamp(a + b, -kInfinity, kInfinity);
+}
 std::string score_text(int score);  // "INFINITY", "-INFINITY" or the number
 
 struct Options {

@@ -8,7 +8,6 @@
 #include <chrono>
 #include <cstring>
 #include <filesystem>
-#include <sstream>
 
 #include "base/os/fd.h"
 #include "base/os/run_program.h"

@@ -29,9 +29,9 @@ std::optional<DroppedChange> DroppedChange::from_xml(pugi::xml_node element) {
 }
 
 std::string change_id(const Version& version, WallTime when) {
-  return sha256_hex(
-             fmt::format("{}.{} {}", version.admin_epoch, version.epoch, when.time_since_epoch().count()))
-      .substr(0, kChangeIdLength);
+  Sha256 sha;
+  sha.add(fmt::format("{}.{} {}", version.admin_epoch, version.epoch, when.time_since_epoch().count()));
+  return hex(sha.finish()).substr(0, kChangeIdLength);
 }
 
 }  // namespace systole::cib

@@ -109,14 +109,6 @@ cib::Op record_op(cib::Op::Kind kind) {
   return op;
 }
 
-pugi::xml_node find_or_append(pugi::xml_node parent, const char* name, const std::string& id) {
-  pugi::xml_node child = parent.find_child_by_attribute(name, "id", id.c_str());
-  if (!child.empty()) return child;
-  child = parent.append_child(name);
-  child.append_attribute("id") = id.c_str();
-  return child;
-}
-
 std::optional<cib::Op> write_records(const cib::Document& document,
                                      const std::vector<StopFailureRecord>& records) {
   if (records.empty()) return {};
@@ -129,8 +121,8 @@ std::optional<cib::Op> write_records(const cib::Document& document,
     const pugi::xml_node known = find_pair(entry, name);
     const std::string set_id = known.empty() ? "nodes-" + id : known.parent().attribute("id").value();
     const std::string pair_id = known.empty() ? set_id + "-" + id_part(name) : known.attribute("id").value();
-    pugi::xml_node pair = find_or_append(find_or_append(nodes, "node", id), "instance_attributes", set_id)
-                              .append_child("nvpair");
+    pugi::xml_node pair =
+        child_with_id(child_with_id(nodes, "node", id), "instance_attributes", set_id).append_child("nvpair");
     pair.append_attribute("id") = pair_id.c_str();
     pair.append_attribute("name") = name.c_str();
     pair.append_attribute("value") = record.attribute_value().c_str();

@@ -17,13 +17,6 @@ constexpr const char* kLock = "shutdown-lock";
 constexpr const char* kRestartDigest = "op-restart-digest";
 constexpr const char* kStartedDigest = "op-started-digest";
 
-pugi::xml_node child_with_id(pugi::xml_node parent, const char* name, const std::string& id) {
-  if (pugi::xml_node found = parent.find_child_by_attribute(name, "id", id.c_str())) return found;
-  pugi::xml_node made = parent.append_child(name);
-  made.append_attribute("id") = id.c_str();
-  return made;
-}
-
 pugi::xml_node only_child(pugi::xml_node parent, const char* name) {
   if (pugi::xml_node found = parent.child(name)) return found;
   return parent.append_child(name);
@@ -265,6 +258,13 @@ std::int64_t lock_of(pugi::xml_node lrm_resource) { return lrm_resource.attribut
 void set_lock(pugi::xml_node lrm_resource, std::int64_t since) {
   if (!lrm_resource.attribute(kLock)) lrm_resource.append_attribute(kLock);
   lrm_resource.attribute(kLock) = static_cast<long long>(since);
+}
+
+pugi::xml_node child_with_id(pugi::xml_node parent, const char* name, const std::string& id) {
+  if (pugi::xml_node found = parent.find_child_by_attribute(name, "id", id.c_str())) return found;
+  pugi::xml_node made = parent.append_child(name);
+  made.append_attribute("id") = id.c_str();
+  return made;
 }
 
 pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node_id,

@@ -136,6 +136,8 @@ class LocalHistory {
   std::map<std::string, Resource> resources_;
 };
 
+// The child with this name and id. It is appended if there is none.
+pugi::xml_node child_with_id(pugi::xml_node parent, const char* name, const std::string& id);
 // Puts <lrm><lrm_resources><lrm_resource><lrm_rsc_op>… below `node_state`, making what is not there. Returns
 // the <lrm_resource>.
 pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node_id,

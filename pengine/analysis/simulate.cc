@@ -35,6 +35,10 @@ std::string attribute_of(const Action& action, std::string_view name) {
   return "";
 }
 
+std::int64_t number(std::string_view text, std::int64_t fallback = 0) {
+  return leading_number<std::int64_t>(text, fallback);
+}
+
 // One executed operation, on its way into the history.
 struct Record {
   std::string name, resource, agent_class, provider, type, node, node_id,
@@ -114,9 +118,7 @@ std::int64_t next_transition(pugi::xml_node resource, std::int64_t least) {
   for (const pugi::xml_node op : resource.children("lrm_rsc_op")) {
     const std::string_view key = op.attribute("transition-key").value();
     if (op.attribute("call-id").as_int() < 0 && key.ends_with(kUuid))
-      least = std::max(
-          least,
-          std::min<std::int64_t>(leading_number<std::int64_t>(key.substr(key.find(':') + 1)), INT32_MAX) + 1);
+      least = std::max(least, std::min<std::int64_t>(number(key.substr(key.find(':') + 1)), INT32_MAX) + 1);
   }
   return least;
 }
@@ -292,7 +294,7 @@ class Runner {
   }
 
   bool execute_resource(const Action& action) {
-    const std::int64_t interval = leading_number<std::int64_t>(attribute_of(action, "CRM_meta_interval"));
+    const std::int64_t interval = number(attribute_of(action, "CRM_meta_interval"));
     const std::string name = name_of(action);
     const std::string often = interval > 0 && action.task != "delete" ? std::to_string(interval) : "";
     note({SimulatedStep::Kind::kResource, action.task, action.node, name, often});
@@ -307,8 +309,7 @@ class Runner {
     if (action.task == "notify" || action.task == "clear_failcount") return true;
     Record r{name,        action.resource, action.agent_class, action.provider, action.agent_type,
              action.node, action.node_id,  action.task,        interval};
-    r.target_rc =
-        static_cast<int>(leading_number<std::int64_t>(attribute_of(action, "CRM_meta_op_target_rc")));
+    r.target_rc = static_cast<int>(number(attribute_of(action, "CRM_meta_op_target_rc")));
     r.rc = r.target_rc;
     r.digest = operation_digest({action.attributes.begin(), action.attributes.end()});
     r.migrate_source = attribute_of(action, "CRM_meta_migrate_source");

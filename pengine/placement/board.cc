@@ -80,8 +80,9 @@ bool same_place(const Configuration& config, NodeId a, NodeId b, std::string_vie
 }
 
 bool Board::leaves_a_node(const Sheet& sheet, const Row& amounts) const {
-  return std::ranges::any_of(
-      nodes_by_name_, [&](NodeId node) { return usable(node) && sum(sheet[node], amounts[node]) >= 0; });
+  return std::ranges::any_of(nodes_by_name_, [&](NodeId node) {
+    return usable(node) && add_scores(sheet[node], amounts[node]) >= 0;
+  });
 }
 
 void Board::begin_turn(ResourceId root) {

@@ -24,7 +24,7 @@ std::optional<int> agent_score(const Board& board, ResourceId instance, NodeId n
     const bool of_host = board.config().settings(id).attributes_of_host && board.config()[node].bundle;
     const NodeId holder = of_host ? board.host(node) : node;
     if (const auto score = holder ? promotion_attribute(board.cluster(), id, holder) : std::nullopt)
-      total = sum(total.value_or(0), *score);
+      total = add_scores(total.value_or(0), *score);
   });
   return total;
 }
@@ -93,7 +93,7 @@ class Election {
   }
 
   void credit(Candidate& candidate, Term term, int score) const {
-    candidate.merit = sum(candidate.merit, score);
+    candidate.merit = add_scores(candidate.merit, score);
     term.node = candidate.node;
     term.score = score;
     if (board_.options().reasons && score != 0) candidate.terms.push_back(term);
@@ -325,7 +325,7 @@ int own_merit(const Board& board, ResourceId primitive, NodeId node) {
   if (follows_in_group(board.config(), primitive)) return merit;
   for (const Location* location : board.promotion_locations(board.config()[primitive].top))
     for (const NodeScore& entry : location->scores)
-      if (entry.node == node) merit = sum(merit, entry.score);
+      if (entry.node == node) merit = add_scores(merit, entry.score);
   return merit;
 }
 

@@ -153,7 +153,7 @@ class Rescuer {
         promoted += at != nullptr && part.promoted && at->role == Role::kPromoted ? 1 : 0;
       });
       placed += is_placed_on(part.resource, node) ? 1 : 0;
-      if (part.promoted) promotion = sum(promotion, merit(part, node));
+      if (part.promoted) promotion = add_scores(promotion, merit(part, node));
     }
     return {promoted, promotion, active, placed};
   }

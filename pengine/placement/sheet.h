@@ -9,13 +9,6 @@ namespace systole::pengine::engine::placing {
 
 using Row = Table<NodeId, int>;
 
-// add_scores(), for loops over all nodes.
-constexpr int sum(int a, int b) {
-  if (a <= -kInfinity || b <= -kInfinity) return -kInfinity;
-  if (a >= kInfinity || b >= kInfinity) return kInfinity;
-  return std::clamp(a + b, -kInfinity, kInfinity);
-}
-
 class Sheet {
  public:
   Sheet() = default;
@@ -36,7 +29,7 @@ class Sheet {
 
   void add(const Term& term, NodeId node, int score) {
     if (score == 0) return;
-    scores_[node] = sum(scores_[node], score);
+    scores_[node] = add_scores(scores_[node], score);
     if (!itemised_ || !enabled_.contains(node)) return;
     terms_.push_back(term);
     terms_.back().node = node;

@@ -139,7 +139,7 @@ class Standing {
         if (known == counts.end())
           counts.push_back(more);
         else
-          known->count = sum(known->count, more.count);
+          known->count = add_scores(known->count, more.count);
       }
     }
     return counts;

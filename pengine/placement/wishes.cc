@@ -33,7 +33,7 @@ void add_group_voice(const Board& board, const Link& link, ResourceId speaker, R
   if (link.in_group || !follows_in_group(board.config(), speaker)) return;
   const Sheet& group = board.sheet(board.config()[speaker].parent);
   for (const NodeId node : voice.ids())
-    if (group.enabled().contains(node)) voice[node] = sum(voice[node], group[node]);
+    if (group.enabled().contains(node)) voice[node] = add_scores(voice[node], group[node]);
 }
 
 // The best score among the usable nodes that count as the same place.
@@ -116,7 +116,7 @@ class Hearing {
       return board_.usable(node) && score >= 0 && fits_alone(board_, subject_, node);
     };
     return home && open(home, sheet_[home]) && std::ranges::none_of(board_.nodes_by_name(), [&](NodeId node) {
-             return open(node, sum(sheet_[node], amounts_[node]));
+             return open(node, add_scores(sheet_[node], amounts_[node]));
            });
   }
 
@@ -178,7 +178,7 @@ class Hearing {
 
   void soften() {
     for (const NodeId node : amounts_.ids())
-      if (const int now = sheet_[node]; now >= 0 && sum(now, amounts_[node]) < 0)
+      if (const int now = sheet_[node]; now >= 0 && add_scores(now, amounts_[node]) < 0)
         amounts_[node] = std::min(0, 1 - now);
   }
 
