@@ -43,7 +43,8 @@ Result<std::vector<std::string>> command_argv(const Device& device, const std::s
     return fail(Errc::kInvalidConfig, "device {} has no parameter \"{}\"", device.id, parameter);
   }
   std::vector<std::string> argv;
-  for (const std::string& word : split(command->second, " \t"))
+  const std::string& text = command->second;
+  for (const std::string& word : split(text, " \t"))
     argv.push_back(replaced(replaced(word, "%a", action), "%n", target));
   if (argv.empty() || argv[0].front() != '/') {
     return fail(Errc::kInvalidConfig,
