@@ -6,9 +6,9 @@
 #include "base/text.h"
 #include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/command_options.h"
 #include "cli/fencing/check_report.h"
 #include "cli/fencing/fire.h"
-#include "cli/tool/options.h"
 #include "cli/tool/output.h"
 
 namespace systole::crm {
@@ -23,22 +23,19 @@ struct FencingArguments {
 
 Result<FencingArguments> fencing_arguments(const Invocation& call,
                                            const std::vector<std::string_view>& allowed) {
-  using Takes = cli::Option::Takes;
-  std::vector<cli::Option> options{
-      {"output-as", 0, Takes::kValue}, {"timeout", 0, Takes::kValue}, {"fire"}, {"level", 0, Takes::kValue}};
+  std::vector<cli::Option> options{kOutputAs, {"timeout", 0, kWithValue}, {"fire"}, {"level", 0, kWithValue}};
   std::erase_if(options,
                 [&](const cli::Option& option) { return std::ranges::count(allowed, option.key) == 0; });
-  const auto parsed = cli::parse_options({"", "", {{"", options}}, ""}, call.args);
+  const auto parsed = command_options(call, options);
+  if (!parsed) return fail(parsed.error());
   const auto usage = fail(Errc::kInvalidArgument, "usage: {} {}", call.command.name, call.command.usage);
-  if (!parsed || parsed->operands.size() > 1) return usage;
-  const std::string format = parsed->value("output-as", "text");
   const auto timeout = cli::parse_interval(parsed->value("timeout", "20"));
-  if ((format != "text" && format != "json") || !timeout || *timeout <= Milliseconds::zero()) return usage;
+  if (parsed->operands.size() > 1 || !timeout || *timeout <= Milliseconds::zero()) return usage;
   const std::string node = parsed->operands.empty() || parsed->operands[0] == "*" ? "" : parsed->operands[0];
   if (parsed->has("fire") && node.empty()) return usage;
   const auto level = number_from<unsigned>(parsed->value("level", ""));
   if (parsed->has("level") && (!level || !parsed->has("fire"))) return usage;
-  return FencingArguments{node, format == "json", parsed->has("fire"), *timeout, level};
+  return FencingArguments{node, wants_json(*parsed), parsed->has("fire"), *timeout, level};
 }
 
 Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& session,

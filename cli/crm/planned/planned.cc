@@ -6,6 +6,7 @@
 
 #include "admin/session/host.h"
 #include "base/text.h"
+#include "cli/crm/support/command_options.h"
 
 namespace systole::crm {
 namespace {
@@ -20,19 +21,16 @@ bool can_be_ignored(cli::Finding::Kind kind) {
 Result<PlannedArguments> planned_arguments(Shell& shell, const Invocation& call, std::vector<cli::Option> own,
                                            Seconds limit) {
   for (const char* name : {"timeout", "ignore", "may-stop", "output-as"})
-    own.push_back({name, 0, cli::Option::Takes::kValue, "VALUE"});
-  const auto parsed = cli::parse_options({"", "", {{"", own}}, ""}, call.args);
+    own.push_back({name, 0, kWithValue, "VALUE"});
+  const auto parsed = command_options(call, own);
   if (!parsed) return fail(parsed.error());
-  const std::string format = parsed->value("output-as", "text");
-  if ((format != "text" && format != "json") || parsed->has("help") || parsed->has("version"))
-    return fail(Errc::kInvalidArgument, "usage: {} {}", call.command.name, call.command.usage);
   const auto time = cli::parse_interval(parsed->value("timeout", std::to_string(limit.count())));
   if (!time || *time < Seconds(1))
     return fail(Errc::kInvalidArgument, "--timeout needs a time of at least 1s, such as 30min");
   if (!shell.context().choice.file.empty() || !shell.context().choice.shadow.empty())
     return fail(Errc::kUnsupported, "{} needs the running cluster, and not a file or a shadow",
                 call.command.name);
-  PlannedArguments read{*parsed, format == "json", std::chrono::duration_cast<Seconds>(*time)};
+  PlannedArguments read{*parsed, wants_json(*parsed), std::chrono::duration_cast<Seconds>(*time)};
   read.ignored = split(join(parsed->values("ignore"), ","), ",");
   for (const std::string& name : read.ignored) {
     const auto kind = cli::Finding::kind_named(name);
