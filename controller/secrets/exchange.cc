@@ -5,6 +5,7 @@
 #include "cib/reading/nodes.h"
 #include "cib/reading/used_secrets.h"
 #include "controller/sharing/shared.h"
+#include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 
