@@ -247,7 +247,7 @@ Result<std::string> edit_in(const std::string& editor, const std::string& text) 
                 child.error().text());
   if (status != 0)
     return fail(Errc::kCancelled, "the editor {} ended with status {}; nothing was changed",
-                argv_words->front(), status);
+                argv_words->front(), WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
   return edited;
 }
 

@@ -23,18 +23,21 @@ struct FencingArguments {
 
 Result<FencingArguments> fencing_arguments(const Invocation& call,
                                            const std::vector<std::string_view>& allowed) {
-  std::vector<cli::Option> options{kOutputAs, {"timeout", 0, kWithValue}, {"fire"}, {"level", 0, kWithValue}};
+  std::vector<cli::Option> options{
+      kOutputAs, {"timeout", 0, kWithValue, "TIME"}, {"fire"}, {"level", 0, kWithValue, "N"}};
   std::erase_if(options,
                 [&](const cli::Option& option) { return std::ranges::count(allowed, option.key) == 0; });
   const auto parsed = command_options(call, options);
   if (!parsed) return fail(parsed.error());
-  const auto usage = fail(Errc::kInvalidArgument, "usage: {} {}", call.command.name, call.command.usage);
   const auto timeout = cli::parse_interval(parsed->value("timeout", "20"));
-  if (parsed->operands.size() > 1 || !timeout || *timeout <= Milliseconds::zero()) return usage;
+  if (parsed->operands.size() > 1) return fail(usage_error(call, "name one node at most"));
+  if (!timeout || *timeout <= Milliseconds::zero())
+    return fail(usage_error(call, "--timeout needs a time above 0, such as 20s"));
   const std::string node = parsed->operands.empty() || parsed->operands[0] == "*" ? "" : parsed->operands[0];
-  if (parsed->has("fire") && node.empty()) return usage;
+  if (parsed->has("fire") && node.empty()) return fail(usage_error(call, "--fire needs a node"));
   const auto level = number_from<unsigned>(parsed->value("level", ""));
-  if (parsed->has("level") && (!level || !parsed->has("fire"))) return usage;
+  if (parsed->has("level") && (!level || !parsed->has("fire")))
+    return fail(usage_error(call, "--level takes the number of a fencing level, and needs --fire"));
   return FencingArguments{node, wants_json(*parsed), parsed->has("fire"), *timeout, level};
 }
 

@@ -29,13 +29,14 @@ Result<ImportOptions> read_import_options(const Invocation& call) {
   ImportOptions options{.corosync_conf = parsed->value("corosync-conf"),
                         .json = wants_json(*parsed),
                         .check = !parsed->has("no-check")};
-  if (parsed->has("corosync-conf") && options.corosync_conf.empty())
+  if (parsed->has("corosync-conf") &&
+      (options.corosync_conf.empty() || options.corosync_conf.starts_with("--")))
     return fail(Errc::kInvalidArgument, "--corosync-conf needs a value");
   if (std::ranges::count(parsed->operands, "-") > 0)
     return fail(Errc::kInvalidArgument, "an import cannot read standard input; name a file");
   options.request.files = parsed->operands;
-  for (const std::string& list : parsed->values("nodes")) {
-    auto nodes = importers::parse_nodes(list);
+  if (parsed->has("nodes")) {
+    auto nodes = importers::parse_nodes(join(parsed->values("nodes"), ","));
     if (!nodes) return fail(nodes.error());
     options.request.nodes = std::move(*nodes);
   }

@@ -20,8 +20,10 @@ bool can_be_ignored(cli::Finding::Kind kind) {
 
 Result<PlannedArguments> planned_arguments(Shell& shell, const Invocation& call, std::vector<cli::Option> own,
                                            Seconds limit) {
-  for (const char* name : {"timeout", "ignore", "may-stop", "output-as"})
-    own.push_back({name, 0, kWithValue, "VALUE"});
+  own.insert(own.end(), {{"timeout", 0, kWithValue, "TIME"},
+                         {"ignore", 0, kWithValue, "KIND"},
+                         {"may-stop", 0, kWithValue, "RESOURCE"},
+                         kOutputAs});
   const auto parsed = command_options(call, own);
   if (!parsed) return fail(parsed.error());
   const auto time = cli::parse_interval(parsed->value("timeout", std::to_string(limit.count())));

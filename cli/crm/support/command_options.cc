@@ -2,10 +2,13 @@
 
 namespace systole::crm {
 
+Error usage_error(const Invocation& call, std::string_view mistake) {
+  return {Errc::kInvalidArgument,
+          fmt::format("{}\nusage: {} {}", mistake, call.command.name, call.command.usage)};
+}
+
 Result<cli::Parsed> command_options(const Invocation& call, std::vector<cli::Option> options) {
-  const auto refused = [&call](std::string_view mistake) {
-    return fail(Errc::kInvalidArgument, "{}\nusage: {} {}", mistake, call.command.name, call.command.usage);
-  };
+  const auto refused = [&call](std::string_view mistake) { return fail(usage_error(call, mistake)); };
   auto parsed = cli::parse_options({"", "", {{"", std::move(options)}}, ""}, call.args);
   if (!parsed) return refused(parsed.error().message);
   if (parsed->has("help") || parsed->has("version"))
