@@ -58,7 +58,7 @@ LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 # Seeds that once failed. What a seed draws changes with the simulator, so each of these faults has a test of its own too.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929",
                 "123181217", "123181157", "798961255", "798962237", "798962431", "798962656", "1150750311",
-                "1150750884"]
+                "1150750884", "1160301114"]
 # Seeds that still fail, for a fault in docs/known-faults.md: (seed, profile, checker, name of the fault).
 KNOWN_FAULTS = [("18", "remote", "L14 stack runs", "free-node-unused")]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.

@@ -179,6 +179,16 @@ TEST(Notifications, SurvivorsHearOfAStopOnlyOnceTheNodeIsFenced) {
   EXPECT_THAT(calls(planned(cib("", notifying(), "", status))), IsEmpty());
 }
 
+TEST(Notifications, AnInstanceWhoseStopIsBlockedStillHearsOfTheOthers) {
+  std::string stuck = stopped("b");
+  stuck.replace(stuck.find(R"(rc-code="0")"), 11, R"(rc-code="1")");
+  const Plan plan =
+      planned(cib(kUnfenced, notifying() + dummy("b"),
+                  located("c", "n1", "-INFINITY") + R"(<rsc_order id="o" first="c" then="b"/>)",
+                  online("1", started("d") + stuck) + online("2", stopped("d") + stopped("b"))));
+  EXPECT_THAT(calls(plan), UnorderedElementsAre("pre-start n1", "post-start n1", "post-start n2"));
+}
+
 TEST(Graph, AnEdgeThatWouldCloseALoopIsLeftOut) {
   using engine::VertexId;
   engine::Outline outline;

@@ -187,12 +187,14 @@ class Notifier {
     const bool after_start = task == Task::kStart ? post : task == Task::kPromote;
     if (after_start && in_graph(steps.start)) return transition_.steps[steps.start].node;
     if (state.active.empty()) return {};
-    const NodeId node = state.active.front().node;
+    const Activity& at = state.active.front();
+    const bool works = !at.failure && !at.in_doubt && at.pending != Task::kStop;
     for (const StepId stop : steps.stops) {
-      if (transition_.steps[stop].node != node || transition_.fate(stop) == Fate::kUnneeded) continue;
-      if (after_stop || transition_.fate(stop) != Fate::kHappens) return {};
+      const Fate fate = transition_.fate(stop);
+      if (transition_.steps[stop].node != at.node || fate == Fate::kUnneeded) continue;
+      if (fate == Fate::kBlocked ? !works : after_stop || fate != Fate::kHappens) return {};
     }
-    return if_reachable(node);
+    return if_reachable(at.node);
   }
 
   // A call to a remote node needs the connection that it is routed through.
