@@ -1,8 +1,11 @@
 # Systole: one static library per folder of docs/design.md §2, with its tests beside it. The USES list of a
 # component is the dependency rule: what is used beyond it does not link.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(systole VERSION 0.5.0 LANGUAGES CXX)
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Systole needs GCC 16, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}.")
+endif()
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
@@ -26,7 +29,6 @@ find_package(Protobuf REQUIRED)
 find_path(BOOST_INCLUDE_DIR boost/asio.hpp REQUIRED)  # Only its headers are used.
 find_package(spdlog REQUIRED)
 find_package(fmt REQUIRED)
-find_package(tl-expected REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 pkg_check_modules(PUGIXML REQUIRED IMPORTED_TARGET pugixml)

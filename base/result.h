@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace systole {
 
@@ -35,14 +35,14 @@ struct Error {
 };
 
 template <typename T>
-using Result = tl::expected<T, Error>;
+using Result = std::expected<T, Error>;
 
 // fail(Errc::kNotFound, "resource {} is not configured", id): the error side of any Result.
 template <typename... Args>
-[[nodiscard]] tl::unexpected<Error> fail(Errc code, fmt::format_string<Args...> format, Args&&... args) {
-  return tl::make_unexpected(Error{code, fmt::format(format, std::forward<Args>(args)...)});
+[[nodiscard]] std::unexpected<Error> fail(Errc code, fmt::format_string<Args...> format, Args&&... args) {
+  return std::unexpected(Error{code, fmt::format(format, std::forward<Args>(args)...)});
 }
-[[nodiscard]] inline tl::unexpected<Error> fail(Error error) { return tl::make_unexpected(std::move(error)); }
+[[nodiscard]] inline std::unexpected<Error> fail(Error error) { return std::unexpected(std::move(error)); }
 
 // The exit code that Pacemaker's tools give for it: 64 usage, 65 data, 78 config, 102 not connected, 103 old,
 // 105 no such object, 106 no quorum, 108 exists, 4 privileges, 124 timeout, 1 otherwise.

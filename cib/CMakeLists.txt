@@ -8,7 +8,7 @@ component(cib
   DIRECTORIES . document reading tree rules fencing schema ops acl agents journal identity merge replica
   WITHOUT document/values.cc
   USES cib_values base
-  LINKS PkgConfig::PUGIXML SQLite::SQLite3 OpenSSL::Crypto Threads::Threads BZip2::BZip2)
+  LINKS PkgConfig::PUGIXML SQLite3::SQLite3 OpenSSL::Crypto Threads::Threads BZip2::BZip2)
 microbench(cib_bench SOURCES testing/cib_bench.cc USES cib)
 fuzzer(cib_fuzz SOURCES testing/cib_fuzz.cc USES cib)
 fuzzer(cib_wire_fuzz SOURCES testing/cib_wire_fuzz.cc USES cib)

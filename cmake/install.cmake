@@ -3,6 +3,7 @@
 
 set(private_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/bin)  # Programs find each other and ../agents here (base/paths.cc).
 set(agents_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/agents)
+set(runtime_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/lib)
 set(sbin_dir ${CMAKE_INSTALL_SBINDIR})
 set(man_dir ${CMAKE_INSTALL_MANDIR}/man8)
 set(completion_dir ${CMAKE_INSTALL_DATAROOTDIR}/bash-completion/completions)
@@ -124,6 +125,28 @@ foreach(program ${all_programs})
     endif()
   endforeach()
 endforeach()
+
+# If the compiler is not the system's, other hosts lack its C++ library. So the programs are installed with a copy of it.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6
+  OUTPUT_VARIABLE runtime OUTPUT_STRIP_TRAILING_WHITESPACE)
+file(REAL_PATH "${runtime}" runtime)
+if(EXISTS ${runtime} AND NOT runtime MATCHES "^(/usr)?/lib" AND NOT SYSTOLE_PORTABLE AND NOT CMAKE_CROSSCOMPILING)
+  foreach(component systole remote)
+    install(FILES ${runtime} DESTINATION ${runtime_dir} RENAME libstdc++.so.6 ${in_${component}})
+  endforeach()
+  install(FILES ${runtime} DESTINATION ${runtime_dir}-qnetd RENAME libstdc++.so.6 ${in_qnetd})
+  foreach(program ${all_programs})
+    set(path $ORIGIN/../lib)
+    if(program MATCHES "^agent_")
+      set(path $ORIGIN/../../lib)
+    elseif(program STREQUAL systole-qnetd)
+      set(path $ORIGIN/../lib-qnetd)
+    elseif(program STREQUAL systole-execd AND SYSTOLE_STATIC_HELPER)
+      continue()
+    endif()
+    set_target_properties(${program} PROPERTIES INSTALL_RPATH ${path} BUILD_WITH_INSTALL_RPATH ON)
+  endforeach()
+endif()
 
 # What a member and a remote node both have.
 get_directory_property(tools DIRECTORY cli DEFINITION names)

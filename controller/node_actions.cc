@@ -31,7 +31,7 @@ Runner::Effects Node::State::runner_effects() {
                     .origin = name,
                     .when = parts.ports.clock->wall()},
                    [done = std::move(done)](const Result<cib::Applied>& applied) {
-                     done(applied.map([](const cib::Applied&) {}));
+                     done(applied.transform([](const cib::Applied&) {}));
                    });
   };
   effects.unrecorded = [this](const wire::ActionResult& result) {

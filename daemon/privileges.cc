@@ -69,7 +69,7 @@ bool uses_privileged_port(const membership::ClusterConfig& config) {
   return false;
 }
 
-tl::unexpected<Error> denied(const char* what, const Identity& identity, int error = errno) {
+std::unexpected<Error> denied(const char* what, const Identity& identity, int error = errno) {
   return fail(Errc::kDenied, "cannot become {} ({}:{}): {}: {}", identity.name, identity.uid, identity.gid,
               what, std::strerror(error));
 }

@@ -28,7 +28,7 @@ Errc code_of(int error) {
   return error - 1 > kLast ? Errc::kUnavailable : static_cast<Errc>(error - 1);
 }
 
-tl::unexpected<Error> gone(const char* why) {
+std::unexpected<Error> gone(const char* why) {
   return fail(Errc::kUnavailable, "the connection to the cluster daemon was lost: {}", why);
 }
 

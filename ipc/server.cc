@@ -363,7 +363,7 @@ Server::~Server() {
 
 namespace {
 
-tl::unexpected<Error> failed(const char* what, const std::string& path) {
+std::unexpected<Error> failed(const char* what, const std::string& path) {
   const int error = errno;
   return fail(Errc::kIo, "cannot {} the local API's socket {}: {}", what, path, std::strerror(error));
 }

@@ -25,7 +25,7 @@ program(systole-unit SOURCES systemd/bus_manager.cc systemd/unit_main.cc USES lr
 # where the system has static ones. (Sanitizers bring their own runtime.)
 add_executable(systole-execd execd/adoptions.cc execd/guard.cc execd/helper_codec.cc execd/helper_main.cc execd/spawn.cc
                execd/supervisor.cc agent_traces.cc ../base/os/process/child.cc)
-target_link_libraries(systole-execd PRIVATE options fmt::fmt-header-only tl::expected)
+target_link_libraries(systole-execd PRIVATE options fmt::fmt-header-only)
 set_target_properties(systole-execd PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY})
 target_compile_options(systole-execd PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 optimise_less(systole-execd)

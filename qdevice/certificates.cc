@@ -26,7 +26,7 @@ using Key = std::unique_ptr<EVP_PKEY, void (*)(EVP_PKEY*)>;
 using Certificate = std::unique_ptr<X509, void (*)(X509*)>;
 using Bio = std::unique_ptr<BIO, int (*)(BIO*)>;
 
-tl::unexpected<Error> failed(const char* what) {
+std::unexpected<Error> failed(const char* what) {
   std::array<char, 256> text{};
   ERR_error_string_n(ERR_get_error(), text.data(), text.size());
   return fail(Errc::kIo, "cannot {}: {}", what, text.data());

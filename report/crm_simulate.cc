@@ -42,13 +42,13 @@ class Report {
       status("Current cluster status:", result_.made.before, result_.input, true);
     }
     if (modifies()) {
-      if (auto modified = modify(); !modified) return tl::make_unexpected(modified.error());
+      if (auto modified = modify(); !modified) return std::unexpected(modified.error());
       if (decides()) result_.made = schedule_with_status(result_.input, options());
     }
     if (decides()) decided();
-    if (auto explained = explanations(); !explained) return tl::make_unexpected(explained.error());
+    if (auto explained = explanations(); !explained) return std::unexpected(explained.error());
     if (executes()) {
-      if (auto executed = execute(); !executed) return tl::make_unexpected(executed.error());
+      if (auto executed = execute(); !executed) return std::unexpected(executed.error());
     }
     return std::move(result_);
   }
@@ -131,9 +131,9 @@ Result<void> Report::modify() {
   change_tickets();
   for (const std::string& text : request_.inject) {
     auto op = parse_injected_op(text);
-    if (!op) return tl::make_unexpected(op.error());
+    if (!op) return std::unexpected(op.error());
     const auto injected = inject_op(d, *op, result_.now);
-    if (!injected) return tl::make_unexpected(injected.error());
+    if (!injected) return std::unexpected(injected.error());
     said.push_back(
         {fmt::format("Injecting {} into the configuration", text), "inject_spec", {{"spec", text}}, {}});
     for (const SimulatedStep& step : *injected) said.push_back(step_line(step));
@@ -211,7 +211,7 @@ void Report::verification() {
 Result<void> Report::explanations() {
   for (const std::string& id : request_.explain) {
     const auto explanation = explain(result_.input, result_.now, id);
-    if (!explanation) return tl::make_unexpected(explanation.error());
+    if (!explanation) return std::unexpected(explanation.error());
     gap();
     result_.text += explanation_text(*explanation);
   }
@@ -227,7 +227,7 @@ Result<void> Report::execute() {
   faults.keep_traces = true;
   for (const std::string& text : request_.fail) {
     auto op = parse_injected_op(text);
-    if (!op) return tl::make_unexpected(op.error());
+    if (!op) return std::unexpected(op.error());
     faults.operations.push_back(std::move(*op));
   }
   // Its results are the newest of all, whatever moment the document was saved at.

@@ -177,7 +177,9 @@ Tie Shaper::machines() {
          .services = {machine},
          .plain = true,
          .habits = {{id, {.slow = slowness()}}}});
-    tie_.rules.stacks.push_back(stored ? Workload::Stack{{storage.id}, {id}} : Workload::Stack{{id}});
+    Workload::Stack& stack = tie_.rules.stacks.emplace_back();
+    if (stored) stack.push_back({storage.id});
+    stack.push_back({id});
     if (stored) put_on({storage.id}, storage.top, machine, Follows::kBothWays);
     if (random_.chance(0.3)) prefer(id);
   }

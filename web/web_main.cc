@@ -121,7 +121,7 @@ Result<void> manage_tokens(const Options& options) {
                 "Give one of --create-token NAME --user ACCOUNT, --revoke-token NAME and --list-tokens");
   if (!options.revoke_token.empty()) return tokens.revoke(options.revoke_token);
   if (options.list_tokens) {
-    return tokens.list().map([](const ApiTokens::Listing& all) {
+    return tokens.list().transform([](const ApiTokens::Listing& all) {
       for (const std::string& path : all.strays)
         fmt::print(stderr, "systole-web: warning: {} cannot be read as a token, and is left out\n", path);
       for (const ApiToken& token : all.tokens)
@@ -133,7 +133,7 @@ Result<void> manage_tokens(const Options& options) {
     return fail(account.error().code, "No token was made for {}: {}", options.token_user,
                 account.error().message);
   return tokens.create(options.create_token, account->name, account->uid, epoch_seconds(cli::host_now()))
-      .map([](const std::string& token) { fmt::print("{}\n", token); });
+      .transform([](const std::string& token) { fmt::print("{}\n", token); });
 }
 
 std::vector<std::filesystem::file_time_type> account_file_times() {

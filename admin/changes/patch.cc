@@ -17,7 +17,7 @@ Result<Notes> would_accept(cli::Session& session, const cib::Document& live, con
   cib::Document next = changed.clone();
   cib::Op op = next_version_patch(live, next);
   op.force = true;  // A change of status meanwhile does not matter.
-  return session.cib(std::move(op), true).map([](const std::string& kept) {
+  return session.cib(std::move(op), true).transform([](const std::string& kept) {
     Notes notes;
     for (std::string& sentence : split(kept, "\n"))
       notes.push_back({Note::Severity::kWarning, Note::Kind::kDefinition, "", std::move(sentence)});

@@ -12,8 +12,8 @@ using cib::PlacedPart;
 
 Result<void> put_whole_object(Configuration configuration, const PlacedPart& placed) {
   if (placed.elements.empty())
-    return configuration.remove({describe(elements_of(configuration, placed.part).front())}).map([](auto&&) {
-    });
+    return configuration.remove({describe(elements_of(configuration, placed.part).front())})
+        .transform([](auto&&) {});
   const pugi::xml_node original = placed.elements.front();
   const bool is_new = elements_of(configuration, placed.part).empty();
   ReadObjects read = read_objects(cib::to_xml(original), true);

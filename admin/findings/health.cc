@@ -252,7 +252,7 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
       input.other_disks.push_back({path, space->free, space->size, space->file_system});
   if (of_host)
     if (auto files = session.check_files()) input.files = std::move(*files);
-  input.outages = forecast_fencing(session).map(outage_findings).value_or(Findings());
+  input.outages = forecast_fencing(session).transform(outage_findings).value_or(Findings());
   auto findings = check_health(input);
   if (!skipped.failover && !input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));

@@ -15,7 +15,7 @@ bool in_id(char c) { return alnum(c) || wide(c) || c == '_' || c == '-' || c == 
 
 }  // namespace
 
-tl::unexpected<Error> Cursor::error(std::string_view what, std::string_view name, const Words& known) const {
+std::unexpected<Error> Cursor::error(std::string_view what, std::string_view name, const Words& known) const {
   constexpr std::size_t kLongestShown = 200;
   const std::string_view object = words_.empty() ? std::string_view{} : std::string_view(words_.front());
   if (done())

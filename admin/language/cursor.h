@@ -28,8 +28,8 @@ class Cursor {
   }
   std::size_t words_left() const { return done() ? 0 : words_.size() - at_; }
   // kParse: "syntax in primitive: WHAT near <word>", with the one of `known` that is nearest to `name`.
-  tl::unexpected<Error> error(std::string_view what, std::string_view name = {},
-                              const Words& known = {}) const;
+  std::unexpected<Error> error(std::string_view what, std::string_view name = {},
+                               const Words& known = {}) const;
 
   // What was read in a way that the writer may not expect.
   void warn(std::string message) { warnings_.push_back(std::move(message)); }

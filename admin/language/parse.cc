@@ -50,7 +50,7 @@ const Kind* kind_of_loose(pugi::xml_node element) {
   return nullptr;
 }
 
-tl::unexpected<Error> unknown_keyword(std::string_view word) {
+std::unexpected<Error> unknown_keyword(std::string_view word) {
   Words names = {"xml"};
   for (const Kind& kind : kinds()) names.emplace_back(kind.keyword);
   std::string hint = cib::did_you_mean(word, names);
@@ -62,7 +62,7 @@ tl::unexpected<Error> unknown_keyword(std::string_view word) {
               hint.empty() ? "; `crm help configure` lists them" : hint);
 }
 
-tl::unexpected<Error> unexpected_word(const Cursor& c) {
+std::unexpected<Error> unexpected_word(const Cursor& c) {
   if (c.peek().starts_with('#')) return c.error("not understood: a comment needs a line of its own,");
   if (c.peek().starts_with('=') || c.peek(1).starts_with('='))
     return c.error("not understood: NAME=VALUE is written without blanks,");

@@ -79,7 +79,7 @@ Result<Assignment> permission_part(Cursor& c) {
   for (const auto& shortcut : kAclShortcuts) {
     names.emplace_back(shortcut.name);
     if (shortcut.name != name) continue;
-    return expand_shortcut(c, shortcut, word.substr(name.size())).map([](const std::string& xpath) {
+    return expand_shortcut(c, shortcut, word.substr(name.size())).transform([](const std::string& xpath) {
       return Assignment{"xpath", xpath};
     });
   }

@@ -158,7 +158,7 @@ Result<RscRef> parse_rsc(const Cursor& c, string_view word, Qualifier qualifier)
   const auto given = word.substr(colon + 1);
   if (all_digits(given)) return RscRef{ref.id, {}, std::string(given)};
   if (qualifier == Qualifier::kRole)
-    return parse_role_name(c, given).map([&](const std::string& role) { return RscRef{ref.id, role}; });
+    return parse_role_name(c, given).transform([&](const std::string& role) { return RscRef{ref.id, role}; });
   for (const auto action : kActions)
     if (equal_ignoring_case(action, given)) return RscRef{ref.id, std::string(action)};
   return c.error(fmt::format("'{}' is not an action (start, stop, promote, demote)", given), given,

@@ -40,7 +40,7 @@ std::size_t blank_length(std::string_view text) {
   return blank != nullptr ? blank->text.size() : 0;
 }
 
-tl::unexpected<Error> refuse_byte(const std::string& before, unsigned char byte) {
+std::unexpected<Error> refuse_byte(const std::string& before, unsigned char byte) {
   const std::string where = cib::position_in(before, before.size());
   if (byte == 0)
     return fail(Errc::kParse, "{}: NUL byte; this is not a text file, or it is UTF-16: save it as UTF-8",

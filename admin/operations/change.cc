@@ -17,11 +17,11 @@ Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders
     else if (const auto* expected = std::get_if<ExpectVotes>(&order))
       sent = session.set_expected_votes(expected->votes);
     else if (const auto* dismissal = std::get_if<Dismiss>(&order))
-      sent = session.dropped_changes({dismissal->id}).map([](const auto&) {});
+      sent = session.dropped_changes({dismissal->id}).transform([](const auto&) {});
     else if (const auto* rest = std::get_if<AfterStop>(&order))
       sent = rest->carry_out(session);
     else
-      sent = session.fence(std::get<Fence>(order).node, "reboot", {}).map([](const auto&) {});
+      sent = session.fence(std::get<Fence>(order).node, "reboot", {}).transform([](const auto&) {});
     if (!sent) return sent;
   }
   return {};

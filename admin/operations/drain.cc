@@ -20,7 +20,7 @@ Result<void> store_parameter(Workspace& workspace, const DirectorResource& direc
                     .name = name,
                     .value = value.empty() && all_own ? std::nullopt : std::optional(value)},
                    local_time(workspace.context().now()), change)
-      .map([](const auto&) {});
+      .transform([](const auto&) {});
 }
 
 void warn_of_refusals(const balancer::Config& config, const DirectorResource& director,

@@ -50,7 +50,7 @@ Result<void> add(Workspace& workspace, const ExpectVotes& request, Change& chang
     return fail(Errc::kInvalidConfig,
                 "The expected votes must be those that are present, which is {}, not {}", info->votes,
                 request.votes);
-  return check_missing_nodes(*info, change.copy.base).map([&] {
+  return check_missing_nodes(*info, change.copy.base).transform([&] {
     change.orders.emplace_back(request);
     change.tell(kVotesReturn);
   });

@@ -259,7 +259,7 @@ Result<void> add(Workspace& workspace, const Ban& request, Change& change) {
         Errc::kInvalidArgument,
         "{0} is a replica of {1}, and no host. Name its host, or the primitive of {1} to stop that in {0}",
         request.node, request.resource);
-  return node_meant(change, request.resource, request.node, now).map([&](const std::string& node) {
+  return node_meant(change, request.resource, request.node, now).transform([&](const std::string& node) {
     change.tell(fmt::format("Ban constraint created for {} to {}", request.resource, node));
     replace_moves(
         {request.resource, node, request.lifetime, request.promoted, request.marked},

@@ -72,7 +72,7 @@ Result<void> add(Workspace& workspace, const Delete& request, Change& change) {
   }
   append(change.notes, check_inactive(workspace, stopping, request.force));
   if (refuses(change.notes)) return {};
-  return configuration.remove(request.objects).map([&](const Words& also) {
+  return configuration.remove(request.objects).transform([&](const Words& also) {
     for (const std::string& text : also) change.tell(text);
   });
 }

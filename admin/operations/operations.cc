@@ -21,7 +21,7 @@ Result<cli::DroppedChange> dropped_change(Workspace& workspace, const std::strin
 }
 
 Result<void> set_by_command(Workspace& workspace, const SetValue& request, Change& change) {
-  return set_value(request, local_time(workspace.context().now()), change).map([&](const auto&) {
+  return set_value(request, local_time(workspace.context().now()), change).transform([&](const auto&) {
     mark_value(request, change.configuration());
   });
 }
@@ -171,7 +171,7 @@ Result<void> add(Workspace& workspace, const StopWaiting& request, Change& chang
 }
 
 Result<void> add(Workspace& workspace, const Dismiss& request, Change& change) {
-  return dropped_change(workspace, request.id).map([&](const cli::DroppedChange& dropped) {
+  return dropped_change(workspace, request.id).transform([&](const cli::DroppedChange& dropped) {
     change.orders.emplace_back(request);
     change.tell(fmt::format("The change by {} is discarded: {}", dropped.author, dropped.summary));
   });

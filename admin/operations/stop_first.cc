@@ -233,7 +233,7 @@ Result<void> add(Workspace& workspace, const StopFirst& request, Change& change)
 }
 
 Result<void> AfterStop::apply(Configuration configuration) const {
-  if (deletes) return configuration.remove(resources).map([](const Words&) {});
+  if (deletes) return configuration.remove(resources).transform([](const Words&) {});
   for (const auto& [id, role] : roles)
     if (const auto resource = configuration.find_resource(id);
         resource && role_of(resource) == role.meanwhile && !stays_stopped(*this, resource))

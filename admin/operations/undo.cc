@@ -27,7 +27,7 @@ bool alters_configuration(const Sides& sides) {
 }
 
 // An entry without a patch is a whole CIB, which may stand for any number of changes by anybody.
-tl::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
+std::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
   const auto gap = cib::gap_in_note(entry.note);
   return fail(Errc::kInvalidConfig,
               "Cannot undo {}: this node has it only as a whole CIB ({}), not as one change. {}",
@@ -53,7 +53,7 @@ Result<AgentsParts> leave_out_agent_state(Sides& sides, const cib::Document& liv
 Result<void> add_losses(const cib::Document& live, const cib::Document& result, AgentsParts& parts) {
   const cib::Document trial = result.clone();
   return keep_agent_state(Configuration(live.root()), Configuration(trial.root()))
-      .map([&](const AgentsParts& found) {
+      .transform([&](const AgentsParts& found) {
         for (const AgentsPart& each : found) {
           if (!each.is_lost()) continue;
           std::erase_if(parts, [&](const AgentsPart& other) { return other.part.key() == each.part.key(); });
@@ -91,9 +91,10 @@ Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::J
 
 // It may have been a person's repair, or the write of an agent whose tool did not say so. To go on to the
 // change before it would be wrong in the first case, so the administrator has to name that one.
-tl::unexpected<Error> only_agent_state(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
-                                       const cli::JournalVersion& entry, const AgentsParts& parts,
-                                       const cib::Document& live) {
+std::unexpected<Error> only_agent_state(cli::Session& session,
+                                        const std::vector<cli::JournalVersion>& entries,
+                                        const cli::JournalVersion& entry, const AgentsParts& parts,
+                                        const cib::Document& live) {
   const auto other = newest_change(session, entries, [&](Sides& sides) {
     return leave_out_agent_state(sides, live) && !alters_configuration(sides);
   });

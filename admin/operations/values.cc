@@ -221,7 +221,7 @@ Result<WrittenPairs> set_value(const SetValue& request, LocalTime now, Change& c
     });
   for (const pugi::xml_node member : members)
     if (done) done = follow_container(member, result, now, change, written);
-  return done.map([&] { return std::move(written); });
+  return done.transform([&] { return std::move(written); });
 }
 
 }  // namespace systole::crm

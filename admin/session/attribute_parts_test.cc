@@ -30,7 +30,7 @@ class ExcerptSession : public DocumentSession {
     cib::Document excerpt = cib::excerpt_for(whole_, op);
     EXPECT_TRUE(excerpt.root().select_nodes("//lrm | //resources").empty());
     const auto answer = [&](cib::Document& from) {
-      return cib::apply(from, op).map([](const cib::Applied& applied) { return applied.answer; });
+      return cib::apply(from, op).transform([](const cib::Applied& applied) { return applied.answer; });
     };
     EXPECT_EQ(answer(excerpt).value_or("none"), answer(whole_).value_or("none"));
     return answer(excerpt);

@@ -78,7 +78,7 @@ DocumentSession::DocumentSession(Place place, std::string name, Storage storage,
       client_(std::move(client)),
       user_(std::move(user)) {}
 
-tl::unexpected<Error> DocumentSession::needs_cluster(const char* what) const {
+std::unexpected<Error> DocumentSession::needs_cluster(const char* what) const {
   return fail(Errc::kUnavailable,
               "cannot {} on {}: this needs the running cluster (unset CIB_file and CIB_shadow)", what, name_);
 }
@@ -110,7 +110,7 @@ Result<std::string> DocumentSession::cib(cib::Op op, bool dry_run) {
                                          : error;
     };
     if (op.kind == cib::Op::Kind::kQuery)
-      return cib::acl::query(**document, permissions, op).map_error(denied);
+      return cib::acl::query(**document, permissions, op).transform_error(denied);
     auto allowed = cib::acl::authorize(**document, permissions, op);
     if (!allowed) return fail(denied(allowed.error()));
     op = std::move(*allowed);

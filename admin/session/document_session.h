@@ -60,7 +60,7 @@ class DocumentSession : public Session {
   Result<cib::Document*> loaded();
   bool is_restricted(const cib::Document& whole) const;
   Result<void> erase(const std::string& xpath);
-  tl::unexpected<Error> needs_cluster(const char* what) const;
+  std::unexpected<Error> needs_cluster(const char* what) const;
   Result<std::string> node_id(const std::string& node);
 
   Place place_;

@@ -43,13 +43,13 @@ Result<void> fence_node(Session& session, const std::string& target, const std::
   request.mutable_fence()->set_first_level(first_level);
   request.mutable_fence()->set_delay_ms(
       static_cast<std::int32_t>(std::clamp<Milliseconds>(delay, Milliseconds(-1), kFencerDecides).count()));
-  return session.ask_daemon(request, kFencerDecides).map([](const ipc::Response&) {});
+  return session.ask_daemon(request, kFencerDecides).transform([](const ipc::Response&) {});
 }
 
 Result<void> query_device(Session& session, const std::string& device, Milliseconds timeout) {
   ipc::Request request = fence_request(ipc::FenceRequest::QUERY, "", timeout);
   request.mutable_fence()->set_device(device);
-  return session.ask_daemon(request, kFencerDecides).map([](const ipc::Response&) {});
+  return session.ask_daemon(request, kFencerDecides).transform([](const ipc::Response&) {});
 }
 
 Result<void> clean_fence_history(Session& session, const std::string& target) {
@@ -66,23 +66,23 @@ Result<ipc::FenceCheck> check_fencing(Session& session, const std::string& targe
   // A device is asked for one node after the other.
   const Duration most = query_timeout * static_cast<int>(2 * info->nodes.size()) + Seconds(30);
   return session.ask_daemon(fence_request(ipc::FenceRequest::CHECK, target, query_timeout), most)
-      .map([](const ipc::Response& response) { return response.fence_check(); });
+      .transform([](const ipc::Response& response) { return response.fence_check(); });
 }
 
 Result<ipc::FenceCheck> read_power(Session& session, const std::string& target, Milliseconds limit) {
   // The members have nine tenths of the request's time.
   return session.ask_daemon(fence_request(ipc::FenceRequest::CHECK, target, limit), limit * 5 / 4)
-      .map([](const ipc::Response& response) { return response.fence_check(); });
+      .transform([](const ipc::Response& response) { return response.fence_check(); });
 }
 
 Result<ipc::FenceCheck> forecast_fencing(Session& session) {
   return session.ask_daemon(fence_request(ipc::FenceRequest::FORECAST, ""), Seconds(30))
-      .map([](const ipc::Response& response) { return response.fence_check(); });
+      .transform([](const ipc::Response& response) { return response.fence_check(); });
 }
 
 Result<ipc::HostState> host_state(Session& session, std::uint32_t node) {
   return session.ask_daemon(fence_request(ipc::FenceRequest::HOST, std::to_string(node)), Seconds(30))
-      .map([](const ipc::Response& response) { return response.host(); });
+      .transform([](const ipc::Response& response) { return response.host(); });
 }
 
 }  // namespace systole::cli

@@ -29,7 +29,7 @@
 namespace systole::cli {
 namespace {
 
-tl::unexpected<Error> failed(const char* verb, const std::string& path) {
+std::unexpected<Error> failed(const char* verb, const std::string& path) {
   const int error = errno;
   const Errc code = error == ENOENT                     ? Errc::kNotFound
                     : error == EACCES || error == EPERM ? Errc::kDenied

@@ -194,13 +194,14 @@ LvsJson DirectorSurvey::status(const DirectorResource& director, const balancer:
     notes.push_back(fmt::format(
         "Its director does not run on this node. Weights, connections and check results are on {}",
         nodes[0]));
-  return {{"resource", director.id},
-          {"nodes", nodes},
-          {"drained", drained},
-          {"live", live},
-          {"note", fmt::format("{}", fmt::join(notes, ". "))},
-          {"services", live ? reported_services(said)
-                            : director.config(system).map(configured_services).value_or(LvsJson::array())}};
+  return {
+      {"resource", director.id},
+      {"nodes", nodes},
+      {"drained", drained},
+      {"live", live},
+      {"note", fmt::format("{}", fmt::join(notes, ". "))},
+      {"services", live ? reported_services(said)
+                        : director.config(system).transform(configured_services).value_or(LvsJson::array())}};
 }
 
 }  // namespace systole::crm

@@ -132,7 +132,7 @@ Result<void> check_clone(const Address& address) {
         Errc::kInvalidArgument,
         "clone instances can share only an IPv4 address: set unique_clone_address=true, or use a load "
         "balancer");
-  return shared_address(address).map([](const SharedAddress&) {});
+  return shared_address(address).transform([](const SharedAddress&) {});
 }
 
 Result<void> check_virtual_mac() {
@@ -140,7 +140,7 @@ Result<void> check_virtual_mac() {
   if (clone_max() > 1)
     return fail(Errc::kInvalidArgument,
                 "the parameter virtual_mac cannot be used in a clone: only one node may have it");
-  return virtual_mac_parameters().map([](const VirtualMac&) {});
+  return virtual_mac_parameters().transform([](const VirtualMac&) {});
 }
 
 Result<void> check_refresh(std::string_view action, const RefreshOptions& options) {
@@ -308,7 +308,7 @@ Result<void> keep_virtual_mac(Netlink& netlink, const Settings& s, const Holding
     return fail(Errc::kConflict, "{} is on {} with the hardware address {}, and not on {} with {}",
                 to_string(s.wish.ip), link.name, to_string(link.mac), s.virtual_mac->name,
                 to_string(s.virtual_mac->mac));
-  return claim_virtual_mac(netlink, *s.virtual_mac, s.wish.ip, true).map([](const Link&) {});
+  return claim_virtual_mac(netlink, *s.virtual_mac, s.wish.ip, true).transform([](const Link&) {});
 }
 
 Result<void> set_address(Netlink& netlink, const Settings& s, const Placement& placement) {

@@ -73,7 +73,7 @@ Result<HeldInNamespace> listen_to_kernel() {
   NetworkWatch events;
   if (const auto opened = events.open({.links = true, .addresses = true}); !opened)
     return fail(Errc::kIo, "listening to the kernel's changes of addresses: {}", opened.error().message);
-  return Netlink::open().map(
+  return Netlink::open().transform(
       [&](Netlink netlink) { return HeldInNamespace{std::move(events), netlink, {}}; });
 }
 

@@ -48,12 +48,12 @@ Result<bool> address_is_set(const Address& address, const std::string& device,
   for (const AddressEntry& entry : *entries) {
     if (entry.link != link.index || entry.address != address) continue;
     return change_to.value_or(true) ? Result<bool>(true)
-                                    : netlink->delete_address(entry).map([] { return false; });
+                                    : netlink->delete_address(entry).transform([] { return false; });
   }
   if (!change_to.value_or(false)) return false;
   // A deprecated IPv6 address is not chosen as the source of the host's own connections.
   const AddressOptions options{false, true, address.v6() ? std::optional(0U) : std::nullopt};
-  return netlink->add_address(address, {link, address.bits(), std::nullopt, ""}, options).map([] {
+  return netlink->add_address(address, {link, address.bits(), std::nullopt, ""}, options).transform([] {
     return true;
   });
 }
@@ -63,12 +63,14 @@ class RealServerSettings : public balancer::Settings {
  public:
   Result<std::string> read(const std::string& key) override {
     if (key.starts_with(kSysctl)) return real_machine().read_sysctl(key.substr(kSysctl.size()));
-    return network_state(key, std::nullopt).map([](bool state) { return std::string(state ? "yes" : "no"); });
+    return network_state(key, std::nullopt).transform([](bool state) {
+      return std::string(state ? "yes" : "no");
+    });
   }
   Result<void> write(const Setting& setting) override {
     if (setting.key.starts_with(kSysctl))
       return real_machine().write_sysctl(setting.key.substr(kSysctl.size()), setting.value);
-    return network_state(setting.key, setting.value == "yes").map([](bool) {});
+    return network_state(setting.key, setting.value == "yes").transform([](bool) {});
   }
 
  private:
@@ -118,7 +120,7 @@ Result<void> provide_device(const std::string& device) {
       return fail(Errc::kNotFound, "{} needs the kernel module {}: {}", device, module,
                   loaded.error().message);
   }
-  return link_is_up(device).map([](bool) {});
+  return link_is_up(device).transform([](bool) {});
 }
 
 // The address comes last, so the host never answers ARP for it.
@@ -185,7 +187,7 @@ Ocf real_server_action(std::string_view action) {
   if (action == "start")
     return real_server_outcome(address.and_then(real_server_plan).and_then(start_real_server));
   if (action == "validate-all")
-    return real_server_outcome(address.and_then(real_server_plan).map([](const RealServerPlan&) {}));
+    return real_server_outcome(address.and_then(real_server_plan).transform([](const RealServerPlan&) {}));
   // Stop and monitor go by what start recorded, so that no bad parameter makes them fail.
   const bool recorded = address && ::access(balancer::ledger_directory().c_str(), F_OK) == 0;
   if (!address) say(address.error().message);

@@ -176,7 +176,7 @@ class Action {
     if (clock_now() > after(30)) return {};
     return stop_postmaster(layout, timeout_ / 4)
         .and_then([&] { return start_postmaster(layout, {}, after(70)); })
-        .map([&] {
+        .transform([&] {
           while (!find_postmaster(layout).value_or(Postmaster{.ready = true}).ready &&
                  clock_now() < after(80))
             pause_for(Milliseconds(10));
@@ -227,7 +227,7 @@ class Action {
 
   // A copy that the cluster has never run stays as it was.
   Result<void> shut_down(const Layout& layout) {
-    return stop_postmaster(layout, is_hopeless() ? Duration() : after(60) - clock_now()).map([&] {
+    return stop_postmaster(layout, is_hopeless() ? Duration() : after(60) - clock_now()).transform([&] {
       if (is_disk_hanging() || !stored_record(layout)) return;
       for (const Result<void>& done : {make_replica(layout), begin_archiving(instance_, layout)})
         if (!done) say(done.error().message);

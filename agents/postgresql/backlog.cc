@@ -156,7 +156,7 @@ Result<Path> stage_file(const Layout& layout, const std::string& name, std::stri
   std::error_code error;
   create_directories(statuses_in(directory), error);
   if (error) return fail(Errc::kIo, "cannot make {}: {}", directory.string(), error.message());
-  return write_text(directory / name, text).map([&] { return directory / name; });
+  return write_text(directory / name, text).transform([&] { return directory / name; });
 }
 
 Result<void> separate_backlog(const Layout& layout, std::uint64_t oldest, const std::function<void()>& tick) {

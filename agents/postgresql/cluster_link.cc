@@ -229,7 +229,7 @@ Result<void> ClusterLink::report_failure(const std::string& node, const std::str
   request.mutable_control()->set_resource(resource_);
   request.mutable_control()->set_node(node);
   request.mutable_control()->set_reason(reason);
-  return call(request).map([](const ipc::Response&) {});
+  return call(request).transform([](const ipc::Response&) {});
 }
 
 // The tool marks the property as an agent's state, so that an undo or a loaded configuration leaves it alone.

@@ -79,7 +79,7 @@ Result<Layout> Instance::layout() const {
                       lines[5],
                       lines[6],
                       lines[7]};
-  return act_as(layout.owner).map([&] { return Layout(layout); });
+  return act_as(layout.owner).transform([&] { return Layout(layout); });
 }
 
 Result<void> Instance::begin(const Layout& layout, Role role) {
@@ -105,7 +105,7 @@ Result<Life> Instance::life(std::uint64_t incarnation) {
   if (const auto present = present_life(incarnation)) return *present;
   pause_for(Milliseconds(1));  // So that its number is new.
   const Life life{incarnation, static_cast<std::uint64_t>(to_ms(clock_now().time_since_epoch()))};
-  return write("life", fmt::format("{} {}", life.incarnation, life.number)).map([&] { return life; });
+  return write("life", fmt::format("{} {}", life.incarnation, life.number)).transform([&] { return life; });
 }
 
 // A stop must not fail for lack of space.

@@ -216,10 +216,12 @@ Result<void> Keeper::tell(Report report, int score) {
     published_at_ = clock_now();
     return link_.publish(report);
   };
-  return (score == Decision::kNever ? set_score().and_then(publish) : publish().and_then(set_score)).map([&] {
-    // Without this note the report counts as outdated, which is no reason to leave the round's work undone.
-    (void)instance_.note(KeeperProgress{clock_now(), flushed_});
-  });
+  return (score == Decision::kNever ? set_score().and_then(publish) : publish().and_then(set_score))
+      .transform([&] {
+        // Without this note the report counts as outdated, which is no reason to leave the round's work
+        // undone.
+        (void)instance_.note(KeeperProgress{clock_now(), flushed_});
+      });
 }
 
 // The members are read first, so the life has lasted into their time.
@@ -337,8 +339,9 @@ Result<void> Keeper::start_server(bool as_primary) {
   Result<void> started =
       (instance_.is_unchecked() ? check_installation(layout_, view_.copies(), clock_now() + kCheckLimit)
                                 : Result<void>())
-          .or_else([&](const Error& cause) {
+          .transform_error([&](const Error& cause) {
             if (cause.code == Errc::kInvalidConfig) (void)instance_.set_refusal(cause.message);
+            return cause;
           })
           .and_then([&] { return instance_.set_unchecked(false); })
           .and_then([&] { return as_primary ? prepare_primary() : prepare_replica(); })
@@ -419,7 +422,7 @@ Result<void> Keeper::take_step(const Decision& decision) {
       if (promote_sent_ || !data_.facts.record) break;
       return skip_to_timeline(layout_, data_.control, data_.facts.record->timeline)
           .and_then([&] { return promote_postmaster(layout_); })
-          .map([&] { promote_sent_ = true; });
+          .transform([&] { promote_sent_ = true; });
     case Decision::Step::kRewind:
     case Decision::Step::kCopy:
       if (own_process_ && decision.source) repair(decision, *decision.source);

@@ -86,7 +86,7 @@ Settings lasting_settings(const Layout& layout, const Parameters& parameters) {
 bool is_cleared_by_agent(const std::string& setting) { return is_one_of(setting, kCleared); }
 
 Result<Settings> missing_in_auto_config(const Layout& layout, const Settings& settings) {
-  return read_auto_config(layout).map([&](const std::string& text) {
+  return read_auto_config(layout).transform([&](const std::string& text) {
     std::map<std::string, std::string> last_line;
     for (const std::string& line : split(text, "\n")) last_line[name_in(line)] = line + "\n";
     Settings missing = settings;
@@ -122,7 +122,7 @@ Result<bool> update_own_config(const Settings& settings) {
   if (!old) return fail(Errc::kIo, "cannot read {}", own_config().string());
   const std::string text = with_settings(*old, settings);
   if (text == old) return false;
-  return write_own_config(text).map([] { return true; });
+  return write_own_config(text).transform([] { return true; });
 }
 
 Result<void> make_replica(const Layout& layout) {

@@ -190,7 +190,7 @@ Result<void> promote_postmaster(const Layout& layout) {
   if (!is_there(layout.data / "standby.signal")) return {};
   return run_tool(layout.owner, {layout.tool("pg_ctl"), "promote", "--no-wait", "-D", layout.data},
                   Seconds(10))
-      .map([](const std::vector<std::string>&) {});
+      .transform([](const std::vector<std::string>&) {});
 }
 
 // Only the titles of its processes tell. Without sessions, a startup process sleeps for nothing but WAL.

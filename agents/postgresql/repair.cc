@@ -183,7 +183,7 @@ Path common_wal(const Layout& layout) {
 
 Result<void> hold_common_wal(const Layout& layout, std::uint64_t fork, std::uint64_t segment_size) {
   const Path wal = layout.data / "pg_wal", held = common_wal(layout);
-  return erase(held).and_then([&] { return make_directory(held); }).map([&] {
+  return erase(held).and_then([&] { return make_directory(held); }).transform([&] {
     for (const std::string& name : names_in(wal))
       if (const auto start = segment_start(name, segment_size); start && start->lsn + segment_size <= fork) {
         std::error_code ignored;  // Without it, the node may need a copy.
@@ -282,7 +282,7 @@ Result<void> Source::test_replication() const {
 }
 
 Result<void> Source::test_queries() const {
-  return ask("dbname=postgres", "SELECT 1").map([](const std::vector<std::string>&) {});
+  return ask("dbname=postgres", "SELECT 1").transform([](const std::vector<std::string>&) {});
 }
 
 Result<void> Source::rewind(Position end, const Control& control, const Progress& progress) const {

@@ -9,7 +9,7 @@ namespace systole::agents::postgresql {
 
 Result<void> Steward::run(const std::string& statements) {
   if (statements.empty() || !sight_.answers) return {};
-  return observer_.query(statements).map([](const Session::Rows&) {});
+  return observer_.query(statements).transform([](const Session::Rows&) {});
 }
 
 // PostgreSQL's lock keeps a user's ALTER SYSTEM from being overwritten. If the agent cannot use that
@@ -87,7 +87,7 @@ Result<bool> Steward::await(const Awaited& awaited, Settings lasting, Settings o
   }
   reload_if_due();
   if (!updated) return updated;
-  return in_force ? release_commits(awaited).map([] { return true; }) : Result<bool>(false);
+  return in_force ? release_commits(awaited).transform([] { return true; }) : Result<bool>(false);
 }
 
 // Commits that waited for a replica that has left go on only when a remaining one next answers, which without
@@ -103,7 +103,7 @@ Result<void> Steward::set_source(const std::string& connection, const std::strin
   if (!sight_.runs) return {};
   const Settings source = {{"primary_conninfo", connection}, {"primary_slot_name", slot}};
   Result<void> set = sight_.has_own_config && !mutation("identity-in-data")
-                         ? update_own_config(source).map([&](bool changed) { reload_due_ |= changed; })
+                         ? update_own_config(source).transform([&](bool changed) { reload_due_ |= changed; })
                          : missing_in_auto_config(layout_, source).and_then([&](const Settings& missing) {
                              return alter_system(missing);
                            });

@@ -35,7 +35,7 @@ void run_tester(Instance& instance, const Layout& layout) {
     noted.began = clock_now();
     const auto test = [&](const Path& directory) {
       if (noted.result != Disk::kFails) noted.problem = directory;
-      return instance.note(noted).map([&] { test_disk_of(directory, found); });
+      return instance.note(noted).transform([&] { test_disk_of(directory, found); });
     };
     if (!test(layout.data)) return;
     if (std::error_code error; found.result != Disk::kFails && is_symlink(layout.data / "pg_wal", error))

@@ -32,7 +32,7 @@ Result<std::string> run_nft(const std::string& commands) {
 Result<Shares> shares_in_kernel(const std::string& table) {
   const auto tables = run_nft("list tables ip");
   if (!tables || tables->find(fmt::format("table ip {}\n", table)) == std::string::npos) return Shares{};
-  return run_nft("list table ip " + table).map(read_shares);
+  return run_nft("list table ip " + table).transform(read_shares);
 }
 
 Result<void> receive_multicast(const Link& link, const Mac& mac, bool wanted) {

@@ -11,7 +11,6 @@ foreach(feature LDAP MYSQL PGSQL)
 endforeach()
 # The MariaDB client's headers do not mix with the others.
 compile_apart(mysql_probe.cc)
-compile_apart(radius_probe.cc)  # In a batch, GCC 12 wrongly warns of an overread in it.
 component(balancer_checks
   DIRECTORIES . WITHOUT ${left_out}
   USES base shared_library

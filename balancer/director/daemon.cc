@@ -146,7 +146,7 @@ class Daemon {
       table_ = std::make_unique<FakeTable>();
       return {};
     }
-    return open_kernel_table().map([&](std::unique_ptr<Table> table) {
+    return open_kernel_table().transform([&](std::unique_ptr<Table> table) {
       table_ = std::move(table);
       host_.emplace(instance_.name, *table_, log_);
     });
@@ -154,17 +154,17 @@ class Daemon {
 
   Result<void> open_descriptors() {
     return catch_signals()
-        .map([&](Fd fd) { signals_ = std::move(fd); })
+        .transform([&](Fd fd) { signals_ = std::move(fd); })
         .and_then([&] {
-          return addresses_.open({.addresses = true}).map_error([](const Error& cause) {
+          return addresses_.open({.addresses = true}).transform_error([](const Error& cause) {
             return Error{cause.code, "cannot watch this host's addresses: " + cause.message};
           });
         })
         .and_then([&] { return listen_at(instance_.status_socket()); })
-        .map([&](Fd fd) { status_ = std::move(fd); })
-        .map([&] { open_to_cluster_group(instance_.status_socket()); })  // For systole-web.
+        .transform([&](Fd fd) { status_ = std::move(fd); })
+        .transform([&] { open_to_cluster_group(instance_.status_socket()); })  // For systole-web.
         .and_then([&] { return listen_at(instance_.control_socket()); })
-        .map([&](Fd fd) { control_ = std::move(fd); });
+        .transform([&](Fd fd) { control_ = std::move(fd); });
   }
 
   Result<void> create_director() {

@@ -269,7 +269,7 @@ Result<void> Director::write(Managed& managed, bool repairing) {
 
 Result<void> Director::write_options(Managed& managed, const ServiceOptions& options, bool repairing) {
   if (managed.written->options == options) return {};
-  return table_.edit_service(managed.pool.service().id, options).map([&] {
+  return table_.edit_service(managed.pool.service().id, options).transform([&] {
     managed.written->options = options;
     if (repairing) note_repair(managed, "its scheduler or persistence had been changed");
   });

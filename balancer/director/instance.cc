@@ -19,7 +19,7 @@ const Paths& paths() {
   return kPaths;
 }
 
-tl::unexpected<Error> system_failure(std::string_view action, const std::string& path) {
+std::unexpected<Error> system_failure(std::string_view action, const std::string& path) {
   const int error = errno;
   return fail(error == EACCES ? Errc::kDenied : Errc::kIo, "cannot {} {}: {}", action, path,
               std::strerror(error));

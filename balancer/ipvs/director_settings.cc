@@ -89,14 +89,15 @@ std::vector<Setting> DirectorSettings::needed(const std::string& owner, const Co
 
 Result<std::string> DirectorSettings::read(const std::string& key) {
   const SettingName setting(key);
-  if (setting.kind == "sysctl") return machine_.read_sysctl(setting.name).map_error(as_unsupported);
+  if (setting.kind == "sysctl") return machine_.read_sysctl(setting.name).transform_error(as_unsupported);
   if (setting.kind == "timeout")
-    return table_.timeouts().map(
+    return table_.timeouts().transform(
         [&](Timeouts all) { return std::to_string(timeout_named(all, setting.name)); });
   if (setting.kind == "sync-daemon")
-    return table_.sync_daemon(role_named(setting.name)).map([](const std::optional<ConnectionSync>& sync) {
-      return sync ? sync_text(*sync) : std::string();
-    });
+    return table_.sync_daemon(role_named(setting.name))
+        .transform([](const std::optional<ConnectionSync>& sync) {
+          return sync ? sync_text(*sync) : std::string();
+        });
   return std::string();  // Services and nftables tables are removed when they are released.
 }
 
@@ -114,7 +115,8 @@ bool DirectorSettings::holds(const Setting& setting) {
 
 Result<void> DirectorSettings::write(const Setting& setting) {
   const SettingName key(setting.key);
-  if (key.kind == "sysctl") return machine_.write_sysctl(key.name, setting.value).map_error(as_unsupported);
+  if (key.kind == "sysctl")
+    return machine_.write_sysctl(key.name, setting.value).transform_error(as_unsupported);
   if (key.kind == "sync-daemon") return write_sync(role_named(key.name), setting.value);
   if (key.kind == "nftables-table") return write_rules(key.name, setting.value);
   if (key.kind == "service") return table_.remove_service(service_from_text(key.name));

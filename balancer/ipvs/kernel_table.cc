@@ -288,14 +288,16 @@ class KernelTable : public Table {
         entry->second.destinations[destination.endpoint] = destination;
       });
     }
-    return outcome_of(problem, "read the IPVS table").map([&] { return std::move(contents); });
+    return outcome_of(problem, "read the IPVS table").transform([&] { return std::move(contents); });
   }
 
   Result<std::map<Endpoint, Traffic>> traffic(const ServiceId& id) override {
     std::map<Endpoint, Traffic> servers;
     const int problem = each_server(
         id, [&](const Attributes& server) { servers[destination_of(server).endpoint] = traffic_of(server); });
-    return outcome_of(problem, "read the service " + to_string(id)).map([&] { return std::move(servers); });
+    return outcome_of(problem, "read the service " + to_string(id)).transform([&] {
+      return std::move(servers);
+    });
   }
 
   Result<void> add_service(const ServiceId& id, const ServiceOptions& options) override {
@@ -326,7 +328,7 @@ class KernelTable : public Table {
                 reply.get<std::uint32_t>(IPVS_CMD_ATTR_TIMEOUT_TCP_FIN),
                 reply.get<std::uint32_t>(IPVS_CMD_ATTR_TIMEOUT_UDP)};
     });
-    return outcome_of(problem, "read the IPVS timeouts").map([&] { return values; });
+    return outcome_of(problem, "read the IPVS timeouts").transform([&] { return values; });
   }
   Result<void> set_timeouts(const Timeouts& values) override {
     Request request(family_, IPVS_CMD_SET_CONFIG, 0);
@@ -344,7 +346,7 @@ class KernelTable : public Table {
           if (daemon.get<std::uint32_t>(IPVS_DAEMON_ATTR_STATE) == role_number(role))
             found = daemon_of(daemon);
         });
-    return outcome_of(problem, "list the sync daemons").map([&] { return found; });
+    return outcome_of(problem, "list the sync daemons").transform([&] { return found; });
   }
   Result<void> start_sync_daemon(SyncRole role, const ConnectionSync& sync) override {
     Request request(family_, IPVS_CMD_NEW_DAEMON, 0);

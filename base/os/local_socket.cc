@@ -11,7 +11,7 @@
 namespace systole {
 namespace {
 
-tl::unexpected<Error> socket_failure(std::string_view action, const std::string& path) {
+std::unexpected<Error> socket_failure(std::string_view action, const std::string& path) {
   const int error = errno;
   const bool absent = error == ENOENT || error == ECONNREFUSED;
   return fail(error == EACCES ? Errc::kDenied

@@ -22,7 +22,7 @@ Result<void> apply_unvalidated(Document& document, const Op& op) {
   if (op.kind == Op::Kind::kReplace) done = replace_object(edit, op);
   if (op.kind == Op::Kind::kDelete) done = delete_object(edit, op);
   if (op.kind == Op::Kind::kDeleteAll) done = delete_all(edit, op);
-  if (op.kind == Op::Kind::kPatch) done = apply_patch(edit, op.xml, op.force).map([](const auto&) {});
+  if (op.kind == Op::Kind::kPatch) done = apply_patch(edit, op.xml, op.force).transform([](const auto&) {});
   if (done) edit.commit(version);
   return done;
 }

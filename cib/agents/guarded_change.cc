@@ -115,7 +115,7 @@ Result<GuardedChange::Resolved> GuardedChange::resolve(const Document& present, 
     return Resolved{std::move(*literal), {}};
   AgentsParts kept = is_literal ? AgentsParts() : keep_agents_state(present, wanted, is_meant);
   const bool raises = names_version && asked == next && configuration_version(next) > now;
-  return patch_to(present, wanted, raises ? next : now, std::move(*literal)).map([&](Op patch) {
+  return patch_to(present, wanted, raises ? next : now, std::move(*literal)).transform([&](Op patch) {
     return Resolved{std::move(patch), std::move(kept)};
   });
 }

@@ -91,7 +91,7 @@ class Scanner {
   }
 
  private:
-  tl::unexpected<Error> bad(std::size_t at, std::string_view what) const {
+  std::unexpected<Error> bad(std::size_t at, std::string_view what) const {
     return fail(Errc::kParse, "{}: {}", position_in(xml_, at), what);
   }
 

@@ -127,7 +127,7 @@ TEST_F(JournalFormat, EveryEntryOfAnUnnumberedJournalCanBeShown) {
         const auto entries = reader.history(100);
         for (const JournalEntry& entry : entries.value())
           patches[entry.sequence] = entry_difference(reader, entry.sequence).value();
-        return entry_difference(reader, 99).map([](const std::string&) {});
+        return entry_difference(reader, 99).transform([](const std::string&) {});
       },
       [&](const Result<void>& missing) {
         EXPECT_TRUE(!missing && missing.error().code == Errc::kNotFound);

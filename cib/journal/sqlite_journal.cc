@@ -538,7 +538,7 @@ void SqliteJournal::State::answer(std::vector<Waiting> batch, const Result<void>
 
 namespace {
 
-tl::unexpected<Error> unreadable(const SqliteStore& store, const std::string& path) {
+std::unexpected<Error> unreadable(const SqliteStore& store, const std::string& path) {
   if (store.read_error().code != Errc::kCorrupt) return fail(store.read_error());
   return fail(Errc::kCorrupt, "the journal {} cannot be read: restart the daemon, which repairs it", path);
 }
@@ -587,7 +587,8 @@ void SqliteJournal::read_history(std::size_t most, History done) {
   const auto entries = std::make_shared<std::vector<JournalEntry>>();
   inspect(
       [entries, most](JournalReader& reader) {
-        return reader.history(most).map([&](std::vector<JournalEntry> read) { *entries = std::move(read); });
+        return reader.history(most).transform(
+            [&](std::vector<JournalEntry> read) { *entries = std::move(read); });
       },
       [entries, done = std::move(done)](const Result<void>& read) {
         if (!read) return done(fail(read.error()));

@@ -124,7 +124,7 @@ SqliteStore::~SqliteStore() {
   sqlite3_close(db_);
 }
 
-tl::unexpected<Error> SqliteStore::failure(const char* what) const {
+std::unexpected<Error> SqliteStore::failure(const char* what) const {
   const int code = sqlite3_errcode(db_) & 0xff;
   if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
     return fail(Errc::kCorrupt, "{} the journal {}: {}", what, path_, sqlite3_errmsg(db_));
@@ -294,7 +294,7 @@ std::vector<StoredEntry> SqliteStore::select(const std::string& columns, const s
   const Statement statement(db_, fmt::format("SELECT {} FROM entry {} LIMIT ?", columns, which));
   complete = false;
   if (statement.get() == nullptr) {
-    read_error_ = failure("cannot read").value();
+    read_error_ = failure("cannot read").error();
     return out;
   }
   sqlite3_bind_int64(statement.get(), 1, after);
@@ -302,7 +302,7 @@ std::vector<StoredEntry> SqliteStore::select(const std::string& columns, const s
   int status = statement.step();
   for (; status == SQLITE_ROW; status = statement.step()) out.push_back(read_row(statement.get()));
   complete = status == SQLITE_DONE;
-  if (!complete) read_error_ = failure("cannot read").value();
+  if (!complete) read_error_ = failure("cannot read").error();
   return out;
 }
 

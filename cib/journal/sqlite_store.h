@@ -80,7 +80,7 @@ class SqliteStore {
   Result<void> run(const char* sql);
   Result<void> step(sqlite3_stmt* statement, const char* what);  // One that gives no rows.
   Result<void> insert(const JournalEntry& entry, const std::string& chain);
-  tl::unexpected<Error> failure(const char* what) const;
+  std::unexpected<Error> failure(const char* what) const;
 
   std::string path_;
   Error read_error_{Errc::kIo, {}};

@@ -60,7 +60,7 @@ class JournalTrimming : public ::testing::Test {
     SqliteJournal(path_, timers_, Logger())  // Its end waits for the reader.
         .inspect(
             [&](JournalReader& reader) {
-              return (found = entry_sides(reader, sequence)).map([](const auto&) {});
+              return (found = entry_sides(reader, sequence)).transform([](const auto&) {});
             },
             [](const Result<void>&) {});
     return found;

@@ -238,7 +238,8 @@ Result<void> delete_object(Edit& edit, const Op& op) {
   auto input = parse_input(op);
   if (!input) return fail(std::move(input.error()));
   const pugi::xml_node pattern = input->element;
-  if (!is_whole(op.section) && !is_section(op.section)) return section_for(edit, op.section).map([](auto) {});
+  if (!is_whole(op.section) && !is_section(op.section))
+    return section_for(edit, op.section).transform([](auto) {});
   const pugi::xml_node in = find_section(edit.root(), op.section);
   if (!in) return {};
   // The section itself: each of the objects given in it, which may be none.

@@ -42,7 +42,7 @@ std::string program_run_by(const Process& process) {
   return process.words.size() > 1 && is_program(process.words[1]) ? process.words[1] : process.executable;
 }
 
-tl::unexpected<Error> cannot(std::string_view what, int error = errno) {
+std::unexpected<Error> cannot(std::string_view what, int error = errno) {
   return fail(Errc::kUnsupported, "{} failed: {}", what, std::strerror(error));
 }
 

@@ -17,7 +17,7 @@ class Trace {
   // Adds what switches the trace on to the agent's environment and to its parameters.
   template <typename Parameters>
   Result<void> request(std::map<std::string, std::string>& environment, Parameters& parameters) const {
-    return directory_.write(kFile, "").map([&](const std::string& file) {
+    return directory_.write(kFile, "").transform([&](const std::string& file) {
       environment["HA_debug"] = environment["OCF_TRACE_RA"] = parameters["trace_ra"] = "1";
       environment["OCF_TRACE_FILE"] = parameters["trace_file"] = file;
     });

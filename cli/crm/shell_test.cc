@@ -453,7 +453,8 @@ TEST_F(ShellTest, MoveBanAndClear) {
 
 TEST_F(ShellTest, Lifetimes) {
   const auto seconds = [](const char* text) {
-    return parse_lifetime(text).map([](const Lifetime& each) { return cib::rules::add_duration({}, each); });
+    return parse_lifetime(text).transform(
+        [](const Lifetime& each) { return cib::rules::add_duration({}, each); });
   };
   EXPECT_EQ(seconds("PT1H30M"), 5400);
   EXPECT_EQ(seconds("P1D"), 86400);

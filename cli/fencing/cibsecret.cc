@@ -36,9 +36,9 @@ Result<std::string> serve_exchange(Console& console, const std::string& director
   if (!group) return unknown();
   const SecretStore store(directory, words[2], {words[3], *group});
   const auto nothing = [](auto&&...) { return std::string(); };
-  if (action == "list") return store.list().map(lrmd::copies_text);
+  if (action == "list") return store.list().transform(lrmd::copies_text);
   if (action == "give") return store.read(name);
-  if (action == "drop") return store.change(SecretStore::secret_named(name), std::nullopt).map(nothing);
+  if (action == "drop") return store.change(SecretStore::secret_named(name), std::nullopt).transform(nothing);
   if (action != "learn" && action != "take" && action != "keep-and-take") return unknown();
   // The input is a line that describes the right copy, and then its value.
   auto input = console.input();
@@ -46,7 +46,7 @@ Result<std::string> serve_exchange(Console& console, const std::string& director
   const std::size_t line = input->find('\n') + 1;
   auto right = lrmd::parse_copies(std::string_view(*input).substr(0, line));
   if (!right || !right->contains(name)) return unknown();
-  if (action == "learn") return store.store_history(name, right->at(name).replaced).map(nothing);
+  if (action == "learn") return store.store_history(name, right->at(name).replaced).transform(nothing);
   return store.take(name, right->at(name), input->substr(line), action == "keep-and-take");
 }
 
@@ -59,11 +59,11 @@ Result<std::string> serve_daemon(Console& console, const std::string& directory,
   const SecretName name{words[1], words[2]};
   const auto change = [&](const std::optional<std::string>& value) -> Result<std::string> {
     if (words.size() < 4) return fail(Errc::kInvalidArgument, "--local {} needs a cluster's name", words[0]);
-    return SecretStore(directory, words[3], {}).change(name, value).map([](bool changed) {
+    return SecretStore(directory, words[3], {}).change(name, value).transform([](bool changed) {
       return std::string(changed ? "changed" : "");
     });
   };
-  if (words[0] == "digest") return files.read(name).map(secret_digest);
+  if (words[0] == "digest") return files.read(name).transform(secret_digest);
   if (words[0] == "remove") return change(std::nullopt);
   if (words[0] == "write") return console.input().and_then(change);
   if (words[0] != "read") return serve_exchange(console, directory, words);
@@ -88,7 +88,7 @@ Result<std::string> serve_user(Context& context, const std::vector<std::string>&
       context.paths, **session,
       [&context](const std::string& text) { context.console->err("cibsecret: warning: " + text + "\n"); },
       use_cib);
-  if (action == "sync") return secrets.sync().map([] { return std::string(); });
+  if (action == "sync") return secrets.sync().transform([] { return std::string(); });
   return secrets.run(*context.console, action, {words[1], words[2]},
                      words.size() == 4 ? std::optional(words[3]) : std::nullopt);
 }

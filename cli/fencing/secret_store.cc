@@ -101,7 +101,7 @@ Result<bool> SecretStore::change(const SecretName& name, const std::optional<std
   if (auto done = value ? files_.write(name, *value) : files_.remove(name); !done) return fail(done.error());
   if (before.mark == (value ? lrmd::secret_mark(cluster_, whole, *value) : "")) return false;
   if (!before.mark.empty()) ++before.replaced[before.mark];
-  return store_history(whole, before.replaced).map([] { return true; });
+  return store_history(whole, before.replaced).transform([] { return true; });
 }
 
 // No earlier file is overwritten, and a repeated attempt makes no further one.
@@ -114,7 +114,7 @@ Result<std::string> SecretStore::set_aside(const std::string& name) const {
   std::string path = *first;
   for (int number = 2; file_exists(path); path = fmt::format("{}-{}", *first, number++))
     if (const auto there = read_file(path); there && *there == *content) return path;
-  return write_file(path, *content).map([&] { return path; });
+  return write_file(path, *content).transform([&] { return path; });
 }
 
 Result<void> SecretStore::write_key(const std::string& content) const {
@@ -139,7 +139,7 @@ Result<std::string> SecretStore::take(const std::string& name, const lrmd::Secre
   if (!kept) return kept;
   return (is_remote_key(name) ? write_key(value) : files_.write(secret_named(name), value))
       .and_then([&] { return store_history(name, right.replaced); })
-      .map([&] { return *kept; });
+      .transform([&] { return *kept; });
 }
 
 }  // namespace systole::cli

@@ -81,7 +81,7 @@ Result<void> Secrets::configure(const SecretName& name, const std::optional<std:
                                      .element = set_element_of(name),
                                      .name = name.parameter,
                                      .value = value}})
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   });
 }
 
@@ -185,9 +185,9 @@ Result<void> Secrets::sync() {
 
 Result<std::string> Secrets::run(Console& console, const std::string& action, const SecretName& name,
                                  const std::optional<std::string>& value) {
-  const auto quietly = [](const Result<void>& done) { return done.map([] { return std::string(); }); };
+  const auto quietly = [](const Result<void>& done) { return done.transform([] { return std::string(); }); };
   if (action == "get" || action == "show")
-    return get(name).map([](const std::string& text) { return text + "\n"; });
+    return get(name).transform([](const std::string& text) { return text + "\n"; });
   if (action == "check") return quietly(check(name));
   if (action == "stash") return quietly(stash(name));
   if (action == "unstash") return quietly(unstash(name));

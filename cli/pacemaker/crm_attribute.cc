@@ -119,9 +119,9 @@ Result<std::string> standby_scope(const Context& context, const std::string& giv
   if (!document) return fail(document.error());
   const auto is_set = [&](crm::SetValue::Of of) {
     return crm::attribute_of({.of = of, .owner = *node, .name = "standby"}, document->root())
-        .map([](const crm::Attribute& standby) { return !crm::own_pairs(standby).empty(); });
+        .transform([](const crm::Attribute& standby) { return !crm::own_pairs(standby).empty(); });
   };
-  return is_set(crm::SetValue::Of::kNodeStatus).map([&](bool transient) -> std::string {
+  return is_set(crm::SetValue::Of::kNodeStatus).transform([&](bool transient) -> std::string {
     return !transient && is_set(crm::SetValue::Of::kNode).value_or(false) ? "nodes" : "status";
   });
 }

@@ -100,7 +100,7 @@ Result<StatusOptions> status_options(const Context& context, const Parsed& parse
   o.only_resource = parsed.value("resource");
   o.request = context.name;
   for (const std::string& arg : context.args) o.request += " " + arg;
-  return choose_sections(parsed, o).map([&] { return o; });
+  return choose_sections(parsed, o).transform([&] { return o; });
 }
 
 // What takes the place of the state when there is none: an old one would look like a healthy cluster.

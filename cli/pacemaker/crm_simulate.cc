@@ -191,7 +191,9 @@ Result<void> save_in_place(Context& context, const Parsed& parsed, const std::st
   cib::Op op;
   op.kind = cib::Op::Kind::kReplace;
   op.xml = xml;
-  return context.session().and_then([&](auto session) { return session->cib(op); }).map([](const auto&) {});
+  return context.session()
+      .and_then([&](auto session) { return session->cib(op); })
+      .transform([](const auto&) {});
 }
 
 Result<void> save_all(Context& context, const Parsed& parsed, const report::SimulationReport& r) {

@@ -163,7 +163,7 @@ int element_attribute(const ResourceCall& call, const cib::Document& document, p
   op.kind = cib::Op::Kind::kPatch;
   op.xml = cib::diff(document, changed, false);
   if (op.xml.empty()) return call.answer.finish();
-  return call.answer.finish(call.session.cib(std::move(op)).map([](const std::string&) {}));
+  return call.answer.finish(call.session.cib(std::move(op)).transform([](const std::string&) {}));
 }
 
 int erase_resource(const ResourceCall& call, pugi::xml_node resource) {

@@ -82,7 +82,7 @@ int print_names(Answer& answer, const Result<std::vector<std::string>>& found, c
 
 Result<Milliseconds> time_or(const Parsed& parsed, const char* name, Milliseconds otherwise) {
   if (std::string_view(name) == "delay" && parsed.value(name) == "-1") return Milliseconds(-1);
-  return time_option(parsed, name).map([&](const auto& given) { return given.value_or(otherwise); });
+  return time_option(parsed, name).transform([&](const auto& given) { return given.value_or(otherwise); });
 }
 
 Result<void> fence(Context& context, Session& session, const Parsed& parsed, const std::string& command) {

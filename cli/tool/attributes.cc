@@ -36,7 +36,8 @@ class Run {
     // The value may come from a shared set, or be transient.
     if (command_.verb == Verb::kDelete && found->empty() && !transient() && !command_.name.empty())
       return answer_.finish(
-          change_in_cib(command_.name, std::nullopt, command_.set, command_.id).map([](const auto&) {}));
+          change_in_cib(command_.name, std::nullopt, command_.set, command_.id).transform([](const auto&) {
+          }));
     for (const Pair& pair : *found)
       if (const auto allowed = guard(pair.name); !allowed) return answer_.fail(allowed.error());
     for (const Pair& pair : *found) {
@@ -159,7 +160,7 @@ class Run {
     // "NAME++" counts as "++" does.
     const std::string after_name = command_.value.starts_with(name) ? command_.value.substr(name.size()) : "";
     return change_in_cib(name, increment_of(after_name).value_or(command_.value), command_.set, command_.id)
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   }
 
   // A value that the daemon has, or still dampens, would come back in place of the empty one.
@@ -176,7 +177,7 @@ class Run {
       if (!emptied) return fail(emptied.error());
     }
     return change_in_cib(name, "", is_private ? std::string(cib::kPrivateSet) + owner_id_ : "", "")
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   }
 
   Result<std::vector<crm::Written>> change_in_cib(const std::string& name,

@@ -24,7 +24,7 @@ Result<std::string> ScratchDirectory::write(const std::string& name, std::string
   const std::filesystem::path file = std::filesystem::path(path_) / name;
   std::error_code ignored;  // Writing the file reports it.
   std::filesystem::create_directories(file.parent_path(), ignored);
-  return write_file(file.string(), content).map([&] { return file.string(); });
+  return write_file(file.string(), content).transform([&] { return file.string(); });
 }
 
 }  // namespace systole::cli

@@ -47,12 +47,12 @@ class RemoteRights : public testing::Test {
     request.set_kind(kind);
     text.starts_with('<') ? request.set_xml(text) : request.set_xpath(text);
     auto write = write_of(remote_view(document, document), request);
-    if (!write || !*write) return write.map([](const auto&) {});
+    if (!write || !*write) return write.transform([](const auto&) {});
     return confined(**write)
         .and_then(
             [&] { return write_op(document, **write, [](const auto& id) { return id.starts_with("db-"); }); })
         .and_then([&](const cib::Op& op) { return cib::apply(document, op); })
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   }
   std::string value_of(const char* name) const {
     return document.root()

@@ -20,7 +20,7 @@ using ValuePlace = NamedValue::Place;
 constexpr std::size_t kLongestRemoteChange = 64U << 10;  // Bytes of XML.
 constexpr std::ptrdiff_t kMostSets = 64;                 // Of one node, or of properties.
 
-tl::unexpected<Error> not_one_value() {
+std::unexpected<Error> not_one_value() {
   return fail(Errc::kDenied,
               "may not change anything but single node attributes and properties, as crm_attribute does");
 }

@@ -20,7 +20,7 @@ cib::acl::Permissions Service::State::permissions(const Caller& caller) const {
   return cib::acl::permissions_of(node.cib().document(), {caller.user, caller.groups});
 }
 
-tl::unexpected<Error> Service::State::refusal(const Caller& caller, const Error& error) const {
+std::unexpected<Error> Service::State::refusal(const Caller& caller, const Error& error) const {
   if (error.code != Errc::kDenied) return fail(error);
   const std::string message = fmt::format("Permission denied: user {} {}", caller.user, error.message);
   log.info("{}", lrmd::printable(message, 500));

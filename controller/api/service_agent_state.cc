@@ -54,7 +54,7 @@ struct Service::State::Guarded : std::enable_shared_from_this<Guarded> {
     service->node.journal().inspect(
         [doubts, now = present().version()](cib::JournalReader& journal) {
           return cib::never_held(journal, doubts->parts, doubts->wanted, now)
-              .map([&](cib::AgentsParts parts) { doubts->parts = std::move(parts); });
+              .transform([&](cib::AgentsParts parts) { doubts->parts = std::move(parts); });
         },
         [self = shared_from_this(), doubts](const Result<void>& read) {
           if (self->service->over) return;

@@ -58,7 +58,7 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
                                  false, body.is_private());
     if (!op) return done(fail(op.error()));
     self->node.cib().submit(outlasting_fencing(*op), [done](const Result<cib::Applied>& applied) {
-      done(applied.map([](const auto&) {}));
+      done(applied.transform([](const auto&) {}));
     });
   };
   if (body.permanent()) return gate.pass(reply.timeout() / 2, set);

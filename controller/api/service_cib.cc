@@ -94,7 +94,7 @@ Result<void> Service::State::try_change(const Caller& caller, cib::Op op) const 
   const auto resolved = cib::with_formats_resolved(document, std::move(op));
   if (!resolved) return fail(resolved.error());
   cib::Document copy = document.clone();
-  return cib::apply(copy, *resolved).map([](const cib::Applied&) {});
+  return cib::apply(copy, *resolved).transform([](const cib::Applied&) {});
 }
 
 void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, const std::string& client,

@@ -50,13 +50,14 @@ Response dropped_response(const cib::Replica& replica) {
 
 Result<void> inspect_entry(cib::JournalReader& journal, const ipc::HistoryRequest& body, Response& response) {
   if (!body.sides())
-    return cib::entry_difference(journal, body.entry()).map([&](const std::string& patch) {
+    return cib::entry_difference(journal, body.entry()).transform([&](const std::string& patch) {
       response.set_text(patch);
     });
-  return cib::entry_sides(journal, body.entry()).map([&](const std::pair<std::string, std::string>& sides) {
-    response.add_items(sides.first);
-    response.add_items(sides.second);
-  });
+  return cib::entry_sides(journal, body.entry())
+      .transform([&](const std::pair<std::string, std::string>& sides) {
+        response.add_items(sides.first);
+        response.add_items(sides.second);
+      });
 }
 
 }  // namespace

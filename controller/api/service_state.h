@@ -69,9 +69,9 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
       response.set_id(s.id);
       s.service->send(s.to, response);
     }
-    void operator()(tl::unexpected<Error> error) const {
+    void operator()(std::unexpected<Error> error) const {
       Response response;
-      set_error(response, error.value());
+      set_error(response, error.error());
       (*this)(std::move(response));
     }
     void operator()(const Result<void>& result) const {
@@ -116,7 +116,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
 
   bool restricts(const Caller& caller) const;
   cib::acl::Permissions permissions(const Caller& caller) const;
-  tl::unexpected<Error> refusal(const Caller& caller, const Error& error) const;  // Words and logs a kDenied.
+  std::unexpected<Error> refusal(const Caller& caller,
+                                 const Error& error) const;  // Words and logs a kDenied.
   void admit(Connection from, const Caller& caller, const Request& request, const Reply& reply);
   void when_synced(Time latest, const Reply& reply, std::function<void()> then);
   void judge(Connection from, const Caller& caller, const Request& request, const Reply& reply);

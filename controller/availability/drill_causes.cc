@@ -14,9 +14,9 @@ constexpr std::int64_t kBackdatedLossMs = 10'000;
 // The writer moves an entry by a millisecond if its series has one at that time.
 constexpr std::int64_t kSameMomentMs = 2;
 
-const Record::Series& events_named(const Record& record, const std::string& name) {
+const Record::Series& events_named(const Record& record, std::string_view name) {
   static const Record::Series kNone;
-  const auto series = record.events().find(name);
+  const auto series = record.events().find(std::string(name));
   return series == record.events().end() ? kNone : series->second;
 }
 

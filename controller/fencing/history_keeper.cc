@@ -113,7 +113,7 @@ HistoryKeeper::HistoryKeeper(Timers& timers, Logger log, Node& node)
                .may_greet = [this] { greet(); }}) {}
 
 Result<void> HistoryKeeper::restore(std::string_view text) {
-  return history_.merge(text).map([this](bool) { node_.fencer().set_miswired(history_.miswired()); });
+  return history_.merge(text).transform([this](bool) { node_.fencer().set_miswired(history_.miswired()); });
 }
 
 // The fencer also learns of events from older daemons.

@@ -228,7 +228,8 @@ Result<stonith::ResetWaiter::Target> WatchdogFencing::target_of(const stonith::R
 }
 
 Result<Milliseconds> WatchdogFencing::time_needed(const stonith::Request& request) const {
-  return target_of(request).map([this](const auto& target) { return waiter_.time_needed(target, pause()); });
+  return target_of(request).transform(
+      [this](const auto& target) { return waiter_.time_needed(target, pause()); });
 }
 
 void WatchdogFencing::fence(const stonith::Request& request, std::function<void(Result<void>)> done) {

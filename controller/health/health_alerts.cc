@@ -282,7 +282,7 @@ void HealthAlerts::record(Tracker::Decision decision, Watch& watch) {
 // --- The ledger -------------------------------------------------------------------------------------------
 
 Result<void> HealthAlerts::restore(std::string_view text) {
-  return parse_incidents(text).map(
+  return parse_incidents(text).transform(
       [this](std::vector<Incident> stored) { ledger_.merge(std::move(stored)); });
 }
 

@@ -61,7 +61,7 @@ Result<bool> CibExport::write(std::string_view text, bool has_resources, const c
     if (!has_resources && (is_pacemakers || found_ == kNewerThanJournal)) return false;
     if (auto kept = keep(is_pacemakers ? "pacemaker" : "previous"); !kept) return fail(kept.error());
   }
-  return files_.write_atomic(path_, as_bytes(text), 0600).map([this] {
+  return files_.write_atomic(path_, as_bytes(text), 0600).transform([this] {
     found_ = kUnchanged;
     seen_.reset();
     return true;

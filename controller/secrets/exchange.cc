@@ -86,7 +86,7 @@ void Exchange::change(const ipc::SecretRequest& request, std::function<void(cons
                         done = std::move(done)](const Result<std::string>& printed) {
     if (printed) confirmed_.insert(name);
     if (printed && sets && !printed->empty() && used_.contains(name)) end_failures(name);
-    done(printed.map([](const std::string&) {}));
+    done(printed.transform([](const std::string&) {}));
   };
   if (sets)
     store_.set(request.resource(), request.parameter(), request.value(), changed);

@@ -14,7 +14,7 @@ constexpr Seconds kFinishWithin{2};
 constexpr int kArchiverNice = 10;
 constexpr const char* kInputSubject = "a scheduler input";
 
-tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk is too slow"); }
+std::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk is too slow"); }
 
 }  // namespace
 
@@ -96,9 +96,9 @@ std::vector<std::string> Archiver::warnings() const {
 
 void Archiver::save(controller::PreparedInput input) {
   const auto kept = std::make_shared<const controller::PreparedInput>(std::move(input));
-  const Attempt again = [this, kept] { return inputs_.save(*kept).map([](const std::string&) {}); };
+  const Attempt again = [this, kept] { return inputs_.save(*kept).transform([](const std::string&) {}); };
   auto run = [this, kept, again] {
-    const auto saved = inputs_.save(*kept).map([&](const std::string& path) {
+    const auto saved = inputs_.save(*kept).transform([&](const std::string& path) {
       if (!path.empty() && kept->note.transition != 0)
         log_.info("Saved the input of transition {} as {}", kept->note.transition, path);
       if (!path.empty() && kept->note.saved) timers_.post(std::bind_front(kept->note.saved, path));

@@ -135,7 +135,7 @@ Result<void> RecordFile::rewrite(const Record& news) {
   Bytes content = availability::file_header();
   Bytes frames = availability::file_frames(record->everything());
   content.insert(content.end(), frames.begin(), frames.end());
-  Result<void> written = files_.write_atomic(path_, content, kRecordMode).map([&] {
+  Result<void> written = files_.write_atomic(path_, content, kRecordMode).transform([&] {
     size_ = rewritten_size_ = content.size();
     appendable_ = true;
   });

@@ -117,7 +117,7 @@ Result<Mounts> prepare(const Paths& paths, const std::string& node) {
   if (!helper) return fail(helper.error());
   return files->make_directory(own / "bin", 0755)
       .and_then([&] { return link_tools(tools, own / "bin", *helper); })
-      .map([&] { return mounts; });
+      .transform([&] { return mounts; });
 }
 
 Result<std::string> with_mounts(std::string options, const Mounts& mounts) {

@@ -40,11 +40,11 @@ std::unique_ptr<controller::Link> KeyedDialer::dial(const controller::RemoteAddr
 }
 
 Result<void> KeyedDialer::check_key() const {
-  return usable_keys(files_, key_path_).map([](const auto&) {});
+  return usable_keys(files_, key_path_).transform([](const auto&) {});
 }
 
 Result<controller::SharedKeys> KeyedDialer::keys() const {
-  return usable_keys(files_, key_path_).map([this](const std::vector<UsableKey>& usable) {
+  return usable_keys(files_, key_path_).transform([this](const std::vector<UsableKey>& usable) {
     controller::SharedKeys keys{key_path_, {}};
     for (const UsableKey& key : usable) keys.fingerprints.push_back(key.fingerprint);
     return keys;

@@ -42,10 +42,11 @@ Result<Bytes> DiskQueue::carry_out(const Request& request) {
     if (!opened) return fail(opened.error());
     device = std::move(opened->fd);
   }
-  auto result =
-      request.size > 0
-          ? stonith::sbd::read_sectors(device, request.offset, request.size)
-          : stonith::sbd::write_sectors(device, request.offset, request.content).map([] { return Bytes(); });
+  auto result = request.size > 0
+                    ? stonith::sbd::read_sectors(device, request.offset, request.size)
+                    : stonith::sbd::write_sectors(device, request.offset, request.content).transform([] {
+                        return Bytes();
+                      });
   if (!result && opener.again(result.error())) device.reset();  // It may come back as another device.
   return result;
 }
@@ -76,7 +77,7 @@ class SbdHost::ThreadedDisk final : public stonith::sbd::Disk {
  public:
   explicit ThreadedDisk(std::string path) : path_(std::move(path)) {
     queue_->opener = qdevice::DiskOpener([this] {
-      return stonith::sbd::open_block_device(path_).map(
+      return stonith::sbd::open_block_device(path_).transform(
           [](Fd fd) { return qdevice::OpenDisk{std::move(fd), true}; });
     });
   }
@@ -95,8 +96,9 @@ class SbdHost::ThreadedDisk final : public stonith::sbd::Disk {
     submit({offset, size, {}}, std::move(done));
   }
   void write(std::uint64_t offset, Bytes content, std::function<void(Result<void>)> done) override {
-    submit({offset, 0, std::move(content)},
-           [done = std::move(done)](const Result<Bytes>& result) { done(result.map([](const Bytes&) {})); });
+    submit({offset, 0, std::move(content)}, [done = std::move(done)](const Result<Bytes>& result) {
+      done(result.transform([](const Bytes&) {}));
+    });
   }
 
  private:

@@ -95,7 +95,7 @@ struct Driver {
     LinuxWatchdog device = watchdog(host);
     const auto times = arm_patiently(device);
     EXPECT_TRUE(!times || device.disarm());
-    return times.map([](const stonith::WatchdogTimes& armed) { return armed.timeout; });
+    return times.transform([](const stonith::WatchdogTimes& armed) { return armed.timeout; });
   }
 
   int ioctl(unsigned long request, void* argument) {

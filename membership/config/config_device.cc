@@ -7,7 +7,7 @@ namespace {
 constexpr std::size_t kMaxCommands = 32;  // As corosync-qdevice(8)'s heuristics_max_execs.
 
 template <typename... Args>
-tl::unexpected<Error> bad(fmt::format_string<Args...> text, Args&&... args) {
+std::unexpected<Error> bad(fmt::format_string<Args...> text, Args&&... args) {
   return fail(Errc::kInvalidConfig, text, std::forward<Args>(args)...);
 }
 

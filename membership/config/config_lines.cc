@@ -35,7 +35,7 @@ std::string_view why_ignored(std::string_view section) {
 
 }  // namespace
 
-tl::unexpected<Error> ConfigParser::bad(const Line& line, const std::string& what) {
+std::unexpected<Error> ConfigParser::bad(const Line& line, const std::string& what) {
   return fail(Errc::kInvalidConfig, "corosync.conf line {}: {}", line.number, what);
 }
 

@@ -46,7 +46,7 @@ class ConfigParser {
     std::vector<std::pair<unsigned, std::string>> members;  // Line and memberaddr, as Corosync 1 has them.
   };
 
-  static tl::unexpected<Error> bad(const Line& line, const std::string& what);
+  static std::unexpected<Error> bad(const Line& line, const std::string& what);
   static Result<std::uint64_t> number(const Line& line, std::uint64_t least, std::uint64_t most);
   static Result<bool> flag(const Line& line);
   static Result<void> one_of(const Line& line, std::initializer_list<std::string_view> words);

@@ -20,7 +20,7 @@ Result<bool> write_file(Files& files, const std::string& conf, unsigned uid) {
       fmt::format("# Written by systoled: lets its user use Corosync.\nuidgid {{\n  uid: {}\n}}\n", uid);
   if (const auto there = files.read(folder + "/systole"); there && as_text(*there) == text) return false;
   if (auto made = files.make_directory(folder, 0755); !made) return fail(made.error());
-  return files.write_atomic(folder + "/systole", as_bytes(text), 0644).map([] { return true; });
+  return files.write_atomic(folder + "/systole", as_bytes(text), 0644).transform([] { return true; });
 }
 
 bool tell_running(unsigned uid) {

@@ -16,7 +16,7 @@ const CorosyncLibraries& corosync() {
 }
 
 Result<void> load_corosync_libraries() {
-  return corosync().loaded().map_error(
+  return corosync().loaded().transform_error(
       [](const Error& error) { return Error{Errc::kInvalidConfig, error.message}; });
 }
 

@@ -468,7 +468,7 @@ void CorosyncNode::State::message(NodeId sender, ByteView message) {
 }
 
 Result<std::unique_ptr<Membership>> CorosyncNode::create(Parts parts) {
-  return load_corosync_libraries().map(
+  return load_corosync_libraries().transform(
       [&] { return std::unique_ptr<Membership>(new CorosyncNode(std::move(parts))); });
 }
 

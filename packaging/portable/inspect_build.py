@@ -81,11 +81,24 @@ def package_field(library: Library, field: str) -> str:
     return output_of("dpkg-query", "--show", f"--showformat=${{{field}}}", library.package)
 
 
+def upstream_version(library: Library) -> str:
+    if library.name == "libstdc++":
+        return subprocess.run(["g++", "-dumpfullversion"], check=True, text=True, stdout=subprocess.PIPE).stdout.strip()
+    return package_field(library, "source:Upstream-Version")
+
+
+def package_url(library: Library) -> str:
+    if library.name == "libstdc++":
+        return f"pkg:generic/gcc@{upstream_version(library)}"
+    name, version = (urllib.parse.quote(package_field(library, f"source:{field}")) for field in ("Package", "Version"))
+    return f"pkg:deb/debian/{name}@{version}?arch=source&distro=debian-12"
+
+
 def notices(libraries: list[Library]) -> str:
     text = ("Systole's portable programs contain these libraries. Each notice is the copyright file of Debian's package, and so\n"
             "also covers files that the programs do not contain. The licences that the notices refer to are at the end.\n")
     for library in libraries:
-        text += f"\n==== {library.name} {package_field(library, 'source:Upstream-Version')} ====\n\n"
+        text += f"\n==== {library.name} {upstream_version(library)} ====\n\n"
         text += pathlib.Path("/usr/share/doc", library.package, "copyright").read_text()
     for path in sorted(set(re.findall(r"/usr/share/common-licenses/[\w.-]*\w", text))):
         text += f"\n==== {path} ====\n\n{pathlib.Path(path).read_text()}"
@@ -94,11 +107,8 @@ def notices(libraries: list[Library]) -> str:
 
 def bill_of_materials(version: str, libraries: list[Library]) -> str:
     def component(library: Library) -> dict[str, object]:
-        debian_version = urllib.parse.quote(package_field(library, "source:Version"))
-        return {"type": "library", "name": library.name, "version": package_field(library, "source:Upstream-Version"),
-                "licenses": [{"expression": library.licence}],
-                "purl": f"pkg:deb/debian/{urllib.parse.quote(package_field(library, 'source:Package'))}@{debian_version}"
-                        "?arch=source&distro=debian-12"}
+        return {"type": "library", "name": library.name, "version": upstream_version(library),
+                "licenses": [{"expression": library.licence}], "purl": package_url(library)}
 
     product = {"type": "application", "name": "systole", "version": version, "licenses": [{"expression": "Apache-2.0"}]}
     return json.dumps({"bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1, "metadata": {"component": product},

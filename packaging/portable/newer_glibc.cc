@@ -1,4 +1,4 @@
-// What Debian 12's libstdc++ calls and glibc 2.34 lacks. The linker's --wrap sends the calls here.
+// What a libstdc++ that was built on Debian 12 calls and glibc 2.34 lacks. The linker's --wrap sends it here.
 #include <unistd.h>
 
 #include <cstdint>

@@ -21,6 +21,9 @@
 %global pacemaker_2 pacemaker = 2.1.5, pacemaker-cli = 2.1.5, pcmk-cluster-manager = 2.1.5, pacemaker-ticket-support = 2.0
 %global pacemaker_3 pacemaker = 3.0.0, pacemaker-cli = 3.0.0, pcmk-cluster-manager = 3.0.0
 
+# A copy of the compiler's C++ library is only for our own programs.
+%global __provides_exclude ^libstdc[+][+]
+
 Name:           systole
 Version:        0.5.0
 Release:        1%{?dist}
@@ -28,8 +31,8 @@ Summary:        High-availability cluster manager
 License:        Apache-2.0
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  gcc-c++ >= 12, cmake >= 3.25, make, systemd-rpm-macros, /usr/bin/protoc, boost-devel
-BuildRequires:  cmake(CLI11), cmake(fmt), cmake(nlohmann_json), cmake(spdlog), cmake(tl-expected)
+BuildRequires:  gcc-c++ >= 16, cmake >= 4.4, make, systemd-rpm-macros, /usr/bin/protoc, boost-devel
+BuildRequires:  cmake(CLI11), cmake(fmt), cmake(nlohmann_json), cmake(spdlog)
 BuildRequires:  pkgconfig(bzip2), pkgconfig(libcares), pkgconfig(libcurl), pkgconfig(libedit), pkgconfig(libnl-genl-3.0)
 BuildRequires:  pkgconfig(libpcre2-8), pkgconfig(libsystemd), pkgconfig(ncursesw), pkgconfig(openssl), pkgconfig(protobuf)
 BuildRequires:  pkgconfig(protobuf-lite), pkgconfig(pugixml), pkgconfig(sqlite3), pkgconfig(zlib)
@@ -115,6 +118,7 @@ for component in systole compat qnetd remote; do
   DESTDIR=%{buildroot} cmake --install %{build_directory} --component $component
   # rpmbuild may compress the manual pages afterwards.
   sed -e 's/\.[578]$/&*/' -e '\|^%{_docdir}/|d' %{build_directory}/install_manifest_$component.txt >$component.files
+  sed -i 's|/libstdc++.so.6$||' $component.files  # The package owns the copy's directory too.
 done
 # These names belong to pacemaker-schemas, which must stay because sbd needs Pacemaker's libraries. Only crmsh reads them.
 rm -f %{buildroot}%{_datadir}/pacemaker/pacemaker-*.rng

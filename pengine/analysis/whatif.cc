@@ -427,7 +427,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   s.assumptions = std::move(assumed_before);
   for (const std::string& text : events) {
     auto understood = apply_event(text, s, fencing, votes, now);
-    if (!understood) return tl::make_unexpected(understood.error());
+    if (!understood) return std::unexpected(understood.error());
     out.events.push_back(std::move(*understood));
   }
   settle_with_vrrp(s, now, votes, Delays::kEnd);

@@ -85,7 +85,7 @@ Result<void> check_disk_format(int fd, const std::string& path) {
   return kDiskFormat.check(path, version);
 }
 
-tl::unexpected<Error> failed(const char* what, const std::string& path) {
+std::unexpected<Error> failed(const char* what, const std::string& path) {
   const int error = errno;
   return fail(error == ENOENT ? Errc::kNotFound : Errc::kIo, "cannot {} the quorum disk {}: {}", what, path,
               std::strerror(error));

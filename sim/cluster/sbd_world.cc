@@ -16,8 +16,9 @@ class SbdWorld::SimDisk final : public stonith::sbd::Disk {
   void write(std::uint64_t offset, Bytes content, std::function<void(Result<void>)> done) override {
     world_.submit(
         node_, index_,
-        {timers_, offset, 0, std::move(content),
-         [done = std::move(done)](const Result<Bytes>& result) { done(result.map([](const Bytes&) {})); }});
+        {timers_, offset, 0, std::move(content), [done = std::move(done)](const Result<Bytes>& result) {
+           done(result.transform([](const Bytes&) {}));
+         }});
   }
 
  private:

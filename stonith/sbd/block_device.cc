@@ -55,7 +55,7 @@ Result<Bytes> read_sectors(const Fd& device, std::uint64_t offset, std::size_t s
   Bytes memory;
   const auto buffer = aligned_within(memory, size);
   return check_transfer("read", ::pread(device.get(), buffer.data(), size, static_cast<off_t>(offset)), size)
-      .map([&] { return Bytes(buffer.begin(), buffer.end()); });
+      .transform([&] { return Bytes(buffer.begin(), buffer.end()); });
 }
 
 Result<void> write_sectors(const Fd& device, std::uint64_t offset, ByteView content) {

@@ -25,7 +25,7 @@ void search_table(Disk& disk, const Header& header, const std::string& node,
                   std::function<void(Result<Sight>)> done) {
   disk.read(header.name_at(0), header.end() - header.name_at(0),
             [header, node, done = std::move(done)](const Result<Bytes>& table) {
-              done(table.map([&](const Bytes& bytes) { return find_slot(header, bytes, node); }));
+              done(table.transform([&](const Bytes& bytes) { return find_slot(header, bytes, node); }));
             });
 }
 

@@ -51,7 +51,9 @@ def _build(release: Release, target: str) -> None:
                        f" --unshallow, or set {release.variable}. {archive.stderr.decode(errors='replace').strip()}")
     subprocess.run(["tar", "-x", "-C", source], input=archive.stdout, check=True)
     targets = ["node", "systole-remote", "systole-qnetd", *(f"agent_{name}" for name in release.agents)]
-    built = subprocess.run(["./dev", "build", "release", *targets], cwd=source, text=True,
+    # A release is built as it was published: with Debian's compiler and CMake.
+    debians_first = os.environ | {"PATH": f"/usr/bin:{os.environ['PATH']}"}
+    built = subprocess.run(["./dev", "build", "release", *targets], cwd=source, text=True, env=debians_first,
                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     if built.returncode != 0:
         raise LabError(f"release {release.version} cannot be built in {source}:\n{built.stdout[-3000:]}")

@@ -42,16 +42,16 @@ def first_commands(suite, system):
 
 
 def debian12(suite):
-    first_commands(suite, Debian(suite, "debian12", "bookworm"))
+    first_commands(suite, Debian(suite, "debian12", "bookworm").lend_toolchain())
 
 
 def debian13(suite):
-    first_commands(suite, Debian(suite, "debian13", "trixie"))
+    first_commands(suite, Debian(suite, "debian13", "trixie").lend_toolchain())
 
 
 def source_package(suite):
-    """With g++ 14 and GNU ld."""
-    system = Debian(suite, "source-package", "trixie")
+    """With GNU ld."""
+    system = Debian(suite, "source-package", "trixie").lend_toolchain()
     with suite.step("dpkg-buildpackage builds the source package with its declared dependencies"):
         log = system.run("""./dev package --source; rm -rf /packages; mkdir /packages; cd /packages
             dpkg-source -x /src/build/packages/*.dsc source; cd source
@@ -72,8 +72,8 @@ def source_package(suite):
 
 
 def rpm(suite):
-    """With g++ 12, GNU ld and make."""
-    system = Debian(suite, "rpm", "bookworm")
+    """With GNU ld and make."""
+    system = Debian(suite, "rpm", "bookworm").lend_toolchain()
     with suite.step("rpmbuild builds the spec"):
         system.run("./dev package --rpm")
     with suite.step("systole-pacemaker has Pacemaker's names and none of Corosync's"):
@@ -102,8 +102,8 @@ DIRECTOR_CONF = 'virtual=127.0.0.1:80\n\treal=127.0.0.2:80 gate\n\tchecktype=neg
 
 def minimal(suite):
     """With clang, GNU ld and make."""
-    system = Debian(suite, "minimal", "trixie")
-    unwanted = " ".join([*OPTIONAL.values(), "g++ ccache mold ninja-build"]).split()
+    system = Debian(suite, "minimal", "trixie").lend_toolchain()
+    unwanted = " ".join([*OPTIONAL.values(), "g++ cmake ccache mold ninja-build"]).split()
     system.run(f"{INSTALL} clang-22 make {' '.join(name for name in required('build') if name not in unwanted)}")
     with suite.step("a missing library is named with the option that does without it"):
         expect("-DSYSTOLE_WITH_COROSYNC=OFF" in system.run("CXX=clang++-22 cmake -B /tmp/refused", 1), "no option is named")
@@ -132,16 +132,16 @@ def minimal(suite):
 # such a rule without changing this machine. unshare mounts a /proc for it, which takes a PID namespace. The shell reaps orphans.
 EMULATED = """unshare --user --map-users=all --map-groups=all --pid --fork \
     --load-interp="$(cat /usr/share/qemu/binfmt.d/qemu-aarch64.conf)" bash -c '"$@"; exit' bash"""
-SAME_ON_ALL_ARCHITECTURES = {"dpkg-dev", "libcli11-dev", "libexpected-dev", "nlohmann-json3-dev"}
+SAME_ON_ALL_ARCHITECTURES = {"dpkg-dev", "libcli11-dev", "nlohmann-json3-dev"}
 
 
 def arm64(suite):
-    system = Debian(suite, "arm64", "trixie")
+    system = Debian(suite, "arm64", "trixie").lend_toolchain()
     libraries = [name if name in SAME_ON_ALL_ARCHITECTURES else f"{name}:arm64"
                  for name in required("build", "suites") if name.endswith("-dev")]
     with suite.step("a cross build for arm64 succeeds"):
         system.run(f"""dpkg --add-architecture arm64; apt-get update -qq
-            {INSTALL} g++-aarch64-linux-gnu qemu-user cmake ninja-build protobuf-compiler esbuild pkgconf:arm64 \
+            {INSTALL} clang-22 g++-aarch64-linux-gnu qemu-user ninja-build protobuf-compiler esbuild pkgconf:arm64 \
               iproute2 iputils-ping nftables procps python3 resource-agents {' '.join(libraries)}
             cmake -B build/arm64 -G Ninja --toolchain cmake/arm64.cmake -DCMAKE_INSTALL_PREFIX=/usr -DBUILD_TESTING=ON \
               -DSYSTOLE_QUICK_BUILD=ON -DCMAKE_CXX_FLAGS=-O1

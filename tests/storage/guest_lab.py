@@ -86,7 +86,12 @@ def copy_software(root, programs):
     for name in PROGRAMS:
         shutil.copy2(f"{programs}/{name}", ours, follow_symlinks=False)
     needed = run("ldd", "/usr/bin/ssh", "/usr/bin/python3", *ours.iterdir(), *root.rglob("*.so")).stdout
-    copy_into(root, *set(re.findall(r"(/\S+) \(0x", needed)))
+    libraries = set(re.findall(r"(/\S+) \(0x", needed))
+    systems = {path for path in libraries if path.startswith(("/lib", "/usr/lib"))}
+    copy_into(root, *systems)
+    for path in libraries - systems:  # The compiler's. The guest's loader searches only the system's directories.
+        (root / "usr/lib").mkdir(exist_ok=True)
+        run("strip", "-o", root / "usr/lib" / os.path.basename(path), path)
 
 
 def copy_kernel(root, vmlinuz):

@@ -2,6 +2,7 @@
 """What `cmake --install` puts into an empty DESTDIR: the manual, the manual pages and the programs."""
 import atexit
 import collections
+import filecmp
 import functools
 import os
 import pathlib
@@ -97,5 +98,23 @@ def versions(suite):
                 expect(done.returncode == 0 and version in done.stdout, f"{program}: {done.returncode} {done.stdout}{done.stderr}")
 
 
+def compilers_library():
+    return subprocess.run(["g++", "-print-file-name=libstdc++.so.6"], capture_output=True, text=True, check=True).stdout.strip()
+
+
+def cpp_library(suite):
+    for component in ("systole", "remote", "qnetd"):
+        with suite.step(f"the programs of {component} find their C++ library on a host without the compiler"):
+            top = installation(component)
+            programs = [path for path in (top / "lib/systole").rglob("*")
+                        if not path.is_symlink() and path.is_file() and os.access(path, os.X_OK)]
+            # Without its cache, the loader searches only the program's own path and the system's directories.
+            said = "".join(subprocess.run(["ld.so", "--inhibit-cache", "--list", program], capture_output=True, text=True,
+                                          env={"PATH": os.defpath}).stdout for program in programs)
+            found = {pathlib.Path(path).resolve() for path in re.findall(r"libstdc\+\+\.so\.6 => (\S+)", said)}
+            expect(found and "not found" not in said, said)
+            expect(all(filecmp.cmp(path, compilers_library()) for path in found), found)
+
+
 if __name__ == "__main__":
-    main("installation", manual, manual_pages, versions)
+    main("installation", manual, manual_pages, versions, cpp_library)

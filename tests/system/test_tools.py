@@ -4,6 +4,7 @@ import contextlib
 import io
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -75,7 +76,7 @@ def without_apt(suite):
         programs = pathlib.Path(directory)
         for program in pathlib.Path("/usr/bin").iterdir():
             if not program.name.startswith(("apt", "dpkg")) and program.name != "mold":
-                (programs / program.name).symlink_to(program)
+                (programs / program.name).symlink_to(shutil.which(program.name) if program.name in ("g++", "cmake") else program)
 
         def configure(**environment):
             return subprocess.run([history.ROOT / "dev", "configure", "no-such-preset"], capture_output=True, text=True,

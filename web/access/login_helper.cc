@@ -127,7 +127,7 @@ Result<LoginHelper> LoginHelper::start(const std::function<Result<void>()>& prep
   if (!ends) return fail(ends.error());
   const auto helper = fork_copy({}, [&] {
     ends->first.reset();
-    const auto prepared = prepare().map([] { return Account(); });
+    const auto prepared = prepare().transform([] { return Account(); });
     send_answer(ends->second, prepared);
     if (!prepared) ::_exit(1);
     serve_checks(std::move(ends->second), check, patience);

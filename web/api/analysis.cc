@@ -197,7 +197,7 @@ Result<Json> past_decision(crm::PastInput input, const std::string& resource) {
   if (resource.empty()) return Json{{"transitions", transitions}};
   return pengine::explain(input.document, input.at, resource,
                           {.max_trials = affordable_trials(input.document)})
-      .map([&](const pengine::Explanation& explained) {
+      .transform([&](const pengine::Explanation& explained) {
         return Json{{"transitions", transitions}, {"explanation", explanation_json(explained)}};
       });
 }

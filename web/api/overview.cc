@@ -297,7 +297,7 @@ Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight) {
     auto fencing = cluster.fence_history();
     if (!fencing && fencing.error().code != Errc::kDenied) return fail(fencing.error());
     if (fencing) input.fencing = std::move(*fencing);
-    input.outages = cli::forecast_fencing(cluster).map(cli::outage_findings).value_or(cli::Findings());
+    input.outages = cli::forecast_fencing(cluster).transform(cli::outage_findings).value_or(cli::Findings());
   }
   if (!input.sight.restricted()) {
     input.dropped = cluster.dropped_changes({}).value_or(std::vector<cli::DroppedChange>());

@@ -48,7 +48,7 @@ class Api {
   Result<Json> get_overview(const Request& request, cli::Session& cluster) {
     auto seen = sight(request, cluster, true);
     if (!seen) return fail(seen.error());
-    return read_overview_input(cluster, std::move(*seen)).map([&](const OverviewInput& input) {
+    return read_overview_input(cluster, std::move(*seen)).transform([&](const OverviewInput& input) {
       Json json = overview(context_, &cluster, input);
       json["user"] = {{"name", request.user}, {"read_only", input.sight.info().read_only}};
       json["tasks"] = tasks_.list(request.identity.user);
@@ -61,20 +61,20 @@ class Api {
   }
 
   Result<Json> get_health(const Request& request, cli::Session& cluster) {
-    return sight(request, cluster, true).map([&](const Sight& seen) {
+    return sight(request, cluster, true).transform([&](const Sight& seen) {
       Mask mask(seen.whole());
       return Json{{"findings", console_findings(health(context_, cluster, seen), mask)}};
     });
   }
 
   Result<Json> get_lvs(const Request& request, cli::Session& cluster) {
-    return sight(request, cluster).map([&](const Sight& seen) {
+    return sight(request, cluster).transform([&](const Sight& seen) {
       return load_balancers(context_, &cluster, seen);
     });
   }
 
   Result<Json> get_settings(const Request&, cli::Session& cluster) {
-    return cluster.document().map(settings);
+    return cluster.document().transform(settings);
   }
 
   Result<Json> get_resource(const Request& request, cli::Session& cluster) {
@@ -106,7 +106,7 @@ class Api {
 
   // Only the ring tells which nodes get a quorum device's vote.
   Result<Json> get_whatif(const Request& request, cli::Session& cluster) {
-    return sight(request, cluster, true).map([&](const Sight& seen) {
+    return sight(request, cluster, true).transform([&](const Sight& seen) {
       return single_failures(seen, local_time(context_.now()));
     });
   }
@@ -137,7 +137,8 @@ class Api {
         .and_then([&](const cib::Document& document) {
           return configuration_text(document, request.parameter("id"), declared_secrets(cluster, document));
         })
-        .map([](const ConfigurationText& shown) { return Json{{"text", shown.text}, {"base", shown.base}}; });
+        .transform(
+            [](const ConfigurationText& shown) { return Json{{"text", shown.text}, {"base", shown.base}}; });
   }
 
   Result<Json> post_preview(const Request& request, cli::Session& cluster) {

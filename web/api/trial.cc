@@ -82,7 +82,7 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
     difference_ = masked_difference(copy.base, last, declared);
   }
-  return whole_with(copy.mine).map(
+  return whole_with(copy.mine).transform(
       [&](cib::Document whole) { foresee(workspace, action, std::move(whole)); });
 }
 

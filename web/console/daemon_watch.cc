@@ -27,7 +27,7 @@ Result<std::string> probe(ipc::Client& daemon) {
   ipc::Request request;
   request.set_timeout_ms(kAnswerTimeMs);
   request.mutable_status()->set_ring(true);
-  return daemon.call(std::move(request)).map([](const ipc::Response& answer) {
+  return daemon.call(std::move(request)).transform([](const ipc::Response& answer) {
     const ipc::Status& status = answer.status();
     std::string state =
         fmt::format("{} {} {} {} ", status.dc(), status.state(), status.quorate(), status.votes());

@@ -117,7 +117,7 @@ Response get_incidents(const Request& request, cli::Session& cluster) {
   if (!record) return error_response(record.error());
   auto page = timeline(cluster, {.limit = kMostEvents, .kind = "all"});
   if (!page) return error_response(page.error());
-  const auto unfenced = cluster.document().map(crm::unfenced_nodes);
+  const auto unfenced = cluster.document().transform(crm::unfenced_nodes);
   if (!unfenced) return error_response(unfenced.error());
   if (page->more)
     page->notes.push_back(fmt::format(

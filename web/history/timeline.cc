@@ -337,7 +337,7 @@ bool concerns_node(const Json& event, const std::string& node) {
 }
 
 Result<Mask> read_mask(cli::Session& cluster) {
-  return readable_configuration(cluster).map([](const cib::Document& cib) { return Mask(cib); });
+  return readable_configuration(cluster).transform([](const cib::Document& cib) { return Mask(cib); });
 }
 
 Result<TimelinePage> timeline(cli::Session& cluster, const TimelineQuery& query) {

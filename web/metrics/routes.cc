@@ -42,16 +42,16 @@ Response get_metrics(const cli::Context& context, const Connect& connect, const 
     out.gauge("systole_up", "1 if this node's daemon answers.").add_flag({}, info.has_value());
     return info.and_then([&out](const cli::ClusterInfo& read) {
       collect_quorum(out, read);  // The daemon gives quorum up by itself, and the alerts need to see that.
-      return cli::check_ring_is_current(read).map([&] { collect_ring(out, read); });
+      return cli::check_ring_is_current(read).transform([&] { collect_ring(out, read); });
     });
   });
   if (!info && info.error().code == Errc::kDenied) return error_response(info.error());
   // A daemon that does not answer is not waited for again.
-  const Result<void> answers = info.map([](const cli::ClusterInfo&) {});
+  const Result<void> answers = info.transform([](const cli::ClusterInfo&) {});
   Result<Sight> sight = fail(Error{});
   scrape.run("pacemaker", [&](Exposition& out) {
     if (answers) sight = Sight::read(cluster, request.identity, connect, true);
-    return sight.map([&](const Sight& read) {
+    return sight.transform([&](const Sight& read) {
       collect_cib(out, read.readable(),
                   read.shown(pengine::cluster_status(read.whole(), local_time(context.now()))),
                   roles == "promoted" ? RoleNames::kPromoted : RoleNames::kMaster);
@@ -59,19 +59,19 @@ Response get_metrics(const cli::Context& context, const Connect& connect, const 
     });
   });
   scrape.run("fencing", [&](Exposition& out) {
-    return answers.and_then([&] { return cluster.fence_history(); }).map([&out](const auto& events) {
+    return answers.and_then([&] { return cluster.fence_history(); }).transform([&out](const auto& events) {
       collect_fencing(out, events);
     });
   });
   scrape.run("availability", [&](Exposition& out) {
     return answers.and_then([&] { return crm::read_availability(cluster, {}); })
-        .map([&out](const auto& record) { collect_availability(out, record); });
+        .transform([&out](const auto& record) { collect_availability(out, record); });
   });
   scrape.run("health", [&](Exposition& out) {
-    return sight.map([&](const Sight& read) { collect_findings(out, health(context, cluster, read)); });
+    return sight.transform([&](const Sight& read) { collect_findings(out, health(context, cluster, read)); });
   });
   scrape.run("lvs", [&](Exposition& out) {
-    return sight.map(
+    return sight.transform(
         [&](const Sight& read) { collect_lvs(out, load_balancers(context, nullptr, read)["directors"]); });
   });
   return {.type = kExpositionType, .body = scrape.text()};

@@ -58,7 +58,7 @@ class RuleReader {
 
  private:
   Result<BusValue> ask(const std::string& method, const std::string& argument = "") const {
-    return call_(method, argument).map([](const std::string& text) {
+    return call_(method, argument).transform([](const std::string& text) {
       return BusValue::parse(text).at("data").at(0);
     });
   }

@@ -328,7 +328,7 @@ Result<Prediction> predict(const Trial& trial, const cli::Readiness& cluster, co
                   step.node);
 
   Prediction prediction = rehearsal.prediction(*outcome, cluster.info);
-  return check_dead_ends(*outcome, prediction).map([&] { return std::move(prediction); });
+  return check_dead_ends(*outcome, prediction).transform([&] { return std::move(prediction); });
 }
 
 Disruption disruption_of(const Trial& trial) {

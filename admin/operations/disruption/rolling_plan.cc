@@ -105,7 +105,7 @@ Result<RollingPlan> plan_rolling_restart(const cib::Document& live, const std::s
   return check_restart(live)
       .and_then([&] { return check_servers(*database); })
       .and_then([&] { return predict_switchover(live, now, votes, plan); })
-      .map([&] { return plan; });
+      .transform([&] { return plan; });
 }
 
 std::string server_fault(const pengine::ReplicatedDatabase& database) {

@@ -54,7 +54,7 @@ class RollingRestart {
     ports_.tell(fmt::format("Restarting the replica on {}", node));
     return with_ban(node, false, [&] { return has_instance(node) ? node + " has not stopped yet" : ""; })
         .and_then([&] { return await_all(); })
-        .map([&] { ports_.tell(fmt::format("{} is in sync again", node)); });
+        .transform([&] { ports_.tell(fmt::format("{} is in sync again", node)); });
   }
 
   Result<void> switch_over() {
@@ -72,7 +72,7 @@ class RollingRestart {
           ports_.tell(fmt::format("{} is promoted", database_.primary));
           return await_all();
         })
-        .map([&] { ports_.tell("Every replica is in sync again"); });
+        .transform([&] { ports_.tell("Every replica is in sync again"); });
   }
 
   // -- Bans

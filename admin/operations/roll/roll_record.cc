@@ -21,7 +21,7 @@ Result<void> put_standby(const std::string& node, const std::string& value, Loca
                     .value = value.empty() ? std::nullopt : std::optional(value),
                     .names_lifetime = true},
                    now, change)
-      .map([](const auto&) {});
+      .transform([](const auto&) {});
 }
 
 // The transient standby comes first, so that the node is never online in between.

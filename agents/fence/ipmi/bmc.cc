@@ -95,7 +95,7 @@ class Bmc : public PowerDevice {
 
   Result<void> monitor() override {
     if (bmc_host(options_).empty()) return monitor_without_bmc();
-    return read().map([](const std::vector<Feed>&) {});
+    return read().transform([](const std::vector<Feed>&) {});
   }
 
   Result<std::vector<Feed>> read() override {

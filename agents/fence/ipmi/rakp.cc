@@ -152,7 +152,7 @@ class Handshake {
       proposal.refused = Error{Errc::kDenied, "the BMC chose other algorithms"};
   }
 
-  tl::unexpected<Error> all_refused() const {
+  std::unexpected<Error> all_refused() const {
     std::string reasons;
     for (const Proposal& proposal : proposals_) {
       if (!proposal.refused) continue;
@@ -190,7 +190,7 @@ class Handshake {
     const auto accept = [&](ByteView datagram) -> Result<std::size_t> {
       const auto answer = match(type, datagram, least);
       if (!answer) return fail(answer.error());
-      return copy_number(*answer, first).map([&](std::size_t copy) {
+      return copy_number(*answer, first).transform([&](std::size_t copy) {
         if (answer->payload[1] != 0)
           status = answer->payload[1];
         else if (answer->message >= latest.message)

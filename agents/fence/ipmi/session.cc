@@ -80,7 +80,7 @@ void Session::close(Channel& channel) {
     const auto accept = [&](ByteView datagram) {
       return channel.unwrap(datagram)
           .and_then([&](const Bytes& message) { return decode_response(message, request, number); })
-          .map([](const Response&) { return std::size_t{0}; });
+          .transform([](const Response&) { return std::size_t{0}; });
     };
     link_.take_leave({[&] { return channel.wrap(encode_request(request, number)); }, accept});
   }
@@ -123,7 +123,9 @@ Result<std::vector<Bytes>> Session::call_for_all(const Request& request, std::si
 }
 
 Result<Bytes> Session::call(const Request& request, std::size_t least, Milliseconds limit) {
-  return call_for_all(request, least, limit).map([](const std::vector<Bytes>& all) { return all.back(); });
+  return call_for_all(request, least, limit).transform([](const std::vector<Bytes>& all) {
+    return all.back();
+  });
 }
 
 Result<Bytes> Session::capabilities(const Login& login) {

@@ -77,7 +77,7 @@ Result<std::vector<Model>> model_options(const Options& options) {
        {"state_oid", "state_on", "state_off", "control_oid", "control_on", "control_off", "name_oid"}) {
     if (!options.given(name)) continue;
     if (options.given("model")) return fail(Errc::kInvalidConfig, "Set either model or {}, not both", name);
-    return custom_model(options).map([](Model model) { return std::vector{std::move(model)}; });
+    return custom_model(options).transform([](Model model) { return std::vector{std::move(model)}; });
   }
   std::vector<Model> models = known_models();
   if (options.given("model"))

@@ -94,7 +94,7 @@ class Outlets : public PowerDevice {
   Result<void> monitor() override {
     // Opening has read the outlet table already.
     if (outlets_.empty()) return {};
-    return read().map([](const std::vector<Feed>&) {});
+    return read().transform([](const std::vector<Feed>&) {});
   }
 
   Result<std::vector<Feed>> read() override {
@@ -147,7 +147,7 @@ class Outlets : public PowerDevice {
 
  private:
   // An agent stays silent on a wrong community, so silence has several possible causes.
-  tl::unexpected<Error> failed(std::string_view step, const Error& cause, std::string_view remedy) const {
+  std::unexpected<Error> failed(std::string_view step, const Error& cause, std::string_view remedy) const {
     const char* login = options_.text("snmp_version") == "3"
                             ? "username, the passwords, snmp_auth_prot and snmp_priv_prot"
                             : "community";

@@ -230,7 +230,7 @@ Result<std::vector<long>> Snmp::get_integers(const std::vector<Oid>& names) {
 }
 
 Result<void> Snmp::set_integer(const Oid& name, long value) {
-  return request(SNMP_MSG_SET, {name}, &value).map([](const std::vector<Variable>&) {});
+  return request(SNMP_MSG_SET, {name}, &value).transform([](const std::vector<Variable>&) {});
 }
 
 Result<std::optional<Variable>> Snmp::next(const Oid& root, const Oid& name) {

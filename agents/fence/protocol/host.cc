@@ -41,7 +41,7 @@ std::string seconds_text(Duration time) {
   return fmt::format("{:g} s", static_cast<double>(to_ms(time)) / 1000);
 }
 
-tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy) {
+std::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy) {
   if (cause.code == Errc::kCancelled) return fail(cause.code, "{}: {}", step, cause.message);
   return fail(cause.code, "{}: {}. Check {}", step, cause.message, remedy);
 }

@@ -19,7 +19,7 @@ std::optional<Milliseconds> fencers_time();
 std::string seconds_text(Duration time);
 
 // "STEP: CAUSE. Check REMEDY"
-tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy);
+std::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy);
 
 struct Endpoint {
   std::string address;  // Numeric.

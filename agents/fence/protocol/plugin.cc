@@ -69,10 +69,10 @@ class Call {
   }
 
   Result<int> act() {
-    if (action_ == "monitor") return device_.monitor().map([] { return kExitSuccess; });
+    if (action_ == "monitor") return device_.monitor().transform([] { return kExitSuccess; });
     if (action_ == "status") return status();
-    if (action_ == "off") return power_.off().map([] { return succeed("Success: Powered OFF"); });
-    if (action_ == "on") return power_.on().map([] { return succeed("Success: Powered ON"); });
+    if (action_ == "off") return power_.off().transform([] { return succeed("Success: Powered OFF"); });
+    if (action_ == "on") return power_.on().transform([] { return succeed("Success: Powered ON"); });
     if (action_ == "reboot") return reboot();
     return list();
   }
@@ -88,7 +88,7 @@ class Call {
     if (options_.text("method") == "cycle") {
       const auto on = power_.has_power();
       if (!on) return fail(on.error());
-      if (*on) return power_.cycle().map([] { return succeed("Success: Rebooted"); });
+      if (*on) return power_.cycle().transform([] { return succeed("Success: Rebooted"); });
     }
     if (const auto off = power_.off(); !off) return fail(off.error());
     // The node is fenced now, whether or not its power returns.

@@ -66,7 +66,8 @@ Result<void> PowerSwitch::open() {
 
 Result<std::vector<Feed>> PowerSwitch::first_reading() {
   std::vector<Feed> feeds;
-  const auto read = persist([&] { return device_.read().map([&](std::vector<Feed> all) { feeds = all; }); });
+  const auto read =
+      persist([&] { return device_.read().transform([&](std::vector<Feed> all) { feeds = all; }); });
   if (!read) return fail(read.error());
   if (feeds.empty()) return fail(Errc::kNotFound, "reading the power state: the node has no feed");
   return feeds;

@@ -179,7 +179,7 @@ Result<Response> Https::send_once(const Request& request, Milliseconds limit) {
   return response;
 }
 
-tl::unexpected<Error> Https::failure(CURLcode code, Duration took) const {
+std::unexpected<Error> Https::failure(CURLcode code, Duration took) const {
   const char* cause = details_.front() != '\0' ? details_.data() : libcurl().curl_easy_strerror(code);
   switch (code) {
     case CURLE_OPERATION_TIMEDOUT:

@@ -54,7 +54,7 @@ class Https {
  private:
   Result<Response> send_once(const Request& request, Milliseconds limit);
   void set_connection_options();
-  tl::unexpected<Error> failure(CURLcode code, Duration took) const;
+  std::unexpected<Error> failure(CURLcode code, Duration took) const;
   template <typename Value>
   void set(CURLoption option, Value value) {
     if (const CURLcode code = libcurl().curl_easy_setopt(curl_.get(), option, value); code != CURLE_OK)

@@ -10,7 +10,7 @@ namespace {
 constexpr Seconds kTrustReading{60};
 constexpr std::size_t kMostSystemsShown = 4;
 
-tl::unexpected<Error> in_step(std::string_view step, const Error& error) {
+std::unexpected<Error> in_step(std::string_view step, const Error& error) {
   return fail(error.code, "{}: {}", step, error.message);
 }
 

@@ -198,7 +198,7 @@ StepResult<StartingChild> begin_child(Executable program, ChildSetup setup) {
     std::ignore = ::write(setup.kept, &error, sizeof error);
     ::_exit(kNotStarted);
   });
-  if (!child) return tl::make_unexpected(child.error());
+  if (!child) return std::unexpected(child.error());
   // The caller may signal the group before the child has run.
   if (setup.grouping == ChildSetup::Grouping::kOwnGroup) ::setpgid(*child, *child);
   return StartingChild{*child, std::move(report.ours)};
@@ -214,13 +214,13 @@ std::optional<StepError> StartingChild::take_failure() {
 
 StepResult<pid_t> start_child(Executable program, ChildSetup setup) {
   auto child = begin_child(std::move(program), std::move(setup));
-  if (!child) return tl::make_unexpected(child.error());
+  if (!child) return std::unexpected(child.error());
   while (child->report.open()) {
     pollfd answer{child->report.get(), POLLIN, 0};
     ::poll(&answer, 1, -1);
     if (const auto failure = child->take_failure()) {
       TEMP_FAILURE_RETRY(::waitpid(child->pid, nullptr, 0));
-      return tl::make_unexpected(*failure);
+      return std::unexpected(*failure);
     }
   }
   return child->pid;

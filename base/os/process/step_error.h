@@ -4,7 +4,7 @@
 
 #include <cerrno>
 #include <cstring>
-#include <tl/expected.hpp>
+#include <expected>
 
 namespace systole {
 
@@ -18,10 +18,10 @@ struct StepError {
 };
 
 template <typename T>
-using StepResult = tl::expected<T, StepError>;
+using StepResult = std::expected<T, StepError>;
 
-[[nodiscard]] inline tl::unexpected<StepError> failed_at(StepError::Step step, int number = errno) {
-  return tl::make_unexpected(StepError{step, number});
+[[nodiscard]] inline std::unexpected<StepError> failed_at(StepError::Step step, int number = errno) {
+  return std::unexpected(StepError{step, number});
 }
 
 }  // namespace systole

@@ -154,7 +154,7 @@ Result<void> check_reachable(Operation& op, const std::vector<Machine*>& members
 
 Result<void> wait_until_online(Operation& op, Machine& contact, const std::string& name) {
   const auto online = op.wait_for(fmt::format("the remote node {} to come online", name), kOnlineLimit, [&] {
-    return contact.host->remote_node(name).map(
+    return contact.host->remote_node(name).transform(
         [](const RemoteNodeState& state) { return state.online || state.stopped; });
   });
   if (online) return {};

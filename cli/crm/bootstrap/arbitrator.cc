@@ -109,7 +109,7 @@ bool runs_with(Machine& machine, const ConfFile& conf) {
 // A reload waits for the vote only if it changes the device's section, and not for new certificates.
 Result<void> wait_for_votes(Operation& op, Machine& contact, std::size_t members) {
   return op.wait_for("the arbitrator's vote on every node", kVoteLimit, [&] {
-    return contact.host->members_with_device_vote().map(
+    return contact.host->members_with_device_vote().transform(
         [&](const std::vector<std::string>& names) { return names.size() == members; });
   });
 }

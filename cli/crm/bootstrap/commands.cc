@@ -92,7 +92,7 @@ bool run_remote_key_rotation(Shell& shell, const std::vector<std::string>& withd
   const auto session = context.cluster();
   if (!session) return shell.error(session.error());
   const KeyedCluster cluster{[&] {
-                               return (*session)->document().map([&](const cib::Document& document) {
+                               return (*session)->document().transform([&](const cib::Document& document) {
                                  return keyed_nodes(document, context.now());
                                });
                              },

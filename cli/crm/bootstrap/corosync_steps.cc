@@ -37,7 +37,7 @@ Result<std::string> need_for_corosync(Machine& machine) {
   const auto dlm = machine.host->read("/run/dlm_controld/dlm_controld.pid");
   if (!dlm) return fail(dlm.error());
   if (*dlm) return "DLM uses it";
-  return machine.host->read(kCorosyncRequirement).map([](const FileContent& link) {
+  return machine.host->read(kCorosyncRequirement).transform([](const FileContent& link) {
     return link ? std::string() : fmt::format("{} would not start it again", kUnit);
   });
 }

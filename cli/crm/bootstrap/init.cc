@@ -119,7 +119,7 @@ Result<void> wait_until_formed(Operation& op, Machine& here, const ConfFile& con
     const auto daemon = here.host->daemon();
     if (!daemon) return fail(daemon.error());
     if (!daemon->synced || conf.config().nodes.size() > 1) return daemon->synced;
-    return here.host->cib().map(
+    return here.host->cib().transform(
         [](const CibSummary& cib) { return std::ranges::any_of(cib.nodes, &CibNode::online); });
   });
 }
@@ -128,7 +128,7 @@ Result<void> wait_until_formed(Operation& op, Machine& here, const ConfFile& con
 Result<void> wait_for_arbitrator(Operation& op, Machine& here, const ConfFile& conf) {
   if (conf.config().nodes.size() > 1 || !conf.config().quorum.device_votes) return {};
   auto voted = op.wait_for("the arbitrator's vote", Seconds(30), [&] {
-    return here.host->daemon().map([](const DaemonState& daemon) { return daemon.quorate; });
+    return here.host->daemon().transform([](const DaemonState& daemon) { return daemon.quorate; });
   });
   if (voted || voted.error().code != Errc::kTimeout) return voted;
   return fail(Errc::kTimeout, "{}. The end of the log (journalctl -u {}):\n{}", voted.error().message, kUnit,

@@ -54,7 +54,7 @@ Result<void> check_entry_fits(Machine& machine, const LiveCluster& cluster, cons
 Result<ConfiguredNode> entry_for(Machine& machine, const LiveCluster& cluster,
                                  const std::vector<std::string>& interfaces) {
   if (const ConfiguredNode* entry = machine.entry_in(cluster.conf))
-    return check_entry_fits(machine, cluster, *entry, interfaces).map([&] { return *entry; });
+    return check_entry_fits(machine, cluster, *entry, interfaces).transform([&] { return *entry; });
   if (cluster.in_cib(machine.name()) != nullptr)
     return fail(
         Errc::kExists,
@@ -122,7 +122,7 @@ Result<void> check_before_start(Operation& op, Machine& machine, const LiveClust
 Result<void> wait_until_joined(Operation& op, Machine& contact, const ConfFile& conf,
                                const std::string& name) {
   auto joined = op.wait_for(fmt::format("{} to join", name), kJoinLimit, [&] {
-    return contact.host->cib().map([&](const CibSummary& cib) {
+    return contact.host->cib().transform([&](const CibSummary& cib) {
       return std::ranges::any_of(cib.nodes,
                                  [&](const CibNode& node) { return node.name == name && node.online; });
     });

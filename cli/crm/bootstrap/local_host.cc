@@ -125,7 +125,7 @@ class LocalHost final : public Host {
   Result<std::vector<std::string>> members_with_device_vote() override {
     return named(context_.cluster()
                      .and_then([](const auto& session) { return session->info(true); })
-                     .map([](const cli::ClusterInfo& info) {
+                     .transform([](const cli::ClusterInfo& info) {
                        std::vector<std::string> names;
                        for (const cli::ClusterInfo::Node& node : info.nodes)
                          if (node.member && node.device_casts) names.push_back(node.name);
@@ -135,18 +135,19 @@ class LocalHost final : public Host {
   Result<bool> conf_differs() override {
     return named(context_.cluster()
                      .and_then([](const auto& session) { return session->check_files(); })
-                     .map([](const cli::FilesOnDisk& files) { return files.conf_differs; }));
+                     .transform([](const cli::FilesOnDisk& files) { return files.conf_differs; }));
   }
   Result<CibSummary> cib() override {
-    return named(
-        context_.cluster()
-            .and_then([](const auto& session) { return session->document(); })
-            .map([&](const cib::Document& document) { return summarize_cib(document, context_.now()); }));
+    return named(context_.cluster()
+                     .and_then([](const auto& session) { return session->document(); })
+                     .transform([&](const cib::Document& document) {
+                       return summarize_cib(document, context_.now());
+                     }));
   }
   Result<void> reload() override {
     return named(context_.cluster()
                      .and_then([](const auto& session) { return session->reload_ring(); })
-                     .map([](const auto& /*warnings*/) {}));
+                     .transform([](const auto& /*warnings*/) {}));
   }
   Result<void> forget_node(const std::string& name) override {
     const auto summary = cib();
@@ -192,7 +193,7 @@ class LocalHost final : public Host {
     op.xml = connection_resource(name, server);
     return context_.cluster()
         .and_then([&](const auto& session) { return session->cib(op); })
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   }
   Result<std::string> remote_key_path() override { return configured_key_path(); }
   Result<void> write_remote_key(const std::string& path, const FileContent& content,
@@ -219,7 +220,7 @@ class LocalHost final : public Host {
   Result<std::vector<std::string>> sbd_readers() override {
     return named(context_.cluster()
                      .and_then([](const auto& session) { return session->document(); })
-                     .map(sbd_readers_in));
+                     .transform(sbd_readers_in));
   }
 
   Result<void> enlist(const std::string& job) override {
@@ -244,7 +245,7 @@ class LocalHost final : public Host {
     const auto document = session.and_then([](const auto& open) { return open->document(); });
     if (!document) return named<void>(fail(document.error()));
     const auto op = op_for(*document, timeout);
-    return op ? named((*session)->cib(*op).map([](const auto&) {})) : Result<void>();
+    return op ? named((*session)->cib(*op).transform([](const auto&) {})) : Result<void>();
   }
 
   Result<void> require_stopped() {

@@ -113,7 +113,7 @@ class RemoteHost final : public Host {
     }
   }
 
-  static tl::unexpected<Error> malformed(const std::string& method) {
+  static std::unexpected<Error> malformed(const std::string& method) {
     return fail(Errc::kParse, "Malformed reply to the request \"{}\" over ssh", method);
   }
 

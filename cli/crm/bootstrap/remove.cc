@@ -151,7 +151,7 @@ Result<bool> remove_one(Operation& op, Machine& here, const ConfFile& conf, cons
   const ConfiguredNode* self = here.entry_in(conf);
   const bool is_self = self != nullptr && self->name == name;
   if (is_self && conf.config().nodes.size() == 1)
-    return lock_machine(op, here).and_then([&] { return clear_machine(op, here, conf); }).map([] {
+    return lock_machine(op, here).and_then([&] { return clear_machine(op, here, conf); }).transform([] {
       return true;
     });
   const auto contact = find_contact(op, here, conf, name);
@@ -159,10 +159,10 @@ Result<bool> remove_one(Operation& op, Machine& here, const ConfFile& conf, cons
   const auto cluster = open_cluster(op, **contact);
   if (!cluster) return fail(cluster.error());
   if (cluster->conf.config().find(name) != nullptr || cluster->in_cib(name) != nullptr)
-    return take_out(op, *cluster, name, pending).map([] { return true; });
+    return take_out(op, *cluster, name, pending).transform([] { return true; });
   if (!is_self) return false;
   // The others removed this node while it was down.
-  return clear_machine(op, here, conf).map([] { return true; });
+  return clear_machine(op, here, conf).transform([] { return true; });
 }
 
 // Offline nodes go first, so that the rest keeps quorum, and the local node goes last.

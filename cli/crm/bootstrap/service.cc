@@ -98,7 +98,7 @@ Result<std::vector<Machine*>> stopped_machines(Operation& op, const Targets& tar
 Result<void> wait_for_all_nodes(Operation& op, const Targets& targets) {
   Machine& first = *targets.machines.front();
   auto formed = op.wait_for("all nodes to join", kQuorumLimit, [&] {
-    return first.host->daemon().map([&](const DaemonState& daemon) {
+    return first.host->daemon().transform([&](const DaemonState& daemon) {
       return daemon.quorate && daemon.synced && daemon.members.size() == targets.machines.size();
     });
   });
@@ -109,7 +109,7 @@ Result<void> wait_for_all_nodes(Operation& op, const Targets& targets) {
 // Some nodes were started. Says so if that is not enough for resources to run.
 Result<void> report_missing_quorum(Operation& op, Machine& machine) {
   auto quorate = op.wait_for("quorum", kQuorumGlance, [&] {
-    return machine.host->daemon().map([](const DaemonState& daemon) { return daemon.quorate; });
+    return machine.host->daemon().transform([](const DaemonState& daemon) { return daemon.quorate; });
   });
   if (quorate || quorate.error().code != Errc::kTimeout) return quorate;
   op.info(fmt::format("{} has no quorum yet; resources start once enough nodes have joined", machine.name()));

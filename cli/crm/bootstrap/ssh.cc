@@ -117,7 +117,7 @@ class SshSession {
     return {};
   }
 
-  tl::unexpected<Error> login_error(int status) const {
+  std::unexpected<Error> login_error(int status) const {
     if (status == kCommandNotFound)
       return fail(Errc::kNotFound,
                   "The program systole is not in root's PATH on {}. Install the package systole there, or on "

@@ -65,7 +65,7 @@ Result<bool> is_up(Machine& machine) {
   const auto daemon = machine.host->daemon();
   if (!daemon) return fail(daemon.error());
   if (daemon->running) return true;
-  return machine.host->unit(kUnit).map([](const UnitState& unit) { return unit.active; });
+  return machine.host->unit(kUnit).transform([](const UnitState& unit) { return unit.active; });
 }
 
 Result<bool> has_started(Machine& machine) {
@@ -112,7 +112,7 @@ Result<std::optional<ConfFile>> read_conf(Machine& machine) {
 }
 
 Result<membership::Provider> provider_of(Machine& machine) {
-  return read_conf(machine).map([](const std::optional<ConfFile>& conf) {
+  return read_conf(machine).transform([](const std::optional<ConfFile>& conf) {
     return conf ? conf->config().provider : membership::Provider::kRing;
   });
 }
@@ -235,7 +235,7 @@ Result<void> stop_together(Operation& op, const std::vector<Machine*>& machines)
   if (auto asked = request_all(op, machines, ServiceAction::kStop); !asked) return asked;
   for (Machine* machine : machines) {
     auto stopped = op.wait_for(fmt::format("{} to stop its resources and leave", machine->name()), kStopLimit,
-                               [&] { return is_up(*machine).map([](bool up) { return !up; }); });
+                               [&] { return is_up(*machine).transform([](bool up) { return !up; }); });
     if (!stopped) return stopped;
   }
   return {};

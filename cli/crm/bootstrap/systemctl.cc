@@ -9,7 +9,7 @@ namespace {
 using cli::run_systemd_tool;
 
 Result<void> run_systemctl(std::vector<std::string> arguments) {
-  return run_systemd_tool("systemctl", std::move(arguments)).map([](const std::string&) {});
+  return run_systemd_tool("systemctl", std::move(arguments)).transform([](const std::string&) {});
 }
 
 }  // namespace
@@ -37,7 +37,7 @@ Result<UnitState> query_unit(const std::string& name) {
              {"show", "--all",
               "--property=Id,LoadState,ActiveState,SubState,UnitFileState,Job,WantedBy,RequiredBy", "--",
               name})
-      .map([&](const std::string& properties) {
+      .transform([&](const std::string& properties) {
         // pacemaker.service may be a link to our own unit, for scripts that know only that name.
         const bool ours = ("\n" + properties).find(fmt::format("\nId={}\n", kUnit)) != std::string::npos;
         return ours && name != kUnit ? UnitState{} : parse_unit_state(properties);

@@ -99,8 +99,8 @@ Notes undefined_references(const Change& change, const std::vector<Object>& obje
   const cib::Document again = change.copy.mine.clone();
   Configuration configuration(again.root());
   const auto put = put_objects(configuration, objects, Configuration::Put::kReplace, nullptr);
-  Notes notes = put ? dangling_references(configuration, true)
-                    : Notes{{Note::Severity::kError, Note::Kind::kReference, "", put.error().message}};
+  if (!put) return {{Note::Severity::kRefusal, Note::Kind::kReference, "", put.error().message}};
+  Notes notes = dangling_references(configuration, true);
   std::erase_if(notes, [](const Note& note) { return note.severity < Note::Severity::kError; });
   for (Note& note : notes) note.severity = Note::Severity::kRefusal;
   return notes;

@@ -73,7 +73,7 @@ std::string absolute_path(const std::string& file) {
 }  // namespace
 
 Result<std::unique_ptr<bootstrap::Host>> host_of_node(Shell& shell, const std::string& node) {
-  return cluster_hosts(shell, {node}).map([&](const auto& hosts) {
+  return cluster_hosts(shell, {node}).transform([&](const auto& hosts) {
     return connect_to(shell, hosts.front());
   });
 }

@@ -95,7 +95,7 @@ bool set_found(Shell& shell, pugi::xml_node object, pugi::xml_node pair, const s
                          .value = value,
                          .force = shell.options().force};
   return edit_values(shell, [&](LocalTime now, Change& change) {
-    return set_value(request, now, change).map([](const auto&) {});
+    return set_value(request, now, change).transform([](const auto&) {});
   });
 }
 

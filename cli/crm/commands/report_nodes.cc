@@ -65,7 +65,7 @@ Result<void> fetch_report(const cli::Context& context, const ReportRequest& requ
   if (error) return fail(Errc::kIo, "Could not make {}: {}", directory, error.message());
   return output_of(context, {"tar", "-xzf", "-", "--no-same-owner", "--strip-components=1", "-C", directory},
                    ran->output)
-      .map([](const std::string&) {});
+      .transform([](const std::string&) {});
 }
 
 }  // namespace systole::crm

@@ -109,7 +109,9 @@ bool run_add_node(Shell& shell, const Invocation& call) {
     }
     Words addresses(bootstrap::first_link(conf.config().nodes.front()));
     addresses.push_back(address);
-    return conf.with_node({NodeId{highest + 1}, name, addresses}).map(&ConfFile::text);
+    return conf.with_node({NodeId{highest + 1}, name, addresses}).transform([](const ConfFile& changed) {
+      return changed.text();
+    });
   };
   return write_conf(shell, cli::read_file(conf_path(shell)).and_then(ConfFile::parse).and_then(add));
 }
@@ -120,7 +122,7 @@ bool run_del_node(Shell& shell, const Invocation& call) {
     for (const auto& node : conf.config().nodes)
       if (equal_ignoring_case(node.name, call.args[0]) ||
           std::ranges::find(node.addresses, call.args[0]) != node.addresses.end())
-        return conf.without_node(node.name).map(&ConfFile::text);
+        return conf.without_node(node.name).transform([](const ConfFile& changed) { return changed.text(); });
     return fail(Errc::kNotFound, "no node has the address or name {}", call.args[0]);
   };
   return write_conf(shell, cli::read_file(conf_path(shell)).and_then(ConfFile::parse).and_then(remove));

@@ -113,7 +113,7 @@ bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Millisec
   const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
   const char* advice = "";
   const auto left = wait_for_server(shell, drain.server, timeout, [&] {
-    return drain_progress(shell, drain, server).map([&](const DrainProgress& progress) {
+    return drain_progress(shell, drain, server).transform([&](const DrainProgress& progress) {
       advice = drain_advice(progress, drain.now);
       return progress.idle() ? "" : progress_text(progress);
     });

@@ -163,7 +163,7 @@ class Drill {
     Assessment assessed = assess(shell_, seen.document, drill::disruption_of(trial));
     return drill::check_is_survived(*prediction, std::move(assessed.findings), seen.document,
                                     arguments_.tolerance)
-        .map([&] { return std::move(*prediction); });
+        .transform([&] { return std::move(*prediction); });
   }
   void demand_proven_wiring(Entry& entry) {
     if (!entry.prediction) return;

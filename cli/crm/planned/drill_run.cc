@@ -60,13 +60,15 @@ class Run {
   // 0.3.0 writes none.
   Result<void> put_on_record() {
     const auto count = [&] {
-      return read_record().map([](const ipc::Availability& record) {
+      return read_record().transform([](const ipc::Availability& record) {
         return std::ranges::count_if(record.cluster_events(),
                                      [](const auto& each) { return !each.drill().empty(); });
       });
     };
     return count().and_then([&](auto earlier) {
-      return hold(Seconds(90)).map([&] { await(Seconds(3), [&] { return count().value_or(0) > earlier; }); });
+      return hold(Seconds(90)).transform([&] {
+        await(Seconds(3), [&] { return count().value_or(0) > earlier; });
+      });
     });
   }
   std::string result_text() const {
@@ -242,7 +244,7 @@ class Run {
           return put_on_record();
         })
         .and_then([&] { return read_record(); })
-        .map([&](const ipc::Availability& record) { moments_.struck_ms = record.until_ms(); });
+        .transform([&](const ipc::Availability& record) { moments_.struck_ms = record.until_ms(); });
   }
   // Asks about the services that are predicted or found to be interrupted.
   bool all_interrupted(bool (*holds)(const Comparison&)) {
@@ -271,7 +273,7 @@ class Run {
     // An agent's stop can take minutes, which are measured and are not the cluster's.
     delay_prediction(time_since(began));
     if (killed && !await(patience(), [&] {
-          return session_.document().map(count).value_or(0) > count(before_.document);
+          return session_.document().transform(count).value_or(0) > count(before_.document);
         }))
       outcome_.faults.push_back(fmt::format(
           "the cluster has not noticed the failure within {} s: the monitor does not see it, or something "
@@ -299,7 +301,7 @@ class Run {
   // device may take twice as long as before, like an action.
   Result<void> fence(const ipc::FenceCheck& check) {
     const Time began = std::chrono::steady_clock::now();
-    return cli::fire(session_, check).map([&](const cli::Findings& findings) {
+    return cli::fire(session_, check).transform([&](const cli::Findings& findings) {
       const ipc::FenceCheck::Forecast& device = check.targets(0).forecast();
       const Milliseconds excess = time_since(began) - prediction_.notice;
       delay_prediction(device.measured() || device.executor().empty()
@@ -345,8 +347,9 @@ class Run {
           fmt::format("{} was not fenced within {} s, and its cut has ended; see: crm fencing history",
                       trial_.target, patience().count()));
     }
-    await(Seconds(5),
-          [&] { return session_.document().map(unfenced_nodes).value_or(std::set<std::string>()).empty(); });
+    await(Seconds(5), [&] {
+      return session_.document().transform(unfenced_nodes).value_or(std::set<std::string>()).empty();
+    });
     return {};
   }
 

@@ -19,7 +19,7 @@ using bootstrap::kUnit, bootstrap::ServiceAction;
 // In doubt it runs.
 bool cluster_runs() {
   return bootstrap::query_unit(kUnit)
-      .map([](const bootstrap::UnitState& unit) { return unit.active; })
+      .transform([](const bootstrap::UnitState& unit) { return unit.active; })
       .value_or(true);
 }
 
@@ -46,7 +46,9 @@ void Absence::withdraw() {
 
 Result<void> Absence::reach(Job::Stage stage) {
   const Job::Stage before = std::exchange(job_.stage, stage);
-  return save_().or_else([&](const Error&) { job_.stage = before; });
+  Result<void> saved = save_();
+  if (!saved) job_.stage = before;
+  return saved;
 }
 
 // A shell of its own holds the lock and records the exit status, so the command does not depend on this
@@ -98,14 +100,18 @@ Result<void> Absence::advance() {
   if (job_.stage == kWaiting && !job_.command.empty())
     return (cli::file_exists(file("status")) ? cli::remove_file(file("status")) : Result<void>())
         .and_then([&] { return reach(kRunning); })
-        .and_then([&] { return launch().or_else([&](const Error&) { job_.stage = kWaiting; }); });
+        .and_then([&] {
+          Result<void> launched = launch();
+          if (!launched) job_.stage = kWaiting;
+          return launched;
+        });
   if (job_.stage == kRan && job_.reboots) look_for_strays();  // The reboot would hide them.
   if (job_.stage != kRebooting) return reach(job_.reboots ? kRebooting : kDone);
   if (reboot_asked_ && now - *reboot_asked_ > kRebootLimit)
     return fail(Errc::kTimeout, "the node has not rebooted");
   if (reboot_asked_) return {};
   reboot_asked_ = now;
-  return cli::run_systemd_tool("systemctl", {"reboot"}).map([](const auto&) {});
+  return cli::run_systemd_tool("systemctl", {"reboot"}).transform([](const auto&) {});
 }
 
 bool Absence::tend() {

@@ -263,11 +263,11 @@ bool resume_roll(Shell& shell, const PlannedArguments& arguments) {
   const cli::Parsed& parsed = arguments.parsed;
   const bool amends = std::ranges::any_of(
       parsed.given, [](const auto& option) { return option.first != "resume" && option.first != "no-wait"; });
-  const auto record =
-      amends
-          ? amend_roll(shell, arguments).map([](roll::Record next) { return std::optional(std::move(next)); })
-          : commit_request<roll::Resume>(shell).map(
-                [](const Change& change) { return cib::roll::read(change.copy.mine); });
+  const auto record = amends ? amend_roll(shell, arguments).transform([](roll::Record next) {
+    return std::optional(std::move(next));
+  })
+                             : commit_request<roll::Resume>(shell).transform(
+                                   [](const Change& change) { return cib::roll::read(change.copy.mine); });
   return record ? parsed.has("no-wait") || follow_roll(shell, *record) : shell.error(record.error());
 }
 

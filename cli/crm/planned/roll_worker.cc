@@ -60,7 +60,9 @@ class Worker {
   }
   Result<void> save() {
     if (job_ == saved_ || is_replaced()) return {};
-    return cli::write_file(bootstrap::roll_job_path(context_.paths), job_.text()).map([&] { saved_ = job_; });
+    return cli::write_file(bootstrap::roll_job_path(context_.paths), job_.text()).transform([&] {
+      saved_ = job_;
+    });
   }
   void log(const std::string& text) {
     if (std::exchange(logged_, text) == text || text.empty()) return;
@@ -113,7 +115,7 @@ class Worker {
                              ? *told
                              : cib::roll::Outcome{seen_, is_complete(document, *seen_), unix_now()});
     }
-    return end_roll(workspace, document, job_.last).map([] { return true; });
+    return end_roll(workspace, document, job_.last).transform([] { return true; });
   }
 
   std::uint64_t unix_now() const { return static_cast<std::uint64_t>(epoch_seconds(context_.now())); }
@@ -183,7 +185,7 @@ class Worker {
         (void)session.wait_change(Seconds(1));
         break;
       case Step::Kind::kWrite:
-        return write_record(workspace, seen->document, step.record).map([&] {
+        return write_record(workspace, seen->document, step.record).transform([&] {
           if (!step.record.halted.empty()) job_.trouble.clear();  // It may be resumed before the next look.
           return false;
         });
@@ -194,7 +196,7 @@ class Worker {
       case Step::Kind::kFinish:
         return keep_outcome(context_.paths, session, {record, true, unix_now()})
             .and_then([&] { return end_roll(workspace, seen->document, record); })
-            .map([] { return true; });
+            .transform([] { return true; });
     }
     return false;
   }

@@ -54,7 +54,7 @@ Result<void> end_service(const cli::Context& context, const std::string& primiti
   if (!agent) return fail(agent.error());
   if (agent->agent_class == "systemd")
     return cli::run_systemd_tool("systemctl", {"kill", "--signal=KILL", "--", agent->type})
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   const auto end =
       cli::run_agent(context, *agent, "stop", recovery_stop_timeout(*document, primitive, node, now));
   if (!end) return fail(end.error());

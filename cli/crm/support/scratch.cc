@@ -27,7 +27,7 @@ Result<std::string> output_of(const cli::Context& context, const Words& argv, st
 
 Result<std::string> filter_through(const cli::Context& context, const std::string& command,
                                    std::string_view text) {
-  return output_of(context, {"sh", "-c", command}, text).map_error([](const Error& error) {
+  return output_of(context, {"sh", "-c", command}, text).transform_error([](const Error& error) {
     return Error{error.code, "The filter failed, and nothing was changed: " + error.message};
   });
 }

@@ -267,7 +267,7 @@ class KeyRotation {
     auto renewed = op_.wait_for("all connections to use the new keys", kRenewalLimit, [&] {
       return ask(true)
           .and_then([&](const ipc::Response& answer) { return obstacle(answer.remote_keys()); })
-          .map([&](const std::string& found) { return (last = found).empty(); });
+          .transform([&](const std::string& found) { return (last = found).empty(); });
     });
     if (renewed || renewed.error().code != Errc::kTimeout || last.empty()) return renewed;
     return fail(Errc::kTimeout, "{}. {}", renewed.error().message, last);

@@ -49,7 +49,7 @@ Result<SbdDiskState> examine(const Fd& device) {
   const auto header = header_of(device);
   if (!header && header.error().code == Errc::kIo) return fail(header.error());
   if (!header) {
-    return has_only_zeros(device, *geometry).map([](bool blank) {
+    return has_only_zeros(device, *geometry).transform([](bool blank) {
       return SbdDiskState{blank ? SbdDiskState::Content::kBlank : SbdDiskState::Content::kOther};
     });
   }

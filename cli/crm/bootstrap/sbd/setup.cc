@@ -114,7 +114,7 @@ Result<bool> write_settings(Operation& op, Machine& machine, const SbdChoice& ch
                       machine.name()));
   return install_file(op, machine, SYSTOLE_ENVIRONMENT_FILE, with_variables(text->value_or(""), variables),
                       0644)
-      .map([&] { return !is_in(environment); });
+      .transform([&] { return !is_in(environment); });
 }
 
 // Neither -y nor --force answers this question.
@@ -231,7 +231,7 @@ Result<void> prepare_sbd(Operation& op, Machine& first, const ConfFile& planned,
       .and_then(
           [&](bool) { return prepare_disks(op, first, planned, nodes, choice.disks, SbdStage::kNewCluster); })
       .and_then([&] { return compare_disks(first, first, choice.disks); })
-      .map([](const auto&) {});
+      .transform([](const auto&) {});
 }
 
 Result<void> copy_sbd(Operation& op, Machine& machine, Machine& contact, const ConfFile& conf,
@@ -260,7 +260,7 @@ Result<void> copy_sbd(Operation& op, Machine& machine, Machine& contact, const C
   const auto written = write_settings(op, machine, choice, takes_timeout ? theirs[kTimeoutVariable] : "");
   // A node of a cluster without disks may be left without a watchdog, and health says so.
   const bool optional = choice.disks.empty() && watchdog.empty();
-  if (written || !optional || written.error().code != Errc::kNotFound) return written.map([](bool) {});
+  if (written || !optional || written.error().code != Errc::kNotFound) return written.transform([](bool) {});
   op.warn(written.error().message);
   return {};
 }
@@ -275,7 +275,7 @@ Result<void> enable_sbd(Operation& op, Machine& member, const SbdChoice& choice)
         .and_then([&] { return member.host->add_sbd_device(timeout); });
   }
   const auto conf = read_conf(member);
-  if (!conf || !*conf) return conf.map([](const auto&) {});
+  if (!conf || !*conf) return conf.transform([](const auto&) {});
   const membership::ClusterConfig& config = (*conf)->config();
   const auto settings = lrmd::watchdog_settings(environment_of(member));
   const Seconds wait = 2 * settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout);
