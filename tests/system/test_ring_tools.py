@@ -98,7 +98,7 @@ def ring_and_health(suite, lab):
         nodes = json.loads(tool(lab, "n1", "crm_mon", "-1", "--output-as=json"))["nodes"][0]["node"]
         expect([node["release"] for node in nodes] == [release] * 3, nodes)
         expect("release" not in (said := tool(lab, "n1", "crm_mon", "-1", "--output-as=xml")), said)
-        expect(f"Node n3 runs Systole {release} (protocol level 5)" in lab.log("n1"), "the log does not name it")
+        expect(f"Node n3 runs Systole {release} (protocol level 6)" in lab.log("n1"), "the log does not name it")
         said = tool(lab, "n1", "sh", "-c", "crm report -S -d /tmp/report >/dev/null && cat /tmp/report/versions.txt")
         expect(f"Daemon: Systole {release}\nMembers: {members}\n" in said and f"Kernel: Linux {os.uname().release}" in said, said)
     with suite.step("crm cluster health finds nothing wrong but that there is no fencing"):

@@ -88,7 +88,7 @@ def without_apt(suite):
             expect("ccache" not in done.stderr and "no-such-preset" not in done.stderr, done.stderr)
         with suite.step("when they are there, it goes on to CMake"):
             (programs / "mold").symlink_to("/usr/bin/mold")
-            expect("No such preset" in (said := configure().stderr), said)
+            expect("No such configure preset" in (said := configure().stderr), said)
 
 
 def packaging(suite):
