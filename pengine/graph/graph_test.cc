@@ -182,11 +182,12 @@ TEST(Notifications, SurvivorsHearOfAStopOnlyOnceTheNodeIsFenced) {
 TEST(Notifications, AnInstanceWhoseStopIsBlockedStillHearsOfTheOthers) {
   std::string stuck = stopped("b");
   stuck.replace(stuck.find(R"(rc-code="0")"), 11, R"(rc-code="1")");
-  const Plan plan =
-      planned(cib(kUnfenced, notifying() + dummy("b"),
-                  located("c", "n1", "-INFINITY") + R"(<rsc_order id="o" first="c" then="b"/>)",
-                  online("1", started("d") + stuck) + online("2", stopped("d") + stopped("b"))));
-  EXPECT_THAT(calls(plan), UnorderedElementsAre("pre-start n1", "post-start n1", "post-start n2"));
+  std::string xml = cib(kUnfenced, notifying() + dummy("b"),
+                        located("c", "n1", "-INFINITY") + R"(<rsc_order id="o" first="c" then="b"/>)",
+                        online("1", started("d") + stuck) + online("2") + online("3"));
+  xml.insert(xml.find("</nodes>"), R"(<node id="3" uname="n3"/>)");
+  // The blocked instance is to move to n2, so only n3 gets a new one.
+  EXPECT_THAT(calls(planned(xml)), UnorderedElementsAre("pre-start n1", "post-start n1", "post-start n3"));
 }
 
 TEST(Graph, AnEdgeThatWouldCloseALoopIsLeftOut) {
