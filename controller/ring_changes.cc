@@ -1,5 +1,7 @@
 #include "controller/ring_changes.h"
 
+#include <utility>
+
 #include "base/mutation.h"
 #include "membership/crypto/key.h"
 #include "membership/crypto/seal.h"

@@ -1,5 +1,7 @@
 #include "daemon/node_device.h"
 
+#include <utility>
+
 #include "qdevice/disk/disk_device.h"
 #include "qdevice/net/net_device.h"
 #include "qdevice/net/tcp_connection.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <utility>
 
 #include "lrmd/agents.h"
 #include "lrmd/executor/state.h"

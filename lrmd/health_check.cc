@@ -1,6 +1,7 @@
 #include "lrmd/health_check.h"
 
 #include <cstring>
+#include <utility>
 
 #include "base/check.h"
 #include "base/secrets.h"

@@ -3,6 +3,7 @@
 #include <csignal>
 #include <cstring>
 #include <pugixml.hpp>
+#include <utility>
 
 #include "lrmd/agents.h"
 #include "lrmd/invocation.h"

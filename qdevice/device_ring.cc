@@ -1,5 +1,7 @@
 #include "qdevice/device_ring.h"
 
+#include <utility>
+
 #include "base/check.h"
 #include "membership/node/change_rules.h"
 

@@ -4,7 +4,7 @@
 
 int main(int argc, char** argv) {
   if (systole::answered_version(argc, argv)) return 0;
-  const systole::Error error = systole::features::left_out(systole::features::kWeb).value();
+  const systole::Error error = systole::features::left_out(systole::features::kWeb).error();
   fmt::print(stderr, "systole-web: {}\n", error.message);
   return systole::exit_code(error.code);
 }

@@ -136,6 +136,7 @@ class OwnNetwork : public ::testing::Test {
   }
 
   static bool is_inside() { return std::getenv("SYSTOLE_TEST_OWN_NETWORK") != nullptr; }
+  // NOLINTNEXTLINE(bugprone-command-processor): the commands are this file's own shell scripts.
   static bool succeeds(const std::string& command) { return std::system(command.c_str()) == 0; }
 
   static void run_inside() {

@@ -1,6 +1,7 @@
 // Runs the agent of a resource's active job, limits its time, and judges how it has ended.
 #include <algorithm>
 #include <csignal>
+#include <utility>
 
 #include "base/mutation.h"
 #include "base/text.h"

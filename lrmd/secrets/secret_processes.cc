@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstring>
 #include <set>
+#include <utility>
 
 #include "base/secrets.h"
 #include "lrmd/invocation.h"

@@ -1,6 +1,7 @@
 #include "membership/corosync/cpg_group.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/codec.h"
 #include "base/previous_release.h"

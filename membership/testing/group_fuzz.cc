@@ -6,6 +6,7 @@
 // safe one; 5 the third one leaves or comes; 6 the engine ends for the first one, and is there again. Other
 // values: by their remainder.
 #include <deque>
+#include <utility>
 
 #include "base/codec.h"
 #include "membership/corosync/cpg_group.h"

@@ -2,6 +2,7 @@
 #include "membership/transport/links.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/packet_marks.h"
 

@@ -1,5 +1,6 @@
 // Links: what comes in, and the beats and probes that keep the paths' figures.
 #include <algorithm>
+#include <utility>
 
 #include "membership/transport/links.h"
 

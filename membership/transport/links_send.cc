@@ -1,5 +1,6 @@
 // Links: which way a frame goes, and its sealing.
 #include <algorithm>
+#include <utility>
 
 #include "membership/transport/links.h"
 

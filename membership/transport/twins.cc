@@ -1,6 +1,7 @@
 #include "membership/transport/twins.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace systole::membership {
 

@@ -1,5 +1,7 @@
 #include "qdevice/disk/disk_device.h"
 
+#include <utility>
+
 namespace systole::qdevice {
 using membership::DeviceOptions;
 

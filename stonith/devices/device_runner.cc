@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <utility>
 
 #include "base/fence_plugin.h"
 #include "cib/fencing/watchdog_metadata.h"

@@ -1,6 +1,7 @@
 #include "stonith/sbd/guard.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/check.h"
 #include "base/mutation.h"

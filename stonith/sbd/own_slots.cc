@@ -1,5 +1,7 @@
 #include "stonith/sbd/own_slots.h"
 
+#include <utility>
+
 #include "base/check.h"
 
 namespace systole::stonith::sbd {
