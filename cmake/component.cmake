@@ -47,6 +47,10 @@ if(BUILD_TESTING)
   add_library(failing_witness OBJECT ${PROJECT_SOURCE_DIR}/pengine/testing/failing_witness.cc)
   target_link_libraries(failing_witness PRIVATE options fmt::fmt GTest::gtest PkgConfig::PUGIXML)
   target_precompile_headers(failing_witness REUSE_FROM pch_test)
+  # RapidCheck uses std::aligned_storage, which C++23 deprecates, and clang reports that although the header is the system's.
+  add_library(properties INTERFACE)
+  target_link_libraries(properties INTERFACE rapidcheck)
+  target_compile_options(properties INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 endif()
 
 # In a header and not in the flags, so that the compiler's cache serves all checkouts but for the few that include it.

@@ -14,5 +14,5 @@ component(pengine
 
 fuzzer(schedule_fuzz SOURCES schedule_fuzz.cc USES report)
 if(TARGET pengine_test)
-  target_link_libraries(pengine_test PRIVATE report rapidcheck)
+  target_link_libraries(pengine_test PRIVATE report properties)
 endif()

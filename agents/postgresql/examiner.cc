@@ -7,7 +7,7 @@
 namespace systole::agents::postgresql {
 namespace {
 
-constexpr Seconds kEvery{10}, kAfterFault{2}, kLeastPause{1}, kLongest{60};
+constexpr Seconds kUsualPause{10}, kAfterFault{2}, kLeastPause{1}, kLongestLook{60};
 
 // Each node may need its own value of these, or the agent sets them.
 constexpr std::string_view kOwnToNode =
@@ -94,7 +94,7 @@ std::optional<Checks> examine(const Layout& layout, const Postmaster& postmaster
   if (!rows) return Checks{.done = true, .refused_start = rows.error().message};
   Checks checks = checks_in(*rows);
   if (reads_files && checks.refused_reload.empty())
-    if (const auto checked = check_installation(layout, order.nodes, clock_now() + kLongest / 2);
+    if (const auto checked = check_installation(layout, order.nodes, clock_now() + kLongestLook / 2);
         !checked && checked.error().code != Errc::kTimeout)
       checks.refused_start = checked.error().message;
   return checks;
@@ -117,7 +117,7 @@ std::string Examiner::state_of_files() {
 
 void Examiner::begin(const Postmaster& postmaster, const Order& order, bool reads_files) {
   began_ = clock_now();
-  due_ = began_ + kEvery;
+  due_ = began_ + kUsualPause;
   examined_ = postmaster.pid;
   auto forked = Child::copy([&] {
     const auto checks = examine(layout_, postmaster, order, reads_files);
@@ -128,7 +128,7 @@ void Examiner::begin(const Postmaster& postmaster, const Order& order, bool read
 
 void Examiner::take_result(Time deadline) {
   const auto line = child_->line(deadline);
-  if (!line && !child_->has_closed() && clock_now() - began_ < kLongest) return;
+  if (!line && !child_->has_closed() && clock_now() - began_ < kLongestLook) return;
   child_.reset();
   const auto report = Report::from(line.value_or(""));
   const auto postmaster = find_postmaster(layout_);

@@ -119,8 +119,8 @@ struct Host::Life {
     Time now() const override {
       const Time t = ring ? Time(life.world.ring_now() - life.host.ring_on_since_)
                           : Time(life.world.now_ - life.host.on_since_);
-      const double drift = life.host.drift;
-      return (drift == 0 ? t : Time(stretched(t.time_since_epoch(), 1 + drift))) + life.read_clock();
+      const double gain = life.host.drift;
+      return (gain == 0 ? t : Time(stretched(t.time_since_epoch(), 1 + gain))) + life.read_clock();
     }
     WallTime wall() const override { return life.world.wall() + life.host.wall_offset + life.read_clock(); }
 
