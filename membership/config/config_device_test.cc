@@ -165,5 +165,14 @@ TEST(SplitCommand, AsAShellWould) {
   EXPECT_FALSE(split_command("\"\""));
 }
 
+TEST(QuorumDeviceSection, AMistypedSectionIsNoDevice) {
+  for (const std::string name : {"devices", "device.net"}) {
+    const auto config = parse_corosync_conf(conf(2, name + " {\nhost: qnetd.example.org\n}\n"));
+    ASSERT_TRUE(config) << config.error().message;
+    EXPECT_FALSE(config->quorum.device_votes) << name;
+    EXPECT_FALSE(config->warnings.empty()) << name;
+  }
+}
+
 }  // namespace
 }  // namespace systole::membership

@@ -103,10 +103,10 @@ Result<void> ConfigParser::take(const Line& option) {
   }
   if (section == "totem") return totem(option);
   if (section == "totem.interface") return interface(option);
-  if (section == "totem.interface.member") return member(option);
+  if (interface_ && section == "totem.interface.member") return member(option);
   if (section == "nodelist.node") return node(option);
   if (section == "quorum") return quorum(option);
-  if (section.starts_with("quorum.device")) return device(option, section);
+  if (device_ && section.starts_with("quorum.device")) return device(option, section);
   if (section == "logging") return logging(option);
   if (section == "logging.logger_subsys") {
     subsystem_logging(option);
