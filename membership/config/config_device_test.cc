@@ -165,13 +165,20 @@ TEST(SplitCommand, AsAShellWould) {
   EXPECT_FALSE(split_command("\"\""));
 }
 
-TEST(QuorumDeviceSection, AMistypedSectionIsNoDevice) {
+TEST(QuorumDeviceSection, TheOptionsOfAMistypedSectionAreUnknown) {
   for (const std::string name : {"devices", "device.net"}) {
     const auto config = parse_corosync_conf(conf(2, name + " {\nhost: qnetd.example.org\n}\n"));
     ASSERT_TRUE(config) << config.error().message;
     EXPECT_FALSE(config->quorum.device_votes) << name;
-    EXPECT_FALSE(config->warnings.empty()) << name;
+    EXPECT_NE(fmt::to_string(fmt::join(config->warnings, "\n")).find("option host in section"),
+              std::string::npos)
+        << name;
   }
+  const auto config =
+      parse_corosync_conf("totem {\ninterface.member {\nmemberaddr: 10.0.0.9\n}\n}\n" + conf(2, ""));
+  ASSERT_TRUE(config) << config.error().message;
+  EXPECT_NE(fmt::to_string(fmt::join(config->warnings, "\n")).find("option memberaddr in section"),
+            std::string::npos);
 }
 
 }  // namespace

@@ -180,14 +180,21 @@ TEST(Notifications, SurvivorsHearOfAStopOnlyOnceTheNodeIsFenced) {
 }
 
 TEST(Notifications, AnInstanceWhoseStopIsBlockedStillHearsOfTheOthers) {
-  std::string stuck = stopped("b");
-  stuck.replace(stuck.find(R"(rc-code="0")"), 11, R"(rc-code="1")");
-  std::string xml = cib(kUnfenced, notifying() + dummy("b"),
-                        located("c", "n1", "-INFINITY") + R"(<rsc_order id="o" first="c" then="b"/>)",
-                        online("1", started("d") + stuck) + online("2") + online("3"));
-  xml.insert(xml.find("</nodes>"), R"(<node id="3" uname="n3"/>)");
+  const auto failed = [](std::string history) {
+    return history.replace(history.find(R"(rc-code="0")"), 11, R"(rc-code="1")");
+  };
+  const auto calls_beside = [&](const std::string& instance) {
+    std::string xml = cib(kUnfenced, notifying() + dummy("b"),
+                          located("c", "n1", "-INFINITY") + R"(<rsc_order id="o" first="c" then="b"/>)",
+                          online("1", instance + failed(stopped("b"))) + online("2") + online("3"));
+    return calls(planned(xml.insert(xml.find("</nodes>"), R"(<node id="3" uname="n3"/>)")));
+  };
   // The blocked instance is to move to n2, so only n3 gets a new one.
-  EXPECT_THAT(calls(planned(xml)), UnorderedElementsAre("pre-start n1", "post-start n1", "post-start n3"));
+  EXPECT_THAT(calls_beside(started("d")),
+              UnorderedElementsAre("pre-start n1", "post-start n1", "post-start n3"));
+  EXPECT_THAT(
+      calls_beside(failed(started("d"))),
+      testing::AllOf(testing::Not(IsEmpty()), testing::Not(testing::Contains(testing::EndsWith("n1")))));
 }
 
 TEST(Graph, AnEdgeThatWouldCloseALoopIsLeftOut) {
