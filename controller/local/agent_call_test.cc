@@ -136,5 +136,15 @@ TEST_F(AgentCallTest, AStartThatHasWaitedForAStopCountsAsActive) {
   EXPECT_TRUE(record.has_parameters());
 }
 
+TEST_F(AgentCallTest, APrimaryThatWasFoundFailedKeepsItsRoleThroughAFailedDemotionAndStop) {
+  ResourceRecord record = idle_;
+  EXPECT_EQ(play(record, make("monitor"), {}, {9}), "monitor new, 9");
+  EXPECT_EQ(play(record, make("demote"), {}, {1}), "demote new, 1");
+  EXPECT_EQ(play(record, make("stop"), {}, {1}), "stop new, 9");
+  EXPECT_EQ(play(record, make("demote"), {}, {0}), "demote new, 0");
+  EXPECT_EQ(play(record, make("stop"), {}, {1}), "stop new, 1");
+  EXPECT_TRUE(record.check_invariants());
+}
+
 }  // namespace
 }  // namespace systole::controller

@@ -16,13 +16,15 @@ void note_answer(ResourceRecord& record, const wire::Action& action, const Recor
   const auto status = static_cast<lrmd::OpStatus>(op.status);
   const bool done = status == lrmd::OpStatus::kDone, ok = done && op.rc == ocf::kOk;
   const bool monitors = task == Task::kMonitor;
+  const bool finds_primary =
+      monitors && (effective_rc(op.rc) == ocf::kRunningPromoted || (done && op.rc == ocf::kFailedPromoted));
   // A start that failed may have left something behind, so it counts until a stop has succeeded.
-  const bool runs = activates(task) || task == Task::kPromote || (monitors && finds_running(op.rc, status));
+  const bool runs = activates(task) || task == Task::kPromote || (done && finds_primary) ||
+                    (monitors && finds_running(op.rc, status));
   const bool stays = task == Task::kStop && !ok && !is_of_device(action);
   if ((ok && task == Task::kReload) || (runs && !record.has_parameters()) || (stays && !record.started))
     record.started = shared_action(action);
-  if (task == Task::kPromote || (monitors && effective_rc(op.rc) == ocf::kRunningPromoted))
-    record.promoted = record.started != nullptr;
+  if (task == Task::kPromote || finds_primary) record.promoted = record.started != nullptr;
   if (ok && (task == Task::kDemote || monitors)) record.promoted = false;
   const bool gone = (ok && (task == Task::kStop || task == Task::kMigrateTo)) ||
                     (done && op.rc == ocf::kNotRunning && is_probe(action));
