@@ -151,6 +151,8 @@ def gap_of_the_previous_release(suite):
         for node in pair.site.nodes:
             install_agent(pair, node, previous=True)
         pair.begin_with_trap()
+        for node in pair.site.nodes:
+            set_restore_command(pair, node)
         with suite.step("the previous release's agent leaves a gap"):
             name = pair.halt_promotion("n2")
             pair.site.power_off("n2")
@@ -172,11 +174,33 @@ def gap_of_the_previous_release(suite):
             pair.expect_complete("n1")
 
 
+def followed_timeline_of_the_previous_release(suite):
+    with up() as pair:
+        for node in pair.site.nodes:
+            install_agent(pair, node, previous=True)
+        pair.begin()
+        pair.switch_over("n2")
+        with suite.step("the previous release's agent loses the history file of a timeline that the replica has followed"):
+            pair.hinder("n1", FAIL)
+            pair.switch_over("n1")
+            name = f"{pair.timeline('n1'):08X}.history"
+            pair.site.power_off("n1")
+            pair.take_over("n2", name)
+            pair.backups.flush("n2")
+            expect(name not in pair.backups.archived(), f"the archive has {name}")
+        with suite.step("the upgraded agent archives it, and a restore has every row"):
+            set_restore_command(pair, "n2")
+            install_agent(pair, "n2", previous=False)
+            pair.faults.strike(Fault.KEEPER, "n2")
+            pair.wait_archived({name})
+            pair.expect_complete_alone("n2")
+
+
 def without_root(suite):
     suite.skip("timelines", "PostgreSQL's own account needs root")
 
 
 if __name__ == "__main__":
     SCENARIOS = (unarchived_history, followed_timeline, archived_history, blackouts, chosen_copy, with_pgbackrest,
-                 gap_of_the_previous_release)
+                 gap_of_the_previous_release, followed_timeline_of_the_previous_release)
     main("postgresql-timelines", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

@@ -2,6 +2,9 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <ranges>
+
 #include "base/shell_quoted.h"
 #include "report/format/output.h"
 
@@ -74,10 +77,13 @@ class ArchiveJudge {
   }
 
   void judge_gaps(const Report& told) {
+    constexpr std::size_t kMostNamed = 5;
+    const std::size_t more = told.gaps.size() - std::min(told.gaps.size(), kMostNamed);
     add(fmt::format(
-            "the WAL archive of {} may lack {:08X}.history. A restore of an earlier backup would then end "
+            "the WAL archive of {} may lack {:08X}.history{}. A restore of an earlier backup would then end "
             "without an error before it reaches timeline {}, and lack what is written now",
-            id_, fmt::join(told.gaps, ".history, "), told.position.timeline),
+            id_, fmt::join(told.gaps | std::views::take(kMostNamed), ".history, "),
+            more == 0 ? "" : fmt::format(" and {} more", more), told.position.timeline),
         fmt::format(
             "if this lasts, set restore_command in postgresql.conf on {}, so that the agent can look into "
             "the archive. Or take a new base backup, and then dismiss this: {}",

@@ -86,9 +86,8 @@ void settle_gaps(const Situation& at, Record& next, Report& report) {
   const ServerFacts& server = at.server;
   const std::uint32_t own = server.position.timeline;
   if (server.archived.timeline == 0 || (own > 1 && server.forks.empty())) return;
-  // Where nothing is known, each former primary is taken to have archived the file of its own timeline.
   for (std::uint32_t timeline = std::max(next.histories, 1U) + 1; timeline < own; ++timeline)
-    if (next.histories != 0 || is_skipped(timeline, server.forks)) next.gaps.insert(timeline);
+    next.gaps.insert(timeline);
   next.histories = server.history_pending ? own - 1 : own;
   std::erase_if(next.gaps, [&](std::uint32_t gap) {
     return gap >= own || at.data.closed_gaps.contains(gap) || at.cluster.holes_dismissed;

@@ -207,9 +207,9 @@ TEST_F(Gaps, EachTimelineSinceTheLastArchivedHistoryIsOneUntilItIsClosed) {
   EXPECT_EQ(settled().gaps, Timelines{5});
 }
 
-TEST_F(Gaps, WithARecordOfThePreviousReleaseTheSkippedTimelinesCountUntilTheyAreDismissed) {
+TEST_F(Gaps, WithARecordOfThePreviousReleaseAllFormerTimelinesCountUntilTheyAreDismissed) {
   lead_with(0);
-  EXPECT_EQ(settled().gaps, (Timelines{2, 5}));
+  EXPECT_EQ(settled().gaps, (Timelines{2, 3, 4, 5}));
   at_.cluster.holes_dismissed = true;
   const Decision forgets = after();
   EXPECT_FALSE(forgets.end_dismissal);
