@@ -1,6 +1,7 @@
 #include "cib/journal/inspection.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "cib/document/author.h"
 #include "cib/journal/delta.h"
@@ -165,7 +166,12 @@ Result<std::vector<DroppedChange>> find_dropped_changes(JournalReader& journal,
   std::vector<DivergedChange> changes;
   Document previous = Document::empty();  // On the branch.
   FlatConfiguration winner;
+  const Entries entries = journal.range(branch.base, winner_sequence);
+  // If the fork has been dropped, the oldest whole document takes its place. It would otherwise seem to have
+  // created the whole configuration.
+  bool lacks_base = branch.base == 0 && entries && !entries->empty() && entries->front().sequence > 1;
   const auto visit = [&](const JournalEntry& entry, const Document& /*before*/, const Document& after) {
+    if (std::exchange(lacks_base, false)) previous = after.clone();
     if (entry.sequence == winner_sequence) winner = flatten_configuration(after.root());
     const bool on_branch = branch.entries.contains(entry.sequence);
     if (on_branch && !is_made_by_cluster(entry) && !ignored.contains(change_id(entry.version, entry.when)))
@@ -173,7 +179,7 @@ Result<std::vector<DroppedChange>> find_dropped_changes(JournalReader& journal,
           {{entry.version, {}, entry.author, entry.when, {}, {}, {}}, delta_between(previous, after)});
     if (on_branch || entry.sequence == branch.base) previous = after.clone();
   };
-  const auto visited = visit_entries(journal.range(branch.base, winner_sequence), branch.base, visit);
+  const auto visited = visit_entries(entries, branch.base, visit);
   if (!visited) return fail(visited.error());
   return list_lost(std::move(changes), winner);
 }

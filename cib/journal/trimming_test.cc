@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "cib/journal/inspection.h"
+#include "cib/journal/notes.h"
 #include "cib/journal/sqlite_journal.h"
 #include "cib/journal/sqlite_store.h"
 #include "cib/ops/ops.h"
@@ -141,6 +142,33 @@ TEST_F(JournalTrimming, ALongJournalOpensWholeAndIsTrimmedByItsThread) {
   const auto again = SqliteJournal(path_, timers_, Logger()).load();
   ASSERT_TRUE(again && again->document && again->damage.empty());
   EXPECT_EQ(again->document->configuration_digest(), document_.configuration_digest());
+}
+
+TEST_F(JournalTrimming, NoChangeSeemsToHaveCreatedTheConfigurationWhenTheForkOfAMergeIsDropped) {
+  {
+    SqliteStore store = attach();
+    add(store, 1);
+    JournalEntry winner{.version = document_.version()};
+    winner.digest = document_.configuration_digest();
+    winner.document = document_.serialize();
+    add(store, kShownEntries + 1000);
+    trim_all(store);
+    JournalEntry loser = next(superseded_note(winner.version, "n2", winner.version));
+    loser.document = document_.serialize();
+    ASSERT_TRUE(store.append({&loser, &winner}));
+  }
+  ASSERT_EQ(first_row(), 1001);
+  Result<std::vector<DroppedChange>> dropped;
+  SqliteJournal(path_, timers_, Logger())
+      .inspect(
+          [&](JournalReader& reader) {
+            dropped = find_dropped_changes(reader, reader.history(2 * kShownEntries).value(), 1, {});
+            return Result<void>();
+          },
+          [](const Result<void>&) {});
+  ASSERT_EQ(dropped.value().size(), kShownEntries);
+  EXPECT_NE(dropped->front().before.find(R"(description="1001")"), std::string::npos);
+  EXPECT_NE(dropped->front().after.find(R"(description="1002")"), std::string::npos);
 }
 
 }  // namespace

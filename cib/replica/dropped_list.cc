@@ -9,7 +9,7 @@
 namespace systole::cib {
 namespace {
 
-constexpr std::size_t kScannedEntries = 100'000;  // As many as a journal keeps.
+constexpr std::size_t kScannedEntries = 100'000;  // No journal has more.
 constexpr std::size_t kFirstScannedEntries = 1000;
 constexpr Seconds kScanRetry{1};
 constexpr const char* kClosedRecord = "<closed/>";

@@ -6,7 +6,7 @@ from shapes import Shape
 
 NAME = "production"  # Of every cluster with a past, until it is renamed.
 MANY_CHANGES = 520  # Nodes compare their last 512 versions.
-OLD_AGE = 10100  # Changes in an old journal. The commands see its newest 10,000 entries.
+OLD_AGE = 11100  # Changes in an old journal. The commands see its newest 10,000 entries.
 
 
 class Disk(enum.Enum):
