@@ -21,8 +21,11 @@
 %global pacemaker_2 pacemaker = 2.1.5, pacemaker-cli = 2.1.5, pcmk-cluster-manager = 2.1.5, pacemaker-ticket-support = 2.0
 %global pacemaker_3 pacemaker = 3.0.0, pacemaker-cli = 3.0.0, pcmk-cluster-manager = 3.0.0
 
-# A copy of the compiler's C++ library is only for our own programs.
+# A copy of the compiler's C++ library is only for our own programs, which then do not need the system's.
 %global __provides_exclude ^libstdc[+][+]
+%if %(realpath "$(g++ -print-file-name=libstdc++.so.6)" 2>/dev/null | grep -cvE '^(/usr)?/lib')
+%global __requires_exclude ^libstdc[+][+]
+%endif
 
 Name:           systole
 Version:        0.5.0

@@ -76,6 +76,9 @@ def rpm(suite):
     system = Debian(suite, "rpm", "bookworm").lend_toolchain()
     with suite.step("rpmbuild builds the spec"):
         system.run("./dev package --rpm")
+    with suite.step("the packages bring the lent compiler's C++ library, and do not require the system's"):
+        required = system.run("rpm -qpR build/packages/*.$(uname -m).rpm")
+        expect("libc.so" in required and "libstdc++" not in required, required)
     with suite.step("systole-pacemaker has Pacemaker's names and none of Corosync's"):
         listed = system.run("rpm -qlp build/packages/systole-pacemaker-*.rpm; rm build/packages/systole-pacemaker-*.rpm")
         expect("/usr/sbin/crm_mon" in listed and "corosync" not in listed, listed)
