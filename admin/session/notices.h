@@ -6,7 +6,7 @@
 
 namespace systole::cli {
 
-// Oldest first. A daemon of release 0.3.0 has none.
+// Oldest first.
 Result<std::vector<cib::Notice>> read_notices(Session& session);
 
 }  // namespace systole::cli

@@ -11,8 +11,7 @@ namespace systole::cli {
 Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op);
 
 // Sends `op`, and appends to `warnings` the agents' state that it has replaced, and the entries of their
-// record that it has removed. A daemon of 0.3.0 replaces all such state, and a later one only what was edited
-// on purpose.
+// record that it has removed. The daemon replaces only such state as was edited on purpose.
 Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_run,
                                   std::vector<std::string>& warnings);
 

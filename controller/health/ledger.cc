@@ -33,7 +33,6 @@ void advance_incident(Incident& incident, const Incident& other) {
   if (other.until) incident.until = std::min(*other.until, incident.until.value_or(*other.until));
   for (const auto& [recipient, told] : other.recipients)
     incident.recipients[recipient] = std::max(incident.recipients[recipient], told);
-  // Release 0.3.0 passes an incident on without its effects.
   for (const auto& [subject, effect] : other.effects)
     incident.effects.try_emplace(subject, effect).first->second.over |= effect.over;
   if (incident.finding.text.empty()) incident.finding = other.finding;

@@ -166,7 +166,7 @@ class Host {
                                         const std::string& model) = 0;
   virtual Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) = 0;
 
-  // -- SBD. kUnsupported: the host has release 0.3.0 or an earlier one.
+  // -- SBD.
   virtual Result<SbdDiskState> sbd_disk(const std::string& path) = 0;  // Fails for a disk that is mounted.
   virtual Result<void> write_sbd_header(const std::string& path, const SbdHeaderChange& change) = 0;
   // The device's path. A driver is loaded first. kNotFound: there is no such watchdog.
@@ -177,7 +177,7 @@ class Host {
   virtual Result<void> ask_for_watchdog(std::int64_t timeout) = 0;
   virtual Result<std::vector<std::string>> sbd_readers() = 0;  // The nodes whose daemons read their slots.
 
-  // -- Rolls and drills. kUnsupported: the host has release 0.2.0.
+  // -- Rolls and drills.
   virtual Result<void> enlist(const std::string& job) = 0;  // Stores a roll's job, and starts kRollUnit.
   virtual Result<void> cut_off(unsigned seconds) = 0;       // As cut_network() in support/faults.h.
   virtual Result<void> kill_service(const std::string& primitive) = 0;

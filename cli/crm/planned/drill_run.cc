@@ -56,8 +56,7 @@ class Run {
     return session_.set_attribute("", cib::drill::kAttribute, cib::drill::attribute_value(until, report_), {},
                                   true);
   }
-  // The recorder may be the node that is about to be lost, so this waits for the entry. A recorder of release
-  // 0.3.0 writes none.
+  // The recorder may be the node that is about to be lost, so this waits for the entry.
   Result<void> put_on_record() {
     const auto count = [&] {
       return read_record().transform([](const ipc::Availability& record) {

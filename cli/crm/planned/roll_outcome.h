@@ -11,7 +11,7 @@ namespace systole::crm::roll {
 
 Result<void> keep_outcome(const Paths& paths, cli::Session& session, const cib::roll::Outcome& outcome);
 std::optional<cib::roll::Outcome> last_outcome(const Paths& paths, const cib::Document& document);
-// Whether the last node of this roll has said that it is complete. A worker of release 0.3.0 says so too.
+// Whether the last node of this roll has said that it is complete.
 bool is_complete(const cib::Document& document, const cib::roll::Record& record);
 
 }  // namespace systole::crm::roll
