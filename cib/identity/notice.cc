@@ -41,9 +41,8 @@ std::string Notice::sentence() const {
     case Kind::kOlderFileLoaded:
       return fmt::format(
           "an older cib.xml on {} was loaded when the cluster started, and has replaced a newer "
-          "configuration "
-          "({}). {}",
-          node, content, place);
+          "configuration ({}). The newer one{}",
+          node, content, place.substr(place.find(' ')));
   }
   return fmt::format("{} has a notice of a newer release", node);
 }

@@ -89,6 +89,18 @@ Result<void> erase_node(Session& session, const std::string& node) {
   return {};
 }
 
+// A name goes before an id.
+std::string name_or_id(Session& session, const std::string& given) {
+  std::string name = node_name(session, given);
+  const auto document = session.document();
+  if (!document) return name;
+  const pugi::xml_node nodes = document->section("nodes");
+  if (nodes.find_child_by_attribute("node", "uname", name.c_str())) return name;
+  return nodes.find_child_by_attribute("node", "id", given.c_str())
+      .attribute("uname")
+      .as_string(name.c_str());
+}
+
 int remove_node(const Context& context, Answer& answer, Session& session, const std::string& node,
                 bool force) {
   if (!force)
@@ -130,7 +142,7 @@ int run_crm_node(Context& context) {
   auto session = context.session();
   if (!session) return answer.fail(session.error());
   if (command == "remove")
-    return remove_node(context, answer, **session, node_name(**session, parsed.value("remove")),
+    return remove_node(context, answer, **session, name_or_id(**session, parsed.value("remove")),
                        parsed.has("force"));
   if (command == "name") {
     const auto name = default_node(context, **session);

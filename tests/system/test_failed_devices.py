@@ -81,14 +81,14 @@ def check_and_levels(suite):
         site.idle("n1")
         with suite.step("a device that has only one session passes the check"):
             site.put("single.pdu")
-            code, said = site.run("n1", "crm", "fencing", "check", "n3")
+            code, said = site.run("n1", "crm", "fencing", "check", "N3")  # The case does not matter.
             expect(code == 0 and "failed" not in said and os.path.exists(lab.shared("turned-away")), said)
             site.drop("single.pdu")
         with suite.step("--fire --level tests a later level"):
             code, said = site.run("n1", "crm", "-F", "fencing", "check", "--fire", "n3", "--level", "3")
             expect(code != 0 and "no fencing level 3" in said and not site.switched_off(), said)
             site.put("off-only.pdu")
-            code, said = site.run("n2", "crm", "-F", "fencing", "check", "--fire", "n3", "--level", "2")
+            code, said = site.run("n2", "crm", "-F", "fencing", "check", "--fire", "N3", "--level", "2")
             expect(code == 0 and "pdu fenced n3 from n1" in said, said)
         with suite.step("health on every member says that the node was not switched on again, until it is back"):
             await_health(site, "device pdu has not switched it on again", node="n2")

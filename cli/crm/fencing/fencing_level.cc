@@ -3,6 +3,7 @@
 
 #include "admin/findings/fence_events.h"
 #include "admin/session/fence_requests.h"
+#include "admin/session/node_names.h"
 #include "base/text.h"
 #include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
@@ -81,9 +82,12 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   if (shell.context().console->terminal())
     shell.context().console->err("Asking the devices from every member...\n");
-  auto check = cli::check_fencing(**session, arguments->node, arguments->timeout);
+  auto check = cli::check_fencing(**session, cli::node_name(**session, arguments->node), arguments->timeout);
   if (!check) return shell.error(check.error());
   check->mutable_targets()->MergeFrom(check->remote_targets());
+  if (check->targets().empty() && !arguments->node.empty())
+    return shell.error(fmt::format("{} is no member or remote node of this cluster, so nothing was checked",
+                                   cli::printable(arguments->node)));
   const auto document = (*session)->document();
   if (!document) return shell.error(document.error());
   std::vector<cli::Finding> findings =
@@ -91,7 +95,7 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
   if (!arguments->json) shell.out(cli::check_text(*check, findings));
   if (!arguments->json && !arguments->node.empty())
     shell.context().console->err("Outlets were not compared with other nodes'. For that, name no node.\n");
-  if (arguments->fire && !check->targets().empty()) {
+  if (arguments->fire) {
     shell.context().console->flush();
     const auto fired = fire_with_consent(shell, **session, *check, arguments->level);
     if (!fired) return shell.error(fired.error());
@@ -107,7 +111,8 @@ bool run_fencing_history(Shell& shell, const Invocation& call) {
   if (!arguments) return shell.error(arguments.error());
   const auto all = shell.session().and_then([](cli::Session* session) { return session->fence_history(); });
   if (!all) return shell.error(all.error());
-  const std::vector<cli::FenceEvent> events = cli::events_of(*all, arguments->node);
+  const std::vector<cli::FenceEvent> events =
+      cli::events_of(*all, cli::node_name(**shell.session(), arguments->node));
   std::string text = events.empty() ? "No fencing events.\n" : "";
   for (const cli::FenceEvent& event : events) text += cli::history_line(event) + "\n";
   shell.out(arguments->json ? cli::history_json(events) : text);
@@ -117,8 +122,9 @@ bool run_fencing_history(Shell& shell, const Invocation& call) {
 bool run_fencing_cleanup(Shell& shell, const Invocation& call) {
   const auto arguments = fencing_arguments(call, {});
   if (!arguments) return shell.error(arguments.error());
-  const auto cleaned = shell.session().and_then(
-      [&](cli::Session* session) { return cli::clean_fence_history(*session, arguments->node); });
+  const auto cleaned = shell.session().and_then([&](cli::Session* session) {
+    return cli::clean_fence_history(*session, cli::node_name(*session, arguments->node));
+  });
   return cleaned || shell.error(cleaned.error());
 }
 
