@@ -12,6 +12,7 @@
 #include "cib/ops/formats.h"
 #include "cib/tree/elements.h"
 #include "controller/records/known_nodes.h"
+#include "controller/records/left_services.h"
 #include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
@@ -169,6 +170,8 @@ std::string kept_sentence(const NeededNode& node, std::string_view part) {
       return because("the node is connected. To remove it, first stop its connection resource or its guest");
     case NeededNode::Reason::kLost:
       return because(fmt::format("{}stonith_admin --confirm {}", kLost, name));
+    case NeededNode::Reason::kLeftRunning:
+      return because(left_services_text(node.name));
     case NeededNode::Reason::kLostRemote:
       break;
   }
@@ -181,7 +184,8 @@ std::vector<NeededNode> needed_nodes(const cib::Document& present, const members
                                      const membership::ClusterConfig& config, LocalTime now) {
   using enum NeededNode::Reason;
   std::vector<NeededNode> needed;
-  for (const pengine::NodeStatus& node : pengine::cluster_status(present, now).nodes) {
+  const pengine::ClusterStatus status = pengine::cluster_status(present, now);
+  for (const pengine::NodeStatus& node : status.nodes) {
     const membership::ConfiguredNode* configured = config.find(node.name);
     if (node.kind != pengine::NodeStatus::Kind::kMember) {
       if (node.reachable || node.lost || node.resources_running > 0)
@@ -192,6 +196,8 @@ std::vector<NeededNode> needed_nodes(const cib::Document& present, const members
     } else if (node.reachable || node.expected_up || (node.unclean && (node.lost || configured != nullptr))) {
       // An entry that has no state and is not in corosync.conf may be a typing mistake, and can be deleted.
       needed.push_back({node.name, kLost});
+    } else if (has_left_services(status, node)) {
+      needed.push_back({node.name, kLeftRunning});
     }
   }
   return needed;

@@ -17,7 +17,7 @@
 namespace systole::controller {
 
 struct NeededNode {
-  enum class Reason : std::uint8_t { kMember, kLost, kConnectedRemote, kLostRemote };
+  enum class Reason : std::uint8_t { kMember, kLost, kLeftRunning, kConnectedRemote, kLostRemote };
   std::string name;
   Reason reason = Reason::kMember;
   std::string ring_id = {};  // Of a member. Its entry may have an older id, which may be corrected.

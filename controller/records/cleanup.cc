@@ -8,9 +8,11 @@
 #include "cib/document/path.h"
 #include "controller/messages.pb.h"
 #include "controller/records/configured.h"
+#include "controller/records/left_services.h"
 #include "controller/records/node_states.h"
 #include "controller/records/results.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/fencing_paths.h"
 
 namespace systole::controller {
 namespace {
@@ -168,26 +170,37 @@ std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wi
 
 Result<std::vector<wire::Cleanup>> cleanup_messages(const cib::Document& document, const wire::Cleanup& what,
                                                     WallTime now) {
-  std::set<std::string> lost;
-  if (document.section("status").find_child(
-          [](pugi::xml_node state) { return state.attribute("remote-life"); }))
-    for (const pengine::NodeStatus& node : pengine::cluster_status(document, local_time(now)).nodes)
-      if (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost) lost.insert(node.name);
-  std::vector<wire::Cleanup> parts = uncounted_failures(document, what, lost);
+  std::set<std::string> spared;
+  const std::set<std::string> living = pengine::living_nodes(document);
+  const auto is_no_member = [&](pugi::xml_node state) {
+    return !living.contains(state.attribute("uname").value());
+  };
+  if (std::ranges::any_of(document.section("status").children("node_state"), is_no_member)) {
+    const pengine::ClusterStatus status = pengine::cluster_status(document, local_time(now));
+    for (const pengine::NodeStatus& node : status.nodes) {
+      const bool has_left = has_left_services(status, node);
+      if (has_left && node.name == what.node())
+        return fail(Errc::kUnavailable, "the history of {} is kept, because {}", node.name,
+                    left_services_text(node.name));
+      if (has_left || (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost))
+        spared.insert(node.name);
+    }
+  }
+  std::vector<wire::Cleanup> parts = uncounted_failures(document, what, spared);
   const auto add = [&](const wire::Cleanup& some) {
     std::ranges::move(cleanup_parts(document, some), std::back_inserter(parts));
   };
-  if (lost.empty()) {
+  if (spared.empty()) {
     add(what);
     return parts;
   }
-  if (lost.contains(what.node()))
+  if (spared.contains(what.node()))
     return fail(Errc::kUnavailable,
                 "the remote node {} is lost, and its history is kept until it is fenced or connected",
                 what.node());
   std::set<std::string> nodes;
   for (const Erased& e : erased(document, what))
-    if (!lost.contains(e.node)) nodes.insert(e.node);
+    if (!spared.contains(e.node)) nodes.insert(e.node);
   for (const std::string& node : nodes) {
     wire::Cleanup one = what;
     one.set_node(node);

@@ -22,8 +22,8 @@ class Cleanup;  // controller/messages.pb.h
 std::optional<cib::Op> cleanup_op(const cib::Document& document, const wire::Cleanup& what);
 // The same as messages of which each is short enough for the XPath that members make of it.
 std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wire::Cleanup& what);
-// All that a node sends for an administrator's cleanup; it can be empty. Remote nodes that are lost are left
-// out: only their history says what may still run there.
+// All that a node sends for an administrator's cleanup; it can be empty. Lost remote nodes, and members that
+// have left services running, are left out: only their history says what may still run there.
 Result<std::vector<wire::Cleanup>> cleanup_messages(const cib::Document& document, const wire::Cleanup& what,
                                                     WallTime now);
 // Resources of whose history on a node a change has erased something, by its patch. True: all of it.

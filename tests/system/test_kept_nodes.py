@@ -59,6 +59,30 @@ def member(suite):
             expect(site.cluster.view("n1").configured == ["n1", "n3"] and len(site.starts()) == 2, site.cluster.text("n1"))
 
 
+def stopped_in_maintenance(suite):
+    with suite.laboratory(3, token=4000) as lab:
+        site = Site(lab)
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2 n3"), "primitive app ocf:trial:Service",
+                          "location home app rule 100: #uname eq n2")
+        site.settled("app", "n2")
+        with suite.step("a node that has left a service running cannot be deleted, by its name or by its id"):
+            site.shell("n1", "crm -w node maintenance n2")
+            lab.stop("n2")
+            wait_for(lambda: "n2: OFFLINE (maintenance)" in site.cluster.text("n1"), PATIENCE, "the departure of n2")
+            expect_refused(site, ["crm configure delete n2", "crm -F node delete n2", "crm_node -f -R n2", "crm_node -f -R 2"],
+                           "has left resources running")
+        with suite.step("a refresh does not hide the service either"):
+            expect_refused(site, ["crm resource refresh app n2"], "has left resources running")
+            site.shell("n1", "crm resource refresh app; crm resource refresh")
+            site.cluster.idle("n1")
+            expect(site.starts() == ["n2"], site.cluster.text("n1"))
+        with suite.step("once it is confirmed to be off, it can be deleted"):
+            lab.kill("n2")
+            site.shell("n1", "stonith_admin --confirm n2; crm_node -f -R 2")
+            site.cluster.wait_running("app", "n1", "n3", asking="n1", seconds=PATIENCE)
+            expect(site.cluster.view("n1").configured == ["n1", "n3"], site.cluster.text("n1"))
+
+
 def remote(suite):
     with suite.laboratory(2, token=4000, remotes=1) as lab:
         site = Site(lab)
@@ -107,4 +131,4 @@ def leaving_remote(suite):
 
 
 if __name__ == "__main__":
-    main("kept-nodes", member, remote, leaving_remote)
+    main("kept-nodes", member, stopped_in_maintenance, remote, leaving_remote)

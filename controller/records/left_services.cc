@@ -1,0 +1,30 @@
+#include "controller/records/left_services.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/shell_quoted.h"
+
+namespace systole::controller {
+
+// A fencing device and a connection end with their node's daemon.
+bool has_left_services(const pengine::ClusterStatus& status, const pengine::NodeStatus& node) {
+  if (node.kind != pengine::NodeStatus::Kind::kMember || node.reachable || node.lost) return false;
+  for (const pengine::ResourceStatus& top : status.resources)
+    for (const pengine::ResourceStatus* each : top.primitives())
+      if (!each->managed && std::ranges::contains(each->nodes, node.name) &&
+          !each->agent.starts_with("stonith:") && each->agent != "ocf:pacemaker:remote")
+        return true;
+  return false;
+}
+
+std::string left_services_text(const std::string& node) {
+  return fmt::format(
+      "the node has left resources running, which were not managed when it was stopped. Start the cluster "
+      "there "
+      "again. Or make sure that the node is off, then run: stonith_admin --confirm {}",
+      shell_quoted(node));
+}
+
+}  // namespace systole::controller
