@@ -39,7 +39,7 @@ lrmd::PassingFailures::Cluster failures_of(controller::Node& node) {
                     pengine::cluster_status(node.cib().document(), node.local_now());
                 for (const pengine::ResourceStatus& top : status.resources)
                   for (const pengine::ResourceStatus* one : top.primitives())
-                    if (!one->nodes.empty() && !one->failed && !one->on_unclean) names.insert(one->name());
+                    if (one->is_sound()) names.insert(one->name());
                 return names;
               },
           .forecast =

@@ -29,7 +29,7 @@ bool is_starting(const cib::Document& document, LocalTime now, const std::string
   const pengine::ClusterStatus status = pengine::cluster_status(document, now);
   return std::ranges::any_of(status.resources, [&](const pengine::ResourceStatus& top) {
     return std::ranges::any_of(top.primitives(), [&](const pengine::ResourceStatus* one) {
-      return one->name() == resource && one->pending == "Starting";
+      return one->name() == resource && one->verdict().condition == pengine::Condition::kStarting;
     });
   });
 }

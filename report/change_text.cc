@@ -88,10 +88,9 @@ std::string change_command(const Change& change) {
     case Kind::kRemoveConstraint:
       return "crm configure delete " + shell_quoted(change.id);
     case Kind::kPrefer:
-      return fmt::format("crm configure location prefer-{}-{} {} {}: {}", shell_quoted(change.id),
-                         shell_quoted(change.node), shell_quoted(change.id),
-                         change.value == "INFINITY" ? "inf" : shell_quoted(change.value),
-                         shell_quoted(change.node));
+      return fmt::format(
+          "crm configure location {} {} {}: {}", shell_quoted(preference_id(change)), shell_quoted(change.id),
+          change.value == "INFINITY" ? "inf" : shell_quoted(change.value), shell_quoted(change.node));
     case Kind::kStickiness:
       return fmt::format("crm resource meta {} set resource-stickiness {}", shell_quoted(change.id),
                          shell_quoted(change.value));

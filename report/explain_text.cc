@@ -1,6 +1,10 @@
 #include "report/explain_text.h"
 
 #include <algorithm>
+#include <array>
+#include <map>
+#include <ranges>
+#include <utility>
 
 #include "report/cause_text.h"
 
@@ -105,11 +109,35 @@ class ExplanationPrinter {
       speaks_against = speaks_against || reason.score <= -kInfinity;
     }
     if (n.here) {
-      if (const std::string choice = choice_text(p); !choice.empty()) out.push_back(choice);
+      if (const Reason* leader = p.choice == Choice::kOnly ? leader_of(p) : nullptr)
+        out.push_back(fmt::format("it follows {}, and moves when that does", leader->other));
+      else if (const std::string choice = choice_text(p); !choice.empty())
+        out.push_back(choice);
     } else if (!speaks_against) {
       out.push_back(p.to.empty() ? why_not_started(p, cluster_) : rival(p, v));
     }
     return out;
+  }
+
+  // The colocation of a group or a bundle, if nothing else keeps the instance from some node. Otherwise null.
+  const Reason* leader_of(const InstancePlacement& p) const {
+    const auto is_implied = [](const Reason& r) {
+      return r.cause == Cause::kColocation && r.id.starts_with('#');
+    };
+    const auto forbids = [&](const Reason& r) {
+      return !r.promotion && r.score <= -kInfinity && !is_implied(r);
+    };
+    for (const InstanceExplanation& i : e_.instances) {
+      if (&i.placement != &p) continue;
+      for (const NodeExplanation& n : i.nodes) {
+        if (n.here || !n.verdict.allowed || n.verdict.state != State::kUsable ||
+            std::ranges::any_of(n.reasons, forbids))
+          continue;
+        if (const auto tie = std::ranges::find_if(n.reasons, is_implied); tie != n.reasons.end())
+          return &*tie;
+      }
+    }
+    return nullptr;
   }
 
   std::vector<std::string> promotion_lines(const InstanceExplanation& i) const {
@@ -239,25 +267,39 @@ class ExplanationPrinter {
         p.promoted_max);
   }
 
+  // "runs on n1, n2", "has failed on n1 and is starting on n2", "is stopped"
+  static std::string present_state(const InstancePlacement& p) {
+    constexpr std::array kWords{"was last seen on", "was last seen on the lost node",
+                                "has failed on",    "may be running on",
+                                "is stopping on",   "is starting on",
+                                "runs on"};
+    std::map<Condition, std::vector<std::string_view>> nodes;
+    for (const auto& [node, verdict] : std::views::zip(p.from, p.verdicts))
+      nodes[verdict.condition].push_back(node);
+    std::vector<std::string> parts;
+    for (const auto& [condition, names] : nodes)
+      parts.push_back(fmt::format("{} {}", kWords.at(std::to_underlying(condition)), fmt::join(names, ", ")));
+    return parts.empty() ? "is stopped" : fmt::format("{}", fmt::join(parts, " and "));
+  }
+
   static std::string headline(const InstancePlacement& p, const Reason* delayed) {
-    const std::string from = fmt::format("{}", fmt::join(p.from, ", "));
     const bool role = p.next_role != "Started" && p.next_role != "Stopped";
     const std::string as = role ? fmt::format(" as {}", p.next_role) : "";
-    std::string text;
-    if (p.from.empty() && p.to.empty())
-      text = fmt::format("{} is stopped, and no node can run it", p.resource);
-    else if (p.from.empty())
-      text = fmt::format("{} is stopped, and is to run on {}{}", p.resource, p.to, as);
-    else if (p.to.empty())
-      text = fmt::format("{} runs on {}, and is to stop", p.resource, from);
-    else if (from == p.to && delayed != nullptr)
-      text = fmt::format("{} runs on {}{}, and is to move to {} after the delay of {}", p.resource, p.to, as,
-                         delayed->node, delayed->other);
-    else if (p.from.size() == 1 && p.from.front() == p.to)
-      text = fmt::format("{} runs on {}, and is to stay there{}", p.resource, p.to, as);
+    const bool stays = p.from.size() == 1 && p.from.front() == p.to;
+    const bool is_down = std::ranges::contains(p.verdicts, Condition::kFailed, &InstanceVerdict::condition);
+    std::string text = fmt::format("{} {}", p.resource, present_state(p));
+    if (p.to.empty())
+      text += p.from.empty() ? ", and no node can run it" : ", and is to stop";
+    else if (stays && delayed != nullptr)
+      text +=
+          fmt::format("{}, and is to move to {} after the delay of {}", as, delayed->node, delayed->other);
+    else if (stays)
+      text +=
+          fmt::format(", and is to {} there{}", is_down && p.failed && p.managed ? "restart" : "stay", as);
     else
-      text = fmt::format("{} runs on {}, and is to run on {}{}", p.resource, from, p.to, as);
-    if (p.failed) text += "; it failed";
+      text += fmt::format(", and is to run on {}{}", p.to, as);
+    if (p.failed && !is_down) text += "; it failed";
+    if (is_down && !p.failed && p.managed) text += "; the cluster ignores that failure";
     if (p.blocked) text += "; it is blocked: the cluster leaves it alone until an administrator intervenes";
     if (!p.managed && !p.blocked) text += "; it is not managed";
     return text + ".";

@@ -55,6 +55,7 @@ void explanation_tree(const Explanation& e, pugi::xml_node parent) {
                    {{"id", p.resource},
                     {"from", fmt::format("{}", fmt::join(p.from, " "))},
                     {"to", p.to},
+                    {"state", condition_name(best_of(p.verdicts).condition)},
                     {"role", p.role},
                     {"next-role", p.next_role},
                     {"managed", p.managed ? "true" : "false"},

@@ -62,6 +62,8 @@ std::string what_if_text(const WhatIf& w, bool all) {
   const auto stopped = std::count_if(w.services.begin(), w.services.end(), [](const ServiceOutcome& s) {
     return s.fate == Fate::kStops || s.fate == Fate::kLosesPromoted;
   });
+  if (!w.still_down.empty())
+    text += fmt::format("\nDown now, and still down then: {}\n", joined(w.still_down));
   if (!w.dead_ends.empty()) text += "\nDead ends:\n";
   for (const std::string& end : w.dead_ends) text += fmt::format("  * {}\n", end);
   text += fmt::format("\n{}\n", stopped == 0 ? "Every service that ran runs again."
@@ -88,6 +90,7 @@ void what_if_tree(const WhatIf& w, pugi::xml_node parent) {
              {"after", joined(s.after)},
              {"promoted-before", joined(s.promoted_before)},
              {"promoted-after", joined(s.promoted_after)}});
+  for (const std::string& id : w.still_down) element(root, "not-running", {{"id", id}});
   for (const std::string& end : w.dead_ends) element(root, "dead-end", {{"text", end}});
   for (const SimulatedStep& step : w.steps) element(root, "step", {{"text", step_line(step).text}});
 }

@@ -92,6 +92,10 @@ READERS = [
      "membership::ConfTree",
      # The parser itself, and the crm language, which has braces too.
      "membership/config/conf_tree.cc admin/language/parse_alerts.cc admin/language/rsc_sets.cc"),
+    # One verdict on whether a service works. These flags are only for the formats that Pacemaker has.
+    ("pengine/analysis controller daemon admin cli web agents",
+     r'(\.|->)(on_unclean|failure_ignored)\b|\bpending [!=]= "(Starting|Stopping)"',
+     "ResourceStatus::verdict()", "pengine/analysis/cluster_status.cc web/metrics/cib_metrics.cc"),
     # And one home for addresses.
     (" ".join(MAY_USE), r"\b(getifaddrs|get(addr|name)info|inet_(pton|ntop|aton|addr))\(|\bnl_groups\b",
      "base/net/address.h or base/os/addresses.h", "base/net/address.cc base/os/addresses.cc"),

@@ -11,6 +11,7 @@
 #include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
 #include "report/format/output.h"
@@ -51,7 +52,7 @@ void name_stop_settings(std::vector<ForecastStep>& steps, const cib::Document& a
 
 // The scheduler takes every fencing to succeed. This marks what would wait for one that cannot.
 std::vector<ForecastStep> feasible_steps(const cib::Document& document, const pengine::Options& options) {
-  pengine::Plan plan = pengine::schedule(document, options);
+  pengine::Plan plan = pengine::admitted_plan(document, options).plan;
   sort_by_turn(plan);
   std::vector<ForecastStep> steps;
   steps.reserve(plan.decisions.size());

@@ -103,7 +103,7 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
   for (const ResourceStatus& resource : view.status.resources) {
     for (const ResourceStatus* primitive : resource.primitives()) {
       if (!primitive->disabled && !primitive->orphaned) wanted.insert(cib::configured_id(primitive->id));
-      if (primitive->active() && !primitive->failed) working.insert(cib::configured_id(primitive->id));
+      if (primitive->is_sound()) working.insert(cib::configured_id(primitive->id));
     }
   }
   std::vector<OperationView> failures = view.failures;
@@ -153,8 +153,7 @@ std::vector<Finding> kept_off_findings(const cib::Document& document, const Clus
   std::set<std::string> working;
   for (const ResourceStatus& resource : view.status.resources)
     for (const ResourceStatus* primitive : resource.primitives())
-      if (primitive->active() && !primitive->failed && !primitive->disabled && !primitive->orphaned &&
-          primitive->pending != "Starting")
+      if (primitive->works() && !primitive->disabled && !primitive->orphaned)
         working.insert(cib::configured_id(primitive->id));
   const auto reasons =
       pengine::schedule(document, {.now = now, .reasons = true, .attributes = false}).reasons;

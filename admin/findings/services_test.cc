@@ -9,10 +9,15 @@
 #include "admin/findings/health.h"
 #include "admin/findings/readiness.h"
 #include "admin/findings/weak_spots.h"
+#include "admin/state/service_states.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/roll.h"
+#include "cib/tree/marks.h"
+#include "pengine/analysis/survey.h"
 #include "pengine/analysis/whatif.h"
 #include "pengine/config/digest.h"
+#include "report/explain_text.h"
+#include "report/whatif_text.h"
 
 namespace systole::cli {
 namespace {
@@ -61,7 +66,7 @@ class Verdicts : public testing::Test {
   void pass(int seconds) { input_.now += Seconds(seconds); }
   void settle(std::vector<pengine::InjectedOp> failing = {}, int transitions = 20) {
     pengine::Situation situation{document_.clone(), std::move(failing)};
-    pengine::settle(situation, input_.now, {}, transitions);
+    pengine::settle(situation, input_.now, {}, pengine::Delays::kEnd, transitions);
     document_ = std::move(situation.document);
   }
   void run(const std::string& text) {
@@ -701,6 +706,129 @@ TEST_F(Verdicts, TwoNodesDoNotShareABmcOrAnOutlet) {
   EXPECT_THAT(devices("ipmi", "ipport=6231", "ipport=6232"), IsEmpty());
   EXPECT_THAT(devices("redfish", "systems_uri=/1", "systems_uri=/2"), IsEmpty());
   EXPECT_THAT(devices("fence_virsh", "", ""), IsEmpty());
+}
+
+// The other views must say what health says.
+class Views : public Verdicts {
+ protected:
+  std::string explained(const std::string& resource) {
+    return report::explanation_text(pengine::explain(document_, input_.now, resource).value());
+  }
+  pengine::WhatIf what_if(const std::vector<std::string>& events) {
+    return pengine::what_if(document_, input_.now, events).value();
+  }
+  pengine::Service service(const std::string& id) { return service_in(document_, id); }
+  pengine::Service service_in(const cib::Document& document, const std::string& id) {
+    return *pengine::find_service(pengine::services_of(document, input_.now), id);
+  }
+  std::string surveyed() { return report::survey_text(pengine::survey(document_, input_.now), false); }
+};
+
+TEST_F(Views, AServiceWhoseFailureIsIgnoredIsDownUntilItsMonitorPasses) {
+  run("primitive web Dummy op monitor interval=10s on-fail=ignore\nlocation home web 10: n1");
+  EXPECT_THAT(surveyed(), HasSubstr("web fails for good  web"));
+  ASSERT_TRUE(pengine::inject_op(
+      document_,
+      {"web", "monitor", "n1", 10'000, 7, entry("n1", "web_monitor_10000").attribute("op-digest").value()},
+      input_.now));
+  expect_wrong({"not-running web"});
+  EXPECT_THAT(explained("web"),
+              HasSubstr("web has failed on n1, and is to stay there; the cluster ignores that failure."));
+  EXPECT_THAT(surveyed(), HasSubstr("Not running even now: web\n"));
+  EXPECT_THAT(report::what_if_text(what_if({"n3 dies"})), HasSubstr("Down now, and still down then: web\n"));
+  EXPECT_FALSE(states_of(pengine::cluster_status(document_, input_.now)).at("web").active);
+  EXPECT_THAT(service("web").occupied, ElementsAre("n1"));
+
+  result("web", "monitor", "n1", 0, 10'000);
+  expect_wrong({});
+  EXPECT_THAT(explained("web"), HasSubstr("web runs on n1, and is to stay there."));
+  EXPECT_THAT(what_if({"n3 dies"}).still_down, IsEmpty());
+}
+
+TEST_F(Views, AServiceDoesNotRunWhileItStartsStopsOrHasFailed) {
+  run("primitive web Dummy op monitor interval=10s\nlocation home web 10: n1");
+  const auto expect_down = [&](const char* headline) {
+    EXPECT_THAT(text(), HasSubstr("web is down"));
+    EXPECT_THAT(explained("web"), HasSubstr(headline));
+    EXPECT_THAT(service("web").nodes, IsEmpty()) << headline;
+    EXPECT_THAT(service("web").occupied, ElementsAre("n1")) << headline;
+    EXPECT_THAT(what_if({"n3 dies"}).still_down, IsEmpty()) << headline;
+  };
+  const cib::Document running = document_.clone();
+  begin("web", "start", "n1");
+  expect_down("web is starting on n1, and is to stay there.");
+  document_ = running.clone();
+  begin("web", "stop", "n1");
+  expect_down("web is stopping on n1");
+  document_ = running.clone();
+  result("web", "monitor", "n1", 7, 10'000);
+  expect_down("web has failed on n1, and is to restart there.");
+}
+
+TEST_F(Views, AServiceDoesNotRunOnALostNode) {
+  run("primitive web Dummy\nlocation home web 10: n3\nlocation next web 5: n2");
+  lose("n3", false);
+  EXPECT_THAT(text(), HasSubstr("web is down"));
+  EXPECT_THAT(explained("web"), HasSubstr("web was last seen on the lost node n3, and is to run on n2."));
+  EXPECT_THAT(service("web").occupied, IsEmpty());
+}
+
+TEST_F(Views, AServiceThatAStoppedNodeHasLeftRunningOutlastsItsReturn) {
+  run("primitive web Dummy\nlocation home web 10: n3");
+  run("property maintenance-mode=true");
+  const pugi::xml_node state = cib::node_state(document_, "n3");
+  lose("n3", false);
+  put(state, "expected", "down");
+  EXPECT_THAT(service("web").nodes, ElementsAre("n3"));
+  EXPECT_THAT(report::what_if_text(what_if({"n3 returns"})), HasSubstr("Every service that ran runs again"));
+}
+
+TEST_F(Views, ADatabaseWithoutAPrimaryDoesNotSurvive) {
+  run(kDatabase);
+  expect_wrong({"no-primary pg", "not-running ip"});
+  EXPECT_THAT(surveyed(), HasSubstr("Not running even now: ip pg (promoted)\n"));
+  EXPECT_THAT(what_if({"n3 dies"}).still_down, ElementsAre("ip", "pg (promoted)"));
+}
+
+TEST_F(Views, WhatIsStoppedOnPurposeIsNotCalledDown) {
+  run("primitive web Dummy meta target-role=Stopped");
+  expect_wrong({});
+  EXPECT_THAT(what_if({"n3 dies"}).still_down, IsEmpty());
+}
+
+TEST_F(Views, AMovedPrimaryIsNotExpectedToReturn) {
+  run_database();
+  configure("location cli-prefer-db db role=Started inf: n2");
+  const auto primary_after = [&](const std::vector<std::string>& events) {
+    document_ = what_if({events.front()}).end->clone();
+    return service_in(*what_if({events.back()}).end, "pg").promoted;
+  };
+  EXPECT_THAT(primary_after({"n2 standby", "n2 online"}), ElementsAre("n2"));
+  document_ = what_if({"n2 online"}).end->clone();
+  cib::tree::add_mark(document_.section("constraints").find_child_by_attribute("id", "cli-prefer-db"));
+  EXPECT_THAT(primary_after({"n2 standby", "n2 online"}), ElementsAre("n1"));
+}
+
+TEST_F(Views, TheAdvisedPreferenceReplacesOneThatWasAdvisedBefore) {
+  run("primitive web Dummy\nlocation prefer-web-n1 web 1: n1\nlocation prefer-web-n2 web 5: n2");
+  EXPECT_THAT(
+      explained("web"),
+      AllOf(HasSubstr("crm configure delete prefer-web-n1; crm configure location prefer-web-n1 web 6: n1"),
+            HasSubstr("\n        crm configure location prefer-web-n3 web 6: n3")));
+}
+
+TEST_F(Views, AMemberFollowsItsGroupAndABundlesPrimitiveItsContainer) {
+  run("primitive fs Dummy\nprimitive app Dummy\ngroup g fs app");
+  EXPECT_THAT(explained("app"), AllOf(HasSubstr("it follows fs"), Not(HasSubstr("the only node"))));
+  const std::string home = service("app").nodes.at(0);
+  run(fmt::format("location pinned app rule -inf: #uname ne {}", home));
+  EXPECT_THAT(explained("app"), AllOf(HasSubstr("the only node"), Not(HasSubstr("it follows"))));
+  const std::string bundle = R"(<bundle id="store"><podman image="x"/><network control-port="3122"/>
+      <primitive id="kv" class="ocf" provider="pacemaker" type="Dummy"/></bundle>)";
+  document_.section("resources").append_buffer(bundle.data(), bundle.size());
+  settle();
+  EXPECT_THAT(explained("kv"),
+              AllOf(HasSubstr("it runs only inside the containers"), Not(HasSubstr("location constraint"))));
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ Result<std::optional<Handover>> interpret_move(const pengine::ClusterStatus& sta
   if (replica == bundle->children.end() || !replica->active() || replica->role == pengine::Role::kStopped)
     return fail(Errc::kInvalidArgument, "the replica {} is not running, so it cannot be promoted",
                 request.node);
-  if (replica->failed && !replica->failure_ignored)
+  if (!replica->is_sound())
     return fail(Errc::kInvalidArgument, "the replica {} has failed, so it cannot be promoted", request.node);
   if (replica->role == pengine::Role::kPromoted && !request.force)
     return fail(Errc::kExists, "{} is already promoted on {}; nothing to move", id, request.node);

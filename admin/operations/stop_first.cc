@@ -90,8 +90,8 @@ bool is_blocked(const pengine::ResourceStatus& r) {
 int serving_parts(const pengine::ResourceStatus& r) {
   int parts = 0;
   for (const pengine::ResourceStatus& child : r.children) parts += serving_parts(child);
-  if (!r.children.empty() || !r.alive || r.failed || r.on_unclean || r.pending == "Starting") return parts;
-  return r.role == pengine::Role::kPromoted && r.pending != "Promoting" ? 2 : 1;
+  if (!r.children.empty() || !r.works()) return parts;
+  return r.verdict().primary ? 2 : 1;
 }
 
 // Of the resource, or of all its instances.

@@ -1,6 +1,7 @@
 #include "admin/state/running.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "admin/language/xml.h"
 #include "admin/session/host.h"
@@ -15,8 +16,9 @@ namespace {
 using std::string_view;
 
 void add_own_places(const pengine::ResourceStatus& r, std::vector<Place>& places) {
-  for (const auto& node : r.nodes)
-    places.push_back({node, r.role == pengine::Role::kPromoted, r.pending == "Starting" ? r.pending : ""});
+  for (const auto& [node, verdict] : std::views::zip(r.nodes, r.verdicts))
+    places.push_back({node, r.role == pengine::Role::kPromoted,
+                      verdict.condition == pengine::Condition::kStarting ? "Starting" : ""});
 }
 
 // Looked for by id, whatever its instances are called ("web:0").

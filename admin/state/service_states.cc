@@ -19,10 +19,11 @@ void add_states(const pengine::ResourceStatus& resource, bool wants_primary, Ser
   ServiceState& state = states[cib::configured_id(resource.id)];
   state.enabled |= !resource.disabled;
   state.wanted |= !resource.disabled && !resource.left_alone;
-  state.active |= !resource.nodes.empty() && !resource.on_unclean && !resource.failed;
+  state.active |= resource.is_sound();
   state.target_role = resource.target_role;
   state.wants_primary |= wants_primary;
-  state.promoted |= resource.role == pengine::Role::kPromoted && !resource.on_unclean;
+  state.promoted |=
+      resource.role == pengine::Role::kPromoted && resource.verdict().condition > pengine::Condition::kLost;
 }
 
 }  // namespace

@@ -1,10 +1,5 @@
-// The DC's part in the marks that commands set (cib/tree/marks.h). Pure.
-//
-// A move's INFINITY outweighs every promotion score, and some agents, such as redis, give a score to a copy
-// that has no data yet. So a marked move of a primary is good for one promotion. The DC notes in the mark
-// that its node has been promoted, and deletes the move before it carries out any later promotion.
-//
-// It also deletes a mark whose value another tool has changed, before that value can be set again.
+// The change of the CIB by which the DC updates the marks that commands set
+// (pengine/analysis/prediction/marks.h).
 #pragma once
 
 #include <optional>

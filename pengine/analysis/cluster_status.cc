@@ -41,7 +41,7 @@ bool any_primitive(const ResourceStatus& r, Predicate predicate) {
 class StatusReader {
  public:
   StatusReader(const engine::Cluster& cluster, Pending pending)
-      : config_(cluster.config), observed_(cluster.observed), pending_(pending) {
+      : cluster_(cluster), config_(cluster.config), observed_(cluster.observed), pending_(pending) {
     for (const engine::Failure& failure : observed_.failures)
       if (failure.not_installed && failure.exit_code != kUnimplemented)
         missing_.emplace(subject(failure.resource), &failure);
@@ -191,6 +191,7 @@ class StatusReader {
     s.promotable = config_.promotable(id);
     for (const engine::Activity& activity : state.active) {
       s.nodes.push_back(config_[activity.node].name);
+      s.verdicts.push_back(engine::verdict_on(cluster_, id, activity));
       s.alive |= observed_[activity.node].online || shows_unclean(activity.node) || !s.managed;
       if (pending_ == Pending::kShown && s.pending.empty()) s.pending = activity_word(activity);
     }
@@ -267,6 +268,7 @@ class StatusReader {
           replica.inner && (config_.settings(id).target_role == Role::kUnpromoted ||
                             config_.settings(replica.inner).target_role == Role::kUnpromoted);
       line.nodes.assign(container.nodes.begin(), container.nodes.begin() + (container.nodes.empty() ? 0 : 1));
+      line.verdicts = std::vector(line.nodes.size(), line.verdict());
       line.on_unclean = container.on_unclean;
       for (const ResourceId part : {replica.ip, replica.inner, replica.container, replica.connection})
         if (part) line.children.push_back(resource(part));
@@ -274,6 +276,7 @@ class StatusReader {
     }
   }
 
+  const engine::Cluster& cluster_;
   const engine::Configuration& config_;
   const engine::Observed& observed_;
   Pending pending_;

@@ -12,6 +12,7 @@
 #include "base/time.h"
 #include "cib/document.h"
 #include "cib/reading/sickness.h"
+#include "pengine/analysis/verdict/verdict.h"
 #include "pengine/config/basics.h"
 #include "pengine/scheduler.h"
 
@@ -55,6 +56,9 @@ struct ResourceStatus {
   std::string locked_to;           // Shutdown lock.
   std::string probe_failure;       // Why a probe failed while it is nowhere: "Not installed".
   std::vector<std::string> nodes;  // Where it is active.
+  std::vector<InstanceVerdict> verdicts;  // For each of those nodes.
+  // `pending`, `alive`, `on_unclean`, `failed` and `failure_ignored` are for the formats that Pacemaker has.
+  // Whether it works is told by the verdicts.
   bool alive = false;              // On any node that is up, or that may not be called down yet.
   bool on_unclean = false;         // Its one node is offline and unclean.
   bool managed = true, maintenance = false, disabled = false, failed = false, blocked = false,
@@ -75,6 +79,11 @@ struct ResourceStatus {
   bool kept_unpromoted = false;  // Promotable clone: its target role allows no more.
   bool in_list = false;  // Of an instance: it is one of those, or stopped and counted in `stopped_on`.
   bool active() const;
+  // These three are of a primitive or a replica, on the node where it does best.
+  InstanceVerdict verdict() const { return best_of(verdicts); }
+  bool works() const { return verdict().condition == Condition::kWorking; }
+  // It is active, and is neither lost nor failed. It may be starting or stopping.
+  bool is_sound() const { return verdict().condition > Condition::kFailed; }
   const std::string& name() const { return shown_id.empty() ? id : shown_id; }
   bool is_replica() const { return kind == Kind::kPrimitive && !children.empty(); }
   std::string role_text() const;  // The role, or what is changing it: "Started", "Promoting".

@@ -10,6 +10,7 @@
 #include "cib/document/values.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
+#include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
 #include "pengine/analysis/vrrp/attributes.h"
@@ -123,7 +124,7 @@ class Explainer {
     Options options;
     options.now = now_;
     options.reasons = true;
-    return schedule(document, options);
+    return admitted_plan(document, options).plan;
   }
 
   bool is_mine(const std::string& id) const {
@@ -498,11 +499,22 @@ class Explainer {
     }
   }
 
+  // If the advice was followed before, its constraint exists, and has to go before it can be made again.
+  std::vector<Change> with_free_ids(std::vector<Change> changes) const {
+    const auto prefer = std::ranges::find(changes, Kind::kPrefer, &Change::kind);
+    if (prefer == changes.end()) return changes;
+    const Change removal{Kind::kRemoveConstraint, preference_id(*prefer)};
+    if (constraint_of(removal.id) != removal.id) return changes;
+    std::erase(changes, removal);
+    changes.insert(changes.begin(), removal);
+    return changes;
+  }
+
   std::vector<Suggestion> ways_to(const std::string& node) {
     std::vector<Change> list;
     against(*why_, node, list);
     const auto there = [&](const std::vector<Change>& changes) {
-      const auto plan = attempt(changes);
+      const auto plan = attempt(with_free_ids(changes));
       return plan && is_there(*plan->reasons, node);
     };
     std::vector<Suggestion> found;
@@ -513,7 +525,7 @@ class Explainer {
     Change prefer{Kind::kPrefer, outermost(), node, "INFINITY"};
     if (there({prefer})) {
       prefer.value = least_score({}, prefer, there);
-      found.push_back({{prefer}, "on " + node});
+      found.push_back({with_free_ids({prefer}), "on " + node});
     }
     if (!found.empty()) return found;
     list.push_back(prefer);
@@ -525,7 +537,7 @@ class Explainer {
       others.erase(others.begin() + static_cast<std::ptrdiff_t>(i));
       list[i].value = least_score(others, list[i], there);
     }
-    found.push_back({std::move(list), "on " + node});
+    found.push_back({with_free_ids(std::move(list)), "on " + node});
     return found;
   }
 

@@ -42,6 +42,8 @@ struct Change {
   FailedOperation::Fix fix = FailedOperation::Fix::kNothing;  // Of kCleanup: what has to be corrected first.
   bool operator==(const Change&) const = default;
 };
+// Of the constraint that a kPrefer makes.
+inline std::string preference_id(const Change& change) { return "prefer-" + change.id + "-" + change.node; }
 void apply(const Change& change, cib::Document& document);
 
 // Changes that together have an effect, and the placement that was then seen.

@@ -124,7 +124,10 @@ class PlacementReader {
     p.configured = config_.definition(resource).id;
     for (ResourceId up = config_[resource].parent; up; up = config_[up].parent)
       p.ancestors.push_back(config_[up].id);
-    for (const engine::Activity& activity : state.active) p.from.push_back(config_[activity.node].name);
+    for (const engine::Activity& activity : state.active) {
+      p.from.push_back(config_[activity.node].name);
+      p.verdicts.push_back(engine::verdict_on(cluster_, resource, activity));
+    }
     if (assignment.node) p.to = config_[assignment.node].name;
     p.role = role_name(state.role);
     p.next_role = role_name(assignment.role);
@@ -193,6 +196,12 @@ class PlacementReader {
              std::string(term.id), term.other ? config_[term.other].id : "", term.count, term.limit};
     if (term.failure) r.failure = failed_operation(cluster_, term.failure);
     if (is_colocation(r.cause) && !colocation_ids_.contains(term.id)) r.id.insert(0, "#");
+    // No constraint of the user's binds a bundle's primitive to its container.
+    if (const engine::Resource& top = config_[config_[resource].top];
+        r.cause == Cause::kLocation && top.kind == engine::Resource::Kind::kBundle && r.id == top.id) {
+      r.cause = Cause::kNodeKind;
+      r.id = "bundle";
+    }
     if (r.cause == Cause::kUnmanaged && cluster_.observed[resource].block != engine::Block::kNone)
       r.id = "blocked";
     if (r.cause == Cause::kStickiness && term.other == resource) r.other.clear();

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "pengine/analysis/verdict/verdict.h"
 #include "pengine/placement/cause.h"
 
 namespace systole::pengine {
@@ -64,6 +65,7 @@ struct InstancePlacement {
   std::string configured;              // Its id in the configuration.
   std::vector<std::string> ancestors;  // Group, clone, bundle: innermost first.
   std::vector<std::string> from;       // Where it is.
+  std::vector<InstanceVerdict> verdicts;  // For each of those nodes.
   std::string to;                      // Where it is to be; empty: nowhere.
   std::string role, next_role;         // "Stopped", "Started", "Unpromoted", "Promoted"
   bool promotable = false;             // An instance of a promotable clone; then:

@@ -113,20 +113,12 @@ class Reviewer {
   }
 
   void add_activity(Served& service, ResourceId id, const Activity& at) {
-    const NodeState& node = observed_[at.node];
-    const bool left_running = !observed_[id].managed && !node.unclean && !node.out_of_touch;
-    if ((!node.online && !left_running) || at.pending == Task::kStart || at.pending == Task::kStop) return;
-    if (at.failure && observed_.failures[at.failure].policy != OnFail::kDemote) return;
-    if (const Run* failure = observed_[id].failure_ignored ? ignored_failure(id, at.node) : nullptr) {
-      service.ignored = failure;
-      return;
-    }
-    service.in_doubt |= at.in_doubt;
-    if (at.in_doubt) return;
-    service.working.push_back({id, at.node});
-    if (at.role == Role::kPromoted && !at.failure && at.pending != Task::kPromote &&
-        at.pending != Task::kDemote)
-      service.primaries.push_back({id, at.node});
+    const InstanceVerdict verdict = verdict_on(cluster_, id, at);
+    if (verdict.condition == Condition::kFailed && !at.failure)
+      service.ignored = ignored_failure(id, at.node);
+    service.in_doubt |= verdict.condition == Condition::kUnknown;
+    if (verdict.condition == Condition::kWorking) service.working.push_back({id, at.node});
+    if (verdict.primary) service.primaries.push_back({id, at.node});
   }
 
   const Run* ignored_failure(ResourceId id, NodeId node) {
@@ -511,9 +503,9 @@ bool needs_review(const ClusterStatus& status) {
   for (const ResourceStatus& top : status.resources) {
     std::map<std::string_view, bool> runs;
     for (const ResourceStatus* each : top.primitives()) {
-      if (each->promotable || each->failed || each->on_unclean || !each->pending.empty()) return true;
+      if (each->promotable || !each->pending.empty() || (each->active() && !each->works())) return true;
       if (!each->disabled && !each->orphaned && !each->agent.starts_with("stonith:"))
-        runs[cib::without_instance(each->id)] |= each->alive;
+        runs[cib::without_instance(each->id)] |= each->works();
     }
     if (std::ranges::any_of(runs, [](const auto& each) { return !each.second; })) return true;
   }

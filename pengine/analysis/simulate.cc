@@ -1,12 +1,14 @@
 #include "pengine/analysis/simulate.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
 #include "cib/reading/counting.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/prediction/lookup.h"
 #include "pengine/config/digest.h"
 #include "pengine/xml.h"
 
@@ -70,22 +72,19 @@ int next_call_id(pugi::xml_node resource) {
   return most + 1;
 }
 
-pugi::xml_node history_of(pugi::xml_node state, const Record& r) {
+pugi::xml_node history_of(Lookup& lookup, pugi::xml_node state, const Record& r) {
   pugi::xml_node lrm = child_or_new(state, "lrm");
   if (!lrm.attribute("id")) set(lrm, "id", state.attribute("id").value());
   pugi::xml_node resources = child_or_new(lrm, "lrm_resources");
   // Of two entries with one id neither is the one that is meant.
   const auto only = [&](const std::string& id) {
-    const pugi::xml_node found = child_with(resources, "lrm_resource", "id", id);
-    for (pugi::xml_node next = found.next_sibling("lrm_resource"); next;
-         next = next.next_sibling("lrm_resource"))
-      if (next.attribute("id").value() == id) return pugi::xml_node();
-    return found;
+    const std::vector<pugi::xml_node> found = lookup.exactly(resources, Lookup::kHistory, id);
+    return found.size() == 1 ? found.front() : pugi::xml_node();
   };
   pugi::xml_node resource = only(r.name);
   if (!resource) resource = only(r.resource);
   if (resource) return resource;
-  resource = resources.append_child("lrm_resource");
+  resource = lookup.append(resources, Lookup::kHistory, r.resource);
   set(resource, "id", r.resource);
   set(resource, "class", r.agent_class);
   if (!r.provider.empty()) set(resource, "provider", r.provider);
@@ -123,8 +122,8 @@ std::int64_t next_transition(pugi::xml_node resource, std::int64_t least) {
   return least;
 }
 
-void record(cib::Document& document, const Record& r, WallTime now, bool keep_pending) {
-  pugi::xml_node resource = history_of(node_state(document, r.node, r.node_id), r);
+void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime now, bool keep_pending) {
+  pugi::xml_node resource = history_of(lookup, node_state(document, r.node, r.node_id), r);
   if (!keep_pending) remove_pending(resource);
   const int call = next_call_id(resource);
   const std::int64_t turn = next_transition(resource, call);
@@ -161,7 +160,8 @@ void record(cib::Document& document, const Record& r, WallTime now, bool keep_pe
 }
 
 // Says what it sets. `fatal`: after this one there is no other attempt.
-std::vector<SimulatedStep> count_failure(cib::Document& document, const Record& r, WallTime now, bool fatal) {
+std::vector<SimulatedStep> count_failure(cib::Document& document, Lookup& lookup, const Record& r,
+                                         WallTime now, bool fatal) {
   pugi::xml_node state = node_state(document, r.node, r.node_id);
   const std::string id = state.attribute("id").value();
   pugi::xml_node transient = child_or_new(state, "transient_attributes");
@@ -169,9 +169,9 @@ std::vector<SimulatedStep> count_failure(cib::Document& document, const Record& 
   pugi::xml_node set_of = child_or_new(transient, "instance_attributes");
   set(set_of, "id", fmt::format("status-{}", id));
   const auto put = [&](const std::string& name, const std::string& value) {
-    pugi::xml_node pair = child_with(set_of, "nvpair", "name", name);
+    pugi::xml_node pair = lookup.first(set_of, Lookup::kAttribute, name);
     if (!pair) {
-      pair = set_of.append_child("nvpair");
+      pair = lookup.append(set_of, Lookup::kAttribute, name);
       set(pair, "id", fmt::format("status-{}-{}", id, name));
       set(pair, "name", name);
     }
@@ -182,7 +182,7 @@ std::vector<SimulatedStep> count_failure(cib::Document& document, const Record& 
   };
   const std::string op = fmt::format("{}#{}_{}", r.resource, r.task, r.interval_ms);
   const std::string count = cib::kFailCount + op, last = cib::kLastFailure + op;
-  const std::string old = child_with(set_of, "nvpair", "name", count).attribute("value").value();
+  const std::string old = lookup.first(set_of, Lookup::kAttribute, count).attribute("value").value();
   const std::string time = std::to_string(epoch_seconds(now));
   put(count, fatal ? "INFINITY" : cib::counted(old, "++"));
   put(last, time);
@@ -196,6 +196,7 @@ class Runner {
     for (const pugi::xml_node state : before.root().child("status").children("node_state"))
       for (const pugi::xml_node r : state.child("lrm").child("lrm_resources").children("lrm_resource"))
         known_.emplace(r.attribute("id").value());
+    for (const InjectedOp& op : faults.operations) injected_.emplace(cib::without_instance(op.resource), &op);
   }
 
   Simulation go() {
@@ -272,9 +273,11 @@ class Runner {
     }
     while (state.remove_child("transient_attributes")) {
     }
+    lookup_.forget();
   }
 
   void clear_failures(const Action& action) {
+    lookup_.forget();
     pugi::xml_node state = node_state(result_.after, action.node, action.node_id);
     for (pugi::xml_node set_of : state.child("transient_attributes").children("instance_attributes")) {
       for (pugi::xml_node pair = set_of.child("nvpair"); pair;) {
@@ -293,6 +296,16 @@ class Runner {
     return action.long_id.empty() || known_.contains(action.resource) ? action.resource : action.long_id;
   }
 
+  // The first that was given for this operation, or null.
+  const InjectedOp* injected(const Record& r) const {
+    const auto [first, last] = injected_.equal_range(cib::without_instance(r.resource));
+    for (const auto& [id, op] : std::ranges::subrange(first, last))
+      if ((op->resource == r.name || op->resource == r.resource) && op->task == r.task &&
+          op->interval_ms == r.interval_ms && op->node == r.node)
+        return op;
+    return nullptr;
+  }
+
   bool execute_resource(const Action& action) {
     const std::int64_t interval = number(attribute_of(action, "CRM_meta_interval"));
     const std::string name = name_of(action);
@@ -300,6 +313,7 @@ class Runner {
     note({SimulatedStep::Kind::kResource, action.task, action.node, name, often});
     if (action.task == "delete") {
       if (pugi::xml_node r = history(action); r && !faults_.keep_traces) r.parent().remove_child(r);
+      lookup_.forget();
       return true;
     }
     if (action.task == "cancel") {
@@ -314,19 +328,14 @@ class Runner {
     r.digest = operation_digest({action.attributes.begin(), action.attributes.end()});
     r.migrate_source = attribute_of(action, "CRM_meta_migrate_source");
     r.migrate_target = attribute_of(action, "CRM_meta_migrate_target");
-    const auto wanted =
-        std::find_if(faults_.operations.begin(), faults_.operations.end(), [&](const InjectedOp& op) {
-          return (op.resource == r.name || op.resource == r.resource) && op.task == r.task &&
-                 op.interval_ms == r.interval_ms && op.node == r.node;
-        });
-    if (wanted != faults_.operations.end()) {
+    if (const InjectedOp* wanted = injected(r)) {
       r.rc = wanted->rc;
       r.exit_reason = "User-injected result";
     }
-    record(result_.after, r, now_, faults_.keep_traces);
+    record(result_.after, lookup_, r, now_, faults_.keep_traces);
     if (r.failed()) {
       const bool fatal = !faults_.keep_traces && (r.task == "start" || r.task == "stop");
-      for (SimulatedStep& step : count_failure(result_.after, r, now_, fatal)) note(std::move(step));
+      for (SimulatedStep& step : count_failure(result_.after, lookup_, r, now_, fatal)) note(std::move(step));
       ++result_.failed;
     }
     return !r.failed();
@@ -335,8 +344,8 @@ class Runner {
   pugi::xml_node history(const Action& action) {
     const auto resources =
         node_state(result_.after, action.node, action.node_id).child("lrm").child("lrm_resources");
-    const auto named = child_with(resources, "lrm_resource", "id", name_of(action));
-    return named ? named : child_with(resources, "lrm_resource", "id", action.resource);
+    const auto named = lookup_.first(resources, Lookup::kHistory, name_of(action));
+    return named ? named : lookup_.first(resources, Lookup::kHistory, action.resource);
   }
   void cancel(const Action& action, std::int64_t interval) {
     pugi::xml_node r = history(action);
@@ -352,6 +361,8 @@ class Runner {
   std::set<std::string, std::less<>> known_;  // Names in the history.
   bool aborted_ = false;                      // Something failed: nothing new is begun.
   Simulation result_;
+  Lookup lookup_;                                                // Of result_.after.
+  std::multimap<std::string_view, const InjectedOp*> injected_;  // By configured id.
 };
 
 }  // namespace
@@ -410,14 +421,17 @@ void inject_node(cib::Document& document, const std::string& node, bool up, bool
   }
 }
 
-Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now) {
-  pugi::xml_node primitive = document.section("resources").find_node([&](pugi::xml_node n) {
-    return std::string_view(n.name()) == "primitive" &&
-           cib::without_instance(op.resource) == n.attribute("id").value();
-  });
+Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now,
+                                             Lookup* shared) {
+  Lookup own;
+  Lookup& lookup = shared != nullptr ? *shared : own;
+  pugi::xml_node primitive =
+      lookup.definition(document.section("resources"), cib::configured_id(op.resource));
+  if (std::string_view(primitive.name()) != "primitive") primitive = {};
   // A bundle's container has no element, so its agent is taken from its history.
-  for (const pugi::xml_node bundle : document.section("resources").children("bundle")) {
-    if (primitive || !op.resource.starts_with(fmt::format("{}-", bundle.attribute("id").value()))) continue;
+  for (pugi::xml_node bundle = primitive ? pugi::xml_node() : document.section("resources").child("bundle");
+       bundle && !primitive; bundle = bundle.next_sibling("bundle")) {
+    if (!op.resource.starts_with(fmt::format("{}-", bundle.attribute("id").value()))) continue;
     primitive = document.section("status").find_node([&](pugi::xml_node n) {
       return std::string_view(n.name()) == "lrm_resource" && op.resource == n.attribute("id").value();
     });
@@ -434,8 +448,9 @@ Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const Inje
            op.interval_ms,
            op.rc};
   r.exit_reason = "Simulated action result";
-  record(document, r, now, true);
-  return r.failed() ? count_failure(document, r, now, false) : std::vector<SimulatedStep>();
+  r.digest = op.digest;
+  record(document, lookup, r, now, true);
+  return r.failed() ? count_failure(document, lookup, r, now, false) : std::vector<SimulatedStep>();
 }
 
 void inject_quorum(cib::Document& document, bool quorate) {

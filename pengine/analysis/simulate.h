@@ -12,11 +12,14 @@
 
 namespace systole::pengine {
 
+class Lookup;
+
 // An operation's key on a node and the code it ends with: "web_start_0@node1=1".
 struct InjectedOp {
   std::string resource, task, node;
   std::int64_t interval_ms = 0;
   int rc = 0;
+  std::string digest = {};  // For inject_op(): of the parameters with which it ran.
 };
 Result<InjectedOp> parse_injected_op(std::string_view text);
 
@@ -54,8 +57,9 @@ Simulation simulate(const cib::Document& before, const Plan& plan, WallTime now,
 
 // Events that crm_simulate injects before it schedules.
 void inject_node(cib::Document& document, const std::string& node, bool up, bool clean);
-// As if it had been executed; says what else that changes.
-Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now);
+// As if it had been executed; says what else that changes. Many calls in a row can share one Lookup.
+Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now,
+                                             Lookup* shared = nullptr);
 void inject_quorum(cib::Document& document, bool quorate);
 void inject_watchdog(cib::Document& document, bool active);
 void inject_ticket(cib::Document& document, const std::string& ticket, const std::string& attribute,

@@ -8,6 +8,7 @@
 #include "cib/document/configuration_index.h"
 #include "cib/rules/properties.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/prediction/lookup.h"
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/vrrp/attributes.h"
 
@@ -80,7 +81,8 @@ bool has_meta(cib::ConfigurationIndex& index, pugi::xml_node owner, std::string_
 // One resource that may fail.
 struct Target {
   std::string id, component;
-  bool alone = false;  // Its failure may do something to a node: fencing, standby, a guest node's end.
+  // Its failure may do something to a node: fencing, standby, a guest node's end, or a changed attribute.
+  bool alone = false;
 };
 
 using Lost = std::set<std::string>;
@@ -100,8 +102,6 @@ class Surveyor {
         base_{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false} {}
 
   Survey go() {
-    if (end_listening(base_.document))
-      result_.assumptions.emplace("the nodes that are listening for another MASTER have finished that");
     settle(base_, now_, options_.votes);
     result_.assumptions.merge(base_.assumptions);
     base_ = base_.copy();
@@ -112,6 +112,8 @@ class Surveyor {
         result_.never_run.push_back(s.id);
       else
         expected_.push_back(s);
+      if (!s.nodes.empty() && s.wants_primary && s.promoted.empty())
+        result_.never_run.push_back(s.id + " (promoted)");
     }
     find_targets();
     result_.nodes = nodes_.size();
@@ -160,14 +162,15 @@ class Surveyor {
         cib::ClusterProperties(base_.document.root(), now_).text("placement-strategy") == "default";
     Components components(base_.document);
     cib::ConfigurationIndex index(base_.document.section("configuration"));
-    const pugi::xml_node resources = base_.document.section("resources");
+    Lookup lookup;
+    const std::vector<VrrpAgent> vrrp = placing_vrrp_agents(base_.document);
     for (const Service& s : expected_) {
-      const pugi::xml_node primitive = resources.find_node([&](pugi::xml_node n) {
-        const std::string_view tag = n.name();
-        return (tag == "primitive" || tag == "bundle") && s.id == n.attribute("id").value();
-      });
+      const pugi::xml_node primitive = lookup.definition(base_.document.section("resources"), s.id);
       if (!primitive) continue;
-      targets_.push_back({s.id, components.of(s.id), !independent_ || touches_nodes(index, primitive)});
+      const bool alone = !independent_ || touches_nodes(index, primitive) ||
+                         std::ranges::contains(vrrp, s.id, &VrrpAgent::resource);
+      targets_.push_back({s.id, components.of(s.id), alone});
+      component_of_.emplace(s.id, targets_.back().component);
     }
     for (const Target& t : targets_) {
       auto& list = t.alone ? alone_ : columns_[t.component];
@@ -235,15 +238,11 @@ class Surveyor {
 
   static const std::string service_of(const std::string& lost) { return lost.substr(0, lost.find(' ')); }
 
-  // Of what was lost, what belongs to one component.
-  Lost in_component(const Lost& lost, const std::string& component) const {
-    Lost out;
-    for (const std::string& id : lost) {
-      const std::string service = service_of(id);
-      const auto target =
-          std::find_if(targets_.begin(), targets_.end(), [&](const Target& t) { return t.id == service; });
-      if (target != targets_.end() && target->component == component) out.insert(id);
-    }
+  std::map<std::string, Lost> by_component(const Lost& lost) const {
+    std::map<std::string, Lost> out;
+    for (const std::string& id : lost)
+      if (const auto component = component_of_.find(service_of(id)); component != component_of_.end())
+        out[component->second].insert(id);
     return out;
   }
 
@@ -264,18 +263,16 @@ class Surveyor {
   Layer fail_layer(const Situation& from, const std::vector<const Target*>& targets) {
     Layer layer{from.copy(), {}};
     const std::vector<Service> services = services_of(from.document, now_);
-    for (const Target* t : targets) fail_resource(layer.after, services, t->id, "", true, now_);
+    Lookup lookup;
+    for (const Target* t : targets) fail_resource(layer.after, services, t->id, "", true, now_, &lookup);
     const Outcome all = run(layer.after);
     if (all.node_effects && targets.size() > 1) {
       // Not so independent: one by one then.
       for (const Target* t : targets) layer.of[t->id] = fail_one(from, *t);
       return layer;
     }
-    for (const Target* t : targets) {
-      Outcome mine = all;
-      if (!t->alone) mine.lost = in_component(all.lost, t->component);
-      layer.of[t->id] = std::move(mine);
-    }
+    std::map<std::string, Lost> lost = by_component(all.lost);
+    for (const Target* t : targets) layer.of[t->id] = {lost[t->component], all.unfenced, all.node_effects};
     return layer;
   }
 
@@ -336,11 +333,6 @@ class Surveyor {
     if (std::ranges::any_of(row_.layers, [](const Situation& s) { return s.doubts.notice; }))
       result_.assumptions.emplace(
           "the cluster learns of each failure, although some resources have no monitor");
-    for (const VrrpAgent& agent : placing_vrrp_agents(base_.document))
-      if (agent.kind != VrrpAgent::Kind::kTimer)
-        result_.assumptions.insert(fmt::format(
-            "{} keeps its value when {} fails; ask about that failure to see which services follow it",
-            agent.name, agent.resource));
     for (const Target& t : targets_) casualty({{Fault::Kind::kResource, t.id}}, row_.of[t.id], {});
   }
 
@@ -461,6 +453,7 @@ class Surveyor {
   std::vector<std::string> nodes_;
   std::set<std::string> remotes_;  // Of those.
   std::vector<Target> targets_;
+  std::map<std::string, std::string> component_of_;            // By the id of a target.
   std::map<std::string, std::vector<const Target*>> columns_;  // Component: its resources.
   std::vector<const Target*> alone_;
   std::size_t deepest_ = 0, total_ = 0;

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include <fmt/ranges.h>
 
 #include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
+#include "pengine/analysis/prediction/lookup.h"
+#include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
@@ -21,27 +24,29 @@ using Fate = ServiceOutcome::Fate;
 struct ServiceInstance {
   std::string service;
   const ResourceStatus* status = nullptr;
+  bool wants_primary = false;
 };
 
 // A bundle is one service, as a clone is: its primitive or, if it has none, its containers under its own id.
-void gather(const ResourceStatus& r, std::vector<ServiceInstance>& out) {
+void gather(const ResourceStatus& r, bool wants_primary, std::vector<ServiceInstance>& out) {
   if (r.kind == ResourceStatus::Kind::kPrimitive && !r.orphaned)
-    out.push_back({cib::configured_id(r.id), &r});
+    out.push_back({cib::configured_id(r.id), &r, wants_primary});
   for (const ResourceStatus& child : r.children) {
     if (!child.is_replica()) {
-      gather(child, out);
+      gather(child, wants_primary, out);
       continue;
     }
     // A replica has the id of its primitive, and is shown as its node. Otherwise both are its container's.
     for (const ResourceStatus& part : child.children)
       if (part.id == child.id && !part.orphaned)
-        out.push_back({child.id == child.shown_id ? r.id : cib::configured_id(part.id), &part});
+        out.push_back(
+            {child.id == child.shown_id ? r.id : cib::configured_id(part.id), &part, wants_primary});
   }
 }
 
 std::vector<ServiceInstance> service_instances(const ClusterStatus& status) {
   std::vector<ServiceInstance> instances;
-  for (const ResourceStatus& r : status.resources) gather(r, instances);
+  for (const ResourceStatus& r : status.resources) gather(r, r.promotable && !r.kept_unpromoted, instances);
   return instances;
 }
 
@@ -49,8 +54,8 @@ std::vector<ServiceInstance> service_instances(const ClusterStatus& status) {
 std::string container_on(const cib::Document& document, LocalTime now, const std::string& bundle,
                          const std::string& host) {
   const ClusterStatus status = cluster_status(document, now);
-  for (const auto& [service, instance] : service_instances(status))
-    if (service == bundle && std::ranges::count(instance->nodes, host) > 0) return instance->id;
+  for (const ServiceInstance& each : service_instances(status))
+    if (each.service == bundle && std::ranges::count(each.status->nodes, host) > 0) return each.status->id;
   return bundle;
 }
 
@@ -145,19 +150,14 @@ void choose_dc(cib::Document& document) {
   if (best) set(document.root(), "dc-uuid", best.attribute("id").value());
 }
 
-}  // namespace
-
-Situation Situation::copy() const {
-  Situation s{document.clone(), failing, failed_devices, true, 0, {}, {}, {}, {}, false};
-  return s;
-}
-
-void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
+void carry_out_plans(Situation& s, LocalTime now, const Votes& votes, int most) {
   Options options;
   options.now = now;
   const std::set<std::string> followed = follow_replication(s, {}, now, votes);
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
-    const Plan plan = schedule(s.document, options);
+    AdmittedPlan admitted = admitted_plan(s.document, options);
+    if (admitted.document) s.document = std::move(*admitted.document);
+    const Plan& plan = admitted.plan;
     const bool idle = std::none_of(plan.graph.actions.begin(), plan.graph.actions.end(),
                                    [](const Action& a) { return a.kind != Action::Kind::kPseudo; });
     s.unfenced.clear();
@@ -179,6 +179,28 @@ void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
     for (const std::string& node : by_itself) inject_node(s.document, node, false, false);
     follow_departures(s, members, votes);
     if (!followed.empty()) follow_replication(s, done.steps, now, votes);
+  }
+  s.settled = false;
+}
+
+}  // namespace
+
+Situation Situation::copy() const {
+  Situation s{document.clone(), failing, failed_devices, true, 0, {}, {}, {}, {}, false};
+  return s;
+}
+
+void settle(Situation& s, LocalTime now, const Votes& votes, Delays delays, int most) {
+  constexpr int kMostAttributeRounds = 10;
+  carry_out_plans(s, now, votes, most);
+  const std::vector<VrrpAgent> agents = placing_vrrp_agents(s.document);
+  if (agents.empty()) return;
+  for (int i = 0; i < kMostAttributeRounds && s.settled; ++i) {
+    // A delay ends only when everything else has come to rest.
+    if (!follow_vrrp(s, agents, now, Delays::kGoOn) && !follow_vrrp(s, agents, now, delays)) return;
+    const int earlier = s.rounds;
+    carry_out_plans(s, now, votes, most);
+    s.rounds += earlier;
   }
   s.settled = false;
 }
@@ -231,20 +253,17 @@ std::vector<std::string> vote_assumptions(const Votes& votes) {
 }
 
 bool fail_resource(Situation& s, const std::vector<Service>& services, const std::string& resource,
-                   std::string node, bool for_good, LocalTime now) {
-  const auto service = std::find_if(services.begin(), services.end(), [&](const Service& each) {
-    return each.id == cib::configured_id(resource);
-  });
-  if (service == services.end() || service->nodes.empty()) return false;
+                   std::string node, bool for_good, LocalTime now, Lookup* shared) {
+  Lookup own;
+  Lookup& lookup = shared != nullptr ? *shared : own;
+  const Service* service = find_service(services, cib::without_instance(resource));
+  if (service == nullptr || service->nodes.empty()) return false;
   if (node.empty()) node = service->promoted.empty() ? service->nodes.front() : service->promoted.front();
   if (std::find(service->nodes.begin(), service->nodes.end(), node) == service->nodes.end()) return false;
-  const pugi::xml_node primitive = s.document.section("resources").find_node([&](pugi::xml_node n) {
-    return std::string_view(n.name()) == "primitive" && resource == n.attribute("id").value();
-  });
+  const pugi::xml_node primitive = lookup.definition(s.document.section("resources"), resource);
   const bool promoted =
       std::find(service->promoted.begin(), service->promoted.end(), node) != service->promoted.end();
-  const bool is_bundle =
-      !s.document.section("resources").find_child_by_attribute("bundle", "id", resource.c_str()).empty();
+  const bool is_bundle = std::string_view(primitive.name()) == "bundle";
   const std::string failing = is_bundle ? container_on(s.document, now, resource, node) : resource;
   InjectedOp monitor{failing, "monitor", node, 10'000, promoted ? 9 : 1};
   for (const pugi::xml_node op : primitive.child("operations").children("op")) {
@@ -258,40 +277,40 @@ bool fail_resource(Situation& s, const std::vector<Service>& services, const std
     }
   }
   const pugi::xml_node state = s.document.section("status").find_child_by_attribute("uname", node.c_str());
-  const auto is_monitor = [&](pugi::xml_node op) {
-    return op.attribute("interval").as_llong() > 0 &&
-           cib::configured_id(op.parent().attribute("id").value()) == cib::configured_id(failing);
-  };
-  if (!state.child("lrm").find_node(is_monitor)) {
+  pugi::xml_node running;  // The entry of its monitor. That of this interval is preferred.
+  for (const pugi::xml_node history :
+       lookup.instances(state.child("lrm").child("lrm_resources"), Lookup::kHistory, failing))
+    for (const pugi::xml_node op : history.children("lrm_rsc_op"))
+      if (const auto interval = op.attribute("interval").as_llong();
+          interval > 0 && (!running || interval == monitor.interval_ms))
+        running = op;
+  // Without a digest the monitor would count as changed, run again and pass, even with on-fail=ignore.
+  if (running.attribute("interval").as_llong() == monitor.interval_ms)
+    monitor.digest = running.attribute("op-digest").value();
+  if (!running) {
     s.doubts.notice = true;
     s.assumptions.insert(fmt::format(
         "the cluster learns of the failure of {}, although no monitor of it runs on {}", resource, node));
   }
-  if (!inject_op(s.document, monitor, now)) return false;
+  if (!inject_op(s.document, monitor, now, &lookup)) return false;
   if (for_good) s.failing.push_back({failing, "start", node, 0, 1});
   return true;
 }
 
 std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
   const ClusterStatus status = cluster_status(document, now);
-  std::set<std::string> alive;
-  for (const NodeStatus& node : status.nodes)
-    if (node.online) alive.insert(node.name);
-  std::set<std::pair<std::string, std::string>> failures;
-  for (const FailureStatus& failure : status.failures)
-    failures.emplace(cib::configured_id(failure.resource), failure.node);
   std::map<std::string, Service> all;
-  for (const auto& [id, r] : service_instances(status)) {
+  for (const auto& [id, r, wants_primary] : service_instances(status)) {
     Service& s = all[id];
     s.id = id;
     s.blocked = s.blocked || r->blocked;
     s.connects = r->agent == "ocf:pacemaker:remote";
-    for (const std::string& node : r->nodes) {
-      if (!alive.contains(node) ||
-          (r->failed && !r->failure_ignored && failures.contains({cib::configured_id(r->id), node})))
-        continue;
-      s.nodes.push_back(node);
-      if (r->role == Role::kPromoted) s.promoted.push_back(node);
+    s.enabled |= !r->disabled && !status.properties.stop_all;
+    s.wants_primary = wants_primary;
+    for (const auto& [node, verdict] : std::views::zip(r->nodes, r->verdicts)) {
+      if (verdict.condition > Condition::kLost) s.occupied.push_back(node);
+      if (verdict.condition == Condition::kWorking) s.nodes.push_back(node);
+      if (verdict.primary) s.promoted.push_back(node);
     }
   }
   std::vector<Service> out;
@@ -301,6 +320,11 @@ std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
     out.push_back(std::move(service));
   }
   return out;
+}
+
+const Service* find_service(const std::vector<Service>& services, std::string_view id) {
+  const auto found = std::ranges::lower_bound(services, id, std::less(), &Service::id);
+  return found != services.end() && found->id == id ? &*found : nullptr;
 }
 
 bool fail_remote_node(Situation& s, const std::string& node, LocalTime now) {
@@ -400,7 +424,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   // A device also fails for a fencing that is already pending. Errors are reported below, in order.
   for (const std::string& text : events)
     if (is_device_event(text)) (void)apply_event(text, s, fencing, votes, now);
-  settle_with_vrrp(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
+  settle(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
   const ClusterStatus at_first = s.fenced.empty() ? ClusterStatus() : cluster_status(document, now);
@@ -416,7 +440,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     out.assumptions.push_back(
         "for a service that waits for a fencing, \"before\" is where it would run after it");
     Situation hoped{document.clone()};
-    settle_with_vrrp(hoped, now, votes, Delays::kGoOn);
+    settle(hoped, now, votes, Delays::kGoOn);
     for (Service& recovered : services_of(hoped.document, now))
       if (const auto was = std::ranges::find(before, recovered.id, &Service::id);
           was != before.end() && (was->nodes.empty() || was->promoted.size() < recovered.promoted.size()))
@@ -430,7 +454,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     if (!understood) return std::unexpected(understood.error());
     out.events.push_back(std::move(*understood));
   }
-  settle_with_vrrp(s, now, votes, Delays::kEnd);
+  settle(s, now, votes, Delays::kEnd);
   for (std::string& assumed : vote_assumptions(votes)) out.assumptions.push_back(std::move(assumed));
   out.assumptions.insert(out.assumptions.end(), s.assumptions.begin(), s.assumptions.end());
   out.doubts = s.doubts;
@@ -444,13 +468,18 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
         "long their agents take");
   const std::vector<Service> after = services_of(s.document, now);
   const ClusterStatus status = cluster_status(s.document, now);
-  for (const auto& [service, instance] : service_instances(status))
-    if (s.touched.contains(instance->id)) s.touched.insert(service);
+  for (const ServiceInstance& each : service_instances(status))
+    if (s.touched.contains(each.status->id)) s.touched.insert(each.service);
   for (const Service& was : before) {
     ServiceOutcome o{was.id, Fate::kUntouched, was.nodes, {}, was.promoted, {}};
-    const auto is =
-        std::find_if(after.begin(), after.end(), [&](const Service& each) { return each.id == was.id; });
-    const Service now_is = is == after.end() ? Service{was.id, {}, {}, false} : *is;
+    const Service* is = find_service(after, was.id);
+    const Service now_is = is == nullptr ? Service{was.id, {}, {}, false} : *is;
+    if (now_is.enabled && !fencing.is_device(was.id)) {
+      if (was.nodes.empty() && now_is.nodes.empty())
+        out.still_down.push_back(was.id);
+      else if (now_is.wants_primary && was.promoted.empty() && now_is.promoted.empty())
+        out.still_down.push_back(was.id + " (promoted)");
+    }
     o.after = now_is.nodes;
     o.promoted_after = now_is.promoted;
     o.fate = fate_of(was, now_is, s.touched.contains(was.id));

@@ -61,26 +61,34 @@ struct Situation {
 
   Situation copy() const;  // Of document and faults; nothing of what happened.
 };
-// Schedules and executes on paper until nothing is left to do, at most `most` times.
-void settle(Situation& s, LocalTime now, const Votes& votes = {}, int most = 20);
+// The delays are those of vrrp-preempt, and a notifier's listening while another node is MASTER.
+enum class Delays : std::uint8_t { kGoOn, kEnd };
+// Schedules and executes on paper until nothing is left to do, at most `most` times in a row. Between the
+// plans, the DC ends the moves of primaries, and the agents of PostgreSQL and of VRRP set their attributes.
+void settle(Situation& s, LocalTime now, const Votes& votes = {}, Delays delays = Delays::kEnd,
+            int most = 20);
 
 // Node failures and the like on a document. Quorum and DC follow.
 void fail_node(Situation& s, const std::string& node, const Votes& votes);
 // The cluster learns of it from the connection, or of a guest from its container. False: it is a member.
 bool fail_remote_node(Situation& s, const std::string& node, LocalTime now);
-// Where one configured primitive is: its instances that work, on nodes that live.
+// Where one configured primitive works, and where it works as the primary.
 struct Service {
   std::string id;
   std::vector<std::string> nodes, promoted;  // Sorted.
   bool blocked = false;
   bool connects = false;  // To a remote or guest node.
+  bool enabled = false, wants_primary = false;
+  std::vector<std::string> occupied = {};  // Also the living nodes where it is starting, stopping or failed.
 };
-std::vector<Service> services_of(const cib::Document& document, LocalTime now);
+std::vector<Service> services_of(const cib::Document& document, LocalTime now);  // Sorted by id.
+// Null if `services`, as services_of() gives them, have none with this id.
+const Service* find_service(const std::vector<Service>& services, std::string_view id);
 
 // The resource's monitor fails where it runs (`services`: as it is before); for_good: it cannot be started
 // there again either. False: it is not active on that node (empty: on any).
 bool fail_resource(Situation& s, const std::vector<Service>& services, const std::string& resource,
-                   std::string node, bool for_good, LocalTime now);
+                   std::string node, bool for_good, LocalTime now, Lookup* shared = nullptr);
 
 struct ServiceOutcome {
   enum class Fate : std::uint8_t { kUntouched, kRestarts, kMoves, kFewer, kLosesPromoted, kStops, kStarts };
@@ -95,6 +103,7 @@ struct WhatIf {
   std::vector<std::string> assumptions;  // For a person to know.
   Doubts doubts;                         // Also among the assumptions.
   std::vector<ServiceOutcome> services;
+  std::vector<std::string> still_down;  // Should work, and does so neither before nor after: "db (promoted)".
   std::vector<std::string> dead_ends;    // What the cluster cannot do, and why.
   std::vector<std::string> node_states;  // "node2: OFFLINE"
   std::vector<SimulatedStep> steps;

@@ -96,7 +96,7 @@ std::string node_event(Scene& scene, const std::string& node, const std::string&
   }
   if (one_of(verb, {"leaves", "stops", "shutdown"})) {
     set_node_attribute(d, node, "shutdown", "1");
-    settle(scene.s, scene.now, scene.votes);
+    settle(scene.s, scene.now, scene.votes, Delays::kGoOn);
     if (!living_nodes(d).contains(node)) {
       pugi::xml_node set =
           d.section("nodes").find_child_by_attribute("uname", node.c_str()).child("instance_attributes");
@@ -105,7 +105,11 @@ std::string node_event(Scene& scene, const std::string& node, const std::string&
     return fmt::format("node {} leaves in an orderly way", node);
   }
   if (one_of(verb, {"returns", "joins", "up"})) {
-    if (!living_nodes(d).contains(node)) inject_node(d, node, false, true);  // It comes without a history.
+    // It comes without a history, unless its probes will find what it has left running.
+    const bool has_left_services = std::ranges::any_of(services_of(d, scene.now), [&](const Service& each) {
+      return std::ranges::contains(each.nodes, node);
+    });
+    if (!living_nodes(d).contains(node) && !has_left_services) inject_node(d, node, false, true);
     apply({Change::Kind::kNodeUp, "", node, ""}, d);
     follow_membership(d, scene.votes);
     return fmt::format("node {} returns", node);

@@ -75,6 +75,7 @@ struct Activity {
   FailureId failure;      // The failure from which it has not recovered there.
   bool checking = false;  // A recurring monitor has not given its first result.
   bool in_doubt = false;  // A failed stop has expired, and its monitor has not told since whether it runs.
+  bool fails_ignored = false;  // The last result of a monitor is a failure, and has on-fail=ignore.
 };
 
 // A recurring operation that a node runs now. One whose failure has expired is not listed, so it is started

@@ -45,6 +45,7 @@ class Fold {
   // `acted_since`: a later entry is the result of an action that does not recur.
   void take(const Entry& entry, bool acted_since) {
     if (entry.pending()) return begin(entry);
+    std::erase_if(state_.failing, [&](const Entry* e) { return !entry.recurring() || is_same(*e, entry); });
     if (!is_failure(entry, settings_.managed)) return succeed(entry, entry.exit_code);
     const OnFail policy = policy_for(entry);
     // Fencing will do what the stop could not.
@@ -63,6 +64,7 @@ class Fold {
     if (policy != OnFail::kIgnore) return fail(entry, policy);
     state_.incidents.push_back({&entry, policy});
     state_.ignored_failure = true;
+    if (entry.recurring()) state_.failing.push_back(&entry);
     succeed(entry, entry.expected());
   }
 
@@ -118,10 +120,12 @@ class Fold {
     if (entry.task == Task::kStop) state_.in_doubt |= !std::exchange(state_.recurring, {}).empty();
   }
 
+  static bool is_same(const Entry& a, const Entry& b) {
+    return a.interval == b.interval && a.operation == b.operation;
+  }
+
   void drop_recurring(const Entry& entry) {
-    std::erase_if(state_.recurring, [&](const Entry* e) {
-      return e->interval == entry.interval && e->operation == entry.operation;
-    });
+    std::erase_if(state_.recurring, [&](const Entry* e) { return is_same(*e, entry); });
   }
 
   void keep_recurring(const Entry& entry) {

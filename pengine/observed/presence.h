@@ -31,6 +31,7 @@ struct Presence {
   bool ignored_failure = false;
   bool owes_recovery = false;  // A monitor has failed, and nothing was done since. Its fail count must stay.
   std::vector<const Entry*> recurring;   // Running, since the last start or stop.
+  std::vector<const Entry*> failing;     // Of those, the ones whose last result is an ignored failure.
   std::vector<const Entry*> definitive;  // Starts, promotions and probes that brought it to where it is.
 
   bool active() const { return role >= Role::kStarted; }

@@ -262,7 +262,8 @@ void Recorder::enter_activity(const Visit& visit) {
                     .pending = presence.pending,
                     .failure = visit.unhealed,
                     .checking = presence.checking,
-                    .in_doubt = presence.in_doubt && !visit.unhealed};
+                    .in_doubt = presence.in_doubt && !visit.unhealed,
+                    .fails_ignored = !presence.failing.empty()};
   if (activity.role == Role::kStarted && config_.promotable(visit.resource))
     activity.role = Role::kUnpromoted;
   if (visit.history.other_agent) activity.change = Change::kRestart;

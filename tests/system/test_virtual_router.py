@@ -94,7 +94,9 @@ def answers_on_file(suite):
             cib.run("crm", "whatif", "chk fails for good on n1", says=[away])
             cib.run("crm", "whatif", "chk fails on n1", says=["chk sets track-chk on n1 again"])
             expect(ADDRESS not in cib.run("crm", "whatif", "chk fails for good on n2"), "the holder is not concerned")
-            cib.run("crm", "whatif", "--all-single", says=["track-chk keeps its value when chk fails"])
+        with suite.step("the survey follows the tracker's attribute too"):
+            cib.publish("n2", "track-chk", "0")
+            cib.run("crm", "whatif", "--all-single", says=[f"chk fails for good .*ip-{ADDRESS}"])
 
 
 def shared_mac_on_file(suite):

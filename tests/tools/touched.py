@@ -52,6 +52,7 @@ PARTS_OF = {
     "controller/fencing/*": "fencing",
     "controller/fencing/sbd_*": "sbd",
     "controller/dc/mark_changes.cc": "replicas",
+    "pengine/analysis/prediction/marks.cc": "replicas",
     "controller/remote/*": "replicas",
     "daemon/*": "chaos tsan upgrade",
     "daemon/remote/*": "clients replicas",

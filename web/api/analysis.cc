@@ -65,7 +65,7 @@ Json reasons_json(pugi::xml_node node) {
 Json instance_json(pugi::xml_node element, const pengine::Explanation& whole,
                    const pengine::InstanceExplanation& instance) {
   const pengine::InstancePlacement& placement = instance.placement;
-  Json json = attributes_json(element, {"id", "to", "role", "next-role"});
+  Json json = attributes_json(element, {"id", "state", "to", "role", "next-role"});
   json["from"] = placement.from;
   Json nodes = Json::array();
   for (const pugi::xml_node node : element.children("node")) {
@@ -224,9 +224,13 @@ Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::
                           {"promoted_after", service.promoted_after}});
   for (auto* texts : {&outcome->dead_ends, &outcome->assumptions})
     std::erase_if(*texts, [&](const std::string& text) { return sight.is_revealing(text); });
-  return Json{{"events", outcome->events},           {"services", services},
-              {"nodes", outcome->node_states},       {"dead_ends", outcome->dead_ends},
-              {"assumptions", outcome->assumptions}, {"settled", outcome->settled}};
+  std::erase_if(outcome->still_down, [&](const std::string& service) {
+    return sight.hides(service.substr(0, service.find(' ')));
+  });
+  return Json{{"events", outcome->events},          {"services", services},
+              {"not_running", outcome->still_down}, {"nodes", outcome->node_states},
+              {"dead_ends", outcome->dead_ends},    {"assumptions", outcome->assumptions},
+              {"settled", outcome->settled}};
 }
 
 Json single_failures(const Sight& sight, LocalTime now) {

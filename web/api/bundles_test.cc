@@ -88,6 +88,8 @@ TEST_F(Bundles, AMovePromotesNoReplicaThatItsAgentHoldsBack) {
     EXPECT_THAT(refused("resource move box box-1"), HasSubstr("has not given box-1 a promotion score"));
   }
   settled("node attribute box-1 set master-db 0");
+  EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted") << "the DC has ended the earlier move";
+  settled("resource move box box-1");
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
 }
 

@@ -25,10 +25,12 @@ bool more_urgent(std::string_view a, std::string_view b) {
 
 // Empty: it is not active. A running probe or monitor does not alter the state.
 std::string state_on_node(const ResourceStatus& instance) {
-  if (!instance.alive) return {};
-  if (instance.on_unclean) return "unclean";
+  using enum pengine::Condition;
+  const pengine::Condition condition = instance.verdict().condition;
+  if (condition == kStopped) return {};
+  if (condition == kLost) return "unclean";
   if (instance.blocked) return "blocked";
-  if (instance.failed) return "failed";
+  if (condition == kFailed || instance.failed) return "failed";
   const std::string state = lower_case(instance.role_text());
   return state == "stopped" || state == "unknown" ? "" : state;
 }
@@ -41,7 +43,7 @@ struct ResourceRow {
   std::vector<const ResourceRow*> members;
   std::vector<std::pair<std::string, std::string>> on;  // Node and state.
   bool failed = false, blocked = false;                 // Also where it is not active.
-  bool works = false;                                   // An instance is active, and has not failed.
+  bool works = false;                                   // At least one instance does.
   bool lacks_instance = false;
 
   void add_place(const std::string& node, const std::string& state) {
@@ -143,9 +145,9 @@ class RowBuilder {
   static void add_instance(const ResourceStatus& instance, const std::vector<ResourceRow*>& rows) {
     const std::string state = state_on_node(instance);
     for (ResourceRow* row : rows) {
-      row->failed |= instance.failed;
+      row->failed |= instance.failed || state == "failed";
       row->blocked |= instance.blocked;
-      row->works |= !state.empty() && more_urgent("failed", state);
+      row->works |= instance.works();
       row->lacks_instance |= state.empty() && !instance.orphaned;
       if (state.empty()) continue;
       for (const std::string& node : instance.nodes) row->add_place(node, state);

@@ -18,7 +18,7 @@ struct VirtualAddress {
 };
 
 std::string steady_holder(const pengine::ClusterStatus& status, const pengine::ResourceStatus& resource) {
-  if (resource.nodes.size() != 1 || resource.failed || !resource.pending.empty()) return "";
+  if (resource.nodes.size() != 1 || !resource.works()) return "";
   const auto node = std::ranges::find(status.nodes, resource.nodes[0], &pengine::NodeStatus::name);
   return node != status.nodes.end() && node->online ? node->name : "";
 }

@@ -180,7 +180,7 @@ class Rehearsal {
   // Runs the cluster until it is at rest again.
   pengine::WhatIf settled(pengine::Situation& situation, const std::vector<pengine::Service>& before) const {
     using enum pengine::ServiceOutcome::Fate;
-    pengine::settle_with_vrrp(situation, now_, votes_, pengine::Delays::kEnd);
+    pengine::settle(situation, now_, votes_);
     pengine::WhatIf outcome;
     for (const pengine::Service& is : pengine::services_of(situation.document, now_)) {
       const auto was = std::ranges::find(before, is.id, &pengine::Service::id);

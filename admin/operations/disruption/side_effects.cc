@@ -87,7 +87,7 @@ class Comparison {
   pengine::Situation settled(const cib::Document& document,
                              const std::set<std::string>& failed_devices = {}) const {
     pengine::Situation situation{.document = document.clone(), .failed_devices = failed_devices};
-    pengine::settle_with_vrrp(situation, now_, votes_, pengine::Delays::kEnd);
+    pengine::settle(situation, now_, votes_);
     return situation;
   }
 

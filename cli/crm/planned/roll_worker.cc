@@ -143,7 +143,7 @@ class Worker {
     facts.down_for =
         down_.since(std::ranges::any_of(facts.objections, is_outage)) - (busy ? Seconds(30) : Seconds(0));
     for (const pengine::Service& service : pengine::services_of(seen.document, now))
-      facts.is_empty &= std::ranges::count(service.nodes, record.node()) == 0 ||
+      facts.is_empty &= std::ranges::count(service.occupied, record.node()) == 0 ||
                         job_.tolerance().lets_stop(seen.document, service.id);
     if (!facts.work_done && !busy && record.halted.empty() && facts.unproven.empty())
       facts.absence = objections_to_leaving(workspace, seen, record.node(), job_);

@@ -96,12 +96,20 @@ TEST_F(RollingRestartTest, ALoweredLimitRestartsTheReplicasOnceMore) {
   EXPECT_THAT(roll(), HasSubstr("db on node3 still needs a restart for max_connections"));
 }
 
-TEST_F(RollingRestartTest, AUsersMoveStaysAndBringsThePrimaryBack) {
+TEST_F(RollingRestartTest, AMoveEndsAtTheSwitchover) {
   crm("resource move db-clone node1 force");
+  EXPECT_THAT(plan(), testing::Not(HasSubstr("switch back")));
+  EXPECT_EQ(roll(), "done");
+  EXPECT_EQ(events_.back(), "promote node2");
+  EXPECT_THAT(cluster_.document.serialize(), testing::Not(HasSubstr("cli-prefer-db-clone")));
+}
+
+TEST_F(RollingRestartTest, AUsersPreferenceStaysAndBringsThePrimaryBack) {
+  configure("location home db-clone role=Promoted inf: node1");
   EXPECT_THAT(plan(), HasSubstr("switch back, because its configuration prefers node1"));
   EXPECT_EQ(roll(), "done");
   EXPECT_EQ(events_.back(), "promote node1");
-  EXPECT_THAT(cluster_.document.serialize(), HasSubstr("cli-prefer-db-clone"));
+  EXPECT_THAT(cluster_.document.serialize(), HasSubstr(R"(id="home")"));
 }
 
 TEST_F(RollingRestartTest, NothingStopsIfItCouldNotWork) {

@@ -8,8 +8,6 @@
 namespace systole::pengine {
 namespace {
 
-constexpr int kMostAttributeRounds = 10;
-
 bool has_listened_anywhere(const Situation& s, const VrrpAgent& notifier, const Service& service) {
   return std::ranges::any_of(service.nodes, [&](const std::string& node) {
     return cib::transient_value(cib::node_state(s.document, node), notifier.name) == notifier.good_value;
@@ -47,21 +45,6 @@ bool follow_attribute(Situation& s, const VrrpAgent& agent, const Service& servi
   return publish(s.document, agent, node, agent.good_value);
 }
 
-bool follow_attributes(Situation& s, const std::vector<VrrpAgent>& agents, LocalTime now, Delays delays) {
-  bool changed = false;
-  for (const Service& service : services_of(s.document, now)) {
-    const auto agent = std::ranges::find(agents, service.id, &VrrpAgent::resource);
-    if (agent == agents.end()) continue;
-    // Without a MASTER, nothing comes to rest before the listening has ended.
-    const bool all_listen =
-        agent->kind == VrrpAgent::Kind::kNotifier && !has_listened_anywhere(s, *agent, service);
-    for (const pugi::xml_node state : cib::all_node_states(s.document))
-      changed |= follow_attribute(s, *agent, service, state.attribute("uname").value(),
-                                  all_listen ? Delays::kEnd : delays);
-  }
-  return changed;
-}
-
 // Empty if the value speaks for itself.
 std::string meaning_of_value(const cib::Document& document, const VrrpAgent& agent, const std::string& node) {
   const auto condition = vrrp_condition(document, agent, node);
@@ -83,19 +66,19 @@ std::vector<VrrpAgent> placing_vrrp_agents(const cib::Document& document) {
   return agents;
 }
 
-void settle_with_vrrp(Situation& s, LocalTime now, const Votes& votes, Delays delays) {
-  settle(s, now, votes);
-  const std::vector<VrrpAgent> agents = placing_vrrp_agents(s.document);
-  if (agents.empty()) return;
-  for (int i = 0; i < kMostAttributeRounds && s.settled; ++i) {
-    // A delay ends only when everything else has come to rest.
-    if (!follow_attributes(s, agents, now, Delays::kGoOn) && !follow_attributes(s, agents, now, delays))
-      return;
-    const int earlier = s.rounds;
-    settle(s, now, votes);
-    s.rounds += earlier;
+bool follow_vrrp(Situation& s, const std::vector<VrrpAgent>& agents, LocalTime now, Delays delays) {
+  bool changed = false;
+  for (const Service& service : services_of(s.document, now)) {
+    const auto agent = std::ranges::find(agents, service.id, &VrrpAgent::resource);
+    if (agent == agents.end()) continue;
+    // Without a MASTER, nothing comes to rest before the listening has ended.
+    const bool all_listen =
+        agent->kind == VrrpAgent::Kind::kNotifier && !has_listened_anywhere(s, *agent, service);
+    for (const pugi::xml_node state : cib::all_node_states(s.document))
+      changed |= follow_attribute(s, *agent, service, state.attribute("uname").value(),
+                                  all_listen ? Delays::kEnd : delays);
   }
-  s.settled = false;
+  return changed;
 }
 
 std::string vrrp_values_read(const cib::Document& document, const std::vector<VrrpAgent>& agents,

@@ -10,10 +10,9 @@ namespace systole::pengine {
 // Those agents whose attribute has a bearing on where resources run.
 std::vector<VrrpAgent> placing_vrrp_agents(const cib::Document& document);
 
-// Like settle(), but the agents set their attributes where they run, and delete them where they stop.
-// The delays are those of vrrp-preempt, and a notifier's listening while another node is MASTER.
-enum class Delays : std::uint8_t { kGoOn, kEnd };
-void settle_with_vrrp(Situation& s, LocalTime now, const Votes& votes, Delays delays);
+// The agents set their attributes where they run, and delete them where they have stopped. Returns whether
+// an attribute has changed.
+bool follow_vrrp(Situation& s, const std::vector<VrrpAgent>& agents, LocalTime now, Delays delays);
 
 // Tells the node's values of those attributes that the location rule reads, and what they mean.
 std::string vrrp_values_read(const cib::Document& document, const std::vector<VrrpAgent>& agents,

@@ -18,6 +18,7 @@ export interface Candidate {
 
 export interface Instance {
   id: string;
+  state: string;
   from: string[];
   to: string;
   role: string;
@@ -90,6 +91,7 @@ export interface ServiceFate {
 
 export interface Scenario {
   services: ServiceFate[];
+  not_running: string[];
   dead_ends: string[];
   assumptions: string[];
   settled: boolean;

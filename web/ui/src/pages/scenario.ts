@@ -27,9 +27,10 @@ function places(nodes: string[], promoted: string[]): string {
   );
 }
 
-function scenarioView({ services, dead_ends, assumptions, settled }: Scenario): Child {
+function scenarioView({ services, not_running, dead_ends, assumptions, settled }: Scenario): Child {
   const touched = services.filter(({ fate }) => fate !== "untouched");
   const problems = [...dead_ends, ...(settled ? [] : ["The cluster would not come to rest."])];
+  if (not_running.length > 0) problems.push(`Down now, and still down then: ${not_running.join(", ")}.`);
   return [
     problems.length > 0 &&
       padded(

@@ -34,11 +34,20 @@ function promotionTable({ promotion, to, next_role }: Instance): Child {
   ]);
 }
 
-function placement({ id, from, to, role, next_role }: Instance): string {
+const STATE_WORDS = new Map([
+  ["working", "runs on"],
+  ["starting", "is starting on"],
+  ["stopping", "is stopping on"],
+  ["failed", "has failed on"],
+  ["unknown", "may be running on"],
+]);
+
+function placement({ id, state, from, to, role, next_role }: Instance): string {
   const promoted = next_role === "Promoted" ? (role === next_role ? " and is promoted" : " and is to be promoted") : "";
   if (from.length === 0) return to ? `${id} is to start on ${to}` : `${id} does not run`;
-  if (from.length === 1 && from[0] === to) return `${id} runs on ${to}${promoted}`;
-  return `${id} runs on ${from.join(", ")} and is to ${to ? `move to ${to}` : "stop"}`;
+  const present = `${id} ${STATE_WORDS.get(state) ?? "was last seen on"} ${from.join(", ")}`;
+  if (from.length === 1 && from[0] === to) return `${present}${promoted}`;
+  return `${present} and is to ${to ? `move to ${to}` : "stop"}`;
 }
 
 function instanceView(instance: Instance, index: number): HTMLElement {
