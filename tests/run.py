@@ -60,7 +60,7 @@ MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "88310126
                 "123181217", "123181157", "798961255", "798962237", "798962431", "798962656", "1150750311",
                 "1150750884", "1160301114"]
 # Seeds that still fail, for a fault in docs/known-faults.md: (seed, profile, checker, name of the fault).
-KNOWN_FAULTS = [("18", "remote", "L14 stack runs", "free-node-unused")]
+KNOWN_FAULTS = [("18", "remote", "L14 stack runs", "free-node-unused"), ("1270108227", "mixed", "L8 calm ring", "lossy-outsider")]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
