@@ -35,10 +35,13 @@ std::string hear(const Fd& pipe) {
   return text;
 }
 
-// Empty: the lines go to syslog, under the resource's name.
-std::string output_file(const std::string& name) {
-  if (const char* file = std::getenv("SYSTOLE_LOG"); file != nullptr && *file != '\0') return file;
-  return ::access("/dev/log", F_OK) == 0 ? "" : fmt::format("/var/log/systole-{}.log", name);
+// The journal is preferred to syslog, because its entries can name the resource in a field.
+LogTargets output_targets(const std::string& name) {
+  if (const char* file = std::getenv("SYSTOLE_LOG"); file != nullptr && *file != '\0')
+    return {.file = file, .journal = ""};
+  if (::access(kJournalSocket, F_OK) == 0) return {.syslog = true, .journal = kJournalSocket};
+  if (::access("/dev/log", F_OK) == 0) return {.syslog = true, .journal = ""};
+  return {.file = fmt::format("/var/log/systole-{}.log", name), .journal = ""};
 }
 
 // A log that stands still loses lines, and holds up neither the program nor the keeper.
@@ -47,15 +50,13 @@ class OutputLog {
   explicit OutputLog(std::string name) : name_(std::move(name)) {
     program_invocation_short_name = name_.data();
     const std::string node = parameter("CRM_meta_on_node", "-");
-    const std::string file = output_file(name_);
     try {
-      if (!file.empty()) writer_.emplace(LogTargets{.file = file, .journal = ""}, node);
+      writer_.emplace(output_targets(name_), node);
     } catch (const std::exception&) {
-      writer_.reset();
+      writer_.emplace(LogTargets{.syslog = true, .journal = ""}, node);
     }
-    if (!writer_) writer_.emplace(LogTargets{.syslog = true, .journal = ""}, node);
     writer_->start();
-    log_ = Logger(writer_->sink(), "output");
+    log_ = Logger(writer_->sink(), "output").about(parameter("CRM_meta_on_node"), name_);
   }
 
   void add(std::string_view text) {
@@ -144,7 +145,8 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
 
 Result<void> launch(const Program& program, const Family& family, const std::string& name,
                     const std::string& record) {
-  if (const std::string file = output_file(name); !file.empty() && std::getenv("SYSTOLE_LOG") == nullptr)
+  if (const std::string file = output_targets(name).file;
+      !file.empty() && std::getenv("SYSTOLE_LOG") == nullptr)
     say(fmt::format("This host has no syslog, so the program's output goes to {}", file));
   Pipe pipe;
   if (!pipe.open()) return fail(Errc::kIo, "cannot make a pipe: {}", std::strerror(errno));

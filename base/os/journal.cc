@@ -30,7 +30,7 @@ std::string journal_of_service() {
   struct stat errors{};
   const bool connected = stream != nullptr && ::fstat(STDERR_FILENO, &errors) == 0 &&
                          fmt::format("{}:{}", errors.st_dev, errors.st_ino) == stream;
-  return connected ? "/run/systemd/journal/socket" : "";
+  return connected ? kJournalSocket : "";
 }
 
 std::string journal_fields(Level level, std::string_view subsystem, const LogSubject& subject) {

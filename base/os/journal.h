@@ -10,6 +10,8 @@
 
 namespace systole {
 
+inline constexpr const char* kJournalSocket = "/run/systemd/journal/socket";
+
 // The journal's socket if systemd has connected this process's standard error to the journal; else empty.
 std::string journal_of_service();
 

@@ -5,6 +5,7 @@ import os
 import pathlib
 import pwd
 import signal
+import socket
 import subprocess
 import tempfile
 import time
@@ -27,6 +28,7 @@ class Place:
         self.folder = pathlib.Path(folder)
         self.folder.chmod(0o777)
         self.names = set()
+        self.wrapper = []  # A command that runs the agent.
 
     def script(self, text, name="program"):
         (self.folder / name).write_text("#!/bin/sh\n" + text)
@@ -38,7 +40,8 @@ class Place:
         given = {"directory": self.folder, "start_wait": "50ms", "CRM_meta_timeout": timeout, **parameters}
         variables = {"HA_RSCTMP": str(self.folder / "state"), "OCF_RESOURCE_INSTANCE": name, "PRIVATE": "1", "SYSTOLE_WATCHES": "1",
                      "SYSTOLE_LOG": str(self.folder / "log"), **{f"OCF_RESKEY_{key}": str(value) for key, value in given.items()}}
-        done = subprocess.run([AGENT, action], env=variables, capture_output=True, text=True, timeout=60, check=False)
+        done = subprocess.run([*self.wrapper, AGENT, action], env=variables, capture_output=True, text=True, timeout=60,
+                              check=False)
         expect(done.returncode == code, f"{action} returned {done.returncode}, not {code}: {done.stderr}")
         return done.stdout + done.stderr
 
@@ -121,6 +124,22 @@ def launching(suite):
             place.act("stop", 0, "modest")
             expect(has_ended(program), "it runs")
     return None
+
+
+def journal(suite):
+    with fresh_place() as place, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as entries, \
+            suite.step("a line in the journal has the fields by which health advises to look for it"):
+        (place.folder / "run/systemd/journal").mkdir(parents=True)
+        entries.bind(str(place.folder / "run/systemd/journal/socket"))
+        entries.settimeout(30)
+        place.wrapper = ["unshare", "--map-root-user", "--mount", "sh", "-c",
+                         'mount --bind "$0" /run && exec env -u SYSTOLE_LOG "$@"', place.folder / "run"]
+        place.act("start", 0, command=place.script("echo hello; exec sleep 600"), CRM_meta_on_node="n1")
+        place.wrapper = []
+        entry = entries.recv(4096)
+        for name, value in (("SYSTOLE_RESOURCE", "app"), ("SYSTOLE_NODE", "n1"), ("SYSLOG_IDENTIFIER", "app"),
+                            ("MESSAGE", "[output] info: hello")):
+            expect(f"{name}\n".encode() + len(value).to_bytes(8, "little") + f"{value}\n".encode() in entry, entry)
 
 
 def refusals(suite):
@@ -237,4 +256,4 @@ def watching(suite):
 
 
 if __name__ == "__main__":
-    main("process-agent", launching, refusals, stopping, watching)
+    main("process-agent", launching, journal, refusals, stopping, watching)
