@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <span>
 
+#include "cib/rules/alerts.h"
+
 namespace systole::controller::health {
 namespace {
 
@@ -70,9 +72,17 @@ Courier::Courier(Timers& timers, Node& node, Alerts& alerts, Delivered delivered
       node_(node),
       alerts_(alerts),
       delivered_(std::move(delivered)),
-      resume_(std::move(resume)) {}
+      resume_(std::move(resume)),
+      repeat_timer_(timers) {}
 
 void Courier::dispatch(const Ledger& ledger) {
+  if (std::exchange(repeats_are_due_, false)) begin_repeats(ledger);
+  if (!repeat_timer_.pending()) {
+    repeat_timer_.start(kRepeatEvery, [this] {
+      repeats_are_due_ = true;
+      resume_();
+    });
+  }
   const std::set<std::string> recipients = health_recipients(node_.cib().document(), node_.local_now());
   std::erase_if(
       routes_, [&](const auto& entry) { return !entry.second.calling && !recipients.contains(entry.first); });
@@ -84,23 +94,61 @@ void Courier::dispatch(const Ledger& ledger) {
       const auto found = route.refusals.find(each->id);
       return found == route.refusals.end() ? 0 : found->second;
     });
-    if (next == owed.end())
-      routes_.erase(recipient);
-    else
+    if (next != owed.end())
       call(recipient, route, **next);
+    else if (!repeat_next(recipient, route, ledger))
+      routes_.erase(recipient);
   }
+}
+
+// A recipient that has not finished its last round goes on with that one.
+void Courier::begin_repeats(const Ledger& ledger) {
+  for (const auto& [alert, recipient] : cib::alert_recipients(node_.cib().document())) {
+    const cib::AlertSettings settings(alert, recipient, node_.local_now());
+    if (settings.attributes().get("webhook_format") != "alertmanager") continue;
+    const std::string key = recipient_key(alert.attribute("id").value(), recipient.attribute("id").value());
+    Route& route = routes_.try_emplace(key, timers_).first->second;
+    if (!route.repeats.empty()) continue;
+    for (const Incident* incident : ledger.ongoing())
+      if (const auto told = incident->recipients.find(key);
+          told != incident->recipients.end() && told->second == Told::kBeginning)
+        route.repeats.push_back(incident->id);
+  }
+}
+
+// A failure ends the round. The next one comes soon enough, and the queue has logged the failure.
+bool Courier::repeat_next(const std::string& recipient, Route& route, const Ledger& ledger) {
+  while (!route.repeats.empty()) {
+    const Incident* incident = ledger.find(route.repeats.front());
+    route.repeats.pop_front();
+    if (incident == nullptr || incident->until) continue;
+    AlertEvent event = incident_event(*incident, Told::kBeginning);
+    event.values["health_repeated"] = "true";
+    return deliver(recipient, route, std::move(event), [this, &route](const std::string& failure) {
+      if (!failure.empty()) route.repeats.clear();
+      resume_();
+    });
+  }
+  return false;
+}
+
+bool Courier::deliver(const std::string& recipient, Route& route, AlertEvent event, AlertQueue::Done done) {
+  std::vector<AlertCall> calls = alerts_.calls_for(std::move(event));
+  const auto found = std::ranges::find(calls, recipient, &AlertCall::recipient_key);
+  if (found == calls.end()) return false;
+  route.calling = true;
+  alerts_.deliver(std::move(*found),
+                  [alive = alive_.watch(), &route, done = std::move(done)](const std::string& failure) {
+                    if (!alive) return;
+                    route.calling = false;
+                    done(failure);
+                  });
+  return true;
 }
 
 void Courier::call(const std::string& recipient, Route& route, const Incident& incident) {
   const Told what = incident.recipients.at(recipient) == Told::kNothing ? Told::kBeginning : Told::kEnd;
-  std::vector<AlertCall> calls = alerts_.calls_for(incident_event(incident, what));
-  const auto found = std::ranges::find(calls, recipient, &AlertCall::recipient_key);
-  if (found == calls.end()) return;  // A date rule has disabled it just now.
-  route.calling = true;
-  alerts_.deliver(std::move(*found), [this, alive = alive_.watch(), &route, recipient, what,
-                                      id = incident.id](const std::string& failure) {
-    if (!alive) return;
-    route.calling = false;
+  const auto done = [this, &route, recipient, what, id = incident.id](const std::string& failure) {
     route.failure = failure;
     if (failure.empty()) {
       route.wait = {};
@@ -110,10 +158,12 @@ void Courier::call(const std::string& recipient, Route& route, const Incident& i
     ++route.refusals[id];
     route.wait = std::clamp<Duration>(2 * route.wait, kFirstRetry, kLongestRetry);
     route.retry.start(route.wait, resume_);
-  });
+  };
+  deliver(recipient, route, incident_event(incident, what), done);
 }
 
 void Courier::stand_down() {
+  repeat_timer_.cancel();
   std::erase_if(routes_, [](const auto& entry) { return !entry.second.calling; });
 }
 

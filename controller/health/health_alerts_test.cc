@@ -151,6 +151,36 @@ TEST_F(HealthAlertsTest, AnOutageIsAnnouncedOnceAndOnlyToThoseThatAsk) {
   EXPECT_EQ(cluster->node("n1").cib().version(), before);
 }
 
+TEST_F(HealthAlertsTest, OnlyAlertmanagerGetsAnOpenIncidentAgainEachMinute) {
+  begin();
+  cluster->configure(
+      "alerts",
+      R"(<alert id="am" path="/bin/am"><meta_attributes id="am-m"><nvpair id="am-h" name="select-health" )"
+      R"(value="only"/></meta_attributes><instance_attributes id="am-i"><nvpair id="am-f" )"
+      R"(name="webhook_format" value="alertmanager"/></instance_attributes></alert>)");
+  down = {"db"};
+  pass(20);
+  EXPECT_THAT(news("/bin/am"), ElementsAre("begin not-running db"));
+  EXPECT_FALSE(received.back().contains("CRM_alert_health_repeated"));
+  pass(120);
+  EXPECT_THAT(news("/bin/am"), ElementsAre("begin not-running db", "begin not-running db"));
+  EXPECT_EQ(received.back()["CRM_alert_health_repeated"], "true");
+  EXPECT_EQ(received.back()["CRM_alert_health_id"], received.front()["CRM_alert_health_id"]);
+
+  int refusals = 0;
+  refuses = [&](Variables&) { return ++refusals > 0; };
+  pass(60);
+  EXPECT_EQ(refusals, 1) << "a repetition is not tried again";
+  refuses = nullptr;
+  pass(60);
+  EXPECT_THAT(news("/bin/am"), ElementsAre("begin not-running db"));
+
+  down.clear();
+  pass(200);
+  EXPECT_THAT(news("/bin/am"), ElementsAre("end not-running db"));
+  EXPECT_THAT(news(), ElementsAre("begin not-running db", "end not-running db"));
+}
+
 TEST_F(HealthAlertsTest, AnAlertListsWhatItsCauseAffectsAndTheNextAnnouncerKnowsThat) {
   begin();
   down = {"store"};
