@@ -14,6 +14,20 @@ from lab.roll.bed import CHECKED, PATIENCE, bed
 OTHER_OUTLET = """#!/bin/sh
 if [ "$1" = status ]; then ! grep -s off "/srv/outlet.$2" || exit 2; else echo "$1" >"/srv/outlet.$2"; fi
 """
+# Its first stop lasts until the cluster has started the service again. It then ends that one too, and fails.
+LINGERING_STOP = """#!/bin/sh
+case $1 in
+  start) touch /srv/on ;;
+  status) [ -e /srv/on ] || exit 3 ;;
+  stop)
+    rm -f /srv/on
+    mkdir /srv/stopped-once 2>/dev/null || exit 0
+    until [ -e /srv/on ]; do sleep 0.1; done
+    sleep 0.5
+    rm /srv/on
+    exit 1 ;;
+esac
+"""
 SLOW_DEVICE = "#!/bin/sh\n{} && sleep 13\n"
 
 
@@ -93,6 +107,15 @@ def slow_stop(suite):
             arrival()
             time.sleep(22)  # An action's default timeout is 20 s.
         expect("kill server: as predicted" in (said := drill.communicate(timeout=PATIENCE)[0]), said)
+
+
+def overlap(suite):
+    with bed(suite, 2) as site, suite.step("a recovery that begins during the kill is as predicted"):
+        for node in site.lab.names:
+            site.lab.write(node, "/etc/init.d/lingering", LINGERING_STOP, 0o755)
+        site.serve("primitive app lsb:lingering op monitor interval=3s", "location at app inf: n1")
+        site.says("n1", "crm -F cluster drill kill app", "kill app: as predicted", "measured: on n1")
+        site.says("n1", "crm resource failcount app show n1", "value=0")
 
 
 def quick_recovery(suite):
@@ -192,6 +215,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, quick_recovery, other_kills, failing_check,
+    scenarios = (exposures, killed_drill, wrong_outlet, slow_stop, overlap, quick_recovery, other_kills, failing_check,
                  strict_verdicts, slow_device, database)
     main("drills", *(scenarios if os.geteuid() == 0 else (without_root,)))

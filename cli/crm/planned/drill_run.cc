@@ -91,6 +91,10 @@ class Run {
     }
     note_failed_actions();
     note_other_losses();
+    if (restarted_during_kill_ && !outcome_.agrees())
+      outcome_.faults.push_back(
+          fmt::format("the cluster started {} while the drill was still stopping it, which may be the cause",
+                      trial_.target));
   }
   // The cleanup would erase a second failure, so the proof comes before it.
   void watch_cleanup() {
@@ -261,19 +265,44 @@ class Run {
     return host;
   }
 
+  int fail_count_in(const cib::Document& document) const {
+    return fail_count(document, trial_.target, prediction_.node);
+  }
+  bool has_failed_more_than(int count) {
+    const auto document = session_.document();
+    return document && fail_count_in(*document) > count;
+  }
+  // Whether the killed service is starting or working on its node.
+  bool is_restarted_in(const cib::Document& document) const {
+    const auto status = pengine::cluster_status(document, local_time(shell_.context().now()));
+    for (const pengine::ResourceStatus& top : status.resources)
+      for (const pengine::ResourceStatus* each : top.primitives())
+        if (cib::without_instance(each->id) == trial_.target &&
+            std::ranges::contains(each->nodes, prediction_.node))
+          return each->verdict().condition >= pengine::Condition::kStarting;
+    return false;
+  }
+
   Result<void> kill() {
-    const auto count = [&](const cib::Document& document) {
-      return fail_count(document, trial_.target, prediction_.node);
-    };
     const auto host = reach();
     if (!host) return fail(host.error());
+    const int earlier = fail_count_in(before_.document);
+    const Milliseconds monitor_time = prediction_.notice;
     const Time began = std::chrono::steady_clock::now();
     auto killed = (*host)->kill_service(trial_.target);
     // An agent's stop can take minutes, which are measured and are not the cluster's.
     delay_prediction(time_since(began));
-    if (killed && !await(patience(), [&] {
-          return session_.document().transform(count).value_or(0) > count(before_.document);
-        }))
+    // The recovery has begun during the kill. It can make the kill's stop fail, which then means nothing.
+    if (const auto document = session_.document(); document && fail_count_in(*document) > earlier) {
+      const int count = fail_count_in(*document);
+      restarted_during_kill_ = count > earlier + 1;
+      if (!is_restarted_in(*document)) return {};
+      // That stop may have ended the new instance too. A monitor that finds this is a part of the recovery.
+      restarted_during_kill_ = true;
+      await(monitor_time + Seconds(1), [&] { return has_failed_more_than(count); });
+      return {};
+    }
+    if (killed && !await(patience(), [&] { return has_failed_more_than(earlier); }))
       outcome_.faults.push_back(fmt::format(
           "the cluster has not noticed the failure within {} s: the monitor does not see it, or something "
           "else has restarted the service",
@@ -382,6 +411,7 @@ class Run {
   cli::Tolerance tolerance_;
   std::int64_t since_ms_ = 0;  // From when the record is read.
   Moments moments_;
+  bool restarted_during_kill_ = false;
   std::optional<cib::drill::Report> report_;  // Once the failure is announced.
   Outcome outcome_;
 };
