@@ -182,6 +182,28 @@ TEST_F(AvailabilitySummary, APeriodCutsOutagesAtItsEdges) {
   EXPECT_EQ(ask(kEpoch + 5000, 0)->resources(0).up_ms(), 0);
 }
 
+TEST_F(AvailabilitySummary, WhatIsFoundStoppedHasTheUnknownTimeSinceItWasLastSeenUp) {
+  record = Record();
+  record.merge({{}, {{kEpoch, kEpoch + 5000, 0}, {kEpoch + 32'000, kEpoch + 60'000, 0}}});
+  record.add({kEpoch, "r", State::kUp, "", "n1"});
+  record.add({kEpoch + 32'050, "r", State::kUnknown, "not-probed"});
+  record.add({kEpoch + 32'250, "r", State::kUnplanned, "found-stopped"});
+  record.add({kEpoch + 32'750, "r", State::kUp, "", "n1"});
+  record.add({kEpoch + 50'000, "r", State::kUnplanned, "found-stopped"});
+  record.add({kEpoch + 50'100, "r", State::kUp, "", "n1"});
+  const auto since = [&](std::int64_t time) {
+    ipc::AvailabilityRequest request;
+    request.set_since_ms(time);
+    request.set_most_outages(10);
+    return summarize(record, {}, {kEpoch + 60'000, kEpoch + 60'000, 0}, request)->resources(0);
+  };
+  const auto r = since(0);
+  EXPECT_EQ(std::tuple(r.outages(1).down_ms(), r.outages(1).unknown_ms()), std::tuple(500, 27'200));
+  EXPECT_EQ(r.unknown_ms(), 27'200);
+  EXPECT_EQ(r.outages(0).unknown_ms(), 0) << "it was seen up after the gap";
+  EXPECT_EQ(since(kEpoch + 30'000).outages(1).unknown_ms(), 2200);
+}
+
 TEST_F(AvailabilitySummary, BadRequestsAreRefused) {
   EXPECT_EQ(ask(0, 0, "other").error().code, Errc::kNotFound);
   EXPECT_EQ(ask(-1, 0).error().code, Errc::kInvalidArgument);

@@ -132,6 +132,7 @@ TEST_F(AvailabilityRecorder, TheTimeInWhichNoNodeRanIsUnknownAndALostDiskIsRefil
   EXPECT_EQ(causes_on("n1"), "found-stopped ");
   EXPECT_GE(r.unknown_ms(), 600'000);
   EXPECT_LE(r.unknown_ms(), 611'000);
+  EXPECT_EQ(r.outages(0).unknown_ms(), r.unknown_ms());
   EXPECT_LE(r.up_ms(), 30'000);
 }
 

@@ -45,6 +45,13 @@ class Coverage {
     return std::min(time + spans_.front().offset, limit);
   }
 
+  // The beginning of the gap that this time is in, or that has just ended. Otherwise the time itself.
+  std::int64_t gap_before(std::int64_t time) const {
+    constexpr std::int64_t kJustEndedMs = 1000;  // The members begin to watch one after the other.
+    const auto next = std::ranges::upper_bound(known_, time - kJustEndedMs, {}, &Known::begin);
+    return next == known_.begin() ? time : std::min(time, (next - 1)->end);
+  }
+
   void list_gaps(std::int64_t from, std::int64_t to, Answer& answer) const {
     for (auto part = known_.rbegin(); part != known_.rend() && to > from; to = std::min(to, part++->begin)) {
       if (part->end >= to || static_cast<std::size_t>(answer.gaps_size()) == kMostGaps) continue;
@@ -104,6 +111,8 @@ void set_cause(const Period& period, const Entry& entry, Listed& listed) {
 }
 
 // Adds up one resource's entries, oldest first. An outage goes on across time in which nothing is known.
+// What is found stopped may have been down since it was last seen up, so its outage has that unknown time
+// too.
 class ResourceSum {
  public:
   ResourceSum(const Period& period, Answer::Resource& result) : period_(period), result_(result) {}
@@ -111,7 +120,9 @@ class ResourceSum {
   void add(const Entry& entry, std::int64_t next) {
     if (open_.first != nullptr && entry.state != State::kUnknown && entry.state != open_.first->state)
       close(&entry);
-    if (entry.is_down() && open_.first == nullptr) open_.first = &entry;
+    if (entry.is_down() && open_.first == nullptr)
+      open_ = {.first = &entry, .unknown = entry.cause == causes::kFoundStopped ? unseen_ : 0};
+    if (entry.state != State::kUnknown) unseen_ = 0;
     result_.set_state(answer_state(entry.state));
     const std::int64_t from = std::max(entry.at, period_.from), to = std::min(next, period_.to);
     if (from >= to || entry.state == State::kDeleted) return;
@@ -121,6 +132,11 @@ class ResourceSum {
     if (entry.state == State::kPlanned) result_.set_planned_ms(result_.planned_ms() + known);
     if (entry.state == State::kUnplanned) result_.set_unplanned_ms(result_.unplanned_ms() + known);
     result_.set_unknown_ms(result_.unknown_ms() + to - from - known);
+    if (entry.state == State::kUnknown) unseen_ += to - from;
+    if (entry.state == State::kUp) {
+      const std::int64_t seen_until = std::max(from, period_.coverage.gap_before(to));
+      unseen_ = to - seen_until - period_.coverage.known(seen_until, to);
+    }
     if (open_.first == nullptr) return;
     open_.down += known;
     open_.unknown += to - from - known;
@@ -169,6 +185,7 @@ class ResourceSum {
   const Period& period_;
   Answer::Resource& result_;
   Outage open_;
+  std::int64_t unseen_ = 0;  // The unknown time since the resource was last seen up.
   std::vector<Outage> outages_;
 };
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The console in Chromium on the night of an outage, and its forms. SYSTOLE_SCREENSHOTS=DIRECTORY saves each page."""
 from console_user import CLEANUP, inspect_page, visiting
-from lab.harness import expect, main
+from lab.harness import expect, main, wait_for
 from lab.web_console.browser import ENTER, ESCAPE, PATIENCE
 
 POWER = {"command": "/run/lab/power %a %n", "status_command": "/run/lab/power status %n", "pcmk_host_list": "n1 n2 n3"}
@@ -191,6 +191,24 @@ def power_cut(suite):
             user.confirm("start-without n2", "Start")
             user.sees("app", "started", "n1")
             expect(cluster.view("n1").online == ["n1"], "n2 was switched on")
+        with suite.step("History and Availability have the same outage, and a maintenance is not drawn as up"):
+            api = user.console.login("alice")
+
+            def record():
+                return api.get("/api/v1/availability?resource=app")["resources"][0]
+            [outage] = wait_for(lambda: record()["state"] == "up" and record()["outages"], PATIENCE, "the outage's end")
+            [told] = [each for incident in api.get("/api/v1/incidents")["incidents"] for each in incident["outages"]]
+            expect(told["unknown_seconds"] == outage["unknown_seconds"] > 1, (told, outage))
+            unknown = record()["unknown_seconds"]
+            cluster.crm("n1", "resource", "maintenance", "app", "on")
+            wait_for(lambda: record()["unknown_seconds"] > unknown + 2, PATIENCE, "two seconds of maintenance")
+            user.visit("availability?resource=app")
+            browser.find(".figures dd", "≥")
+            titles = browser.run("return arguments[0].textContent", browser.find(".padded > .strip"))
+            expect("unknown, as in a maintenance" in titles, titles)
+            cluster.crm("n1", "resource", "maintenance", "app", "off")
+            browser.find(".padded > .strip:has(.uncertain):not(:has(.up))")
+            browser.click("nav a", "Overview")
         with suite.step("a confirmation that a proxy gave up on is not called a failure"):
             user.pick("app", "Stop")
             browser.find(".command pre", "crm resource stop app")

@@ -212,12 +212,8 @@ std::int64_t unrecorded_ms(const Incident& incident, const ipc::Availability& re
   return sum;
 }
 
-// What was found stopped after a gap in the record may have been down since the gap began. 0: it was not.
-std::int64_t gap_before_ms(const Outage& outage, const ipc::Availability& record) {
-  if (outage.cause() == "found-stopped")
-    for (const auto& gap : record.gaps())
-      if (std::abs(outage.begin_ms() - gap.end_ms()) < kAdjacentMs) return gap.end_ms() - gap.begin_ms();
-  return 0;
+bool was_found_after_gap(const Outage& outage) {
+  return outage.cause() == "found-stopped" && outage.unknown_ms() > 0;
 }
 
 std::string title_of(const Incident& incident) {
@@ -241,14 +237,13 @@ Json incident_json(const Incident& incident, const ipc::Availability& record) {
   Json events = Json::array(), outages = Json::array();
   for (const TimelineEvent* event : incident.events) events.push_back(event->json());
   for (const auto& [resource, outage] : incident.outages) {
-    const std::int64_t gap = gap_before_ms(outage, record);
+    const bool after_quorum = incident.lost_quorum && was_found_after_gap(outage);
     outages.push_back({{"resource", resource},
                        {"begin", crm::in_seconds(outage.begin_ms())},
                        {"end", outage.end_ms() == 0 ? Json() : Json(crm::in_seconds(outage.end_ms()))},
                        {"down_seconds", crm::in_seconds(outage.down_ms())},
-                       {"unknown_seconds", crm::in_seconds(outage.unknown_ms() + gap)},
-                       {"text", crm::cause_text(outage) +
-                                    (gap > 0 && incident.lost_quorum ? " after the loss of quorum" : "")},
+                       {"unknown_seconds", crm::in_seconds(outage.unknown_ms())},
+                       {"text", crm::cause_text(outage) + (after_quorum ? " after the loss of quorum" : "")},
                        {"recovered_on", outage.recovered_on()}});
   }
   return {{"title", title_of(incident)},

@@ -69,7 +69,7 @@ TEST(Incidents, TheTimeWithoutQuorumIsTold) {
   EXPECT_EQ(told[0]["unrecorded_seconds"], 40);
 }
 
-TEST(Incidents, WhatWasFoundStoppedMayHaveBeenDownDuringTheGap) {
+TEST(Incidents, AnOutageHasTheUnknownTimeThatTheAvailabilityRecordGivesIt) {
   ipc::Availability record;
   auto& gap = *record.add_gaps();
   gap.set_begin_ms(1'010'000);
@@ -77,6 +77,7 @@ TEST(Incidents, WhatWasFoundStoppedMayHaveBeenDownDuringTheGap) {
   auto& outage = *record.add_resources()->add_outages();
   outage.set_cause("found-stopped");
   outage.set_begin_ms(1'050'000);
+  outage.set_unknown_ms(40'000);
   EXPECT_EQ(incidents({}, record, {})[0]["outages"][0]["unknown_seconds"], 40);
 }
 
@@ -108,7 +109,7 @@ TEST(Incidents, ALossOfQuorumAndTheRecoveryFromItAreOne) {
   auto& device = add_resource(record, "fencing");
   device.set_fence_device(true);
   add_outage(device, "found-stopped", 1'080'000, 1'080'253);
-  add_outage(add_resource(record, "shop"), "found-stopped", 1'080'000, 1'080'100);
+  add_outage(add_resource(record, "shop"), "found-stopped", 1'080'000, 1'080'100).set_unknown_ms(79'000);
   const Json told = incidents(
       {happened(1300, kFailure, "later", "n1", "shop"), happened(1080, kQuorumRegained, "regained", ""),
        happened(1070, kFencing, "confirmed", "n3"), happened(1004, kQuorumLost, "no quorum", ""),

@@ -14,6 +14,12 @@ const time = (seconds: number | null) => (seconds ? duration(seconds) : "–");
 const downtime = (seconds: number, outages: number): Child =>
   outages > 0 ? [duration(seconds), detail(count(outages, "outage"))] : "–";
 
+/** An outage may have lasted through its unknown time, which the mean leaves out. */
+function repairTime({ mttr_seconds, outages }: ResourceRecord): string {
+  const isLowerBound = mttr_seconds && outages.some(({ planned, unknown_seconds }) => !planned && unknown_seconds > 0);
+  return `${isLowerBound ? "≥ " : ""}${time(mttr_seconds)}`;
+}
+
 function stateNow({ state }: ResourceRecord): HTMLElement {
   if (state === "up") return badge("good", "check", "Up");
   if (state === "unplanned") return badge("bad", "cross", "Down");
@@ -31,7 +37,7 @@ export function summaryTable(records: ResourceRecord[], period: Availability, li
     { title: "Planned", kind: "number", cell: (record) => downtime(record.planned_seconds, record.planned_outages) },
     { title: "Unknown", kind: "number", cell: (record) => time(record.unknown_seconds) },
     { title: "MTBF", kind: "number", cell: (record) => time(record.mtbf_seconds) },
-    { title: "MTTR", kind: "number", cell: (record) => time(record.mttr_seconds) },
+    { title: "MTTR", kind: "number", cell: repairTime },
   ]);
 }
 
@@ -42,7 +48,7 @@ function figures(record: ResourceRecord): HTMLElement {
     { class: "figures" },
     figure("Availability", share(record.availability), `${share(record.availability_with_planned)} with planned outages`),
     figure("MTBF", time(record.mtbf_seconds), "mean time between failures"),
-    figure("MTTR", time(record.mttr_seconds), "mean time to repair"),
+    figure("MTTR", repairTime(record), "mean time to repair"),
     figure("Unplanned", time(record.unplanned_seconds), count(record.unplanned_outages, "outage")),
     figure("Planned", time(record.planned_seconds), count(record.planned_outages, "outage")),
     figure("Unknown", time(record.unknown_seconds), "counts as neither up nor down"),

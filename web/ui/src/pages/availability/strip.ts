@@ -7,7 +7,8 @@ import { day, dayAndTime, duration, timeOfDay } from "../../format";
 const WIDTH = 1000;
 const HEIGHT = 20;
 const NARROWEST = 5;
-const BANDS = { up: [7, 6], unknown: [7, 6], planned: [4, 12], unplanned: [0, 20] } as const;
+const BANDS = { up: [7, 6], uncertain: [7, 6], unknown: [7, 6], planned: [4, 12], unplanned: [0, 20] } as const;
+const WHY_UNKNOWN = "as in a maintenance or while its node is lost";
 
 type Kind = keyof typeof BANDS;
 
@@ -19,7 +20,7 @@ function block(kind: Kind, x: number, width: number, title: string): SVGElement 
     { class: kind },
     svg("title", {}, title),
     svg("rect", { x, width, y, height }),
-    kind === "unknown" && svg("line", line),
+    (kind === "unknown" || kind === "uncertain") && svg("line", line),
   );
 }
 
@@ -46,17 +47,21 @@ export function strip(record: ResourceRecord, { since, until, gaps }: Availabili
   const unknown = gaps
     .filter(({ end }) => (end ?? until) > start)
     .map(({ begin, end }) => span("unknown", begin, end, "nothing was recorded"));
-  // The record has only the sum of a resource's own unknown time. While that state lasts, the sum is drawn at the end.
+  // Of a resource's own unknown time, the record has only the sum. While that state lasts, the sum is drawn at the end.
   const inGaps = gaps.reduce((sum, { begin, end }) => sum + Math.max(0, (end ?? until) - Math.max(begin, start)), 0);
-  if (record.state === "unknown" && record.unknown_seconds > inGaps)
-    unknown.push(span("unknown", until - (record.unknown_seconds - inGaps), null, "its node is lost and not fenced"));
+  const own = record.unknown_seconds - inGaps;
+  if (record.state === "unknown" && own > 0) unknown.push(span("unknown", until - own, null, `unknown, ${WHY_UNKNOWN}`));
+  // Afterwards it has no place. If it would be wide enough to be seen, no part of the bar can be called up.
+  const isUncertain = record.state !== "unknown" && own >= Math.max(1, ((until - since) * NARROWEST) / WIDTH);
   // Only the newest outages are listed; before the oldest of them the bar would wrongly show none.
   const allListed = record.outages.length >= record.planned_outages + record.unplanned_outages;
   const drawnFrom = allListed ? start : (record.outages.at(-1)?.begin ?? until);
   const recorded = record.up_seconds + record.planned_seconds + record.unplanned_seconds + record.unknown_seconds;
   const drawnUntil = record.state === "deleted" ? start + recorded : until;
-  const blocks =
-    record.since === null ? [] : [span("up", drawnFrom, drawnUntil, "recorded"), ...outages(true), ...unknown, ...outages(false)];
+  const ground = isUncertain
+    ? span("uncertain", drawnFrom, drawnUntil, `${duration(own)} of this time is unknown, ${WHY_UNKNOWN}`)
+    : span("up", drawnFrom, drawnUntil, "recorded");
+  const blocks = record.since === null ? [] : [ground, ...outages(true), ...unknown, ...outages(false)];
   return canvas(WIDTH, `${record.unplanned_outages} unplanned and ${record.planned_outages} planned outages`, blocks);
 }
 
@@ -71,6 +76,7 @@ export function legend(): HTMLElement {
     ["unplanned", "Unplanned outage"],
     ["planned", "Planned outage"],
     ["unknown", "Unknown"],
+    ["uncertain", "Partly unknown"],
   ];
   return h(
     "div",
