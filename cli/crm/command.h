@@ -46,6 +46,7 @@ enum class Arg : unsigned char {
   kOption,  // Of the options level.
   kCommitOption,
   kUndoOption,
+  kStatusWord,  // A resource, a tag, a node, or an option of `status`.
 };
 
 struct Command {

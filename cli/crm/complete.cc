@@ -8,6 +8,7 @@
 #include "cli/crm/commands/undo.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/status/status_command.h"
 #include "cli/tool/output.h"
 
 namespace systole::crm {
@@ -109,10 +110,12 @@ void add_objects(Shell& shell, Arg kind, Words& to) {
   if (!copy) return;
   for (const auto object : Configuration((*copy)->mine.root()).objects()) {
     const Kind* of = kind_of(object);
-    const bool wanted = kind == Arg::kObject || (kind == Arg::kResource && of->resource) ||
-                        (kind == Arg::kGroup && of->keyword == "group") ||
-                        (kind == Arg::kPrimitive && of->keyword == "primitive") ||
-                        (kind == Arg::kNode && of->keyword == "node");
+    const bool wanted =
+        kind == Arg::kObject || (kind == Arg::kResource && of->resource) ||
+        (kind == Arg::kGroup && of->keyword == "group") ||
+        (kind == Arg::kPrimitive && of->keyword == "primitive") ||
+        (kind == Arg::kNode && of->keyword == "node") ||
+        (kind == Arg::kStatusWord && (of->resource || of->keyword == "tag" || of->keyword == "node"));
     if (wanted) to.push_back(object_id(object));
   }
 }
@@ -236,6 +239,9 @@ void add_argument(Shell& shell, const Command& command, const Words& words, stri
       to = undoable_versions(shell);
       to.emplace_back("--dry-run");
       return;
+    case Arg::kStatusWord:
+      to = status_option_words();
+      return add_objects(shell, Arg::kStatusWord, to);
   }
 }
 

@@ -6,17 +6,17 @@
 #include "admin/language/text.h"
 #include "admin/language/xml.h"
 #include "admin/session/cib_server.h"
-#include "admin/session/rest.h"
 #include "base/text.h"
 #include "cli/crm/arguments.h"
 #include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/support/not_offered.h"
+#include "cli/crm/support/waiting.h"
 
 namespace systole::crm {
 namespace {
 
-constexpr Duration kSettleTimeout = Seconds(300);
+constexpr Seconds kSettleTimeout{300};
 
 // `raw` behind its first word.
 std::string_view behind_word(std::string_view raw) {
@@ -188,9 +188,9 @@ bool Shell::carry_out(Change& change) {
 
 bool Shell::settle(bool always) {
   if ((!options_.wait && !always) || !live()) return true;
-  // A command that always waits judges the outcome itself.
-  auto waited =
-      always ? cli::wait_for_rest(**session(), kSettleTimeout) : (*session())->wait_idle(kSettleTimeout);
+  auto waited = wait_idle_and_report(*this, kSettleTimeout);
+  // A command that always waits judges itself whether the work that the DC has left undone matters.
+  if (always && !waited && waited.error().code == Errc::kConflict) waited = {};
   // The exit code stays 0: the cluster may have recovered, or the failure may have another cause.
   if (known_failures_) {
     const RecordedFailures before = *std::exchange(known_failures_, present_failures());

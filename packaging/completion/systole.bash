@@ -20,6 +20,9 @@ _systole_crm_words() {
     _systole_nodes
   elif [ "$1" = resource ] || [ "$1" = explain ]; then
     _systole_resources
+  elif [ "$1" = status ]; then
+    _systole_resources
+    _systole_nodes
   fi
 }
 

@@ -1,4 +1,6 @@
 // Status as a tree: the two XML forms of Pacemaker 2.1, and JSON with the same names.
+#include <ranges>
+
 #include "base/ocf.h"
 #include "base/text.h"
 #include "cib/rules/properties.h"
@@ -199,13 +201,22 @@ class Tree {
     set(n, "nodes_running_on", static_cast<int>(r.nodes.size()));
     if (r.pending == "Monitoring") set(n, "pending", r.pending);
     if (!r.locked_to.empty()) set(n, "locked_to", r.locked_to);
-    for (const std::string& name : r.nodes) {
+    set_verdict(n, r.verdict());
+    for (const auto& [name, verdict] : std::views::zip(r.nodes, r.verdicts)) {
       const NodeStatus* where = view_.node(name);
       xml_node on = add(n, "node");
       set(on, "name", name);
       set(on, "id", where != nullptr ? where->id : name);
       set(on, "cached", where != nullptr && where->online);
+      set_verdict(on, verdict);
     }
+  }
+
+  // Pacemaker's schema has no place for it.
+  void set_verdict(xml_node element, pengine::InstanceVerdict verdict) const {
+    if (o_.format != StatusFormat::kJson) return;
+    set(element, "state", pengine::condition_name(verdict.condition));
+    set(element, "is_primary", verdict.primary);
   }
 
   void group(xml_node parent, const ResourceStatus& r, const std::string& id) {

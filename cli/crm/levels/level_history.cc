@@ -1,11 +1,14 @@
 // The history level: the versions of the configuration that the cluster's journal keeps.
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "base/text.h"
+#include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/commands/dropped_commands.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/command_options.h"
 
 namespace systole::crm {
 namespace {
@@ -16,6 +19,20 @@ std::string log_line(Shell& shell, const cli::JournalVersion& version) {
   const std::string when = version.when == 0 ? "(time not recorded) " : history_time(shell, version.when);
   return fmt::format("{:<12} {} {}{}{}\n", version.version, when, version.author,
                      version.note.empty() ? "" : "  ", cib::note_for_display(version.note));
+}
+
+// The members have the names that the web API's history gives them.
+std::string log_json(const std::vector<cli::JournalVersion>& versions) {
+  using Json = nlohmann::ordered_json;
+  Json list = Json::array();
+  for (const cli::JournalVersion& version : versions)
+    list.push_back({{"version", version.version},
+                    {"entry", version.entry},
+                    {"time", version.when == 0 ? Json() : Json(version.when)},
+                    {"user", cib::Author::parse(version.author).user},
+                    {"author", version.author},
+                    {"note", cib::note_for_display(version.note)}});
+  return Json{{"versions", std::move(list)}}.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
 // The merge that skipped `wanted`, if there is one.
@@ -37,15 +54,17 @@ bool show_entry(Shell& shell, cli::Session& session, const cli::JournalVersion& 
 }
 
 bool run_log(Shell& shell, const Invocation& call) {
+  const auto parsed = command_options(call, {kOutputAs});
+  if (!parsed) return shell.error(parsed.error());
+  const Words& args = parsed->operands;
   unsigned most = 20;
-  if (call.raw.starts_with("show") && !call.args.empty() &&
-      call.args[0].find_first_not_of("0123456789") != std::string::npos)
+  if (call.raw.starts_with("show") && !args.empty() && !all_digits(args[0]))
     return shell.error(
         "showing a transition's CIB is not offered: use `CIB_file=FILE crm configure show`, or `crm explain "
         "--at TIME`");
-  if (call.args.size() > 1) return shell.usage(call);
-  if (!call.args.empty()) {
-    const std::string& text = call.args[0];
+  if (args.size() > 1) return shell.usage(call);
+  if (!args.empty()) {
+    const std::string& text = args[0];
     most = leading_number<unsigned>(text);
     if (most == 0)
       return shell.error(fmt::format(
@@ -57,7 +76,10 @@ bool run_log(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   auto versions = (*session)->history(std::min(most, kMost));
   if (!versions) return shell.error(versions.error());
-  for (const auto& version : *versions) shell.out(log_line(shell, version));
+  if (wants_json(*parsed))
+    shell.out(log_json(*versions));
+  else
+    for (const auto& version : *versions) shell.out(log_line(shell, version));
   return true;
 }
 
@@ -101,7 +123,7 @@ bool run_diff(Shell& shell, const Invocation& call) {
 
 constexpr Command kCommands[] = {
     {.name = "log",
-     .usage = "[<how many>]",
+     .usage = "[<how many>] [--output-as=text|json]",
      .brief = "versions of the configuration: who, when",
      .help = "Newest first.",
      .run = run_log,

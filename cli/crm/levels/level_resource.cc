@@ -16,12 +16,13 @@
 #include "cli/crm/planned/rolling_restart.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
+#include "cli/crm/status/locate.h"
 #include "cli/crm/support/tools.h"
+#include "cli/crm/support/waiting.h"
 #include "cli/fencing/secrets.h"
 #include "cli/tool/signal_trap.h"
 #include "pengine/analysis/holdups.h"
 #include "report/status/cluster_view.h"
-#include "report/status/status.h"
 
 namespace systole::crm {
 namespace {
@@ -61,7 +62,13 @@ bool stop_and_release(Shell& shell, Change& stop, const AfterStop& rest, const s
   const cli::SignalTrap trap(cli::SignalTrap::Afterwards::kRaised);
   if (!commit_copy(shell, stop.copy, shell.options().force, false, Disruption::of(stop))) return false;
   shell.info(fmt::format("ordering {} to stop", names));
-  const auto waited = rest.await_stop(**shell.session(), cli::SignalTrap::has_arrived);
+  WaitReporter reporter(shell);
+  // This is asked before each second of the wait.
+  const auto is_interrupted = [&, seconds = 0]() mutable {
+    if (seconds++ >= 2) reporter.report();
+    return cli::SignalTrap::has_arrived();
+  };
+  const auto waited = rest.await_stop(**shell.session(), is_interrupted);
   const bool stopped =
       waited ? check_restart_half(shell, rest.resources, false) : shell.error(waited.error().message);
   const auto released = rest.release(**shell.session());
@@ -92,50 +99,6 @@ bool run_maintenance(Shell& shell, const Invocation& call) {
   if (!cib::parse_boolean(state).has_value()) return shell.usage(call);
   return set_meta(shell, {call.args[0]}, "maintenance", cib::is_true(state) ? "true" : "false") &&
          shell.settle();
-}
-
-std::string where(const pengine::ClusterStatus& status, const std::string& id) {
-  const auto places = places_of(status, id);
-  if (places.empty()) return fmt::format("resource {} is NOT running\n", id);
-  std::string text;
-  for (const auto& place : places) {
-    const std::string note = place.note.empty() ? "" : fmt::format("({})", place.note);
-    text += fmt::format("resource {} is running on: {} {}{}\n", id, place.node,
-                        place.promoted ? "Promoted" : "", note);
-  }
-  return text;
-}
-
-bool run_locate(Shell& shell, const Invocation& call) {
-  auto document = shell.fresh_document();
-  if (!document) return shell.error(document.error());
-  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
-  Words ids = without_tags(Configuration(document->root()), call.args);
-  if (call.args.empty())
-    for (const auto resource : Configuration(document->root()).resources())
-      ids.push_back(object_id(resource));
-  for (const auto& id : ids) {
-    if (!Configuration(document->root()).find_resource(id))
-      return shell.error(Configuration(document->root()).missing("resource", id));
-    shell.out(where(status, id));
-  }
-  return true;
-}
-
-bool run_status(Shell& shell, const Invocation& call) {
-  if (!call.args.empty()) return run_locate(shell, call);
-  auto document = shell.fresh_document();
-  if (!document) return shell.error(document.error());
-  cli::StatusOptions options;
-  options.inactive = true;
-  options.header = options.nodes = options.failures = options.times = options.stack = options.dc =
-      options.counts = false;
-  options.fence_history = 0;
-  cli::StatusInput input;
-  input.document = &*document;
-  input.now = shell.context().now();
-  shell.out(cli::render_status(input, options));
-  return true;
 }
 
 bool clean(Shell& shell, const Invocation& call, bool refresh) {
@@ -247,10 +210,10 @@ bool run_secret(Shell& shell, const Invocation& call) {
 
 constexpr Command kCommands[] = {
     {.name = "status",
-     .usage = "[<rsc>...]",
+     .usage = "[<rsc>...] [--output-as=text|json]",
      .brief = "all resources, or where one runs",
-     .help = "  status\n  status WebIP",
-     .run = run_status,
+     .help = "The JSON is that of `locate`.\n\n  status\n  status WebIP",
+     .run = run_resource_status,
      .args = {Arg::kResource},
      .other_names = "list,show"},
     {.name = "start",
@@ -331,9 +294,9 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
      .other_names = "reprobe"},
     {.name = "locate",
-     .usage = "[<rsc>...]",
+     .usage = "[<rsc>...] [--output-as=text|json]",
      .brief = "where it runs",
-     .help = "",
+     .help = "The JSON also says of each instance whether it works.\n\n  locate WebIP --output-as=json",
      .run = run_locate,
      .args = {Arg::kResource}},
     {.name = "manage",

@@ -1,6 +1,4 @@
 // The top: status, verify, explain, whatif; everything else is a level below.
-#include <algorithm>
-
 #include "cli/crm/availability/availability_command.h"
 #include "cli/crm/commands/explain.h"
 #include "cli/crm/commands/report.h"
@@ -8,68 +6,10 @@
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
-#include "report/status/status.h"
+#include "cli/crm/status/status_command.h"
 
 namespace systole::crm {
 namespace {
-
-struct Word {
-  std::string_view name;
-  void (*apply)(cli::StatusOptions&);
-};
-
-// crmsh's words and what crm_mon calls them.
-constexpr Word kWords[] = {
-    {"bynode", [](cli::StatusOptions& o) { o.by_node = true; }},
-    {"inactive", [](cli::StatusOptions& o) { o.inactive = true; }},
-    {"ops", [](cli::StatusOptions& o) { o.operations = true; }},
-    {"timing", [](cli::StatusOptions& o) { o.operations = o.timing = true; }},
-    {"failcounts", [](cli::StatusOptions& o) { o.failcounts = true; }},
-    {"verbose", [](cli::StatusOptions& o) { o.detail = true; }},
-    {"quiet", [](cli::StatusOptions& o) { o.header = false; }},
-    {"xml", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kLegacyXml; }},
-    {"html", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kHtml; }},
-    {"json", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kJson; }},
-    {"simple", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kSimple; }},
-    {"tickets", [](cli::StatusOptions& o) { o.tickets = true; }},
-    {"noheaders", [](cli::StatusOptions& o) { o.header = false; }},
-    {"detail", [](cli::StatusOptions& o) { o.detail = true; }},
-    {"brief", [](cli::StatusOptions& o) { o.brief = true; }},
-    {"full",
-     [](cli::StatusOptions& o) {
-       o.by_node = o.inactive = o.operations = o.timing = o.failcounts = o.tickets = true;
-     }},
-};
-
-bool run_status(Shell& shell, const Invocation& call) {
-  cli::StatusOptions options;
-  options.inactive = call.args.empty();
-  options.colour = shell.options().colour && shell.context().console->colour();
-  options.request = "crm status";
-  for (const auto& word : call.args) {
-    const Word* found = nullptr;
-    for (const auto& known : kWords)
-      if (known.name.starts_with(word)) {
-        found = &known;
-        if (known.name == word) break;
-      }
-    if (found == nullptr) return shell.usage(call);
-    found->apply(options);
-  }
-  auto session = shell.session();
-  if (!session) return shell.error(session.error());
-  auto document = (*session)->document();
-  if (!document) return shell.error(document.error());
-  cli::StatusInput input;
-  input.document = &*document;
-  input.now = shell.context().now();
-  if (shell.live()) {
-    if (auto info = (*session)->info()) input.info = std::move(*info);
-    if (auto events = (*session)->fence_history()) input.fencing = std::move(*events);
-  }
-  shell.out(cli::render_status(input, options));
-  return true;
-}
 
 bool run_verify(Shell& shell, const Invocation& call) {
   if (!call.args.empty() && call.args != Words{"scores"}) return shell.usage(call);
@@ -82,14 +22,7 @@ bool run_verify(Shell& shell, const Invocation& call) {
 }
 
 constexpr Command kCommands[] = {
-    {.name = "status",
-     .usage = "[bynode] [inactive] [ops] [timing] [failcounts] [verbose] [quiet] [html] [xml] [json] "
-              "[simple] [tickets] "
-              "[noheaders] [detail] [brief] [full]",
-     .brief = "nodes, resources and failures, now",
-     .help = "  status            everything at a glance\n  status bynode     resources under their nodes\n"
-             "  status full       with operations, fail counts and tickets\n  status xml        for programs",
-     .run = run_status},
+    kStatusCommand,
     {.name = "verify",
      .usage = "[scores]",
      .brief = "check the cluster's configuration for errors",

@@ -1,0 +1,74 @@
+#include "cli/crm/support/waiting.h"
+
+#include <chrono>
+#include <utility>
+
+#include "cib/reading/resources.h"
+#include "report/format/output.h"
+#include "report/status/cluster_view.h"
+#include "report/status/fencing_words.h"
+
+namespace systole::crm {
+namespace {
+
+// The time that is left is not named, because it would make every report a new one.
+Words awaited_fencings(const std::vector<cli::FenceEvent>& events) {
+  Words phrases;
+  for (const cli::FenceEvent& event : events) {
+    if (!event.pending()) continue;
+    phrases.push_back("the fencing of " + event.target);
+    if (event.wait != cli::FenceWait::kNone)
+      phrases.back() += fmt::format(" (which waits for {})", cli::wait_text(event.wait, event.target));
+  }
+  return phrases;
+}
+
+// An operation that was under way on a lost node stays pending in its history, and nobody waits for it.
+Words awaited_operations(const cli::ClusterView& view) {
+  Words phrases;
+  for (const cli::HistoryView& history : view.history)
+    for (const cli::OperationView& op : history.operations)
+      if (const cli::NodeStatus* node = view.node(op.node); op.status == "pending" && node && node->online)
+        phrases.push_back(
+            fmt::format("the {} of {} on {}", op.name(), cib::configured_id(op.resource), op.node));
+  return phrases;
+}
+
+std::string awaited_text(cli::Session& session, WallTime now) {
+  Words phrases = session.fence_history().transform(awaited_fencings).value_or(Words());
+  if (const auto document = session.document())
+    phrases.append_range(awaited_operations(cli::view_cluster(*document, now)));
+  constexpr std::size_t kMostNamed = 5;
+  if (const std::size_t count = phrases.size(); count > kMostNamed) {
+    phrases.resize(kMostNamed);
+    phrases.push_back(fmt::format("and {} more", count - kMostNamed));
+  }
+  if (!phrases.empty()) return join(phrases, ", ");
+  const auto info = session.info();
+  if (!info) return "the cluster";
+  return info->dc.empty() ? "the cluster to have a DC"
+                          : fmt::format("the DC {} to finish its work", info->dc);
+}
+
+}  // namespace
+
+void WaitReporter::report() {
+  if (!shell_.options().wait) return;
+  const std::string text = awaited_text(**shell_.session(), shell_.context().now());
+  if (std::exchange(said_, text) == text) return;
+  shell_.context().console->flush();
+  shell_.context().console->err(fmt::format("Waiting for {}\n", cli::printable(text)));
+}
+
+Result<void> wait_idle_and_report(Shell& shell, Seconds limit) {
+  constexpr Seconds kReportEvery{2};
+  WaitReporter reporter(shell);
+  for (const auto end = std::chrono::steady_clock::now() + limit;; reporter.report()) {
+    auto idle = (*shell.session())->wait_idle(kReportEvery);
+    if (idle || idle.error().code != Errc::kTimeout) return idle;
+    if (std::chrono::steady_clock::now() >= end)
+      return fail(Errc::kTimeout, "no result within {} s; the operation may still complete", limit.count());
+  }
+}
+
+}  // namespace systole::crm
