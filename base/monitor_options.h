@@ -9,6 +9,9 @@
 
 namespace systole {
 
+// One failed health check may be chance. After this many in a row, the service counts as not working.
+inline constexpr int kChecksThatConfirm = 2;
+
 // The check's URL. The names of its other options begin with this one.
 inline constexpr std::string_view kHealthCheck = "health-check";
 inline constexpr std::string_view kHealthCheckPassword = "health-check-password";

@@ -178,6 +178,9 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.queue_ms = to_ms(result.queue_time);
   r.shutdown_lock = action.shutdown_lock();
   if (!waits_for_administrator(action)) r.obstacle = result.obstacle;
+  r.clears_itself = !r.obstacle.empty();
+  r.failed_checks = result.failed_checks;
+  r.failing_ms = to_ms(result.failing_for);
   if (r.obstacle == lrmd::kFailedCheck) r.exit_reason += " (the cluster tries again by itself)";
   return r;
 }

@@ -13,6 +13,8 @@ constexpr Seconds kAskEvery{30};
 // another member has just asked.
 constexpr Seconds kWatchEvery = 2 * kApart;
 constexpr unsigned kAnnouncements = 3;
+constexpr std::chrono::minutes kCompareEvery{
+    5};  // For a clock that drifts, or has stood still with its machine.
 
 bool differs(Duration ahead) { return std::chrono::abs(ahead) > Clocks::kMost; }
 
@@ -73,7 +75,9 @@ void Clocks::watch_own_clock() {
     offset_ = offset;
     announcements_ = kAnnouncements;
   }
+  if (ports_.clock->now() - compared_ >= kCompareEvery) announcements_ = kAnnouncements;
   if (announcements_ == 0) return;
+  compared_ = ports_.clock->now();
   --announcements_;
   tell(true);
 }

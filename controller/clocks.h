@@ -4,7 +4,7 @@
 // certificates may have expired.
 //
 // A cluster at rest makes no changes. So while a member's clock differs, this node asks for the members'
-// time. It also asks, and tells its own time, when its own clock has been set.
+// time. It also asks, and tells its own time, when its own clock has been set, and every few minutes.
 #pragma once
 
 #include <functional>
@@ -55,9 +55,10 @@ class Clocks {
   std::function<void(const wire::Message&)> send_;
   Timers::Id ask_ = 0;
   Timer watch_{*ports_.timers};
-  Duration offset_ = wall_offset();  // When this node's clock was last seen to be set.
-  unsigned announcements_ = 0;       // How often the members have yet to be told of that.
-  Time answer_from_{};               // All members hear an answer, so several questions need only one.
+  Duration offset_ = wall_offset();      // When this node's clock was last seen to be set.
+  unsigned announcements_ = 0;           // How often the members have yet to be told of that.
+  Time compared_ = ports_.clock->now();  // When they were last told.
+  Time answer_from_{};                   // All members hear an answer, so several questions need only one.
   std::map<std::string, Duration> ahead_;
   std::set<std::string> logged_;        // As differing. Unlike `ahead_`, it outlasts a node's absence.
   std::map<std::string, Said> behind_;  // Said once so far.

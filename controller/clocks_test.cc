@@ -112,5 +112,13 @@ TEST(ClocksInACluster, ACorrectedClockIsNoticedWithinAMinuteWithoutAnyChange) {
   }
 }
 
+TEST_F(ClocksTest, AnIdleClusterComparesItsClocksEveryFewMinutes) {
+  clocks_.on_view({"n1", "n2"});
+  loop_.run_for(Seconds(290));
+  EXPECT_EQ(sent_, 0U);
+  loop_.run_for(Seconds(60));
+  EXPECT_EQ(sent_, 3U);
+}
+
 }  // namespace
 }  // namespace systole::controller

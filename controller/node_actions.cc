@@ -46,6 +46,7 @@ Runner::Effects Node::State::runner_effects() {
       log.warning("Could not tell the DC that an action is waiting: {}", sent.error().message);
   };
   effects.document = [this] { return &replica.document(); };
+  effects.silence = [this](const std::string& node) { return connections.silence(node); };
   effects.built_in = [this](const wire::Action& action, Runner::BuiltInDone done) {
     if (is_connection(action)) return connections.operate(action, std::move(done));
     fencer.device_operation(action.resource(), action.task(), Milliseconds(action.timeout_ms()),

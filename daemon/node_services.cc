@@ -69,10 +69,15 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
     return lrmd::common_environment(paths_, own());
   };
   alerts_.emplace(ports_, log_.named("alerts"), node, environment);
-  health_command_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
+  cluster_check_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
+  host_check_.emplace(*ports_.timers, *as_root_.processes, paths_, node.name(), environment);
+  host_reports_.emplace(ports_, log_.named("health"), node,
+                        std::bind_front(&HealthCommand::check, &*host_check_));
   health_alerts_.emplace(ports_, log_.named("alerts"), node, *alerts_,
-                         std::bind_front(&HealthCommand::check, &*health_command_));
-  host_health_.emplace(*ports_.clock, std::bind_front(&HealthCommand::check, &*health_command_));
+                         [this](controller::health::Extras extras, controller::health::Checked done) {
+                           if (extras.host) return host_reports_->check(extras, std::move(done));
+                           cluster_check_->check(extras, std::move(done));
+                         });
   node.on_change([this](const cib::Change& change) {
     if (change.configuration && exporter_) exporter_->export_soon();
     passing_failures_->on_change();
@@ -103,17 +108,9 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
 controller::Service::Host NodeServices::for_api() {
   return {
       .inputs = std::bind_front(&Archiver::answer, &archiver_),
-      .warnings =
-          [this] {
-            std::vector<std::string> warnings = alerts_->failures();
-            for (std::string& warning : health_alerts_->warnings())
-              if (std::ranges::count(warnings, warning) == 0) warnings.push_back(std::move(warning));
-            for (const std::string& warning : archiver_.warnings()) warnings.push_back(warning);
-            if (exporter_ && !exporter_->warning().empty()) warnings.push_back(exporter_->warning());
-            if (std::string warning = record_file_ ? record_file_->warning() : ""; !warning.empty())
-              warnings.push_back(std::move(warning));
-            return warnings;
-          },
+      .warnings = [this] { return warnings(); },
+      .recall = std::bind_front(&NodeServices::recall, this),
+      .host_reports = [this] { return host_reports_->shared(); },
       .availability = [this](const ipc::AvailabilityRequest& request) { return recorder_->answer(request); },
       .cleaned =
           [this](const std::string& resource, const std::string& node, const std::string& author) {
@@ -121,8 +118,24 @@ controller::Service::Host NodeServices::for_api() {
           },
       .directors = std::bind_front(&DirectorReader::read, &directors_),
       .test_alert = std::bind_front(&NodeServices::test_alert, this),
-      .host_health = std::bind_front(&HostHealth::answer, &*host_health_),
+      .host_health = std::bind_front(&controller::health::HostReports::answer, &*host_reports_),
       .change_secret = std::bind_front(&controller::secrets::Exchange::change, &*secrets_)};
+}
+
+std::map<std::string, std::string> NodeServices::warnings() {
+  std::map<std::string, std::string> all = alerts_->failures();
+  all.merge(health_alerts_->warnings());
+  all.merge(archiver_.warnings());
+  if (exporter_ && !exporter_->warning().empty()) all.emplace("cib.xml", exporter_->warning());
+  if (std::string warning = record_file_ ? record_file_->warning() : ""; !warning.empty())
+    all.emplace("availability", std::move(warning));
+  return all;
+}
+
+void NodeServices::recall(ipc::Status& status) const {
+  recorder_->recall(*status.mutable_memory());
+  for (ipc::Status::Member& member : *status.mutable_nodes())
+    member.set_lacks_two_node(host_reports_->lacks_two_node(NodeId{member.id()}));
 }
 
 void NodeServices::test_alert(const ipc::TestAlertRequest& request,
@@ -164,6 +177,7 @@ void NodeServices::started(controller::Node& node) {
 void NodeServices::finish(std::function<void()> done) {
   recorder_->finish();
   health_alerts_->finish();
+  host_reports_->finish();
   exporter_->finish([this, done = std::move(done)] { alerts_->drain(done); });
 }
 

@@ -8,6 +8,7 @@
 #include "controller/alerts/alerts.h"
 #include "controller/api/service.h"
 #include "controller/availability/recorder.h"
+#include "controller/health/host_reports.h"
 #include "controller/secrets/exchange.h"
 #include "daemon/alerts/health_command.h"
 #include "daemon/alerts/unprivileged_processes.h"
@@ -15,7 +16,6 @@
 #include "daemon/archive/exporter.h"
 #include "daemon/archive/record_file.h"
 #include "daemon/director_reader.h"
-#include "daemon/host_health.h"
 #include "ipc/peer.h"
 #include "lrmd/watch/passing_failures.h"
 
@@ -34,6 +34,8 @@ class NodeServices {
   void finish(std::function<void()> done);  // The node has left the cluster.
 
  private:
+  std::map<std::string, std::string> warnings();
+  void recall(ipc::Status& status) const;
   void test_alert(const ipc::TestAlertRequest& request,
                   const std::function<void(const ipc::Response&)>& done);
 
@@ -47,9 +49,9 @@ class NodeServices {
   UnprivilegedProcesses unprivileged_, as_daemon_;
   controller::Node* node_ = nullptr;
   std::optional<controller::Alerts> alerts_;
-  std::optional<HealthCommand> health_command_;
+  std::optional<HealthCommand> cluster_check_, host_check_;
+  std::optional<controller::health::HostReports> host_reports_;
   std::optional<controller::health::HealthAlerts> health_alerts_;
-  std::optional<HostHealth> host_health_;
   std::unique_ptr<RecordFile> record_file_;  // Null until the recorder opens it.
   std::optional<controller::availability::Recorder> recorder_;
   std::optional<controller::secrets::Exchange> secrets_;

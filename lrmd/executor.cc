@@ -49,8 +49,16 @@ int Executor::execute(Operation operation, Report report) {
     JobPtr& slot = resource.recurring[{job->op.task, job->op.interval.count()}];
     if (slot) s.drop(slot);
     slot = job;
-  } else if (State::changes(job)) {
+  } else {
     s.hurry(name);
+  }
+  if (const auto pause = std::chrono::ceil<Milliseconds>(restart_pause(name));
+      job->op.task == "start" && pause > job->op.start_delay) {
+    s.log.about(s.node, name)
+        .warning("{} has ended more than {} times within {} s; delaying its start by {} s", name,
+                 Backoff::kBurst, Backoff::kBurstPeriod / Seconds(1),
+                 std::chrono::ceil<Seconds>(pause).count());
+    job->op.start_delay = pause;
   }
   if (job->op.start_delay <= Milliseconds::zero()) {
     s.enqueue(name, job);
@@ -147,6 +155,10 @@ Duration Executor::busy(const std::string& resource) const {
   return all;
 }
 
+Duration Executor::restart_pause(const std::string& resource) const {
+  return state_->restarts.pause(resource, state_->ports.clock->now());
+}
+
 void Executor::metadata(const AgentId& agent, std::function<void(Result<std::string>)> done) {
   state_->metadata.get(agent, std::move(done));
 }
@@ -170,7 +182,8 @@ void Executor::State::drop(const JobPtr& job) {
 }
 
 // Operations that change a resource keep their order: a start that waits for its delay would come after a
-// stop that was asked for later. So it waits no longer.
+// stop that was asked for later, and after a probe that has found the resource stopped. So it waits no
+// longer.
 void Executor::State::hurry(const std::string& name) {
   std::vector<JobPtr> due;
   std::vector<JobPtr>& delayed = resources[name].delayed;
@@ -240,11 +253,15 @@ void Executor::State::finish(const std::string& name, std::optional<OpResult> re
 }
 
 void Executor::State::deliver(const JobPtr& job, OpResult result) {
-  const bool news = !job->reported || result.rc != job->last_rc || result.status != job->last_status;
+  const bool news = !job->reported || result.rc != job->last_rc || result.status != job->last_status ||
+                    result.failed_checks != job->last_failed_checks;
+  if (job->answers_alarm && !finds_running(result))
+    restarts.on_crash(job->op.resource, job->op.interval, ports.clock->now());
   if (news) job->changed_at = job->run_at;
   job->reported = true;
   job->last_rc = result.rc;
   job->last_status = result.status;
+  job->last_failed_checks = result.failed_checks;
   if (result.status == OpStatus::kTimedOut) {
     log.warning("{} of {}: {} (machine starved for {} ms of it)", job->op.task, job->op.resource,
                 result.exit_reason, to_ms(result.starved));

@@ -3,8 +3,8 @@
 //
 // At most one operation of a resource runs at a time; others of it wait in order. A recurring operation runs
 // again `interval` after the end of its last run, reports its first result and every change of its
-// result code, and pauses while another operation of its resource runs. A timeout kills the process group
-// and waits until it is reaped before the next operation starts.
+// result code or its failed health checks, and pauses while another operation of its resource runs. A timeout
+// kills the process group and waits until it is reaped before the next operation starts.
 //
 // Repeated runs of recurring operations wait while too many processes begin on this node, so that they do not
 // all begin at once; one that ran out of time by that is tried again, unreported. All else begins at once.
@@ -84,6 +84,9 @@ struct OpResult {
   std::string transition_key;
   bool executed = true;  // False: the agent could not be run, so the result says nothing about the resource.
   std::string obstacle = {};  // The cause of a failure, if that can pass: see passing_failures.h.
+  // Of a recurring monitor: the health checks that have failed in a row, up to kChecksThatConfirm.
+  int failed_checks = 0;
+  Duration failing_for{};  // Since the first of those began, or since a remote node last answered.
 };
 
 // Whether an agent has answered that its resource runs, in whichever role.
@@ -129,6 +132,8 @@ class Executor {
   std::size_t running() const;  // Operations in flight.
   // By their timeouts, how long what runs and waits for the resource now may still take.
   Duration busy(const std::string& resource) const;
+  // How long a start of the resource would wait now, because the resource keeps crashing.
+  Duration restart_pause(const std::string& resource) const;
 
   // The agent's own XML, cached by the program's change time. kNotFound; kTimeout after 30 s; kParse.
   void metadata(const AgentId& agent, std::function<void(Result<std::string>)> done);

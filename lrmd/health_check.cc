@@ -76,7 +76,8 @@ HealthCheck::HealthCheck(const Operation& operation, HealthCheckOptions options,
     most_failures_ = std::max(1, number_from<int>(given->second).value_or(kUsualFailures));
 }
 
-void HealthCheck::begin_run() {
+void HealthCheck::begin_run(Time now) {
+  run_began_ = now;
   step_ = Step::kAgent;
   reason_.clear();
 }
@@ -104,7 +105,7 @@ void HealthCheck::on_agent(OpResult answer) {
   }
 }
 
-void HealthCheck::on_check(const ProcessResult& process) {
+void HealthCheck::on_check(const ProcessResult& process, Time now) {
   check(step_ == Step::kCheck, "a health check has answered that was not asked");
   const CheckAnswer answer = check_answer(options_, process);
   const bool was_unrunnable = std::exchange(unrunnable_, answer.exit == CheckExit::kCannotRun);
@@ -123,12 +124,15 @@ void HealthCheck::on_check(const ProcessResult& process) {
     if (starts_)
       step_ = Step::kMonitor;
     else
-      count_failure();
+      count_failure(now);
   }
 }
 
-void HealthCheck::count_failure() {
+void HealthCheck::count_failure(Time now) {
+  if (failures_ == 0) failing_since_ = run_began_;
   failures_ = std::min(failures_, most_failures_ - 1) + 1;
+  result_.failed_checks = std::min(failures_, kChecksThatConfirm);
+  result_.failing_for = now - failing_since_;
   if (failures_ < most_failures_) {
     log_.warning("The health check of {} has failed ({} of {} in a row): {}", monitor_.resource, failures_,
                  most_failures_, reason_);

@@ -41,21 +41,21 @@ class HealthCheck {
   // Nothing if the resource has no check, or if this operation does not depend on it.
   static std::optional<HealthCheck> of(const Operation& operation, Logger log);
 
-  void begin_run();
+  void begin_run(Time now);
   Step step() const { return step_; }
   ProcessSpec invocation(const Paths& paths, Duration left) const;  // `left` of the operation's timeout.
   const Operation& monitor() const { return monitor_; }
   const OpResult& result() const { return result_; }
 
   void on_agent(OpResult answer);  // Ends kAgent or kMonitor.
-  void on_check(const ProcessResult& process);
+  void on_check(const ProcessResult& process, Time now);
   // These two end the waiting of a start. Otherwise they do nothing.
   void on_timeout();
   void on_stop();
 
  private:
   HealthCheck(const Operation& operation, HealthCheckOptions options, Logger log);
-  void count_failure();
+  void count_failure(Time now);
   void degrade(std::string reason);
   std::string subject() const;
   void fail_start(std::string_view when, std::string_view more = {});
@@ -69,6 +69,7 @@ class HealthCheck {
   OpResult result_;
   std::string reason_;  // Of the last check of this run that failed.
   int failures_ = 0;    // In a row.
+  Time run_began_{}, failing_since_{};
   bool unrunnable_ = false;
 };
 

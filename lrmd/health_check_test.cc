@@ -107,14 +107,20 @@ TEST_F(HealthCheckTest, AMonitorFailsInItsRoleAfterThreeFailedChecksInARow) {
   world.write("answers", "1\n1\n0\n1\n1\n1\nhang\n");
   world.write("monitor", "8");
   ask("monitor", Milliseconds(1));
-  ASSERT_TRUE(has_results(4));
-  EXPECT_EQ(results[0].rc, ocf::kDegradedPromoted);
-  EXPECT_EQ(results[1].rc, ocf::kRunningPromoted);
-  EXPECT_EQ(results[2].rc, ocf::kDegradedPromoted);
-  EXPECT_EQ(results[3].rc, ocf::kFailedPromoted);
-  EXPECT_EQ(results[3].exit_reason,
+  ASSERT_TRUE(has_results(6));
+  std::vector<std::pair<int, int>> seen;
+  for (const OpResult& each : results) seen.emplace_back(each.rc, each.failed_checks);
+  EXPECT_EQ(seen, (decltype(seen){{ocf::kDegradedPromoted, 1},
+                                  {ocf::kDegradedPromoted, 2},
+                                  {ocf::kRunningPromoted, 0},
+                                  {ocf::kDegradedPromoted, 1},
+                                  {ocf::kDegradedPromoted, 2},
+                                  {ocf::kFailedPromoted, 2}}));
+  EXPECT_EQ(results[5].exit_reason,
             "its health check pop3://me@host has failed 3 times in a row: refused ***");
-  EXPECT_EQ(results[3].obstacle, "");
+  EXPECT_EQ(results[5].obstacle, "");
+  EXPECT_GE(results[5].failing_for, results[4].failing_for + results[5].exec_time);
+  EXPECT_EQ(results[2].failing_for, Duration::zero());
   EXPECT_EQ(world.read("answers"), "hang\n");
 }
 

@@ -146,6 +146,7 @@ std::string failure_text(const FailedOperation& f) {
 
 std::string failure_remedy(const FailedOperation& f) {
   using Bars = FailedOperation::Bars;
+  if (f.clears_itself) return "It needs no cleanup: the node clears it when its cause has passed.";
   if (f.bars == Bars::kNoNode || f.fix == FailedOperation::Fix::kNothing) return "";
   const char* first = f.fix == FailedOperation::Fix::kParameters ? "Fix its parameters"
                       : f.fix == FailedOperation::Fix::kInstallation

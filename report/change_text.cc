@@ -11,6 +11,9 @@ using Fix = pengine::FailedOperation::Fix;
 
 std::string cleanup_text(const Change& change) {
   const std::string where = change.node.empty() ? "" : " on " + change.node;
+  if (change.by_itself)
+    return fmt::format("the cause of the failures of {}{} passes, which clears them without a cleanup",
+                       change.id, where);
   switch (change.fix) {
     case Fix::kParameters:
       return fmt::format("the parameters of {} are fixed and then its failures{} are cleaned up", change.id,
@@ -28,6 +31,7 @@ std::string cleanup_text(const Change& change) {
 }
 
 std::string cleanup_command(const Change& change) {
+  if (change.by_itself) return {};
   const std::string edit =
       change.fix == Fix::kParameters ? fmt::format("crm configure edit {}; ", shell_quoted(change.id)) : "";
   return fmt::format("{}crm resource cleanup {}{}", edit, shell_quoted(change.id),

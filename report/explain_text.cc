@@ -1,5 +1,6 @@
 #include "report/explain_text.h"
 
+#include <fmt/chrono.h>
 #include <algorithm>
 #include <array>
 #include <map>
@@ -76,6 +77,7 @@ class ExplanationPrinter {
   std::string print() {
     text_ = conditions_text(cluster_);
     for (const RootCause& cause : e_.root_causes) text_ += root_cause_text(cause, cluster_);
+    for (const std::string& fault : lasting_faults(e_)) text_ += fault + "\n";
     failures();
     instances();
     text_ += blocked_text(e_.blocked);
@@ -299,10 +301,16 @@ class ExplanationPrinter {
     else
       text += fmt::format(", and is to run on {}{}", p.to, as);
     if (p.failed && !is_down) text += "; it failed";
-    if (is_down && !p.failed && p.managed) text += "; the cluster ignores that failure";
+    if (std::ranges::any_of(p.verdicts, &InstanceVerdict::fails_check))
+      text += "; its health check fails";
+    else if (is_down && !p.failed && p.managed)
+      text += "; the cluster ignores that failure";
     if (p.blocked) text += "; it is blocked: the cluster leaves it alone until an administrator intervenes";
     if (!p.managed && !p.blocked) text += "; it is not managed";
-    return text + ".";
+    text += ".";
+    if (std::ranges::any_of(p.verdicts, &InstanceVerdict::unmonitored))
+      text += " It has no monitor, so the cluster would not notice its end.";
+    return text;
   }
 
   // Empty where the node's state decides, whatever the score is.
@@ -517,6 +525,27 @@ std::string actions_text(const std::vector<ActionExplanation>& actions) {
   for (const ActionExplanation& a : actions)
     text += fmt::format("  * {}: {}\n{}", action_text(a), a.why, waits_text(a.waits));
   return text;
+}
+
+std::vector<std::string> lasting_faults(const Explanation& e) {
+  const auto local = [&](std::int64_t unix_seconds) {
+    return fmt::format("{:%F %T}",
+                       fmt::gmtime(static_cast<std::time_t>(unix_seconds + e.now.utc_offset.count())));
+  };
+  std::vector<std::string> sentences;
+  for (const CrashLoop& loop : e.crash_loops)
+    sentences.push_back(fmt::format("{} fails again and again on {}, since {} or longer.", loop.last.resource,
+                                    loop.last.node, local(loop.since)));
+  for (const auto& [id, known] : e.down) {
+    std::vector<std::string> failures;
+    for (const NamedAction& each : known.failures)
+      failures.push_back(fmt::format("its {} has failed on {}{}",
+                                     each.task == "promote" ? "promotion" : each.task, each.node,
+                                     each.exit_reason.empty() ? "" : " (" + each.exit_reason + ")"));
+    sentences.push_back(fmt::format("{} has not worked since {}{}{}.", id, local(known.since),
+                                    failures.empty() ? "" : ": ", fmt::join(failures, ", ")));
+  }
+  return sentences;
 }
 
 std::string explanation_text(const Explanation& e) { return ExplanationPrinter(e).print(); }

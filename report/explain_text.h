@@ -5,6 +5,8 @@
 
 namespace systole::report {
 
+// Since when it has not worked, or has failed again and again.
+std::vector<std::string> lasting_faults(const pengine::Explanation& e);
 std::string explanation_text(const pengine::Explanation& e);
 // The lists in that text: why an instance is or is not on a node, and why it is or is not promoted.
 std::vector<std::string> placement_clauses(const pengine::Explanation& e,

@@ -92,6 +92,7 @@ void explanation_tree(const Explanation& e, pugi::xml_node parent) {
                 {"exit-reason", f.exit_reason},
                 {"text", failure_text(f)},
                 {"remedy", failure_remedy(f)}});
+  for (const std::string& text : lasting_faults(e)) element_of(root, "fault", {{"text", text}});
   for (const std::string& id : e.cited) element_of(root, "cited", {{"constraint", id}});
   const ClusterConditions cluster{e.quorum, e.maintenance_mode, e.stop_all, e.fencing_without_device};
   for (const RootCause& cause : e.root_causes)

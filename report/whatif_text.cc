@@ -32,6 +32,14 @@ std::string faults_text(const Casualty& c) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::string sole_devices_text(const Survey& s) {
+  std::string text;
+  for (const auto& [device, nodes] : s.sole_devices)
+    text += fmt::format("While device {} is broken, the loss of {} is not recovered from.\n", device,
+                        fmt::join(nodes, " or "));
+  return text;
+}
+
 const char* kind_name(Fault::Kind kind) {
   static constexpr const char* kNames[] = {"node", "resource", "device"};
   return kNames[static_cast<std::size_t>(kind)];
@@ -64,11 +72,15 @@ std::string what_if_text(const WhatIf& w, bool all) {
   });
   if (!w.still_down.empty())
     text += fmt::format("\nDown now, and still down then: {}\n", joined(w.still_down));
+  if (!w.failing.empty())
+    text += fmt::format("\nFailing again and again now, which may go on: {}\n", joined(w.failing));
   if (!w.dead_ends.empty()) text += "\nDead ends:\n";
   for (const std::string& end : w.dead_ends) text += fmt::format("  * {}\n", end);
-  text += fmt::format("\n{}\n", stopped == 0 ? "Every service that ran runs again."
-                                             : fmt::format("{} service{} not survive.", stopped,
-                                                           stopped == 1 ? " does" : "s do"));
+  text += fmt::format(
+      "\n{}\n", stopped == 0
+                    ? (w.still_down.empty() && w.failing.empty() ? "Every service that ran runs again."
+                                                                 : "Every service that works now runs again.")
+                    : fmt::format("{} service{} not survive.", stopped, stopped == 1 ? " does" : "s do"));
   return text;
 }
 
@@ -91,6 +103,7 @@ void what_if_tree(const WhatIf& w, pugi::xml_node parent) {
              {"promoted-before", joined(s.promoted_before)},
              {"promoted-after", joined(s.promoted_after)}});
   for (const std::string& id : w.still_down) element(root, "not-running", {{"id", id}});
+  for (const std::string& id : w.failing) element(root, "failing", {{"id", id}});
   for (const std::string& end : w.dead_ends) element(root, "dead-end", {{"text", end}});
   for (const SimulatedStep& step : w.steps) element(root, "step", {{"text", step_line(step).text}});
 }
@@ -104,9 +117,13 @@ std::string survey_text(const Survey& s, bool doubles) {
     text += "(The placement strategy ties all resources together, so every case was simulated.)\n";
   for (const std::string& assumption : s.assumptions) text += fmt::format("(assumed: {})\n", assumption);
   if (!s.never_run.empty()) text += fmt::format("Not running even now: {}\n", fmt::join(s.never_run, " "));
+  if (!s.failing.empty()) text += fmt::format("Failing again and again now: {}\n", fmt::join(s.failing, " "));
   if (s.casualties.empty())
-    return text + fmt::format("\nEvery service{} survives every {} failure.\n",
-                              s.never_run.empty() ? "" : " that runs now", doubles ? "double" : "single");
+    return text + fmt::format("\nEvery service{} survives every {} failure.\n{}",
+                              !s.failing.empty()    ? " that works now"
+                              : s.never_run.empty() ? ""
+                                                    : " that runs now",
+                              doubles ? "double" : "single", doubles ? "" : sole_devices_text(s));
   std::size_t width = 7;
   for (const Casualty& c : s.casualties) width = std::max(width, faults_text(c).size());
   text +=
@@ -117,7 +134,7 @@ std::string survey_text(const Survey& s, bool doubles) {
     text += "\n";
   }
   if (doubles) text += "\n(What one of the two failures alone costs is not repeated: see --all-single.)\n";
-  return text;
+  return doubles ? text : text + sole_devices_text(s);
 }
 
 void survey_tree(const Survey& s, bool doubles, pugi::xml_node parent) {
@@ -130,6 +147,9 @@ void survey_tree(const Survey& s, bool doubles, pugi::xml_node parent) {
                                  {"simulations", std::to_string(s.simulations)}});
   for (const std::string& a : s.assumptions) element(root, "assumption", {{"text", a}});
   for (const std::string& id : s.never_run) element(root, "not-running", {{"id", id}});
+  for (const std::string& id : s.failing) element(root, "failing", {{"id", id}});
+  for (const auto& [device, nodes] : s.sole_devices)
+    element(root, "sole-device", {{"id", device}, {"nodes", joined(nodes)}});
   for (const Casualty& c : s.casualties) {
     pugi::xml_node n = element(root, "case", {});
     for (const Fault& f : c.faults) element(n, "fault", {{"kind", kind_name(f.kind)}, {"name", f.name}});

@@ -32,6 +32,7 @@ class Checklist {
   void note(std::string text, std::string remedy) {
     add(Grade::kNote, {kOther}, std::move(text), std::move(remedy));
   }
+  void set_scope(Finding::Scope scope) { findings_.back().own_scope = scope; }  // Of the last one.
   // What is said of an area in which nothing was found.
   void good(std::string text) {
     if (clean_) findings_.push_back({Grade::kGood, area_, std::move(text), ""});

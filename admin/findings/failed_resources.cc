@@ -24,12 +24,15 @@ Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool
   const std::string reason = ban.failure ? ban.failure->exit_reason : "";
   const std::string cause =
       task.empty() ? "" : fmt::format(" ({}{}{})", task, reason.empty() ? "" : ": ", reason);
+  const std::string cleanup =
+      fmt::format("{}run: crm resource cleanup {} {}", expires ? "wait for its failure-timeout, or " : "",
+                  shell_quoted(id), shell_quoted(ban.node));
   return {expires && task != "start" ? Finding::Grade::kNote : Finding::Grade::kWrong,
           "resource",
           printable(fmt::format("{} runs, but its failures keep it off {}{}", id, ban.node, cause)),
-          printable(fmt::format("fix the cause on that node, and then {}run: crm resource cleanup {} {}",
-                                expires ? "wait for its failure-timeout, or " : "", shell_quoted(id),
-                                shell_quoted(ban.node))),
+          printable(ban.failure && ban.failure->clears_itself
+                        ? "fix the cause on that node, which then clears the failure by itself"
+                        : "fix the cause on that node, and then " + cleanup),
           Finding::Kind::kTooManyFailures,
           id,
           {{Fix::Kind::kCleanup, id, ban.node}, {Fix::Kind::kExplain, id}}};

@@ -35,6 +35,8 @@ const char* Finding::kind_name() const {
                                      "upkeep",
                                      "postgresql-old-agent",
                                      "crash-loop",
+                                     "ran-twice",
+                                     "unmonitored",
                                      "kept-off",
                                      "stuck-action",
                                      "work-undone",
@@ -68,6 +70,7 @@ const char* Finding::kind_name() const {
                                      "remote-key",
                                      "outdated-daemon",
                                      "daemon-warning",
+                                     "host-unchecked",
                                      "lock-manager",
                                      "roll",
                                      "drill",
@@ -94,7 +97,7 @@ Finding::Scope Finding::scope() const {
   static constexpr std::array kHostKinds{Kind::kNoMembership, Kind::kNotSynchronised, Kind::kNoDeviceVote,
                                          Kind::kOutdatedDaemon};
   const bool of_host = std::ranges::count(kHostAreas, area) > 0 || std::ranges::count(kHostKinds, kind) > 0;
-  return of_host ? Scope::kHost : Scope::kCluster;
+  return own_scope.value_or(of_host ? Scope::kHost : Scope::kCluster);
 }
 
 }  // namespace systole::cli

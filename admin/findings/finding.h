@@ -75,6 +75,8 @@ struct Finding {
     kUpkeep,
     kPostgresqlOldAgent,
     kCrashLoop,
+    kRanTwice,
+    kUnmonitored,
     kKeptOff,
     kStuckAction,
     kWorkUndone,
@@ -108,6 +110,7 @@ struct Finding {
     kRemoteKey,
     kOutdatedDaemon,
     kDaemonWarning,
+    kHostUnchecked,
     kLockManager,
     kRoll,
     kDrill,
@@ -117,8 +120,8 @@ struct Finding {
     kUnknown,
     kBusy
   };
-  // kHost: only the host that was asked can see it, and each host may have its own. kCluster: all members of
-  // a partition find the same.
+  // kHost: it is found on one host, and each host may have its own. kCluster: all members of a partition find
+  // the same.
   enum class Scope { kCluster, kHost };
 
   Grade grade = Grade::kGood;
@@ -135,7 +138,12 @@ struct Finding {
   std::string group = {};
   // The identity() of the finding that alone explains this one. Empty: this one has a cause of its own.
   std::string follows = {};
+  std::optional<Scope> own_scope = {};  // Where its area and kind would suggest the other.
+  std::string node = {};                // Of Scope::kHost: that host.
+  // Since a daemon has found it; nothing: it was found just now. `text` then begins with host_prefix().
+  std::optional<Seconds> age = {};
 
+  std::string host_prefix() const { return node.empty() || !age ? "" : "on " + node + ": "; }
   // "AREA/KIND/OBJECT". It stays the same while a problem lasts, whatever happens to the text. Findings that
   // share it are parts of one problem, such as a resource that is kept off two nodes.
   std::string identity() const;

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <map>
+#include <ranges>
 #include <span>
 #include <tuple>
 
@@ -44,13 +45,27 @@ std::string health_text(const Findings& findings) {
   for (const Finding& each : findings)
     if (!each.cause.empty()) alike[key(each)].push_back(&each);
   std::erase_if(alike, [](const auto& each) { return each.second.size() < kLeastFolded; });
+  std::map<std::pair<std::string, std::string>, std::vector<const Finding*>>
+      on_hosts;  // The same on several.
+  const auto words = [](const Finding& each) {
+    return std::pair(each.identity(), each.text.substr(each.host_prefix().size()));
+  };
+  for (const Finding& each : findings)
+    if (!each.node.empty()) on_hosts[words(each)].push_back(&each);
   std::string text;
   for (const Finding& each : findings) {
+    const auto hosts = each.node.empty() ? std::span<const Finding*>() : std::span(on_hosts.at(words(each)));
+    if (!hosts.empty() && hosts.front() != &each) continue;
     const auto folded = alike.find(key(each));
     if (folded != alike.end() && folded->second.front() != &each) continue;
     text +=
         fmt::format("{:<6} {:<8} {}\n", each.grade == Finding::Grade::kWrong ? "WRONG" : each.grade_name(),
                     each.area, each.text);
+    if (each.age && each.grade == Finding::Grade::kWrong)
+      text += fmt::format("{:<15} as found {} s ago\n", "", each.age->count());
+    if (hosts.size() > 1)
+      text += fmt::format("{:<15} and likewise on {}\n", "",
+                          fmt::join(hosts.subspan(1) | std::views::transform(&Finding::node), ", "));
     if (folded != alike.end())
       text += fmt::format("{:<15} and likewise {} others: {}\n", "", folded->second.size() - 1,
                           folded_objects(std::span(folded->second).subspan(1)));

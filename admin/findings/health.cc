@@ -1,5 +1,6 @@
 #include "admin/findings/health.h"
 
+#include <unistd.h>
 #include <algorithm>
 #include <array>
 #include <set>
@@ -22,6 +23,7 @@
 #include "admin/findings/host/missing_secrets.h"
 #include "admin/findings/host/remote_keys.h"
 #include "admin/findings/host/sbd_disk.h"
+#include "admin/findings/host/shared_findings.h"
 #include "admin/findings/host/sick_nodes.h"
 #include "admin/findings/host/this_host.h"
 #include "admin/findings/membership.h"
@@ -59,16 +61,16 @@ class Checks : Checklist {
     findings_ = membership_findings(in_);
     if (in_.of_host) append(findings_, disk_findings(in_));
     if (in_.of_host) append(findings_, file_findings(in_));
-    if (in_.document != nullptr && in_.status != nullptr)
+    if (in_.of_cluster && in_.status != nullptr)
       check_cib(*in_.status);
-    else if (in_.document != nullptr)
+    else if (in_.of_cluster && in_.document != nullptr)
       check_cib(pengine::cluster_status(*in_.document, local_time(in_.now)));
     if (in_.document != nullptr) append(findings_, planned_work_findings(*in_.document, in_.now));
     append(findings_, dropped_change_findings(in_.dropped));
     append(findings_, notice_findings(in_.notices, info_.partial_view ? nullptr : in_.document));
     begin("daemon");
-    for (const std::string& warning : info_.warnings)
-      wrong({kDaemonWarning}, printable(warning),
+    for (const ClusterInfo::Warning& warning : info_.warnings)
+      wrong({kDaemonWarning, warning.object}, printable(warning.text),
             "correct the cause on this node; the next success clears this");
     add_outages();
     trace_causes(findings_, in_.fencing);
@@ -83,7 +85,7 @@ class Checks : Checklist {
 
   const HealthInput& in_;
   const ClusterInfo& info_;
-  std::set<std::string> doubted_;  // Nodes whose fencing depends on a device that has failed.
+  std::map<std::string, std::string> unpromised_;  // By node: why a recovery from its loss is not expected.
 };
 
 void Checks::check_cib(const pengine::ClusterStatus& status) {
@@ -111,6 +113,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   check_services(status);
   append(findings_, outdated_import_findings(document));
   append(findings_, agent_findings(document, local_time(in_.now)));
+  append(findings_, unmonitored_findings(status));
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));
   append(findings_, option_findings(document));
@@ -138,7 +141,7 @@ void Checks::check_services(const pengine::ClusterStatus& status) {
   if (info_.dc.empty() || std::ranges::none_of(status.nodes, &pengine::NodeStatus::online)) return;
   const auto ahead = info_.clock_ahead_ms.find(info_.dc);  // The history is stamped by the DC's clock.
   const WallTime at_dc = in_.now + Milliseconds(ahead == info_.clock_ahead_ms.end() ? 0 : ahead->second);
-  for (Finding& each : service_findings(document, status, local_time(at_dc), in_.fencing))
+  for (Finding& each : service_findings(document, status, local_time(at_dc), in_.fencing, info_.memory))
     if (each.kind != kNotRunning || status.blocked == 0 || !has_finding(findings_, kBlocked, each.object))
       findings_.push_back(std::move(each));
 }
@@ -146,7 +149,7 @@ void Checks::check_services(const pengine::ClusterStatus& status) {
 void Checks::check_fencing(const pengine::ClusterStatus& status) {
   begin("fencing");
   const LocalTime now = local_time(in_.now);
-  const pengine::FencingPaths paths(*in_.document, now);
+  const pengine::FencingPaths paths(*in_.document, now, info_.memory);
   const std::vector<std::string>& devices = paths.devices();
   if (!status.properties.fencing)
     wrong({kFencingDisabled}, "it is disabled (stonith-enabled=false): a lost node's resources may run twice",
@@ -166,8 +169,17 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
   for (const ClusterInfo::Node& node : info_.nodes)
     if (node.member) members.push_back(node.name);
   for (Finding& each : sbd_disk_findings(*in_.document, now, members)) findings_.push_back(std::move(each));
-  for (const pengine::NodeStatus& node : status.nodes)
-    if (!paths.doubts(node.name).empty()) doubted_.insert(node.name);
+  const pengine::Present present = present_of(info_);
+  const bool votes_differ = !present.without_two_node.empty() || !present.without_device.empty();
+  for (const std::string& node : members) {
+    std::set<std::string> others(members.begin(), members.end());
+    others.erase(node);
+    if (votes_differ && status.properties.no_quorum_policy != "ignore" &&
+        !pengine::has_quorum(*in_.document, others, present))
+      unpromised_[node] = "the remaining members would have no quorum";
+    else if (!paths.expected_failure(node).empty())
+      unpromised_[node] = "it needs a fencing that is expected to fail";
+  }
   for (const pengine::NodeStatus& node : status.nodes) {
     const ClusterInfo::Node* known = info_.find(node.name);
     if (!status.properties.fencing || !node.unclean || info_.dc.empty() ||
@@ -192,14 +204,17 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
     append(findings_, early_query_findings(paths));
 }
 
-// The daemon's forecast takes every device to work, but it knows what the devices have listed.
+// The daemon's forecast takes every device to work and every member to count votes alike, but it knows what
+// the devices have listed.
 void Checks::add_outages() {
   for (Finding each : in_.outages) {
     if (has_finding(findings_, kUnfenceable, each.object)) continue;
-    if (each.grade == Grade::kGood && doubted_.contains(each.object)) {
+    if (const auto why = unpromised_.find(each.object);
+        each.grade == Grade::kGood && why != unpromised_.end()) {
       each.grade = Grade::kNote;
-      each.text += "; this holds only if a device works that has failed";
-      each.remedy = "see the entries on fencing";
+      each.text =
+          fmt::format("if {} is lost, no recovery is promised: {}", printable(each.object), why->second);
+      each.remedy = "see the entries on quorum and fencing";
     }
     findings_.push_back(std::move(each));
   }
@@ -222,54 +237,72 @@ void forget_drilled_cuts(Session& session, WallTime now, ClusterInfo& info) {
   }
 }
 
+void read_host(const Paths& paths, Session& session, HealthInput& input) {
+  if (const auto space = disk_space(paths.state))
+    input.disk = {paths.state, space->free, space->size, space->file_system};
+  for (const std::string& path : {paths.run, paths.cib, paths.log.empty() ? "/var/log" : paths.log})
+    if (const auto space = disk_space(path))
+      input.other_disks.push_back({path, space->free, space->size, space->file_system});
+  if (auto files = session.check_files()) input.files = std::move(*files);
+}
+
+// What this host's other programs and its network say.
+void probe_host(Session& session, const HealthInput& input, Findings& findings) {
+  Findings found = input.info.engine ? corosync_unit_findings() : Findings();
+  if (const auto unit = read_daemon_unit()) append(found, daemon_unit_findings(*unit, findings));
+  if (const auto locks = read_lock_manager()) append(found, lock_manager_findings(*locks, input.info));
+  append(found, sbd_findings(*input.document));
+  append(found, port_findings(session, input.info));
+  append(found,
+         vrrp_network_findings(*input.document, local_time(input.now), input.info,
+                               {host_networks(), neighbour_answers, [&] { return session.document(); }}));
+  for (Finding& each : found) each.own_scope = Finding::Scope::kHost;
+  append(findings, found);
+}
+
 }  // namespace
 
 std::vector<Finding> check_health(const HealthInput& input) { return Checks(input).run(); }
 
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
-                       const cib::Document& document, bool of_host, SkippedChecks skipped) {
-  HealthInput input;
-  input.info = std::move(info);
-  forget_drilled_cuts(session, context.now(), input.info);
-  input.document = &document;
-  input.of_host = of_host;
-  input.now = context.now();
+                       const cib::Document& document, HealthChecks checks) {
+  HealthInput input{.info = std::move(info),
+                    .document = &document,
+                    .now = context.now(),
+                    .of_cluster = checks.cluster,
+                    .of_host = checks.host};
+  forget_drilled_cuts(session, input.now, input.info);
   const pengine::ClusterStatus status = pengine::cluster_status(document, local_time(input.now));
   input.status = &status;
   if (auto events = session.fence_history()) input.fencing = std::move(*events);
   if (!has_sick_disk(status, input.info.local_node))
     if (auto versions = session.history(1); versions && !versions->empty())
       input.last_change = versions->front();
-  if (auto dropped = session.dropped_changes({})) input.dropped = std::move(*dropped);
-  if (auto notices = read_notices(session)) input.notices = std::move(*notices);
   input.clock_synchronised = clock_synchronised();
-  const std::string& state = context.paths.state;
-  if (const auto space = disk_space(state))
-    input.disk = {state, space->free, space->size, space->file_system};
-  const Paths& paths = context.paths;
-  for (const std::string& path : {paths.run, paths.cib, paths.log.empty() ? "/var/log" : paths.log})
-    if (const auto space = disk_space(path))
-      input.other_disks.push_back({path, space->free, space->size, space->file_system});
-  if (of_host)
-    if (auto files = session.check_files()) input.files = std::move(*files);
-  input.outages = forecast_fencing(session).transform(outage_findings).value_or(Findings());
+  if (checks.host) read_host(context.paths, session, input);
+  if (checks.cluster) {
+    if (auto dropped = session.dropped_changes({})) input.dropped = std::move(*dropped);
+    if (auto notices = read_notices(session)) input.notices = std::move(*notices);
+    input.outages = forecast_fencing(session).transform(outage_findings).value_or(Findings());
+  }
   auto findings = check_health(input);
-  if (!skipped.failover && !input.info.partial_view && !input.info.dc.empty())
-    append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
-  if (of_host && !skipped.secrets) append(findings, secret_findings(session, document));
-  if (of_host && !skipped.secrets) append(findings, remote_key_findings(session, status));
-  if (of_host && input.info.engine) append(findings, corosync_unit_findings());
-  if (const auto unit = of_host ? read_daemon_unit() : std::nullopt)
-    append(findings, daemon_unit_findings(*unit, findings));
-  append(findings, lock_policy_findings(document));
-  if (const auto locks = of_host ? read_lock_manager() : std::nullopt)
-    append(findings, lock_manager_findings(*locks, input.info));
-  if (of_host) append(findings, sbd_findings(document));
-  if (of_host) append(findings, port_findings(session, input.info));
-  if (of_host)
+  if (checks.cluster && checks.most_work > 0 && !input.info.partial_view && !input.info.dc.empty())
     append(findings,
-           vrrp_network_findings(document, local_time(input.now), input.info,
-                                 {host_networks(), neighbour_answers, [&] { return session.document(); }}));
+           survival_findings(document, local_time(input.now), present_of(input.info), checks.most_work));
+  const bool with_secrets = checks.host && checks.secrets;
+  if (with_secrets) append(findings, secret_findings(session, document));
+  if (with_secrets) append(findings, remote_key_findings(session, status));
+  append(findings, lock_policy_findings(document));
+  if (checks.host) probe_host(session, input, findings);
+  Findings shared = checks.shared ? read_shared_findings(session, input.info) : Findings();
+  // Root has just seen for itself what the daemon found earlier.
+  if (checks.host && ::geteuid() == 0)
+    std::erase_if(shared, [&](const Finding& each) {
+      const bool unchecked = each.kind == Finding::Kind::kHostUnchecked;
+      return unchecked ? each.object == input.info.local_node
+                       : each.node.empty() || each.node == input.info.local_node;
+    });
+  join_shared_findings(findings, std::move(shared), input.info.local_node);
   return findings;
 }
 

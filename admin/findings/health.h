@@ -26,8 +26,9 @@ struct HealthInput {
   std::vector<cib::Notice> notices = {};
   Findings outages;  // By outage_findings().
   WallTime now{};
-  bool of_host = true;  // False: this host's disk and files are left out.
-                        // Of this host; nothing: it could not be told.
+  bool of_cluster = true;  // False: resources, fencing and the configuration are left out.
+  bool of_host = true;     // False: this host's disk and files are left out.
+                           // Of this host; nothing: it could not be told.
   std::optional<bool> clock_synchronised;
   struct Disk {
     std::string path;
@@ -41,12 +42,19 @@ struct HealthInput {
 
 // By area; each area has at least one finding.
 std::vector<Finding> check_health(const HealthInput& input);
-struct SkippedChecks {
-  bool failover = false, secrets = false;
+struct HealthChecks {
+  bool host = true;     // This host's disk, files and programs.
+  bool secrets = true;  // On every member, with `host`.
+  bool shared = true;   // What the members' daemons have found on their hosts.
+  bool cluster = true;
+  // Single failures are tried up to this SurveyOptions::most_work. 0: none are.
+  std::size_t most_work = kWorkOfCommand;
+
+  // These take about 2 s and 0.1 s.
+  static constexpr std::size_t kWorkOfCommand = 60'000, kWorkOfScrape = 3'500;
 };
-// The same of a running cluster, with what takes longer: single failures and, if
-// `of_host`, the secrets on every member. `info` is with the ring.
+// The same of a running cluster, with what takes longer. `info` is with the ring.
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
-                       const cib::Document& document, bool of_host, SkippedChecks skipped = {});
+                       const cib::Document& document, HealthChecks checks);
 
 }  // namespace systole::cli

@@ -16,6 +16,7 @@
 #include "admin/state/votes.h"
 #include "base/net/address.h"
 #include "base/previous_release.h"
+#include "base/unix_time.h"
 #include "cib/reading/nodes.h"
 #include "report/format/output.h"
 #include "report/status/ring_view.h"
@@ -93,6 +94,15 @@ class MembershipChecks : Checklist {
            !state.attribute("incarnation").empty();
   }
 
+  // The fencing that has ended the node's last life, or null.
+  const FenceEvent* fencing_of_absent(const ClusterInfo::Node& node) const {
+    if (in_.document == nullptr || !is_known_off(info_, *in_.document, node)) return nullptr;
+    const auto found = std::ranges::find_if(in_.fencing, [&](const FenceEvent& each) {
+      return each.target == node.name && each.succeeded && each.action != "on";
+    });
+    return found == in_.fencing.end() ? nullptr : &*found;
+  }
+
   // The roll has taken the node out of the cluster, and has yet to find it well again.
   bool is_rolled(const ClusterInfo::Node& node) const {
     const auto roll = in_.document == nullptr ? std::nullopt : cib::roll::read(*in_.document);
@@ -150,10 +160,12 @@ void MembershipChecks::check_ring() {
                       info_.token_rotation_us / 1000, token_us() / 1000),
           "raise totem.token in corosync.conf and run: crm cluster reload; find out which host or network is "
           "slow");
-  if (info_.delays > 0)
+  if (info_.delays > 0) {
     note(fmt::format("the membership thread ran late {}, at worst {} ms", times_text(info_.delays),
                      info_.worst_delay_us / 1000),
          "this host was overloaded or paused: check its load and its hypervisor");
+    set_scope(Finding::Scope::kHost);
+  }
   if (!info_.key_waiting_for.empty())
     note(fmt::format("a key rotation is waiting for {} nodes", info_.key_waiting_for.size()),
          "systole ring -1 names them");
@@ -247,6 +259,13 @@ void MembershipChecks::check_nodes() {
     } else if (!node.member && shut_down_cleanly(node)) {
       wrong(absent, fmt::format("{} is stopped: it shut down cleanly", name),
             "run on that node: crm cluster start");
+    } else if (const FenceEvent* done = node.member ? nullptr : fencing_of_absent(node)) {
+      wrong(absent,
+            fmt::format("{} {}, and was fenced ({}) at {}", name, absence(node), printable(done->action),
+                        ctime_text(done->completed)),
+            done->action == "reboot" && !done->confirmed()
+                ? "wait until it has booted; if it does not join by itself, run there: crm cluster start"
+                : "repair it, and switch it on; crm fencing history gives the cause");
     } else if (!node.member) {
       wrong(absent, fmt::format("{} {}", name, absence(node)),
             "start it (crm cluster start there), or look at the links to it");
@@ -371,15 +390,17 @@ void MembershipChecks::check_networks() {
   }
   const std::vector<std::string>& addresses = info_.nodes.front().addresses;
   const int free_link = addresses.size() > 1 && addresses.front().empty() ? 0 : 1;
+  if (single.empty()) return;
   if (single.size() == info_.nodes.size())
     note(
         "there is one network only: its loss splits the cluster",
         fmt::format("give every node a ring{}_addr in corosync.conf and run: crm cluster reload", free_link));
-  else if (!single.empty())
+  else
     note(fmt::format("{} {} only one network, and the others have more: its loss isolates {}",
                      fmt::join(single, ", "), single.size() == 1 ? "has" : "have",
                      single.size() == 1 ? "that node" : "those nodes"),
          "add the missing ringX_addr in corosync.conf on all nodes, and run: crm cluster reload");
+  set_scope(Finding::Scope::kCluster);
 }
 
 void MembershipChecks::check_links() {

@@ -17,6 +17,10 @@ std::string range_text(std::uint64_t least, std::uint64_t most) {
 
 bool by_watchdog(const ipc::FenceCheck::Target& target) { return target.forecast().executor().empty(); }
 
+std::uint64_t watchdog_wait(const ipc::FenceCheck::Target& target) {
+  return target.watchdog_wait_ms() > 0 ? target.watchdog_wait_ms() : target.watchdog_ms();
+}
+
 }  // namespace
 
 std::string tenths_text(std::uint64_t milliseconds) {
@@ -29,7 +33,7 @@ std::optional<ExpectedOutage> expected_outage(const ipc::FenceCheck& check,
   const std::uint64_t notice = check.usual_detection_ms();
   if (by_watchdog(target)) {
     if (target.watchdog_ms() == 0) return std::nullopt;
-    return ExpectedOutage{notice + target.watchdog_ms(), notice + target.watchdog_ms(), true};
+    return ExpectedOutage{notice + watchdog_wait(target), notice + watchdog_wait(target), true};
   }
   const ipc::FenceCheck::Forecast& forecast = target.forecast();
   const std::uint64_t fixed = notice + forecast.device_ms();
@@ -46,7 +50,7 @@ std::string outage_text(const ipc::FenceCheck& check, const ipc::FenceCheck::Tar
     return fmt::format(", {} for {}", range_text(least, most), wait_text(kind, target.node()));
   };
   if (by_watchdog(target))
-    return text + wait(target.watchdog_ms(), target.watchdog_ms(), FenceWait::kWatchdog);
+    return text + wait(watchdog_wait(target), watchdog_wait(target), FenceWait::kWatchdog);
   const ipc::FenceCheck::Forecast& forecast = target.forecast();
   return text +
          (forecast.most_ms() > 0 ? wait(forecast.least_ms(), forecast.most_ms(), plain_wait(forecast.wait()))

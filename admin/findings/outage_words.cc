@@ -76,6 +76,16 @@ FailuresByNode barring_failures(const pengine::Outage& outage, const pengine::Re
   return failures;
 }
 
+// So it is if no failure is left that keeps the resource off a node, or if its node takes each one back.
+bool needs_no_cleanup(const std::string& id, const pengine::Reasons& reasons) {
+  const auto waits_for_person = [&](const pengine::FailedOperation& each) {
+    return each.resource == id && !each.clears_itself;
+  };
+  return std::ranges::none_of(reasons.failures, waits_for_person) &&
+         std::ranges::none_of(reasons.placements,
+                              [&](const auto& each) { return each.configured == id && each.blocked; });
+}
+
 // Where the scheduler finds no way.
 OutageWords obstacle_words(const pengine::Outage& outage, const pengine::Reasons& reasons, bool by_node) {
   if (reasons.quorum.matters()) return {pengine::quorum_lack(reasons.quorum), "restore quorum first"};
@@ -156,6 +166,13 @@ OutageWords words_of(const pengine::Outage& outage, const pengine::Reasons& reas
     case kIgnored:
       return {failed_words(outage).cause + ", and on-fail=ignore keeps the cluster from recovering it",
               fmt::format("repair it, or: crm resource restart {}", id)};
+    case kUnhealthy:
+      return {
+          fmt::format("on {}, {}", outage.action.node, outage.action.exit_reason),
+          fmt::format("see that node's log (journalctl SYSTOLE_RESOURCE={}); this ends when the check passes",
+                      id),
+          {{Fix::Kind::kExplain, outage.id}},
+          "its health check fails"};
     case kBlocked:
       if (outage.node.empty()) return failure_words("it is blocked after a failure", outage.id);
       return failure_words(
@@ -196,6 +213,10 @@ Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& re
     words = failure_words(failures_text(failures), outage.id);
     text = failed_everywhere_text(outage.id, failures, reasons.quorum.present);
   }
+  if (const std::string& id = outage.state == kFailed ? outage.action.resource : outage.id;
+      std::ranges::contains(words.fixes, Fix::Kind::kCleanup, &Fix::kind) && needs_no_cleanup(id, reasons))
+    words.remedy = fmt::format("crm explain {}; fix the cause, and the cluster then tries again by itself",
+                               shell_quoted(id));
   if (outage.excused && outage.until > 0)
     words.remedy = "wait: it counts as wrong after " + ctime_text(outage.until);
   Finding finding{.grade = outage.excused ? Finding::Grade::kNote : Finding::Grade::kWrong,

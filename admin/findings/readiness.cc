@@ -63,8 +63,8 @@ Result<Readiness> gather_readiness(const Context& context, Session& session, con
   auto document = session.document();
   if (!document) return fail(document.error());
   Findings objections =
-      objections_of(gather_health(context, session, *info, *document, true, {.failover = true}), *document,
-                    local_time(context.now()));
+      objections_of(gather_health(context, session, *info, *document, {.shared = false, .most_work = 0}),
+                    *document, local_time(context.now()));
   append(objections, drbd_findings());
   tolerance.drop_accepted(*document, objections);
   if (!idle)

@@ -1,8 +1,10 @@
 #include "admin/findings/releases.h"
 
+#include <fmt/ranges.h>
 #include <cstring>
 
 #include "base/previous_release.h"
+#include "report/format/output.h"
 
 namespace systole::cli {
 
@@ -15,6 +17,11 @@ Findings release_findings(const Releases& releases) {
   if (releases.mixed())
     add(Finding::Grade::kNote, "the members run different releases: " + releases.members_text(),
         "finish the upgrade or the downgrade, one node after the other");
+  for (const auto& [release, nodes] : releases.remotes)
+    add(Finding::Grade::kNote,
+        printable(fmt::format("systole-remote on {} has release {}, unlike the members",
+                              fmt::join(nodes, ", "), release)),
+        "install the members' release there, and restart systole-remote");
   if (!releases.outdated_daemon.empty() &&
       strverscmp(releases.outdated_daemon.c_str(), kPreviousRelease) < 0) {
     add(Finding::Grade::kWrong, releases.outdated_text() + ", and the two cannot be in one cluster",

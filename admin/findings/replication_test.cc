@@ -80,8 +80,8 @@ class Replicated : public testing::Test {
     return fmt::format("{} {}: {}", all[0].grade_name(), all[0].kind_name(), all[0].sentence());
   }
   std::vector<std::string> primary_if(const std::vector<std::string>& events,
-                                      const pengine::Votes& votes = {}) const {
-    const auto result = pengine::what_if(document_, now_, events, votes);
+                                      const pengine::Present& present = {}) const {
+    const auto result = pengine::what_if(document_, now_, events, present);
     if (!result) return {result.error().message};
     EXPECT_TRUE(result->settled);
     return std::ranges::find(result->services, "db", &pengine::ServiceOutcome::id)->promoted_after;
@@ -149,7 +149,7 @@ TEST_F(Replicated, AReadyReplicaIsNoFailoverIfTheClusterWouldNotPromoteIt) {
     configure(obstacle);
     EXPECT_THAT(status(), HasSubstr("no failover is possible, although a replica is ready")) << obstacle;
   }
-  const pengine::Votes majority{.expected = 2, .two_node = false};
+  const pengine::Present majority{{.expected = 2, .two_node = false}};
   EXPECT_EQ(pengine::replicated_databases(healthy, now_, majority).at(0).failover,
             pengine::Failover::kPrevented);
 }
@@ -158,7 +158,7 @@ TEST_F(Replicated, ATakeoverIsExaminedForWhatItWouldLeaveBehind) {
   const auto after = [&](const char* change) {
     configure(change);
     settle();
-    return pengine::replicated_databases(document_, now_, {.expected = 2, .two_node = true}).at(0);
+    return pengine::replicated_databases(document_, now_, {{.expected = 2, .two_node = true}}).at(0);
   };
   const auto usual = after("primitive other Dummy\nlocation pinned other -inf: n2");
   EXPECT_TRUE(usual.fences_failed_stop);
@@ -614,23 +614,23 @@ TEST_F(Replicated, WithoutFencingOnlyAPlainMajorityGoesOn) {
   configure("property stonith-enabled=false");
   EXPECT_THAT(primary_if({"n1 dies"}), ElementsAre("n2"));
   EXPECT_THAT(dead_ends_if("n2 dies"), IsEmpty());
-  EXPECT_THAT(primary_if({"n1 dies"}, {.device = 2}), IsEmpty());
-  EXPECT_THAT(primary_if({"n1 dies"}, {.tie_breaker = true}), IsEmpty());
+  EXPECT_THAT(primary_if({"n1 dies"}, {{.device = 2}}), IsEmpty());
+  EXPECT_THAT(primary_if({"n1 dies"}, {{.tie_breaker = true}}), IsEmpty());
   configure("property no-quorum-policy=ignore");
   EXPECT_THAT(primary_if({"n1 dies"}), IsEmpty());
 }
 
 TEST_F(Replicated, WhatIfPromisesNoPromotionThatTooFewDisksCouldRecord) {
   add_third_node();
-  EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3}), ElementsAre("n2"));
+  EXPECT_THAT(primary_if({"n1 dies"}, {{.expected = 3}}), ElementsAre("n2"));
   pugi::xml_node state = document_.section("status").find_child_by_attribute("uname", "n3");
   state.remove_child("transient_attributes");
   const std::string sick = R"(<transient_attributes id="t"><instance_attributes id="i">)"
                            R"(<nvpair id="s" name="#sick" value="format=1 disk=hangs"/>)"
                            R"(</instance_attributes></transient_attributes>)";
   state.append_buffer(sick.data(), sick.size());
-  EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3}), IsEmpty());
-  EXPECT_THAT(primary_if({"n1 dies"}, {.expected = 3, .without_majority = true}), ElementsAre("n2"));
+  EXPECT_THAT(primary_if({"n1 dies"}, {{.expected = 3}}), IsEmpty());
+  EXPECT_THAT(primary_if({"n1 dies"}, {{.expected = 3, .without_majority = true}}), ElementsAre("n2"));
 }
 
 TEST_F(Replicated, WhatIfSaysThatAStrictPrimaryWaitsWithoutAReplica) {

@@ -5,6 +5,7 @@
 #include "admin/findings/causes/causes.h"
 #include "admin/findings/outage_words.h"
 #include "admin/findings/planned_work.h"
+#include "admin/findings/ports/vrrp_network.h"
 #include "admin/findings/replication.h"
 #include "admin/findings/vrrp/faults.h"
 #include "admin/state/service_states.h"
@@ -107,6 +108,55 @@ Finding stuck_finding(const pengine::NamedAction& action) {
           .cause = printable("an action is stuck on " + action.node)};
 }
 
+// Those that were found together, as the members of a group are, have one cause.
+Findings doubling_findings(const std::vector<pengine::Surplus>& surpluses, const pengine::Memory& memory) {
+  constexpr Seconds kTogether{30};
+  Findings findings;
+  for (const pengine::Surplus& each : surpluses)
+    findings.push_back(
+        {.grade = Finding::Grade::kWrong,
+         .area = "resource",
+         .text =
+             printable(fmt::format("{} {} on {} at once", each.id, each.of_primary ? "is promoted" : "runs",
+                                   fmt::join(each.nodes, " and "))),
+         .remedy = printable(fmt::format("crm explain {} says whether the cluster ends that; check its data",
+                                         shell_quoted(each.id))),
+         .kind = Finding::Kind::kRanTwice,
+         .object = each.id,
+         .fixes = {{Fix::Kind::kExplain, each.id}},
+         .cause = "it is active twice",
+         .group = each.group});
+  for (const pengine::Memory::Doubling& each : memory.doubled) {
+    if (const auto known = std::ranges::find(findings, each.resource, &Finding::object);
+        known != findings.end()) {
+      known->since = moment_of(each.time);
+      continue;
+    }
+    findings.push_back(
+        {.grade = Finding::Grade::kNote,
+         .area = "resource",
+         .text = printable(fmt::format("{} was found active on {} at {}, while {}", each.resource, each.node,
+                                       ctime_text(each.time), each.detail)),
+         .remedy = printable(fmt::format("check its data, and find what has started it there. This ends "
+                                         "after a day, or with: crm resource "
+                                         "cleanup {}",
+                                         shell_quoted(each.resource))),
+         .kind = Finding::Kind::kRanTwice,
+         .object = each.resource,
+         .fixes = {{Fix::Kind::kCleanup, each.resource}},
+         .since = moment_of(each.time),
+         .cause = printable("it was found active on " + each.node)});
+  }
+  for (Finding& each : findings) {
+    const Finding& first = *std::ranges::find_if(findings, [&](const Finding& other) {
+      return each.since && other.since ? std::chrono::abs(*each.since - *other.since) <= kTogether
+                                       : each.since == other.since;
+    });
+    if (&first != &each) each.follows = first.identity();
+  }
+  return findings;
+}
+
 // The only replica that could take over has just been restarted by the roll, and has to catch up.
 bool waits_for_rolled_replica(const pengine::LonePrimary& lone, const cib::roll::Record& roll) {
   return lone.failed_on.empty() && roll.phase != cib::roll::Phase::kChecking &&
@@ -118,9 +168,11 @@ bool waits_for_rolled_replica(const pengine::LonePrimary& lone, const cib::roll:
 }  // namespace
 
 Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
-                          const std::vector<FenceEvent>& fencing) {
-  if (!pengine::needs_review(status) || mutation("outage-unreported")) return {};
-  const pengine::ServiceReview review = pengine::review_services(document, now, fencing_records(fencing));
+                          const std::vector<FenceEvent>& fencing, const pengine::Memory& memory) {
+  if (mutation("outage-unreported")) return {};
+  if (!pengine::needs_review(status)) return doubling_findings({}, memory);
+  const pengine::ServiceReview review =
+      pengine::review_services(document, now, fencing_records(fencing), memory);
   Findings findings;
   for (const pengine::Outage& outage : review.outages) {
     findings.push_back(outage_finding(outage, review.reasons,
@@ -143,6 +195,9 @@ Findings service_findings(const cib::Document& document, const pengine::ClusterS
         findings);
   }
   std::ranges::transform(review.crash_loops, std::back_inserter(findings), resource_loop_finding);
+  // An imported keepalived pair runs its addresses twice in a split, until the nodes have met again.
+  if (status.properties.fencing || review.surpluses.empty() || !replaces_vrrp(document))
+    append(findings, doubling_findings(review.surpluses, memory));
   for (const pengine::NamedAction& action : review.stuck) {
     findings.push_back(stuck_finding(action));
     if (std::ranges::count(review.outages, action.resource, &pengine::Outage::id) > 0)
@@ -151,17 +206,46 @@ Findings service_findings(const cib::Document& document, const pengine::ClusterS
   return findings;
 }
 
-Findings survival_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes) {
-  // Each failure takes some runs of the scheduler, and each run reads every resource on every node.
-  constexpr std::size_t kMostWork = 50'000, kMostNamed = 10;
-  const std::size_t nodes = pengine::living_nodes(document).size() +
-                            document.section("nodes").select_nodes("node[@type='remote']").size(),
-                    resources = cib::primitives_in(document.section("resources")).size();
-  if ((nodes + resources) * nodes * resources > kMostWork)
+Findings unmonitored_findings(const pengine::ClusterStatus& status) {
+  Findings findings;
+  std::set<std::string> told;
+  for (const pengine::ResourceStatus& top : status.resources) {
+    for (const pengine::ResourceStatus* each : top.primitives()) {
+      const std::string id = cib::configured_id(each->id);
+      if (!each->verdict().unmonitored || each->orphaned || each->disabled ||
+          each->agent == "ocf:pacemaker:remote" || each->agent.starts_with("stonith:") ||
+          !told.insert(id).second)
+        continue;
+      // The monitors of two roles must have different intervals, so unusual ones are advised.
+      const bool promoted = each->role == pengine::Role::kPromoted;
+      findings.push_back({.grade = Finding::Grade::kNote,
+                          .area = "resource",
+                          .text = printable(fmt::format(
+                              "{} counts as running, but {} no monitor, so its end would not be noticed", id,
+                              promoted ? "its primary has" : "it has")),
+                          .remedy = printable(fmt::format("crm configure monitor {}{}", shell_quoted(id),
+                                                          promoted           ? ":Promoted 17s"
+                                                          : each->promotable ? " 19s"
+                                                                             : " 10s")),
+                          .kind = Finding::Kind::kUnmonitored,
+                          .object = id,
+                          .fixes = {{Fix::Kind::kEdit, id}},
+                          .cause = "it has no monitor",
+                          .group = each == &top ? "" : top.id});
+    }
+  }
+  return findings;
+}
+
+Findings survival_findings(const cib::Document& document, LocalTime now, const pengine::Present& present,
+                           std::size_t most_work) {
+  constexpr std::size_t kMostNamed = 10;
+  const pengine::Survey survey = pengine::survey(document, now, {.present = present, .most_work = most_work});
+  if (survey.too_large)
     return {{Finding::Grade::kNote, "failover",
              "single failures were not tried, because the cluster is large", "crm whatif --all-single"}};
   Findings findings;
-  for (pengine::Casualty casualty : pengine::survey(document, now, {.votes = votes}).casualties) {
+  for (pengine::Casualty casualty : survey.casualties) {
     if (casualty.lost.empty()) continue;
     const std::string& name = casualty.faults.front().name;
     const bool only_itself = casualty.lost == std::vector{name};

@@ -51,12 +51,15 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
         id,
         {{Fix::Kind::kRefresh, id, node}}};
   if (code != ocf::kNotInstalled)
-    return Finding{Finding::Grade::kNote,
-                   "resource",
-                   printable(fmt::format("{} is degraded on {}{}", id, node, reason)),
-                   "that alone causes no recovery: repair the service, and its next monitor clears this",
-                   Finding::Kind::kDegraded,
-                   id};
+    return Finding{
+        Finding::Grade::kNote,
+        "resource",
+        printable(fmt::format("{} is degraded on {}{}", id, node, reason)),
+        op.attribute(pengine::engine::kFailedChecks).as_int() > 0
+            ? "repair the service before its checks have failed that often; one that passes clears this"
+            : "that alone causes no recovery: repair the service, and its next monitor clears this",
+        Finding::Kind::kDegraded,
+        id};
   return Finding{
       Finding::Grade::kNote,
       "resource",

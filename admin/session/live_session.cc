@@ -139,6 +139,7 @@ class LiveSession : public Session {
   Result<ClusterInfo> info(bool ring) override {
     Request request;
     request.mutable_status()->set_ring(ring);
+    request.mutable_status()->set_memory(true);
     const auto response = call(std::move(request));
     if (!response) return fail(response.error());
     return plain_info(response->status());

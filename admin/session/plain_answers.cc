@@ -17,6 +17,18 @@ ClusterInfo::Keys plain(const WireKeys& keys) {
   return out;
 }
 
+pengine::Memory plain_memory(const ipc::Memory& told) {
+  pengine::Memory memory{.failed_fencings = {told.failed_fencings().begin(), told.failed_fencings().end()}};
+  for (const ipc::Memory::Downtime& down : told.down()) {
+    pengine::Memory::Downtime& known = memory.down[down.resource()] = {down.since()};
+    for (const ipc::Memory::Failure& each : down.failures())
+      known.failures.push_back({each.task(), down.resource(), each.node(), each.exit_reason(), each.time()});
+  }
+  for (const ipc::Memory::Doubling& each : told.doubled())
+    memory.doubled.push_back({each.resource(), each.node(), each.detail(), each.time()});
+  return memory;
+}
+
 }  // namespace
 
 ClusterInfo plain_info(const ipc::Status& s) {
@@ -31,7 +43,8 @@ ClusterInfo plain_info(const ipc::Status& s) {
                           {n.addresses().begin(), n.addresses().end()},
                           n.joins(),
                           n.device_alive(),
-                          n.device_casts()});
+                          n.device_casts(),
+                          n.lacks_two_node()});
   }
   for (const auto& l : s.links()) {
     info.links.push_back({l.peer(),
@@ -103,7 +116,9 @@ ClusterInfo plain_info(const ipc::Status& s) {
   info.release = s.release();
   info.read_only = s.read_only();
   info.partial_view = s.partial_view();
-  info.warnings = {s.warnings().begin(), s.warnings().end()};
+  for (int i = 0; i < s.warnings_size(); ++i)
+    info.warnings.push_back({s.warnings(i), i < s.warning_objects_size() ? s.warning_objects(i) : ""});
+  info.memory = plain_memory(s.memory());
   info.shutting_down = s.shutting_down();
   info.token_rotation_us = s.token_rotation_us();
   info.silence_limit_ms = s.silence_limit_ms();

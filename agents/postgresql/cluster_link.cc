@@ -177,10 +177,12 @@ Result<ClusterView> ClusterLink::read() {
   return view;
 }
 
+// A primary that gives up its role usually needs no fencing, so a failed device must not keep it from that.
 Successor ClusterLink::successor() {
+  const pengine::Present present{votes_, {}, true};
   if (!successor_ && document_)
     for (const auto& database :
-         pengine::replicated_databases(*document_, local_time(std::chrono::system_clock::now()), votes_))
+         pengine::replicated_databases(*document_, local_time(std::chrono::system_clock::now()), present))
       if (database.id == resource_)
         successor_ =
             Successor{database.strands_dependent ? "" : database.successor, database.fences_failed_stop};

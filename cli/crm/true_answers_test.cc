@@ -24,8 +24,8 @@ class TrueAnswers : public ClusterShellTest {
         std::move(failing));
   }
   std::string found(cli::Finding::Kind kind) {
-    auto findings =
-        cli::gather_health(cluster_context(), *cluster_.session(), cluster_.info, cluster_.document, false);
+    auto findings = cli::gather_health(cluster_context(), *cluster_.session(), cluster_.info,
+                                       cluster_.document, {.host = false});
     std::erase_if(findings, [&](const cli::Finding& each) { return each.kind != kind; });
     return cli::health_text(findings);
   }

@@ -70,6 +70,7 @@ class RequestRules {
       case ipc::Request::kDirector:
         return directors(request.director());
       case ipc::Request::kHostHealth:
+      case ipc::Request::kHostReports:
         return reads_past("see the health of other hosts");
       case ipc::Request::kHealthCheck:
         return tries_check(request.health_check().resource());
@@ -320,6 +321,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kAvailability:
     case ipc::Request::kDirector:
     case ipc::Request::kHostHealth:
+    case ipc::Request::kHostReports:
       return true;
     default:
       return false;
@@ -341,7 +343,9 @@ void hide_unreadable(const AccessContext& context, const ipc::Request& request, 
   if (response.has_availability()) return hide_availability(context, *response.mutable_availability());
   if (!response.fencing().empty()) return hide_fence_causes(context, response);
   const bool lists_devices = request.has_fence() && request.fence().kind() == ipc::FenceRequest::DEVICES;
-  if (!lists_devices && response.journal().empty() && response.status().warnings().empty()) return;
+  if (!lists_devices && response.journal().empty() && response.status().warnings().empty() &&
+      response.status().memory().ByteSizeLong() == 0)
+    return;
   const cib::acl::Rights rights(context.permissions, context.document);
   if (lists_devices) {
     const auto hidden = [&](const std::string& id) {
@@ -352,7 +356,10 @@ void hide_unreadable(const AccessContext& context, const ipc::Request& request, 
   }
   if (rights.may_always_read(context.document.root())) return;
   for (ipc::JournalVersion& version : *response.mutable_journal()) version.clear_patch();
-  if (response.has_status()) response.mutable_status()->clear_warnings();
+  if (!response.has_status()) return;
+  response.mutable_status()->clear_warnings();
+  response.mutable_status()->clear_warning_objects();
+  response.mutable_status()->clear_memory();
 }
 
 EventRights event_rights(const cib::Document& document, const cib::acl::Permissions& permissions) {

@@ -149,10 +149,10 @@ bool AlertQueue::busy() const {
   return std::ranges::any_of(lanes_, [](const auto& entry) { return entry.second.held(); });
 }
 
-std::vector<std::string> AlertQueue::failures() const {
-  std::vector<std::string> messages;
-  for (const auto& entry : lanes_)
-    if (!entry.second.failure.empty()) messages.push_back(entry.second.failure);
+std::map<std::string, std::string> AlertQueue::failures() const {
+  std::map<std::string, std::string> messages;
+  for (const auto& [key, lane] : lanes_)
+    if (!lane.failure.empty()) messages.emplace(recipient_key(key.first, key.second), lane.failure);
   return messages;
 }
 

@@ -37,7 +37,7 @@ class AlertQueue {
   // Drops the waiting calls and the failures of recipients that `configured` denies.
   void retain(const std::function<bool(const std::string& alert, const std::string& recipient)>& configured);
   bool busy() const;                          // A call has started within kHeadStart.
-  std::vector<std::string> failures() const;  // Of the recipients whose last call failed.
+  std::map<std::string, std::string> failures() const;  // By key, of the recipients whose last call failed.
 
  private:
   using Key = std::pair<std::string, std::string>;  // AlertCall::alert and recipient.

@@ -106,7 +106,7 @@ void Alerts::forget_removed() {
   });
 }
 
-std::vector<std::string> Alerts::failures() {
+std::map<std::string, std::string> Alerts::failures() {
   forget_removed();
   return queue_.failures();
 }

@@ -21,7 +21,7 @@ class Alerts {
 
   // For a daemon that is about to exit. Calls `done` when no quick agent is running, at the latest after 3 s.
   void drain(std::function<void()> done);
-  std::vector<std::string> failures();  // AlertQueue::failures() of the alerts that still exist.
+  std::map<std::string, std::string> failures();  // AlertQueue::failures() of the alerts that still exist.
 
   // For events whose sender needs the outcome: see AlertQueue::add_awaited().
   std::vector<AlertCall> calls_for(AlertEvent event);

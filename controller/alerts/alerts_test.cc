@@ -120,7 +120,9 @@ TEST_F(ClusterAlerts, AFailureIsReportedUntilTheAlertIsRemoved) {
   cluster->primitive("r");
   settle();
   EXPECT_THAT(alerts->failures(),
-              ElementsAre("Alert a for recipient to failed: /bin/fail exited with status 3: no relay"));
+              ElementsAre(testing::Pair(
+                  recipient_key("a", "to"),
+                  "Alert a for recipient to failed: /bin/fail exited with status 3: no relay")));
   cluster->change({.kind = cib::Op::Kind::kDelete, .xml = R"(<alert id="a"/>)"});
   EXPECT_THAT(alerts->failures(), testing::IsEmpty());
 }

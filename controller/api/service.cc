@@ -211,6 +211,9 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return test_alert(request, reply);
     case Request::kHostHealth:
       return host_health(request, reply);
+    case Request::kHostReports:
+      if (!host.host_reports) break;
+      return reply(host.host_reports());
     case Request::kHealthCheck:
       return try_health_check(request, reply);
     case Request::BODY_NOT_SET:

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,6 +22,7 @@ class SecretRequest;
 class TestAlertRequest;
 class Availability;
 class AvailabilityRequest;
+class Status;
 }  // namespace systole::ipc
 
 namespace systole::controller {
@@ -31,7 +33,10 @@ class Service {
   // What the daemon has beside the node. Each may be empty.
   struct Host {
     std::function<void(const ipc::InputRequest&, std::function<void(const ipc::Response&)>)> inputs;
-    std::function<std::vector<std::string>()> warnings;
+    std::function<std::map<std::string, std::string>()> warnings;  // By what each is about.
+    std::function<void(ipc::Status&)>
+        recall;  // Adds the memory of services, and what the members have shared.
+    std::function<ipc::Response()> host_reports;
     std::function<Result<ipc::Availability>(const ipc::AvailabilityRequest&)> availability;
     std::function<void(const std::string& resource, const std::string& node, const std::string& author)>
         cleaned;

@@ -38,6 +38,7 @@ void Service::State::remote_request(const RemoteAddress& from, const std::string
       status.set_local_node(remote);
       status.set_local_id(0);
       status.clear_warnings();
+      status.clear_warning_objects();
       for (ipc::Status::Member& member : *status.mutable_nodes()) member.set_local(false);
     }
     auto& waiting = *response.mutable_waiting();

@@ -11,6 +11,17 @@ namespace {
 
 constexpr Seconds kEnginePatience{5};
 
+// `events` are newest first. One that was called off or withdrawn tells nothing of the devices.
+void add_failed_fencings(const std::vector<ipc::FenceOutcome>& events, ipc::Memory& memory) {
+  std::set<std::string_view> seen;
+  for (const ipc::FenceOutcome& event : events) {
+    if (event.action() == "on" || !event.instead_of().empty() || !seen.insert(event.target()).second)
+      continue;
+    if (!event.succeeded() && !event.called_off() && !event.withdrawn())
+      memory.add_failed_fencings(event.target());
+  }
+}
+
 }  // namespace
 
 void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) {
@@ -69,8 +80,12 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
   out.set_ring_state(ring_state(ring.state));
   out.set_enforces_acls(true);
   out.set_takes_groups(true);
-  if (host.warnings)
-    for (const std::string& warning : host.warnings()) out.add_warnings(warning);
+  for (const auto& [object, text] : host.warnings ? host.warnings() : std::map<std::string, std::string>()) {
+    out.add_warnings(text);
+    out.add_warning_objects(object);
+  }
+  if (body.memory()) add_failed_fencings(fence_history.events(), *out.mutable_memory());
+  if (body.memory() && host.recall) host.recall(out);
   for (const stonith::OpenRequest& open : node.fencer().open_requests())
     out.add_fencing_waits_ms(static_cast<std::uint64_t>(open.time_left.count()));
   if (!body.ring()) return reply(std::move(response));

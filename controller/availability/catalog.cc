@@ -13,12 +13,18 @@ namespace systole::controller::availability {
 
 class Catalog::Reader {
  public:
-  Reader(const cib::Document& document, Catalog& catalog) : document_(document), catalog_(catalog) {}
+  Reader(const cib::Document& document, LocalTime now, Catalog& catalog)
+      : document_(document), catalog_(catalog), resolver_(document.root(), now) {}
 
   void read() {
     for (const pugi::xml_node element : document_.section("resources").children()) add(element, {});
     for (const pugi::xml_node constraint : document_.section("constraints").children()) relate(constraint);
     for (Item& item : catalog_.items_) item.family = family_of(item.id);
+    const auto is_timed = [](pugi::xml_node each) {
+      return std::string_view(each.name()) == "date_expression";
+    };
+    catalog_.has_rules_ = document_.section("resources").find_node(is_timed) ||
+                          document_.section("rsc_defaults").find_node(is_timed);
   }
 
  private:
@@ -41,6 +47,11 @@ class Catalog::Reader {
     item.maintenance = cib::is_true(meta.get("maintenance"));
     item.cloned |= clone || name == "bundle";
     item.needs_promotion |= clone && promotes(element, meta);
+    if (clone)
+      item.has_one_primary =
+          item.needs_promotion && cib::parse_int(meta.get("promoted-max"))
+                                          .value_or(cib::parse_int(meta.get("master-max")).value_or(1)) == 1;
+    catalog_.replaces_vrrp_ |= std::string_view(element.attribute("type").value()) == "vrrp-notify";
     const std::vector<pugi::xml_node> primitives = cib::primitives_in(element);
     item.fence_device =
         !primitives.empty() && std::ranges::all_of(primitives, [this](pugi::xml_node primitive) {
@@ -107,10 +118,10 @@ class Catalog::Reader {
   const cib::Document& document_;
   Catalog& catalog_;
   std::map<std::string, std::string> links_;
-  cib::rules::Resolver resolver_ = cib::rules::Resolver::without_rules(document_.root());
+  cib::rules::Resolver resolver_;
 };
 
-Catalog::Catalog(const cib::Document& document) { Reader(document, *this).read(); }
+Catalog::Catalog(const cib::Document& document, LocalTime now) { Reader(document, now, *this).read(); }
 
 const Item* Catalog::find(const std::string& id) const {
   const auto found = index_.find(id);

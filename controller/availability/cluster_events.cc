@@ -33,7 +33,7 @@ Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const s
 }
 
 Entry cleanup_entry(const std::string& resource, const std::string& node, const std::string& author) {
-  return cluster_entry("#cleanup", ClusterEvent::CLEANUP, node, author, resource);
+  return cluster_entry(kCleanupSeries, ClusterEvent::CLEANUP, node, author, resource);
 }
 
 Entry roll_entry(const std::optional<cib::roll::Record>& roll) {

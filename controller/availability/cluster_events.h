@@ -20,6 +20,7 @@ Entry cleanup_entry(const std::string& resource, const std::string& node, const 
 Entry roll_entry(const std::optional<cib::roll::Record>& roll);  // Without one, the roll has ended.
 Entry drill_entry(const cib::drill::Report& report);
 
+inline constexpr const char* kCleanupSeries = "#cleanup";
 inline constexpr const char* kRollSeries = "#roll";
 inline constexpr const char* kDrillSeries = "#drill";
 inline std::string node_series(const std::string& node) { return "#node " + node; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include "base/monitor_options.h"
 #include "base/ocf.h"
 #include "pengine/observed/history.h"
 
@@ -39,6 +40,7 @@ Instance after_recurring(Instance instance, const Recorded& op) {
   if (instance.busy || op.task != "monitor") return instance;
   if (instance.phase == Phase::kStopped)
     return found_running(op) && has_failed(op) ? as_monitored(op) : instance;
+  if (op.failed_checks >= kChecksThatConfirm) return {Phase::kFailed};
   if (found_running(op)) return as_monitored(op);
   return has_failed(op) ? Instance{Phase::kFailed} : instance;
 }
@@ -55,6 +57,8 @@ Recorded read_operation(pugi::xml_node lrm_rsc_op) {
   op.status = lrm_rsc_op.attribute("op-status").as_int();
   op.exit_reason = lrm_rsc_op.attribute("exit-reason").value();
   op.interrupted = lrm_rsc_op.attribute(pengine::engine::kInterrupted).value();
+  op.failed_checks = lrm_rsc_op.attribute(pengine::engine::kFailedChecks).as_int();
+  op.failing_ms = lrm_rsc_op.attribute(pengine::engine::kFailingFor).as_llong();
   op.changed = lrm_rsc_op.attribute("last-rc-change").as_llong();
   return op;
 }

@@ -34,7 +34,11 @@ bool OpenGaps::is_due(std::int64_t now) const {
 std::vector<OpenGaps::Lasting> OpenGaps::review(const cib::Document& document, LocalTime local_now,
                                                 std::int64_t now,
                                                 const std::function<bool(const std::string&)>& is_promoted) {
-  const std::vector<pengine::Outage> outages = pengine::review_services(document, local_now).outages;
+  pengine::Memory memory;
+  for (const auto& [resource, gap] : gaps_)
+    memory.down[resource] = {epoch_seconds(local_now) - (now - gap.since) / 1000};
+  const std::vector<pengine::Outage> outages =
+      pengine::review_services(document, local_now, {}, memory).outages;
   std::vector<Lasting> lasting;
   for (auto entry = gaps_.begin(); entry != gaps_.end();) {
     auto& [resource, gap] = *entry;

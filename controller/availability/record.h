@@ -47,6 +47,8 @@ constexpr const char* kScheduler = "scheduler";
 constexpr const char* kMaintenance = "maintenance";
 constexpr const char* kNotProbed = "not-probed";
 }  // namespace causes
+// The detail of an outage that has begun with failed health checks.
+constexpr const char* kFailingCheck = "health check: failed";
 
 struct Entry {
   std::int64_t at = 0;

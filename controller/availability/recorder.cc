@@ -2,6 +2,7 @@
 
 #include "controller/availability/encoding.h"
 #include "controller/availability/entry_writer.h"
+#include "controller/availability/lasting_faults.h"
 #include "controller/availability/summary.h"
 #include "controller/records/properties.h"
 #include "ipc/systole.pb.h"
@@ -85,11 +86,18 @@ Result<ipc::Availability> Recorder::answer(const ipc::AvailabilityRequest& reque
     return fail(Errc::kUnavailable, "Node {} is still reading its availability record; try again",
                 node_.name());
   const bool current = tracker_ && !tracker_->catalog_outdated();
-  const Catalog fresh = current ? Catalog() : Catalog(node_.cib().document());
+  const Catalog fresh = current ? Catalog() : Catalog(node_.cib().document(), node_.local_now());
   auto result = summarize(record_, current ? tracker_->catalog() : fresh, unvouched(monotonic_ms()), request);
   const auto* writer = tracker_ && recorder_ ? node_.config().find(*recorder_) : nullptr;
   if (result && writer != nullptr) result->set_recorder(writer->name);
   return result;
+}
+
+void Recorder::recall(ipc::Memory& memory) const {
+  if (!tracker_) return;
+  add_downtimes(record_, tracker_->catalog(), memory);
+  if (!tracker_->accepts_split())
+    add_doublings(record_, tracker_->catalog(), monotonic_ms() + shift(), memory);
 }
 
 // --- Time -------------------------------------------------------------------------------------------------
@@ -123,7 +131,7 @@ void Recorder::tick() {
   if (now - std::exchange(last_tick_, now) > 2 * to_ms(kHeartbeat)) watched_since_ = now;
   tick_timer_.start(kHeartbeat, [this] { tick(); });
   review();
-  if (tracker_) tracker_->check_settings(now);
+  if (tracker_) tracker_->follow_rules(now);
   if (is_recorder()) write(true);
 }
 
@@ -202,6 +210,11 @@ void Recorder::begin_watch() {
       Tracker::Inputs{[this]() -> const cib::Document& { return node_.cib().document(); },
                       [this] { return node_.local_now(); }, [this](NodeId node) { return last_alive(node); },
                       [this](const Entry& entry) {
+                        if (entry.is_event() && entry.cause == causes::kRanTwice &&
+                            !tracker_->accepts_split())
+                          log_.about(entry.node, entry.resource)
+                              .warning("Resource {} was found active on {} while {}; check its data",
+                                       entry.resource, entry.node, entry.detail);
                         unwritten_.push_back(entry);
                         write_soon();
                       },

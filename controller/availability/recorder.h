@@ -14,6 +14,7 @@
 namespace systole::ipc {
 class Availability;  // ipc/systole.pb.h
 class AvailabilityRequest;
+class Memory;
 }  // namespace systole::ipc
 
 namespace systole::controller::availability {
@@ -38,6 +39,7 @@ class Recorder {
   void note(Entry event) { note(std::move(event), monotonic_ms()); }
 
   Result<ipc::Availability> answer(const ipc::AvailabilityRequest& request);
+  void recall(ipc::Memory& memory) const;  // Adds nothing unless this partition watches the resources.
   const Record& record() const { return record_; }
 
  private:

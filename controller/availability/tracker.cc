@@ -48,6 +48,14 @@ Entry failure_of(const Recorded& op) {
           .detail = describe_failure(op),
           .exit_reason = std::string(beginning(op.exit_reason, kLongestText))};
 }
+// Failed health checks end a service before they fail its monitor.
+Entry end_by(const Recorded& op) {
+  if (op.failed_checks == 0 && !is_failure(op))
+    return {.state = State::kUnplanned, .cause = causes::kFoundStopped};
+  Entry end = failure_of(op);
+  if (op.failed_checks > 0) end.detail = kFailingCheck;
+  return end;
+}
 Entry unplanned(const char* cause, const std::string& detail = "") {
   return {.state = State::kUnplanned, .cause = cause, .detail = detail};
 }
@@ -67,7 +75,7 @@ bool shuts_down(const cib::Document& document, const std::string& node) {
 }  // namespace
 
 Tracker::Tracker(Inputs inputs, const membership::View& view, std::int64_t now)
-    : inputs_(std::move(inputs)), members_(view.members), catalog_(inputs_.document()) {
+    : inputs_(std::move(inputs)), members_(view.members), catalog_(inputs_.document(), inputs_.local_time()) {
   settings_ = read_settings();
   auto observed = std::exchange(inputs_.observed, [](const Entry&) {});  // Until all nodes are read.
   for (const pugi::xml_node state : inputs_.document().section("status").children("node_state")) {
@@ -205,11 +213,14 @@ void Tracker::on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::i
     migration.node = name_of(place.first);
     primitives_[key].migration = std::move(migration);
   }
-  set(place, next, now, [&] {
-    if (is_failure(op)) return failure_of(op);
-    if (op.task != "monitor") return explain_stop(place, now);
-    return unplanned(causes::kFoundStopped);
-  });
+  const std::int64_t at = next.phase == Phase::kFailed ? now - op.failing_ms : now;
+  set(place, next, at,
+      [&] { return is_failure(op) || op.task == "monitor" ? end_by(op) : explain_stop(place, now); });
+  // A remote node has the name of its connection, and is lost with it.
+  if (op.failing_ms > 0 && op.failed_checks == 0 && before.phase == Phase::kRunning)
+    if (const pugi::xml_node remote = node_state(inputs_.document(), std::string_view(place.second));
+        remote.attribute("remote_node").as_bool())
+      on_departure(id_of(remote), now, at);
   if (before.busy != next.busy) episode_.acted(now, !busy_.empty());
   const Item* item = catalog_.find(key);
   if (item == nullptr) return;
@@ -225,9 +236,7 @@ void Tracker::read_node(NodeId node, std::int64_t now) {
     if (!history.probed) continue;
     const Place place{node, resource.attribute("id").value()};
     mark_probed(place);
-    set(place, history.instance, now, [&] {
-      return is_failure(history.last) ? failure_of(history.last) : unplanned(causes::kFoundStopped);
-    });
+    set(place, history.instance, now, [&] { return end_by(history.last); });
   }
 }
 
@@ -306,6 +315,13 @@ Tracker::Settings Tracker::read_settings() const {
   return settings;
 }
 
+void Tracker::follow_rules(std::int64_t now) {
+  check_settings(now);
+  if (!catalog_.has_rules()) return;
+  outdated_since_ = outdated_since_.value_or(now);
+  update_catalog();
+}
+
 void Tracker::check_settings(std::int64_t now) {
   Settings settings = read_settings();
   if (settings == settings_) return;
@@ -319,7 +335,7 @@ void Tracker::check_settings(std::int64_t now) {
 void Tracker::update_catalog() {
   const auto since = std::exchange(outdated_since_, std::nullopt);
   if (!since) return;
-  catalog_ = Catalog(inputs_.document());
+  catalog_ = Catalog(inputs_.document(), inputs_.local_time());
   // A bundle's containers may have run before the catalog knew their owner.
   for (auto entry = primitives_.begin(); entry != primitives_.end();) {
     const std::string key = key_of(entry->first);
@@ -378,8 +394,8 @@ void Tracker::set(const Place& place, Instance next, std::int64_t at, const Expl
       gaps_.contains(key))
     make_unplanned(key, gaps_.since(key), unplanned(causes::kNoQuorum));
   if (next.phase == Phase::kStarting) doubled_.erase(key);
-  if (before.phase == Phase::kStopped && next.phase == Phase::kRunning && !next.busy)
-    note_second_copy(place, at);
+  const bool appears = before.phase == Phase::kStopped || (next.promoted && !before.promoted && !before.busy);
+  if (appears && next.phase == Phase::kRunning && !next.busy) note_second_copy(place, next.promoted, at);
   if (next != before) primitive.changed = at;
   primitive.instances[place] = next;
   if (next.phase == Phase::kStopped) primitive.instances.erase(place);
@@ -391,18 +407,23 @@ void Tracker::set(const Place& place, Instance next, std::int64_t at, const Expl
   if (const Item* item = catalog_.find(key)) report(*item, at);
 }
 
-// The resource is found running at `place`, where the cluster has not started it.
-void Tracker::note_second_copy(const Place& place, std::int64_t now) {
+// The resource is found running or promoted at `place`, where the cluster has not started or promoted it.
+void Tracker::note_second_copy(const Place& place, bool promoted, std::int64_t now) {
   const Item* item = catalog_.owner_of(place.second);
-  if (item == nullptr || item->cloned || item->fence_device) return;
+  if (item == nullptr || item->fence_device || (item->cloned && !(item->has_one_primary && promoted))) return;
   const Primitive& primitive = primitives_[item->id];
   const auto first = std::ranges::find_if(primitive.instances, [&](const auto& each) {
-    return each.first.first != place.first && each.second.phase == Phase::kRunning;
+    return each.first.first != place.first && counts(*item, each.second, Phase::kRunning);
   });
-  if (first == primitive.instances.end() || primitive.migration) return;
-  doubled_[item->id] = now;
-  inputs_.observed({now, item->id, State::kFailedOperation, causes::kRanTwice, name_of(place.first),
-                    "it also ran on " + name_of(first->first.first), ""});
+  const bool migrates =
+      primitive.migration && std::ranges::any_of(primitive.instances, [&](const auto& each) {
+        return name_of(each.first.first) == primitive.migration->node;
+      });
+  if (first == primitive.instances.end() || migrates) return;
+  if (!item->cloned) doubled_[item->id] = now;
+  inputs_.observed(
+      {now, item->id, State::kFailedOperation, causes::kRanTwice, name_of(place.first),
+       (item->cloned ? "it was also promoted on " : "it also ran on ") + name_of(first->first.first), ""});
 }
 
 bool Tracker::lacks_quorum() const {

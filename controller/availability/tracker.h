@@ -35,8 +35,8 @@ class Tracker {
 
   void on_change(const cib::Change& change, std::int64_t now);  // Not for a whole document.
   void on_view(const membership::View& view, std::int64_t now);
-  // Rules may have changed the cluster's properties.
-  void check_settings(std::int64_t now);
+  // Rules may have changed the cluster's properties, or the resources' meta attributes.
+  void follow_rules(std::int64_t now);
   // A planned outage that the cluster cannot end becomes an unplanned one, from its beginning. Call this
   // about once a second while there are gaps; it runs the scheduler only when one is due.
   void review_gaps(std::int64_t now);
@@ -45,6 +45,7 @@ class Tracker {
   bool catalog_outdated() const { return outdated_since_.has_value(); }
   void update_catalog();
   const Catalog& catalog() const { return catalog_; }
+  bool accepts_split() const { return catalog_.replaces_vrrp() && !settings_.fencing; }
   std::vector<Entry> present() const;  // The last report on each primitive, and on the roll.
 
  private:
@@ -66,6 +67,7 @@ class Tracker {
   using Explain = std::function<Entry()>;
 
   void on_configuration(const cib::Change& change, std::int64_t now);
+  void check_settings(std::int64_t now);
   void on_roll(std::int64_t now);
   void on_drill(std::int64_t now);
   void on_operations(pugi::xml_node node_state, std::int64_t now);
@@ -82,7 +84,7 @@ class Tracker {
   std::string name_of(NodeId node) const;
   void mark_probed(const Place& place);
   void set(const Place& place, Instance next, std::int64_t at, const Explain& explain);
-  void note_second_copy(const Place& place, std::int64_t now);
+  void note_second_copy(const Place& place, bool promoted, std::int64_t now);
   bool lacks_quorum() const;
   void make_unplanned(const std::string& key, std::int64_t since, Entry reason);
   Entry loss_of(NodeId node) const;

@@ -5,6 +5,7 @@
 
 #include "cib/reading/replication.h"
 #include "controller/availability/entry_writer.h"
+#include "controller/availability/lasting_faults.h"
 #include "controller/availability/summary.h"
 #include "controller/records/node_states.h"
 
@@ -89,6 +90,8 @@ class AvailabilityTracker : public testing::Test {
         .resource = resource, .kind = {"ocf", "pacemaker", "Dummy"}, .task = task, .interval_ms = interval};
     op.transition_key = to_string(TransitionKey{1, 1, expected, "u"});
     op.changed = now / 1000;
+    op.failed_checks = std::exchange(failed_checks, 0);
+    op.failing_ms = std::exchange(failing_ms, 0);
     if (rc != kRcPending) std::tie(op.call_id, op.rc, op.status) = std::tuple(++calls, rc, 0);
     pugi::xml_document change;
     append_history(state_in(change, node), std::to_string(node), resource, op.kind, history_entries(op));
@@ -137,6 +140,27 @@ class AvailabilityTracker : public testing::Test {
     return summarize(record, tracker->catalog(), {0, now + 1, 0}, request).value();
   }
 
+  // "web since 5: start n1 start n2" for each resource that is down, and "twice: web" for each that has run
+  // twice.
+  std::string remembered() const {
+    ipc::Memory memory;
+    add_downtimes(record, tracker->catalog(), memory);
+    add_doublings(record, tracker->catalog(), now, memory);
+    std::string text;
+    for (const auto& down : memory.down()) {
+      text += fmt::format("{} since {}:", down.resource(), down.since());
+      for (const auto& failure : down.failures())
+        text += fmt::format(" {} {}", failure.task(), failure.node());
+    }
+    for (const auto& doubling : memory.doubled()) text += "twice: " + doubling.resource();
+    return text;
+  }
+  void clean_up(const char* resource, const char* node) {
+    Entry entry = cleanup_entry(resource, node, "alice");
+    entry.at = now += 1000;
+    record.add(entry);
+  }
+
   // "2 up n1, 5 unplanned failure n1": with the second at which each began.
   std::string story(const char* resource) const {
     constexpr const char* kStates[] = {"up", "unknown", "planned", "unplanned", "deleted"};
@@ -159,6 +183,8 @@ class AvailabilityTracker : public testing::Test {
   bool reads_at_once = true;  // The recorder reads a changed configuration a moment later.
   std::int64_t now = 0;
   int calls = 0;
+  int failed_checks = 0;  // These two are for the next operation.
+  std::int64_t failing_ms = 0;
 };
 
 TEST(AvailabilityEpisode, AJoinDuringARecoveryExplainsALaterStop) {
@@ -529,6 +555,108 @@ TEST_F(AvailabilityTracker, ANewWatcherReadsTheSameStatesFromTheHistory) {
   write();
   EXPECT_EQ(story("up") + ", " + story("failed") + ", " + story("recovered") + ", " + story("promoted"),
             "21 up n1, 21 unplanned failure n1, 21 up n2, 21 up n1");
+}
+
+TEST_F(AvailabilityTracker, AnOutageThatChecksHaveConfirmedBeginsWithTheFirstOfThem) {
+  begin(tracked_primitive("web"));
+  run(1, "web", "start");
+  const auto check = [&](int failed, int for_s, int rc = 0) {
+    now += 9000;
+    std::tie(failed_checks, failing_ms) = std::pair(failed, for_s * 1000);
+    monitor(1, "web", rc);
+  };
+  check(1, 5);
+  check(0, 0);
+  EXPECT_EQ(story("web"), "2 up n1");
+  check(1, 5);
+  check(2, 15);
+  EXPECT_EQ(story("web"), "2 up n1, 27 unplanned failure n1");
+  check(2, 25, 1);
+  run(1, "web", "stop");
+  EXPECT_EQ(remembered(), "web since 27: health check n1");
+  run(1, "web", "start");
+  check(2, 8);
+  check(0, 0);
+  EXPECT_EQ(story("web"), "2 up n1, 27 unplanned failure n1, 56 up n1, 58 unplanned failure n1, 76 up n1");
+  EXPECT_EQ(remembered(), "");
+}
+
+TEST_F(AvailabilityTracker, FailedStartsAreRememberedUntilOneSucceedsOrAPersonActs) {
+  begin("<group id='g'>" + tracked_primitive("web") + "</group>");
+  for (const unsigned node : {1U, 2U, 1U}) {
+    run(node, "web", "start", 1);
+    run(node, "web", "stop");
+  }
+  operation(2, "web", "start", kRcPending, 0);
+  EXPECT_EQ(remembered(), "web since 2: start n2 start n1");
+  clean_up("other", "");
+  clean_up("g", "n2");
+  EXPECT_EQ(remembered(), "web since 2: start n1");
+  operation(2, "web", "start", 0, 0);
+  EXPECT_EQ(remembered(), "");
+  monitor(2, "web", 7);
+  run(2, "web", "stop");
+  EXPECT_EQ(remembered(), "web since 17:");
+  now += 1000;
+  meta("primitive", "web", "target-role", "Stopped");
+  EXPECT_EQ(remembered(), "");
+}
+
+TEST_F(AvailabilityTracker, ASecondCopyOrPrimaryIsRememberedForADayOrUntilACleanup) {
+  begin(tracked_primitive("web") +
+        "<clone id='c'><meta_attributes id='m'><nvpair id='p' name='promotable' "
+        "value='true'/></meta_attributes>" +
+        tracked_primitive("db") + "</clone>");
+  run(1, "web", "start");
+  for (const unsigned node : {1U, 2U}) run(node, "db", "start");
+  run(1, "db", "promote");
+  operation(3, "db", "monitor", 0, 7);
+  EXPECT_EQ(remembered(), "");
+  operation(2, "web", "monitor", 0, 7);
+  EXPECT_EQ(remembered(), "twice: web");
+  clean_up("web", "");
+  monitor(2, "db", 8);
+  EXPECT_EQ(remembered(), "twice: db");
+  now += kDoublingKeptMs + 1000;
+  EXPECT_EQ(remembered(), "");
+}
+
+TEST_F(AvailabilityTracker, ARuleBeginsAndEndsAMaintenance) {
+  begin(
+      R"(<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m"><rule id="r" score="1">)"
+      R"(<date_expression id="d" operation="in_range" start="1970-01-01 00:01:00Z" end="1970-01-01 00:02:00Z"/></rule>)"
+      R"(<nvpair id="n" name="maintenance" value="true"/></meta_attributes></primitive>)");
+  run(1, "web", "start");
+  for (const int second : {50, 70, 130}) {
+    tracker->follow_rules(now = second * 1000);
+    write();
+  }
+  EXPECT_EQ(story("web"), "2 up n1, 70 unknown maintenance, 130 up n1");
+}
+
+TEST_F(AvailabilityTracker, TheOutageOnARemoteNodeBeginsWithItsLastAnswer) {
+  begin(tracked_primitive("web") + tracked_primitive("n9"));
+  modify("status", R"(<status><node_state id="9" uname="n9" remote_node="true" in_ccm="true"/></status>)",
+         clients::kJoin);
+  run(1, "n9", "start");
+  run(9, "web", "start");
+  now += 60'000;
+  failing_ms = 30'000;
+  monitor(1, "n9", 1);
+  EXPECT_EQ(story("web"), "4 up n9, 35 unknown node-lost n9");
+  fence(9);
+  EXPECT_EQ(answer().resources(0).outages(0).begin_ms(), 35'000);
+}
+
+TEST_F(AvailabilityTracker, AMigrationIsNoSecondCopyAndHidesNoLaterOne) {
+  begin(tracked_primitive("vm"));
+  run(1, "vm", "start");
+  run(1, "vm", "migrate_to");
+  operation(2, "vm", "migrate_from", 0, 0);
+  run(1, "vm", "stop");
+  EXPECT_EQ(remembered(), "");
+  operation(3, "vm", "monitor", 0, 7);
+  EXPECT_EQ(remembered(), "twice: vm");
 }
 
 }  // namespace

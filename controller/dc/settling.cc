@@ -55,7 +55,7 @@ int active_instances(const std::vector<pengine::ResourceStatus>& resources) {
   for (const pengine::ResourceStatus& resource : resources) {
     count += active_instances(resource.children);
     if (resource.kind == pengine::ResourceStatus::Kind::kPrimitive && resource.nodes.size() == 1 &&
-        !resource.failed)
+        resource.is_sound())
       count += resource.role == pengine::Role::kPromoted ? 2 : 1;
   }
   return count;

@@ -163,8 +163,9 @@ void TransitionRunner::withdraw_waits() {
 }
 
 // While a backend is down, some start nearly always waits for its health check, and the next plan may have to
-// recover a lost node. So an aborted transition leaves such starts running. The next plan finds them pending
-// and asks for them again, as a new DC would. True: it has left one.
+// recover a lost node. The same holds for the pause of a crash loop. So an aborted transition leaves such
+// starts running. The next plan finds them pending and asks for them again, as a new DC would. True: it has
+// left one.
 bool TransitionRunner::stop_awaiting_checks() {
   // Without probes, a refresh before the next plan would erase all knowledge of the start.
   if (checking_.empty() || !transition_->aborted() || skips_probes(replica_.document().root())) return false;
@@ -591,7 +592,12 @@ bool TransitionRunner::awaits(const std::string& transition_key, std::string_vie
 void TransitionRunner::on_waiting(const wire::Waiting& waiting) {
   const auto key = parse_transition_key(waiting.transition_key());
   const int index = key ? in_flight(*key) : -1;
-  if (index >= 0) await(index, Milliseconds(waiting.most_ms()));
+  if (index < 0) return;
+  await(index, Milliseconds(waiting.most_ms()));
+  if (!waiting.pauses() || transition_->graph().actions[static_cast<std::size_t>(index)].task != "start")
+    return;
+  ports_.timers->cancel(std::exchange(checking_[index], 0));
+  if (stop_awaiting_checks()) run();
 }
 
 void TransitionRunner::on_delivered(const wire::ActionBatch& batch) {

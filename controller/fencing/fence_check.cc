@@ -4,6 +4,8 @@
 #include <deque>
 
 #include "cib/document/values.h"
+#include "cib/fencing/sbd_report.h"
+#include "cib/reading/nodes.h"
 #include "controller/dc/transition_runner.h"
 #include "controller/fencing/history_keeper.h"
 #include "controller/records/properties.h"
@@ -193,6 +195,7 @@ void add_watchdog(Node& node, Check::Target& target, NodeLife life, const std::s
   request.target = target.node();
   request.life = life;
   request.action = action;
+  target.set_watchdog_wait_ms(check_ms(node.fallback()->usual_wait(request).value_or(Milliseconds(0))));
   const auto time = node.fallback()->time_needed(request);
   if (time)
     target.set_watchdog_ms(check_ms(*time));
@@ -208,6 +211,16 @@ NodeId tie_breaking_member(const membership::QuorumOptions& options, const std::
   if (options.tie_breaker == TieBreaker::kHighest) return members.back().node;
   const auto listed = std::ranges::find_first_of(options.tie_breaker_nodes, members, {}, {}, &NodeLife::node);
   return listed != options.tie_breaker_nodes.end() ? *listed : NodeId{};
+}
+
+// A message on SBD disks takes their present msgwait, however long the last one took.
+std::optional<Milliseconds> msgwait_of(Node& node, const Check::Target& target) {
+  const auto& first = target.levels(0).devices();
+  const auto report = cib::fencing::sbd_report_of(cib::node_state(node.cib().document(), target.node()));
+  if (first.size() != 1 || first[0].agent() != cib::fencing::kSbdAgent || !report || report->disks.empty())
+    return std::nullopt;
+  const Seconds longest = std::ranges::max(report->disks, {}, &cib::fencing::SbdDisk::msgwait).msgwait;
+  return longest > Seconds(0) ? std::optional<Milliseconds>(longest) : std::nullopt;
 }
 
 // There is none if the others would lack quorum, and it has no executor if none of them can use a device.
@@ -226,8 +239,9 @@ void add_forecast(Node& node, Check::Target& target, const membership::Configure
   out.set_wait(wire_wait(forecast.wait));
   out.set_least_ms(check_ms(forecast.least));
   out.set_most_ms(check_ms(forecast.most));
-  out.set_measured(forecast.device_time.has_value());
-  out.set_device_ms(check_ms(forecast.device_time.value_or(Milliseconds::zero())));
+  const auto device_time = msgwait_of(node, target).or_else([&] { return forecast.device_time; });
+  out.set_measured(device_time.has_value());
+  out.set_device_ms(check_ms(device_time.value_or(Milliseconds::zero())));
   out.set_lead_ms(check_ms(forecast.lead.value_or(Milliseconds::zero())));
   out.set_too_slow(forecast.too_slow);
 }

@@ -232,6 +232,10 @@ Result<Milliseconds> WatchdogFencing::time_needed(const stonith::Request& reques
       [this](const auto& target) { return waiter_.time_needed(target, pause()); });
 }
 
+Result<Milliseconds> WatchdogFencing::usual_wait(const stonith::Request& request) const {
+  return target_of(request).transform([](const auto& target) { return target.wait; });
+}
+
 void WatchdogFencing::fence(const stonith::Request& request, std::function<void(Result<void>)> done) {
   auto target = target_of(request);
   if (!target) {

@@ -56,6 +56,7 @@ class WatchdogFencing final : public stonith::Fallback {
   bool is_used() const { return asked_ && listed_ && unwanted_.empty(); }  // On this node.
 
   Result<Milliseconds> time_needed(const stonith::Request& request) const override;
+  Result<Milliseconds> usual_wait(const stonith::Request& request) const override;
   void fence(const stonith::Request& request, std::function<void(Result<void>)> done) override;
 
  private:

@@ -122,12 +122,14 @@ bool Courier::repeat_next(const std::string& recipient, Route& route, const Ledg
     const Incident* incident = ledger.find(route.repeats.front());
     route.repeats.pop_front();
     if (incident == nullptr || incident->until) continue;
-    AlertEvent event = incident_event(*incident, Told::kBeginning);
-    event.values["health_repeated"] = "true";
-    return deliver(recipient, route, std::move(event), [this, &route](const std::string& failure) {
-      if (!failure.empty()) route.repeats.clear();
-      resume_();
-    });
+    // The partition with quorum may have ended the others, and nobody would end them again.
+    const Finding& finding = incident->finding;
+    if (!node_.quorum().quorate && finding.kind != "no-quorum" && finding.host != node_.name()) continue;
+    return deliver(recipient, route, incident_event(*incident, Told::kBeginning),
+                   [this, &route](const std::string& failure) {
+                     if (!failure.empty()) route.repeats.clear();
+                     resume_();
+                   });
   }
   return false;
 }
@@ -167,10 +169,10 @@ void Courier::stand_down() {
   std::erase_if(routes_, [](const auto& entry) { return !entry.second.calling; });
 }
 
-std::vector<std::string> Courier::failures() const {
-  std::vector<std::string> messages;
+std::map<std::string, std::string> Courier::failures() const {
+  std::map<std::string, std::string> messages;
   for (const auto& [recipient, route] : routes_)
-    if (!route.failure.empty()) messages.push_back(route.failure);
+    if (!route.failure.empty()) messages.emplace(recipient, route.failure);
   return messages;
 }
 

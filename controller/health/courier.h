@@ -28,8 +28,9 @@ class Courier {
   Courier(Timers& timers, Node& node, Alerts& alerts, Delivered delivered, std::function<void()> resume);
 
   void dispatch(const Ledger& ledger);
-  void stand_down();                          // Another member delivers now. Calls that run still finish.
-  std::vector<std::string> failures() const;  // Of the recipients that wait for an alert after a failure.
+  void stand_down();  // Another member delivers now. Calls that run still finish.
+  std::map<std::string, std::string> failures()
+      const;  // By key, of the recipients that wait for an alert after a failure.
 
  private:
   struct Route {

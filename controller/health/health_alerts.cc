@@ -9,6 +9,7 @@
 namespace systole::controller::health {
 namespace {
 
+constexpr const char* kCheckObject = "health-check";
 constexpr Milliseconds kSyncPoll{100};
 constexpr Seconds kReviewPeriod{10};              // Date rules can enable an alert.
 constexpr std::size_t kIncidentsPerMessage = 32;  // Even with the longest texts, the ring takes that.
@@ -80,10 +81,10 @@ void HealthAlerts::finish() {
   if (save_timer_.pending()) save();
 }
 
-std::vector<std::string> HealthAlerts::warnings() const {
-  std::vector<std::string> messages = courier_.failures();
+std::map<std::string, std::string> HealthAlerts::warnings() const {
+  std::map<std::string, std::string> messages = courier_.failures();
   if (const std::string& failure = host_.failure.empty() ? cluster_.failure : host_.failure; !failure.empty())
-    messages.push_back(failure);
+    messages.emplace(kCheckObject, failure);
   return messages;
 }
 
@@ -251,7 +252,7 @@ void HealthAlerts::checked(Watch& watch, Evaluation evaluation, Result<std::vect
   } else {
     // Health lists it among the daemon's warnings, but cannot be asked.
     evaluation.partial = true;
-    evaluation.findings = {{"daemon", "daemon-warning", "", node_.name(), failure,
+    evaluation.findings = {{"daemon", "daemon-warning", kCheckObject, node_.name(), failure,
                             "run crm cluster health on that node, and see its log"}};
   }
   record(watch.tracker.judge(evaluation, ledger_.ongoing(), ports_.clock->now(), ports_.clock->wall()),

@@ -38,8 +38,8 @@ class HealthAlerts {
   // Uses the clock, the timers and the random numbers of `ports`. Must outlive the node's last event.
   HealthAlerts(Ports ports, Logger log, Node& node, Alerts& alerts, Check check);
 
-  void finish();                              // The node has left the cluster.
-  std::vector<std::string> warnings() const;  // A check or an agent fails.
+  void finish();                                        // The node has left the cluster.
+  std::map<std::string, std::string> warnings() const;  // A check or an agent fails. By their objects.
   bool announces() const { return announcer_ && agreed_; }
   const Ledger& ledger() const { return ledger_; }
 

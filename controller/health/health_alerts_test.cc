@@ -161,10 +161,8 @@ TEST_F(HealthAlertsTest, OnlyAlertmanagerGetsAnOpenIncidentAgainEachMinute) {
   down = {"db"};
   pass(20);
   EXPECT_THAT(news("/bin/am"), ElementsAre("begin not-running db"));
-  EXPECT_FALSE(received.back().contains("CRM_alert_health_repeated"));
   pass(120);
   EXPECT_THAT(news("/bin/am"), ElementsAre("begin not-running db", "begin not-running db"));
-  EXPECT_EQ(received.back()["CRM_alert_health_repeated"], "true");
   EXPECT_EQ(received.back()["CRM_alert_health_id"], received.front()["CRM_alert_health_id"]);
 
   int refusals = 0;
@@ -179,6 +177,15 @@ TEST_F(HealthAlertsTest, OnlyAlertmanagerGetsAnOpenIncidentAgainEachMinute) {
   pass(200);
   EXPECT_THAT(news("/bin/am"), ElementsAre("end not-running db"));
   EXPECT_THAT(news(), ElementsAre("begin not-running db", "end not-running db"));
+
+  down = {"db"};
+  pass(20);
+  crash("n1");
+  crash("n2");
+  pass(30);
+  news("/bin/am");
+  pass(60);
+  EXPECT_THAT(news("/bin/am"), ElementsAre("begin no-quorum")) << "the others may have ended the rest";
 }
 
 TEST_F(HealthAlertsTest, AnAlertListsWhatItsCauseAffectsAndTheNextAnnouncerKnowsThat) {
@@ -377,7 +384,8 @@ TEST_F(HealthAlertsTest, FiveHundredOutagesWaitForAReceiverThatIsDown) {
   pass(30);
   EXPECT_EQ(news("/bin/other").size(), 500U);
   EXPECT_THAT(lives["n3"]->health.warnings(),
-              ElementsAre(HasSubstr("/bin/pager exited with status 7: refused")));
+              ElementsAre(testing::Pair(recipient_key("pager", ""),
+                                        HasSubstr("/bin/pager exited with status 7: refused"))));
   down.clear();
   pass(40);
   crash("n3");
@@ -431,7 +439,8 @@ TEST_F(HealthAlertsTest, ACheckThatFailsIsAnnouncedEndsNothingAndIsTakenOver) {
   down = {"db", "web"};
   pass(60);
   EXPECT_THAT(news(), ElementsAre("begin not-running web", "begin daemon-warning n3"));
-  EXPECT_THAT(lives["n3"]->health.warnings(), ElementsAre("Alerts cannot check health on n3: it crashed"));
+  EXPECT_THAT(lives["n3"]->health.warnings(),
+              ElementsAre(testing::Pair("health-check", "Alerts cannot check health on n3: it crashed")));
   broken = {"n1", "n2", "n3"};
   pass(60);
   EXPECT_THAT(news(), UnorderedElementsAre("begin daemon-warning n1", "begin daemon-warning n2"));

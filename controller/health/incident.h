@@ -22,6 +22,8 @@ struct Finding {
   std::string identity() const { return area + "/" + kind + "/" + object; }
   // One outage of a service can pass through all of these kinds.
   bool is_outage() const { return kind == "not-running" || kind == "no-primary" || kind == "blocked"; }
+  // It concerns all members, but only a check as root finds it.
+  bool needs_root() const { return kind == "missing-secret" || kind == "remote-key"; }
   // Findings with the same subject belong to one incident.
   std::string subject() const {
     return host + "/" + (is_outage() ? "outage" : area + "/" + kind) + "/" + object;

@@ -21,8 +21,14 @@ bool is_unchecked_link(const Evaluation& evaluation, const Finding& finding) {
 
 bool covers(const Evaluation& evaluation, const Finding& finding) {
   if (!finding.host.empty()) return evaluation.hosts.contains(finding.host);
-  const bool of_secrets = finding.kind == "missing-secret" || finding.kind == "remote-key";
-  return of_secrets ? evaluation.of_secrets : evaluation.of_cluster;
+  return finding.needs_root() ? evaluation.of_secrets : evaluation.of_cluster;
+}
+
+// A second copy is usually stopped before any check sees it, and health then only notes it.
+Evaluation with_recent_doublings(Evaluation evaluation, WallTime now) {
+  for (Finding& each : evaluation.findings)
+    each.wrong |= each.kind == "ran-twice" && each.since && now - *each.since < Tracker::kDoublingAlarms;
+  return evaluation;
 }
 
 Duration begin_after(const Finding& finding) {
@@ -187,7 +193,7 @@ class Tracker::Judgement {
 
 Tracker::Decision Tracker::judge(const Evaluation& evaluation, const std::vector<const Incident*>& open,
                                  Time now, WallTime wall) {
-  return Judgement(*this, evaluation, open, now, wall).run();
+  return Judgement(*this, with_recent_doublings(evaluation, wall), open, now, wall).run();
 }
 
 }  // namespace systole::controller::health

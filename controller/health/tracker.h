@@ -35,6 +35,8 @@ class Tracker {
   static constexpr Seconds kEndAfter{10};  // For how long it must be gone before the incident ends.
   // For how long an outage lasts on while health only notes it, as it does when a start is under way.
   static constexpr Seconds kLongestNote{300};
+  static constexpr Seconds kDoublingAlarms{
+      120};  // For how long the note that a service ran twice counts as wrong.
 
   struct Ending {
     std::string id;

@@ -218,5 +218,14 @@ TEST(IncidentLedger, IsBoundedAndCountsWhatItDrops) {
   EXPECT_EQ(ledger.find("06999"), nullptr);
 }
 
+TEST_F(IncidentTracker, TheNoteThatAServiceRanTwiceIsOneIncident) {
+  const Finding note{.area = "resource",
+                     .kind = "ran-twice",
+                     .object = "db",
+                     .wrong = false,
+                     .since = WallTime(Seconds(99))};
+  EXPECT_THAT(lasts(3600, {note}), ElementsAre("102 begin ran-twice 99", "229 end 219"));
+}
+
 }  // namespace
 }  // namespace systole::controller::health

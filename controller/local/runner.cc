@@ -50,7 +50,7 @@ void Runner::perform(wire::Action action, const std::string& key, std::int64_t n
     action.set_timeout_ms(action.timeout_ms() + static_cast<std::uint32_t>(missing.count()));
     (*action.mutable_meta())["CRM_meta_timeout"] = std::to_string(action.timeout_ms());
   }
-  tell_wait(key, executor_.busy(action.resource()) + missing);
+  tell_wait(action, key, missing);
   if (action.interval_ms() > 0) return start_recurring(action, key);
   history_.record(pending(action, key, now));
   const InFlightPtr same = same_in_flight(action);
@@ -123,11 +123,15 @@ Milliseconds Runner::missing_time(const wire::Action& action) const {
   return Milliseconds(started->timeout_ms() - action.timeout_ms());
 }
 
-void Runner::tell_wait(const std::string& key, Duration most) {
+void Runner::tell_wait(const wire::Action& action, const std::string& key, Duration missing) {
+  const Duration pause =
+      task_of(action) == Task::kStart ? executor_.restart_pause(action.resource()) : Duration::zero();
+  const Duration most = executor_.busy(action.resource()) + missing + pause;
   if (most == Duration::zero()) return;
   wire::Waiting waiting;
   waiting.set_transition_key(key);
   waiting.set_most_ms(to_ms(most));
+  waiting.set_pauses(pause > Duration::zero());
   effects_.waiting(waiting);
 }
 
@@ -246,6 +250,10 @@ void Runner::watch_device(const OpId& id) {
                     });
 }
 
+std::int64_t Runner::silence_of(const wire::Action& action) const {
+  return is_connection(action) && effects_.silence ? to_ms(effects_.silence(action.resource())) : 0;
+}
+
 bool Runner::monitor_now(const std::string& resource) {
   bool any = false;
   for (const auto& [id, watched] : watched_) {
@@ -272,6 +280,7 @@ void Runner::device_watched(const OpId& id, int call_id, int rc, const std::stri
   op.status = static_cast<int>(rc == ocf::kOk ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError);
   op.exit_reason = reason;
   op.exec_ms = to_ms(now - asked);
+  op.failing_ms = silence_of(w.action);
   finish(w.action, std::move(op));
 }
 
@@ -352,6 +361,7 @@ Result<void> Runner::declare_failed(const std::string& resource, const std::stri
   Recorded op = pending(action, to_string(TransitionKey{0, 0, ocf::kOk, kNoTransition}),
                         epoch_seconds(ports_.clock->wall()));
   op.call_id = is_built_in(action) ? ++device_calls_ : executor_.take_call_id();
+  op.failing_ms = silence_of(action);
   op.rc = ocf::kGenericError;
   op.status = static_cast<int>(lrmd::OpStatus::kDone);
   op.exit_reason = reason;
@@ -379,7 +389,7 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (verdict.next && verdict.next != AgentCall::Purpose::kAsked) {
     job->call.purpose = *verdict.next;
     job->call.first = result;
-    tell_wait(job->key, Milliseconds(job->action.timeout_ms()));
+    tell_wait(job->action, job->key, Milliseconds(job->action.timeout_ms()));
     return call_agent(job);
   }
   const auto found = in_flight_.find(id_of(job->action));

@@ -49,6 +49,8 @@ class Runner {
     std::function<void(const wire::Action&, BuiltInDone)> built_in;
     // An operation has a result that history keeps. May be empty.
     std::function<void(const Recorded&)> finished = {};
+    // For how long the node of a connection that was lost has not answered. May be empty.
+    std::function<Duration(const std::string& node)> silence = {};
   };
   // `started`: the folder of resource_records.h.
   Runner(Ports ports, Logger log, const std::string& started, std::string name, lrmd::Executor& executor,
@@ -142,7 +144,8 @@ class Runner {
   void make_way(const wire::Action& action);
   InFlightPtr same_in_flight(const wire::Action& action) const;
   void withdraw(const std::string& resource, const std::string& task);
-  void tell_wait(const std::string& key, Duration most);
+  std::int64_t silence_of(const wire::Action& action) const;  // In milliseconds.
+  void tell_wait(const wire::Action& action, const std::string& key, Duration missing);
   Milliseconds missing_time(const wire::Action& action) const;
   void run(const wire::Action& action, const std::string& key);
   void call_agent(const InFlightPtr& job);

@@ -1,5 +1,6 @@
 #include "controller/records/remote_states.h"
 
+#include "cib/document/member_release.h"
 #include "cib/document/values.h"
 #include "cib/ops/remote_entry.h"
 #include "controller/records/attributes.h"
@@ -67,7 +68,8 @@ bool has_absent_remote(const cib::Document& document) {
 }
 
 std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWriter& writer,
-                                  std::uint64_t life, const LocalHistory& history) {
+                                  std::uint64_t life, const LocalHistory& history,
+                                  const std::string& release) {
   const pugi::xml_node present = node_state(document, std::string_view(writer.node));
   std::vector<cib::Op> ops = without_shutdown(document, writer.node);
   pugi::xml_document change;
@@ -82,6 +84,7 @@ std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWri
   state.append_attribute("incarnation") = writer.token;
   state.append_attribute("connection") = writer.token;
   state.append_attribute("remote-life") = life;
+  state.append_attribute(cib::kReleaseAttribute) = release.c_str();
   if (!writer.container.empty() || present.attribute("container")) {
     state.append_attribute("container") = writer.container.c_str();
     state.append_attribute("address") = writer.address.c_str();

@@ -29,7 +29,8 @@ bool has_absent_remote(const cib::Document& document);
 // Replaces the history. The attributes stay while the daemon's life is the same, because its services have
 // run on; only `shutdown` is said again. The node also gets its entry in the nodes section.
 std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWriter& writer,
-                                  std::uint64_t life, const LocalHistory& history);
+                                  std::uint64_t life, const LocalHistory& history,
+                                  const std::string& release = "");
 // Sets the node's permanent standby. Nothing if it is so already, or if this life has been connected before.
 std::optional<cib::Op> remote_start_state(const cib::Document& document, const std::string& node,
                                           std::uint64_t life, bool standby);

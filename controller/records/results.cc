@@ -54,6 +54,9 @@ Entry entry(const Recorded& op, std::string id) {
     e.emplace_back(kRestartDigest, op.restart->digest);
   }
   if (op.interval_ms > 0) e.emplace_back("degraded", op.degraded ? "true" : "false");
+  if (op.failed_checks > 0) e.emplace_back(pengine::engine::kFailedChecks, std::to_string(op.failed_checks));
+  if (op.failing_ms > 0) e.emplace_back(pengine::engine::kFailingFor, std::to_string(op.failing_ms));
+  if (op.clears_itself) e.emplace_back(pengine::engine::kClearsItself, "true");
   if (!op.interrupted.empty()) e.emplace_back(pengine::engine::kInterrupted, op.interrupted);
   if (task == "start" && op.task != task && has_failed(op))
     e.emplace_back(pengine::engine::kFailedReload, "true");
@@ -248,7 +251,8 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
         present.find_child_by_attribute("lrm_rsc_op", "id", op.attribute("id").value());
     for (const char* name :
          {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot, pengine::engine::kNeedsRecovery,
-          pengine::engine::kInterrupted, pengine::engine::kFailedReload})
+          pengine::engine::kInterrupted, pengine::engine::kFailedReload, pengine::engine::kFailedChecks,
+          pengine::engine::kFailingFor, pengine::engine::kClearsItself})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }

@@ -69,6 +69,9 @@ struct Recorded {
   std::string interrupted = {};  // The action that a crash has interrupted, if this failure stands for it.
   bool degraded = false;         // `rc` is the healthy counterpart of what the agent returned.
   std::string obstacle = {};     // The cause of this failure, if that can pass: see lrmd/watch/.
+  bool clears_itself = false;    // There is such a cause. Unlike `obstacle`, this leaves the node.
+  int failed_checks = 0;         // These two are as in OpResult.
+  std::int64_t failing_ms = 0;
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };

@@ -16,6 +16,7 @@ namespace {
 constexpr Seconds kTick{1};
 constexpr unsigned kAttemptTicks = 10;  // For one attempt, up to the node's state.
 constexpr unsigned kLeavingTicks = 2;   // By then the DC knows that the node shuts down.
+constexpr std::size_t kLongestRelease = 32;
 constexpr Duration kMostExtraPatience = Seconds(300);
 
 }  // namespace
@@ -91,6 +92,7 @@ void Connection::tick() {
 }
 
 void Connection::heard() {
+  last_heard_ = parts_.ports.clock->now();
   silent_ticks_ = 0;
   extra_patience_ = {};
   if (power_) power_->set_silent(false);
@@ -244,6 +246,7 @@ Result<void> Connection::on_state(const wire::FromRemote::State& state) {
                 address_.container.empty() ? writer_.node : address_.container);
   if (auto taken = on_history(state.history()); !taken) return taken;
   state_asked_ = false;
+  release_ = lrmd::printable(state.release(), kLongestRelease);
   Report report = std::exchange(report_, {});
   // It lacks what is pending by now.
   if (state.history().seen() != passed_on_ || beginning_ > 0) {
@@ -279,7 +282,7 @@ Result<void> Connection::on_state(const wire::FromRemote::State& state) {
 }
 
 void Connection::record_state(std::uint64_t life, const LocalHistory& history) {
-  submit_all(remote_state(parts_.document(), writer_, life, history),
+  submit_all(remote_state(parts_.document(), writer_, life, history, release_),
              [this, alive = of_link_.watch()](const Result<void>& applied) {
                if (alive) state_recorded(applied);
              });

@@ -55,6 +55,7 @@ class Connection {
   bool up() const { return phase_ == Phase::kUp; }
   bool released() const { return phase_ == Phase::kReleased; }
   const std::string& problem() const { return problem_; }  // Why it is not up.
+  Time last_heard() const { return last_heard_; }
   void set_patience(Duration silence) { patience_ = silence; }
   Duration patience() const { return patience_; }
   // Whether another connection could take its place without the loss of an action or a result.
@@ -116,6 +117,8 @@ class Connection {
   Timers::Id deadline_ = 0, retry_ = 0, tick_ = 0;
   Duration patience_ = Seconds(20), retry_after_ = Milliseconds(100);
   unsigned silent_ticks_ = 0;
+  Time last_heard_{};
+  std::string release_;                   // Of the node's daemon; empty: it has not told.
   std::size_t messages_ = 0, bytes_ = 0;  // Received since the last tick.
   Duration extra_patience_{};             // For the present silence, because this member was cut off in it.
 

@@ -104,6 +104,12 @@ void Connections::close(const std::string& node) {
     reply(held.mapped().opening, ocf::kGenericError, "the connection was closed before it was up");
 }
 
+Duration Connections::silence(const std::string& node) const {
+  const auto found = held_.find(node);
+  if (found == held_.end() || !found->second.was_up || found->second.connection->up()) return {};
+  return parts_.ports.clock->now() - found->second.connection->last_heard();
+}
+
 void Connections::close_all() {
   while (!held_.empty()) close(std::string(held_.begin()->first));
 }

@@ -37,6 +37,7 @@ class Connections {
   void on_cleanup(std::string_view patch);
   void report_again();
   void close_all();
+  Duration silence(const std::string& node) const;  // Zero unless its connection was up, and is lost.
   Result<void> check_invariants() const;
 
  private:

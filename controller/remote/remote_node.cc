@@ -1,6 +1,7 @@
 #include "controller/remote/remote_node.h"
 
 #include "base/ocf.h"
+#include "base/version.h"
 #include "controller/remote/limits.h"
 #include "controller/remote/updates.h"
 #include "lrmd/invocation.h"
@@ -250,6 +251,7 @@ void RemoteNode::send_state() {
   state.set_version(kRemoteVersion);
   state.set_life(life_);
   state.set_takes_parts(true);
+  state.set_release(SYSTOLE_VERSION);
   if (start_state_ != lrmd::StartState::kDefault)
     state.set_standby(start_state_ == lrmd::StartState::kStandby);
   wire::FromRemote::Updates& history = *state.mutable_history();

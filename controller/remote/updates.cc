@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/monitor_options.h"
 #include "controller/remote/limits.h"
 #include "lrmd/invocation.h"
 
@@ -51,6 +52,9 @@ wire::Update to_wire(const HistoryUpdate& update) {
   w.set_queue_ms(op.queue_ms);
   w.set_shutdown_lock(op.shutdown_lock);
   w.set_degraded(op.degraded);
+  w.set_clears_itself(op.clears_itself);
+  w.set_failed_checks(static_cast<std::uint32_t>(op.failed_checks));
+  w.set_failing_ms(op.failing_ms);
   for (const Entry& entry : update.entries) w.add_entries(entry.front().second);
   w.set_counts(update.failure.has_value());
   w.set_fatal(update.failure && update.failure->fatal);
@@ -70,25 +74,29 @@ Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) 
       w.status() < static_cast<int>(lrmd::OpStatus::kPending) ||
       w.status() > static_cast<int>(lrmd::OpStatus::kInvalid))
     return fail(Errc::kParse, "it sent a malformed result");
-  Recorded op{.resource = w.resource(),
-              .kind = {w.agent_class(), w.provider(), w.type()},
-              .task = w.task(),
-              .interval_ms = w.interval_ms(),
-              .node = node,
-              .transition_key = w.transition_key(),
-              .digest = w.digest(),
-              .started_digest = w.started_digest(),
-              .migrate_source = w.migrate_source(),
-              .migrate_target = w.migrate_target(),
-              .call_id = w.call_id(),
-              .rc = w.rc(),
-              .status = w.status(),
-              .exit_reason = lrmd::printable(w.exit_reason(), kLongText),
-              .changed = in_range(w.changed()),
-              .exec_ms = in_range(w.exec_ms()),
-              .queue_ms = in_range(w.queue_ms()),
-              .shutdown_lock = in_range(w.shutdown_lock()),
-              .degraded = w.degraded()};
+  Recorded op{
+      .resource = w.resource(),
+      .kind = {w.agent_class(), w.provider(), w.type()},
+      .task = w.task(),
+      .interval_ms = w.interval_ms(),
+      .node = node,
+      .transition_key = w.transition_key(),
+      .digest = w.digest(),
+      .started_digest = w.started_digest(),
+      .migrate_source = w.migrate_source(),
+      .migrate_target = w.migrate_target(),
+      .call_id = w.call_id(),
+      .rc = w.rc(),
+      .status = w.status(),
+      .exit_reason = lrmd::printable(w.exit_reason(), kLongText),
+      .changed = in_range(w.changed()),
+      .exec_ms = in_range(w.exec_ms()),
+      .queue_ms = in_range(w.queue_ms()),
+      .shutdown_lock = in_range(w.shutdown_lock()),
+      .degraded = w.degraded(),
+      .clears_itself = w.clears_itself(),
+      .failed_checks = static_cast<int>(std::min<std::uint32_t>(w.failed_checks(), kChecksThatConfirm)),
+      .failing_ms = in_range(w.failing_ms())};
   if (!w.restart_digest().empty() && is_plain_word(w.restart_parameters(), kLongText))
     op.restart = RestartRecord{w.restart_parameters(), w.restart_digest()};
   HistoryUpdate update{op, history_entries(op)};

@@ -14,7 +14,8 @@ enum class Shared : std::uint8_t {
   kAvailability,
   kFenceTest,
   kHealthAlerts,
-  kSecrets
+  kSecrets,
+  kHostReport
 };
 
 // `body` after the byte of its kind.

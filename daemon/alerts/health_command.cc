@@ -64,16 +64,16 @@ void HealthCommand::check(controller::health::Extras extras, controller::health:
   environment["SYSTOLE_CIB_DIR"] = paths_.cib;
   environment["SYSTOLE_LOG"] = paths_.log;
   ProcessSpec spec;
-  spec.argv = {
-      paths_.tools + "/systole",
-      "crm",
-      "cluster",
-      "health",
-      "--output-as=json",
-      fmt::format("--skip=failover{}{}", extras.host ? "" : ",host", extras.secrets ? "" : ",secrets")};
+  spec.argv = {paths_.tools + "/systole",
+               "crm",
+               "cluster",
+               "health",
+               "--output-as=json",
+               fmt::format("--skip=failover{}{}", extras.host ? ",cluster,others" : ",host",
+                           extras.secrets ? "" : ",secrets")};
   spec.environment.assign(environment.begin(), environment.end());
   spec.output_limit = kMostHealthOutput;
-  spec.urgent = true;  // Its timeout runs from now, and at most two run at once.
+  spec.urgent = true;  // Its timeout runs from now, and few run at once.
   struct Run {
     Timers::Id deadline = 0;
     bool timed_out = false;

@@ -11,7 +11,7 @@ class HealthCommand {
  public:
   static constexpr Seconds kTimeout{60};
 
-  // `processes` should run programs without privileges, as a user who may use the local API.
+  // `processes` must run programs as a user who may use the local API. Only root sees all of a host.
   HealthCommand(Timers& timers, Processes& processes, Paths paths, std::string node_name,
                 controller::AlertQueue::Environment environment);
 

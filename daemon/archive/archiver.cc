@@ -86,11 +86,10 @@ void Archiver::report(const std::string& subject, const Result<void>& result, co
   if (failures_.insert_or_assign(subject, Failure{message, again}).second) log_.warning("{}", message);
 }
 
-std::vector<std::string> Archiver::warnings() const {
+std::map<std::string, std::string> Archiver::warnings() const {
   const std::lock_guard lock(mutex_);
-  std::vector<std::string> messages;
-  messages.reserve(failures_.size());
-  for (const auto& entry : failures_) messages.push_back(entry.second.message);
+  std::map<std::string, std::string> messages;
+  for (const auto& [subject, failure] : failures_) messages.emplace(subject, failure.message);
   return messages;
 }
 

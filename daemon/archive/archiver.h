@@ -26,7 +26,7 @@ class Archiver {
   Archiver& operator=(const Archiver&) = delete;
 
   void save(controller::PreparedInput input);  // From any thread.
-  std::vector<std::string> warnings() const;   // What failed when it was last tried.
+  std::map<std::string, std::string> warnings() const;  // What failed when it was last tried.
 
   // On the main loop, where `done` is called too.
   void answer(const ipc::InputRequest& request, std::function<void(const ipc::Response&)> done);

@@ -48,7 +48,7 @@ TEST_F(ArchiverTest, AnInputIsWrittenAgainHoweverBusyTheArchiverIs) {
     };
     archiver.save(input);
     ASSERT_TRUE(await_warnings(archiver, 1, other_work));
-    EXPECT_THAT(archiver.warnings().front(), testing::StartsWith("Could not save a scheduler input"));
+    EXPECT_THAT(archiver.warnings().begin()->second, testing::StartsWith("Could not save a scheduler input"));
     std::this_thread::sleep_for(Milliseconds(50));  // The first repetition comes at once.
     std::filesystem::remove(paths.pengine);
     ASSERT_TRUE(await_warnings(archiver, 0, other_work)) << busy;

@@ -18,7 +18,7 @@ void Executor::State::after_agent(const std::string& name, OpResult answer) {
 
 void Executor::State::after_check(const std::string& name, const ProcessResult& process) {
   Job& job = *resources[name].active;
-  if (!job.cancelled) job.check->on_check(process);
+  if (!job.cancelled) job.check->on_check(process, ports.clock->now());
   go_on_checking(name);
 }
 

@@ -11,6 +11,7 @@
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
 #include "lrmd/watch/monitor_watches.h"
+#include "lrmd/watch/restart_pauses.h"
 
 namespace systole::lrmd {
 
@@ -29,8 +30,10 @@ struct Job {
   bool reported = false;
   int last_rc = 0;
   OpStatus last_status{};
+  int last_failed_checks = 0;
   WallTime changed_at{};
   bool alarmed = false;          // Its next run is due to a watch.
+  bool answers_alarm = false;    // Its present run is.
   bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
   MonitorWatches::Offer offer;
   AgentLog output;
@@ -106,6 +109,7 @@ struct Executor::State {
   std::string node;
   MetadataCache metadata;
   MonitorWatches watches;
+  RestartPauses restarts;
   SecretProcesses agents;
   std::function<Environment()> inherited = [] { return Environment(); };
   std::function<bool()> silent = [] { return false; };

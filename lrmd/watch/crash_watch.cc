@@ -1,5 +1,7 @@
 #include "lrmd/watch/crash_watch.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "base/text.h"
@@ -64,12 +66,13 @@ void CrashWatch::on_crash(const std::string& resource, const ProcessResult& cras
   const std::string news =
       fmt::format("A daemon that began while the agent of {} ran has {} {}", resource,
                   crash.end == ProcessResult::End::kSignalled ? "died of signal" : "exited with", crash.code);
-  service.report =
-      ports_.timers->after(backoff_.delay_after_end(resource, ports_.clock->now()), [this, resource, news] {
-        Service& crashed = services_.at(resource);
-        crashed.report = 0;
-        for (const auto& [key, tell] : std::exchange(crashed.entries, {})) tell(news);
-      });
+  service.report = ports_.timers->after(service.backoff.delay_after(resource, ports_.clock->now()),
+                                        [this, resource, news] {
+                                          Service& crashed = services_.at(resource);
+                                          crashed.report = 0;
+                                          for (const auto& [key, tell] : std::exchange(crashed.entries, {}))
+                                            tell(news);
+                                        });
 }
 
 }  // namespace systole::lrmd

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "base/ports.h"
 #include "lrmd/adopted_processes.h"
 #include "lrmd/watch/backoff.h"
 
@@ -14,7 +15,7 @@ class CrashWatch {
  public:
   using Crashed = std::function<void(const std::string& news)>;  // The news is for the log.
 
-  CrashWatch(Ports ports, Logger log) : ports_(ports), backoff_(std::move(log), "has crashed") {}
+  explicit CrashWatch(Ports ports) : ports_(ports) {}
   ~CrashWatch();
   CrashWatch(const CrashWatch&) = delete;
   CrashWatch& operator=(const CrashWatch&) = delete;
@@ -33,13 +34,13 @@ class CrashWatch {
     // While there are entries, exactly one of these two is set.
     Processes::Id watch = 0;
     Timers::Id report = 0;
+    Backoff backoff;  // For crashes that the service survives.
   };
   void begin_watch(const std::string& resource, Service& service);
   void end_watch(Service& service);
   void on_crash(const std::string& resource, const ProcessResult& crash);
 
   Ports ports_;
-  Backoff backoff_;
   AdoptedProcesses* adopted_ = nullptr;
   std::map<std::string, Service> services_;
 };

@@ -10,11 +10,10 @@
 namespace systole::lrmd {
 
 MonitorWatches::MonitorWatches(Ports ports, const Logger& log, const Paths& paths)
-    : units_(ports, log, unit_program(paths), {"has ended", "only monitors notice failed units"}),
-      addresses_(ports, log, address_program(paths),
-                 {"was deleted", "only monitors notice deleted addresses"}),
-      programs_(ports, log, process_program(paths), {"has ended", "only monitors notice programs that end"}),
-      daemons_(ports, log) {}
+    : units_(ports, log, unit_program(paths), "only monitors notice failed units"),
+      addresses_(ports, log, address_program(paths), "only monitors notice deleted addresses"),
+      programs_(ports, log, process_program(paths), "only monitors notice programs that end"),
+      daemons_(ports) {}
 
 Watch* MonitorWatches::watch_of(const std::string& program) {
   if (program.ends_with(kAddressAgent)) return &addresses_;

@@ -21,7 +21,7 @@ PassingFailures::PassingFailures(Ports ports, Logger log, const Paths& paths, Cl
       path_(paths.run + "/obstacles"),
       cluster_(std::move(cluster)),
       watch_(ports, log_, address_program(paths),
-             {"has become possible again", "an address that lacked a carrier or was in use needs a cleanup"}),
+             "an address that lacked a carrier or was in use needs a cleanup"),
       review_(*ports.timers),
       retry_(*ports.timers) {
   load();

@@ -15,12 +15,8 @@ constexpr Duration kWatchRetry = Seconds(5);
 
 }  // namespace
 
-Watch::Watch(Ports ports, Logger log, std::string program, Words words)
-    : ports_(ports),
-      log_(std::move(log)),
-      program_(std::move(program)),
-      words_(words),
-      backoff_(log_, words.ended) {}
+Watch::Watch(Ports ports, Logger log, std::string program, const char* otherwise)
+    : ports_(ports), log_(std::move(log)), program_(std::move(program)), otherwise_(otherwise) {}
 
 Watch::~Watch() {
   alive_.end();
@@ -78,19 +74,16 @@ void Watch::ended(const ProcessResult& result) {
   if (result.end != ProcessResult::End::kExited || result.code != 0) {
     if (!std::exchange(failing_, true)) {
       log_.warning("{} watch failed (code {}); until it runs again, {}. {}", program_, result.code,
-                   words_.otherwise, printable(result.errors, 300));
+                   otherwise_, printable(result.errors, 300));
     }
     return update_after(kWatchRetry);
   }
   failing_ = false;
   const std::string lines = "\n" + result.output;
-  std::map<std::string, Duration> delays;  // By name: the end of what several entries watch counts once.
   for (auto& [key, entry] : entries_) {
     if (entry.report != 0 || lines.find(fmt::format("\n{}\n", entry.subject)) == std::string::npos) continue;
-    const auto [delay, is_new] = delays.try_emplace(entry.subject.substr(0, entry.subject.find(' ')));
-    if (is_new) delay->second = backoff_.delay_after_end(delay->first, ports_.clock->now());
-    entry.report =
-        ports_.timers->after(delay->second, [this, own = key] { entries_.extract(own).mapped().ended(); });
+    entry.report = ports_.timers->after(backoff_.delay_after(std::to_string(key), ports_.clock->now()),
+                                        [this, own = key] { entries_.extract(own).mapped().ended(); });
   }
   update_after(kGatherChanges);
 }

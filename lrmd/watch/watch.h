@@ -1,8 +1,7 @@
 // Watch: tells at once when a subject ends, such as an active systemd unit or an address that is set.
 //
 // One process, "PROGRAM watch SUBJECT...", waits for all subjects and exits with those that have ended, one
-// in each line. It examines every subject when it starts, so nothing is missed while it is replaced. A
-// subject's first word is its name.
+// in each line. It examines every subject when it starts, so nothing is missed while it is replaced.
 #pragma once
 
 #include <functional>
@@ -20,18 +19,14 @@ namespace systole::lrmd {
 
 class Watch {
  public:
-  // For the log.
-  struct Words {
-    const char* ended;      // Follows a name.
-    const char* otherwise;  // What holds while the program fails.
-  };
-
-  Watch(Ports ports, Logger log, std::string program, Words words);
+  // `otherwise` says in the log what holds while the program fails.
+  Watch(Ports ports, Logger log, std::string program, const char* otherwise);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  // Calls `ended` at most once, never after remove(). Replaces an earlier entry with this key.
+  // Calls `ended` at most once, never after remove(). Replaces an earlier entry with this key. A key that is
+  // added again and again, because the alarms are false, is told late (backoff.h).
   void add(int key, std::string subject, std::function<void()> ended);
   void remove(int key);
 
@@ -48,7 +43,7 @@ class Watch {
   Ports ports_;
   Logger log_;
   std::string program_;
-  Words words_;
+  const char* otherwise_;
   std::map<int, Entry> entries_;
   Backoff backoff_;
   std::set<std::string> watched_;  // By the running process.

@@ -161,8 +161,10 @@ std::string DeviceAgreement::remedy(const CountedDevice& wanted) const {
     return fmt::format("the change needs all nodes: start {} with the same corosync.conf", absent->name);
   for (const auto& [node, said] : statements_) {
     if (said.wanted != wanted)
-      return fmt::format("{} runs with {}: copy one corosync.conf to all nodes, then run  crm cluster reload",
-                         context_.name_of(node), describe(said.wanted));
+      return fmt::format(
+          "{} runs with {}: copy one corosync.conf to all nodes, then run  crm cluster reload. If that is "
+          "refused, put the former file back on all nodes, and restart this one",
+          context_.name_of(node), describe(said.wanted));
   }
   if (!disk_problem_.empty()) return disk_problem_;
   for (const auto& [node, said] : statements_)

@@ -6,7 +6,7 @@ groups:
       # What the nodes with quorum find wrong, once for each cluster. The others cannot know where the services run.
       - record: cluster:systole_finding:wrong
         expr: >
-          max by (cluster, area, kind, object) (
+          max by (cluster, area, kind, object, node) (
             systole_finding{grade="wrong"} * on (job, instance) group_left (cluster) systole_info
             and on (job, instance) ha_cluster_corosync_quorate == 1
           )

@@ -20,12 +20,13 @@ void merge_due(Deadlines::Due& due, const Deadlines::Due& input) {
 }  // namespace
 
 Deadlines::Deadlines(const cib::Document& document, const Cluster& cluster, const VerifiedPlan& made,
-                     const Runs& runs, const std::vector<FencingRecord>& fencings)
+                     const Runs& runs, const std::vector<FencingRecord>& fencings, const Memory& memory)
     : cluster_(cluster),
       config_(cluster.config),
       made_(made),
       runs_(runs),
       fencings_(fencings),
+      memory_(memory),
       slack_(kDcReaction + parse_interval_ms(config_.policy.properties.get("transition-delay"), 0) / 1000),
       last_events_(config_.resources.size()),
       preliminaries_(config_.resources.size()),
@@ -64,7 +65,7 @@ void Deadlines::find_last_events(const cib::Document& document) {
     if (is_plausible(config_, stamp)) latest = std::max(latest, stamp);
   };
   std::int64_t of_all = 0;
-  take(of_all, cib::last_written(document).value_or(0));
+  take(last_commit_, cib::last_written(document).value_or(0));
   for (const FencingRecord& fencing : fencings_)
     if (fencing.state == FencingRecord::State::kSucceeded) take(of_all, fencing.time);
   for (const pugi::xml_node ticket : document.section("status").child("tickets").children())
@@ -78,6 +79,12 @@ void Deadlines::find_last_events(const cib::Document& document) {
     for (const Run& run : runs_[definition])
       if (!run.recurring() || run.failed) take(last_events_[families_[id]], run.end);
   }
+}
+
+// Any commit may have asked for the resource, unless it is known to have been missed before.
+std::int64_t Deadlines::due_since(ResourceId primitive) const {
+  const Memory::Downtime* known = memory_.find(config_.definition(primitive).id);
+  return std::max(last_events_[families_[primitive]], known != nullptr ? known->since : last_commit_);
 }
 
 ResourceId Deadlines::resource_of(std::size_t index) const {
@@ -126,7 +133,7 @@ void Deadlines::add_own_time(std::size_t index, Due& due) const {
   const auto running = std::ranges::find_if(runs, [&](const Run& run) {
     return run.pending && !run.recurring() && run.node == node && run.operation == action.task;
   });
-  std::int64_t begin = running != runs.end() ? running->begin : last_events_[families_[id]];
+  std::int64_t begin = running != runs.end() ? running->begin : due_since(id);
   // The cluster does not record when the score was set that has led to a promotion.
   if (running == runs.end() && task == Task::kPromote) begin += score_patience(config_.definition(id));
   due.by = std::max(due.by, begin) + time_allowed(config_, {id, node, action.task});
@@ -167,7 +174,7 @@ const Deadlines::Due* Deadlines::of(DefinitionId definition, Task task) const {
 std::int64_t Deadlines::of_preliminaries(ResourceId primitive) const {
   const ResourceId family = families_[primitive];
   const bool joining = std::ranges::any_of(cluster_.observed.nodes, &NodeState::pending);
-  return std::max(preliminaries_[family], joining ? last_events_[family] + kJoinLimit : 0);
+  return std::max(preliminaries_[family], joining ? due_since(primitive) + kJoinLimit : 0);
 }
 
 const Run* Deadlines::recent_failure(ResourceId primitive, Task task) const {

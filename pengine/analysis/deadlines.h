@@ -23,7 +23,7 @@ class Deadlines {
   };
 
   Deadlines(const cib::Document& document, const Cluster& cluster, const VerifiedPlan& made, const Runs& runs,
-            const std::vector<FencingRecord>& fencings);
+            const std::vector<FencingRecord>& fencings, const Memory& memory);
 
   // Of the primitive's planned actions with this task, the last to be due of those that wait for no failed
   // one, or else of all. Null if there is none.
@@ -43,13 +43,15 @@ class Deadlines {
   void add_own_time(std::size_t index, Due& due) const;
   void add_fencing_time(const Action& action, Due& due) const;
   ResourceId resource_of(std::size_t index) const;
+  std::int64_t due_since(ResourceId primitive) const;
 
   const Cluster& cluster_;
   const Configuration& config_;
   const VerifiedPlan& made_;
   const Runs& runs_;
   const std::vector<FencingRecord>& fencings_;
-  std::int64_t slack_ = 0;
+  const Memory& memory_;
+  std::int64_t slack_ = 0, last_commit_ = 0;
   // Resources whose actions can wait for each other form a family, which one of them stands for.
   Table<ResourceId, ResourceId> families_;
   Table<ResourceId, std::int64_t> last_events_, preliminaries_;  // By family.

@@ -20,6 +20,8 @@ namespace {
 
 using Kind = Change::Kind;
 
+constexpr std::size_t kMostKeptTrials = 16;
+
 bool add(std::vector<Change>& list, Change change) {
   if (std::find(list.begin(), list.end(), change) != list.end()) return false;
   list.push_back(std::move(change));
@@ -88,6 +90,7 @@ class Explainer {
     plan_ = run(document_);
     why_ = plan_.reasons.get();
     result_.resource = resource_;
+    result_.now = now_;
     for (const InstancePlacement& p : why_->placements)
       if (concerns(p, resource_)) result_.instances.push_back({p, {}});
     if (result_.instances.empty()) return fail(Errc::kNotFound, "resource '{}' is not configured", resource_);
@@ -115,16 +118,23 @@ class Explainer {
       if (is_mine(b.resource)) result_.blocked.push_back(b);
     for (const FailedOperation& failure : why_->failures)
       if (own_.contains(failure.resource)) result_.failures.push_back(failure);
+    find_lasting_faults();
     result_.trials = trials_;
     return std::move(result_);
   }
 
  private:
-  Plan run(const cib::Document& document) const {
-    Options options;
-    options.now = now_;
-    options.reasons = true;
-    return admitted_plan(document, options).plan;
+  Plan run(const cib::Document& document, bool attributes = true) const {
+    return admitted_plan(document, {.now = now_, .reasons = true, .attributes = attributes}).plan;
+  }
+
+  void find_lasting_faults() {
+    for (const InstanceExplanation& i : result_.instances)
+      if (const Memory::Downtime* known = options_.memory.find(i.placement.configured))
+        result_.down.emplace(i.placement.configured, *known);
+    if (result_.failures.empty()) return;
+    for (CrashLoop& loop : crash_loops(document_, now_))
+      if (own_.contains(loop.last.resource)) result_.crash_loops.push_back(std::move(loop));
   }
 
   bool is_mine(const std::string& id) const {
@@ -258,10 +268,13 @@ class Explainer {
   // On one node or, if that is empty, on all. After some exit codes a cleanup alone brings the failure back.
   Change cleanup(const std::string& resource, const std::string& node) const {
     Change change{Kind::kCleanup, resource, node};
+    std::set<bool> by_itself;
     for (const FailedOperation& failure : why_->failures) {
       const bool meant = failure.resource == resource && (node.empty() || failure.node == node);
       if (meant && failure.fix != FailedOperation::Fix::kNothing) change.fix = failure.fix;
+      if (meant) by_itself.insert(failure.clears_itself);
     }
+    change.by_itself = by_itself == std::set{true};
     return change;
   }
 
@@ -371,17 +384,23 @@ class Explainer {
       for (Change& repair : vrrp_repairs(document_, agent)) add(list, std::move(repair));
   }
 
-  // The placement with these changes; nullopt: too many trials.
-  std::optional<Plan> attempt(const std::vector<Change>& changes) {
+  // The placement with these changes; null: too many trials.
+  std::shared_ptr<const Reasons> attempt(const std::vector<Change>& changes) {
+    // Most single changes are tried for each node.
+    const bool recurs = changes.size() == 1 && changes.front().kind != Kind::kPrefer;
+    for (const auto& [change, outcome] : tried_)
+      if (recurs && change == changes.front()) return outcome;
     if (trials_ >= options_.max_trials) {
       result_.complete = false;
-      return std::nullopt;
+      return nullptr;
     }
     ++trials_;
     cib::Document copy = document_.clone();
     for (const Change& change : changes) apply(change, copy);
     if (joins_restore_quorum(changes)) inject_quorum(copy, true);
-    return run(copy);
+    std::shared_ptr<const Reasons> outcome = run(copy, false).reasons;
+    if (recurs && tried_.size() < kMostKeptTrials) tried_.emplace_back(changes.front(), outcome);
+    return outcome;
   }
 
   // The CIB has no votes, so each node counts as one. That is not assumed where a majority lacks quorum.
@@ -395,10 +414,10 @@ class Explainer {
   }
 
   bool changes_something(const std::vector<Change>& changes, std::string* outcome) {
-    const auto plan = attempt(changes);
-    if (!plan) return false;
-    if (outcome) *outcome = outcome_of(*plan->reasons, resource_);
-    return signature(*plan->reasons, resource_) != before_;
+    const auto after = attempt(changes);
+    if (!after) return false;
+    if (outcome) *outcome = outcome_of(*after, resource_);
+    return signature(*after, resource_) != before_;
   }
 
   // Drops what is not needed for `holds` to hold. Dropping one change can make another needless, so it
@@ -514,8 +533,8 @@ class Explainer {
     std::vector<Change> list;
     against(*why_, node, list);
     const auto there = [&](const std::vector<Change>& changes) {
-      const auto plan = attempt(with_free_ids(changes));
-      return plan && is_there(*plan->reasons, node);
+      const auto after = attempt(with_free_ids(changes));
+      return after && is_there(*after, node);
     };
     std::vector<Suggestion> found;
     for (const Change& change : list) {
@@ -523,8 +542,8 @@ class Explainer {
       if (there({change})) found.push_back({{change}, "on " + node});
     }
     Change prefer{Kind::kPrefer, outermost(), node, "INFINITY"};
-    if (there({prefer})) {
-      prefer.value = least_score({}, prefer, there);
+    if (const auto score = least_score({}, prefer, there)) {
+      prefer.value = *score;
       found.push_back({with_free_ids({prefer}), "on " + node});
     }
     if (!found.empty()) return found;
@@ -535,7 +554,7 @@ class Explainer {
       if (list[i].kind != Kind::kPrefer) continue;
       std::vector<Change> others = list;
       others.erase(others.begin() + static_cast<std::ptrdiff_t>(i));
-      list[i].value = least_score(others, list[i], there);
+      list[i].value = least_score(others, list[i], there).value_or("INFINITY");
     }
     found.push_back({with_free_ids(std::move(list)), "on " + node});
     return found;
@@ -543,10 +562,10 @@ class Explainer {
 
   // One ban hides another: what is found out when those known are gone is added, until it is there.
   bool widen(std::vector<Change>& list, const std::string& node) {
-    while (const auto plan = attempt(list)) {
-      if (is_there(*plan->reasons, node)) return true;
+    while (const auto after = attempt(list)) {
+      if (is_there(*after, node)) return true;
       const std::size_t before = list.size();
-      against(*plan->reasons, node, list);
+      against(*after, node, list);
       if (list.size() == before) break;
     }
     return false;
@@ -557,21 +576,23 @@ class Explainer {
     return p.ancestors.empty() ? p.configured : p.ancestors.back();
   }
 
-  // The smallest score with which `prefer` still has its effect.
+  // The smallest score with which `prefer` has its effect; nothing if none has.
   template <typename There>
-  std::string least_score(const std::vector<Change>& others, Change prefer, There there) {
+  std::optional<std::string> least_score(const std::vector<Change>& others, Change prefer, There there) {
     const auto works = [&](int score) {
-      prefer.value = std::to_string(score);
+      prefer.value = score_text(score);
       std::vector<Change> all = others;
       all.push_back(prefer);
       return there(all);
     };
-    if (!works(kInfinity - 1)) return "INFINITY";
     int low = 0, high = kInfinity - 1;  // low fails, high works.
     if (const int guess = gap(prefer.node); guess > 0 && guess < high && works(guess)) {
-      high = guess;
       if (guess == 1 || !works(guess - 1)) return std::to_string(guess);
       high = guess - 1;
+    } else if (!works(kInfinity)) {
+      return std::nullopt;
+    } else if (!works(high)) {
+      return "INFINITY";
     }
     while (high - low > 1) {
       const int middle = low + (high - low) / 2;
@@ -603,6 +624,7 @@ class Explainer {
   Explanation result_;
   std::vector<std::string> before_;
   std::set<std::string> own_, linked_;
+  std::vector<std::pair<Change, std::shared_ptr<const Reasons>>> tried_;
   int trials_ = 0;
 };
 

@@ -9,6 +9,7 @@
 #include "base/time.h"
 #include "cib/document.h"
 #include "pengine/analysis/reasons.h"
+#include "pengine/analysis/service_review.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {
@@ -40,6 +41,7 @@ struct Change {
   Kind kind = Kind::kRemoveConstraint;
   std::string id = {}, node = {}, value = {};
   FailedOperation::Fix fix = FailedOperation::Fix::kNothing;  // Of kCleanup: what has to be corrected first.
+  bool by_itself = false;  // Of kCleanup: the node does that when the cause has passed.
   bool operator==(const Change&) const = default;
 };
 // Of the constraint that a kPrefer makes.
@@ -95,11 +97,15 @@ struct Explanation {
   int trials = 0;        // Runs of the scheduler.
   bool complete = true;  // The limit of trials was not reached.
   std::vector<RootCause> root_causes;
+  LocalTime now = {};
+  std::vector<CrashLoop> crash_loops = {};
+  std::map<std::string, Memory::Downtime> down = {};  // Of its primitives that do not work.
 };
 
 struct ExplainOptions {
   std::string node;      // Only why (not) there; empty: all nodes.
   int max_trials = 400;  // Runs of the scheduler; 0: no suggestions.
+  Memory memory = {};
 };
 // Errors: kNotFound when no resource has this id.
 Result<Explanation> explain(const cib::Document& document, LocalTime now, const std::string& resource,

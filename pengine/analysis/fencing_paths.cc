@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "base/ocf.h"
+#include "base/shell_quoted.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/watchdogs.h"
 #include "pengine/observed/presence.h"
@@ -29,10 +30,7 @@ std::optional<DeviceFailure> device_failure(pugi::xml_node history) {
     else if (entry.exit_code == ocf::kOk)
       failure.reset();
   }
-  // A device is restarted after a failed monitor. If that start fails, it becomes the last failure.
-  const bool restarts =
-      !entries.empty() && (entries.back().task == engine::Task::kStop || entries.back().pending());
-  return failure && failure->operation == "monitor" && restarts ? std::nullopt : failure;
+  return failure;
 }
 
 }  // namespace
@@ -65,8 +63,10 @@ std::vector<DeviceFailure> device_failures(const cib::Document& document,
   return failures;
 }
 
-FencingPaths::FencingPaths(const cib::Document& document, LocalTime now)
-    : registry_(cib::fencing::parse_registry(document.root(), "", now)), living_(living_nodes(document)) {
+FencingPaths::FencingPaths(const cib::Document& document, LocalTime now, const Memory& memory)
+    : registry_(cib::fencing::parse_registry(document.root(), "", now)),
+      living_(living_nodes(document)),
+      failed_fencings_(memory.failed_fencings) {
   for (const auto& [id, device] : registry_.devices) names_.push_back(id);
   if (registry_.has_rules)
     for (const auto& [node, id] : registry_.nodes)
@@ -74,6 +74,17 @@ FencingPaths::FencingPaths(const cib::Document& document, LocalTime now)
   for (const pugi::xml_node state : document.section("status").children("node_state"))
     if (has_armed_watchdog(state)) watchdogs_.insert(state.attribute("uname").value());
   failures_ = device_failures(document, registry_.devices);
+  // A failure that has expired is missing in the CIB.
+  for (const std::string& id : names_) {
+    const Memory::Downtime* known = memory.find(id);
+    for (const NamedAction& start : known != nullptr ? known->failures : std::vector<NamedAction>()) {
+      const auto is_same = [&](const DeviceFailure& each) {
+        return each.device == id && each.node == start.node;
+      };
+      if (living_.contains(start.node) && std::ranges::none_of(failures_, is_same))
+        failures_.push_back({id, start.node, start.task, start.exit_reason, start.time});
+    }
+  }
 }
 
 bool FencingPaths::is_device(const std::string& id) const {
@@ -121,6 +132,21 @@ std::vector<DeviceFailure> FencingPaths::doubts(const std::string& node) const {
   return doubts;
 }
 
+std::string FencingPaths::expected_failure(const std::string& node) const {
+  if (const std::vector<DeviceFailure> failed = doubts(node); !failed.empty())
+    return fmt::format(
+        "the {} of device {} has failed on {}, and there is no other way; the cluster will still try it. "
+        "Repair it, "
+        "and run: crm fencing check",
+        failed.front().operation, failed.front().device, failed.front().node);
+  if (!failed_fencings_.contains(node)) return {};
+  return fmt::format(
+      "its last fencing has failed; the cluster will still try. If you have repaired the cause, run: crm "
+      "fencing "
+      "cleanup {}",
+      shell_quoted(node));
+}
+
 std::set<std::string> FencingPaths::peers_of(const std::string& node) const {
   std::set<std::string> peers = living_;
   peers.erase(node);
@@ -133,14 +159,7 @@ std::set<std::string> FencingPaths::peers_of(const std::string& node) const {
 std::vector<std::string> FencingPaths::assumptions(const std::string& node) const {
   std::vector<std::string> assumed;
   if (!possible(node, {})) return assumed;
-  std::set<std::string> failed, unlisted;
-  for (const DeviceFailure& doubt : doubts(node))
-    if (failed.insert(doubt.device).second)
-      assumed.push_back(
-          fmt::format("device {0} works, although its {1} failed on {2}; the cluster will try it, and crm "
-                      "fencing check tests "
-                      "it. For the other case, add the event 'device {0} fails'",
-                      doubt.device, doubt.operation, doubt.node));
+  std::set<std::string> unlisted;
   for (const std::string& id : devices_for(node)) {
     const cib::fencing::Device& device = registry_.devices.at(id);
     if (!device.lists_hosts() && device.host_check != cib::fencing::HostCheck::kNone) unlisted.insert(id);

@@ -1,9 +1,10 @@
 // Whether a node could be fenced, by the fencer's own reading of the devices. The fencer also tries a device
-// whose start or monitor has failed, so such a failure is only a doubt. No device is asked. Pure.
+// whose start or monitor has failed, but a prediction does not count on it. No device is asked. Pure.
 #pragma once
 
 #include "cib/document.h"
 #include "cib/fencing/levels.h"
+#include "pengine/analysis/verdict/memory.h"
 
 namespace systole::pengine {
 
@@ -21,7 +22,7 @@ std::vector<DeviceFailure> device_failures(const cib::Document& document,
 
 class FencingPaths {
  public:
-  explicit FencingPaths(const cib::Document& document, LocalTime now = {});
+  explicit FencingPaths(const cib::Document& document, LocalTime now = {}, const Memory& memory = {});
 
   const std::vector<std::string>& devices() const { return names_; }  // That are not stopped.
   bool is_device(const std::string& id) const;
@@ -39,6 +40,8 @@ class FencingPaths {
   const std::vector<DeviceFailure>& failures() const { return failures_; }  // Of devices() on living nodes.
   // The failures that the node's fencing has to overcome. None if a way is left without them, or none at all.
   std::vector<DeviceFailure> doubts(const std::string& node) const;
+  // Why a fencing of the node is expected to fail although nothing forbids it; empty if it is not.
+  std::string expected_failure(const std::string& node) const;
   const cib::fencing::Registry& registry() const { return registry_; }
   // What the answer for this node takes for granted, because only the devices know it.
   std::vector<std::string> assumptions(const std::string& node) const;
@@ -50,7 +53,7 @@ class FencingPaths {
   cib::fencing::Registry registry_;
   std::map<std::string, cib::fencing::Registry> by_executor_;  // Where rules make them differ.
   std::vector<std::string> names_;
-  std::set<std::string> living_, watchdogs_;
+  std::set<std::string> living_, watchdogs_, failed_fencings_;
   std::vector<DeviceFailure> failures_;
 };
 

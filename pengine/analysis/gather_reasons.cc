@@ -19,6 +19,7 @@ FailedOperation failed_operation(const Cluster& cluster, FailureId id) {
                       failure.exit_code,
                       failure.status == kTimedOut,
                       failure.exit_reason};
+  out.clears_itself = failure.clears_itself;
   if (out.operation == "monitor" && failure.interval.count() == 0) out.operation = "probe";
   if (!failure.interrupted.empty()) out.operation = failure.interrupted;
   for (const engine::Ban& ban : cluster.observed[failure.resource].bans)

@@ -27,7 +27,9 @@ Run run_of(const std::vector<Entry>& entries, std::size_t index, NodeId node, bo
           .failed = is_failure(entry, managed),
           .begin = entry.time,
           .end = entry.time,
-          .exit_reason = std::string(entry.text("exit-reason"))};
+          .exit_reason = std::string(entry.text("exit-reason")),
+          .failed_checks = entry.xml.attribute(kFailedChecks).as_int(),
+          .failing_for = whole_seconds(entry.xml.attribute(kFailingFor).as_llong())};
   if (!run.pending && run.begin > 0) run.end += whole_seconds(entry.xml.attribute("exec-time").as_llong());
   for (const std::string& time : split(entry.text(kEarlierFailures), " "))
     run.earlier_failures.push_back(std::clamp<std::int64_t>(parse_int(time).value_or(0), 0, UINT32_MAX));

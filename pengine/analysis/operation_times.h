@@ -23,6 +23,8 @@ struct Run {
   std::int64_t begin = 0, end = 0;  // Equal while it is pending; 0: unknown.
   std::string exit_reason;
   std::vector<std::int64_t> earlier_failures;
+  int failed_checks = 0;
+  std::int64_t failing_for = 0;  // Seconds before its end.
 
   bool recurring() const { return interval.count() > 0; }
   bool probe() const { return task == Task::kMonitor && !recurring(); }

@@ -23,6 +23,7 @@ struct FailedOperation {
   // What has to be corrected before a cleanup can help.
   enum class Fix : std::uint8_t { kNothing, kParameters, kInstallation, kPrivileges } fix = Fix::kNothing;
   enum class Bars : std::uint8_t { kNoNode, kItsNode, kAllNodes } bars = Bars::kNoNode;
+  bool clears_itself = false;  // It needs no cleanup: its node takes it back when the cause has passed.
 };
 
 struct Reason {

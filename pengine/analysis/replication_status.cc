@@ -108,10 +108,10 @@ bool is_unresponsive(const ReplicatedDatabase& database, const std::string& node
 }
 
 std::vector<Service> services_without(const cib::Document& document, const std::string& node, LocalTime now,
-                                      const Votes& votes) {
+                                      const Present& present) {
   Situation situation{document.clone()};
-  fail_node(situation, node, votes);
-  settle(situation, now, votes);
+  fail_node(situation, node, present);
+  settle(situation, now, present);
   return services_of(situation.document, now);
 }
 
@@ -230,7 +230,8 @@ ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTim
   return databases;
 }
 
-ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now, const Votes& votes) {
+ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now,
+                                         const Present& present) {
   ReplicatedDatabases databases = replicated_databases(document, now);
   std::map<std::string, std::vector<Service>> without;  // By the node that has died.
   for (ReplicatedDatabase& database : databases) {
@@ -243,7 +244,7 @@ ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTim
       continue;
     }
     const auto [after, is_new] = without.try_emplace(database.primary);
-    if (is_new) after->second = services_without(document, database.primary, now, votes);
+    if (is_new) after->second = services_without(document, database.primary, now, present);
     const auto service = std::ranges::find(after->second, database.id, &Service::id);
     for (const DatabaseCopy& copy : database.copies)
       if (is_ready(copy) && service != after->second.end() && service->promoted == std::vector{copy.node})

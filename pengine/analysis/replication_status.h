@@ -74,6 +74,7 @@ using ReplicatedDatabases = std::vector<ReplicatedDatabase>;
 // These are quick if no resource has that agent. The second also works out `failover`, for which it runs the
 // scheduler a few times for each node that has a primary.
 ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now);
-ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now, const Votes& votes);
+ReplicatedDatabases replicated_databases(const cib::Document& document, LocalTime now,
+                                         const Present& present);
 
 }  // namespace systole::pengine

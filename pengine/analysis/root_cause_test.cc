@@ -196,7 +196,7 @@ TEST(RootCause, WhatIfSaysThatQuorumIsLostAndWhatHelps) {
   const cib::Document document =
       two_nodes(dummy("d"), "", online("1", started("d")) + online("2", stopped("d")));
   const std::string text =
-      report::what_if_text(what_if(document, {}, {"n1 dies"}, {.two_node = false}).value());
+      report::what_if_text(what_if(document, {}, {"n1 dies"}, {{.two_node = false}}).value());
   EXPECT_THAT(text, HasSubstr("n2 alone has no quorum: with no-quorum-policy=stop, resources stop"));
   EXPECT_THAT(text, HasSubstr("Bring n1 back"));
   EXPECT_THAT(text, HasSubstr("two_node"));

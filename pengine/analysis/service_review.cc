@@ -1,8 +1,10 @@
 #include "pengine/analysis/service_review.h"
 
 #include <map>
+#include <ranges>
 #include <set>
 
+#include "base/monitor_options.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/deadlines.h"
 #include "pengine/analysis/gather_reasons.h"
@@ -21,6 +23,7 @@ struct Served {
   DefinitionId definition;
   std::vector<ResourceId> instances;
   std::vector<Place> working, primaries;  // The second are among the first.
+  std::vector<Place> unhealthy;           // Their health checks fail.
   const Run* ignored = nullptr;           // A monitor that fails with on-fail=ignore.
   bool in_doubt = false;                  // An instance may or may not have survived a failed stop.
 
@@ -37,9 +40,11 @@ struct Claim {
 
 class Reviewer {
  public:
-  Reviewer(const cib::Document& document, LocalTime now, const std::vector<FencingRecord>& fencings)
+  Reviewer(const cib::Document& document, LocalTime now, const std::vector<FencingRecord>& fencings,
+           const Memory& memory)
       : document_(document),
         fencings_(fencings),
+        memory_(memory),
         cluster_(read_cluster(document, now)),
         config_(cluster_.config),
         observed_(cluster_.observed),
@@ -51,6 +56,7 @@ class Reviewer {
       if (config_.settings(service.first()).target_role != Role::kStopped && !config_.policy.stop_all)
         judge(service);
       find_crash_loop(service);
+      find_surplus(service);
       find_stuck(service);
     }
     if (!review_.outages.empty()) {
@@ -58,6 +64,13 @@ class Reviewer {
       follow_needs();
     }
     return std::move(review_);
+  }
+
+  std::vector<CrashLoop> crash_loops() {
+    if (observed_.failures.empty()) return {};
+    gather_services();
+    for (const Served& service : services_) find_crash_loop(service);
+    return std::move(review_.crash_loops);
   }
 
  private:
@@ -73,7 +86,7 @@ class Reviewer {
     return *made_;
   }
   const Deadlines& deadlines() {
-    if (!deadlines_) deadlines_.emplace(document_, cluster_, made(), runs(), fencings_);
+    if (!deadlines_) deadlines_.emplace(document_, cluster_, made(), runs(), fencings_, memory_);
     return *deadlines_;
   }
 
@@ -114,7 +127,9 @@ class Reviewer {
 
   void add_activity(Served& service, ResourceId id, const Activity& at) {
     const InstanceVerdict verdict = verdict_on(cluster_, id, at);
-    if (verdict.condition == Condition::kFailed && !at.failure)
+    if (verdict.fails_check)
+      service.unhealthy.push_back({id, at.node});
+    else if (verdict.condition == Condition::kFailed && !at.failure)
       service.ignored = ignored_failure(id, at.node);
     service.in_doubt |= verdict.condition == Condition::kUnknown;
     if (verdict.condition == Condition::kWorking) service.working.push_back({id, at.node});
@@ -164,11 +179,34 @@ class Reviewer {
     find_state(service, outage);
     if (outage.until > 0) outage.until += deadlines().slack();
     outage.excused = now_ <= outage.until;
+    if (const Memory::Downtime* known = memory_.find(outage.id)) recall(*known, outage);
     if (!outage.excused && is_down_on_purpose(service, of_primary)) {
       outage.state = Outage::State::kOnPurpose;
       outage.excused = true;
     }
     review_.outages.push_back(std::move(outage));
+  }
+
+  // A new attempt does not make a fault pass for work in progress.
+  void recall(const Memory::Downtime& known, Outage& outage) const {
+    outage.since = std::min(known.since, now_);
+    for (const NamedAction& failure : known.failures | std::views::reverse) {
+      if (!outage.excused || (outage.of_primary && failure.task == "start")) continue;
+      outage.state = Outage::State::kFailed;
+      outage.action = failure;
+      outage.until = 0;
+      outage.excused = false;
+    }
+  }
+
+  // Of an instance that the outage is about, or null.
+  const Run* failing_check(const Served& service, bool of_primary) {
+    for (const Served::Place& place : service.unhealthy)
+      for (const Run& run : runs()[service.definition])
+        if (run.node == place.node && run.failed_checks >= kChecksThatConfirm && !run.failed &&
+            !run.superseded && (!of_primary || observed_[place.instance].role == Role::kPromoted))
+          return &run;
+    return nullptr;
   }
 
   // What a lost node has run is erased with its history, so only its fencing tells a time.
@@ -196,6 +234,11 @@ class Reviewer {
       outage.until = until;
     };
     if (service.ignored != nullptr) return set(kIgnored, named(service, *service.ignored));
+    if (const Run* check = failing_check(service, outage.of_primary)) {
+      outage.since = std::min(now_, check->end - check->failing_for);
+      return set(kUnhealthy,
+                 {kCheckTask, outage.id, config_[check->node].name, check->exit_reason, check->end});
+    }
     if (service.in_doubt) return set(kProbing, {}, now_);
     if (const NodeId node = outage.of_primary ? blocked_primary(service) : NodeId()) {
       outage.node = config_[node].name;
@@ -466,6 +509,23 @@ class Reviewer {
     }
   }
 
+  void find_surplus(const Served& service) {
+    const ResourceId id = service.first(), clone = config_[id].clone;
+    const bool migrates =
+        observed_[id].migration || std::ranges::any_of(observed_[id].active, [](const Activity& at) {
+          return at.pending == Task::kMigrateTo || at.pending == Task::kMigrateFrom;
+        });
+    if (definition(service).fence_device || config_[id].connects || migrates ||
+        (clone && !config_.promotable(id)))
+      return;
+    const std::vector<Served::Place>& places = clone ? service.primaries : service.working;
+    if (std::ssize(places) <= std::max(1, clone ? config_.arrangement(clone).promoted_max : 1)) return;
+    Surplus& surplus = review_.surpluses.emplace_back(definition(service).id, group_of(service));
+    surplus.of_primary = static_cast<bool>(clone);
+    for (const Served::Place& place : places) surplus.nodes.push_back(config_[place.node].name);
+    std::ranges::sort(surplus.nodes);
+  }
+
   void find_stuck(const Served& service) {
     for (const ResourceId id : service.instances) {
       for (const Activity& at : observed_[id].active) {
@@ -483,6 +543,7 @@ class Reviewer {
 
   const cib::Document& document_;
   const std::vector<FencingRecord>& fencings_;
+  const Memory& memory_;
   const Cluster cluster_;
   const Configuration& config_;
   const Observed& observed_;
@@ -503,7 +564,9 @@ bool needs_review(const ClusterStatus& status) {
   for (const ResourceStatus& top : status.resources) {
     std::map<std::string_view, bool> runs;
     for (const ResourceStatus* each : top.primitives()) {
-      if (each->promotable || !each->pending.empty() || (each->active() && !each->works())) return true;
+      if (each->promotable || !each->pending.empty() || each->nodes.size() > 1 ||
+          (each->active() && !each->works()))
+        return true;
       if (!each->disabled && !each->orphaned && !each->agent.starts_with("stonith:"))
         runs[cib::without_instance(each->id)] |= each->works();
     }
@@ -513,8 +576,12 @@ bool needs_review(const ClusterStatus& status) {
 }
 
 ServiceReview review_services(const cib::Document& document, LocalTime now,
-                              const std::vector<FencingRecord>& fencings) {
-  return engine::Reviewer(document, now, fencings).run();
+                              const std::vector<FencingRecord>& fencings, const Memory& memory) {
+  return engine::Reviewer(document, now, fencings, memory).run();
+}
+
+std::vector<CrashLoop> crash_loops(const cib::Document& document, LocalTime now) {
+  return engine::Reviewer(document, now, {}, {}).crash_loops();
 }
 
 }  // namespace systole::pengine

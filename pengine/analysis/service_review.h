@@ -11,6 +11,7 @@
 #include "base/local_time.h"
 #include "cib/document.h"
 #include "pengine/analysis/reasons.h"
+#include "pengine/analysis/verdict/memory.h"
 
 namespace systole::pengine {
 
@@ -25,13 +26,6 @@ struct FencingRecord {
   std::int64_t time = 0;  // Of the request while it is pending, and then of its end.
 };
 
-// An action on a resource; or without one, the "fencing" or "unfencing" of the node.
-struct NamedAction {
-  std::string task, resource, node;
-  std::string exit_reason = {};  // Of a failure.
-  std::int64_t time = 0;         // When it failed, or when a pending one began.
-};
-
 // A configured primitive that should run and works nowhere, or that should have a primary and has none.
 // An instance does not work while it is starting, is stopping or has failed.
 struct Outage {
@@ -41,6 +35,7 @@ struct Outage {
     kNoScore,     // Only the promotion score of its agent is missing.
     kFailed,      // `action`, its own or one before it, has failed.
     kIgnored,     // `action` fails, and has on-fail=ignore.
+    kUnhealthy,   // Its health check, which is `action`, fails wherever it runs.
     kBlocked,     // The cluster leaves it as it is after a failure.
     kUnmanaged,   // The cluster is not allowed to start or promote it.
     kDependent,   // It needs another resource, which is down. Reasons::needs names that.
@@ -81,10 +76,18 @@ struct CrashLoop {
   std::int64_t until = 0;  // It is over then, unless the resource fails again.
 };
 
+// It works on more nodes than it may, or has more primaries.
+struct Surplus {
+  std::string id, group;
+  std::vector<std::string> nodes;
+  bool of_primary = false;
+};
+
 struct ServiceReview {
   std::vector<Outage> outages;  // None while stop-all-resources is set.
   std::vector<LonePrimary> lone_primaries;
   std::vector<CrashLoop> crash_loops;
+  std::vector<Surplus> surpluses;
   std::vector<NamedAction> stuck;  // Still pending, although the DC should have declared them failed.
   Reasons reasons;                 // Filled if there are outages.
 };
@@ -92,6 +95,8 @@ struct ServiceReview {
 // A quick test. If it is false, the review would find nothing.
 bool needs_review(const ClusterStatus& status);
 ServiceReview review_services(const cib::Document& document, LocalTime now,
-                              const std::vector<FencingRecord>& fencings = {});
+                              const std::vector<FencingRecord>& fencings = {}, const Memory& memory = {});
+// Only those. It does not run the scheduler.
+std::vector<CrashLoop> crash_loops(const cib::Document& document, LocalTime now);
 
 }  // namespace systole::pengine

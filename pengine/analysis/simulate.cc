@@ -4,12 +4,14 @@
 #include <map>
 #include <set>
 
+#include "base/ocf.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
 #include "cib/reading/counting.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/config/digest.h"
+#include "pengine/observed/history.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
@@ -122,15 +124,28 @@ std::int64_t next_transition(pugi::xml_node resource, std::int64_t least) {
   return least;
 }
 
+// By the last result that does not recur: a promotion, or a probe that has found a primary.
+bool is_promoted(pugi::xml_node resource) {
+  std::vector<engine::Entry> entries;
+  engine::read_entries(resource, entries);
+  std::erase_if(entries, [](const engine::Entry& entry) { return entry.recurring() || entry.pending(); });
+  return !entries.empty() &&
+         entries.back().exit_code ==
+             (entries.back().task == engine::Task::kPromote ? ocf::kOk : ocf::kRunningPromoted);
+}
+
 void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime now, bool keep_pending) {
   pugi::xml_node resource = history_of(lookup, node_state(document, r.node, r.node_id), r);
   if (!keep_pending) remove_pending(resource);
   const int call = next_call_id(resource);
   const std::int64_t turn = next_transition(resource, call);
   const std::string name = resource.attribute("id").value();
-  // What was reloaded is as if it had been started so.
+  // What was reloaded is as if it had been started so, and keeps its role.
   const bool reload = r.task == "reload" || r.task == "reload-agent";
-  const std::string task = !reload ? r.task : r.failed() ? "monitor" : "start";
+  const std::string task = !reload                 ? r.task
+                           : r.failed()            ? "monitor"
+                           : is_promoted(resource) ? "promote"
+                                                   : "start";
   const std::string key = fmt::format("{}_{}_{}", name, task, r.interval_ms);
   for (const std::string& op_id : entry_ids(name, r, key)) {
     pugi::xml_node op = child_with(resource, "lrm_rsc_op", "id", op_id);
@@ -154,6 +169,7 @@ void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime n
     set(op, "exec-time", "0");
     set(op, "queue-time", "0");
     if (!r.digest.empty()) set(op, "op-digest", r.digest);
+    if (reload && task == "promote" && !r.digest.empty()) set(op, "op-started-digest", r.digest);
     if (!r.migrate_source.empty()) set(op, "migrate_source", r.migrate_source);
     if (!r.migrate_target.empty()) set(op, "migrate_target", r.migrate_target);
   }

@@ -10,6 +10,7 @@
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/service_review.h"
 #include "pengine/analysis/vrrp/attributes.h"
 
 namespace systole::pengine {
@@ -102,10 +103,12 @@ class Surveyor {
         base_{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false} {}
 
   Survey go() {
-    settle(base_, now_, options_.votes);
+    for (const CrashLoop& loop : crash_loops(base_.document, now_))
+      result_.failing.push_back(loop.last.resource);
+    settle(base_, now_, options_.present);
     result_.assumptions.merge(base_.assumptions);
     base_ = base_.copy();
-    waiting_ = waiting_databases(base_.document, now_, options_.votes);
+    waiting_ = waiting_databases(base_.document, now_, options_.present);
     for (const Service& s : services_of(base_.document, now_)) {
       if (fencing_.is_device(s.id)) continue;
       if (s.nodes.empty())
@@ -122,9 +125,12 @@ class Surveyor {
     const std::size_t all = result_.nodes + result_.resources + result_.devices;
     result_.cases = options_.doubles ? all * (all - 1) / 2 : all;
     result_.independent = independent_;
-    for (std::string& assumed : vote_assumptions(options_.votes))
+    for (std::string& assumed : vote_assumptions(options_.present))
       result_.assumptions.insert(std::move(assumed));
     plan_total();
+    result_.too_large =
+        options_.most_work > 0 && total_ * nodes_.size() * targets_.size() > options_.most_work;
+    if (result_.too_large) return std::move(result_);
     singles();
     if (options_.doubles) {
       result_.casualties.clear();
@@ -210,15 +216,15 @@ class Surveyor {
   }
 
   void lose(Situation& s, const std::string& node) const {
-    if (!remotes_.contains(node) || !fail_remote_node(s, node, now_)) fail_node(s, node, options_.votes);
+    if (!remotes_.contains(node) || !fail_remote_node(s, node, now_)) fail_node(s, node, options_.present);
   }
 
   Outcome run(Situation& s) {
-    settle(s, now_, options_.votes);
+    settle(s, now_, options_.present);
     Outcome out;
     std::map<std::string, Service> now;
     for (Service& service : services_of(s.document, now_)) now.emplace(service.id, std::move(service));
-    const auto waiting = waiting_databases(s.document, now_, options_.votes);
+    const auto waiting = waiting_databases(s.document, now_, options_.present);
     for (const Service& was : expected_) {
       if (was.connects) continue;  // It is no service, and what ran through it is named.
       const auto is = now.find(was.id);
@@ -327,6 +333,9 @@ class Surveyor {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       casualty({{Fault::Kind::kNode, nodes_[i]}}, of_node[i], {});
       node_outcome_[nodes_[i]] = of_node[i];
+      if (of_node[i].node_effects && of_node[i].unfenced.empty())
+        for (const std::string& device : fencing_.devices_for(nodes_[i]))
+          if (!fencing_.possible(nodes_[i], {device})) result_.sole_devices[device].push_back(nodes_[i]);
       result_.assumptions.merge(after_node_[i].assumptions);
       after_node_[i] = after_node_[i].copy();
     }
@@ -421,7 +430,7 @@ class Surveyor {
       const Target& a = *alone_[i];
       Situation first = base_.copy();
       fail_resource(first, expected_, a.id, "", true, now_);
-      settle(first, now_, options_.votes);
+      settle(first, now_, options_.present);
       std::vector<const Target*> others;
       for (const Target& t : targets_) {
         const auto at = std::find(alone_.begin(), alone_.end(), &t);

@@ -33,13 +33,19 @@ struct Survey {
   std::size_t cases = 0;  // Combinations that are covered.
   std::size_t simulations = 0;
   std::vector<std::string> never_run;  // Do not run even without a failure.
+  std::vector<std::string> failing;    // They fail again and again now, so nothing is promised of them.
+  // By device: the nodes that could not be fenced, and so not recovered from, while it is broken.
+  std::map<std::string, std::vector<std::string>> sole_devices;
+  bool too_large = false;              // By SurveyOptions::most_work.
   bool independent = true;             // Unrelated services were taken together.
   std::set<std::string> assumptions;
 };
 
 struct SurveyOptions {
   bool doubles = false;
-  Votes votes = {};
+  Present present = {};
+  // Nothing is tried if the simulations times the nodes times the resources would be more. 0: no limit.
+  std::size_t most_work = 0;
   // Runs n independent jobs; empty: one after the other. May use threads.
   std::function<void(std::size_t n, const std::function<void(std::size_t)>& job)> parallel = {};
   std::function<void(std::size_t done, std::size_t total)> progress = {};  // Of simulations; from any thread.

@@ -12,6 +12,7 @@
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/service_review.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/xml.h"
@@ -78,14 +79,20 @@ void note_reset_guests(Situation& s, const Plan& plan) {
 }
 
 // A member that no other can fence does it `by_itself`. It goes down, and nobody can confirm that.
-std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now,
+std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now, const Present& present,
                                   std::set<std::string>& by_itself) {
   std::set<std::string> out;
   std::optional<FencingPaths> fencing;
   for (const Action& a : plan.graph.actions) {
     if (a.task != "stonith" || a.kind != Action::Kind::kCluster) continue;
     s.node_effects = true;
-    if (!fencing) fencing.emplace(s.document, now);
+    if (!fencing) fencing.emplace(s.document, now, present.memory);
+    if (!present.trusts_devices && std::ranges::contains(plan.fence, a.node) &&
+        !fencing->expected_failure(a.node).empty()) {
+      out.insert(a.node);
+      s.doubts.power |= living_nodes(s.document).contains(a.node);
+      continue;
+    }
     const std::set<std::string> members = living_nodes(s.document);
     const auto obstacles = fencing->obstacles(a.node, members, s.failed_devices);
     if (!obstacles)
@@ -150,9 +157,19 @@ void choose_dc(cib::Document& document) {
   if (best) set(document.root(), "dc-uuid", best.attribute("id").value());
 }
 
-void carry_out_plans(Situation& s, LocalTime now, const Votes& votes, int most) {
+std::vector<InjectedOp> failing_operations(const Situation& s, const Memory& memory) {
+  std::vector<InjectedOp> failing = s.failing;
+  for (const auto& [id, known] : memory.down)
+    for (const NamedAction& failure : known.failures)
+      if (failure.task != kCheckTask) failing.push_back({id, failure.task, failure.node, 0, 1});
+  return failing;
+}
+
+void carry_out_plans(Situation& s, LocalTime now, const Present& present, int most) {
   Options options;
   options.now = now;
+  const Votes& votes = present;
+  const std::vector<InjectedOp> failing = failing_operations(s, present.memory);
   const std::set<std::string> followed = follow_replication(s, {}, now, votes);
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
     AdmittedPlan admitted = admitted_plan(s.document, options);
@@ -163,9 +180,9 @@ void carry_out_plans(Situation& s, LocalTime now, const Votes& votes, int most) 
     s.unfenced.clear();
     if (idle) return;
     std::set<std::string> by_itself;
-    s.unfenced = unfenceable(s, plan, now, by_itself);
+    s.unfenced = unfenceable(s, plan, now, present, by_itself);
     const std::set<std::string> members = living_nodes(s.document);
-    Simulation done = simulate(s.document, plan, now, {s.failing, s.unfenced, true, false, members});
+    Simulation done = simulate(s.document, plan, now, {failing, s.unfenced, true, false, members});
     // Nothing could be done but to fail at fencing again.
     const bool stuck = done.executed == 0 && done.failed == 0 && by_itself.empty();
     for (const SimulatedStep& step : done.steps)
@@ -190,16 +207,16 @@ Situation Situation::copy() const {
   return s;
 }
 
-void settle(Situation& s, LocalTime now, const Votes& votes, Delays delays, int most) {
+void settle(Situation& s, LocalTime now, const Present& present, Delays delays, int most) {
   constexpr int kMostAttributeRounds = 10;
-  carry_out_plans(s, now, votes, most);
+  carry_out_plans(s, now, present, most);
   const std::vector<VrrpAgent> agents = placing_vrrp_agents(s.document);
   if (agents.empty()) return;
   for (int i = 0; i < kMostAttributeRounds && s.settled; ++i) {
     // A delay ends only when everything else has come to rest.
     if (!follow_vrrp(s, agents, now, Delays::kGoOn) && !follow_vrrp(s, agents, now, delays)) return;
     const int earlier = s.rounds;
-    carry_out_plans(s, now, votes, most);
+    carry_out_plans(s, now, present, most);
     s.rounds += earlier;
   }
   s.settled = false;
@@ -215,8 +232,7 @@ int Votes::device_for(const std::set<std::string>& partition) const {
   return std::ranges::any_of(partition, gets_vote) ? device : 0;
 }
 
-void follow_membership(cib::Document& document, const Votes& votes) {
-  const std::set<std::string> living = living_nodes(document);
+bool has_quorum(const cib::Document& document, const std::set<std::string>& living, const Votes& votes) {
   int all = votes.device, present = votes.device_for(living);
   std::map<std::int64_t, bool> lives_by_id;
   for (const pugi::xml_node node : document.section("nodes").children("node")) {
@@ -229,10 +245,15 @@ void follow_membership(cib::Document& document, const Votes& votes) {
     lives_by_id.emplace(node.attribute("id").as_llong(), living.contains(name));
   }
   const int expected = votes.expected > 0 ? votes.expected : all;
-  const bool wins_tie = (votes.two_node && expected == 2) ||
-                        (votes.tie_breaker && !lives_by_id.empty() && lives_by_id.begin()->second);
+  const bool wins_tie =
+      (votes.two_node && expected == 2 && !std::ranges::includes(votes.without_two_node, living)) ||
+      (votes.tie_breaker && !lives_by_id.empty() && lives_by_id.begin()->second);
+  return present * 2 > expected || (present * 2 == expected && wins_tie);
+}
+
+void follow_membership(cib::Document& document, const Votes& votes) {
   const bool had_quorum = document.root().attribute("have-quorum").as_bool();
-  const bool quorate = present * 2 > expected || (present * 2 == expected && wins_tie);
+  const bool quorate = has_quorum(document, living_nodes(document), votes);
   inject_quorum(document, quorate);
   if (had_quorum && !quorate) set(document.root(), "no-quorum-panic", "1");  // As the DC tells its scheduler.
   choose_dc(document);
@@ -373,13 +394,16 @@ std::set<std::string> waiting_for_containers(const ClusterStatus& status) {
   return ids;
 }
 
-void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
-  for (const std::string& node : s.unfenced)
-    if (const auto obstacles =
-            FencingPaths(s.document, now).obstacles(node, living_nodes(s.document), s.failed_devices))
+void dead_ends(const Situation& s, LocalTime now, const Memory& memory, WhatIf& out) {
+  for (const std::string& node : s.unfenced) {
+    const FencingPaths paths(s.document, now, memory);
+    if (const auto obstacles = paths.obstacles(node, living_nodes(s.document), s.failed_devices))
       out.dead_ends.push_back(fmt::format("{} cannot be fenced: {}; {}", node,
                                           cib::fencing::cause_text(*obstacles),
                                           cib::fencing::remedy_text(*obstacles)));
+    else if (const std::string why = paths.expected_failure(node); !why.empty())
+      out.dead_ends.push_back(fmt::format("{} cannot be fenced: {}", node, why));
+  }
   Options options;
   options.now = now;
   options.reasons = true;
@@ -417,14 +441,15 @@ void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
 }  // namespace
 
 Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::vector<std::string>& events,
-                       const Votes& votes) {
+                       const Present& present) {
   const FencingPaths fencing(document, now);
   Situation s{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false};
   WhatIf out;
+  for (const CrashLoop& loop : crash_loops(document, now)) out.failing.push_back(loop.last.resource);
   // A device also fails for a fencing that is already pending. Errors are reported below, in order.
   for (const std::string& text : events)
-    if (is_device_event(text)) (void)apply_event(text, s, fencing, votes, now);
-  settle(s, now, votes, Delays::kGoOn);  // The events may come before a delay ends.
+    if (is_device_event(text)) (void)apply_event(text, s, fencing, present, now);
+  settle(s, now, present, Delays::kGoOn);  // The events may come before a delay ends.
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
   const ClusterStatus at_first = s.fenced.empty() ? ClusterStatus() : cluster_status(document, now);
@@ -440,7 +465,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     out.assumptions.push_back(
         "for a service that waits for a fencing, \"before\" is where it would run after it");
     Situation hoped{document.clone()};
-    settle(hoped, now, votes, Delays::kGoOn);
+    settle(hoped, now, present, Delays::kGoOn);
     for (Service& recovered : services_of(hoped.document, now))
       if (const auto was = std::ranges::find(before, recovered.id, &Service::id);
           was != before.end() && (was->nodes.empty() || was->promoted.size() < recovered.promoted.size()))
@@ -450,12 +475,12 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   s = s.copy();
   s.assumptions = std::move(assumed_before);
   for (const std::string& text : events) {
-    auto understood = apply_event(text, s, fencing, votes, now);
+    auto understood = apply_event(text, s, fencing, present, now);
     if (!understood) return std::unexpected(understood.error());
     out.events.push_back(std::move(*understood));
   }
-  settle(s, now, votes, Delays::kEnd);
-  for (std::string& assumed : vote_assumptions(votes)) out.assumptions.push_back(std::move(assumed));
+  settle(s, now, present, Delays::kEnd);
+  for (std::string& assumed : vote_assumptions(present)) out.assumptions.push_back(std::move(assumed));
   out.assumptions.insert(out.assumptions.end(), s.assumptions.begin(), s.assumptions.end());
   out.doubts = s.doubts;
   if (s.doubts.places)
@@ -487,8 +512,8 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   }
   for (const NodeStatus& node : status.nodes)
     out.node_states.push_back(fmt::format("{}: {}", node.name, node.state_text()));
-  dead_ends(s, now, out);
-  for (auto& [id, why] : waiting_databases(s.document, now, votes)) out.dead_ends.push_back(std::move(why));
+  dead_ends(s, now, present.memory, out);
+  for (auto& [id, why] : waiting_databases(s.document, now, present)) out.dead_ends.push_back(std::move(why));
   out.steps = std::move(s.steps);
   out.rounds = s.rounds;
   out.settled = s.settled;

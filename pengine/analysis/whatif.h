@@ -28,12 +28,21 @@ struct Votes {
   bool tie_breaker = false;                 // auto_tie_breaker
   bool without_majority =
       false;  // A minority of the daemons can have quorum: over Corosync, or by an election.
-  std::set<std::string> without_device = {};  // Members that do not get the device's vote themselves.
+  std::set<std::string> without_device = {};    // Members that do not get the device's vote themselves.
+  std::set<std::string> without_two_node = {};  // Members that do not count by two_node, unlike this one.
 
   int device_for(const std::set<std::string>& partition) const;  // One member that gets the vote is enough.
 };
 
+// Whether these nodes would have quorum by themselves.
+bool has_quorum(const cib::Document& document, const std::set<std::string>& partition, const Votes& votes);
 std::vector<std::string> vote_assumptions(const Votes& votes);
+
+// All that a prediction needs to know of the present besides the CIB. What has failed fails again in it.
+struct Present : Votes {
+  Memory memory = {};
+  bool trusts_devices = false;  // A fencing device that has failed is taken to work all the same.
+};
 
 // What depends on agents and devices, and cannot be known beforehand.
 struct Doubts {
@@ -65,7 +74,7 @@ struct Situation {
 enum class Delays : std::uint8_t { kGoOn, kEnd };
 // Schedules and executes on paper until nothing is left to do, at most `most` times in a row. Between the
 // plans, the DC ends the moves of primaries, and the agents of PostgreSQL and of VRRP set their attributes.
-void settle(Situation& s, LocalTime now, const Votes& votes = {}, Delays delays = Delays::kEnd,
+void settle(Situation& s, LocalTime now, const Present& present = {}, Delays delays = Delays::kEnd,
             int most = 20);
 
 // Node failures and the like on a document. Quorum and DC follow.
@@ -104,6 +113,7 @@ struct WhatIf {
   Doubts doubts;                         // Also among the assumptions.
   std::vector<ServiceOutcome> services;
   std::vector<std::string> still_down;  // Should work, and does so neither before nor after: "db (promoted)".
+  std::vector<std::string> failing;     // They fail again and again now, so nothing is promised of them.
   std::vector<std::string> dead_ends;    // What the cluster cannot do, and why.
   std::vector<std::string> node_states;  // "node2: OFFLINE"
   std::vector<SimulatedStep> steps;
@@ -114,7 +124,7 @@ struct WhatIf {
 // Events in a small language, see event_help(). Errors: kInvalidArgument, listing what is understood;
 // kNotFound for a node, resource, device or ticket that is not there.
 Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::vector<std::string>& events,
-                       const Votes& votes = {});
+                       const Present& present = {});
 std::string event_help();
 
 }  // namespace systole::pengine

@@ -17,7 +17,7 @@ using Words = std::vector<std::string>;
 struct Scene {
   Situation& s;
   const FencingPaths& fencing;
-  const Votes& votes;
+  const Present& present;
   LocalTime now;
 };
 
@@ -91,12 +91,12 @@ bool one_of(const std::string& word, std::initializer_list<const char*> list) {
 std::string node_event(Scene& scene, const std::string& node, const std::string& verb) {
   cib::Document& d = scene.s.document;
   if (one_of(verb, {"dies", "fails", "crashes", "die", "fail", "down"})) {
-    if (!fail_remote_node(scene.s, node, scene.now)) fail_node(scene.s, node, scene.votes);
+    if (!fail_remote_node(scene.s, node, scene.now)) fail_node(scene.s, node, scene.present);
     return fmt::format("node {} dies", node);
   }
   if (one_of(verb, {"leaves", "stops", "shutdown"})) {
     set_node_attribute(d, node, "shutdown", "1");
-    settle(scene.s, scene.now, scene.votes, Delays::kGoOn);
+    settle(scene.s, scene.now, scene.present, Delays::kGoOn);
     if (!living_nodes(d).contains(node)) {
       pugi::xml_node set =
           d.section("nodes").find_child_by_attribute("uname", node.c_str()).child("instance_attributes");
@@ -111,7 +111,7 @@ std::string node_event(Scene& scene, const std::string& node, const std::string&
     });
     if (!living_nodes(d).contains(node) && !has_left_services) inject_node(d, node, false, true);
     apply({Change::Kind::kNodeUp, "", node, ""}, d);
-    follow_membership(d, scene.votes);
+    follow_membership(d, scene.present);
     return fmt::format("node {} returns", node);
   }
   if (verb == "standby" || verb == "maintenance") {
@@ -209,8 +209,8 @@ bool is_device_event(const std::string& text) {
 }
 
 Result<std::string> apply_event(const std::string& text, Situation& s, const FencingPaths& fencing,
-                                const Votes& votes, LocalTime now) {
-  Scene scene{s, fencing, votes, now};
+                                const Present& present, LocalTime now) {
+  Scene scene{s, fencing, present, now};
   const Words words = split(text);
   if (words.size() < 2) return unknown(scene, text, "an event is a name and what happens to it");
   const std::string& first = words[0];

@@ -12,6 +12,6 @@ std::int64_t interval_ms(std::string_view text);
 bool is_device_event(const std::string& text);
 // What was understood, as a sentence: "node node2 dies".
 Result<std::string> apply_event(const std::string& text, Situation& s, const FencingPaths& fencing,
-                                const Votes& votes, LocalTime now);
+                                const Present& present, LocalTime now);
 
 }  // namespace systole::pengine

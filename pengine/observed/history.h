@@ -23,6 +23,11 @@ inline constexpr const char* kNeedsRecovery = "needs-recovery";
 inline constexpr const char* kInterrupted = "interrupted";
 // The attribute of an entry that is recorded as a failed start, but was a failed reload.
 inline constexpr const char* kFailedReload = "failed-reload";
+// Attributes of a monitor's entry: OpResult::failed_checks, and OpResult::failing_for in milliseconds.
+inline constexpr const char* kFailedChecks = "failed-checks";
+inline constexpr const char* kFailingFor = "failing-for";
+// The attribute of a failure that its node takes back by itself when the cause has passed.
+inline constexpr const char* kClearsItself = "clears-itself";
 
 // One lrm_rsc_op.
 struct Entry {

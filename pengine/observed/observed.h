@@ -59,6 +59,7 @@ struct Failure {
   bool not_installed = false;     // A probe found that it cannot run there; it counts as stopped, not failed.
   std::string history_id, entry;  // Ids of lrm_resource and lrm_rsc_op. No entry: a stop failure record.
   std::string interrupted = {};   // The action that a crash has interrupted, if the entry stands for that.
+  bool clears_itself = false;     // Its node takes it back when the cause has passed.
 };
 
 // What a changed definition demands of an active resource, if it stays where it is.
@@ -76,6 +77,7 @@ struct Activity {
   bool checking = false;  // A recurring monitor has not given its first result.
   bool in_doubt = false;  // A failed stop has expired, and its monitor has not told since whether it runs.
   bool fails_ignored = false;  // The last result of a monitor is a failure, and has on-fail=ignore.
+  bool fails_check = false;    // A monitor says that enough health checks have failed in a row.
 };
 
 // A recurring operation that a node runs now. One whose failure has expired is not listed, so it is started

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/monitor_options.h"
 #include "base/ocf.h"
 #include "pengine/observed/companions.h"
 #include "pengine/observed/consequences.h"
@@ -25,7 +26,8 @@ Failure failure_from(const Incident& incident, ResourceId resource, NodeId node)
           .not_installed = incident.not_installed,
           .history_id = entry.xml.parent().attribute("id").value(),
           .entry = std::string(entry.text("id")),
-          .interrupted = std::string(entry.text(kInterrupted))};
+          .interrupted = std::string(entry.text(kInterrupted)),
+          .clears_itself = entry.xml.attribute(kClearsItself).as_bool()};
 }
 
 FenceCause fence_cause_of(const Configuration& config, const Failure& failure) {
@@ -263,7 +265,10 @@ void Recorder::enter_activity(const Visit& visit) {
                     .failure = visit.unhealed,
                     .checking = presence.checking,
                     .in_doubt = presence.in_doubt && !visit.unhealed,
-                    .fails_ignored = !presence.failing.empty()};
+                    .fails_ignored = !presence.failing.empty(),
+                    .fails_check = std::ranges::any_of(presence.recurring, [](const Entry* entry) {
+                      return entry->xml.attribute(kFailedChecks).as_int() >= kChecksThatConfirm;
+                    })};
   if (activity.role == Role::kStarted && config_.promotable(visit.resource))
     activity.role = Role::kUnpromoted;
   if (visit.history.other_agent) activity.change = Change::kRestart;

@@ -9,6 +9,7 @@
 #include "base/fence_cause.h"
 #include "base/time.h"
 #include "cib/document.h"
+#include "pengine/analysis/verdict/memory.h"
 
 namespace systole::cli {
 
@@ -27,6 +28,7 @@ struct ClusterInfo {
     unsigned joins = 0;                  // Into the view, since the daemon's start.
     // Its quorum device has said something of this view, and votes for it.
     bool device_alive = false, device_casts = false;
+    bool lacks_two_node = false;  // It has shared that it would have no quorum alone.
   };
   struct Link {
     std::uint32_t peer = 0, link = 0;
@@ -75,7 +77,11 @@ struct ClusterInfo {
   std::string release;  // Of this node's daemon.
   // Of the user who asked, as in ipc::Status.
   bool read_only = false, partial_view = false;
-  std::vector<std::string> warnings;  // Of this node: alert agents that fail, files that cannot be saved.
+  struct Warning {
+    std::string text, object;
+  };
+  std::vector<Warning> warnings;  // Of this node: alert agents that fail, files that cannot be saved.
+  pengine::Memory memory;
   std::map<std::string, std::uint64_t> counters;
   std::vector<Link> links;       // With `ring` only.
   std::vector<Refused> refused;  // The trouble that began last comes first.

@@ -1,4 +1,4 @@
-// The votes of the running cluster, for predictions. The CIB does not hold them. Pure.
+// The votes and the memory of the running cluster, for predictions. The CIB does not hold them. Pure.
 #pragma once
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 
 namespace systole::cli {
 
-inline pengine::Votes votes_of(const ClusterInfo& info) {
+inline pengine::Present present_of(const ClusterInfo& info) {
   pengine::Votes votes{static_cast<int>(info.expected_votes), info.two_node, false};
   for (const ClusterInfo::Node& node : info.nodes) votes.of_node[node.name] = static_cast<int>(node.votes);
   votes.device = info.device_casts ? static_cast<int>(info.device_votes) : 0;
@@ -19,7 +19,9 @@ inline pengine::Votes votes_of(const ClusterInfo& info) {
         votes.without_device.insert(node.name);
   votes.tie_breaker = info.auto_tie_breaker;
   votes.without_majority = info.engine || info.last_man_standing || info.allow_downscale;
-  return votes;
+  for (const ClusterInfo::Node& node : info.nodes)
+    if (node.member && node.lacks_two_node) votes.without_two_node.insert(node.name);
+  return {std::move(votes), info.memory};
 }
 
 }  // namespace systole::cli

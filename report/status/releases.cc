@@ -38,6 +38,14 @@ Releases releases_of(const cib::Document& document, const ClusterInfo* info) {
     if (release && (info == nullptr || (node != nullptr && node->member)))
       releases.members[release->name].push_back(name);
   }
+  for (const pugi::xml_node state : cib::all_node_states(document)) {
+    // A member of release 0.4.0 does not record it.
+    const pugi::xml_attribute told = state.attribute(cib::kReleaseAttribute);
+    const std::string release = *told.value() != '\0' ? told.value() : "0.4.0 or older";
+    if (told && state.attribute("remote_node").as_bool() && state.attribute("in_ccm").as_bool() &&
+        !releases.members.empty() && !releases.members.contains(release))
+      releases.remotes[release].emplace_back(state.attribute("uname").value());
+  }
   for (auto& [release, nodes] : releases.members) std::ranges::sort(nodes);
   if (info != nullptr && strverscmp(info->release.c_str(), SYSTOLE_VERSION) < 0)
     releases.outdated_daemon = info->release;

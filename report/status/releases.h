@@ -12,6 +12,8 @@ namespace systole::cli {
 
 struct Releases {
   std::map<std::string, std::vector<std::string>> members;  // The nodes that run each release.
+  // The connected remote and guest nodes that run another release than every member, by that release.
+  std::map<std::string, std::vector<std::string>> remotes;
   std::string outdated_daemon;  // The release of this node's daemon, if it is older than these tools.
 
   bool mixed() const { return members.size() > 1; }

@@ -190,7 +190,7 @@ pengine::ReplicatedDatabases shown_databases(const StatusData& data) {
       input.info && input.info->partial_view
           ? pengine::replicated_databases(*input.document, now)
           : pengine::replicated_databases(*input.document, now,
-                                          input.info ? votes_of(*input.info) : pengine::Votes());
+                                          input.info ? present_of(*input.info) : pengine::Present());
   std::erase_if(databases, [&](const pengine::ReplicatedDatabase& database) {
     return find_status(data.view.status.resources, database.id) == nullptr;
   });

@@ -61,8 +61,8 @@ class Experiment {
  private:
   ClusterWorld& real() { return cluster_->real(); }
   const cib::Document& live() { return cluster_->dc()->node->cib().document(); }
-  pengine::Votes votes() const {
-    return {static_cast<int>(drawn_.nodes.size()), drawn_.nodes.size() == 2, false};
+  pengine::Present votes() const {
+    return {{static_cast<int>(drawn_.nodes.size()), drawn_.nodes.size() == 2, false}};
   }
   void rest() { world_.run_for(Seconds(120)); }
 
@@ -121,7 +121,8 @@ class Experiment {
     const cib::Document before = live().clone();
     const std::size_t told = story_.size();
     const std::string event = cause_event();
-    // What-if says that it takes a device to work again after a failed start. Those that are drawn do not.
+    // What-if tries a failed device on a node where it has not failed yet. Those that are drawn fail
+    // everywhere.
     crm::Words events{event};
     const pengine::FencingPaths paths(before, world_.wall());
     for (const pengine::DeviceFailure& failure : paths.failures())

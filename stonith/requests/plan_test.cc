@@ -160,6 +160,7 @@ TEST(FencerFallback, IsUsedAfterTheDevicesHaveFailed) {
   struct Timed : Fallback {
     explicit Timed(Timers& t) : timers(t) {}
     Result<Milliseconds> time_needed(const Request&) const override { return Seconds(100); }
+    Result<Milliseconds> usual_wait(const Request&) const override { return Seconds(100); }
     void fence(const Request&, std::function<void(Result<void>)> done) override {
       timers.after(Seconds(100), [done] { done({}); });
     }

@@ -123,16 +123,11 @@ def to_alertmanager(suite):
             for state in ("begin", "end"):
                 send({**begin, "health_id": "short", "health_state": state})
             expect(active() == [], active())
-        with suite.step("a repetition brings back an incident that was forgotten, but not for ever, and shortens no other"):
-            send({**begin, "health_id": "known"})
-            for name in ("known", "forgotten"):
-                send({**begin, "health_id": name, "health_repeated": "true"})
-            notified("firing", incident="forgotten")
-            notified("resolved", incident="forgotten")
-            expect([alert["labels"]["incident"] for alert in active()] == ["known"], active())
-            send({**begin, "health_id": "forgotten", "health_repeated": "true"})
-            for name in ("known", "forgotten"):
-                send({**begin, "health_id": name, "health_state": "end", "timestamp_epoch": str(began + 30)})
+        with suite.step("a beginning that is repeated stays one alert, with its distant end"):
+            for _ in range(3):
+                send({**begin, "health_id": "repeated"})
+            expect([alert["endsAt"][:4] for alert in active()] == ["2200"], active())
+            send({**begin, "health_id": "repeated", "health_state": "end", "timestamp_epoch": str(began + 30)})
             expect(active() == [], active())
         with suite.step("a test alert reaches the receiver although its end follows at once"):
             for state in ("begin", "end"):

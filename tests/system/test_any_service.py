@@ -150,7 +150,7 @@ def crashes(suite):
         with suite.step("one that keeps crashing is slowed down"):
             nodes.cluster.load("n1", "primitive brief ocf:systole:Process params command=sleep arguments=0.5 start_wait=0 "
                                      "op monitor interval=1h")
-            nodes.wait(lambda: "brief has ended 6 times within 60 s; delaying its check" in lab.log("n1"), "the delay")
+            nodes.wait(lambda: "brief has ended more than 5 times within 60 s; delaying its start" in lab.log("n1"), "the delay")
 
 
 def checks(suite):

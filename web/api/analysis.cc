@@ -1,5 +1,6 @@
 #include "web/api/analysis.h"
 
+#include <fmt/ranges.h>
 #include <algorithm>
 
 #include "admin/edit/configuration.h"
@@ -117,6 +118,7 @@ Json explanation_json(const pengine::Explanation& explained) {
   json["decisive"] = suggestions_json(tree, "decisive");
   json["together"] = suggestions_json(tree, "together");
   json["failures"] = children_json(tree, "failure", {"resource", "node", "text", "remedy"});
+  json["faults"] = report::lasting_faults(explained);
   json["blocked"] = children_json(tree, "blocked", {"resource", "task", "node", "reason"});
   json["actions"] = explained_actions_json(explained.actions, tree);
   return json;
@@ -127,9 +129,15 @@ Error unknown_to_user(std::string_view what) {
   return {Errc::kNotFound, fmt::format("{} is not known, or your ACLs hide it", what)};
 }
 
+constexpr const char* kFailing = " (fails again and again)";
+
 pengine::Survey shown_survey(const Sight& sight, LocalTime now) {
   if (!sight.sees_states()) return {};
-  pengine::Survey survey = pengine::survey(sight.whole(), now, {.votes = cli::votes_of(sight.info())});
+  pengine::Survey survey = pengine::survey(sight.whole(), now, {.present = cli::present_of(sight.info())});
+  for (const std::string& id : survey.failing) survey.never_run.push_back(id + kFailing);
+  for (const auto& [device, nodes] : survey.sole_devices)
+    survey.assumptions.insert(
+        fmt::format("device {} works, without which {} cannot be fenced", device, fmt::join(nodes, " and ")));
   const auto is_hidden = [&](const std::string& service) {
     return sight.hides(service.substr(0, service.find(' ')));
   };
@@ -168,12 +176,18 @@ Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& r
     return json;
   }
   cib::Document document = sight.whole().clone();
-  Mask(document).hide_in_exit_reasons(document);
-  auto explained =
-      pengine::explain(document, now, resource, {.node = node, .max_trials = affordable_trials(document)});
+  Mask mask(document);
+  mask.hide_in_exit_reasons(document);
+  pengine::Memory memory = sight.info().memory;
+  for (auto& [id, known] : memory.down)
+    for (pengine::NamedAction& failure : known.failures) failure.exit_reason = mask.text(failure.exit_reason);
+  auto explained = pengine::explain(
+      document, now, resource,
+      {.node = node, .max_trials = affordable_trials(document), .memory = std::move(memory)});
   if (!explained && sight.restricted()) return fail(unknown_to_user("The node or the instance"));
   if (!explained) return fail(explained.error());
   cli::complete_quorum(explained->quorum, sight.info());
+  if (sight.restricted()) explained->crash_loops.clear();
   hide_reasons(sight, *explained);
   return explanation_json(*explained);
 }
@@ -211,7 +225,7 @@ Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::
       if (sight.info().find(word) == nullptr && sight.is_hidden_name(word)) return fail(unknown_event);
   cib::Document document = sight.whole().clone();
   Mask(document).hide_in_exit_reasons(document);
-  auto outcome = pengine::what_if(document, now, events, cli::votes_of(sight.info()));
+  auto outcome = pengine::what_if(document, now, events, cli::present_of(sight.info()));
   if (!outcome) return fail(sight.restricted() ? unknown_event : outcome.error());
   Json services = Json::array();
   for (const pengine::ServiceOutcome& service : outcome->services)
@@ -224,6 +238,7 @@ Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::
                           {"promoted_after", service.promoted_after}});
   for (auto* texts : {&outcome->dead_ends, &outcome->assumptions})
     std::erase_if(*texts, [&](const std::string& text) { return sight.is_revealing(text); });
+  for (const std::string& id : outcome->failing) outcome->still_down.push_back(id + kFailing);
   std::erase_if(outcome->still_down, [&](const std::string& service) {
     return sight.hides(service.substr(0, service.find(' ')));
   });

@@ -5,6 +5,7 @@
 #include "admin/changes/forecast.h"
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
+#include "admin/findings/host/shared_findings.h"
 #include "admin/findings/outage.h"
 #include "admin/session/fence_requests.h"
 #include "admin/state/directors.h"
@@ -285,7 +286,7 @@ Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
     const cli::Finding miswiring = cli::miswiring_finding(event);
     warnings.push_back(miswiring.text + ": " + miswiring.remedy);
   }
-  for (const std::string& warning : info.warnings) warnings.push_back(mask.text(warning));
+  for (const auto& warning : info.warnings) warnings.push_back(mask.text(warning.text));
   return warnings;
 }
 
@@ -302,6 +303,7 @@ Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight) {
   if (!input.sight.restricted()) {
     input.dropped = cluster.dropped_changes({}).value_or(std::vector<cli::DroppedChange>());
     input.notices = cli::read_notices(cluster).value_or(std::vector<cib::Notice>());
+    input.of_hosts = cli::read_shared_findings(cluster, input.sight.info());
   }
   return input;
 }
@@ -319,6 +321,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
                                               .outages = input.outages,
                                               .now = now,
                                               .of_host = false});
+  cli::join_shared_findings(findings, input.of_hosts, sight.info().local_node);
   findings = sight.shown(std::move(findings));
   const auto guests = guests_json(sight, status);
   status = sight.shown(std::move(status));
@@ -353,12 +356,14 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
   return json;
 }
 
-cli::Findings health(const cli::Context& context, cli::Session& cluster, const Sight& sight) {
-  return sight.shown(cli::gather_health(context, cluster, sight.unrestricted_info(), sight.whole(), false));
+cli::Findings health(const cli::Context& context, cli::Session& cluster, const Sight& sight,
+                     std::size_t most_work) {
+  return sight.shown(cli::gather_health(context, cluster, sight.unrestricted_info(), sight.whole(),
+                                        {.host = false, .most_work = most_work}));
 }
 
 pengine::ReplicatedDatabases visible_databases(const Sight& sight, LocalTime now) {
-  auto databases = pengine::replicated_databases(sight.whole(), now, cli::votes_of(sight.info()));
+  auto databases = pengine::replicated_databases(sight.whole(), now, cli::present_of(sight.info()));
   std::erase_if(databases, [&](const pengine::ReplicatedDatabase& database) {
     if (!sight.restricted()) return false;
     const auto whole = cib::replication::read(sight.whole(), database.id);

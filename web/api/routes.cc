@@ -1,5 +1,6 @@
 #include "web/api/routes.h"
 
+#include "admin/findings/health.h"
 #include "base/text.h"
 #include "web/api/agents.h"
 #include "web/api/analysis.h"
@@ -63,7 +64,9 @@ class Api {
   Result<Json> get_health(const Request& request, cli::Session& cluster) {
     return sight(request, cluster, true).transform([&](const Sight& seen) {
       Mask mask(seen.whole());
-      return Json{{"findings", console_findings(health(context_, cluster, seen), mask)}};
+      return Json{
+          {"findings",
+           console_findings(health(context_, cluster, seen, cli::HealthChecks::kWorkOfCommand), mask)}};
     });
   }
 

@@ -148,7 +148,7 @@ std::vector<crm::ForecastStep> Trial::all_steps() const {
     for (crm::ForecastStep& step : list) step.caused |= !step.decision.blocked;
   if (const auto* rest = change_.order<crm::AfterStop>()) {
     pengine::Situation stopped{after_.clone()};
-    pengine::settle(stopped, local_time(now_), cli::votes_of(sight_.info()));
+    pengine::settle(stopped, local_time(now_), cli::present_of(sight_.info()));
     if (const cib::Document last = stopped.document.clone(); rest->apply(crm::Configuration(last.root())))
       std::ranges::move(crm::forecast(stopped.document, last, now_), std::back_inserter(list));
   }

@@ -68,7 +68,9 @@ Response get_metrics(const cli::Context& context, const Connect& connect, const 
         .transform([&out](const auto& record) { collect_availability(out, record); });
   });
   scrape.run("health", [&](Exposition& out) {
-    return sight.transform([&](const Sight& read) { collect_findings(out, health(context, cluster, read)); });
+    return sight.transform([&](const Sight& read) {
+      collect_findings(out, health(context, cluster, read, cli::HealthChecks::kWorkOfScrape));
+    });
   });
   scrape.run("lvs", [&](Exposition& out) {
     return sight.transform(

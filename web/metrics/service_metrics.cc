@@ -115,13 +115,16 @@ void collect_findings(Exposition& out, const cli::Findings& findings) {
     out.gauge("systole_healthy", "1 if crm cluster health finds nothing wrong.")
         .add_flag({}, std::ranges::count(findings, cli::Finding::Grade::kWrong, &cli::Finding::grade) == 0);
   Metric& metric = out.gauge("systole_finding", "Always 1; the labels hold a finding of crm cluster health.");
-  for (const cli::Finding& each : findings)
-    if (each.grade != cli::Finding::Grade::kGood)
-      metric.add({{"grade", each.grade_name()},
-                  {"area", each.area},
-                  {"kind", each.kind_name()},
-                  {"object", each.object}},
-                 1);
+  for (const cli::Finding& each : findings) {
+    if (each.grade == cli::Finding::Grade::kGood) continue;
+    // Prometheus takes a label with an empty value for one that is absent.
+    metric.add({{"grade", each.grade_name()},
+                {"area", each.area},
+                {"kind", each.kind_name()},
+                {"object", each.object},
+                {"node", each.node}},
+               1);
+  }
 }
 
 }  // namespace systole::web

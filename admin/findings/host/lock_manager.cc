@@ -100,11 +100,14 @@ std::optional<LockManager> read_lock_manager() {
 Findings lock_policy_findings(const cib::Document& document) {
   const std::string policy = property(document, "no-quorum-policy", "stop");
   if ((policy != "stop" && policy != "demote") || lock_manager_users(document).empty()) return {};
-  return {{Finding::Grade::kNote, "dlm",
-           fmt::format("with no-quorum-policy={}, a node without quorum tries to stop what uses DLM, and "
-                       "fails because its locks are blocked",
-                       policy),
-           "crm configure property no-quorum-policy=freeze"}};
+  return {
+      {.grade = Finding::Grade::kNote,
+       .area = "dlm",
+       .text = fmt::format("with no-quorum-policy={}, a node without quorum tries to stop what uses DLM, and "
+                           "fails because its locks are blocked",
+                           policy),
+       .remedy = "crm configure property no-quorum-policy=freeze",
+       .own_scope = Finding::Scope::kCluster}};
 }
 
 Findings lock_fencing_findings(const LockManager& manager) {

@@ -115,7 +115,7 @@ class VrrpNetworks {
          .text = printable(fmt::format(
              "the ring has another way than {}, so a holder that is cut off from that network keeps its "
              "addresses while it has a carrier{}",
-             interface, is_watched ? "" : ". Only root's health check on another node can see that")),
+             interface, is_watched ? "" : ". Only the health check of another node can see that")),
          .remedy = is_one_of_several
                        ? "with addresses on several networks, only a tracker that pings a host there causes "
                          "a failover"

@@ -106,27 +106,30 @@ class DisruptionCheck {
     const cib::Document& changed = disruption_.changed != nullptr ? *disruption_.changed : live_;
     pengine::Situation situation{expect_orders(changed.clone(), orders, info_, now_).document};
     if (rest_) {
-      pengine::settle(situation, local_time(now_), votes());
+      pengine::settle(situation, local_time(now_), present());
       (void)rest_->apply(Configuration(situation.document.root()));
     }
     return std::move(situation.document);
   }
 
-  pengine::Votes votes() const {
-    pengine::Votes votes = cli::votes_of(info_);
-    if (!info_.engine || disruption_.unattended) return votes;
+  pengine::Present present() const {
+    pengine::Present present = cli::present_of(info_);
+    // A person who orders a fencing again has looked after the cause of its failure.
+    for (const Order& order : disruption_.orders)
+      if (const auto* fence = std::get_if<Fence>(&order)) present.memory.failed_fencings.erase(fence->node);
+    if (!info_.engine || disruption_.unattended) return present;
     // Corosync goes on voting when only the daemon stops. A roll may reboot the node.
     for (const std::string& node : leaving_) {
-      votes.device += std::exchange(votes.of_node[node], 0);
-      votes.without_device.clear();
+      present.device += std::exchange(present.of_node[node], 0);
+      present.without_device.clear();
     }
-    return votes;
+    return present;
   }
 
   void check_effects() {
     using enum cli::Upheaval;
     const cli::Upheaval upheaval = !absent_.empty() ? kAbsence : restarts() ? kRestart : kChange;
-    cli::SideEffects effects = cli::side_effects(live_, after_, local_time(now_), votes(), upheaval);
+    cli::SideEffects effects = cli::side_effects(live_, after_, local_time(now_), present(), upheaval);
     stops_something_ = effects.stops_something;
     waits_for_fencing_ = effects.needs_fencing;
     const std::string cause = effects.loses_quorum ? add_lost_quorum() : "";
@@ -141,7 +144,7 @@ class DisruptionCheck {
   std::string add_lost_quorum() {
     const std::string policy = cli::property(live_, "no-quorum-policy", "stop");
     Words voteless;
-    for (const std::string& node : cli::votes_of(info_).without_device)
+    for (const std::string& node : cli::present_of(info_).without_device)
       if (!absent_.contains(node)) voteless.push_back(node);
     const std::string why =
         info_.device_votes > 0 && !info_.device_casts ? ", because the quorum device does not vote"

@@ -125,7 +125,7 @@ class Rehearsal {
         basis_(basis),
         document_(cluster.document),
         now_(now),
-        votes_(cli::votes_of(cluster.info)),
+        present_(cli::present_of(cluster.info)),
         paths_(document_, now),
         databases_(pengine::replicated_databases(document_, now)) {}
 
@@ -134,7 +134,7 @@ class Rehearsal {
                ? fmt::format("resource {} fails on {}", trial_.target, basis_.node)
                : fmt::format("node {} dies", basis_.node);
   }
-  Result<pengine::WhatIf> failure() const { return pengine::what_if(document_, now_, {event()}, votes_); }
+  Result<pengine::WhatIf> failure() const { return pengine::what_if(document_, now_, {event()}, present_); }
 
   // Where what-if is in doubt about places, each member is favored in turn, by the least that breaks a tie.
   Prediction prediction(const pengine::WhatIf& outcome, const cli::ClusterInfo& info) const {
@@ -158,7 +158,7 @@ class Rehearsal {
  private:
   Forecasts forecasts(const pengine::WhatIf& outcome, Milliseconds notice) const {
     using enum pengine::ServiceOutcome::Fate;
-    const auto waiting = pengine::waiting_databases(*outcome.end, now_, votes_);
+    const auto waiting = pengine::waiting_databases(*outcome.end, now_, present_);
     Forecasts all;
     for (const pengine::ServiceOutcome& each : outcome.services) {
       if (paths_.is_device(each.id) || (each.before.empty() && each.after.empty())) continue;
@@ -180,7 +180,7 @@ class Rehearsal {
   // Runs the cluster until it is at rest again.
   pengine::WhatIf settled(pengine::Situation& situation, const std::vector<pengine::Service>& before) const {
     using enum pengine::ServiceOutcome::Fate;
-    pengine::settle(situation, now_, votes_);
+    pengine::settle(situation, now_, present_);
     pengine::WhatIf outcome;
     for (const pengine::Service& is : pengine::services_of(situation.document, now_)) {
       const auto was = std::ranges::find(before, is.id, &pengine::Service::id);
@@ -205,7 +205,7 @@ class Rehearsal {
   // Any replica that may be promoted can turn out to be the one that its agent likes best.
   pengine::WhatIf failure_favoring(const std::string& node, const Forecasts& usual) const {
     pengine::Situation situation{document_.clone()};
-    (void)pengine::apply_event(event(), situation, paths_, votes_, now_);
+    (void)pengine::apply_event(event(), situation, paths_, present_, now_);
     prefer(situation.document, node);
     const pugi::xml_node attributes = cib::node_state(situation.document, node).child("transient_attributes");
     for (const Forecast& each : usual)
@@ -224,7 +224,7 @@ class Rehearsal {
     if (trial_.kind == Trial::Kind::kKill) {
       pengine::apply({pengine::Change::Kind::kCleanup, trial_.target, basis_.node}, situation.document);
     } else {
-      (void)pengine::apply_event(fmt::format("node {} returns", basis_.node), situation, paths_, votes_,
+      (void)pengine::apply_event(fmt::format("node {} returns", basis_.node), situation, paths_, present_,
                                  now_);
       // The attributes come one after the other, and the cluster may act on each.
       situation.doubts.places = restore_attributes(situation.document, favored == basis_.node);
@@ -273,7 +273,7 @@ class Rehearsal {
   const Prediction& basis_;
   const cib::Document& document_;
   LocalTime now_;
-  pengine::Votes votes_;
+  pengine::Present present_;
   pengine::FencingPaths paths_;
   pengine::ReplicatedDatabases databases_;
 };

@@ -208,13 +208,13 @@ class Expecter {
 
   void lose_member(const std::string& name) {
     pengine::inject_node(document_, name, false, false);
-    const pengine::Votes votes = cli::votes_of(info_);
-    pengine::follow_membership(document_, votes);
+    const pengine::Present present = cli::present_of(info_);
+    pengine::follow_membership(document_, present);
     // The ring knows of a lost member before the CIB does.
     const cli::ClusterInfo::Node* node = info_.find(name);
     if (node != nullptr && !info_.auto_tie_breaker) {
       const auto device =
-          static_cast<unsigned>(votes.device - votes.device_for(pengine::living_nodes(document_)));
+          static_cast<unsigned>(present.device - present.device_for(pengine::living_nodes(document_)));
       pengine::inject_quorum(document_,
                              info_.votes >= info_.threshold + (node->member ? node->votes + device : 0));
     }

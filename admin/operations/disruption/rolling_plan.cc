@@ -33,19 +33,19 @@ Result<void> check_servers(const pengine::ReplicatedDatabase& database) {
 
 // Lets the cluster come to rest, and returns the node that is promoted then.
 std::string primary_at_rest(pengine::Situation& situation, const RollingPlan& plan, LocalTime now,
-                            const pengine::Votes& votes) {
-  pengine::settle(situation, now, votes);
+                            const pengine::Present& present) {
+  pengine::settle(situation, now, present);
   const auto database = database_to_roll(situation.document, plan.database, now);
   return database ? database->primary : "";
 }
 
-Result<void> predict_switchover(const cib::Document& live, LocalTime now, const pengine::Votes& votes,
+Result<void> predict_switchover(const cib::Document& live, LocalTime now, const pengine::Present& present,
                                 RollingPlan& plan) {
   pengine::Situation situation{live.clone()};
   const std::string ban =
       add_spare_ban(plan.clone, plan.primary, Configuration(situation.document.root()), true);
-  const cli::Findings harms = cli::side_effects(live, situation.document, now, votes).outages;
-  plan.successor = primary_at_rest(situation, plan, now, votes);
+  const cli::Findings harms = cli::side_effects(live, situation.document, now, present).outages;
+  plan.successor = primary_at_rest(situation, plan, now, present);
   if (std::ranges::count(plan.replicas, plan.successor) == 0)
     return fail(
         Errc::kInvalidConfig,
@@ -56,7 +56,7 @@ Result<void> predict_switchover(const cib::Document& live, LocalTime now, const 
                 harms.front().text);
   Configuration configuration(situation.document.root());
   configuration.section("constraints").remove_child(configuration.find(ban));
-  plan.returns = primary_at_rest(situation, plan, now, votes) == plan.primary;
+  plan.returns = primary_at_rest(situation, plan, now, present) == plan.primary;
   return {};
 }
 
@@ -90,7 +90,7 @@ Result<pengine::ReplicatedDatabase> database_to_roll(const cib::Document& live, 
 }
 
 Result<RollingPlan> plan_rolling_restart(const cib::Document& live, const std::string& resource,
-                                         LocalTime now, const pengine::Votes& votes) {
+                                         LocalTime now, const pengine::Present& present) {
   const Configuration configuration(live.root());
   if (!configuration.find_resource(resource))
     return fail(Errc::kNotFound, "{}", configuration.missing("resource", resource));
@@ -104,7 +104,7 @@ Result<RollingPlan> plan_rolling_restart(const cib::Document& live, const std::s
   plan.writes_wait = database->mode() == cib::replication::Mode::kStrict && plan.replicas.size() == 1;
   return check_restart(live)
       .and_then([&] { return check_servers(*database); })
-      .and_then([&] { return predict_switchover(live, now, votes, plan); })
+      .and_then([&] { return predict_switchover(live, now, present, plan); })
       .transform([&] { return plan; });
 }
 

@@ -21,7 +21,7 @@ Result<pengine::ReplicatedDatabase> database_to_roll(const cib::Document& live, 
                                                      LocalTime now);
 // kInvalidConfig says why it would not work.
 Result<RollingPlan> plan_rolling_restart(const cib::Document& live, const std::string& resource,
-                                         LocalTime now, const pengine::Votes& votes);
+                                         LocalTime now, const pengine::Present& present);
 
 // These give words that are safe for a terminal, or nothing if all is well.
 // Why some server could not be restarted or promoted, with the remedy.

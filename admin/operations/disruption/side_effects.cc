@@ -28,12 +28,12 @@ bool asks_in_vain(const ServiceState& state, const pengine::Plan& plan, const st
 class Comparison {
  public:
   Comparison(const cib::Document& before, const cib::Document& after, LocalTime now,
-             const pengine::Votes& votes, Upheaval upheaval)
-      : before_(before), after_(after), now_(now), votes_(votes), upheaval_(upheaval) {}
+             const pengine::Present& present, Upheaval upheaval)
+      : before_(before), after_(after), now_(now), present_(present), upheaval_(upheaval) {}
 
   SideEffects run() {
     const auto first = pengine::schedule_with_status(after_, {.now = now_, .attributes = false});
-    present_ = states_of(first.before);
+    states_ = states_of(first.before);
     effects_.stops_something = std::ranges::any_of(first.plan.decisions, [](const pengine::Decision& step) {
       return !step.resource.empty() && !step.from.empty();
     });
@@ -63,20 +63,20 @@ class Comparison {
     const std::vector<pengine::VrrpAgent> agents = pengine::placing_vrrp_agents(after_);
     const auto takes_down = [&](const pengine::Decision& step) {
       const std::string id(cib::configured_id(step.resource));
-      const ServiceState& state = present_[id];
+      const ServiceState& state = states_[id];
       return (state.wanted || std::ranges::count(agents, id, &pengine::VrrpAgent::resource) > 0) &&
              state.active && (step.action == "Stop" || step.action == "Demote" || step.blocked);
     };
     const auto lacks_primary = [&](const auto& each) { return asks_in_vain(each.second, plan, each.first); };
     return plan.fence.empty() && std::ranges::none_of(plan.decisions, takes_down) &&
-           std::ranges::none_of(present_, lacks_primary);
+           std::ranges::none_of(states_, lacks_primary);
   }
 
   // In the second CIB, what was stopped or ran on a lost node is no longer active.
   void take_activity_from_before() {
     for (const auto& [id, was] : states_in(before_)) {
-      present_[id].active = was.active;
-      present_[id].promoted = was.promoted;
+      states_[id].active = was.active;
+      states_[id].promoted = was.promoted;
     }
   }
 
@@ -87,7 +87,7 @@ class Comparison {
   pengine::Situation settled(const cib::Document& document,
                              const std::set<std::string>& failed_devices = {}) const {
     pengine::Situation situation{.document = document.clone(), .failed_devices = failed_devices};
-    pengine::settle(situation, now_, votes_);
+    pengine::settle(situation, now_, present_);
     return situation;
   }
 
@@ -103,8 +103,8 @@ class Comparison {
     return to_primary ? "would have no primary" : "would stop";
   }
 
-  // The scheduler takes every fencing to succeed. That is in doubt if a device has failed, or if the node has
-  // been waiting for its fencing already. These outages come about if it does not succeed.
+  // A fencing for which the node has been waiting already is in doubt, even if no attempt has failed yet.
+  // These outages come about if it does not succeed.
   void add_held_outages(const std::vector<std::string>& to_fence, const pengine::Situation& with,
                         const pengine::Situation& without) {
     if (to_fence.empty()) return;
@@ -113,20 +113,15 @@ class Comparison {
     std::set<std::string> devices;
     std::string why;
     for (const std::string& node : to_fence) {
-      for (const pengine::DeviceFailure& doubt : paths.doubts(node)) {
-        devices.insert(doubt.device);
-        why = fmt::format("it must wait for a fencing, and device {} has failed", doubt.device);
-      }
       if (!pending.contains(node)) continue;
       for (std::string& device : paths.devices_for(node)) devices.insert(std::move(device));
-      if (why.empty())
-        why = fmt::format("it must wait for the fencing of {}, which has not succeeded yet", node);
+      why = fmt::format("it must wait for the fencing of {}, which has not succeeded yet", node);
     }
     if (devices.empty()) return;
     ServiceStates hoped = states_in(with.document), feared = states_in(settled(after_, devices).document),
                   unchanged = states_in(settled(before_, devices).document),
                   anyway = states_in(without.document);
-    for (const auto& [id, is] : present_) {
+    for (const auto& [id, is] : states_) {
       const auto is_lost = [&](bool ServiceState::* up) {
         return is.*up && unchanged[id].*up && anyway[id].*up && hoped[id].*up && !(feared[id].*up);
       };
@@ -148,7 +143,7 @@ class Comparison {
     if (review.outages.empty()) return;
     ServiceStates unchanged = states_in(without);
     for (pengine::Outage outage : review.outages) {
-      const ServiceState &is = present_[outage.id], &was = unchanged[outage.id];
+      const ServiceState &is = states_[outage.id], &was = unchanged[outage.id];
       const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
       const bool loses = is.*up && was.*up;
       const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
@@ -160,8 +155,8 @@ class Comparison {
   }
 
   void add_waiting_writes(const cib::Document& with, const cib::Document& without) {
-    const auto anyway = pengine::waiting_databases(without, now_, votes_);
-    for (const auto& [id, why] : pengine::waiting_databases(with, now_, votes_))
+    const auto anyway = pengine::waiting_databases(without, now_, present_);
+    for (const auto& [id, why] : pengine::waiting_databases(with, now_, present_))
       if (!anyway.contains(id) && std::ranges::count(effects_.outages, id, &Finding::object) == 0)
         effects_.outages.push_back({.grade = Finding::Grade::kWrong,
                                     .area = "resource",
@@ -172,17 +167,17 @@ class Comparison {
 
   const cib::Document &before_, &after_;
   LocalTime now_;
-  const pengine::Votes& votes_;
+  const pengine::Present& present_;
   Upheaval upheaval_;
-  ServiceStates present_;  // What the change wants of each service, and what runs before it.
+  ServiceStates states_;  // What the change wants of each service, and what runs before it.
   SideEffects effects_;
 };
 
 }  // namespace
 
 SideEffects side_effects(const cib::Document& before, const cib::Document& after, LocalTime now,
-                         const pengine::Votes& votes, Upheaval upheaval) {
-  return Comparison(before, after, now, votes, upheaval).run();
+                         const pengine::Present& present, Upheaval upheaval) {
+  return Comparison(before, after, now, present, upheaval).run();
 }
 
 }  // namespace systole::cli

@@ -26,6 +26,6 @@ enum class Upheaval : std::uint8_t {
 
 // Both CIBs are followed until the cluster has nothing left to do, and the results are compared.
 SideEffects side_effects(const cib::Document& before, const cib::Document& after, LocalTime now,
-                         const pengine::Votes& votes, Upheaval upheaval = Upheaval::kChange);
+                         const pengine::Present& present, Upheaval upheaval = Upheaval::kChange);
 
 }  // namespace systole::cli

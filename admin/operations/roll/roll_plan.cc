@@ -19,8 +19,8 @@ std::size_t cost_of(const Turns& turns) {
 
 class Planner {
  public:
-  Planner(const cib::Document& document, LocalTime now, const pengine::Votes& votes)
-      : first_(document), fencing_(document, now), now_(now), votes_(votes) {}
+  Planner(const cib::Document& document, LocalTime now, const pengine::Present& present)
+      : first_(document), fencing_(document, now), now_(now), present_(present) {}
 
   Turns best(const cib::Document& document, const std::vector<std::string>& nodes) const {
     constexpr std::size_t kMostPermuted = 4;
@@ -67,7 +67,7 @@ class Planner {
     for (const bool returns : {false, true}) {
       if (returns) result.end = with_first_verdicts(*result.end, node);
       const auto outcome = pengine::what_if(
-          *result.end, now_, {fmt::format("node {} {}", node, returns ? "online" : "standby")}, votes_);
+          *result.end, now_, {fmt::format("node {} {}", node, returns ? "online" : "standby")}, present_);
       if (!outcome) break;
       result.end = outcome->end;
       for (const pengine::ServiceOutcome& each : outcome->services) {
@@ -83,7 +83,7 @@ class Planner {
   const cib::Document& first_;
   pengine::FencingPaths fencing_;
   LocalTime now_;
-  const pengine::Votes& votes_;
+  const pengine::Present& present_;
 };
 
 }  // namespace
@@ -98,9 +98,9 @@ bool is_interrupted(const pengine::ServiceOutcome& service) {
          std::ranges::find_first_of(before, after) == before.end();
 }
 
-std::vector<PlannedTurn> plan_turns(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
-                                    const std::vector<std::string>& nodes) {
-  return Planner(document, now, votes).best(document, nodes);
+std::vector<PlannedTurn> plan_turns(const cib::Document& document, LocalTime now,
+                                    const pengine::Present& present, const std::vector<std::string>& nodes) {
+  return Planner(document, now, present).best(document, nodes);
 }
 
 std::optional<Milliseconds> recorded_time(const cib::Document& document, const std::string& resource,

@@ -17,8 +17,8 @@ struct PlannedTurn {
 };
 
 // Tries all orders of the last four nodes. Before that, it takes the node that costs least.
-std::vector<PlannedTurn> plan_turns(const cib::Document& document, LocalTime now, const pengine::Votes& votes,
-                                    const std::vector<std::string>& nodes);
+std::vector<PlannedTurn> plan_turns(const cib::Document& document, LocalTime now,
+                                    const pengine::Present& present, const std::vector<std::string>& nodes);
 
 // Whether clients notice. A clone that keeps an instance does not count.
 bool is_interrupted(const pengine::ServiceOutcome& service);

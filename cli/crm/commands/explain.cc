@@ -142,6 +142,7 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
   } else {
     pengine::ExplainOptions options;
     if (words.size() == 2) options.node = words[1];
+    if (info) options.memory = info->memory;
     auto explanation = pengine::explain(document, now, words[0], options);
     if (!explanation) return shell.error(explanation.error());
     if (info) cli::complete_quorum(explanation->quorum, *info);

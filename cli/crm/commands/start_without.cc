@@ -28,7 +28,7 @@ bool await_info(cli::Session& session, Duration limit,
 std::vector<pengine::Service> services_at_rest(cib::Document document, const cli::ClusterInfo& info,
                                                LocalTime now) {
   pengine::Situation situation{std::move(document)};
-  pengine::settle(situation, now, cli::votes_of(info));
+  pengine::settle(situation, now, cli::present_of(info));
   return pengine::services_of(situation.document, now);
 }
 

@@ -28,11 +28,11 @@ void on_all_processors(std::size_t n, const std::function<void(std::size_t)>& jo
   for (std::thread& thread : threads) thread.join();
 }
 
-// What the running cluster says of votes, where there is one.
-pengine::Votes votes_of(Shell& shell, const DocumentChoice& choice) {
+// What the running cluster knows besides the CIB, where there is one.
+pengine::Present present_of(Shell& shell, const DocumentChoice& choice) {
   if (!choice.file.empty() || !shell.live()) return {};
   const auto info = (*shell.session())->info(true);
-  return info ? cli::votes_of(*info) : pengine::Votes();
+  return info ? cli::present_of(*info) : pengine::Present();
 }
 
 // "node2 dies" as one word each, or plain words with "and" between events.
@@ -57,7 +57,7 @@ Words events_of(const Words& words) {
 bool run_survey(Shell& shell, const DocumentChoice& choice, const cib::Document& document, bool doubles) {
   pengine::SurveyOptions options;
   options.doubles = doubles;
-  options.votes = votes_of(shell, choice);
+  options.present = present_of(shell, choice);
   options.parallel = on_all_processors;
   std::mutex mutex;
   const bool talk = shell.context().console->terminal();
@@ -95,7 +95,7 @@ bool run_whatif(Shell& shell, const Invocation& call) {
   if (doubles) return run_survey(shell, *choice, *document, true);
   if (singles) return true;
   const auto result = pengine::what_if(*document, moment(shell, *choice, *document), events_of(words),
-                                       votes_of(shell, *choice));
+                                       present_of(shell, *choice));
   if (!result) return shell.error(result.error());
   pugi::xml_document tree;
   report::what_if_tree(*result, tree);

@@ -68,7 +68,7 @@ std::set<std::string> manual_devices(const cib::Document& document) {
 }
 
 Failovers lose_each_node(cib::Document loaded, const importers::Quorum& quorum, LocalTime now) {
-  const pengine::Votes votes = imported_votes(quorum);
+  const pengine::Present votes{imported_votes(quorum)};
   pengine::Situation running{std::move(loaded)};
   pengine::settle(running, now, votes);
   Failovers failovers{idle_services(running.document, now)};

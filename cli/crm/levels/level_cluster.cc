@@ -133,11 +133,17 @@ bool run_health(Shell& shell, const Invocation& call) {
   const bool json = wants_json(*parsed);
   Words skipped = split(join(parsed->values("skip"), ","), ",");
   const Words ignored = split(join(parsed->values("ignore"), ","), ",");
-  const bool of_host = std::erase(skipped, "host") == 0;
-  const cli::SkippedChecks checks{std::erase(skipped, "failover") > 0, std::erase(skipped, "secrets") > 0};
+  const auto makes = [&](const char* check) { return std::erase(skipped, check) == 0; };
+  const bool of_host = makes("host");
+  const cli::HealthChecks checks{.host = of_host,
+                                 .secrets = makes("secrets"),
+                                 .shared = makes("others") && of_host,
+                                 .cluster = makes("cluster"),
+                                 .most_work = makes("failover") ? cli::HealthChecks::kWorkOfCommand : 0};
   if (!skipped.empty())
-    return shell.error(fmt::format("'{}' cannot be skipped: the choices are failover, host and secrets",
-                                   cli::printable(skipped.front())));
+    return shell.error(
+        fmt::format("'{}' cannot be skipped: the choices are failover, host, others, cluster and secrets",
+                    cli::printable(skipped.front())));
   for (const std::string& name : ignored)
     if (!cli::Finding::kind_named(name))
       return shell.error(fmt::format(
@@ -152,8 +158,7 @@ bool run_health(Shell& shell, const Invocation& call) {
   auto document = (*session)->document();
   if (!document) return shell.error(document.error());
 
-  auto findings =
-      cli::gather_health(shell.context(), **session, std::move(*info), *document, of_host, checks);
+  auto findings = cli::gather_health(shell.context(), **session, std::move(*info), *document, checks);
   for (cli::Finding& each : findings)
     if (each.grade == cli::Finding::Grade::kWrong && std::ranges::count(ignored, each.kind_name()) > 0)
       each.grade = cli::Finding::Grade::kNote;
@@ -382,14 +387,16 @@ constexpr Command kCommands[] = {
     {.name = "health",
      .usage = "[--output-as=text|json] [--skip=CHECK,...] [--ignore=KIND,...]",
      .brief = "what is wrong, and what to do about it",
-     .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, resources, single failures, "
-             "and this host's clock, disk, "
-             "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.\n\n"
-             "  --skip=failover  do not try single failures\n"
-             "  --skip=secrets   do not compare the members' secrets, nor the keys of remote nodes\n"
-             "  --skip=host      do not check this host's disk, files and programs, nor the secrets and "
-             "those keys\n"
-             "  --ignore=KIND    findings of this kind, such as fencing-disabled, are only notes",
+     .help =
+         "Checks the ring, nodes, quorum, links, rejected frames, fencing, resources, single failures, "
+         "and the clock, disk,\ncorosync.conf and key of each member's host.\nExit code 1 if something is "
+         "wrong; notes do not count.\n\n"
+         "  --skip=failover  do not try single failures\n"
+         "  --skip=secrets   do not compare the members' secrets, nor the keys of remote nodes\n"
+         "  --skip=others    leave out what the other members have found on their hosts\n"
+         "  --skip=host      the same, and do not check this host's disk, files and programs, nor secrets\n"
+         "  --skip=cluster   do not check resources, fencing and the configuration\n"
+         "  --ignore=KIND    findings of this kind, such as fencing-disabled, are only notes",
      .run = run_health},
     {.name = "test-alert",
      .usage = "[--all] [ALERT]",

@@ -292,7 +292,7 @@ bool begin_roll(Shell& shell, const PlannedArguments& arguments) {
   std::ranges::stable_partition(nodes,
                                 [&](const std::string& node) { return node != seen->info.local_node; });
   const LocalTime now = local_time(shell.context().now());
-  const pengine::Votes votes = cli::votes_of(seen->info);
+  const pengine::Present present = cli::present_of(seen->info);
   for (const std::string& node : nodes) {
     if (!seen->info.find(node)->member)
       seen->objections.push_back({.text = cli::printable(node) + " is not a member",
@@ -301,7 +301,7 @@ bool begin_roll(Shell& shell, const PlannedArguments& arguments) {
     else
       cli::append(seen->objections, roll::objections_to_leaving(shell, *seen, node, *job));
   }
-  const Turns turns = checks ? Turns() : roll::plan_turns(seen->document, now, votes, nodes);
+  const Turns turns = checks ? Turns() : roll::plan_turns(seen->document, now, present, nodes);
   if (arguments.json || seen->objections.empty())
     show_plan(shell, turns, *job, seen->document, seen->objections, arguments.json);
   if (!seen->objections.empty()) {

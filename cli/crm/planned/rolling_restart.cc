@@ -15,7 +15,7 @@ Result<RollingPlan> plan_from_cluster(Shell& shell, const std::string& resource)
   if (!info) return fail(Errc::kUnsupported, "a rolling restart needs a running cluster");
   if (info->partial_view) return fail(Errc::kDenied, "{}", kCannotPredict);
   return shell.fresh_document().and_then([&](const cib::Document& live) {
-    return plan_rolling_restart(live, resource, local_time(shell.context().now()), cli::votes_of(*info));
+    return plan_rolling_restart(live, resource, local_time(shell.context().now()), cli::present_of(*info));
   });
 }
 

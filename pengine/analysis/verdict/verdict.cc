@@ -30,9 +30,16 @@ InstanceVerdict engine::verdict_on(const Cluster& cluster, ResourceId instance, 
   if (at.pending == Task::kStart) return {kStarting};
   if (at.pending == Task::kStop) return {kStopping};
   if (at.fails_ignored) return {kFailed};
+  if (at.fails_check) return {.condition = kFailed, .fails_check = true};
   if (at.in_doubt) return {kUnknown};
-  return {kWorking, at.role == Role::kPromoted && !at.failure && at.pending != Task::kPromote &&
-                        at.pending != Task::kDemote};
+  const auto watches = [&](const Operation& op) {
+    return op.task == Task::kMonitor && op.enabled && op.interval.count() > 0 && op.role != Role::kStopped &&
+           (op.role == Role::kPromoted) == (at.role == Role::kPromoted);
+  };
+  return {.condition = kWorking,
+          .primary = at.role == Role::kPromoted && !at.failure && at.pending != Task::kPromote &&
+                     at.pending != Task::kDemote,
+          .unmonitored = std::ranges::none_of(cluster.config.definition(instance).operations, watches)};
 }
 
 }  // namespace systole::pengine

@@ -13,7 +13,8 @@ namespace systole::pengine {
 enum class Condition : std::uint8_t {
   kStopped,
   kLost,     // Its node is lost, and has not been fenced.
-  kFailed,   // Also if on-fail=ignore has the cluster do nothing about it.
+  kFailed,   // Also if the cluster does nothing about it: with on-fail=ignore, or while it counts failed
+             // checks.
   kUnknown,  // It may or may not have survived a failed stop.
   kStopping,
   kStarting,  // A start is complete only when the resource's health check has passed.
@@ -24,7 +25,9 @@ const char* condition_name(Condition condition);  // "stopped", "lost" and so on
 // Of one instance on one node.
 struct InstanceVerdict {
   Condition condition = Condition::kStopped;
-  bool primary = false;  // It works as the primary: it is promoted, and is not changing its role.
+  bool primary = false;      // It works as the primary: it is promoted, and is not changing its role.
+  bool fails_check = false;  // Of kFailed: its health check fails, and its monitor does not yet.
+  bool unmonitored = false;  // Of kWorking: no monitor would notice if it did not.
   auto operator<=>(const InstanceVerdict&) const = default;
 };
 InstanceVerdict best_of(std::span<const InstanceVerdict> verdicts);
