@@ -26,13 +26,15 @@ class Result:
 
     def title(self) -> str:
         past = [event.kind for event in self.plan.past.events] if self.plan.past else []
-        return f"seed {self.plan.seed} ({', '.join([*past, self.plan.shape.name, self.plan.kind])}) on {self.product.name}"
+        faults = [step.act.value for step in self.plan.trials] or [self.plan.kind]
+        return f"seed {self.plan.seed} ({', '.join([*past, self.plan.shape.name, *faults])}) on {self.product.name}"
 
     def document(self) -> dict[str, object]:
         figures = {} if not self.verdict else {
             "outage": round(self.verdict.outage, 2), "fencings": self.verdict.fencings, "stall": round(self.verdict.stall, 2),
             "violations": [{"offence": each.offence.value, "time": round(each.time, 2), "text": each.text}
-                           for each in self.verdict.violations]}
+                           for each in self.verdict.violations],
+            "expected": [name for name, _ in self.verdict.expected]}
         return {"seed": self.plan.seed, "shape": self.plan.shape.name, "kind": self.plan.kind, "product": self.product.name,
                 "outcome": self.outcome.name.lower(), "problem": self.problem, "logs": self.logs and str(self.logs), **figures}
 
@@ -44,7 +46,8 @@ class Campaign(Driver):
         self.stalls = StallWatch(labs_directory())
 
     def _play(self, plan: Plan, product: Manager) -> Result:
-        name, began = f"{plan.seed}-{'past' if plan.past else 'chores' if plan.agenda else product.name.lower()}", time.time()
+        mode = "past" if plan.past else "chores" if plan.agenda else "drawn" if plan.trials else product.name.lower()
+        name, began = f"{plan.seed}-{mode}", time.time()
         verdict, problem, kept, spotless = None, "", None, False
         try:
             with (lab_for(product, f"chaos-{os.getpid()}-{name}", plan) as lab,

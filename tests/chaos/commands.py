@@ -11,12 +11,16 @@ from configuration import TOPS
 from lab.client import LabError
 from machines import Machines
 from plan import Command, Step
-from records import APP, CACHE, STORE, What
+from products import HERE
+from records import APP, CACHE, DRAWN, STORE, What
 
 PATIENCE = 20  # Seconds after which the administrator gives a command up.
 QUERY = ("cibadmin", "--query", "--scope", "configuration")
 HEALTH = ("crm", "cluster", "health", "--output-as=json", "--skip=failover")
 ROLL_STATUS = ("crm", "cluster", "roll", "--status", "--output-as=json")
+# The beginnings of the commands that only read. The records leave them out.
+QUESTIONS = (QUERY, HEALTH, ROLL_STATUS, ("crm_mon",), ("crm", "explain"), ("crm", "whatif"), ("crm", "availability"),
+             (f"{HERE}/scrape",))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,18 +50,18 @@ class Setting:
         if self.command is Command.BAN:
             words = ["--ban", *["--promoted"] * (self.resource == STORE)] if wanted else ["--clear"]
             return ["crm_resource", "--resource", TOPS[self.resource], *words, "--node", self.node]
-        return ["crm_resource", "--resource", TOPS[self.resource], "--meta", "--set-parameter" if wanted else "--delete-parameter",
-                "target-role", *["--parameter-value", "Stopped"] * wanted]
+        return ["crm_resource", "--resource", TOPS.get(self.resource, self.resource), "--meta",
+                "--set-parameter" if wanted else "--delete-parameter", "target-role", *["--parameter-value", "Stopped"] * wanted]
 
 
 def leftovers(configuration: str) -> list[Setting]:
-    """What still keeps a service down on purpose. A merge can bring such a setting back."""
+    """What still keeps a service down on purpose. A merge can bring such a setting back. The drawn services keep their bans."""
     root, services = ET.fromstring(configuration), {top: service for service, top in TOPS.items()}
     return ([Setting(Command.STANDBY, node.attrib["uname"]) for node in root.iterfind("nodes/node")
              if node.find(".//nvpair[@name='standby'][@value='on']") is not None]
             + [Setting(Command.BAN, ban.attrib["node"], services[ban.attrib["rsc"]])
-               for ban in root.iterfind(".//rsc_location[@score='-INFINITY']")]
-            + [Setting(Command.STOP, "-", services[top.attrib["id"]]) for top in root.iterfind("resources/*")
+               for ban in root.iterfind(".//rsc_location[@score='-INFINITY']") if not ban.attrib["id"].startswith(DRAWN)]
+            + [Setting(Command.STOP, "-", services.get(top.attrib["id"], top.attrib["id"])) for top in root.iterfind("resources/*")
                if top.find(".//nvpair[@name='target-role']") is not None])
 
 
@@ -76,11 +80,14 @@ class Administrator:
         elif step.act in (Command.STANDBY, Command.BAN, Command.STOP):
             setting = Setting(step.act, "-" if step.act is Command.STOP else node,
                               "" if step.act is Command.STANDBY else step.resource)
-            self._note(What.ASKED, setting)
-            self.run(setting.argv(True), step.number)
-            self.machines.after(step.seconds, lambda: self._insist(setting, step.number))
+            self.impose(setting, step.number)
+            self.machines.after(step.seconds, lambda: self.insist(setting, step.number))
         else:
             self.run(["crm_resource", "--resource", TOPS[step.resource], f"--{step.act.value}"], step.number)
+
+    def impose(self, setting: Setting, via: int) -> None:
+        self._note(What.ASKED, setting)
+        self.run(setting.argv(True), via)
 
     def _note(self, what: What, setting: Setting) -> None:
         self.machines.journal.note(setting.node, what, setting.command.value, setting.resource)
@@ -107,12 +114,13 @@ class Administrator:
         self.run(["cibadmin", "--create", "--scope", "constraints", "--xml-text",
                   f'<rsc_location id="{name}" rsc="{TOPS[CACHE]}" node="n1" score="0"/>'], via, record)
 
-    def _insist(self, setting: Setting, via: int, tries: int = 5) -> None:
+    def insist(self, setting: Setting, via: int, tries: int = 5) -> None:
+        """Undoes it, through another member if one fails."""
         def then(answer: Answer) -> None:
             if answer.succeeded or tries == 1:
                 self._note(What.SETTLED if answer.succeeded else What.ABANDONED, setting)
             else:
-                self.machines.after(1, lambda: self._insist(setting, via + 1, tries - 1))
+                self.machines.after(1, lambda: self.insist(setting, via + 1, tries - 1))
         self.run(setting.argv(False), via, then)
 
     def run(self, argv: Sequence[str], via: int = 0, then: Callable[[Answer], object] = lambda _: None) -> None:
@@ -128,7 +136,7 @@ class Administrator:
         output, errors, end = tempfile.TemporaryFile(), tempfile.TemporaryFile(), time.time() + seconds
 
         def tell(text: str) -> None:
-            if argv[0] != "crm_mon" and argv not in (QUERY, HEALTH, ROLL_STATUS):
+            if not any(tuple(argv[:len(each)]) == each for each in QUESTIONS):
                 self.machines.journal.note(node, What.COMMANDED, argv[0], text[:200])
 
         def finish(status: int | None) -> None:

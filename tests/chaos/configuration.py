@@ -1,6 +1,7 @@
 """The cluster's configuration for a plan. It is the same XML for both products."""
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Plan
-from records import ADDRESS, APP, CACHE, DB, FOREIGN, STORE
+from records import ADDRESS, APP, CACHE, DB, DRAWN, FOREIGN, STORE
+from services import Agent, Design, Form, Service, Unit
 
 SERVICE_ADDRESS = "10.77.0.100"
 TOPS = {DB: "group", STORE: "stores", CACHE: "caches", APP: APP}  # What commands name.
@@ -12,11 +13,11 @@ def _pairs(tag: str, owner: str, values: dict[str, object]) -> str:
     return f'<{tag} id="{owner}-{tag}">{pairs}</{tag}>'
 
 
-def _primitive(name: str, agent: str, parameters: dict[str, object], *operations: str) -> str:
+def _primitive(name: str, agent: str, parameters: dict[str, object], *operations: str, meta: str = "") -> str:
     kind, *provider, program = agent.split(":")
     listed = "".join(f'<op id="{name}-op{number}" {text}/>' for number, text in enumerate(operations))
     return (f'<primitive id="{name}" class="{kind}" type="{program}"' + "".join(f' provider="{each}"' for each in provider) + ">"
-            + _pairs("instance_attributes", name, parameters) + f"<operations>{listed}</operations></primitive>")
+            + _pairs("instance_attributes", name, parameters) + meta + f"<operations>{listed}</operations></primitive>")
 
 
 def _monitor(interval: float = MONITOR_INTERVAL, more: str = "") -> str:
@@ -36,6 +37,34 @@ def _app(plan: Plan) -> str:
     return _primitive(APP, "ocf:systole:Process", {"command": "/run/lab/chaos/app", "arguments": plan.app.linger}, _monitor())
 
 
+def _drawn_service(service: Service, unit: Unit) -> str:
+    times = {"recovery": service.recovery * TICKS, "drain": service.drain * TICKS, "promotion": TICKS, "port": service.port}
+    parameters: dict[Agent, dict[str, object]] = {
+        Agent.ADDRESS: {"ip": service.address}, Agent.SCRIPT: {**times},
+        Agent.PROCESS: {"command": "/run/lab/chaos/responder", "arguments": " ".join(map(str, [service.name, *times.values()]))}}
+    meta = dict(unit.meta) if unit.name == service.name else {}
+    if service.check:
+        meta |= {"health-check": f"http://127.0.0.1:{service.port}/", "health-check-timeout": f"{service.check.timeout}s",
+                 "health-check-failures": service.check.failures}
+    promoted = [_monitor(service.interval - 1, 'role="Promoted"')] * (unit.form is Form.PROMOTABLE)
+    return _primitive(service.name, service.agent.value, parameters[service.agent], _monitor(service.interval), *promoted,
+                      meta=_pairs("meta_attributes", service.name, meta) * bool(meta))
+
+
+def _drawn_unit(unit: Unit) -> str:
+    members, meta = "".join(_drawn_service(each, unit) for each in unit.members), _pairs("meta_attributes", unit.name, unit.meta)
+    if unit.form is Form.SINGLE:
+        return f'<group id="{unit.name}">{meta}{members}</group>' if len(unit.members) > 1 else members
+    inner = f'<group id="{unit.name}-group">{members}</group>' if len(unit.members) > 1 else members
+    return f'<clone id="{unit.name}">{meta}{inner}</clone>'
+
+
+def _drawn_constraints(design: Design) -> str:
+    return "".join(f'<{each.tag} id="{DRAWN}constraint{number}"'
+                   + "".join(f' {name}="{value}"' for name, value in each.attributes.items()) + "/>"
+                   for number, each in enumerate(design.constraints))
+
+
 def resources(plan: Plan, device: dict[str, object]) -> str:
     """`device` has further parameters for the fence device."""
     address = _primitive(ADDRESS, "ocf:chaos:Address", {"ip": SERVICE_ADDRESS}, _monitor())
@@ -48,7 +77,8 @@ def resources(plan: Plan, device: dict[str, object]) -> str:
     return (_primitive("fencing", "stonith:fence_chaos", switch) + remote
             + f'<group id="{TOPS[DB]}">{address}{db}</group>'
             + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
-            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>' + _app(plan))
+            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>' + _app(plan)
+            + "".join(map(_drawn_unit, plan.design.units)))
 
 
 def health_alert(agent: str) -> str:
@@ -65,6 +95,7 @@ def configuration(plan: Plan, properties: dict[str, str], device: dict[str, obje
             + f'<rsc_location id="group-home" rsc="{TOPS[DB]}" node="{plan.group_home}" score="50"/>'
             + f'<rsc_location id="primary-home" rsc="{TOPS[STORE]}" role="Promoted" node="{plan.primary_home}" score="5"/>'
             + f'<rsc_location id="app-home" rsc="{APP}" node="{plan.group_home}" score="50"/>' * bool(plan.app)
+            + _drawn_constraints(plan.design)
             + "</constraints><rsc_defaults>" + _pairs("meta_attributes", "defaults", {"resource-stickiness": 100})
             + "</rsc_defaults><op_defaults>" + _pairs("meta_attributes", "operations", {"timeout": f"{ACTION_TIMEOUT}s"})
             + f"</op_defaults>{alerts}</configuration>")

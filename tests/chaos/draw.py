@@ -3,12 +3,13 @@ import dataclasses
 import random
 from collections.abc import Callable
 
-from plan import (BOOT, BRIEF, HALF_TIME, MIXED, SECONDS, SICKNESSES, SILENCES, Anchor, App, Command, Fault, Plan, Step, Target,
-                  Trigger, tolerated)
+from plan import (BOOT, BRIEF, HALF_TIME, MIXED, OF_SERVICES, SECONDS, SICKNESSES, SILENCES, Anchor, App, Command, Fault, Plan,
+                  Step, Target, Trigger, tolerated)
 from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
 LAST_EPISODE = SECONDS - 8
+OF_OTHER_MODES = (*SICKNESSES, *OF_SERVICES, Fault.VOTELESS)
 HOLDERS = {DB: Target(Anchor.GROUP), STORE: Target(Anchor.PRIMARY)}
 # What strikes inside an action, with its weight.
 BLOWS = {Fault.CRASH: 5, Fault.EXECUTOR: 2, Fault.CONTROLLER: 1, Fault.POWER: 1, Fault.HANG: 1, Fault.ISOLATION: 1,
@@ -99,7 +100,7 @@ def inside_fencing(dice: Dice, at: float) -> list[Step]:
     return [dice.step(at, Fault.SLOW_DEVICE), dice.loss(at + 0.2), dice.step(at, blow, target, trigger=Trigger(What.ORDERED))]
 
 
-KINDS: dict[str, Episode] = {fault.value: plain(fault) for fault in Fault if fault not in (*SICKNESSES, Fault.VOTELESS)} | {
+KINDS: dict[str, Episode] = {fault.value: plain(fault) for fault in Fault if fault not in OF_OTHER_MODES} | {
     Fault.SERVICE.value: killed_service,
     Fault.FULL_DISK.value: full_disk,
     **{fault.value: broken_agent(fault) for fault in (Fault.FAILING_AGENT, Fault.HANGING_AGENT)},

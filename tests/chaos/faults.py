@@ -14,6 +14,7 @@ from machines import Machines
 from plan import FAILOVER, TOKEN, Fault, Plan, Step, tolerated
 from products import victims
 from records import APP, DB, What
+from services import Agent
 
 Mend = Callable[[], object]
 HELD = (Fault.POWER, Fault.HANG, Fault.CRASH_LOOP, Fault.DEAD_COROSYNC)  # The other nodes must take the services over.
@@ -34,20 +35,30 @@ class Faults:
         self.fillers = 0
         self._set_device()
 
-    def strike(self, step: Step, node: str) -> None:
+    def _inflict(self, step: Step, node: str) -> Mend | None:
         inflict = {Fault.POWER: self._cut_power, Fault.HANG: self._freeze, Fault.CRASH_LOOP: self._crash_loop,
                    Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_services,
                    Fault.STUCK_EXECUTOR: self._suspend, Fault.SLEEPING_COROSYNC: self._suspend,
                    Fault.DEAD_COROSYNC: self._kill_corosync, Fault.VOTELESS: self._cut_from_arbitrator,
+                   Fault.HUNG_SERVER: self._suspend_server,
+                   **dict.fromkeys((Fault.CRASHING_PROGRAM, Fault.BROKEN_HOST, Fault.BROKEN_BACKEND), self._break_service),
                    **dict.fromkeys(SPOILED, self._spoil_disk),
                    **dict.fromkeys((Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.LINK), self._cut),
                    **dict.fromkeys(victims(self.product), lambda step, node: self._kill(step.act, node)),
                    **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
                    **dict.fromkeys((Fault.SLOW_DEVICE, Fault.FAILING_DEVICE), self._break_device)}[step.act]
+        return inflict(step, node)
+
+    def keep(self, step: Step, node: str) -> None:
+        """The fault lasts until mend_all()."""
+        if mend := self._inflict(step, node):
+            self.open.append(mend)
+
+    def strike(self, step: Step, node: str) -> None:
         # In a whole cluster without other faults, the remaining nodes have quorum and a working device.
         long = step.seconds > (tolerated(self.plan.shape) if step.act is Fault.HANG else TOKEN)
         hold = step.act in HELD and self.plan.kind == step.act.value and long and not self.truth.lacking()
-        if not (mend := inflict(step, node)):
+        if not (mend := self._inflict(step, node)):
             return
         self.open.append(mend)
         if hold:
@@ -193,7 +204,12 @@ class Faults:
         return mend
 
     def _kill_service(self, step: Step, node: str) -> None:
-        if self.truth.awake(node) and (victims := self.machines.server(node, step.resource)):
+        """A drawn address is deleted instead."""
+        if (drawn := self.plan.design.services.get(step.resource)) and drawn.agent is Agent.ADDRESS:
+            self.machines.journal.note(node, What.STRUCK, step.act.value, step.resource)
+            self.machines.journal.note(node, What.ENDED, step.resource)
+            self.lab.exec(node, "ip", "address", "flush", "to", f"{drawn.address}/32", check=True)
+        elif self.truth.awake(node) and (victims := self.machines.server(node, step.resource)):
             self.machines.journal.note(node, What.STRUCK, step.act.value, step.resource)
             process.send(victims, signal.SIGKILL)
             self.machines.journal.note(node, What.ENDED, step.resource)
@@ -207,6 +223,28 @@ class Faults:
                 self.machines.journal.note(host, What.STRUCK, step.act.value, APP)
                 self.machines.journal.note(host, What.KILLED, APP, " ".join(roles))
                 process.send(victims, signal.SIGKILL)
+
+    def _suspend_server(self, step: Step, node: str) -> Mend:
+        """The cluster's stop ends the server. If none has come, the repair wakes it."""
+        def wake() -> None:
+            if (copy := self.truth.copies[step.resource].get(node)) and copy.state is What.HUNG:
+                process.send(self.machines.server(node, step.resource), signal.SIGCONT)
+                self.machines.journal.note(node, What.PRIMARY if copy.leads else What.SERVING, step.resource)
+        mend = self._lasting(step, node, wake, step.resource)
+        process.send(self.machines.server(node, step.resource), signal.SIGSTOP)
+        self.machines.journal.note(node, What.HUNG, step.resource)
+        return mend
+
+    def _break_service(self, step: Step, node: str) -> Mend:
+        """node/responder looks for the file."""
+        everywhere = step.act is Fault.BROKEN_BACKEND
+        path = self.machines.folder / "sabotage" / f"{'any' if everywhere else node}.{step.resource}.{step.act.value}"
+        path.touch()
+        mend = self._lasting(step, node, path.unlink, step.resource)
+        if step.act is not Fault.CRASHING_PROGRAM:
+            for host in self.truth.hosts(step.resource) if everywhere else [node]:
+                self._kill_service(dataclasses.replace(step, act=Fault.SERVICE), host)
+        return mend
 
     def _sabotage(self, step: Step, node: str) -> Mend:
         """A start or a promotion is hit wherever it happens."""

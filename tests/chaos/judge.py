@@ -4,6 +4,8 @@ import enum
 import re
 from collections.abc import Callable, Iterator
 
+import agreement
+import downtime
 import memory
 import promises
 import sickness
@@ -11,8 +13,10 @@ import truthfulness
 from causes import Causes, interruptions
 from contact import LEAVING, Contact
 from health import Health
+from known_faults import KNOWN_FAULTS
 from plan import ACTION_TIMEOUT, KILLS, MONITOR_INTERVAL, TOKEN, Fault
 from records import ADDRESS, APP, CACHE, DB, STORE, Record, What
+from services import Design
 from shapes import Shape
 from spans import blows, deadline
 from truth import Truth
@@ -41,6 +45,9 @@ class Offence(enum.Enum):
     ENDED_MAINTENANCE = "maintenance ended"
     WRONG_CONFIRMATION = "wrong confirmation"
     FAILED_CHORE = "failed chore"
+    FALSE_VIEW = "false view"
+    WRONG_DOWNTIME = "wrong down time"
+    BROKEN_PREDICTION = "broken prediction"
 
 
 # These fail a round even if the machine stalled.
@@ -68,6 +75,7 @@ class Evidence:
     configurations: dict[str, str]  # Each member's at the end; empty if it gave none.
     reported: str | None  # The product's list of the changes that it has dropped, if it keeps one.
     stall: float  # The longest time for which this machine did not run the test.
+    design: Design = Design()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,6 +85,7 @@ class Verdict:
     outage: float  # Seconds without the group or without a primary.
     fencings: int
     blows: int = 0  # The faults that were inflicted. One that waits for an action is left out if that never begins.
+    expected: tuple[tuple[str, Violation], ...] = ()  # Those of known faults, with their names. They fail no round.
 
     @property
     def offences(self) -> list[Offence]:
@@ -301,6 +310,15 @@ def broken_promises(evidence: Evidence) -> Iterator[Violation]:
         yield from (Violation(offence, *each) for each in check(contact))
 
 
+def drawn_services(evidence: Evidence) -> Iterator[Violation]:
+    """What these checks judge is written down at once, so a round that has broken off has it too."""
+    for offence, check in ((Offence.TWO_COPIES, agreement.two_copies), (Offence.TWO_PRIMARIES, agreement.two_primaries),
+                           (Offence.LEFT_DOWN, agreement.left_down), (Offence.FALSE_VIEW, agreement.false_views),
+                           (Offence.FALSE_VERDICT, agreement.unreported_hangs), (Offence.WRONG_DOWNTIME, downtime.wrong_downtimes),
+                           (Offence.BROKEN_PREDICTION, agreement.broken_predictions)):
+        yield from (Violation(offence, *each) for each in check(evidence.shape, evidence.design, evidence.records))
+
+
 def troubled_past(evidence: Evidence) -> Iterator[Violation]:
     """After each event of the past, and at the end, the cluster must have its own configuration and nothing of another."""
     records = evidence.records
@@ -343,8 +361,9 @@ def fencings(evidence: Evidence) -> int:
 
 
 CHECKS = (doubles, stray_processes, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes,
-          lost_changes, lies, sick_members, broken_promises, troubled_past)
-UNFINISHED_CHECKS = (doubles, stray_processes, crashes, troubled_past)  # What a round that has broken off can still prove.
+          lost_changes, lies, sick_members, broken_promises, troubled_past, drawn_services)
+# What a round that has broken off can still prove.
+UNFINISHED_CHECKS = (doubles, stray_processes, crashes, troubled_past, drawn_services)
 
 
 def judge(evidence: Evidence, finished: bool = True) -> Verdict:
@@ -352,4 +371,8 @@ def judge(evidence: Evidence, finished: bool = True) -> Verdict:
     checks = CHECKS if finished else UNFINISHED_CHECKS
     violations = sorted((each for check in checks for each in check(evidence)), key=lambda each: each.time)
     struck = sum(record.what is What.STRUCK for record in evidence.records)
-    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence), struck)
+    known = {(Offence(offence), time): name for name, (offence, explain) in KNOWN_FAULTS.items()
+             for time in explain(evidence.shape, evidence.records)}
+    expected = tuple((known[each.offence, each.time], each) for each in violations if (each.offence, each.time) in known)
+    violations = [each for each in violations if (each.offence, each.time) not in known]
+    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence), struck, expected)

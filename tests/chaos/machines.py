@@ -141,7 +141,8 @@ class Machines:
 
     def server(self, node: str, resource: str) -> list[int]:
         """The process of a service, if it lives."""
-        return [pid for pid in self.processes(node) if process.name(pid) == "server" and _first_argument(pid) == resource]
+        return [pid for pid in self.processes(node)
+                if process.name(pid) in ("server", "responder") and _first_argument(pid) == resource]
 
     def app(self, node: str) -> dict[str, list[int]]:
         """The living processes of the program by their roles: "main", "keeper", and the names of the workers."""

@@ -14,6 +14,7 @@ from campaign import Campaign, Result
 from draw import KINDS, draw, fits, with_app
 from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for
 from draw_past import EVENTS, draw_with_past, first_shapes
+from draw_services import DRAWN_SHAPES, TRIAL_NAMES, acts_for, draw_with_services
 from draw_sickness import STORIES, draw_with_sickness, shapes_for
 from judge import Outcome
 from lab import campaigns
@@ -24,12 +25,12 @@ from products import has_process_agent, lacks
 from shapes import SHAPES
 
 ROUNDS = 20
-ANY = "any"  # The value of --past, --sick and --chores that leaves the choice to the seed.
+ANY = "any"  # The value of --past, --sick, --chores and --drawn that leaves the choice to the seed.
 
 
 def runs_app(options: argparse.Namespace) -> bool:
-    """Beside Pacemaker, both products do without the program, so that they have the same work."""
-    return not options.peer and has_process_agent()
+    """Beside Pacemaker, both products do without the program, so that they have the same work. Drawn services replace it."""
+    return not options.peer and not options.drawn and has_process_agent()
 
 
 def parse() -> argparse.Namespace:
@@ -44,6 +45,8 @@ def parse() -> argparse.Namespace:
         help=f"draw a sickness for every round instead of the other faults; or only this one: {', '.join(STORIES)}")
     add("--chores", nargs="?", const=ANY, choices=[ANY, *CHORE_STORIES], metavar="STORY",
         help=f"draw an administrator's chores for every round, some beside faults; or only this story: {', '.join(CHORE_STORIES)}")
+    add("--drawn", nargs="?", const=ANY, choices=[ANY, *TRIAL_NAMES], metavar="FAULT",
+        help=f"draw services too, and judge the views and what-if at three faults; or only at this one: {', '.join(TRIAL_NAMES)}")
     add("--mutant", choices=[*MUTANTS, *BROKEN_STOPS], metavar="M",
         help=f"a mistake that the judge must notice: a broken stop of the program ({', '.join(BROKEN_STOPS)}), "
              f"or with --chores a roll without a safeguard ({', '.join(MUTANTS)})")
@@ -68,6 +71,12 @@ def parse() -> argparse.Namespace:
         arguments.error("--chores cannot be combined with --past, --sick, --peer or --kind")
     if options.chores and not stories_for(SHAPES.get(options.shape), None if options.chores == ANY else options.chores):
         arguments.error("these chores do not fit the shape")
+    if options.drawn and (options.past or options.sick or options.chores or options.peer or options.kind or options.mutant):
+        arguments.error("--drawn cannot be combined with --past, --sick, --chores, --peer, --kind or --mutant")
+    if options.drawn and options.shape and not acts_for(SHAPES[options.shape], None if options.drawn == ANY else options.drawn):
+        arguments.error(f"--drawn needs one of the shapes {', '.join(DRAWN_SHAPES)}, and an isolation needs three votes")
+    if options.drawn and not has_process_agent():
+        arguments.error("--drawn needs the agent ocf:systole:Process")
     if options.mutant in MUTANTS and not options.chores:
         arguments.error(f"--mutant {options.mutant} needs --chores")
     if options.mutant in BROKEN_STOPS and not runs_app(options):
@@ -76,6 +85,8 @@ def parse() -> argparse.Namespace:
 
 
 def without_app(seed: int, options: argparse.Namespace) -> Plan:
+    if options.drawn:
+        return draw_with_services(seed, SHAPES.get(options.shape), None if options.drawn == ANY else options.drawn)
     if options.chores:
         return draw_with_chores(seed, SHAPES.get(options.shape), None if options.chores == ANY else options.chores,
                                 options.mutant if options.mutant in MUTANTS else None)
@@ -99,6 +110,7 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
     word = "peer" if verdict and not ours and result.outcome is Outcome.FAILED else result.outcome.value
     lines = [f"{word:4} {result.title()}{figures}{stall}", result.problem]
     lines += [f"at {each.time:.1f} s, {each.offence.value}: {each.text}" for each in verdict.violations] if verdict else []
+    lines += [f"at {each.time:.1f} s, expected failure {name}: {each.text}" for name, each in verdict.expected] if verdict else []
     if result.outcome is not Outcome.PASSED:
         chosen = f" --shape {options.shape}" if options.shape else ""
         if options.past:
@@ -107,6 +119,8 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
             chosen += f" --sick {options.sick}"
         elif options.chores:
             chosen += f" --chores {options.chores}"
+        elif options.drawn:
+            chosen += f" --drawn {options.drawn}"
         elif dataclasses.replace(result.plan, app=None) != draw(result.plan.seed, SHAPES.get(options.shape)):
             chosen += f" --kind {result.plan.kind}"
         chosen += f" --mutant {options.mutant}" * bool(options.mutant) + " --peer" * options.peer
@@ -157,7 +171,7 @@ def main(options: argparse.Namespace) -> int:
     products = [SYSTOLE, PEER] if options.peer else [SYSTOLE]
     if options.peer:
         PEER.fetch()
-    elif not runs_app(options):
+    elif not has_process_agent():
         print("These programs lack the agent ocf:systole:Process, so the rounds run without it.")
     plans = [plan_of(seed, options) for seed in campaigns.seeds(options, ROUNDS)]
     skipped = [f"seed {plan.seed} ({plan.shape.name}) on {product.name}: {reason}"

@@ -5,6 +5,7 @@ import enum
 from chores import Task
 from events import Past
 from records import What
+from services import Design
 from shapes import Shape
 
 SECONDS = 40  # From the beginning of a round to its repair.
@@ -57,6 +58,10 @@ class Fault(enum.Enum):
     DEAD_COROSYNC = "dead-corosync"
     SLEEPING_COROSYNC = "sleeping-corosync"
     VOTELESS = "arbitrator-cut"  # The node does not reach the arbitrator. Only draw_chores.py draws it.
+    CRASHING_PROGRAM = "crashing-program"  # On one node, it exits some seconds after each start.
+    HUNG_SERVER = "hung-server"  # It gets SIGSTOP.
+    BROKEN_HOST = "broken-host"  # The service is killed, and cannot start on that node.
+    BROKEN_BACKEND = "broken-backend"  # The same on all nodes.
 
 
 SILENCES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
@@ -64,6 +69,7 @@ KILLS = (Fault.CRASH, Fault.CONTROLLER, Fault.EXECUTOR)
 SICK_DISKS = (Fault.HANGING_DISK, Fault.FAILING_DISK, Fault.READ_ONLY_DISK)
 OF_COROSYNC = (Fault.DEAD_COROSYNC, Fault.SLEEPING_COROSYNC)
 SICKNESSES = (*SICK_DISKS, Fault.STUCK_EXECUTOR, *OF_COROSYNC)  # Only draw_sickness.py draws them.
+OF_SERVICES = (Fault.CRASHING_PROGRAM, Fault.HUNG_SERVER, Fault.BROKEN_HOST, Fault.BROKEN_BACKEND)  # Only for drawn services.
 SEPARATIONS = (*SILENCES, *OF_COROSYNC)  # The other nodes do not hear the node.
 BROKEN_STOPS = ("main-only", "group-only")  # The mutants of node/Process. They end the main process, or its process group.
 BY_COMMAND = "by-command"  # The detail of a RESTART that a chore has made.
@@ -154,6 +160,8 @@ class Plan:
     agenda: tuple[Task | Step, ...] = ()
     intervals: dict[str, float] = dataclasses.field(default_factory=dict)  # Of the monitors that do not have the usual one.
     app: App | None = None
+    design: Design = Design()  # The drawn services.
+    trials: tuple[Step, ...] = ()  # Their faults, one after the other. Each hits its resource, or a node of that.
 
     def has(self, faults: tuple[Fault, ...]) -> bool:
         return any(step.act in faults for step in self.steps)

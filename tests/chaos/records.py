@@ -5,6 +5,7 @@ import enum
 # The resources of a round: a group of the first two, a promotable clone, a clone, and a program that not every round has.
 ADDRESS, DB, STORE, CACHE, APP = RESOURCES = "address", "db", "store", "cache", "app"
 FOREIGN = "trial"  # Each id in the configuration of a foreign host begins with it.
+DRAWN = "drawn-"  # The id of each drawn service, and of its group or clone, begins with it.
 TWIN = "twin"  # The node in the records of a second host with a member's name and address. ON names that member.
 
 
@@ -17,6 +18,7 @@ class What(enum.Enum):
     DEMOTING = "demoting"
     DRAINING = "draining"
     ENDED = "ended"
+    HUNG = "hung"  # The test has suspended it.
     # About the program. The detail names a copy of it, as NODE.TIME, of which a process still lives.
     BESIDE = "beside"  # A new copy has found it.
     SURVIVED = "survived"  # It was found after a stop that the agent called a success.
@@ -71,6 +73,12 @@ class What(enum.Enum):
     UNDERTAKEN = "undertaken"  # The detail is the resource that it names.
     TOLD = "told"  # The detail is a line of its standard error.
     FINISHED = "finished"  # The detail is how it has ended.
+    # From the test, about a fault that the drawn services meet. views.py describes the details, which are JSON.
+    PREDICTED = "predicted"  # The subject is the fault, and the detail what what-if has promised.
+    HELD = "held"  # The fault still lasts, and the cluster has had its time for it.
+    RESTORED = "restored"  # No fault lasts, and the cluster has had its time to become whole.
+    VIEWED = "viewed"  # The subject is a view, and the detail what it has said of a cluster at rest.
+    RESTLESS = "restless"  # No rest was long enough to ask the views.
     # From node/update. The subject is the kind of the update, and the detail the resource that it breaks.
     UPDATED = "updated"
     # From the alert agent. The subject is "begin" or "end", and the detail the incident's id, kind and object.
@@ -84,10 +92,11 @@ class What(enum.Enum):
     WELL = "well"  # All services run, and nothing has happened for a while.
 
 
-STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
+STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED, What.HUNG)
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
                 What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED, What.SET_ASIDE, What.RESUMED,
-                What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED, What.TOLD)
+                What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED, What.TOLD, What.PREDICTED, What.HELD,
+                What.RESTORED, What.VIEWED, What.RESTLESS)
 
 
 @dataclasses.dataclass(frozen=True)

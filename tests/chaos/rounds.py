@@ -22,6 +22,7 @@ from plan import ACTION_TIMEOUT, FAILOVER, HALF_TIME, MIXED, SECONDS, SICKNESSES
 from products import HERE, device
 from records import ADDRESS, APP, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
+from trials import Trials
 
 SETUP_PATIENCE = 120
 PATIENCE = 60  # Seconds for each of the three stages of the recovery.
@@ -37,6 +38,7 @@ class Round:
         self.faults, self.administrator = Faults(self.machines, plan, product), Administrator(self.machines)
         self.monitoring = Monitoring(self.machines, self.administrator)
         self.chronicle = plan.past and Chronicle(plan.past, self.machines, self.faults, self.monitoring)
+        self.trials = Trials(plan, self.machines, self.faults, self.administrator)
         self.holders = {Anchor.FIRST: "n1", Anchor.GROUP: plan.group_home, Anchor.PRIMARY: plan.primary_home}
         self.machines.listeners.append(self._follow_holders)
         self.repaired = False
@@ -112,6 +114,8 @@ class Round:
             self.chronicle.play(self._configuration())
         if self.plan.agenda:
             Caretaker(self.plan, self.machines, self.administrator, self._begin).play()
+        elif self.plan.trials:
+            self.trials.play()
         elif self.plan.kind == MIXED:
             self._play_between(0, SECONDS)
         elif self.plan.has(SICKNESSES):
@@ -202,12 +206,12 @@ class Round:
         self.journal.note_stalls(stalls.since(began))
         self.machines.read()
         return Evidence(self.plan.shape, self.journal.so_far(), {each.node: each.output * each.succeeded for each in answers},
-                        reported, stalls.longest(began))
+                        reported, stalls.longest(began), self.plan.design)
 
     def evidence_so_far(self, stalls: StallWatch, began: float) -> Evidence:
         """Of a round that has broken off. It asks nothing of the lab."""
         self.journal.news()
-        return Evidence(self.plan.shape, self.journal.so_far(), {}, None, stalls.longest(began))
+        return Evidence(self.plan.shape, self.journal.so_far(), {}, None, stalls.longest(began), self.plan.design)
 
     def watch_health_recover(self) -> None:
         """It may dismiss dropped changes, so it comes after the evidence of those was taken."""
@@ -222,8 +226,11 @@ class Round:
         records = [record for record in self.journal.so_far() if record.what is not What.MONITORED and record.subject != WHOLE]
         (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
         past = self.plan.past.lines() if self.plan.past else []
-        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda, *filter(None, [self.plan.app]))
+        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda, *filter(None, [self.plan.app]),
+                 *self.plan.design.lines(), *(f"{step.act.value} {step.resource}" for step in self.plan.trials))
         (folder / "plan").write_text("".join(f"{line}\n" for line in lines))
+        if self.trials.transcript:
+            (folder / "views").write_text("\n".join(self.trials.transcript))
         for node in self.plan.hosts.nodes:
             for program in {"systole", "corosync", self.product.log}:
                 if text := self.lab.log(node, program):

@@ -14,7 +14,7 @@ import locks
 import table
 from campaign import Campaign, Result
 from chores import Chore, Task, Update
-from draw import KINDS, draw, with_app
+from draw import KINDS, OF_OTHER_MODES, draw, with_app
 from draw_chores import CHORE_STORIES, draw_with_chores
 from draw_past import CALM, EVENTS, draw_with_past
 from draw_sickness import STORIES, draw_with_sickness
@@ -874,7 +874,7 @@ def plans(suite: Suite) -> None:
         expect(drawn == [draw(seed) for seed in range(1000, 1100)], "the plans differ")
         expect({plan.kind for plan in drawn} == {*KINDS, BRIEF, MIXED}, "a kind is missing")
         expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
-        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command} - {*SICKNESSES, Fault.VOTELESS},
+        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command} - {*OF_OTHER_MODES},
                "a fault or a command is missing")
         expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
     with suite.step("the faults of every sixth plan excuse nothing, except a crash on a remote node, and many outlast the token"):

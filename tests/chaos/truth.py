@@ -61,8 +61,8 @@ class Truth:
         """The nodes that have a copy of one of these, in any state."""
         return sorted({node for resource in resources for node in self.copies[resource]})
 
-    def leaders(self) -> list[str]:
-        return sorted(node for node, copy in self.copies[STORE].items() if copy.leads)
+    def leaders(self, resource: str = STORE) -> list[str]:
+        return sorted(node for node, copy in self.copies[resource].items() if copy.leads)
 
     def answering(self, resource: str, *states: What) -> set[str]:
         """The nodes on which a client would get an answer from it."""

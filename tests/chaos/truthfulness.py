@@ -5,7 +5,7 @@ import math
 from collections.abc import Iterator
 
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, SICK_DISKS, Fault
-from records import ADDRESS, APP, CACHE, DB, STORE, TWIN, Record, What
+from records import ADDRESS, APP, CACHE, DB, DRAWN, STORE, TWIN, Record, What
 from shapes import Shape
 from spans import blows
 from truth import Truth
@@ -248,9 +248,13 @@ def served_by_sender(shape: Shape, records: list[Record], alert: Record, service
 
 
 def wrong_alerts(shape: Shape, records: list[Record]) -> Lies:
-    """Of the alerts that name a service: each needs a cause, lasts as long as the outage, and is the only one."""
+    """Of the alerts that name a service: each needs a cause, lasts as long as the outage, and is the only one.
+
+    The outages are those of the usual services, so they can say nothing about an alert for a drawn one.
+    """
     downs = outages(shape, records)
-    told = sorted((each for each in incidents(records) if each.kind in OUTAGE_KINDS), key=lambda each: each.first("begin"))
+    told = sorted((each for each in incidents(records) if each.kind in OUTAGE_KINDS and not each.subject.startswith(DRAWN)),
+                  key=lambda each: each.first("begin"))
     for number, incident in enumerate(told):
         begin, end = incident.first("begin"), incident.first("end")
         own = [each for each in downs if each.service == service_of(incident.subject)]

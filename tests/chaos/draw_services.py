@@ -1,0 +1,124 @@
+"""Draws a plan with services of its own, and the single faults that they meet one after the other.
+
+A new feature needs a draw in `service` or `unit`, or a function in TIES. A new fault needs a row in TRIALS.
+Every configuration can run all its services in a whole cluster.
+"""
+import dataclasses
+import random
+from collections.abc import Callable, Iterator
+
+from draw import draw
+from plan import BRIEF, Command, Fault, Plan, Step
+from records import DRAWN
+from services import Agent, Attributes, Check, Constraint, Design, Form, Service, Unit
+from shapes import SHAPES, Shape
+
+KIND = "drawn"
+DRAWN_SHAPES = ("two", "two-arbitrator", "three")
+FAULTS_IN_A_ROUND = 3
+CRASHING = 25  # The least seconds of a program's crash loop. By then the cluster must have begun to slow it down.
+NAMES = {Agent.PROCESS: "program", Agent.SCRIPT: "server", Agent.ADDRESS: "address"}
+
+
+class Dice(random.Random):
+    def __init__(self, seed: int, shape: Shape) -> None:
+        super().__init__(f"services {seed}")
+        self.shape, self.count = shape, 0
+        self.shunned = self.choice(shape.nodes)  # All bans name this node, so that they leave a node for any colocation.
+
+    def chance(self, share: float) -> bool:
+        return self.random() < share
+
+
+def service(dice: Dice, agent: Agent) -> Service:
+    """A program that needs time has a check, because nothing else could tell the cluster when it serves."""
+    dice.count += 1
+    name = f"{DRAWN}{NAMES[agent]}{dice.count}"
+    if agent is Agent.ADDRESS:
+        return Service(name, agent, dice.count, dice.choice([3, 10]))
+    check = Check(dice.choice([2, 3]), dice.choice([2, 3, 3, 5])) if dice.chance(0.5) else None
+    recovery = dice.choice([0, 1, 2]) if check or agent is Agent.SCRIPT else 0
+    return Service(name, agent, dice.count, dice.choice([3, 5] if check else [3, 10, 10]), check, recovery, dice.choice([0, 1]))
+
+
+def unit(dice: Dice) -> Unit:
+    form, = dice.choices(list(Form), [3, 1, 1])
+    meta: Attributes = {"resource-stickiness": dice.choice([0, 1, 100, 1000])}
+    if form is Form.PROMOTABLE:
+        agents = [Agent.SCRIPT]
+        meta |= {"promotable": "true", "notify": "true"}
+    else:
+        agents = [Agent.ADDRESS] * (form is Form.SINGLE and dice.chance(0.5))
+        agents += dice.choices([Agent.PROCESS, Agent.SCRIPT], [2, 1], k=dice.choice([1 - len(agents), 1, 1, 2]))
+    if form is not Form.SINGLE:
+        meta |= {"interleave": dice.choice(["true", "false"]), "clone-max": dice.choice([2, dice.shape.size])}
+    members = tuple(service(dice, agent) for agent in agents)
+    if form is Form.SINGLE and len(members) == 1:
+        return Unit(members[0].name, form, members, meta)
+    return Unit(f"{DRAWN}{'group' if form is Form.SINGLE else form.value}{dice.count}", form, members, meta)
+
+
+def location(dice: Dice, own: Unit, _earlier: list[Unit]) -> Iterator[Constraint]:
+    if dice.chance(0.4):
+        role = {"role": "Promoted"} if own.form is Form.PROMOTABLE else {}
+        yield Constraint("rsc_location", {"rsc": own.name, "node": dice.choice(dice.shape.nodes), "score": 50, **role})
+    if dice.chance(0.2):
+        yield Constraint("rsc_location", {"rsc": own.name, "node": dice.shunned, "score": "-INFINITY"})
+
+
+def dependency(dice: Dice, own: Unit, earlier: list[Unit]) -> Iterator[Constraint]:
+    """A unit depends on at most one, which was drawn before it. So no constraints contradict each other."""
+    if not earlier or dice.chance(0.2):
+        return
+    other = dice.choice(earlier)
+    promoted = other.form is Form.PROMOTABLE and dice.chance(0.8)
+    if dice.chance(0.75):
+        roles = {"with-rsc-role": "Promoted"} if promoted else {}
+        roles |= {"rsc-role": "Promoted"} if own.form is Form.PROMOTABLE else {}
+        score = dice.choice(["INFINITY", "INFINITY", "INFINITY", "200", "-200"])
+        yield Constraint("rsc_colocation", {"rsc": own.name, "with-rsc": other.name, "score": score, **roles})
+    if dice.chance(0.7):
+        yield Constraint("rsc_order", {"first": other.name, "first-action": "promote" if promoted else "start", "then": own.name,
+                                       "then-action": "start", "kind": dice.choice(["Mandatory", "Mandatory", "Optional"])})
+
+
+TIES = (location, dependency)
+
+
+def design(dice: Dice) -> Design:
+    dice.count = 0
+    units = [unit(dice) for _ in range(dice.randint(3, 4))]
+    return Design(tuple(units), tuple(each for at, own in enumerate(units) for tie in TIES for each in tie(dice, own, units[:at])))
+
+
+# Each fault, with the services that it can hit. A fault of a node hits a node of that service.
+TRIALS: dict[Fault | Command, Callable[[Service], bool]] = {
+    Fault.CRASHING_PROGRAM: lambda each: each.agent is Agent.PROCESS,
+    Fault.HUNG_SERVER: lambda each: each.check is not None,
+    **dict.fromkeys((Fault.BROKEN_HOST, Fault.BROKEN_BACKEND), lambda each: each.agent is not Agent.ADDRESS),
+    **dict.fromkeys((Fault.SERVICE, Fault.POWER, Fault.HANG, Fault.ISOLATION, Fault.RESTART, Command.STANDBY, Command.STOP),
+                    lambda _: True),
+}
+TRIAL_NAMES = [act.value for act in TRIALS]
+
+
+def acts_for(shape: Shape, only: str | None = None) -> list[Fault | Command]:
+    """Nobody can predict which of two nodes without an arbitrator wins after an isolation."""
+    return [act for act in TRIALS if shape.name in DRAWN_SHAPES and only in (None, act.value)
+            and not (act is Fault.ISOLATION and shape.two_node)]
+
+
+def draw_with_services(seed: int, shape: Shape | None = None, only: str | None = None) -> Plan:
+    """`only` makes that fault the only one. Otherwise the faults take turns as the first."""
+    shape = shape or random.Random(f"shape {seed}").choice([each for each in SHAPES.values() if acts_for(each, only)])
+    dice, acts = Dice(seed, shape), acts_for(shape, only)
+    first = acts.pop(seed % len(acts))
+    chosen = [first, *dice.sample(acts, min(len(acts), FAULTS_IN_A_ROUND - 1))]
+    drawn = design(dice)
+    while not all(any(map(TRIALS[act], drawn.services.values())) for act in chosen):
+        drawn = design(dice)
+    trials = tuple(Step(0, act, seconds=CRASHING * (act is Fault.CRASHING_PROGRAM), number=dice.randrange(60),
+                        resource=dice.choice([each.name for each in drawn.services.values() if TRIALS[act](each)]))
+                   for act in chosen)
+    return dataclasses.replace(draw(seed, shape, BRIEF), kind=only or KIND, recovery=1, drain=1, promotion=1, latency=0.1,
+                               steps=(), design=drawn, trials=trials)
