@@ -66,6 +66,7 @@ FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with P
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
 FOREIGN_HOST = ["--past", "reused", "--seed", "843"]  # A round of the chaos test that fails on release 0.3.0.
 BAD_UPDATE = ["--chores", "dying-update", "--seed", "61"]  # Another one: that release rolls the update to both nodes.
+HUNG_SERVER = ["--drawn", "hung-server", "--seed", "4"]  # It fails if an outage is dated from its last failed check.
 
 Filter = Callable[[str], bool]
 
@@ -190,12 +191,15 @@ class Plan:
             rounds = Job("chaos-few", [*campaign, "--seed", *FEW_ROUNDS], results.of_script)
             past = Job("chaos-few-past", [*campaign, *FOREIGN_HOST], results.of_script)
             chores = Job("chaos-few-chores", [*campaign, *BAD_UPDATE], results.of_script)
-            self.add(rounds.name, [rounds, past, chores, job_of("tests/chaos/test_judge.py", "chaos-")], self.programs(),
-                     at_once=max(CORES, 3))  # The rounds mostly wait.
+            drawn = Job("chaos-few-drawn", [*campaign, *HUNG_SERVER], results.of_script)
+            judges = [job_of(f"tests/chaos/test_{name}.py", "chaos-") for name in ("judge", "views")]
+            self.add(rounds.name, [rounds, past, chores, drawn, *judges], self.programs(),
+                     at_once=max(CORES, 4))  # The rounds mostly wait.
         if "chaos" in parts:
             self.add("chaos", [Job("chaos", campaign, results.of_script),
                                Job("chaos-sick", [*campaign, "--sick"], results.of_script),
                                Job("chaos-chores", [*campaign, "--chores"], results.of_script),
+                               Job("chaos-drawn", [*campaign, "--drawn"], results.of_script),
                                Job("chaos-past", [*campaign, "--past"], results.of_script)], self.programs(), at_once=1)
 
     def postgresql(self) -> None:
