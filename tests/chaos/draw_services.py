@@ -72,14 +72,20 @@ def dependency(dice: Dice, own: Unit, earlier: list[Unit]) -> Iterator[Constrain
         return
     other = dice.choice(earlier)
     promoted = other.form is Form.PROMOTABLE and dice.chance(0.8)
+    score = ""
     if dice.chance(0.75):
         roles = {"with-rsc-role": "Promoted"} if promoted else {}
         roles |= {"rsc-role": "Promoted"} if own.form is Form.PROMOTABLE else {}
-        score = dice.choice(["INFINITY", "INFINITY", "INFINITY", "200", "-200"])
+        # No instance is promoted with a negative sum, and the agent gives a replica only 10 points.
+        apart = "-2" if Form.PROMOTABLE in (own.form, other.form) else "-200"
+        score = dice.choice(["INFINITY", "INFINITY", "INFINITY", "200", apart])
         yield Constraint("rsc_colocation", {"rsc": own.name, "with-rsc": other.name, "score": score, **roles})
     if dice.chance(0.7):
+        kind = dice.choice(["Mandatory", "Mandatory", "Optional"])
+        if own.meta.get("interleave") == "true" and other.form is not Form.SINGLE and score != "INFINITY":
+            kind = "Optional"  # Each instance would need one on its own node, and nothing would bring the two together.
         yield Constraint("rsc_order", {"first": other.name, "first-action": "promote" if promoted else "start", "then": own.name,
-                                       "then-action": "start", "kind": dice.choice(["Mandatory", "Mandatory", "Optional"])})
+                                       "then-action": "start", "kind": kind})
 
 
 TIES = (location, dependency)
@@ -120,5 +126,7 @@ def draw_with_services(seed: int, shape: Shape | None = None, only: str | None =
     trials = tuple(Step(0, act, seconds=CRASHING * (act is Fault.CRASHING_PROGRAM), number=dice.randrange(60),
                         resource=dice.choice([each.name for each in drawn.services.values() if TRIALS[act](each)]))
                    for act in chosen)
+    # A rest always ends at the same point between two monitors, so each fault waits a little.
+    trials = tuple(dataclasses.replace(step, at=round(dice.uniform(0, 4), 1)) for step in trials)
     return dataclasses.replace(draw(seed, shape, BRIEF), kind=only or KIND, recovery=1, drain=1, promotion=1, latency=0.1,
                                steps=(), design=drawn, trials=trials)

@@ -161,7 +161,7 @@ class Plan:
     intervals: dict[str, float] = dataclasses.field(default_factory=dict)  # Of the monitors that do not have the usual one.
     app: App | None = None
     design: Design = Design()  # The drawn services.
-    trials: tuple[Step, ...] = ()  # Their faults, one after the other. Each hits its resource, or a node of that.
+    trials: tuple[Step, ...] = ()  # Their faults. Each hits its resource or a node of that, `at` seconds after a rest.
 
     def has(self, faults: tuple[Fault, ...]) -> bool:
         return any(step.act in faults for step in self.steps)

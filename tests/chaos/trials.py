@@ -109,6 +109,7 @@ class Trials:
         return handled
 
     def _try(self, step: Step) -> bool:
+        self.machines.run_until(lambda: False, step.at)
         since, node, unit = int(time.time()), self._node_of(step), self.design.unit_of(step.resource)
         stopped = step.resource if unit.form is Form.SINGLE else unit.name
         settings: dict[Fault | Command, Setting] = {Command.STANDBY: Setting(Command.STANDBY, node),
