@@ -17,6 +17,8 @@ KIND = "drawn"
 DRAWN_SHAPES = ("two", "two-arbitrator", "three")
 FAULTS_IN_A_ROUND = 3
 CRASHING = 25  # The least seconds of a program's crash loop. By then the cluster must have begun to slow it down.
+# The monitor's interval of a program that will crash. It limits the pause of a crash loop, which must hold a rest and a look.
+CRASHING_INTERVAL = 10
 NAMES = {Agent.PROCESS: "program", Agent.SCRIPT: "server", Agent.ADDRESS: "address"}
 
 
@@ -108,6 +110,12 @@ TRIALS: dict[Fault | Command, Callable[[Service], bool]] = {
 TRIAL_NAMES = [act.value for act in TRIALS]
 
 
+def with_interval(drawn: Design, name: str, interval: int) -> Design:
+    def members(own: Unit) -> tuple[Service, ...]:
+        return tuple(dataclasses.replace(each, interval=interval) if each.name == name else each for each in own.members)
+    return dataclasses.replace(drawn, units=tuple(dataclasses.replace(own, members=members(own)) for own in drawn.units))
+
+
 def acts_for(shape: Shape, only: str | None = None) -> list[Fault | Command]:
     """Nobody can predict which of two nodes without an arbitrator wins after an isolation."""
     return [act for act in TRIALS if shape.name in DRAWN_SHAPES and only in (None, act.value)
@@ -128,5 +136,7 @@ def draw_with_services(seed: int, shape: Shape | None = None, only: str | None =
                    for act in chosen)
     # A rest always ends at the same point between two monitors, so each fault waits a little.
     trials = tuple(dataclasses.replace(step, at=round(dice.uniform(0, 4), 1)) for step in trials)
+    for step in (each for each in trials if each.act is Fault.CRASHING_PROGRAM):
+        drawn = with_interval(drawn, step.resource, CRASHING_INTERVAL)
     return dataclasses.replace(draw(seed, shape, BRIEF), kind=only or KIND, recovery=1, drain=1, promotion=1, latency=0.1,
                                steps=(), design=drawn, trials=trials)

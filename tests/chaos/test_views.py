@@ -4,6 +4,7 @@ import json
 import xml.etree.ElementTree as ET
 
 import views
+from agreement import REST
 from configuration import configuration
 from draw import KINDS
 from draw_services import DRAWN_SHAPES, TRIALS, draw_with_services
@@ -174,6 +175,10 @@ def plans(suite: Suite) -> None:
         missing = {(act, each) for act in TRIALS for each in (*DRAWN_SHAPES, *Form)} - met
         expect(missing == {(Fault.ISOLATION, "two"), (Fault.CRASHING_PROGRAM, Form.PROMOTABLE)}, missing)
         expect(all(TRIALS[step.act](plan.design.services[step.resource]) for plan in drawn for step in plan.trials), "it does not")
+    with suite.step("a crashing program's monitor leaves a pause that holds a rest and a look, also if it has a check"):
+        crashing = [plan.design.services[step.resource] for plan in drawn for step in plan.trials
+                    if step.act is Fault.CRASHING_PROGRAM]
+        expect(all(each.interval > 2 * REST for each in crashing) and any(each.check for each in crashing), crashing)
     with suite.step("the configurations have each feature, and no id twice"):
         roots = list(map(ET.fromstring, texts))
         for path in ("clone/group", "group/primitive[@type='IPaddr2']", "clone/primitive[@type='Process']",
