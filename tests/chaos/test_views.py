@@ -153,6 +153,10 @@ def outputs(suite: Suite) -> None:
         output = json.dumps({"instance": [{"from": "n1", "state": "starting", "role": "Started"},
                                           {"from": "n2", "state": "working", "role": "Started"}, {"state": "stopped"}]})
         expect(views.of_explain(output, "db") == {"db": views.places(["n2"], [])}, views.of_explain(output, "db"))
+    with suite.step("what-if claims nothing of a service that it calls failing, but does of the others"):
+        rows = [{"id": name, "fate": "untouched", "before": "n1", "promoted-before": ""} for name in ("db", "web")]
+        read = views.of_whatif(json.dumps({"service": rows, "failing": [{"id": "db"}]}), ["db", "web"], "before")
+        expect(read == on("web", "n1", fate="untouched"), read)
     with suite.step("an empty output is no answer of any view, and neither is one that lacks the services"):
         expect(all(view.read("") is None for view in views.every_view(DESIGN, 0, 0)), "it is")
         expect(views.prediction(DESIGN, "n1 dies").read('{"service": []}') is None, "it is")

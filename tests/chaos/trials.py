@@ -16,6 +16,7 @@ from services import Form
 from views import Reading, View, every_view, prediction
 
 LOSSES = (Fault.POWER, Fault.HANG, Fault.ISOLATION)
+FAILURES = (Fault.SERVICE, *OF_SERVICES)
 LOOKING = 45  # Seconds in which a look must succeed. They hold two pauses of a crash loop.
 
 
@@ -93,7 +94,10 @@ class Trials:
         return promised or {}
 
     def _handled(self, step: Step, node: str) -> Callable[[], bool]:
-        """Tells whether the cluster has acted on the fault that is about to strike. Until then, a rest is only its ignorance."""
+        """Tells whether the cluster has acted on the fault that is about to strike. Until then, a rest is only its ignorance.
+
+        After a crash loop, the start that follows a failure may wait for longer than a rest lasts.
+        """
         def seen(*wanted: object) -> bool:
             return any((each.node, each.what, each.subject, each.detail)[:len(wanted)] == wanted
                        for each in self.journal.records[first:])
@@ -103,6 +107,8 @@ class Trials:
                 return seen(node, What.FENCED)
             if step.act is Fault.RESTART:
                 return seen(node, What.HALTED)
+            if step.act in FAILURES and not any(seen(each, What.BEGAN, step.resource, "start") for each in self.truth.nodes):
+                return False
             return time.time() >= began + step.seconds and all(seen(each, What.SUCCEEDED, step.resource, "stop") for each in hit)
         first, began = len(self.journal.records), time.time()
         hit = self.truth.hosts(step.resource) if step.act in (Fault.BROKEN_BACKEND, Command.STOP) else [node]
@@ -130,7 +136,7 @@ class Trials:
         self.machines.slow_boots.discard(node)
         if setting:
             self.administrator.insist(setting, step.number)
-        elif step.act in (Fault.SERVICE, *OF_SERVICES):
+        elif step.act in FAILURES:
             self.administrator.ask(["crm_resource", "--cleanup", "--resource", unit.name], via=step.number)
         self.machines.run_until(lambda: False, REST)
         whole = self._await_whole()

@@ -56,10 +56,11 @@ def of_explain(output: str, name: str) -> Reading:
 
 
 def of_whatif(output: str, names: Iterable[str], when: str) -> Reading:
-    """`when` is "before" or "after"."""
-    listed = {each["id"]: each for each in json.loads(output)["service"]}
+    """`when` is "before" or "after". A service that what-if calls failing is left out, because nothing is claimed of it."""
+    answer = json.loads(output)
+    listed, failing = {each["id"]: each for each in answer["service"]}, {each["id"] for each in answer.get("failing", [])}
     return {name: {**places(listed[name][when].split(), listed[name][f"promoted-{when}"].split()), "fate": listed[name]["fate"]}
-            for name in names}
+            for name in names if name not in failing}
 
 
 def of_health(output: str) -> Reading:
