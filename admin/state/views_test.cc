@@ -213,7 +213,8 @@ TEST_F(Views, UnrelatedCommitsDoNotRenewTheWaitForAStart) {
 }
 
 TEST_F(Views, AServiceInACrashLoopIsPromisedNothingWhileItRuns) {
-  run("primitive web Dummy op monitor interval=10s\nlocation home web 10: n1");
+  run("primitive web Dummy op monitor interval=10s\nprimitive after Dummy\nprimitive before Dummy\n"
+      "group g before web after\nlocation home g 10: n1");
   result("web", "monitor", "n1", 7, 10'000);
   put(entry("n1", "web_last_failure_0"), "earlier-failures",
       fmt::format("{} {}", seconds() - 3, seconds() - 6));
@@ -221,9 +222,9 @@ TEST_F(Views, AServiceInACrashLoopIsPromisedNothingWhileItRuns) {
   expect_wrong({"crash-loop web"});
   EXPECT_THAT(explained("web"), HasSubstr("web fails again and again on n1"));
   EXPECT_THAT(report::what_if_text(what_if({"n3 dies"})),
-              AllOf(HasSubstr("Failing again and again now, which may go on: web"),
+              AllOf(HasSubstr("Failing again and again now, which may go on: after web\n"),
                     Not(HasSubstr("Every service that ran runs again"))));
-  EXPECT_THAT(surveyed(), HasSubstr("Failing again and again now: web\n"));
+  EXPECT_THAT(surveyed(), HasSubstr("Failing again and again now: after web\n"));
 }
 
 TEST_F(Views, AFencingThatHasFailedFailsAgain) {

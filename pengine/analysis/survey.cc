@@ -8,9 +8,9 @@
 #include "cib/document/configuration_index.h"
 #include "cib/rules/properties.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/prediction/failing.h"
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/analysis/replication_scores.h"
-#include "pengine/analysis/service_review.h"
 #include "pengine/analysis/vrrp/attributes.h"
 
 namespace systole::pengine {
@@ -103,8 +103,7 @@ class Surveyor {
         base_{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false} {}
 
   Survey go() {
-    for (const CrashLoop& loop : crash_loops(base_.document, now_))
-      result_.failing.push_back(loop.last.resource);
+    result_.failing = failing_services(base_.document, now_, options_.present);
     settle(base_, now_, options_.present);
     result_.assumptions.merge(base_.assumptions);
     base_ = base_.copy();

@@ -9,10 +9,10 @@
 #include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
+#include "pengine/analysis/prediction/failing.h"
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/replication_scores.h"
-#include "pengine/analysis/service_review.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/xml.h"
@@ -445,7 +445,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   const FencingPaths fencing(document, now);
   Situation s{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false};
   WhatIf out;
-  for (const CrashLoop& loop : crash_loops(document, now)) out.failing.push_back(loop.last.resource);
+  out.failing = failing_services(document, now, present);
   // A device also fails for a fencing that is already pending. Errors are reported below, in order.
   for (const std::string& text : events)
     if (is_device_event(text)) (void)apply_event(text, s, fencing, present, now);

@@ -4,6 +4,7 @@ import json
 import pathlib
 import time
 
+from lab.clusters.remote_site import Site
 from lab.harness import FENCING, Cluster, expect, files, main, wait_for
 
 PATIENCE = 90
@@ -153,8 +154,9 @@ def remote(suite):
         cluster = views.cluster
         with suite.step("the outage on a remote node that hangs begins with its last answer"):
             cluster.wait_online(*lab.names, seconds=PATIENCE)
+            Site(lab).start_remote(far)
             cluster.load("n1", FENCING.format(nodes=f"n1 n2 {far}"), "property stonith-early-query=false",
-                         f"primitive {far} ocf:pacemaker:remote params server={lab.address(far)} op monitor interval=2s timeout=6s",
+                         f"primitive {far} ocf:pacemaker:remote op monitor interval=2s timeout=6s",
                          "primitive app ocf:pacemaker:Dummy op monitor interval=1s", f"location home app 10: {far}")
             cluster.wait_running("app", far, seconds=PATIENCE)
             cluster.idle("n1")
