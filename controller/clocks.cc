@@ -62,7 +62,9 @@ void Clocks::on_message(const std::string& node, const wire::WallClock& told) {
 
 void Clocks::on_view(const std::vector<std::string>& members) {
   std::erase_if(ahead_, [&](const auto& known) { return std::ranges::count(members, known.first) == 0; });
-  if (!watch_.pending()) watch_.start(kWatchEvery, [this] { watch_own_clock(); });
+  if (watch_.pending()) return;
+  compared_ = ports_.clock->now();
+  watch_.start(kWatchEvery, [this] { watch_own_clock(); });
 }
 
 Duration Clocks::wall_offset() const {

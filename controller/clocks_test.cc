@@ -68,7 +68,7 @@ TEST_F(ClocksTest, AskingEndsWhenTheClockIsRightOrItsNodeHasLeft) {
       clocks_.on_view({"n1"});
     else
       clocks_.heard("n2", loop_.wall());
-    loop_.run_for(Seconds(300));
+    loop_.run_for(Seconds(290));  // Until the regular comparison.
     EXPECT_EQ(sent_, 0U);
   }
   EXPECT_TRUE(clocks_.ahead().empty());

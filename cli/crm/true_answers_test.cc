@@ -80,13 +80,14 @@ TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
               AllOf(HasSubstr("WRONG  fencing  device f3 has failed on node1, node2, node3"),
                     HasSubstr("no other way to fence node3"),
                     HasSubstr("crm fencing check tests it, and ends this")));
-  EXPECT_THAT(crm("whatif node3 dies"), HasSubstr("assumed: device f3 works, although its start failed"));
+  EXPECT_THAT(crm("whatif node3 dies"),
+              AllOf(HasSubstr("node3 cannot be fenced: the start of device f3 has failed"),
+                    HasSubstr("1 service does not survive")));
   pengine::inject_node(cluster_.document, "node3", false, false);
   cluster_.info.nodes[2].member = false;
   EXPECT_THAT(crm("explain app"), HasSubstr("device f3 has failed on node1, node2 (start"));
-  EXPECT_THAT(crm("whatif device f3 fails"), AllOf(HasSubstr("node3: UNCLEAN"), HasSubstr("not survive"),
-                                                   HasSubstr("is where it would run")))
-      << "its fencing is pending";
+  EXPECT_THAT(crm("whatif node1 online"),
+              AllOf(HasSubstr("node3: UNCLEAN"), HasSubstr("still down then: app")));
   EXPECT_THAT(crm("configure\nprimitive more Dummy\ncommit --dry-run\n"),
               HasSubstr("assumes that node3 can be fenced, although device f3 has failed"));
 }
@@ -94,17 +95,18 @@ TEST_F(TrueAnswers, ADeviceThatFailedEverywhereIsWrongAndStillTried) {
 TEST_F(TrueAnswers, AMoveWarnsWhileAFencingNeedsAFailedDevice) {
   fence_by("primitive other Dummy\nlocation first other 100: node1",
            {{"f3", "start", "node1", 0, 1}, {"f3", "start", "node2", 0, 1}, {"f3", "start", "node3", 0, 1}});
-  EXPECT_THAT(crm("resource move other node2\nresource clear other"), Not(HasSubstr("may stay stopped")));
+  EXPECT_THAT(crm("resource move other node2\nresource clear other"), Not(HasSubstr("will be stopped")));
   pengine::inject_node(cluster_.document, "node3", false, false);
   cluster_.info.nodes[2].member = false;
-  EXPECT_THAT(crm("whatif --all-single"), HasSubstr("assumed: device f3 works"));
-  EXPECT_THAT(crm("resource stop other\nresource start other"), Not(HasSubstr("may stay stopped")));
+  EXPECT_THAT(crm("whatif --all-single"), HasSubstr("Not running even now: app"));
+  EXPECT_THAT(crm("resource stop other\nresource start other"), Not(HasSubstr("will be stopped")));
   EXPECT_THAT(crm("configure property stop-all-resources=true\nconfigure property stop-all-resources=false"),
-              Not(HasSubstr("may stay stopped")));
+              Not(HasSubstr("will be stopped")));
   for (const char* commands :
        {"resource move other node2 --may-stop\nresource clear other", "node standby node1"})
-    EXPECT_THAT(crm(commands), AllOf(HasSubstr("WARNING: other may stay stopped"),
-                                     HasSubstr("device f3 has failed"), Not(HasSubstr("app may"))));
+    EXPECT_THAT(crm(commands),
+                AllOf(HasSubstr("WARNING: other will be stopped by this change"),
+                      HasSubstr("it waits for the fencing of node3"), Not(HasSubstr("app will"))));
 }
 
 TEST_F(TrueAnswers, AMoveOfAPrimaryWarnsWhileAFencingNeedsAFailedDevice) {
@@ -114,7 +116,18 @@ TEST_F(TrueAnswers, AMoveOfAPrimaryWarnsWhileAFencingNeedsAFailedDevice) {
       {{"f3", "start", "node1", 0, 1}, {"f3", "start", "node2", 0, 1}, {"f3", "start", "node3", 0, 1}});
   pengine::inject_node(cluster_.document, "node3", false, false);
   cluster_.info.nodes[2].member = false;
-  EXPECT_THAT(crm("node standby node1"), HasSubstr("may have no primary after this change"));
+  EXPECT_THAT(crm("node standby node1"), HasSubstr("will have no primary after this change"));
+}
+
+TEST_F(TrueAnswers, AFencingThatIsPendingWithAGoodDeviceIsOnlyInDoubt) {
+  fence_by("primitive other Dummy\nlocation first other 100: node1");
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  cluster_.info.nodes[2].member = false;
+  EXPECT_THAT(crm("whatif node1 online"),
+              AllOf(HasSubstr("that fencing succeeds"), Not(HasSubstr("still down"))));
+  EXPECT_THAT(crm("whatif device f3 fails"), AllOf(HasSubstr("node3: UNCLEAN"), HasSubstr("not survive"),
+                                                   HasSubstr("is where it would run")));
+  EXPECT_THAT(crm("node standby node1"), HasSubstr("WARNING: other may stay stopped"));
 }
 
 TEST_F(TrueAnswers, AnUnfencingIsCalledThatAndItsFailureIsNamed) {

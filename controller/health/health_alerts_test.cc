@@ -438,16 +438,18 @@ TEST_F(HealthAlertsTest, ACheckThatFailsIsAnnouncedEndsNothingAndIsTakenOver) {
   broken = {"n3"};
   down = {"db", "web"};
   pass(60);
-  EXPECT_THAT(news(), ElementsAre("begin not-running web", "begin daemon-warning n3"));
+  EXPECT_THAT(news(), ElementsAre("begin not-running web", "begin daemon-warning health-check n3"));
   EXPECT_THAT(lives["n3"]->health.warnings(),
               ElementsAre(testing::Pair("health-check", "Alerts cannot check health on n3: it crashed")));
   broken = {"n1", "n2", "n3"};
   pass(60);
-  EXPECT_THAT(news(), UnorderedElementsAre("begin daemon-warning n1", "begin daemon-warning n2"));
+  EXPECT_THAT(news(), UnorderedElementsAre("begin daemon-warning health-check n1",
+                                           "begin daemon-warning health-check n2"));
   broken.clear();
   pass(60);
-  EXPECT_THAT(news(), UnorderedElementsAre("end daemon-warning n1", "end daemon-warning n2",
-                                           "end daemon-warning n3"));
+  EXPECT_THAT(news(),
+              UnorderedElementsAre("end daemon-warning health-check n1", "end daemon-warning health-check n2",
+                                   "end daemon-warning health-check n3"));
   for (const auto& [name, life] : lives) EXPECT_THAT(life->health.warnings(), IsEmpty());
 }
 

@@ -36,7 +36,7 @@ class HealthCommandTest : public testing::Test, Processes {
 
 TEST_F(HealthCommandTest, ReadsWhatIsNotWell) {
   check({.host = true});
-  EXPECT_EQ(last_argument, "--skip=failover,secrets");
+  EXPECT_EQ(last_argument, "--skip=failover,cluster,others,secrets");
   end({.code = 1, .output = R"({"findings":[{"grade":"ok"},
     {"grade":"wrong","area":"disk","kind":"disk-full","object":"/","text":"t","remedy":"r","scope":"host","since":null,"follows":""},
     {"grade":"note","area":"resource","kind":"no-primary","object":"db","text":"","remedy":"","scope":"cluster","since":5,"follows":"a/b/c"}]})"});

@@ -157,9 +157,12 @@ void choose_dc(cib::Document& document) {
   if (best) set(document.root(), "dc-uuid", best.attribute("id").value());
 }
 
-std::vector<InjectedOp> failing_operations(const Situation& s, const Memory& memory) {
+std::vector<InjectedOp> failing_operations(const Situation& s, LocalTime now, const Present& present) {
   std::vector<InjectedOp> failing = s.failing;
-  for (const auto& [id, known] : memory.down)
+  if (!present.trusts_devices)
+    for (const DeviceFailure& failure : FencingPaths(s.document, now).failures())
+      failing.push_back({failure.device, "start", failure.node, 0, 1});
+  for (const auto& [id, known] : present.memory.down)
     for (const NamedAction& failure : known.failures)
       if (failure.task != kCheckTask) failing.push_back({id, failure.task, failure.node, 0, 1});
   return failing;
@@ -169,7 +172,7 @@ void carry_out_plans(Situation& s, LocalTime now, const Present& present, int mo
   Options options;
   options.now = now;
   const Votes& votes = present;
-  const std::vector<InjectedOp> failing = failing_operations(s, present.memory);
+  const std::vector<InjectedOp> failing = failing_operations(s, now, present);
   const std::set<std::string> followed = follow_replication(s, {}, now, votes);
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
     AdmittedPlan admitted = admitted_plan(s.document, options);
