@@ -95,7 +95,7 @@ def refusals(suite, site):
     wait_for(lambda: "n3: UNCLEAN" in site.text("n1") and "WITHOUT quorum" in site.text("n3"), PATIENCE, "the split")
     with suite.step("no move stops a service while a node cannot be fenced"):
         for move in ("crm -F resource move web n2", "crm_resource --move -r web -N n2", "crm_resource --move -r web"):
-            site.says("n1", move, "may stay stopped", "--may-stop", code=1)
+            site.says("n1", move, "it waits for the fencing of n3", "--may-stop", code=1)
         expect("cli-" not in site.says("n1", "crm configure show"), "a move has left its constraint")
         site.wait_served("n1")
     with suite.step("the side that is cut off cannot confirm that running nodes are off"):

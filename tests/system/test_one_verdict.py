@@ -46,8 +46,7 @@ class Views:
         return json.loads(self.text("availability", resource, "--output-as=json"))["resources"][0]
 
     def says(self, words, *parts):
-        text = self.text(*words)
-        expect(all(part in text for part in parts), f"{parts} in: {text}")
+        wait_for(lambda: all(map(self.text(*words).__contains__, parts)), PATIENCE, f"{parts}", 0.2, lambda: self.text(*words))
 
 
 def services(suite):
