@@ -170,7 +170,7 @@ bool waits_for_rolled_replica(const pengine::LonePrimary& lone, const cib::roll:
 Findings service_findings(const cib::Document& document, const pengine::ClusterStatus& status, LocalTime now,
                           const std::vector<FenceEvent>& fencing, const pengine::Memory& memory) {
   if (mutation("outage-unreported")) return {};
-  if (!pengine::needs_review(status)) return doubling_findings({}, memory);
+  if (!pengine::needs_review(status) && memory.down.empty()) return doubling_findings({}, memory);
   const pengine::ServiceReview review =
       pengine::review_services(document, now, fencing_records(fencing), memory);
   Findings findings;

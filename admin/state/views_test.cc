@@ -166,6 +166,42 @@ TEST_F(Views, AHungServiceIsANoteAfterOneFailedCheckAndDownAfterTwo) {
   EXPECT_THAT(surveyed(), HasSubstr("Not running even now: web\n"));
 }
 
+TEST_F(Views, AFailedCheckOutlastsAMaintenanceThatHasEndedItsMonitor) {
+  run("primitive web Dummy op monitor interval=10s\nlocation home web 10: n1");
+  pass(60);
+  input_.info.memory.down["web"] = {
+      seconds() - 20, {{pengine::kCheckTask, "web", "n1", "its health check fails", seconds() - 20}}};
+  expect_wrong({});
+  run("property maintenance-mode=true");
+  expect_wrong({"not-running web"});
+}
+
+TEST_F(Views, AReplicaWhoseCheckFailsCannotTakeOver) {
+  run_database();
+  for (const char* node : {"n2", "n3"}) {
+    put(entry(node, "pg_monitor_12000"), "degraded", "true");
+    put(entry(node, "pg_monitor_12000"), "failed-checks", 2);
+  }
+  expect_wrong({"no-takeover pg"});
+  EXPECT_THAT(service_in(*what_if({"n1 standby"}).end, "pg").promoted, IsEmpty());
+}
+
+TEST_F(Views, AFailureInMaintenanceIsNoDeadEnd) {
+  run("primitive web Dummy op monitor interval=10s meta maintenance=false");
+  run("property maintenance-mode=true");
+  EXPECT_TRUE(what_if({"web fails"}).settled);
+}
+
+TEST_F(Views, ExplainAdvisesWhatWorksAfterOnFailStopAndInAnUnmanagedGroup) {
+  run("primitive st Dummy op monitor interval=10s on-fail=stop\nlocation home st 10: n1");
+  result("st", "monitor", "n1", 7, 10'000);
+  settle();
+  EXPECT_THAT(explained("st"), HasSubstr("crm resource cleanup st"));
+  run("primitive a Dummy\nprimitive b Dummy\ngroup g a b meta is-managed=false");
+  EXPECT_THAT(explained("a"),
+              AllOf(HasSubstr("crm resource manage a"), Not(HasSubstr("crm resource manage b"))));
+}
+
 TEST_F(Views, ACloneIsDownWhenEveryInstanceHasFailedTwoChecks) {
   run("primitive web Dummy op monitor interval=10s\nclone all web");
   fail_checks("n1", 2);

@@ -14,6 +14,7 @@ bool is_news(const Entry* last, const Entry& seen) {
   if (last == nullptr) return seen.state == State::kUp || seen.cause == causes::kFailure;
   if (seen.state == State::kUp) return last->state != State::kUp || last->node != seen.node;
   if (last->state == State::kUp) return true;
+  if (is_lost(seen)) return last->state == State::kUnknown && last->cause == causes::kMaintenance;
   if (seen.state == State::kUnknown)
     return seen.cause == causes::kMaintenance &&
            (last->state != State::kUnknown || last->cause != seen.cause);

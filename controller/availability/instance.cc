@@ -40,7 +40,8 @@ Instance after_recurring(Instance instance, const Recorded& op) {
   if (instance.busy || op.task != "monitor") return instance;
   if (instance.phase == Phase::kStopped)
     return found_running(op) && has_failed(op) ? as_monitored(op) : instance;
-  if (op.failed_checks >= kChecksThatConfirm) return {Phase::kFailed};
+  if (op.failed_checks >= (instance.fails_check ? 1 : kChecksThatConfirm))
+    return {.phase = Phase::kFailed, .fails_check = true};
   if (found_running(op)) return as_monitored(op);
   return has_failed(op) ? Instance{Phase::kFailed} : instance;
 }
@@ -79,6 +80,8 @@ Instance after(Instance instance, const Recorded& op) {
   if (op.pending()) return after_dispatch(instance, op);
   if (op.interval_ms > 0) return after_recurring(instance, op);
   if (is_failure(op)) return {Phase::kFailed};
+  const bool runs_on = is_probe(op) ? found_running(op) : op.task == "promote" || op.task == "demote";
+  if (instance.fails_check && runs_on) return {.phase = Phase::kFailed, .fails_check = true};
   if (is_probe(op)) return found_running(op) ? as_monitored(op) : Instance{};
   if (op.task == "stop") return {};
   // A reload is recorded as a start, and leaves the role as it was.

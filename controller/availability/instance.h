@@ -18,6 +18,7 @@ struct Instance {
   Phase phase = Phase::kStopped;
   bool promoted = false;
   bool busy = false;  // An action that changes its state is under way.
+  bool fails_check = false;  // Of kFailed. Only a check that passes, or a restart, ends that.
   bool operator==(const Instance&) const = default;
 };
 

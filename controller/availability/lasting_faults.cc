@@ -36,13 +36,17 @@ std::int64_t last_cleanup(const Record& record, const Catalog& catalog, const It
 
 // The entry with which the present outage has become an unplanned one, or null. Unknown time does not end it.
 const Entry* beginning_of_fault(const Record::Series& states) {
-  if (states.empty() || states.back()->state != State::kUnplanned) return nullptr;
+  if (states.empty()) return nullptr;
   const Entry* first = nullptr;
   for (const Entry* entry : states | std::views::reverse) {
     if (entry->state == State::kUnplanned) first = entry;
     if (entry->state != State::kUnplanned && entry->state != State::kUnknown) break;
   }
-  return first;
+  // A maintenance ends the checks, but not what they have found.
+  const bool goes_on =
+      states.back()->state == State::kUnplanned ||
+      (first != nullptr && first->detail == kFailingCheck && states.back()->cause == causes::kMaintenance);
+  return goes_on ? first : nullptr;
 }
 
 // Of each task, the last failure on each node, oldest first.

@@ -581,6 +581,32 @@ TEST_F(AvailabilityTracker, AnOutageThatChecksHaveConfirmedBeginsWithTheFirstOfT
   EXPECT_EQ(remembered(), "");
 }
 
+TEST_F(AvailabilityTracker, NeitherAProbeNorAMaintenanceEndsWhatChecksHaveFound) {
+  begin(tracked_primitive("web"));
+  run(1, "web", "start");
+  failed_checks = 2;
+  monitor(1, "web", 0);
+  operation(1, "web", "monitor", 0, 7);
+  failed_checks = 1;
+  monitor(1, "web", 0);
+  EXPECT_EQ(story("web"), "2 up n1, 3 unplanned failure n1");
+  property("maintenance-mode", "true");
+  EXPECT_EQ(remembered(), "web since 3: health check n1");
+  property("maintenance-mode", "false");
+  monitor(1, "web", 0);
+  EXPECT_EQ(remembered(), "");
+}
+
+TEST_F(AvailabilityTracker, ANodeThatDiesInMaintenanceIsDownSinceItsLastHeartbeat) {
+  begin(tracked_primitive("web"));
+  run(2, "web", "start");
+  now += 1000;
+  attribute(2, "maintenance", "true");
+  lose(2);
+  fence(2);
+  EXPECT_THAT(story("web"), testing::HasSubstr("10 unplanned node-lost n2"));
+}
+
 TEST_F(AvailabilityTracker, FailedStartsAreRememberedUntilOneSucceedsOrAPersonActs) {
   begin("<group id='g'>" + tracked_primitive("web") + "</group>");
   for (const unsigned node : {1U, 2U, 1U}) {

@@ -157,7 +157,7 @@ void apply(const Change& change, cib::Document& d) {
     case Kind::kStart:
       return everywhere_up(d, change.id, "target-role", "Started");
     case Kind::kManage:
-      return everywhere_up(d, change.id, "is-managed", "true");
+      return set_pair(resource_of(d, change.id), "meta_attributes", "is-managed", "true");
     case Kind::kTicket:
       return inject_ticket(d, change.id, "granted", "true");
     case Kind::kCapacity:
