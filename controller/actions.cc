@@ -1,5 +1,6 @@
 #include "controller/actions.h"
 
+#include "base/monitor_options.h"
 #include "base/text.h"
 #include "cib/document/values.h"
 #include "controller/messages.pb.h"
@@ -80,6 +81,10 @@ wire::Action to_wire(const pengine::Action& action, NodeId target, const pengine
 Duration patience(const pengine::Action& action, const pengine::Graph& graph) {
   return Milliseconds(action_number(action, "CRM_meta_timeout", 20'000)) +
          Milliseconds(action_number(action, "CRM_meta_start_delay", 0)) + graph.cluster_delay;
+}
+
+bool is_checked_start(const pengine::Action& action) {
+  return action.task == "start" && !action_attribute(action, action_variable(kHealthCheck)).empty();
 }
 
 bool starts_late(const wire::Action& action) {
@@ -178,10 +183,12 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.queue_ms = to_ms(result.queue_time);
   r.shutdown_lock = action.shutdown_lock();
   if (!waits_for_administrator(action)) r.obstacle = result.obstacle;
+  r.by_check = r.obstacle == lrmd::kFailedCheck;
+  if (r.by_check) r.obstacle.clear();
   r.clears_itself = !r.obstacle.empty();
   r.failed_checks = result.failed_checks;
   r.failing_ms = to_ms(result.failing_for);
-  if (r.obstacle == lrmd::kFailedCheck) r.exit_reason += " (the cluster tries again by itself)";
+  if (r.by_check) r.exit_reason += " (the cluster tries again by itself)";
   return r;
 }
 

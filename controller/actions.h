@@ -52,4 +52,7 @@ wire::ActionResult not_connected(const std::string& transition_key);
 // Whether it calls an agent with a notification of this type, "pre" or "post".
 bool is_notification(const pengine::Action& action, std::string_view type);
 
+// Whether it is a start that is complete only when a health check has passed.
+bool is_checked_start(const pengine::Action& action);
+
 }  // namespace systole::controller

@@ -6,7 +6,6 @@
 #include "cib/document/values.h"
 #include "controller/health/trial.h"
 #include "controller/records/attributes.h"
-#include "daemon/retry_forecast.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
 #include "lrmd/remote_keys.h"
@@ -41,12 +40,7 @@ lrmd::PassingFailures::Cluster failures_of(controller::Node& node) {
                   for (const pengine::ResourceStatus* one : top.primitives())
                     if (one->is_sound()) names.insert(one->name());
                 return names;
-              },
-          .forecast =
-              [&node](const std::string& resource) {
-                return forecast_retry(node.cib().document(), node.local_now(), resource, node.name());
-              },
-          .longest_pause = Seconds(3600)};
+              }};
 }
 
 }  // namespace
@@ -85,10 +79,8 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   passing_failures_.emplace(as_root_, log_.named("lrmd"), paths_, failures_of(node));
   node.on_operation([this](const controller::Recorded& op) {
     if (op.node != node_->name()) return;
-    if (controller::counts_as(op, false, false))
+    if (!op.by_check && controller::counts_as(op, false, false))
       passing_failures_->on_failure({op.resource, op.task, Milliseconds(op.interval_ms)}, op.obstacle);
-    else if (op.task == "stop")
-      passing_failures_->on_stopped(op.resource);
   });
   secrets_.emplace(as_root_, log_.named("secrets"), node,
                    controller::secrets::Store::Place{paths_, node.config().totem.cluster_name,

@@ -52,14 +52,6 @@ int Executor::execute(Operation operation, Report report) {
   } else {
     s.hurry(name);
   }
-  if (const auto pause = std::chrono::ceil<Milliseconds>(restart_pause(name));
-      job->op.task == "start" && pause > job->op.start_delay) {
-    s.log.about(s.node, name)
-        .warning("{} has ended more than {} times within {} s; delaying its start by {} s", name,
-                 Backoff::kBurst, Backoff::kBurstPeriod / Seconds(1),
-                 std::chrono::ceil<Seconds>(pause).count());
-    job->op.start_delay = pause;
-  }
   if (job->op.start_delay <= Milliseconds::zero()) {
     s.enqueue(name, job);
     return job->call_id;
@@ -155,8 +147,11 @@ Duration Executor::busy(const std::string& resource) const {
   return all;
 }
 
-Duration Executor::restart_pause(const std::string& resource) const {
-  return state_->restarts.pause(resource, state_->ports.clock->now());
+bool Executor::awaits_check(const std::string& resource) const {
+  const auto found = state_->resources.find(resource);
+  if (found == state_->resources.end() || !found->second.queue.empty()) return false;
+  const JobPtr& job = found->second.active;
+  return job && !job->recurring && job->check && job->check->step() != HealthCheck::Step::kAgent;
 }
 
 void Executor::metadata(const AgentId& agent, std::function<void(Result<std::string>)> done) {
@@ -255,8 +250,6 @@ void Executor::State::finish(const std::string& name, std::optional<OpResult> re
 void Executor::State::deliver(const JobPtr& job, OpResult result) {
   const bool news = !job->reported || result.rc != job->last_rc || result.status != job->last_status ||
                     result.failed_checks != job->last_failed_checks;
-  if (job->answers_alarm && !finds_running(result))
-    restarts.on_crash(job->op.resource, job->op.interval, ports.clock->now());
   if (news) job->changed_at = job->run_at;
   job->reported = true;
   job->last_rc = result.rc;

@@ -67,6 +67,7 @@ struct Operation {
   std::string transition_key;                     // Passed through to results.
   std::uint64_t activation = 0;  // Fencing token of this activation; OCF_RESKEY_CRM_meta_activation. 0: none.
   std::string replica_node{};    // Of a bundle's container: the guest node that it is to become.
+  std::function<void()> on_check_awaited{};  // Of a start: its agent has succeeded, and its check begins.
 };
 
 struct OpResult {
@@ -132,8 +133,8 @@ class Executor {
   std::size_t running() const;  // Operations in flight.
   // By their timeouts, how long what runs and waits for the resource now may still take.
   Duration busy(const std::string& resource) const;
-  // How long a start of the resource would wait now, because the resource keeps crashing.
-  Duration restart_pause(const std::string& resource) const;
+  // Whether all that is left to do for the resource is a start that waits for its health check.
+  bool awaits_check(const std::string& resource) const;
 
   // The agent's own XML, cached by the program's change time. kNotFound; kTimeout after 30 s; kParse.
   void metadata(const AgentId& agent, std::function<void(Result<std::string>)> done);

@@ -36,6 +36,8 @@ struct Options {
   bool strict = true;
   // The verifier also checks orders, colocations and unmanaged resources (Plan::violations).
   bool verify_constraints = false;
+  // False: the plan is made as if the pause before the restart of a service that keeps failing were over.
+  bool pauses = true;
 };
 
 // One action of a transition graph; the fields are those of Pacemaker's graph XML.

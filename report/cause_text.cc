@@ -147,6 +147,9 @@ std::string failure_text(const FailedOperation& f) {
 std::string failure_remedy(const FailedOperation& f) {
   using Bars = FailedOperation::Bars;
   if (f.clears_itself) return "It needs no cleanup: the node clears it when its cause has passed.";
+  if (f.by_check)
+    return fmt::format("Until a cleanup, {} is tried on {} only if it works on no other node.", f.resource,
+                       f.node);
   if (f.bars == Bars::kNoNode || f.fix == FailedOperation::Fix::kNothing) return "";
   const char* first = f.fix == FailedOperation::Fix::kParameters ? "Fix its parameters"
                       : f.fix == FailedOperation::Fix::kInstallation

@@ -7,6 +7,7 @@
 #include <ranges>
 #include <utility>
 
+#include "pengine/analysis/slow_actions.h"
 #include "report/cause_text.h"
 
 namespace systole::report {
@@ -470,6 +471,17 @@ std::string reason_text(const Reason& r) {
     case Cause::kCannotRise:
       return fmt::format("it cannot be {} there, because it has to wait for {}",
                          r.promotion ? "promoted" : "started", r.other);
+    case Cause::kFailing:
+      if (r.failure && r.failure->by_check)
+        return fmt::format(
+            "the start of {} has failed there by its health check, and another node can take it",
+            r.failure->resource);
+      return fmt::format("{} has failed there {} times in a row, and another node can take {}", r.other,
+                         r.count, r.promotion ? "the role" : "it");
+    case Cause::kLagging:
+      return fmt::format(
+          "it must be with {}, whose instance there keeps failing or has yet to pass its health check",
+          r.other);
     case Cause::kSick:
       return "the node is sick, and a healthy one can take it";
     case Cause::kNoGain:
@@ -536,6 +548,9 @@ std::vector<std::string> lasting_faults(const Explanation& e) {
   for (const CrashLoop& loop : e.crash_loops)
     sentences.push_back(fmt::format("{} fails again and again on {}, since {} or longer.", loop.last.resource,
                                     loop.last.node, local(loop.since)));
+  for (const NamedAction& slow : e.slow)
+    sentences.push_back(
+        fmt::format("The cluster waits for {}, which began at {}.", action_words(slow), local(slow.time)));
   for (const auto& [id, known] : e.down) {
     std::vector<std::string> failures;
     for (const NamedAction& each : known.failures)

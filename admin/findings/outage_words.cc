@@ -79,7 +79,7 @@ FailuresByNode barring_failures(const pengine::Outage& outage, const pengine::Re
 // So it is if no failure is left that keeps the resource off a node, or if its node takes each one back.
 bool needs_no_cleanup(const std::string& id, const pengine::Reasons& reasons) {
   const auto waits_for_person = [&](const pengine::FailedOperation& each) {
-    return each.resource == id && !each.clears_itself;
+    return each.resource == id && !each.clears_itself && !each.by_check;
   };
   return std::ranges::none_of(reasons.failures, waits_for_person) &&
          std::ranges::none_of(reasons.placements,
@@ -119,6 +119,13 @@ OutageWords planned_words(const pengine::Outage& outage) {
   if (next.resource.empty())
     return {"it waits for " + action_words(next),
             "see the entries on fencing; crm fencing history shows its progress"};
+  if (outage.behind)
+    return {fmt::format("it waits for {}, which began at {}", action_words(*outage.behind),
+                        ctime_text(outage.behind->time)),
+            fmt::format("see the log of {} (journalctl SYSTOLE_RESOURCE={})", outage.behind->node,
+                        shell_quoted(outage.behind->resource)),
+            {{Fix::Kind::kExplain, outage.id}},
+            "it waits for " + action_words(*outage.behind)};
   if (outage.excused) return {fmt::format("it has yet to be {} on {}", done, outage.node), ""};
   return {fmt::format("it is to be {} on {}, but {} has not ended in the time that the timeouts allow", done,
                       outage.node, action_words(next)),
@@ -192,12 +199,6 @@ OutageWords words_of(const pengine::Outage& outage, const pengine::Reasons& reas
 }
 
 }  // namespace
-
-std::string action_words(const pengine::NamedAction& action) {
-  if (action.resource.empty()) return fmt::format("the {} of {}", action.task, action.node);
-  return fmt::format("the {} of {} on {}", action.task == "promote" ? "promotion" : action.task,
-                     action.resource, action.node);
-}
 
 Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
                        bool by_node) {

@@ -3,6 +3,7 @@
 
 #include "admin/findings/finding.h"
 #include "pengine/analysis/service_review.h"
+#include "pengine/analysis/slow_actions.h"
 
 namespace systole::cli {
 
@@ -13,8 +14,5 @@ inline constexpr std::size_t kMostDetailedOutages = 100;
 // That reads all of the scheduler's records.
 Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
                        bool by_node);
-
-// "the start of db on n1", "the fencing of n2"
-std::string action_words(const pengine::NamedAction& action);
 
 }  // namespace systole::cli

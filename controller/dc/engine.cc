@@ -54,15 +54,17 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
                           [this] { poke(); }}),
       stop_failures_(log_, replica, early_write_),
       graces_(ports.clock->now()),
-      runner_(ports, log_, self.node, config, view_, replica, fencing_,
-              {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
-               effects_.send, effects_.fence,
-               [this](const std::string& target) { return alive_ && effects_.withdraw_fencing(target); },
-               effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
-               [this] { recheck("a node has yet to be fenced"); },
-               [this](const std::string& guest) {
-                 confirm_down(guest, known_life(replica_.document(), guest));
-               }}),
+      runner_(
+          ports, log_, self.node, config, view_, replica, fencing_,
+          {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
+           effects_.send, effects_.fence,
+           [this](const std::string& target) { return alive_ && effects_.withdraw_fencing(target); },
+           effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
+           [this] { recheck("a node has yet to be fenced"); },
+           [this](const std::string& guest) { confirm_down(guest, known_life(replica_.document(), guest)); },
+           [this](std::string why, bool succeeded) {
+             due(Changed::kStatus, std::move(why), succeeded ? PlanCause::kResumed : PlanCause::kOutside);
+           }}),
       reporter_(log_, self, replica, scheduler,
                 {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
                  [this] { return acting(); }, effects_.local_now}) {
@@ -498,11 +500,12 @@ void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
 }
 
 void Engine::begin(pengine::Plan plan) {
-  const bool runs = settling_.admit(plan, replica_.document(), effects_.local_now());
+  const std::vector<bool> held = runner_.held_in(plan.graph);
+  const bool runs = settling_.admit(plan, replica_.document(), effects_.local_now(), held);
   reporter_.report(plan, {runs ? runner_.next_id() : 0, why_, settling_.following_up(), settling_.holdup()});
   set_recheck(plan.graph);
   if (!runs) {
-    runner_.rest(settling_.holdup().has_value());
+    runner_.rest(settling_.holdup().has_value() || runner_.awaits_left_actions());
     if (!settling_.following_up()) pacing_.note_idle_plan(ports_.clock->now());
     return poke();
   }
@@ -512,7 +515,7 @@ void Engine::begin(pengine::Plan plan) {
   for (const auto& [node, refusal] : absent.not_awaited)
     log_.warning("Not waiting for the daemon of {} to restart: {}", node, refusal_text(refusal));
   phase_ = Phase::kInTransition;
-  runner_.begin(std::move(plan.graph), limits, why_, absent.awaited);
+  runner_.begin(std::move(plan.graph), limits, why_, absent.awaited, held);
   if (is_due()) runner_.abort("the cluster changed while it was planned");
 }
 
@@ -608,7 +611,7 @@ void Engine::set_recheck(const pengine::Graph& graph) {
 
 bool Engine::idle() const {
   return phase_ == Phase::kReady && !is_due() && !runner_.awaits_fencing_retry() && !early_write_.writing() &&
-         *writes_ == 0;
+         *writes_ == 0 && !runner_.awaits_left_actions();
 }
 
 const char* Engine::state() const {
@@ -626,7 +629,8 @@ const char* Engine::state() const {
     case Phase::kReady:
       break;
   }
-  return is_due() || *writes_ > 0 ? "S_POLICY_ENGINE" : "S_IDLE";
+  if (is_due() || *writes_ > 0) return "S_POLICY_ENGINE";
+  return runner_.awaits_left_actions() ? "S_TRANSITION_ENGINE" : "S_IDLE";
 }
 
 Result<void> Engine::check_invariants() const {
@@ -634,7 +638,7 @@ Result<void> Engine::check_invariants() const {
   if (!left_unclean_.empty())
     return fail(Errc::kCorrupt, "a successful fencing has left {} unclean", left_unclean_);
   if (acting() && !is_dc) return fail(Errc::kCorrupt, "it acts as DC in a view that has another one");
-  if (!acting() && (is_due() || recheck_ != 0 || early_write_.writing()))
+  if (!acting() && (is_due() || recheck_ != 0 || early_write_.writing() || runner_.awaits_left_actions()))
     return fail(Errc::kCorrupt, "it does not act as DC, but has a DC's work left");
   if (phase_ == Phase::kStandingBy && is_dc && wake_ == 0)
     return fail(Errc::kCorrupt, "it is the DC, and no timer ends its wait for dc-deadtime");

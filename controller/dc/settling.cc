@@ -88,20 +88,24 @@ void Settling::note(PlanCause cause) {
 }
 
 // Pseudo actions do nothing, and neither does announcing what the verifier has taken out of the plan.
-std::vector<const pengine::Action*> Settling::work_of(const pengine::Graph& graph) const {
+std::vector<const pengine::Action*> Settling::work_of(const std::vector<const pengine::Action*>& free) const {
   std::vector<const pengine::Action*> work;
-  for (const pengine::Action& action : graph.actions) {
-    if (action.kind == pengine::Action::Kind::kPseudo || is_notification(action, "pre")) continue;
-    if (!following_up_ || !lingering_.contains(place_of(action))) work.push_back(&action);
+  for (const pengine::Action* action : free) {
+    if (action->kind == pengine::Action::Kind::kPseudo || is_notification(*action, "pre")) continue;
+    if (!following_up_ || !lingering_.contains(place_of(*action))) work.push_back(action);
   }
   return work;
 }
 
-bool Settling::admit(const pengine::Plan& plan, const cib::Document& document, LocalTime now) {
+bool Settling::admit(const pengine::Plan& plan, const cib::Document& document, LocalTime now,
+                     const std::vector<bool>& held) {
   holdup_.reset();
   retry_ = Retry::kNever;
   const bool is_retry = std::exchange(retry_due_, false);
-  const std::vector<const pengine::Action*> work = work_of(plan.graph);
+  std::vector<const pengine::Action*> free;
+  for (std::size_t i = 0; i < plan.graph.actions.size(); ++i)
+    if (i >= held.size() || !held[i]) free.push_back(&plan.graph.actions[i]);
+  const std::vector<const pengine::Action*> work = work_of(free);
   if (work.empty()) {
     visits_.clear();
     repeating_ = false;
@@ -122,9 +126,9 @@ bool Settling::admit(const pengine::Plan& plan, const cib::Document& document, L
     if (visits_.size() == kMostVisits) visits_.erase(visits_.begin());
     visits_.push_back(visit);
     lingering_.clear();
-    for (const pengine::Action& action : plan.graph.actions)
-      if (lingers(action)) lingering_.insert(place_of(action));
-    node_leaves_ = std::ranges::count(plan.graph.actions, "do_shutdown", &pengine::Action::task) > 0;
+    for (const pengine::Action* action : free)
+      if (lingers(*action)) lingering_.insert(place_of(*action));
+    node_leaves_ = std::ranges::count(free, "do_shutdown", &pengine::Action::task) > 0;
   }
   check_invariants();
   return !stops;

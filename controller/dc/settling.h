@@ -31,7 +31,9 @@ class Settling {
  public:
   void note(PlanCause cause);
   // Whether `plan`, which was made from `document`, is to be carried out. If not, see holdup().
-  bool admit(const pengine::Plan& plan, const cib::Document& document, LocalTime now);
+  // The actions that are `held`, by index, are no work yet.
+  bool admit(const pengine::Plan& plan, const cib::Document& document, LocalTime now,
+             const std::vector<bool>& held = {});
 
   bool following_up() const { return following_up_; }  // Nothing but a complete transition asks for a plan.
   // Whether the running transition is to be aborted for this cause. If not, the plan follows its end.
@@ -51,7 +53,7 @@ class Settling {
   };
   enum class Retry : std::uint8_t { kNever, kAtRecheck, kSoon };
 
-  std::vector<const pengine::Action*> work_of(const pengine::Graph& graph) const;
+  std::vector<const pengine::Action*> work_of(const std::vector<const pengine::Action*>& free) const;
   bool stops_at(const Visit& visit, std::uint64_t Visit::*likeness,
                 const std::vector<const pengine::Action*>& work);
   void check_invariants() const;

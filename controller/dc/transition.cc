@@ -64,7 +64,7 @@ bool Transition::ByPriority::operator()(int a, int b) const {
   return pa != pb ? pa > pb : a < b;
 }
 
-Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
+Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits, const std::vector<bool>& held)
     : id_(id),
       graph_(std::move(graph)),
       limits_(limits),
@@ -81,7 +81,7 @@ Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
     if (!known(synapse.action)) continue;
     const auto a = static_cast<std::size_t>(synapse.action);
     priority_[a] = priority_in(graph_, synapse);
-    missing_[a] = 0;
+    missing_[a] = a < held.size() && held[a] ? 1 : 0;
     for (const int input : synapse.inputs) {
       if (!known(input)) continue;
       ++missing_[a];
@@ -105,7 +105,7 @@ void Transition::make_ready(int i) {
 }
 
 bool Transition::has_room(const pengine::Action& a) const {
-  if (limits_.batch > 0 && in_flight_ >= static_cast<std::size_t>(limits_.batch)) return false;
+  if (limits_.batch > 0 && slots_ >= limits_.batch && a.task != "stonith") return false;
   if (a.kind != pengine::Action::Kind::kResource) return true;
   if (resources_held_ && !is_probe(a)) return false;
   const auto count_on = [&a](const std::map<std::string, int>& counts) {
@@ -118,7 +118,7 @@ bool Transition::has_room(const pengine::Action& a) const {
 }
 
 void Transition::count(const pengine::Action& a, int change) {
-  in_flight_ = static_cast<std::size_t>(static_cast<std::int64_t>(in_flight_) + change);
+  slots_ += change;
   if (a.kind != pengine::Action::Kind::kResource) return;
   running_on_[a.node] += change;
   if (is_migration(a)) migrating_on_[a.node] += change;
@@ -142,6 +142,7 @@ std::vector<int> Transition::next() {
       release(i);
     } else {
       progress(i) = Progress::kInFlight;
+      ++in_flight_;
       count(action(i), 1);
       start.push_back(i);
     }
@@ -159,8 +160,7 @@ void Transition::release(int ended) {
 bool Transition::confirm(int i, bool succeeded) {
   if (i < 0 || static_cast<std::size_t>(i) >= state_.size() || progress(i) != Progress::kInFlight)
     return false;
-  progress(i) = succeeded ? Progress::kSucceeded : Progress::kFailed;
-  count(action(i), -1);
+  land(i, succeeded ? Progress::kSucceeded : Progress::kFailed);
   if (succeeded || action(i).can_fail) release(i);
   if (!succeeded && !action(i).can_fail) {
     failed_ = true;
@@ -181,9 +181,20 @@ void Transition::abort(int priority, std::string why) {
 }
 
 void Transition::take_back(int i) {
-  if (!in_flight(i)) return;
-  progress(i) = Progress::kWaiting;
+  if (in_flight(i)) land(i, Progress::kWaiting);
+}
+
+void Transition::free_slot(int i) {
+  if (!takes_slot(i)) return;
+  without_slot_.insert(i);
   count(action(i), -1);
+}
+
+void Transition::land(int i, Progress next) {
+  free_slot(i);
+  without_slot_.erase(i);
+  progress(i) = next;
+  --in_flight_;
 }
 
 int Transition::index_of(int action_id) const {

@@ -30,7 +30,8 @@ class Transition {
  public:
   static constexpr int kAbortAll = pengine::kInfinity;
 
-  Transition(int id, pengine::Graph graph, TransitionLimits limits);
+  // The actions that are `held`, by index, never start.
+  Transition(int id, pengine::Graph graph, TransitionLimits limits, const std::vector<bool>& held = {});
 
   int id() const { return id_; }
   const pengine::Graph& graph() const { return graph_; }
@@ -41,8 +42,11 @@ class Transition {
   // Nothing of a synapse with a lower priority starts any more.
   void abort(int priority, std::string why);
 
-  // An action in flight has not begun after all, and never will. Only after an abort.
+  // An action in flight is no longer waited for. Only after an abort.
   void take_back(int action);
+  void occupy_slot(const pengine::Action& other) { count(other, 1); }  // For one of an earlier transition.
+  void free_slot(int action);  // It is in flight, and no longer counts against the limits.
+  bool takes_slot(int action) const { return in_flight(action) && !without_slot_.contains(action); }
   void hold_resources(bool held) { resources_held_ = held; }  // Meanwhile only probes run.
 
   int index_of(int action_id) const;  // By Action::id; -1: not in this graph.
@@ -63,6 +67,7 @@ class Transition {
   bool has_room(const pengine::Action& action) const;
   void count(const pengine::Action& action, int change);
   void make_ready(int index);
+  void land(int index, Progress next);  // It is in flight no longer.
   void release(int ended);  // An input of others is satisfied.
   int priority_of(int action_index) const { return priority_[static_cast<std::size_t>(action_index)]; }
 
@@ -84,6 +89,8 @@ class Transition {
   std::map<int, int> by_id_;
   std::map<std::string, int> running_on_, migrating_on_;
   std::size_t in_flight_ = 0;
+  int slots_ = 0;  // That are taken, on all nodes.
+  std::set<int> without_slot_;
   int abort_priority_ = 0;
   std::string abort_reason_;
   bool failed_ = false, resources_held_ = false;

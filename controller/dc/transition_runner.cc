@@ -1,7 +1,6 @@
 #include "controller/dc/transition_runner.h"
 
 #include "base/check.h"
-#include "base/monitor_options.h"
 #include "base/mutation.h"
 #include "base/ocf.h"
 #include "base/secrets.h"
@@ -12,7 +11,6 @@
 #include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
-#include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
 namespace {
@@ -21,7 +19,6 @@ constexpr int kBatch = 128;                     // Actions in one message,
 constexpr std::size_t kBatchBytes = 256 << 10;  // and as many bytes, but for a single one.
 constexpr Seconds kFenceRetryMost{60};
 constexpr Milliseconds kAtOnce{10};
-constexpr Milliseconds kCheckAwaited{500};  // So long a start with a health check may hold up the next plan.
 
 std::string make_uuid(Random& random) {
   std::uint8_t b[16];
@@ -69,15 +66,6 @@ void follow_known(Recorded& op, pugi::xml_node node_state) {
   }
 }
 
-bool is_unmanaged(const cib::Document& document, LocalTime now, const std::string& resource) {
-  const pengine::ClusterStatus status = pengine::cluster_status(document, now);
-  return std::ranges::any_of(status.resources, [&](const pengine::ResourceStatus& top) {
-    return std::ranges::any_of(top.primitives(), [&](const pengine::ResourceStatus* one) {
-      return one->name() == resource && !one->managed;
-    });
-  });
-}
-
 // The scheduler lets the DC leave only after all fencing. The wait for a node to boot may take minutes, and
 // the next DC goes on with it.
 void let_shutdowns_pass_boot_waits(pengine::Graph& graph, const TransitionRunner::Awaited& awaited) {
@@ -122,14 +110,21 @@ TransitionRunner::~TransitionRunner() {
 }
 
 void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why,
-                             const Awaited& awaited) {
+                             const Awaited& awaited, const std::vector<bool>& held) {
   check(!transition_ && patience_.empty(), "one transition runs at a time");
   begun_ = ports_.clock->now();
   stops_of_primaries_.clear();
   let_shutdowns_pass_boot_waits(graph, awaited);
-  transition_.emplace(++transition_id_, std::move(graph), limits);
+  transition_.emplace(++transition_id_, std::move(graph), limits, held);
   log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
               why);
+  for (const auto& [id, left] : left_)
+    if (left.takes_slot) transition_->occupy_slot(left.action);
+  if (const auto waiting = std::ranges::count(held, true); waiting > 0) {
+    const pengine::Action& oldest = left_.begin()->second.action;
+    log_.notice("{} of these actions wait for {} on {}{}", waiting, oldest.key, oldest.node,
+                left_.size() > 1 ? fmt::format(" and {} more that are still running", left_.size() - 1) : "");
+  }
   note_owed(notifications_.begin(transition_->graph(), replica_.document(), effects_.local_now()));
   for (const auto& [node, grace] : awaited) wait_for(node, grace);
   run();
@@ -162,38 +157,11 @@ void TransitionRunner::withdraw_waits() {
   }
 }
 
-// While a backend is down, some start nearly always waits for its health check, and the next plan may have to
-// recover a lost node. The same holds for the pause of a crash loop. So an aborted transition leaves such
-// starts running. The next plan finds them pending and asks for them again, as a new DC would. True: it has
-// left one.
-bool TransitionRunner::stop_awaiting_checks() {
-  // Without probes, a refresh before the next plan would erase all knowledge of the start.
-  if (checking_.empty() || !transition_->aborted() || skips_probes(replica_.document().root())) return false;
-  bool left = false;
-  for (const auto& [index, timer] : checking_) {
-    if (timer != 0 || !transition_->in_flight(index)) continue;
-    const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
-    const std::string key = to_string(TransitionKey{action.id, transition_->id(), ocf::kOk, uuid_});
-    // A plan that did not see the start could start the resource on a second node.
-    if (!node_state(replica_.document(), std::string_view(action.node)).find_node([&](pugi::xml_node entry) {
-          return key == entry.attribute("transition-key").value();
-        }))
-      continue;
-    // The next plan would not ask for this start again, and so what follows it would not wait.
-    if (is_unmanaged(replica_.document(), effects_.local_now(), action.resource)) continue;
-    transition_->abort(Transition::kAbortAll, transition_->abort_reason());
-    transition_->take_back(index);
-    ports_.timers->cancel(patience_[index]);
-    patience_.erase(index);
-    left = true;
-  }
-  return left;
-}
-
 void TransitionRunner::rest(bool held) {
   check(!transition_, "the DC rests only between transitions");
   // A plan that is held up may have notifications in it, which stay owed.
   if (!held) note_owed(notifications_.begin({}, replica_.document(), effects_.local_now()));
+  tell_slow_actions();
 }
 
 void TransitionRunner::note_owed(std::optional<cib::Op> change) {
@@ -204,14 +172,13 @@ void TransitionRunner::note_owed(std::optional<cib::Op> change) {
 void TransitionRunner::abort(std::string why) {
   if (!transition_) return;
   transition_->abort(Transition::kAbortAll, std::move(why));
-  if (!stop_awaiting_checks() && waits_.empty()) return;
+  if (waits_.empty() && !leave_slow_actions()) return;
   withdraw_waits();
   transition_->hold_resources(false);
   run();  // Notifications that an abort does not stop.
 }
 
 void TransitionRunner::run() {
-  stop_awaiting_checks();
   wire::ActionBatch batch;
   for (;;) {
     const std::vector<int> start = transition_->next();
@@ -219,6 +186,7 @@ void TransitionRunner::run() {
     for (const int index : start) dispatch(index, batch);
   }
   send(std::move(batch));
+  if (transition_) leave_slow_actions();
   if (transition_ && transition_->finished()) effects_.finished();
 }
 
@@ -261,7 +229,7 @@ void TransitionRunner::give_up(const wire::ActionBatch& unsent) {
   for (const auto* actions : {&unsent.actions(), &unsent.remote_actions()}) {
     for (const wire::Action& action : *actions) {
       const int index = transition_->index_of(action.id());
-      if (const auto timer = patience_.extract(index)) ports_.timers->cancel(timer.mapped());
+      if (const auto timer = patience_.extract(index)) ports_.timers->cancel(timer.mapped().timer);
       transition_->confirm(index, false);
     }
   }
@@ -295,20 +263,16 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
     transition_->confirm(index, true);
     return;
   }
-  await(index, Duration::zero());
-  if (action.task != "start" || !sent.meta().contains(action_variable(kHealthCheck))) return;
-  checking_[index] = ports_.timers->after(kCheckAwaited, [this, index] {
-    checking_[index] = 0;
-    if (stop_awaiting_checks()) run();
-  });
+  await(index, patience(action, transition_->graph()));
 }
 
-void TransitionRunner::await(int index, Duration longer) {
-  const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
-  Timers::Id& timer = patience_[index];
-  ports_.timers->cancel(timer);
-  timer = ports_.timers->after(longer + patience(action, transition_->graph()),
-                               [this, index] { out_of_patience(index); });
+void TransitionRunner::await(int index, Duration most) {
+  const Time now = ports_.clock->now();
+  Patience& patience = patience_.try_emplace(index, now).first->second;
+  ports_.timers->cancel(patience.timer);
+  patience.until = now + most;
+  patience.timer = ports_.timers->after(most, [this, index] { out_of_patience(index); });
+  tell_later();
 }
 
 void TransitionRunner::dispatch_event(int index, wire::ActionBatch& batch) {
@@ -318,8 +282,7 @@ void TransitionRunner::dispatch_event(int index, wire::ActionBatch& batch) {
     if (const auto target = member(action.node)) {
       log_.about(action.node).notice("Node {} has nothing more to stop and may shut down", action.node);
       *batch.add_actions() = to_wire(action, *target, transition_->graph(), 0);
-      patience_[index] =
-          ports_.timers->after(transition_->graph().cluster_delay, [this, index] { out_of_patience(index); });
+      await(index, transition_->graph().cluster_delay);
     } else {
       transition_->confirm(index, true);
     }
@@ -365,6 +328,8 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
     end_wait(outcome.request.target);
     if (outcome.request.action == "on")
       note_unfenced(transition_->graph().actions[static_cast<std::size_t>(index)]);
+    else
+      forget_left_on(outcome.request.target);
     return confirm(index, true);
   }
   const std::string& target = outcome.request.target;
@@ -458,9 +423,10 @@ void TransitionRunner::end_lock(const pengine::Action& action) {
 void TransitionRunner::confirm(int index, bool succeeded, const std::string& detail) {
   if (!transition_ || !transition_->confirm(index, succeeded)) return;
   if (const auto timer = patience_.find(index); timer != patience_.end()) {
-    ports_.timers->cancel(timer->second);
+    ports_.timers->cancel(timer->second.timer);
     patience_.erase(timer);
   }
+  if (succeeded && is_checked_start(action_at(index))) on_check_passed(action_at(index));
   note_owed(notifications_.ended(index));
   if (!succeeded && transition_->aborted()) {
     const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
@@ -476,20 +442,23 @@ pugi::xml_node TransitionRunner::state_for(const pengine::Action& action, NodeId
                            : node_state(replica_.document(), target);
 }
 
-// The node is a member and yet does not answer: the operation is taken as timed out.
 void TransitionRunner::out_of_patience(int index) {
   patience_.erase(index);
   if (!transition_) return;
-  const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
+  record_timeout(action_at(index), transition_->id(), stops_of_primaries_.contains(index));
+  confirm(index, false);
+}
+
+// The node is a member and yet does not answer: the operation is taken as timed out.
+void TransitionRunner::record_timeout(const pengine::Action& action, int transition, bool of_primary) {
   log_.about(action.node, action.resource)
       .error("Node {} did not report the result of {} in time", action.node, action.key);
   const auto target = member(action.router_node.empty() ? action.node : action.router_node);
   if (target && action.kind == pengine::Action::Kind::kResource && is_recorded(action.task)) {
-    const wire::Action sent = to_wire(action, *target, transition_->graph(), 0);
-    Recorded op =
-        pending(sent, transition_key(sent, transition_->id(), uuid_), epoch_seconds(ports_.clock->wall()));
+    const wire::Action sent = to_wire(action, *target, {}, 0);
+    Recorded op = pending(sent, transition_key(sent, transition, uuid_), epoch_seconds(ports_.clock->wall()));
     op.status = static_cast<int>(lrmd::OpStatus::kTimedOut);
-    op.rc = stops_of_primaries_.contains(index) ? ocf::kFailedPromoted : ocf::kGenericError;
+    op.rc = of_primary ? ocf::kFailedPromoted : ocf::kGenericError;
     op.exit_reason = "the node did not answer";
     follow_known(op, state_for(action, *target));
     pugi::xml_document change;
@@ -504,9 +473,8 @@ void TransitionRunner::out_of_patience(int index) {
     update.allow_create = true;
     update.user = "hacluster";
     update.client = clients::kController;
-    effects_.submit(std::move(update), "an operation's timeout", false);
+    effects_.submit(std::move(update), "an operation's timeout", true);
   }
-  confirm(index, false);
 }
 
 TransitionRunner::Ending TransitionRunner::complete() {
@@ -523,7 +491,7 @@ TransitionRunner::Ending TransitionRunner::complete() {
   Ending ending{aborted, failed, aborted && failed && ports_.clock->now() - begun_ < kAtOnce,
                 transition_->failed_targets(Transition::Fencing::kCutOff),
                 transition_->failed_targets(Transition::Fencing::kUnfence)};
-  drop();
+  end_transition();
   return ending;
 }
 
@@ -536,29 +504,35 @@ bool TransitionRunner::fences(const std::string& xml) const {
 }
 
 bool TransitionRunner::runs_agent_at(std::string_view patch) const {
-  return std::ranges::any_of(patience_, [&](const auto& awaited) {
-    const std::string& name = transition_->graph().actions[static_cast<std::size_t>(awaited.first)].node;
-    const auto node = member(name);
-    const std::string id = node ? std::to_string(raw(*node)) : name;
-    return patch.find(fmt::format("/node_state[@id='{}']", id)) != std::string_view::npos;
-  });
+  const auto is_there = [&](const pengine::Action& action) {
+    const auto node = member(action.node);
+    const std::string id = node ? std::to_string(raw(*node)) : action.node;
+    return patch.contains(fmt::format("/node_state[@id='{}']", id));
+  };
+  return std::ranges::any_of(patience_, [&](const auto& each) { return is_there(action_at(each.first)); }) ||
+         std::ranges::any_of(left_, [&](const auto& each) { return is_there(each.second.action); });
+}
+
+void TransitionRunner::end_transition() {
+  for (const auto& [index, patience] : std::exchange(patience_, {})) ports_.timers->cancel(patience.timer);
+  slow_.cancel();
+  passed_.cancel();
+  withdraw_waits();
+  transition_.reset();
 }
 
 void TransitionRunner::drop() {
-  for (const auto& [index, timer] : patience_) ports_.timers->cancel(timer);
-  patience_.clear();
-  for (const auto& [index, timer] : std::exchange(checking_, {})) ports_.timers->cancel(timer);
-  withdraw_waits();
-  transition_.reset();
+  end_transition();
+  for (const auto& [id, left] : std::exchange(left_, {})) ports_.timers->cancel(left.patience.timer);
+  tell_.cancel();
 }
 
 // --- Results ----------------------------------------------------------------------------------------------
 
 bool TransitionRunner::on_result(const std::string& text, int rc, int status, std::string_view exit_reason) {
   const auto key = parse_transition_key(text);
-  const int index = key ? in_flight(*key) : -1;
-  if (index < 0) return false;
-  const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
+  if (!key || awaited(*key) == nullptr) return false;
+  const pengine::Action& action = *awaited(*key);
   const bool succeeded = status == static_cast<int>(lrmd::OpStatus::kDone) && rc == key->expected_rc;
   // The history has no place for a failed notification, so every later plan would stop at the same one.
   const bool ignored = !succeeded && action.task == "notify";
@@ -572,7 +546,10 @@ bool TransitionRunner::on_result(const std::string& text, int rc, int status, st
                                                                                        : ocf_text(rc));
   if (!succeeded && !exit_reason.empty())
     detail += fmt::format(" ({})", without_secrets(std::string(exit_reason), action.attributes));
-  confirm(index, succeeded || ignored, detail);
+  if (const int index = in_flight(*key); index >= 0)
+    confirm(index, succeeded || ignored, detail);
+  else
+    end_left({key->transition, key->action}, succeeded || ignored, detail);
   return true;
 }
 
@@ -583,21 +560,32 @@ int TransitionRunner::in_flight(const TransitionKey& key) const {
   return index >= 0 && transition_->in_flight(index) ? index : -1;
 }
 
+const pengine::Action* TransitionRunner::awaited(const TransitionKey& key) const {
+  if (const int index = in_flight(key); index >= 0) return &action_at(index);
+  const auto left = key.uuid == uuid_ ? left_.find({key.transition, key.action}) : left_.end();
+  return left == left_.end() ? nullptr : &left->second.action;
+}
+
 bool TransitionRunner::awaits(const std::string& transition_key, std::string_view node) const {
   const auto key = parse_transition_key(transition_key);
-  const int index = key ? in_flight(*key) : -1;
-  return index >= 0 && transition_->graph().actions[static_cast<std::size_t>(index)].node == node;
+  const pengine::Action* action = key ? awaited(*key) : nullptr;
+  return action != nullptr && action->node == node;
 }
 
 void TransitionRunner::on_waiting(const wire::Waiting& waiting) {
   const auto key = parse_transition_key(waiting.transition_key());
-  const int index = key ? in_flight(*key) : -1;
-  if (index < 0) return;
-  await(index, Milliseconds(waiting.most_ms()));
-  if (!waiting.pauses() || transition_->graph().actions[static_cast<std::size_t>(index)].task != "start")
-    return;
-  ports_.timers->cancel(std::exchange(checking_[index], 0));
-  if (stop_awaiting_checks()) run();
+  const pengine::Action* action = key ? awaited(*key) : nullptr;
+  if (action == nullptr) return;
+  const Milliseconds longer(waiting.most_ms());
+  if (const int index = in_flight(*key); index >= 0) {
+    await(index, longer + patience(*action, transition_->graph()));
+    if (!waiting.for_check() || !is_checked_start(*action)) return;
+    transition_->free_slot(index);
+    return run();
+  }
+  const LeftId id{key->transition, key->action};
+  await_left(id, left_.at(id).patience.until + longer);
+  left_.at(id).takes_slot &= !waiting.for_check();
 }
 
 void TransitionRunner::on_delivered(const wire::ActionBatch& batch) {

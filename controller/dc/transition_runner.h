@@ -12,6 +12,7 @@
 #include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
+#include "base/timer.h"
 #include "cib/replica/replica.h"
 #include "controller/dc/fencing_records.h"
 #include "controller/dc/notification_ledger.h"
@@ -19,6 +20,10 @@
 #include "controller/messages.pb.h"
 #include "controller/node.h"
 #include "controller/records/results.h"
+
+namespace systole::pengine {
+struct ClusterStatus;
+}
 
 namespace systole::controller {
 
@@ -38,6 +43,7 @@ class TransitionRunner {
     std::function<void()> finished;  // Nothing is in flight any more; may be said again.
     std::function<void()> retry_fencing;
     std::function<void(const std::string& guest)> guest_is_down;  // Its container has stopped.
+    std::function<void(std::string why, bool succeeded)> left_action_ended;
   };
   // Absent nodes that may be about to join, by name. Until each has had its time or is fenced, no resource is
   // touched: the plan takes for lost what they may still run.
@@ -66,12 +72,16 @@ class TransitionRunner {
   // Whether an agent of the transition is running on a node whose status `patch` changes.
   bool runs_agent_at(std::string_view patch) const;
 
+  // An aborted transition ends without its slow actions. They are left running, and are still awaited.
+  bool awaits_left_actions() const { return !left_.empty(); }
+  std::vector<bool> held_in(const pengine::Graph& graph) const;  // The actions that have to wait for those.
+
   void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why,
-             const Awaited& awaited);
+             const Awaited& awaited, const std::vector<bool>& held);
   void rest(bool held);         // Instead, for a plan that is not carried out.
   void abort(std::string why);  // Starts no further action.
   Ending complete();            // Once finished().
-  void drop();                  // Forgets the transition; what is in flight goes on.
+  void drop();                  // Forgets the transition and the left actions; what is in flight goes on.
 
   bool on_result(const std::string& transition_key, int rc, int status,
                  std::string_view exit_reason = {});  // False: not an action in flight.
@@ -86,10 +96,38 @@ class TransitionRunner {
     Timers::Id timer = 0;
     int fencing = -1;  // The action that has asked the fencer.
   };
+  struct Patience {
+    Time since{}, until{};
+    Timers::Id timer = 0;
+  };
+  using LeftId = std::pair<int, int>;  // The numbers of the transition and of the action.
+  struct Left {
+    pengine::Action action;
+    Patience patience;
+    bool takes_slot = true;
+    bool of_primary = false;  // As in `stops_of_primaries_`.
+  };
+
+  // In transition_runner_slow.cc.
+  bool leave_slow_actions();
+  bool will_be_asked_again(const pengine::Action& action,
+                           std::optional<pengine::ClusterStatus>& status) const;
+  void on_check_passed(const pengine::Action& action);
+  void await_left(LeftId id, Time until);
+  void end_left(LeftId id, bool succeeded, const std::string& detail);
+  void forget_left_on(const std::string& node);
+  void tell_slow_actions();
+  void tell_later();
+
+  const pengine::Action& action_at(int index) const {
+    return transition_->graph().actions[static_cast<std::size_t>(index)];
+  }
+  const pengine::Action* awaited(const TransitionKey& key) const;  // In flight or left; null: neither.
+  void end_transition();
+  void record_timeout(const pengine::Action& action, int transition, bool of_primary);
   void wait_for(const std::string& node, stonith::Grace grace);
   void end_wait(const std::string& node);
   void withdraw_waits();
-  bool stop_awaiting_checks();
   void note_owed(std::optional<cib::Op> change);
   void run();
   void send(wire::ActionBatch batch);
@@ -100,7 +138,7 @@ class TransitionRunner {
   void end_lock(const pengine::Action& action);
   void note_unfenced(const pengine::Action& action);
   void confirm(int index, bool succeeded, const std::string& detail = {});
-  void await(int index, Duration longer);
+  void await(int index, Duration most);
   void give_up(const wire::ActionBatch& unsent);
   pugi::xml_node state_for(const pengine::Action& action, NodeId target) const;
   void out_of_patience(int index);
@@ -122,11 +160,12 @@ class TransitionRunner {
   std::optional<Transition> transition_;
   NotificationLedger notifications_;
   Time begun_{};
-  std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
+  std::map<int, Patience> patience_;  // Actions in flight, apart from fencing.
+  std::map<LeftId, Left> left_;
+  std::vector<LeftId> told_;  // The slow actions that were last written to the CIB.
+  Timer slow_{*ports_.timers}, passed_{*ports_.timers}, tell_{*ports_.timers};
   // Stops after a failed demotion. The history shows that only until their pending entries are written.
   std::set<int> stops_of_primaries_;
-  // Starts in flight that include a health check. The timer is 0 once the start has taken long.
-  std::map<int, Timers::Id> checking_;
   std::map<std::string, Wait> waits_;   // For awaited nodes.
   std::set<std::string> retried_;       // Nodes whose fencing has failed, and that wait for `retry_`.
   Timers::Id retry_ = 0;

@@ -5,7 +5,6 @@
 #include "controller/actions.h"
 #include "controller/local/tasks.h"
 #include "controller/records/configured.h"
-#include "lrmd/health_check.h"
 
 namespace systole::controller {
 namespace {
@@ -124,14 +123,12 @@ Milliseconds Runner::missing_time(const wire::Action& action) const {
 }
 
 void Runner::tell_wait(const wire::Action& action, const std::string& key, Duration missing) {
-  const Duration pause =
-      task_of(action) == Task::kStart ? executor_.restart_pause(action.resource()) : Duration::zero();
-  const Duration most = executor_.busy(action.resource()) + missing + pause;
+  const Duration most = executor_.busy(action.resource()) + missing;
   if (most == Duration::zero()) return;
   wire::Waiting waiting;
   waiting.set_transition_key(key);
   waiting.set_most_ms(to_ms(most));
-  waiting.set_pauses(pause > Duration::zero());
+  waiting.set_for_check(task_of(action) == Task::kStart && executor_.awaits_check(action.resource()));
   effects_.waiting(waiting);
 }
 
@@ -157,7 +154,9 @@ void Runner::run(const wire::Action& action, const std::string& key) {
 
 void Runner::call_agent(const InFlightPtr& job) {
   const wire::Action call = action_to_call(records_[job->action.resource()], job->action, job->call.purpose);
-  job->call_id = executor_.execute(to_operation(call, job->key),
+  lrmd::Operation operation = to_operation(call, job->key);
+  operation.on_check_awaited = [this, job] { tell_wait(job->action, job->key, Duration::zero()); };
+  job->call_id = executor_.execute(std::move(operation),
                                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
 }
 
@@ -493,10 +492,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed, std:
     log.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
   }
   if (effects_.finished) effects_.finished(op);
-  // A start that has failed by its health check bans the node in any case, because that makes the pause
-  // before the next try. PassingFailures ends the ban.
-  const bool bans = action.start_failure_is_fatal() || op.obstacle == lrmd::kFailedCheck;
-  if (!failure) failure = counts_as(op, bans, action.stop_failure_is_fatal());
+  if (!failure) failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
   results_.send({std::move(op), std::move(failure), std::move(needs_rules)});
 }
 

@@ -9,6 +9,7 @@
 #include "controller/records/properties.h"
 #include "pengine/observed/history.h"
 #include "pengine/observed/stop_records.h"
+#include "pengine/observed/streaks.h"
 
 namespace systole::controller {
 namespace {
@@ -57,6 +58,7 @@ Entry entry(const Recorded& op, std::string id) {
   if (op.failed_checks > 0) e.emplace_back(pengine::engine::kFailedChecks, std::to_string(op.failed_checks));
   if (op.failing_ms > 0) e.emplace_back(pengine::engine::kFailingFor, std::to_string(op.failing_ms));
   if (op.clears_itself) e.emplace_back(pengine::engine::kClearsItself, "true");
+  if (op.by_check) e.emplace_back(pengine::engine::kFailedByCheck, "true");
   if (!op.interrupted.empty()) e.emplace_back(pengine::engine::kInterrupted, op.interrupted);
   if (task == "start" && op.task != task && has_failed(op))
     e.emplace_back(pengine::engine::kFailedReload, "true");
@@ -152,6 +154,7 @@ std::vector<Entry> history_entries(const Recorded& op) {
 
 std::optional<Failure> counts_as(const Recorded& op, bool start_fatal, bool stop_fatal) {
   if (!has_failed(op)) return {};
+  if (op.by_check) return Failure{fmt::format("{}#{}_0", op.resource, pengine::engine::kCheckCounter)};
   const bool start = op.task == "start", stop = op.task == "stop";
   const bool others = op.task == "promote" || op.task == "demote" || op.task == kDeclaredFailure;
   if (op.interval_ms == 0 && !start && !stop && !others) return {};
@@ -252,7 +255,7 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
     for (const char* name :
          {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot, pengine::engine::kNeedsRecovery,
           pengine::engine::kInterrupted, pengine::engine::kFailedReload, pengine::engine::kFailedChecks,
-          pengine::engine::kFailingFor, pengine::engine::kClearsItself})
+          pengine::engine::kFailingFor, pengine::engine::kClearsItself, pengine::engine::kFailedByCheck})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }

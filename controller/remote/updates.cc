@@ -53,6 +53,7 @@ wire::Update to_wire(const HistoryUpdate& update) {
   w.set_shutdown_lock(op.shutdown_lock);
   w.set_degraded(op.degraded);
   w.set_clears_itself(op.clears_itself);
+  w.set_by_check(op.by_check);
   w.set_failed_checks(static_cast<std::uint32_t>(op.failed_checks));
   w.set_failing_ms(op.failing_ms);
   for (const Entry& entry : update.entries) w.add_entries(entry.front().second);
@@ -95,6 +96,7 @@ Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) 
       .shutdown_lock = in_range(w.shutdown_lock()),
       .degraded = w.degraded(),
       .clears_itself = w.clears_itself(),
+      .by_check = w.by_check(),
       .failed_checks = static_cast<int>(std::min<std::uint32_t>(w.failed_checks(), kChecksThatConfirm)),
       .failing_ms = in_range(w.failing_ms())};
   if (!w.restart_digest().empty() && is_plain_word(w.restart_parameters(), kLongText))

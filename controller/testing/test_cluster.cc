@@ -467,6 +467,13 @@ class TestCluster::Agents : public Processes {
       host_.timers->after(Milliseconds(1), [this, id] { end(id, ocf::kUnimplemented); });
       return id;
     }
+    if (spec.argv.at(0).ends_with("/systole-check")) {
+      const auto url = std::ranges::find(spec.environment, "OCF_RESKEY_health_check",
+                                         [](const auto& each) { return each.first; });
+      const bool fails = cluster_.failing.contains(host_.name + " " + url->second);
+      host_.timers->after(Milliseconds(fails ? 500 : 5), [this, id, fails] { end(id, fails ? 1 : 0); });
+      return id;
+    }
     std::string resource;
     for (const auto& [name, value] : spec.environment) {
       if (name == "OCF_RESOURCE_INSTANCE") resource = value;
@@ -497,6 +504,7 @@ class TestCluster::Agents : public Processes {
   int carry_out(const std::string& resource, const std::string& action) {
     if (const auto failure = host_.failures.extract(resource + " " + action); !failure.empty())
       return failure.mapped();
+    if (cluster_.failing.contains(host_.name + " " + resource + " " + action)) return ocf::kGenericError;
     if (action == "stop") host_.active.erase(resource);
     if (action == "promote") host_.promoted.insert(resource);
     if (action == "demote" || action == "stop") host_.promoted.erase(resource);

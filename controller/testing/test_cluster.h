@@ -95,6 +95,7 @@ class TestCluster {
   std::vector<std::string> fenced;  // Names, as devices were asked.
   bool fence_lies = false;          // They say that they did it.
   std::set<std::string> hanging;    // "n1 r stop": never ends.
+  std::set<std::string> failing;    // "n1 r promote": fails each time. "n1 tcp://a:1": that check does.
   std::function<void()> planning;   // Told when a plan is asked for, which takes 2 ms.
   bool twice = false;               // A resource was active on two hosts with power.
   std::set<std::string> cloned;     // Resources that may be.

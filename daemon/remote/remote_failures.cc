@@ -19,10 +19,7 @@ RemoteFailures::RemoteFailures(Ports ports, Logger log, const Paths& paths, cont
                     }}) {}
 
 void RemoteFailures::on_operation(const controller::Recorded& op) {
-  if (!controller::counts_as(op, false, false)) {
-    if (op.task == "stop") passing_.on_stopped(op.resource);
-    return;
-  }
+  if (op.by_check || !controller::counts_as(op, false, false)) return;
   const Counter counter{op.resource, op.task, Milliseconds(op.interval_ms)};
   passing_.on_failure(counter, op.obstacle);
   ++counts_[counter];

@@ -29,8 +29,6 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   job->run_at = ports.clock->wall();
   job->follows_failure =
       std::ranges::any_of(resource.recurring, [](const auto& each) { return each.second->has_failed(); });
-  job->answers_alarm = job->alarmed;
-  if (job->op.task == "start") restarts.on_start(name);
   if (job->check) job->check->begin_run(job->started);
   if (run_agent(name, job) && job->op.timeout > Milliseconds::zero()) limit(name, job->op.timeout, false);
 }

@@ -12,7 +12,11 @@ constexpr Duration kLeastForCheck = Seconds(1);
 }  // namespace
 
 void Executor::State::after_agent(const std::string& name, OpResult answer) {
-  resources[name].active->check->on_agent(std::move(answer));
+  Job& job = *resources[name].active;
+  const bool is_first = job.check->step() == HealthCheck::Step::kAgent;
+  job.check->on_agent(std::move(answer));
+  if (is_first && !job.cancelled && job.check->step() == HealthCheck::Step::kCheck && job.op.on_check_awaited)
+    job.op.on_check_awaited();
   go_on_checking(name);
 }
 

@@ -11,7 +11,6 @@
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
 #include "lrmd/watch/monitor_watches.h"
-#include "lrmd/watch/restart_pauses.h"
 
 namespace systole::lrmd {
 
@@ -33,7 +32,6 @@ struct Job {
   int last_failed_checks = 0;
   WallTime changed_at{};
   bool alarmed = false;          // Its next run is due to a watch.
-  bool answers_alarm = false;    // Its present run is.
   bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
   MonitorWatches::Offer offer;
   AgentLog output;
@@ -109,7 +107,6 @@ struct Executor::State {
   std::string node;
   MetadataCache metadata;
   MonitorWatches watches;
-  RestartPauses restarts;
   SecretProcesses agents;
   std::function<Environment()> inherited = [] { return Environment(); };
   std::function<bool()> silent = [] { return false; };

@@ -4,7 +4,6 @@
 #include "lrmd/metadata.h"
 #include "lrmd/systemd/test_files.h"
 #include "lrmd/systemd/unit_files.h"
-#include "lrmd/watch/restart_pauses.h"
 #include "lrmd/watch/watch.h"
 
 namespace systole::lrmd {
@@ -136,9 +135,8 @@ TEST_F(UnitResources, AUnitThatDiesIsReportedBeforeItsNextMonitor) {
   EXPECT_EQ(results[3].resource, "a");
 }
 
-TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedAtOnceAndItsStartWaits) {
+TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedAtOnce) {
   for (std::size_t crashes = 1; crashes <= Backoff::kBurst + 1; ++crashes) {
-    ASSERT_EQ(executor->restart_pause("a"), Duration::zero());
     results.clear();
     execute({"systemd", "", "a"}, "start");
     ASSERT_TRUE(wait_for_results(1));
@@ -149,31 +147,6 @@ TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedAtOnceAndItsStartWaits) {
     ASSERT_TRUE(wait_for_results(3)) << crashes;
     EXPECT_EQ(results[2].rc, ocf::kNotRunning);
   }
-  EXPECT_GT(executor->restart_pause("a"), Duration::zero());
-  EXPECT_TRUE(executor->withdraw(
-      "a", executor->execute({.resource = "a", .agent = {"systemd", "", "a"}, .task = "start"}, nullptr)));
-  results.clear();
-  execute({"systemd", "", "a"}, "start");
-  execute({"systemd", "", "a"}, "monitor");
-  ASSERT_TRUE(wait_for_results(2));
-  EXPECT_EQ(results[0].task, "start") << "a probe does not overtake a start that pauses";
-}
-
-TEST(RestartPauses, APauseIsNeverLongerThanTheMonitorsIntervalAndEndsWithTheLoop) {
-  RestartPauses pauses;
-  Time now{};
-  const auto crash = [&](Duration interval) {
-    pauses.on_start("a");
-    pauses.on_crash("a", interval, now += Seconds(1));
-    pauses.on_crash("a", interval, now);
-    return pauses.pause("a", now);
-  };
-  for (std::size_t i = 0; i < Backoff::kBurst; ++i) EXPECT_EQ(crash(Seconds(60)), Duration::zero());
-  EXPECT_EQ(crash(Seconds(60)), Backoff::kBurstDelay);
-  EXPECT_EQ(pauses.pause("b", now), Duration::zero());
-  EXPECT_EQ(crash(Seconds(2)), Seconds(2));
-  now += Backoff::kBurstPeriod;
-  EXPECT_EQ(crash(Seconds(60)), Duration::zero());
 }
 
 TEST_F(UnitResources, ACancelledMonitorEndsTheWatchOfItsUnit) {

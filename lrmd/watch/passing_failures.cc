@@ -13,6 +13,11 @@ constexpr Duration kGatherReviews = Milliseconds(250);
 // A failure is counted a moment after it happens, and a node's counts are missing while it joins.
 constexpr Duration kUncounted = Seconds(60);
 
+Duration doubled(Duration first, std::size_t times, Duration most) {
+  for (; times > 0 && first < most; --times) first *= 2;
+  return std::min(first, most);
+}
+
 }  // namespace
 
 PassingFailures::PassingFailures(Ports ports, Logger log, const Paths& paths, Cluster cluster)
@@ -22,8 +27,7 @@ PassingFailures::PassingFailures(Ports ports, Logger log, const Paths& paths, Cl
       cluster_(std::move(cluster)),
       watch_(ports, log_, address_program(paths),
              "an address that lacked a carrier or was in use needs a cleanup"),
-      review_(*ports.timers),
-      retry_(*ports.timers) {
+      review_(*ports.timers) {
   load();
 }
 
@@ -38,7 +42,6 @@ void PassingFailures::on_failure(const Counter& counter, const std::string& obst
   Blocked& entry = blocked(counter.resource);
   if (!obstacle.empty()) {
     entry.obstacle = obstacle;
-    entry.pauses.on_failure();
     entry.shares.try_emplace(counter, Share{std::numeric_limits<int>::max()});
   } else if (counter.task == "start") {
     // A single failed start counts as infinitely many, so none can be told apart.
@@ -49,13 +52,6 @@ void PassingFailures::on_failure(const Counter& counter, const std::string& obst
     share->second = {others + (obstacle.empty() ? 1 : 0)};
   }
   store();
-  on_change();
-}
-
-void PassingFailures::on_stopped(const std::string& resource) {
-  const auto found = resources_.find(resource);
-  if (found == resources_.end() || found->second.shares.empty()) return;
-  found->second.pauses.on_stopped(ports_.clock->now());
   on_change();
 }
 
@@ -82,12 +78,11 @@ bool PassingFailures::review_shares(Blocked& blocked) {
 
 void PassingFailures::review() {
   std::optional<std::set<std::string>> running;
-  std::vector<std::string> retries;
   for (auto& [resource, entry] : resources_) {
     if (const bool counts = review_shares(entry); !counts || entry.obstacle == kFailedCheck) {
       watch_.remove(entry.key);
       entry.watched.clear();
-      if (counts && entry.pauses.has_begun()) retries.push_back(resource);
+      if (counts) passed(resource);  // Only a file of release 0.4.0 names that obstacle.
       continue;
     }
     if (!entry.returns.empty() && !running) running = cluster_.running();
@@ -103,28 +98,8 @@ void PassingFailures::review() {
       passed(name);
     });
   }
-  if (!retries.empty()) review_retries(retries, running ? *running : cluster_.running());
   std::erase_if(resources_,
                 [](const auto& each) { return each.second.shares.empty() && each.second.returns.empty(); });
-}
-
-// A forecast runs the scheduler, so each review makes only the one that has been due for longest.
-void PassingFailures::review_retries(const std::vector<std::string>& waiting,
-                                     const std::set<std::string>& running) {
-  const auto look_at = [&](const std::string& name) {
-    return resources_.at(name).pauses.next_look(running.contains(name));
-  };
-  const std::string& resource = *std::ranges::min_element(waiting, {}, look_at);
-  const Time now = ports_.clock->now();
-  if (now < look_at(resource)) return retry_.start(look_at(resource) - now, [this] { review(); });
-  on_change();
-  // While it runs nowhere, this node may be the only one on which it could.
-  const bool runs = running.contains(resource);
-  const Duration longest = runs ? cluster_.longest_pause : std::min(cluster_.longest_pause, kSteadyMost);
-  if (!resources_.at(resource).pauses.decide(cluster_.forecast(resource), runs, now, longest)) return;
-  log_.notice("{} did not pass its health check on this node; clearing that failure for another try",
-              resource);
-  passed(resource);
 }
 
 void PassingFailures::passed(const std::string& resource) {
@@ -138,7 +113,7 @@ void PassingFailures::passed(const std::string& resource) {
       if (!set) {
         log_.warning("The failure of {} was not cleared, and that is tried again: {}", cleared.resource,
                      set.error().message);
-        return on_stopped(cleared.resource);
+        return on_change();
       }
       blocked(cleared.resource).shares.erase(cleared);
       store();
@@ -155,7 +130,6 @@ void PassingFailures::load() {
     if (fields.size() != 5) continue;
     Blocked& entry = blocked(fields[0]);
     entry.obstacle = fields[4];
-    entry.pauses.on_stopped(ports_.clock->now());
     entry.shares[{fields[0], fields[1], Milliseconds(leading_number<std::int64_t>(fields[2]))}] = {
         leading_number<int>(fields[3])};
   }

@@ -6,8 +6,6 @@
 //
 // A flapping link must not take the address back each time. So while the address runs somewhere, each further
 // obstacle must stay away for longer. An address that runs nowhere has nothing to lose, and does not wait.
-//
-// A start that has failed by its health check is taken back after a pause instead (retry_pauses.h).
 #pragma once
 
 #include <deque>
@@ -16,7 +14,6 @@
 
 #include "base/paths.h"
 #include "base/timer.h"
-#include "lrmd/watch/retry_pauses.h"
 #include "lrmd/watch/watch.h"
 
 namespace systole::lrmd {
@@ -41,9 +38,6 @@ class PassingFailures {
     std::function<int(const Counter&)> count;  // On this node.
     std::function<void(const Counter&, int, Done)> set_count;
     std::function<std::set<std::string>()> running;  // The resources that run on any node. It is costly.
-    // These two are for failed health checks. The first is very costly.
-    std::function<Retry(const std::string& resource)> forecast = [](const auto&) { return Retry::kLater; };
-    Duration longest_pause = kSteadyMost;
   };
 
   // Goes on with what the previous daemon watched, because fail counts can outlast a daemon.
@@ -52,7 +46,6 @@ class PassingFailures {
   // An operation has failed, and is about to be counted. `obstacle` is empty if the failure has another
   // cause.
   void on_failure(const Counter& counter, const std::string& obstacle);
-  void on_stopped(const std::string& resource);
   void on_change();  // A count may have changed, or what runs.
 
  private:
@@ -66,13 +59,11 @@ class PassingFailures {
     std::string watched;  // The subject in `watch_`; empty: none.
     std::map<Counter, Share> shares;
     std::deque<Time> returns;  // When its obstacles have ended, within kMemory.
-    RetryPauses pauses;
   };
 
   Blocked& blocked(const std::string& resource);
   bool review_shares(Blocked& blocked);
   void review();
-  void review_retries(const std::vector<std::string>& waiting, const std::set<std::string>& running);
   void passed(const std::string& resource);
   void load();
   void store();
@@ -84,7 +75,7 @@ class PassingFailures {
   std::map<std::string, Blocked> resources_;
   int last_key_ = 0;
   Watch watch_;
-  Timer review_, retry_;
+  Timer review_;
   Lifetime alive_;
 };
 

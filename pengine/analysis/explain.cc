@@ -13,7 +13,9 @@
 #include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/analysis/slow_actions.h"
 #include "pengine/analysis/vrrp/attributes.h"
+#include "pengine/config/configuration.h"
 
 namespace systole::pengine {
 namespace {
@@ -119,6 +121,8 @@ class Explainer {
     for (const FailedOperation& failure : why_->failures)
       if (own_.contains(failure.resource)) result_.failures.push_back(failure);
     find_lasting_faults();
+    if (!result_.actions.empty() && document_.section("status").child(kSlowActionList))
+      result_.slow = slow_actions_around(document_, engine::read_configuration(document_, now_), resource_);
     result_.trials = trials_;
     return std::move(result_);
   }
@@ -301,6 +305,7 @@ class Explainer {
         return Change{Kind::kHealthy, "", r.node};
       case Cause::kThreshold:
       case Cause::kFailure:
+      case Cause::kFailing:
         return r.failure ? cleanup(r.failure->resource, r.failure->node)
                          : cleanup(configured(r.resource), r.node);
       case Cause::kUtilization:
@@ -310,6 +315,7 @@ class Explainer {
       case Cause::kShutdownLock:
         return Change{Kind::kProperty, "shutdown-lock", "", "false"};
       case Cause::kStopped:
+        if (r.failure) return cleanup(r.failure->resource, r.failure->node);
         return Change{Kind::kStart, configured(r.resource)};
       case Cause::kUnmanaged:
         return Change{Kind::kManage, configured(r.resource)};

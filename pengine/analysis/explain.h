@@ -100,6 +100,7 @@ struct Explanation {
   LocalTime now = {};
   std::vector<CrashLoop> crash_loops = {};
   std::map<std::string, Memory::Downtime> down = {};  // Of its primitives that do not work.
+  std::vector<NamedAction> slow = {};  // Running actions that its own actions are connected with.
 };
 
 struct ExplainOptions {

@@ -20,6 +20,7 @@ FailedOperation failed_operation(const Cluster& cluster, FailureId id) {
                       failure.status == kTimedOut,
                       failure.exit_reason};
   out.clears_itself = failure.clears_itself;
+  out.by_check = failure.by_check;
   if (out.operation == "monitor" && failure.interval.count() == 0) out.operation = "probe";
   if (!failure.interrupted.empty()) out.operation = failure.interrupted;
   for (const engine::Ban& ban : cluster.observed[failure.resource].bans)

@@ -30,6 +30,8 @@ const char* cause_name(Cause cause) {
                                            "held",
                                            "blocked",
                                            "no-gain",
+                                           "failing",
+                                           "lagging",
                                            "sick"};
   static_assert(std::size(kNames) == static_cast<std::size_t>(Cause::kSick) + 1);
   return kNames[static_cast<std::size_t>(cause)];

@@ -24,6 +24,7 @@ struct FailedOperation {
   enum class Fix : std::uint8_t { kNothing, kParameters, kInstallation, kPrivileges } fix = Fix::kNothing;
   enum class Bars : std::uint8_t { kNoNode, kItsNode, kAllNodes } bars = Bars::kNoNode;
   bool clears_itself = false;  // It needs no cleanup: its node takes it back when the cause has passed.
+  bool by_check = false;       // It is a start whose health check has not passed, and that is tried again.
 };
 
 struct Reason {

@@ -9,6 +9,7 @@
 #include "pengine/analysis/deadlines.h"
 #include "pengine/analysis/gather_reasons.h"
 #include "pengine/analysis/operation_times.h"
+#include "pengine/analysis/slow_actions.h"
 
 namespace systole::pengine {
 namespace engine {
@@ -25,6 +26,7 @@ struct Served {
   std::vector<Place> working, primaries;  // The second are among the first.
   std::vector<Place> unhealthy;           // Their health checks fail.
   const Run* ignored = nullptr;           // A monitor that fails with on-fail=ignore.
+  std::optional<NamedAction> unrefuted;   // A failed check that only the cluster's memory still confirms.
   bool in_doubt = false;                  // An instance may or may not have survived a failed stop.
 
   ResourceId first() const { return instances.front(); }
@@ -127,6 +129,11 @@ class Reviewer {
 
   void add_activity(Served& service, ResourceId id, const Activity& at) {
     const InstanceVerdict verdict = verdict_on(cluster_, id, at);
+    if (verdict.condition == Condition::kWorking)
+      if (auto check = unrefuted_check(id, at.node)) {
+        service.unrefuted = std::move(check);
+        return;
+      }
     if (verdict.fails_check)
       service.unhealthy.push_back({id, at.node});
     else if (verdict.condition == Condition::kFailed && !at.failure)
@@ -134,6 +141,27 @@ class Reviewer {
     service.in_doubt |= verdict.condition == Condition::kUnknown;
     if (verdict.condition == Condition::kWorking) service.working.push_back({id, at.node});
     if (verdict.primary) service.primaries.push_back({id, at.node});
+  }
+
+  // A maintenance or a refresh erases the failed checks from the history, but no check has passed since.
+  std::optional<NamedAction> unrefuted_check(ResourceId id, NodeId node) {
+    const Memory::Downtime* known = memory_.find(config_.definition(id).id);
+    if (known == nullptr) return std::nullopt;
+    if (std::ranges::contains(observed_[id].recurring, node, &Recurring::node)) {
+      for (const Run& run : runs()[config_[id].definition])
+        if (run.node == node && run.failed_checks > 0 && !run.failed && !run.superseded)
+          return NamedAction{kCheckTask, config_.definition(id).id, config_[node].name, run.exit_reason,
+                             run.end};
+      return std::nullopt;
+    }
+    const auto is_newer = [&](const Run& run) {
+      return run.node == node && run.task == Task::kStart && run.begin >= known->since;
+    };
+    for (const NamedAction& failure : known->failures)
+      if (failure.task == kCheckTask && failure.node == config_[node].name &&
+          std::ranges::none_of(runs()[config_[id].definition], is_newer))
+        return failure;
+    return std::nullopt;
   }
 
   const Run* ignored_failure(ResourceId id, NodeId node) {
@@ -177,6 +205,7 @@ class Reviewer {
                   .connects = static_cast<bool>(config_[service.first()].connects),
                   .since = down_since(service)};
     find_state(service, outage);
+    if (outage.state == Outage::State::kPlanned) outage.behind = slow_action_before(outage);
     if (outage.until > 0) outage.until += deadlines().slack();
     outage.excused = now_ <= outage.until;
     if (const Memory::Downtime* known = memory_.find(outage.id)) recall(*known, outage);
@@ -185,6 +214,16 @@ class Reviewer {
       outage.excused = true;
     }
     review_.outages.push_back(std::move(outage));
+  }
+
+  // None if its own start or promotion is under way.
+  std::optional<NamedAction> slow_action_before(const Outage& outage) const {
+    const std::vector<NamedAction> slow = slow_actions_around(document_, config_, outage.id);
+    const auto is_own = [&](const NamedAction& each) {
+      return each.resource == outage.id && each.node == outage.node &&
+             each.task == (outage.of_primary ? "promote" : "start");
+    };
+    return slow.empty() || std::ranges::any_of(slow, is_own) ? std::nullopt : std::optional(slow.front());
   }
 
   // A new attempt does not make a fault pass for work in progress.
@@ -239,6 +278,7 @@ class Reviewer {
       return set(kUnhealthy,
                  {kCheckTask, outage.id, config_[check->node].name, check->exit_reason, check->end});
     }
+    if (service.unrefuted) return set(kUnhealthy, *service.unrefuted);
     if (service.in_doubt) return set(kProbing, {}, now_);
     if (const NodeId node = outage.of_primary ? blocked_primary(service) : NodeId()) {
       outage.node = config_[node].name;
@@ -449,6 +489,8 @@ class Reviewer {
       broken = true;
       changed = std::max(changed, settled_at(service, node));
     }
+    for (const Served::Place& place : service.unhealthy) lone.failed_on.push_back(config_[place.node].name);
+    broken |= !service.unhealthy.empty();
     if (broken) lone.until = changed + score_patience(definition(service));
     lone.excused = !broken || now_ <= lone.until;
     review_.lone_primaries.push_back(std::move(lone));
@@ -492,9 +534,13 @@ class Reviewer {
         continue;
       const bool lone_start = run.task == Task::kStart && config_[id].clone && !service.working.empty() &&
                               !service.works_on(run.node);
-      if (!run.recurring() && !lone_start) continue;
-      const std::int64_t quiet =
-          std::max(kLeastGap, kMonitors * monitor_interval(definition(service))) + run.end - run.begin;
+      const bool has_left = !config_[id].clone && !service.working.empty() && !service.works_on(run.node);
+      if ((!run.recurring() && !lone_start) || has_left) continue;
+      const Streak* streak = observed_[id].streak(run.node);
+      const std::int64_t pause =
+          streak == nullptr ? 0 : std::max<std::int64_t>(0, streak->restart_at - streak->last);
+      const std::int64_t quiet = std::max(kLeastGap, kMonitors * monitor_interval(definition(service))) +
+                                 run.end - run.begin + pause;
       const std::int64_t allowed = quiet + restart_time(id, run.node);
       const std::int64_t second = run.earlier_failures[0], first = run.earlier_failures[1];
       const std::int64_t gap = std::max(run.begin - second, second - first);

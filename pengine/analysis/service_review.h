@@ -51,7 +51,8 @@ struct Outage {
   std::int64_t until = 0;
   std::string node = {};
   NamedAction action = {};
-  std::string root = {};  // Of kDependent: the resource at the end of the chain of needs.
+  std::string root = {};                   // Of kDependent: the resource at the end of the chain of needs.
+  std::optional<NamedAction> behind = {};  // Of kPlanned: a slow action that it has to wait for.
 };
 
 // A promotable clone whose only primary could not be replaced.

@@ -12,6 +12,7 @@
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/config/digest.h"
 #include "pengine/observed/history.h"
+#include "pengine/observed/streaks.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
@@ -149,6 +150,8 @@ void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime n
   const std::string key = fmt::format("{}_{}_{}", name, task, r.interval_ms);
   for (const std::string& op_id : entry_ids(name, r, key)) {
     pugi::xml_node op = child_with(resource, "lrm_rsc_op", "id", op_id);
+    pugi::xml_document before;
+    if (op && r.failed()) before.append_copy(op);
     if (!op) op = resource.append_child("lrm_rsc_op");
     while (op.remove_attribute(op.first_attribute())) {
     }
@@ -172,6 +175,7 @@ void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime n
     if (reload && task == "promote" && !r.digest.empty()) set(op, "op-started-digest", r.digest);
     if (!r.migrate_source.empty()) set(op, "migrate_source", r.migrate_source);
     if (!r.migrate_target.empty()) set(op, "migrate_target", r.migrate_target);
+    if (op_id.ends_with("_last_failure_0")) engine::continue_streak(op, before.first_child());
   }
 }
 

@@ -111,11 +111,22 @@ class MotiveReader {
         return resource + " is not managed";
       case Motive::Kind::kUnreachable:
         return unreachable(step.node);
+      case Motive::Kind::kPaused:
+        return pause_of(step);
       case Motive::Kind::kWithheld:
         return "the plan verifier has withheld it as unsafe";
       default:
         return "";
     }
+  }
+
+  std::string pause_of(const Step& step) const {
+    const std::string& id = cluster_.config.definition(step.resource).id;
+    if (placement_[step.resource].pause == engine::Pause::kForPromotion)
+      return fmt::format("another instance of {} is promoted first", id);
+    const engine::Streak& streak = *cluster_.observed[step.resource].streak(step.node);
+    return fmt::format("{} has failed {} times in a row on {}, and is restarted after a pause of {} s", id,
+                       streak.count, cluster_.config[step.node].name, streak.restart_at - streak.last);
   }
 
   // "the start of db"

@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 
+#include "base/monitor_options.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
@@ -15,6 +16,7 @@
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
+#include "pengine/observed/history.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
@@ -168,9 +170,58 @@ std::vector<InjectedOp> failing_operations(const Situation& s, LocalTime now, co
   return failing;
 }
 
+// The entries of running monitors whose health checks fail, by node and by the id of the history.
+using FailingChecks = std::set<std::pair<std::string, std::string>>;
+
+template <class Visit>
+void each_history(const cib::Document& document, const Visit& visit) {
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children())
+      visit(state.attribute("uname").value(), history);
+}
+
+FailingChecks failing_checks(const cib::Document& document) {
+  FailingChecks failing;
+  each_history(document, [&](const char* node, pugi::xml_node history) {
+    const auto is_older_than = [&](pugi::xml_node op) {
+      return history.find_child([&](pugi::xml_node other) {
+        return other.attribute("call-id").as_int() > op.attribute("call-id").as_int();
+      });
+    };
+    // Nearly all histories have only a probe.
+    if (history.first_child() == history.last_child()) return;
+    for (const pugi::xml_node op : history.children())
+      if (op.attribute(engine::kFailedChecks).as_int() >= kChecksThatConfirm && !is_older_than(op) &&
+          op.attribute("degraded").as_bool())
+        failing.emplace(node, history.attribute("id").value());
+  });
+  return failing;
+}
+
+// A promotion or a restart renews the monitor, and its check fails again.
+void fail_checks_again(cib::Document& document, const FailingChecks& failing) {
+  if (failing.empty()) return;
+  each_history(document, [&](const char* node, pugi::xml_node history) {
+    if (!failing.contains({node, history.attribute("id").value()})) return;
+    for (const pugi::xml_node op : history.children()) {
+      if (op.attribute("interval").as_llong() == 0) continue;
+      set(op, "degraded", "true");
+      set(op, engine::kFailedChecks, std::to_string(kChecksThatConfirm));
+    }
+  });
+}
+
+// A failure that was injected in maintenance has no monitor that a cancellation could end.
+bool is_idle(const Plan& plan, bool is_first) {
+  return std::ranges::all_of(plan.graph.actions, [&](const Action& action) {
+    return action.kind == Action::Kind::kPseudo || (action.task == "cancel" && !is_first);
+  });
+}
+
 void carry_out_plans(Situation& s, LocalTime now, const Present& present, int most) {
   Options options;
   options.now = now;
+  options.pauses = false;
   const Votes& votes = present;
   const std::vector<InjectedOp> failing = failing_operations(s, now, present);
   const std::set<std::string> followed = follow_replication(s, {}, now, votes);
@@ -178,10 +229,9 @@ void carry_out_plans(Situation& s, LocalTime now, const Present& present, int mo
     AdmittedPlan admitted = admitted_plan(s.document, options);
     if (admitted.document) s.document = std::move(*admitted.document);
     const Plan& plan = admitted.plan;
-    const bool idle = std::none_of(plan.graph.actions.begin(), plan.graph.actions.end(),
-                                   [](const Action& a) { return a.kind != Action::Kind::kPseudo; });
     s.unfenced.clear();
-    if (idle) return;
+    if (is_idle(plan, s.rounds == 0)) return;
+    const FailingChecks sick = failing_checks(s.document);
     std::set<std::string> by_itself;
     s.unfenced = unfenceable(s, plan, now, present, by_itself);
     const std::set<std::string> members = living_nodes(s.document);
@@ -195,6 +245,7 @@ void carry_out_plans(Situation& s, LocalTime now, const Present& present, int mo
     note_reset_guests(s, plan);
     s.doubts.places |= done.failed > 0 || changes_scores(s.document, plan, followed);
     s.document = std::move(done.after);
+    fail_checks_again(s.document, sick);
     finish_shutdowns(s, done);
     for (const std::string& node : by_itself) inject_node(s.document, node, false, false);
     follow_departures(s, members, votes);
@@ -507,6 +558,11 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
         out.still_down.push_back(was.id);
       else if (now_is.wants_primary && was.promoted.empty() && now_is.promoted.empty())
         out.still_down.push_back(was.id + " (promoted)");
+      if (now_is.wants_primary && was.occupied.empty() && !now_is.nodes.empty() && now_is.promoted.empty())
+        out.assumptions.push_back(
+            fmt::format("the agent of {} sets no promotion score; most agents set one when they have "
+                        "started, and it is then promoted",
+                        was.id));
     }
     o.after = now_is.nodes;
     o.promoted_after = now_is.promoted;

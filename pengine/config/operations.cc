@@ -127,6 +127,10 @@ void add_monitor_options(const Configuration& config, const Call& call, Attribut
       variables[action_variable(name)] = value == "lrm://" ? kStoredCheckPassword : value;
 }
 
+bool has_checked_start(const Configuration& config, ResourceId resource) {
+  return !config.definition(resource).meta.get(kHealthCheck).empty();
+}
+
 Milliseconds call_timeout(const Configuration& config, const Call& call) {
   const Definition& definition = config.definition(call.resource);
   const Operation* op = find_operation(definition, call.name, call.interval);

@@ -36,6 +36,9 @@ Milliseconds call_timeout(const Configuration& config, const Call& call);  // Th
 // The digest of a monitor covers them, so that a change renews the monitor and restarts nothing.
 void add_monitor_options(const Configuration& config, const Call& call, AttributeMap& variables);
 
+// Whether the resource's start is complete only when its health check has passed.
+bool has_checked_start(const Configuration& config, ResourceId resource);
+
 enum class OnFail : std::uint8_t {  // In rising order of severity.
   kIgnore,
   kDemote,

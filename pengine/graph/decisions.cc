@@ -29,6 +29,8 @@ std::string motive_words(const Stages& stages, const Motive& motive) {
       return "being multiply active";
     case Motive::Kind::kChanged:
       return "resource definition change";
+    case Motive::Kind::kPaused:
+      return "a pause before its start";
     case Motive::Kind::kWithheld:
       return "plan verification";
     case Motive::Kind::kRequired:

@@ -188,6 +188,8 @@ class Notifier {
     if (after_start && in_graph(steps.start)) return transition_.steps[steps.start].node;
     if (state.active.empty()) return {};
     const Activity& at = state.active.front();
+    // The call would wait until the health check has passed, and the instance has not been announced yet.
+    if (at.pending == Task::kStart && has_checked_start(config_, instance)) return {};
     const bool works = !at.failure && !at.in_doubt && at.pending != Task::kStop;
     for (const StepId stop : steps.stops) {
       const Fate fate = transition_.fate(stop);

@@ -26,6 +26,7 @@ void withhold(const Transition& transition, StepId id, std::vector<StepId>& with
 }  // namespace
 
 VerifiedPlan make_verified_plan(const Cluster& cluster, PlacementOptions placing, const Options& options) {
+  placing.pauses = options.pauses;
   return verify_course(cluster, plan_course(cluster, std::move(placing)), options);
 }
 

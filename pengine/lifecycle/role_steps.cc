@@ -106,6 +106,7 @@ class InstancePlanner {
     if (state_.managed && !is_reachable(cluster_, placement_, out_, wanted_.node)) return Why::kUnreachable;
     // What is unmanaged ends with the fencing of its node, and nobody starts it again.
     if (!state_.managed && out_.nodes[wanted_.node].fence) return Why::kUnmanaged;
+    if (wanted_.pause != Pause::kNone) return Why::kPaused;
     return std::nullopt;
   }
 

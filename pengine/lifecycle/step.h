@@ -53,6 +53,7 @@ struct Motive {
     kUnrunnable,   // Because `step` cannot be taken.
     kColocation,   // Because `step`, of a resource that it must run with, cannot be taken.
     kNotLive,      // It cannot migrate live, because of `step`.
+    kPaused,       // By Assignment::pause.
     kWithheld,     // The verifier has found it unsafe.
   };
   Kind kind = Kind::kNone;

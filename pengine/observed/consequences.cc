@@ -228,6 +228,7 @@ void share_among_instances(const Configuration& config, Observed& observed) {
     state.probing = observed[model].probing;
     state.fail_counts = observed[model].fail_counts;
     state.bans = observed[model].bans;
+    state.streaks = observed[model].streaks;
   }
 }
 

@@ -10,6 +10,7 @@ namespace systole::pengine::engine {
 
 struct Tally {
   int count = 0;
+  int to_threshold = 0;   // Without the starts that have failed by their health checks.
   std::int64_t last = 0;  // Unix seconds of the latest failure; 0: unknown.
 };
 

@@ -213,7 +213,12 @@ const Activity* ResourceState::on(NodeId node) const {
 
 int ResourceState::fail_count(NodeId node) const {
   const auto found = std::ranges::find(fail_counts, node, &FailCount::node);
-  return found == fail_counts.end() ? 0 : found->count;
+  return found == fail_counts.end() ? 0 : add_scores(found->count, found->checks);
+}
+
+const Streak* ResourceState::streak(NodeId node) const {
+  const auto found = std::ranges::find(streaks, node, &Streak::node);
+  return found == streaks.end() ? nullptr : &*found;
 }
 
 Cluster observe(Configuration config, const cib::Document& document, const LeftOut& left_out) {

@@ -60,6 +60,7 @@ struct Failure {
   std::string history_id, entry;  // Ids of lrm_resource and lrm_rsc_op. No entry: a stop failure record.
   std::string interrupted = {};   // The action that a crash has interrupted, if the entry stands for that.
   bool clears_itself = false;     // Its node takes it back when the cause has passed.
+  bool by_check = false;          // It is a start whose health check has not passed.
 };
 
 // What a changed definition demands of an active resource, if it stays where it is.
@@ -102,7 +103,26 @@ struct Ban {
 // their counts: each has the same list.
 struct FailCount {
   NodeId node;
+  int count = 0;   // Towards migration-threshold.
+  int checks = 0;  // Starts that have failed by their health checks.
+};
+
+// Failures that have followed each other on one node (streaks.h). Times are in seconds.
+struct Streak {
+  static constexpr int kTolerated = 3;         // With this failure, the resource is to leave the node.
+  static constexpr std::int64_t kProof = 600;  // It has recovered when it has worked for so long.
+  static constexpr std::int64_t kLongestPause = 60;
+
+  enum class Of : std::uint8_t { kInstance, kCheckedStart, kPrimary, kPromotion };  // What has failed last.
+  NodeId node;
+  FailureId failure;
+  Of of = Of::kInstance;
   int count = 0;
+  std::int64_t began = 0, last = 0;
+  std::int64_t restart_at = 0;  // It is not started on that node before this time.
+
+  bool is_spent() const { return count >= kTolerated || of == Of::kCheckedStart; }
+  bool is_of_role() const { return of >= Of::kPrimary; }
 };
 
 // migrate_to succeeded and migrate_from has not run. The resource is active on both nodes.
@@ -139,6 +159,7 @@ struct ResourceState {
   Role ceiling = Role::kUnknown;
   std::vector<Ban> bans;
   std::vector<FailCount> fail_counts;
+  std::vector<Streak> streaks;       // Those that are spent. Shared like the fail counts.
   std::vector<Recurring> recurring;  // Also where it is stopped (role=Stopped).
   std::optional<PartialMigration> migration;
   std::vector<NodeId> left_behind;  // A migration may have left remains there; only a stop is due.
@@ -151,6 +172,7 @@ struct ResourceState {
 
   const Activity* on(NodeId node) const;  // Null: not active there.
   int fail_count(NodeId node) const;
+  const Streak* streak(NodeId node) const;  // Null: it has none there.
 };
 
 // Records to be erased on a node.

@@ -8,6 +8,7 @@
 #include "pengine/observed/consequences.h"
 #include "pengine/observed/membership.h"
 #include "pengine/observed/migrations.h"
+#include "pengine/observed/streaks.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -27,7 +28,8 @@ Failure failure_from(const Incident& incident, ResourceId resource, NodeId node)
           .history_id = entry.xml.parent().attribute("id").value(),
           .entry = std::string(entry.text("id")),
           .interrupted = std::string(entry.text(kInterrupted)),
-          .clears_itself = entry.xml.attribute(kClearsItself).as_bool()};
+          .clears_itself = entry.xml.attribute(kClearsItself).as_bool(),
+          .by_check = entry.xml.attribute(kFailedByCheck).as_bool()};
 }
 
 FenceCause fence_cause_of(const Configuration& config, const Failure& failure) {
@@ -179,11 +181,25 @@ void Recorder::enter_failures(Visit& visit) {
     else if (incident.entry->last_failure)
       observed_.failures[id] = std::move(failure);
     if (visit.presence.unhealed == i) visit.unhealed = id;
+    enter_streak(visit, incident, id);
     if (incident.reach != Reach::kNowhere)
       observed_.resources[owner].bans.push_back({incident.reach == Reach::kNode ? visit.node : NodeId(), id});
     if (incident.policy == OnFail::kBlock || visit.presence.owes_recovery)
       kept_counts_.emplace(owner, visit.node);
   }
+}
+
+// Fencing devices and connections are tried again by rules of their own.
+void Recorder::enter_streak(const Visit& visit, const Incident& incident, FailureId failure) {
+  const ResourceId owner = visit.history.owner;
+  if (config_.definition(owner).fence_device || config_[owner].connects) return;
+  auto streak = read_streak(incident, visit.presence, entries_, epoch_seconds(config_.now));
+  if (!streak) return;
+  streak->node = visit.node;
+  streak->failure = failure;
+  observed_.resources[owner].streaks.push_back(*streak);
+  for (const std::int64_t time : {streak->restart_at, streak->last + Streak::kProof})
+    if (time > epoch_seconds(config_.now)) recheck_at(config_, time, observed_.recheck_by);
 }
 
 void Recorder::enter_policy(const Visit& visit) {
@@ -330,6 +346,8 @@ void Recorder::enter_cleanups(const Visit& visit) {
                                   removed ? "it is no longer configured" : "its agent has changed"});
   // The failures of a node that leaves end with its membership.
   if (!node.shutting_down && has_outdated_failures(visit)) {
+    std::erase_if(observed_.resources[visit.history.owner].streaks,
+                  [&](const Streak& streak) { return streak.node == visit.node; });
     if (outdated_.emplace(visit.history.owner, visit.node).second)
       observed_.cleanups.push_back(
           {Cleanup::Kind::kFailures, visit.resource, visit.node, "its parameters have changed"});
@@ -369,7 +387,8 @@ void Recorder::count_failures(NodeId node, ResourceId owner, const Tally& tally)
           {Cleanup::Kind::kFailures, bearer->second, node, "its failures have expired"});
     return;
   }
-  observed_.resources[owner].fail_counts.push_back({node, tally.count});
+  observed_.resources[owner].fail_counts.push_back(
+      {node, tally.to_threshold, tally.count - tally.to_threshold});
   if (const std::int64_t timeout = config_.settings(owner).failure_timeout.count();
       timeout > 0 && tally.last > 0)
     recheck_at(config_, tally.last + timeout + 1, observed_.recheck_by);

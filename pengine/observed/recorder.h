@@ -52,6 +52,7 @@ class Recorder {
   bool is_doomed(NodeId node, ResourceId resource) const;
   ResourceId instance_for(ResourceId owner, NodeId node, bool active);
   void enter_failures(Visit& visit);
+  void enter_streak(const Visit& visit, const Incident& incident, FailureId failure);
   void enter_policy(const Visit& visit);
   void enter_activity(const Visit& visit);
   void enter_recurring(const Visit& visit);

@@ -31,6 +31,8 @@ enum class Cause : std::uint8_t {
   kHeld,          // It cannot be stopped or demoted there, because the blocked resource `other` relies on it.
   kCannotRise,    // Its start or promotion would be blocked there, because of `other`.
   kNoGain,        // Moving it and its partners would meet fewer of their preferences than staying.
+  kFailing,       // `other` has failed there `count` times in a row, the last time with `failure`.
+  kLagging,       // It must be with the clone `other`, which works elsewhere and cannot be counted on there.
   kSick,          // The node is sick, and a healthy one can take it.
 };
 

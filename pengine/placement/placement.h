@@ -47,6 +47,9 @@ enum class Obstacle : std::uint8_t {
   kNoQuorum,
 };
 
+// Why a start is left to a later plan.
+enum class Pause : std::uint8_t { kNone, kAfterFailures, kForPromotion };
+
 struct Assignment {
   // Where it is to be; none: stopped. What is not managed has the node and the role that it has now.
   NodeId node;
@@ -57,6 +60,7 @@ struct Assignment {
   // lowered already. What is not active keeps the node that it would get, but may not be started there.
   bool lacks_quorum = false;
   Choice choice = Choice::kNone;
+  Pause pause = Pause::kNone;  // Set when the placement is final (dependencies/failing.h).
   int promotion_score = 0;  // In a promotable clone. Negative: it cannot be promoted.
   NodeSet enabled;          // The nodes that it is meant for: all, or those that an opt-in cluster names.
   NodeSet viable;           // Those of them on which its final score is 0 or more.
@@ -108,6 +112,7 @@ struct Placement {
 
 struct PlacementOptions {
   bool scores = false, reasons = false, ties = false;
+  bool pauses = true;  // As in Options.
   // For plans of a part of the resources. Called before the turn of each root, and at the end with no root:
   // it adds to the number of resources on each node those that were left out and come before this root.
   std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;

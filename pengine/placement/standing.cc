@@ -148,7 +148,7 @@ class Standing {
   void add_failures(ResourceId id) {
     const ResourceState& state = cluster_.observed[id];
     const int threshold = config_.settings(id).migration_threshold;
-    for (const auto& [node, count] : fail_counts(id)) {
+    for (const auto& [node, count, checks] : fail_counts(id)) {
       if (threshold <= 0 || count < threshold || state.failure_ignored) continue;
       const Term term{.kind = Term::Kind::kThreshold, .other = id, .count = count, .limit = threshold};
       sheets_[id].ban(term, node);

@@ -55,7 +55,7 @@ bool is_separable(const Cluster& cluster) {
 bool always_matters(const Cluster& cluster, ResourceId id) {
   const engine::ResourceState& state = cluster.observed[id];
   const bool expires = cluster.config.settings(id).failure_timeout.count() > 0 && !state.fail_counts.empty();
-  return expires || cluster.config.definition(id).fence_device ||
+  return expires || !state.streaks.empty() || cluster.config.definition(id).fence_device ||
          std::ranges::any_of(state.active, [&](const engine::Activity& at) {
            return cluster.observed[at.node].shutting_down;
          });

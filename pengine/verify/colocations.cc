@@ -106,6 +106,12 @@ class ColocationCheck {
       return;
     // A colocation does not keep the primary for a dependent that cannot be stopped.
     if (!is_within_reach(timeline_, dependent) || held_[dependent.resource]) return;
+    // One that pauses after its failures is only being restarted.
+    const auto pauses = [&](const Tenure& left) {
+      const Streak* streak = timeline_.observed[left.resource].streak(left.node);
+      return streak != nullptr && streak->restart_at > epoch_seconds(config_.now);
+    };
+    if (std::ranges::any_of(there, pauses)) return;
     for (const Tenure& left : there)
       if (const ActionId exit = timeline_.find(
               left.resource, left.level == Level::kPromoted ? Task::kDemote : Task::kStop, left.node))

@@ -102,11 +102,38 @@ class OrderCheck {
            (timeline_.migrates(id) || timeline_.observed[id].on(deed.node) == nullptr);
   }
 
+  // Only its interleaved partner has to wait for an instance that keeps failing or has to pass a check, or
+  // that follows such an instance, provided that another one stays up.
+  bool may_lag(const Rule& rule, const Act& first, const Act& then) const {
+    const ResourceId top = config_[first.resource].top;
+    if (first.deed.task != Task::kStart || top != rule.first.named || !is_replicated(config_[top]) ||
+        rule.same_node || config_[then.resource].top == top)
+      return false;
+    const auto stays = [&](ResourceId id) {
+      const std::vector<Activity>& active = timeline_.observed[id].active;
+      return config_[id].definition == config_[first.resource].definition && id != first.resource &&
+             !active.empty() && !active.front().failure;
+    };
+    return std::ranges::any_of(config_.primitives(top), stays) && is_in_doubt(top, config_.orders.size());
+  }
+
+  bool is_in_doubt(ResourceId top, std::size_t depth) const {
+    const auto by_itself = [&](ResourceId id) {
+      return has_checked_start(config_, id) || !timeline_.observed[id].streaks.empty();
+    };
+    const auto by_order = [&](const Order& order) {
+      return order.then == top && is_replicated(config_[order.first]) && !circular_.contains(order.id) &&
+             is_in_doubt(order.first, depth - 1);
+    };
+    return std::ranges::any_of(config_.primitives(top), by_itself) ||
+           (depth > 0 && std::ranges::any_of(config_.orders, by_order));
+  }
+
   // If both ends act, then in this order.
   void check_sequence(const Rule& rule, const std::vector<Act>& firsts, const std::vector<Act>& thens) {
     for (const Act& then : thens) {
       const auto missed = std::ranges::find_if(firsts, [&](const Act& first) {
-        return (!rule.same_node || first.host == then.host) &&
+        return (!rule.same_node || first.host == then.host) && !may_lag(rule, first, then) &&
                !timeline_.precedes(first.deed.action, then.deed.action);
       });
       if (missed == firsts.end()) continue;

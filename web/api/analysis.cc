@@ -188,6 +188,7 @@ Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& r
   if (!explained) return fail(explained.error());
   cli::complete_quorum(explained->quorum, sight.info());
   if (sight.restricted()) explained->crash_loops.clear();
+  if (sight.restricted()) explained->slow.clear();
   hide_reasons(sight, *explained);
   return explanation_json(*explained);
 }

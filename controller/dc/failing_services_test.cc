@@ -1,0 +1,215 @@
+// The rule for a service that keeps failing, with whole nodes and the real scheduler.
+#include "pengine/analysis/whatif.h"
+
+#include "controller/testing/service_fixture.h"
+
+namespace systole::controller {
+namespace {
+
+using std::chrono::minutes;
+
+class FailingServices : public ServiceTest {
+ protected:
+  void breaks(const std::string& what, const Nodes& nodes = {"n1", "n2", "n3"}) {
+    for (const std::string& node : nodes) cluster->failing.insert(node + " " + what);
+  }
+  // The nodes of its starts, without those that repeat the one before.
+  std::string route(const std::string& id) const {
+    std::string nodes;
+    for (const auto& [call, time] : calls)
+      if (call.ends_with(" " + id + " start") && !nodes.ends_with(call.substr(0, 3)))
+        nodes += call.substr(0, 3);
+    return nodes;
+  }
+  std::string in_order(const std::string& id) {
+    return prefers(id, "n1", "30") + prefers(id, "n2", "20") + prefers(id, "n3");
+  }
+  std::string database(const Pairs& options = {}, const Pairs& of_clone = {{"promotable", "true"}}) {
+    return clone("db", service("db", options, true), of_clone);
+  }
+  void load_proxy(const std::string& more = "", const std::string& constraints = "") {
+    load(clone("web", checked("web"), {{"interleave", "true"}}) + service("vip") + more,
+         with("vip", "webs") + after("vip", "webs") + prefers("vip", "n3", "20") + prefers("vip", "n2") +
+             constraints);
+  }
+};
+
+TEST_F(FailingServices, AfterTheThirdFailureTheGroupMovesAndStaysUntilACleanup) {
+  load_and_settle("<group id=\"g\">" + service("ip") + service("app") + "</group>", in_order("g"));
+  breaks("app monitor", {"n1"});
+  cluster->run_for(minutes(30));
+  EXPECT_EQ(count("n1 app start"), 2U);
+  EXPECT_EQ(route("ip"), "n2 ");
+  cluster->failing.clear();
+  cluster->node("n1").cleanup("app", "n1", [](const auto&) {});
+  cluster->run_for(Seconds(5));
+  EXPECT_EQ(cluster->where("app"), Nodes{"n1"});
+}
+
+TEST_F(FailingServices, FailuresWithTenGoodMinutesBetweenThemMoveNothing) {
+  load_and_settle(service("app"), in_order("app"));
+  for (int i = 0; i < 4; ++i) {
+    cluster->dies("n1", "app");
+    EXPECT_LT(until("n1 app start"), Seconds(2));
+    cluster->run_for(minutes(11));
+  }
+}
+
+TEST_F(FailingServices, WhatFailsEverywhereHasGrowingPausesTriesEachNodeAndReturnsByItself) {
+  load_and_settle(service("app"), in_order("app"));
+  breaks("app monitor");
+  cluster->takes["app monitor"] = Milliseconds(400);  // Failures are dated in whole seconds.
+  cluster->run_for(minutes(9));
+  EXPECT_EQ(route("app"), "n1 n2 n3 ");
+  std::vector<std::int64_t> pauses;
+  const std::vector<Time> starts = times("n3 app start");
+  for (std::size_t i = 3; i < 11; ++i) pauses.push_back((starts.at(i) - starts.at(i - 1)) / Seconds(1));
+  const auto about = [](int seconds) {
+    return testing::AllOf(testing::Ge(seconds - 2), testing::Le(seconds + 1));
+  };
+  EXPECT_THAT(pauses, testing::ElementsAre(about(1), about(2), about(4), about(8), about(16), about(32),
+                                           about(60), about(60)));
+  cluster->run_for(minutes(28));
+  EXPECT_EQ(route("app"), "n1 n2 n3 n1 n2 n3 ");
+  cluster->failing.clear();
+  cluster->run_for(Seconds(62));
+  calls.clear();
+  EXPECT_EQ(cluster->where("app").size(), 1U);
+  cluster->run_for(minutes(30));
+  EXPECT_THAT(calls, testing::IsEmpty());
+}
+
+TEST_F(FailingServices, TheTimeThatItHasWorkedCountsAsItsPause) {
+  load_and_settle(service("app"), prefers("app", "n1", "INFINITY"));
+  for (int i = 0; i < 12; ++i) {
+    cluster->dies("n1", "app");
+    EXPECT_LT(until("n1 app start"), Seconds(2)) << i;
+    cluster->run_for(minutes(2));
+  }
+}
+
+TEST_F(FailingServices, AThresholdKeepsItsMeaningAndStartsThatFailByTheirCheckDoNotUseItUp) {
+  load_and_settle(
+      service("app", {{"migration-threshold", "5"}}) + checked("web", {{"migration-threshold", "2"}}),
+      in_order("app") + prefers("web", "n1", "INFINITY") + prefers("web", "n2"));
+  breaks("app monitor", {"n1"});
+  breaks(check_of("web"));
+  cluster->run_for(minutes(9));
+  EXPECT_EQ(count("n1 app start"), 4U);
+  EXPECT_EQ(route("web"), "n1 n2 n3 ");
+  cluster->failing.clear();
+  cluster->run_for(Seconds(62));
+  EXPECT_EQ(cluster->where("web"), Nodes{"n3"});
+  EXPECT_TRUE(cluster->settle(Seconds(1)));
+}
+
+TEST_F(FailingServices, AnyOtherFailedStartBansTheNode) {
+  breaks("app start");
+  load(service("app"), in_order("app"));
+  cluster->run_for(minutes(30));
+  EXPECT_EQ(count("app start"), 3U);
+}
+
+TEST_F(FailingServices, ItDoesNotMoveIfThatWouldLeaveADependentDown) {
+  load_and_settle(service("app") + service("tied"), in_order("app") + with("tied", "app") +
+                                                        prefers("tied", "n2", "-INFINITY") +
+                                                        prefers("tied", "n3", "-INFINITY"));
+  breaks("app monitor", {"n1"});
+  cluster->run_for(minutes(15));
+  EXPECT_EQ(route("app"), "n1 ");
+  EXPECT_EQ(count("tied stop"), 0U);
+}
+
+TEST_F(FailingServices, NoHealthyPrimaryIsDemotedForWhatRunsBesideIt) {
+  load_and_settle(database() + checked("app"),
+                  primary_in_order("dbs") + with("app", "dbs", "Promoted") + after("app", "dbs", "promote"));
+  breaks(check_of("app"));
+  cluster->run_for(minutes(35));
+  EXPECT_EQ(route("app"), "n1 ");
+  EXPECT_EQ(count("db demote"), 0U);
+}
+
+TEST_F(FailingServices, APrimaryThatCrashesRestartsInPlaceUnlessAReplicaIsKnownToBeInSync) {
+  load_and_settle(database(), primary_in_order("dbs"));
+  for (int i = 0; i < 6; ++i) {
+    cluster->dies("n1", "db");
+    until("db promote");
+    cluster->run_for(Seconds(2));
+  }
+  EXPECT_EQ(count("n1 db promote"), 6U);
+  EXPECT_EQ(count("db promote"), 6U);
+}
+
+TEST_F(FailingServices, APromotionThatKeepsFailingPassesOnForGood) {
+  breaks("db promote", {"n1"});
+  load(database(), primary_in_order("dbs"));
+  cluster->run_for(minutes(30));
+  EXPECT_EQ(count("n1 db promote"), 3U);
+  EXPECT_EQ(count("n2 db promote"), count("n2 db demote") + 1);
+  EXPECT_LT(times("db demote").back() - times("db promote").front(), Seconds(2));
+  EXPECT_EQ(cluster->where("db").size(), 3U);
+}
+
+TEST_F(FailingServices, AnAddressDoesNotWaitForAnInstanceThatIsTried) {
+  breaks(check_of("web"), {"n3"});
+  load_proxy();
+  EXPECT_LT(until("n2 vip start"), Seconds(2));
+  until("n3 web start");
+  cluster->run_for(Seconds(2));
+  cluster->crash("n2");
+  EXPECT_LT(until("n1 vip start"), Seconds(2));
+  EXPECT_EQ(count("n3 vip start"), 0U);
+}
+
+TEST_F(FailingServices, TheRestartsOfOneInstanceStopNothingElse) {
+  for (const std::string& fault : {check_of("web"), std::string("web monitor")}) {
+    load_proxy(service("lb") + clone("be", service("be")) +
+                   clone("side", service("side"), {{"interleave", "true"}}) + service("last"),
+               after("lb", "webs") + prefers("lb", "n3", "INFINITY") + after("bes", "webs") +
+                   after("sides", "webs") + after("last", "sides") + prefers("last", "n3", "INFINITY"));
+    cluster->run_for(minutes(12));
+    ASSERT_EQ(cluster->where("vip"), Nodes{"n3"}) << fault;
+    breaks(fault, {"n3"});
+    cluster->run_for(minutes(1));
+    calls.clear();
+    cluster->run_for(minutes(15));
+    EXPECT_GT(count("n3 web start"), 5U) << fault;
+    for (const char* other : {"vip", "lb", "be", "last", "n1 side", "n2 side"})
+      EXPECT_EQ(count(fmt::format("{} stop", other)), 0U) << other;
+    EXPECT_EQ(cluster->where("vip"), Nodes{"n2"});
+    EXPECT_EQ(cluster->where("be").size(), 3U);
+    EXPECT_EQ(cluster->where("last"), Nodes{"n3"});
+    cluster->failing.clear();
+    cluster->node("n1").cleanup("web", "n3", [](const auto&) {});
+  }
+}
+
+TEST_F(FailingServices, APromotionDoesNotWaitForAReplicaThatIsTried) {
+  load_and_settle(database({{"health-check", check_of("db")}}, {{"promotable", "true"}, {"notify", "true"}}),
+                  primary_in_order("dbs"));
+  breaks(check_of("db"), {"n3"});
+  until("n3 db start");
+  until("n3 db start");
+  cluster->run_for(Seconds(2));
+  cluster->crash("n1");
+  EXPECT_LT(until("n2 db promote"), Seconds(2));
+  EXPECT_LT(until("n3 db start"), Seconds(2));
+}
+
+TEST_F(FailingServices, WhatIfKnowsThatTheNextFailureMovesIt) {
+  load_and_settle(service("app"), in_order("app"));
+  const auto after_failure = [&] {
+    Node& node = cluster->node("n1");
+    const auto outcome = pengine::what_if(node.cib().document(), node.local_now(), {"app fails"}, {});
+    return std::ranges::find(outcome.value().services, "app", &pengine::ServiceOutcome::id)->after;
+  };
+  for (const char* node : {"n1", "n1", "n2"}) {
+    EXPECT_THAT(after_failure(), testing::ElementsAre(node));
+    cluster->dies("n1", "app");
+    cluster->run_for(Seconds(70));
+    EXPECT_EQ(cluster->where("app"), Nodes{node});
+  }
+}
+
+}  // namespace
+}  // namespace systole::controller
