@@ -7,7 +7,7 @@
 #include <ranges>
 #include <utility>
 
-#include "pengine/analysis/slow_actions.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 #include "report/cause_text.h"
 
 namespace systole::report {

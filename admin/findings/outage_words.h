@@ -3,7 +3,7 @@
 
 #include "admin/findings/finding.h"
 #include "pengine/analysis/service_review.h"
-#include "pengine/analysis/slow_actions.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 
 namespace systole::cli {
 

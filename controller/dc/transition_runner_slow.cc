@@ -11,7 +11,7 @@
 #include "controller/records/notes.h"
 #include "controller/records/properties.h"
 #include "pengine/analysis/cluster_status.h"
-#include "pengine/analysis/slow_actions.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 
 namespace systole::controller {
 namespace {

@@ -13,7 +13,7 @@
 #include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
-#include "pengine/analysis/slow_actions.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/config/configuration.h"
 

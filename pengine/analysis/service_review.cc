@@ -9,7 +9,7 @@
 #include "pengine/analysis/deadlines.h"
 #include "pengine/analysis/gather_reasons.h"
 #include "pengine/analysis/operation_times.h"
-#include "pengine/analysis/slow_actions.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 
 namespace systole::pengine {
 namespace engine {

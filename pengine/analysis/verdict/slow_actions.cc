@@ -1,4 +1,4 @@
-#include "pengine/analysis/slow_actions.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 
 #include <fmt/format.h>
 
