@@ -60,7 +60,7 @@ MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "88310126
                 "123181217", "123181157", "798961255", "798962237", "798962431", "798962656", "1150750311",
                 "1150750884", "1160301114"]
 # Seeds that still fail, for a fault in docs/known-faults.md: (seed, profile, checker, name of the fault).
-KNOWN_FAULTS = [("18", "remote", "L14 stack runs", "free-node-unused"), ("1270108227", "mixed", "L8 calm ring", "lossy-outsider")]
+KNOWN_FAULTS = [("1270108227", "mixed", "L8 calm ring", "lossy-outsider")]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
@@ -160,10 +160,9 @@ class Plan:
         shutil.rmtree(RESTLESS, ignore_errors=True)
         RESTLESS.mkdir(parents=True)
         campaign = [program, "--twice", "--first", "1", "--save-restless", str(RESTLESS)]
-        remote = [program, "--twice", "--save-restless", str(RESTLESS), "--profile", "remote"]  # Its seed 18 is in KNOWN_FAULTS.
+        remote = [program, "--twice", "--save-restless", str(RESTLESS), "--profile", "remote"]
         jobs = [Job("sim-seeds", [*campaign, "--seeds", str(seeds)]),
-                Job("sim-remote", [*remote, "--first", "1", "--seeds", "17"]),
-                Job("sim-remote-more", [*remote, "--first", "19", "--seeds", str(max(1, seeds // 4 - 18))]),
+                Job("sim-remote", [*remote, "--seeds", str(seeds // 4)]),
                 Job("sim-past", [*campaign, "--profile", "past", "--seeds", str(seeds // 4)]),
                 Job("sim-sbd", [*campaign, "--profile", "sbd", "--seeds", str(seeds // 4)]),
                 Job("sim-health", [program, "--health", "--seeds", str(seeds // 6)]),

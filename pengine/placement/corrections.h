@@ -2,6 +2,7 @@
 #pragma once
 
 #include <set>
+#include <tuple>
 #include <vector>
 
 #include "pengine/placement/placement.h"
@@ -17,8 +18,13 @@ struct Rescue {
   ResourceId resource;
   NodeId node;
   std::vector<Correction> corrections;
+  // Most agents give a promotion score only where an instance runs. If the node lacks one, `corrections`
+  // assume it, and serve only to test the rescue. These bring an instance there, and are all that can be done
+  // yet.
+  std::vector<Correction> preparation;
 };
-using TriedRescues = std::set<std::pair<ResourceId, NodeId>>;
+// The resource, the node, and whether the rescue needed a preparation.
+using TriedRescues = std::set<std::tuple<ResourceId, NodeId, bool>>;
 // The next ones to try. Each has the best node that is left for its resource, and no two correct the same
 // resource. As long as a resource that is active now can be rescued, no other is.
 std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement,

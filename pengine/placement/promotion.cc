@@ -110,7 +110,7 @@ class Election {
     add_corrections(candidate, [](const Term& term) { return term.kind == Term::Kind::kHeld; });
     if (candidate.fixed) return candidate;
     credit(candidate, {.kind = Term::Kind::kPromotion},
-           agent_score(board_, instance, node, true).value_or(-1));
+           is_assumed_fit(node) ? 0 : agent_score(board_, instance, node, true).value_or(-1));
     add_locations(candidate);
     add_limits(candidate);
     const int own_merit = candidate.merit;
@@ -124,6 +124,13 @@ class Election {
     // What keeps the role in place does not give it to an instance that may not have it.
     add_corrections(candidate, [&](const Term& term) { return term.score < 0 || candidate.merit >= 0; });
     return candidate;
+  }
+
+  // Only while a rescue is tested that needs a preparation. Such a placement is never carried out.
+  bool is_assumed_fit(NodeId node) const {
+    return std::ranges::any_of(board_.options().corrections, [&](const Correction& each) {
+      return each.term.kind == Term::Kind::kPromotion && each.term.node == node && each.resource == clone_;
+    });
   }
 
   template <class Test>

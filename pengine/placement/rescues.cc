@@ -21,6 +21,10 @@ struct Requirement {
   bool influenced = true;  // No colocation on the way to it has influence=false.
 };
 
+bool is_meant_to_stop(const Assignment& wanted) {
+  return !wanted.node && wanted.obstacle != Obstacle::kNoNode && wanted.obstacle != Obstacle::kPrimary;
+}
+
 class Rescuer {
  public:
   Rescuer(const Cluster& cluster, const Placement& placement)
@@ -28,21 +32,118 @@ class Rescuer {
 
   std::optional<Rescue> best_rescue(ResourceId id, bool promoted, const TriedRescues& tried) const {
     const std::vector<Requirement> stack = stack_of({promoted ? config_[id].clone : id, promoted});
-    if (stack.size() < 2 || !is_due(id, stack)) return std::nullopt;
-    std::vector<NodeId> nodes;
-    for (const NodeId node : board_.nodes_by_name())
-      if (placement_.usable.contains(node) && !tried.contains({id, node}) &&
-          std::ranges::all_of(stack, [&](const Requirement& part) { return admits(part, node); }))
-        nodes.push_back(node);
-    if (!nodes.empty())
-      for (const NodeId anchor : anchors_on(stack))
-        std::erase_if(nodes, [&](NodeId node) { return node != anchor; });
-    if (nodes.empty()) return std::nullopt;
+    if (stack.size() < 2) return std::nullopt;
+    // Its own preferences can draw the primary's instance to a node without a score, so that none is
+    // promoted.
+    if (placement_[id].obstacle == Obstacle::kPrimary) return prepared_rescue(id, stack, tried);
+    if (!is_due(id, stack)) return std::nullopt;
+    const std::vector<NodeId> nodes = nodes_for(stack, [&](const Requirement& part, NodeId node) {
+      return !tried.contains({id, node, false}) && (!part.promoted || merit(part, node) >= 0);
+    });
+    if (nodes.empty()) return prepared_rescue(id, stack, tried);
     return rescue_on(std::ranges::max(nodes, {}, [&](NodeId node) { return appeal(stack, node); }), id,
                      stack);
   }
 
  private:
+  template <class Test>
+  std::vector<NodeId> nodes_for(const std::vector<Requirement>& stack, const Test& suits) const {
+    std::vector<NodeId> nodes;
+    for (const NodeId node : board_.nodes_by_name()) {
+      const auto fits = [&](const Requirement& part) { return suits(part, node) && admits(part, node); };
+      if (placement_.usable.contains(node) && std::ranges::all_of(stack, fits)) nodes.push_back(node);
+    }
+    if (!nodes.empty())
+      for (const NodeId anchor : anchors_on(stack))
+        std::erase_if(nodes, [&](NodeId node) { return node != anchor; });
+    return nodes;
+  }
+
+  // An instance that runs on such a node already may be catching up, so it stays there whatever its score is.
+  // Otherwise it would go from node to node.
+  std::optional<Rescue> prepared_rescue(ResourceId id, const std::vector<Requirement>& stack,
+                                        const TriedRescues& tried) const {
+    if (!is_stranded(id, stack, [&](ResourceId each) { return promoted_on(each); })) return std::nullopt;
+    std::vector<NodeId> nodes = nodes_for(stack, [&](const Requirement& part, NodeId node) {
+      return !tried.contains({id, node, true}) &&
+             (!part.promoted ||
+              (!bans_role(part, node) && (merit(part, node) >= 0 || role_on(part.resource, node))));
+    });
+    const auto unrated_on = [&](NodeId node) {
+      std::vector<Requirement> parts = stack;
+      std::erase_if(parts, [&](const Requirement& part) { return !part.promoted || is_rated(part, node); });
+      return parts;
+    };
+    std::erase_if(nodes, [&](NodeId node) { return unrated_on(node).empty(); });
+    if (nodes.empty()) return std::nullopt;
+    const NodeId node = std::ranges::max(nodes, {}, [&](NodeId each) {
+      const auto runs = [&](const Requirement& part) { return role_on(part.resource, each).has_value(); };
+      return std::pair(std::ranges::any_of(unrated_on(each), runs), appeal(stack, each));
+    });
+    Rescue rescue = rescue_on(node, id, stack);
+    for (const Requirement& part : unrated_on(node)) {
+      rescue.corrections.push_back({part.resource, {.kind = Term::Kind::kPromotion, .node = node}, true});
+      const auto moves = [&](ResourceId each) { return placement_[each].node != home_of(cluster_, each); };
+      if (role_on(part.resource, node) && !any_primitive(config_, part.resource, moves)) continue;
+      if (!bring_instance(part, node, id, stack, rescue.preparation)) return std::nullopt;
+    }
+    if (rescue.preparation.empty()) return std::nullopt;
+    rescue.corrections.append_range(rescue.preparation);
+    return rescue;
+  }
+
+  // The primary keeps its node, so that the newcomer can copy from it. If all instances run, the replica with
+  // the lowest score gives way, but none that is itself waiting for a score. False: there is no such replica.
+  bool bring_instance(const Requirement& part, NodeId node, ResourceId id,
+                      const std::vector<Requirement>& stack, std::vector<Correction>& corrections) const {
+    std::vector<NodeId> replicas;
+    int vacancies = 0;
+    corrections.push_back({part.resource, term_for(part, id, stack, node, kInfinity)});
+    for (const NodeId other : board_.nodes_by_name()) {
+      const std::optional<Role> role = role_on(part.resource, other);
+      const bool may_stay = role && placement_.usable.contains(other);
+      vacancies += (is_placed_on(part.resource, other) ? 1 : 0) - (may_stay ? 1 : 0);
+      if (may_stay && role != Role::kPromoted && is_rated(part, other)) replicas.push_back(other);
+    }
+    each_primitive(config_, part.resource, [&](ResourceId each) {
+      if (const NodeId home = promoted_on(each))
+        corrections.push_back({each, {Term::Kind::kNoGain, home, kInfinity}});
+    });
+    if (vacancies > 0 || role_on(part.resource, node)) return true;
+    if (replicas.empty()) return false;
+    const NodeId worst = std::ranges::min(replicas, {}, [&](NodeId each) { return merit(part, each); });
+    corrections.push_back({part.resource, term_for(part, id, stack, worst, -kInfinity)});
+    return true;
+  }
+
+  NodeId promoted_on(ResourceId instance) const {
+    return cluster_.observed[instance].role == Role::kPromoted ? home_of(cluster_, instance) : NodeId();
+  }
+
+  // The highest role that an instance has there now.
+  std::optional<Role> role_on(ResourceId clone, NodeId node) const {
+    std::optional<Role> role;
+    each_primitive(config_, clone, [&](ResourceId id) {
+      if (const Activity* at = cluster_.observed[id].on(node)) role = std::max(role, std::optional(at->role));
+    });
+    return role;
+  }
+
+  // Whether its agent allows a promotion there.
+  bool is_rated(const Requirement& part, NodeId node) const {
+    return any_primitive(config_, part.resource, [&](ResourceId id) {
+      return promotion_attribute(cluster_, id, node).value_or(-1) >= 0;
+    });
+  }
+
+  bool bans_role(const Requirement& part, NodeId node) const {
+    return std::ranges::any_of(board_.promotion_locations(part.resource), [&](const Location* location) {
+      return std::ranges::any_of(location->scores, [&](const NodeScore& entry) {
+        return entry.node == node && entry.score <= -kInfinity;
+      });
+    });
+  }
+
   // The nodes of what must be with a part of the stack, and is unmanaged or blocked. It could not follow.
   std::vector<NodeId> anchors_on(const std::vector<Requirement>& stack) const {
     std::vector<NodeId> anchors;
@@ -104,20 +205,30 @@ class Rescuer {
       return placement_[each].role != cluster_.observed[each].role ||
              placement_[each].node != home_of(cluster_, each);
     };
-    const auto strands = [&](ResourceId each) {
-      const Assignment& wanted = placement_[each];
-      return wanted.role == Role::kPromoted &&
-             std::min(board_.sheet(id)[wanted.node], board_.sheet(whole)[wanted.node]) <= -kInfinity;
+    const auto to_be_promoted_on = [&](ResourceId each) {
+      return placement_[each].role == Role::kPromoted ? placement_[each].node : NodeId();
     };
-    return any_primitive(config_, whole, changes) || std::ranges::any_of(stack, [&](const Requirement& part) {
-             return any_primitive(config_, part.resource, changes) ||
-                    (part.promoted && any_primitive(config_, part.resource, strands));
+    return any_primitive(config_, whole, changes) || is_stranded(id, stack, to_be_promoted_on) ||
+           std::ranges::any_of(stack, [&](const Requirement& part) {
+             return any_primitive(config_, part.resource, changes);
            });
+  }
+
+  // Whether it is banned from a node that `node_of` gives for an instance of the stack.
+  template <class Where>
+  bool is_stranded(ResourceId id, const std::vector<Requirement>& stack, const Where& node_of) const {
+    const ResourceId whole = config_[id].clone ? config_[id].clone : id;
+    const auto strands = [&](ResourceId each) {
+      const NodeId node = node_of(each);
+      return node && std::min(board_.sheet(id)[node], board_.sheet(whole)[node]) <= -kInfinity;
+    };
+    return std::ranges::any_of(stack, [&](const Requirement& part) {
+      return part.promoted && any_primitive(config_, part.resource, strands);
+    });
   }
 
   bool admits(const Requirement& part, NodeId node) const {
     if (board_.sheet(part.resource)[node] <= -kInfinity) return false;
-    if (part.promoted && merit(part, node) < 0) return false;
     // A worse replica may lack transactions, which is too high a price for a resource that is not critical.
     if (part.promoted && !part.influenced && is_promoted_elsewhere(part.resource, node)) return false;
     if (is_placed_on(part.resource, node)) return true;
@@ -163,11 +274,7 @@ class Rescuer {
     Rescue rescue{.resource = id, .node = node};
     for (const Requirement& part : stack) {
       if (part.link == nullptr && !part.promoted) continue;
-      const auto term = [&](NodeId where, int score) {
-        if (part.link == nullptr)
-          return Term{Term::Kind::kColocation, where, score, stack[1].link->id, stack[1].resource};
-        return Term{Term::Kind::kDependent, where, score, part.link->id, id};
-      };
+      const auto term = [&](NodeId where, int score) { return term_for(part, id, stack, where, score); };
       const bool single = config_[part.resource].is_primitive();
       if (!single && !is_placed_on(part.resource, node))
         rescue.corrections.push_back({part.resource, term(node, kInfinity)});
@@ -178,8 +285,11 @@ class Rescuer {
     return rescue;
   }
 
-  static bool is_meant_to_stop(const Assignment& wanted) {
-    return !wanted.node && wanted.obstacle != Obstacle::kNoNode && wanted.obstacle != Obstacle::kPrimary;
+  static Term term_for(const Requirement& part, ResourceId id, const std::vector<Requirement>& stack,
+                       NodeId node, int score) {
+    if (part.link == nullptr)
+      return {Term::Kind::kColocation, node, score, stack[1].link->id, stack[1].resource};
+    return {Term::Kind::kDependent, node, score, part.link->id, id};
   }
 
   const Cluster& cluster_;
@@ -208,7 +318,8 @@ std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placem
   for (const bool urgent : {true, false}) {
     for (const ResourceId id : placement.sequence) {
       Role& role = reached[config[id].definition];
-      const bool down = role == Role::kStopped && placement[id].obstacle == Obstacle::kNoNode;
+      const bool down =
+          role == Role::kStopped && !placement[id].node && !placing::is_meant_to_stop(placement[id]);
       const bool unpromoted =
           role == Role::kUnpromoted && config.settings(id).target_role != Role::kUnpromoted;
       if ((!down && !unpromoted) || urgent != (held[config[id].definition] > role)) continue;
