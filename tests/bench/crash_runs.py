@@ -81,7 +81,7 @@ class Server:
         if self.stopping.wait(max(0, moment - time.monotonic())):
             raise LabError("the benchmark was interrupted")
 
-    def _processes(self) -> dict[int, str]:
+    def processes(self) -> dict[int, str]:
         """The start times of the master and then of the workers, by their ids on this host."""
         titles = {pid: b"".join(_words(pathlib.Path(f"/proc/{pid}"))) for pid in process.in_pid_namespace(self.lab.pid(self.node))}
         masters, workers = ([pid for pid, title in titles.items() if title.startswith(role)]
@@ -110,8 +110,12 @@ class Server:
         due = time.monotonic() + REST + offset
         self._pause_until(due - offset - INTERVAL / 2)
         self.cluster.wait_running("web", self.node, seconds=INTERVAL // 2 - 1, asking=self.node)
-        victims = self._processes()
+        victims = self.processes()
         self._pause_until(due)
+        return self.kill(victims)
+
+    def kill(self, victims: dict[int, str]) -> Crash:
+        """Returns when a client is served again."""
         with self._as_client():
             if not self._answers() or not all(process.alive(*each) for each in victims.items()):
                 raise LabError("the server has failed before it was killed")
