@@ -56,6 +56,25 @@ def dying_service(suite):
                 site.says(node, "crm cluster roll --status", "is complete. It took n2, n1")
 
 
+def way_back(suite):
+    with bed(suite, 3) as site:
+        site.serve(*STICKY, server="op monitor interval=6s")
+        with suite.step("a service that dies on an updated node goes to the one without the update, after one failure"):
+            site.forget()
+            site.says("n1", roll("echo 3 >/srv/dies"), "so server goes back to n1", code=1)
+            site.wait_started("server", "n1")
+            site.wait_served("n1")
+            starts = [node for node, _ in site.passed("serving")]
+            expect(sorted(updated(site)) == ["n2", "n3"] and len(set(starts)) == 2 and starts[-1] == "n1", starts)
+        with suite.step("it stays there while a corrected command repairs the others, and no constraint is left"):
+            site.forget()
+            site.says("n1", "crm configure rsc_defaults resource-stickiness=0; crm -w configure delete home")
+            site.says("n1", roll("rm -f /srv/dies", "--resume"), "the roll is complete")
+            steps = [point for _, point in site.passed("command", "serving")]
+            expect(steps[:3] == ["command", "command", "serving"], steps)
+            site.wait_clean()
+
+
 def rare_monitors(suite):
     with bed(suite, 2) as site:
         site.serve(*STICKY, server="op monitor interval=1h meta failure-timeout=1s")
@@ -141,10 +160,11 @@ def failing_check(suite):
     with bed(suite, 3) as site:
         with_flagged(site, CHECKED.format(interval="6s"), "location home app 10: n1", "rsc_defaults resource-stickiness=100")
         with suite.step("a service that fails its health check on an updated node halts the roll, and the good node is online"):
-            site.says("n1", roll("touch /srv/updated"), "has failed 3 times in a row", code=1)
+            site.says("n1", roll("touch /srv/updated"), "its health check", "so app goes back to n1", code=1)
             expect(sorted(updated(site)) == ["n2", "n3"], updated(site))
             site.wait_online(*site.lab.names)
             expect("standby" not in site.text("n1"), site.text("n1"))
+            site.wait_started("app", "n1")
         with suite.step("a corrected command repairs it"):
             site.says("n1", roll("rm -f /srv/updated", "--resume"), "the roll is complete")
             site.says("n1", "crm cluster health")
@@ -249,6 +269,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (dying_service, rare_monitors, crashing_node, crippled_nodes, excused_service, failing_promotion, failing_check,
-                 failing_check_of_a_clone, failing_check_of_a_primary, second_copy, missing_vote)
+    SCENARIOS = (dying_service, way_back, rare_monitors, crashing_node, crippled_nodes, excused_service, failing_promotion,
+                 failing_check, failing_check_of_a_clone, failing_check_of_a_primary, second_copy, missing_vote)
     main("roll-updates", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

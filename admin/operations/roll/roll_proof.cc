@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "admin/state/failures.h"
@@ -76,6 +77,14 @@ bool has_setting(const cib::Document& document, pugi::xml_node monitor, const ch
   return is_in(document.section("op_defaults"));
 }
 
+// A monitor whose failure the cluster ignores has a result too.
+bool counts_as_working(const pengine::InstanceVerdict& verdict, const cli::Tolerance& tolerance) {
+  using Kind = cli::Finding::Kind;
+  if (verdict.condition != pengine::Condition::kFailed)
+    return verdict.condition == pengine::Condition::kWorking;
+  return std::ranges::contains(tolerance.ignored, verdict.fails_check ? Kind::kDegraded : Kind::kBadUpdate);
+}
+
 Proof proof_of(const cib::Document& document, const std::string& node, pugi::xml_node history,
                std::optional<Seconds> wait, const cli::Tolerance& tolerance) {
   pugi::xml_node start;
@@ -129,12 +138,14 @@ std::vector<Proof> proofs_on(const cib::Document& document, const pengine::Clust
   std::vector<Proof> proofs;
   if (wait == Seconds(0)) return proofs;
   for (const pengine::ResourceStatus* service : managed_services(status)) {
-    for (const std::string& node : service->nodes) {
+    for (const auto& [node, verdict] : std::views::zip(service->nodes, service->verdicts)) {
       if (service->failed || std::ranges::count(members, member_of(status, node)) == 0) continue;
       const pugi::xml_node all = history_on(document, node);
       pugi::xml_node history = all.find_child_by_attribute("id", service->id.c_str());
       if (!history) history = all.find_child_by_attribute("id", cib::configured_id(service->id).c_str());
-      if (history) proofs.push_back(proof_of(document, node, history, wait, tolerance));
+      if (!history) continue;
+      proofs.push_back(proof_of(document, node, history, wait, tolerance));
+      proofs.back().is_given &= counts_as_working(verdict, tolerance);
     }
   }
   return proofs;
@@ -161,7 +172,7 @@ std::vector<Failure> failures_of(const cib::Document& document, const pengine::C
       failures.push_back({op.name() == "probe"
                               ? fmt::format("{}/{}/{}", op.node, op.key, op.rc)
                               : fmt::format("{}/{}/{}/{}", op.node, op.key, op.call, op.last_change),
-                          member_of(status, op.node), failure_sentence(op)});
+                          member_of(status, op.node), failure_sentence(op), op.resource});
   for (const pengine::NodeStatus& node : status.nodes)
     for (const pugi::xml_node history : history_on(document, node.name).children()) {
       const char* id = history.attribute("id").value();

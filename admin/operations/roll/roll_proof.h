@@ -41,6 +41,7 @@ Result<void> demand_monitor(cli::Session& session, const Proof& proof);
 struct Failure {
   std::string key;  // It differs if the failure happens again, except for a probe, which each start repeats.
   std::string member, text;
+  std::string resource = {};
 };
 // Of all but fencing devices, which may fail while their target reboots.
 std::vector<Failure> failures_of(const cib::Document& document, const pengine::ClusterStatus& status);

@@ -92,6 +92,13 @@ TEST(RollProof, ADegradedMonitorIsNoProofAndIsNotReplaced) {
   }
 }
 
+TEST(RollProof, AFailedMonitorIsNoProofEvenIfTheClusterIgnoresIt) {
+  const History history({kStart, {"monitor_10000", "monitor", 6, 1011, 10'000, 1}}, {kAbsent},
+                        R"(<op id="m" name="monitor" interval="10s" on-fail="ignore"/>)");
+  EXPECT_FALSE(history.proof().is_given);
+  EXPECT_TRUE(history.proof_ignoring(cli::Finding::Kind::kBadUpdate).is_given);
+}
+
 TEST(RollProof, TheWaitBeginsWhenTheStartHasEnded) {
   EXPECT_EQ(History({{"last_0", "start", 5, 1000, 0, 0, 30'000}, monitor_at(1030)}, {}).proof().due, 1041);
 }

@@ -35,6 +35,7 @@ Result<void> release(Workspace& workspace, const Record& record, LocalTime now, 
 }
 
 void put_record(const std::optional<Record>& record, Change& change) {
+  end_retreats(change.configuration(), record);
   pugi::xml_node pair = cib::roll::property(change.copy.mine),
                  section = change.configuration().make_section("crm_config");
   if (pair && !record) {
@@ -92,18 +93,23 @@ StandbyState standby_of(const cib::Document& document, const std::string& node, 
   return state;
 }
 
-Result<void> write_record(Workspace& workspace, const cib::Document& live, const Record& record) {
+Result<void> write_record(Workspace& workspace, const cib::Document& live, Record record,
+                          const Setback& setback) {
   const LocalTime now = local_time(workspace.context().now());
   const auto before = cib::roll::read(live);
   const bool held = before && before->holds_standby;
   Change change{WorkingCopy::of(live.clone())};
-  put_record(record, change);
   Result<void> done;
   if (record.holds_standby && !held)
     done = put_standby(record.node(), kHeldStandby, now, change);
   else if (held && !record.holds_standby && standby_of(live, before->node(), now).value == kHeldStandby)
     done = release(workspace, *before, now, change);
-  return done.and_then([&] { return commit_roll(workspace, change); });
+  if (!done) return done;
+  // Only now is the node online on paper that has waited in standby for its update.
+  if (before && before->halted.empty() && !record.halted.empty())
+    record.halted += add_retreats(change.copy.mine, setback, now);
+  put_record(record, change);
+  return commit_roll(workspace, change);
 }
 
 Result<void> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/operations/change.h"
+#include "admin/operations/roll/roll_retreat.h"
 #include "admin/operations/roll/roll_step.h"
 #include "admin/session/workspace.h"
 #include "cib/document/author.h"
@@ -16,7 +17,9 @@ struct StandbyState {
 StandbyState standby_of(const cib::Document& document, const std::string& node, LocalTime now);
 
 // These fail with kOld if the configuration is no longer that of `live`.
-Result<void> write_record(Workspace& workspace, const cib::Document& live, const Record& record);
+// If the record halts the roll, the same commit sends back the services that fail in the `setback`.
+Result<void> write_record(Workspace& workspace, const cib::Document& live, Record record,
+                          const Setback& setback = {});
 // Deletes the record. `last` is how it last was, if that is known. A node that was away keeps its standby, as
 // if a person had set it, because nobody has checked it since.
 Result<void> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "report/format/output.h"
 
@@ -123,6 +124,13 @@ void Watch::judge(const cli::Readiness& seen, const pengine::ClusterStatus& stat
       job_.trouble.empty())
     job_.trouble = cli::printable("the roll was overdue before " + record.node() + " was back in service");
   if (std::ranges::count(tolerance.ignored, Kind::kBadUpdate) == 0) facts.trouble = job_.trouble;
+}
+
+Setback Watch::setback(const Record& record) const {
+  const bool is_touched = job_.stage != Job::Stage::kWaiting || !job_.failure.empty();
+  const unsigned updated = std::max(record.turn + (is_touched ? 1 : 0), job_.repairs);
+  return {.updated = {std::from_range, record.nodes | std::views::take(updated)},
+          .failures = job_.trouble.empty() ? std::vector<std::string>() : job_.damage};
 }
 
 Result<void> Watch::demand_monitors(cli::Session& session, std::uint64_t now) const {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/operations/roll/roll_proof.h"
+#include "admin/operations/roll/roll_retreat.h"
 #include "admin/operations/roll/roll_step.h"
 #include "cli/crm/planned/roll_job.h"
 
@@ -20,6 +21,8 @@ class Watch {
                              const pengine::ClusterStatus& status, const Record& record, bool is_own_turn);
   // Fills in the objections, and what is new, missing or unproven. `seen` was gathered without a tolerance.
   void judge(const cli::Readiness& seen, const pengine::ClusterStatus& status, Facts& facts);
+  // At the node's own turn.
+  Setback setback(const Record& record) const;
   // Of the proofs that judge() has last missed, those that are due.
   Result<void> demand_monitors(cli::Session& session, std::uint64_t now) const;
 

@@ -185,7 +185,7 @@ class Worker {
         (void)session.wait_change(Seconds(1));
         break;
       case Step::Kind::kWrite:
-        return write_record(workspace, seen->document, step.record).transform([&] {
+        return write_record(workspace, seen->document, step.record, watch_.setback(*record)).transform([&] {
           if (!step.record.halted.empty()) job_.trouble.clear();  // It may be resumed before the next look.
           return false;
         });
