@@ -54,7 +54,8 @@ def _serve_with_clone(cluster: Cluster) -> None:
         lab.write(node, "/etc/init.d/httpd", web.INIT_SCRIPT.replace("start) ", "start) uname -n >>/run/lab/starts; ", 1), 0o755)
     cluster.load("n1", f'primitive fencing stonith:fence_bench params pcmk_host_list="{" ".join(lab.names)}"',
                  f"primitive web lsb:httpd op monitor interval=2s op start timeout={SLOW}s meta health-check=http://127.0.0.1/",
-                 "clone webs web meta interleave=true", f"primitive vip ocf:systole:IPaddr2 params ip={ADDRESS} op monitor interval=5s",
+                 "clone webs web meta interleave=true",
+                 f"primitive vip ocf:systole:IPaddr2 params ip={ADDRESS} op monitor interval=5s",
                  "order after Mandatory: webs vip", "colocation beside inf: vip webs", "location home vip 10: n2",
                  "rsc_defaults resource-stickiness=100")
     cluster.wait_running("vip", "n2")
@@ -145,7 +146,8 @@ def main() -> None:
             print(f"{name:17}FAILED: {error}", flush=True)
     if options.json:
         with options.json:
-            json.dump({"processors": os.cpu_count(), "load_before": load, "failed": failed, "results": results}, options.json, indent=1)
+            json.dump({"processors": os.cpu_count(), "load_before": load, "failed": failed, "results": results},
+                      options.json, indent=1)
     sys.exit(0 if not failed and all(each["met"] for each in results.values()) else 1)
 
 
