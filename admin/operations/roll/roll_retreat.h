@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "admin/edit/configuration.h"
-#include "base/time.h"
+#include "base/local_time.h"
 #include "cib/reading/roll.h"
 
 namespace systole::crm::roll {
