@@ -22,10 +22,11 @@ ROUNDING = 0.05
 def lateness(service: Service, end: Record) -> float:
     """By how much the record may miss the beginning of an outage.
 
-    A hang is dated from the start of the first failed check, which comes within one interval. A script's monitor finds a dead
-    server within one interval too. The end of a `Process`, a deleted address, a stop and a node's last heartbeat count at once.
+    A hang and errors are dated from the start of the first failed check, which comes within one interval. A script's monitor finds
+    a dead server within one interval too. The end of a `Process`, a deleted address, a stop and a node's last heartbeat count at
+    once.
     """
-    found_by_monitor = end.what is What.HUNG or (end.what is What.ENDED and service.agent is Agent.SCRIPT)
+    found_by_monitor = end.what in (What.HUNG, What.FAILING) or (end.what is What.ENDED and service.agent is Agent.SCRIPT)
     return DELAY + service.interval * found_by_monitor
 
 

@@ -7,8 +7,9 @@ import dataclasses
 import random
 from collections.abc import Callable, Iterator
 
+from containment import is_bound_to_role
 from draw import draw
-from plan import BRIEF, Command, Fault, Plan, Step
+from plan import BRIEF, OF_CHECKS, Command, Fault, Plan, Step
 from records import DRAWN
 from services import Agent, Attributes, Check, Constraint, Design, Form, Service, Unit
 from shapes import SHAPES, Shape
@@ -19,6 +20,9 @@ FAULTS_IN_A_ROUND = 3
 CRASHING = 25  # The least seconds of a program's crash loop. By then the cluster must have begun to slow it down.
 # The monitor's interval of a program that will crash. It limits the pause of a crash loop, which must hold a rest and a look.
 CRASHING_INTERVAL = 10
+# A check fails for the slowest monitor's failure and a start that times out. On one host, the longest pause and a start follow.
+LEAST_SECONDS: dict[Fault | Command, int] = {Fault.CRASHING_PROGRAM: CRASHING, Fault.BACKEND_FAILS_CHECK: 70,
+                                             Fault.HOST_FAILS_CHECK: 110}
 NAMES = {Agent.PROCESS: "program", Agent.SCRIPT: "server", Agent.ADDRESS: "address"}
 
 
@@ -102,12 +106,20 @@ def design(dice: Dice) -> Design:
 # Each fault, with the services that it can hit. A fault of a node hits a node of that service.
 TRIALS: dict[Fault | Command, Callable[[Service], bool]] = {
     Fault.CRASHING_PROGRAM: lambda each: each.agent is Agent.PROCESS,
-    Fault.HUNG_SERVER: lambda each: each.check is not None,
+    **dict.fromkeys((Fault.HUNG_SERVER, *OF_CHECKS), lambda each: each.check is not None),
     **dict.fromkeys((Fault.BROKEN_HOST, Fault.BROKEN_BACKEND), lambda each: each.agent is not Agent.ADDRESS),
     **dict.fromkeys((Fault.SERVICE, Fault.POWER, Fault.HANG, Fault.ISOLATION, Fault.RESTART, Command.STANDBY, Command.STOP),
                     lambda _: True),
 }
 TRIAL_NAMES = [act.value for act in TRIALS]
+
+
+def can_spread(drawn: Design, act: Fault | Command, name: str) -> bool:
+    """Whether its failures are near to another service: one that is ordered after its clone, or a primary that it must be with."""
+    if (own := drawn.unit_of(name)).form is Form.SINGLE:
+        return is_bound_to_role(drawn, name)
+    return act is Fault.HOST_FAILS_CHECK and any(
+        (tie.attributes.get("first"), tie.attributes.get("kind")) == (own.name, "Mandatory") for tie in drawn.constraints)
 
 
 def with_interval(drawn: Design, name: str, interval: int) -> Design:
@@ -128,11 +140,16 @@ def draw_with_services(seed: int, shape: Shape | None = None, only: str | None =
     dice, acts = Dice(seed, shape), acts_for(shape, only)
     first = acts.pop(seed % len(acts))
     chosen = [first, *dice.sample(acts, min(len(acts), FAULTS_IN_A_ROUND - 1))]
+    entangled = [act for act in chosen if act in OF_CHECKS and dice.chance(0.6)]  # Left to chance, few such faults could spread.
+
+    def victims(act: Fault | Command) -> list[str]:
+        return [name for name, each in drawn.services.items()
+                if TRIALS[act](each) and (act not in entangled or can_spread(drawn, act, name))]
     drawn = design(dice)
-    while not all(any(map(TRIALS[act], drawn.services.values())) for act in chosen):
+    while not all(map(victims, chosen)):
         drawn = design(dice)
-    trials = tuple(Step(0, act, seconds=CRASHING * (act is Fault.CRASHING_PROGRAM), number=dice.randrange(60),
-                        resource=dice.choice([each.name for each in drawn.services.values() if TRIALS[act](each)]))
+    trials = tuple(Step(0, act, seconds=LEAST_SECONDS.get(act, 0), number=dice.randrange(60),
+                        resource=dice.choice(victims(act)))
                    for act in chosen)
     # A rest always ends at the same point between two monitors, so each fault waits a little.
     trials = tuple(dataclasses.replace(step, at=round(dice.uniform(0, 4), 1)) for step in trials)

@@ -11,7 +11,7 @@ from lab import files, process
 from lab.client import HOST, LabError
 from lab.products import Manager
 from machines import Machines
-from plan import FAILOVER, TOKEN, Fault, Plan, Step, tolerated
+from plan import FAILOVER, OF_BACKENDS, OF_CHECKS, TOKEN, Fault, Plan, Step, tolerated
 from products import victims
 from records import APP, DB, What
 from services import Agent
@@ -41,7 +41,8 @@ class Faults:
                    Fault.STUCK_EXECUTOR: self._suspend, Fault.SLEEPING_COROSYNC: self._suspend,
                    Fault.DEAD_COROSYNC: self._kill_corosync, Fault.VOTELESS: self._cut_from_arbitrator,
                    Fault.HUNG_SERVER: self._suspend_server,
-                   **dict.fromkeys((Fault.CRASHING_PROGRAM, Fault.BROKEN_HOST, Fault.BROKEN_BACKEND), self._break_service),
+                   **dict.fromkeys((Fault.CRASHING_PROGRAM, Fault.BROKEN_HOST, Fault.BROKEN_BACKEND, *OF_CHECKS),
+                                   self._break_service),
                    **dict.fromkeys(SPOILED, self._spoil_disk),
                    **dict.fromkeys((Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.LINK), self._cut),
                    **dict.fromkeys(victims(self.product), lambda step, node: self._kill(step.act, node)),
@@ -237,11 +238,11 @@ class Faults:
 
     def _break_service(self, step: Step, node: str) -> Mend:
         """node/responder looks for the file."""
-        everywhere = step.act is Fault.BROKEN_BACKEND
+        everywhere = step.act in OF_BACKENDS
         path = self.machines.folder / "sabotage" / f"{'any' if everywhere else node}.{step.resource}.{step.act.value}"
         path.touch()
         mend = self._lasting(step, node, path.unlink, step.resource)
-        if step.act is not Fault.CRASHING_PROGRAM:
+        if step.act in (Fault.BROKEN_HOST, Fault.BROKEN_BACKEND):
             for host in self.truth.hosts(step.resource) if everywhere else [node]:
                 self._kill_service(dataclasses.replace(step, act=Fault.SERVICE), host)
         return mend

@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Iterator
 
 import agreement
+import containment
 import downtime
 import memory
 import promises
@@ -48,6 +49,7 @@ class Offence(enum.Enum):
     FALSE_VIEW = "false view"
     WRONG_DOWNTIME = "wrong down time"
     BROKEN_PREDICTION = "broken prediction"
+    SPREAD_FAILURE = "failure spread"
 
 
 # These fail a round even if the machine stalled.
@@ -315,7 +317,9 @@ def drawn_services(evidence: Evidence) -> Iterator[Violation]:
     for offence, check in ((Offence.TWO_COPIES, agreement.two_copies), (Offence.TWO_PRIMARIES, agreement.two_primaries),
                            (Offence.LEFT_DOWN, agreement.left_down), (Offence.FALSE_VIEW, agreement.false_views),
                            (Offence.FALSE_VERDICT, agreement.unreported_hangs), (Offence.WRONG_DOWNTIME, downtime.wrong_downtimes),
-                           (Offence.BROKEN_PREDICTION, agreement.broken_predictions)):
+                           (Offence.BROKEN_PREDICTION, agreement.broken_predictions), (Offence.LEFT_DOWN, containment.stranded),
+                           (Offence.SPREAD_FAILURE, containment.demoted_primaries),
+                           (Offence.SPREAD_FAILURE, containment.repeated_stops)):
         yield from (Violation(offence, *each) for each in check(evidence.shape, evidence.design, evidence.records))
 
 

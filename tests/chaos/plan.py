@@ -62,6 +62,8 @@ class Fault(enum.Enum):
     HUNG_SERVER = "hung-server"  # It gets SIGSTOP.
     BROKEN_HOST = "broken-host"  # The service is killed, and cannot start on that node.
     BROKEN_BACKEND = "broken-backend"  # The same on all nodes.
+    HOST_FAILS_CHECK = "host-fails-check"  # On one node, the server lives and answers every request with an error.
+    BACKEND_FAILS_CHECK = "backend-fails-check"  # The same on all nodes.
 
 
 SILENCES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
@@ -69,7 +71,10 @@ KILLS = (Fault.CRASH, Fault.CONTROLLER, Fault.EXECUTOR)
 SICK_DISKS = (Fault.HANGING_DISK, Fault.FAILING_DISK, Fault.READ_ONLY_DISK)
 OF_COROSYNC = (Fault.DEAD_COROSYNC, Fault.SLEEPING_COROSYNC)
 SICKNESSES = (*SICK_DISKS, Fault.STUCK_EXECUTOR, *OF_COROSYNC)  # Only draw_sickness.py draws them.
-OF_SERVICES = (Fault.CRASHING_PROGRAM, Fault.HUNG_SERVER, Fault.BROKEN_HOST, Fault.BROKEN_BACKEND)  # Only for drawn services.
+OF_CHECKS = (Fault.HOST_FAILS_CHECK, Fault.BACKEND_FAILS_CHECK)
+OF_BACKENDS = (Fault.BROKEN_BACKEND, Fault.BACKEND_FAILS_CHECK)
+# Only for drawn services.
+OF_SERVICES = (Fault.CRASHING_PROGRAM, Fault.HUNG_SERVER, Fault.BROKEN_HOST, Fault.BROKEN_BACKEND, *OF_CHECKS)
 SEPARATIONS = (*SILENCES, *OF_COROSYNC)  # The other nodes do not hear the node.
 BROKEN_STOPS = ("main-only", "group-only")  # The mutants of node/Process. They end the main process, or its process group.
 BY_COMMAND = "by-command"  # The detail of a RESTART that a chore has made.

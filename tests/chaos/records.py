@@ -19,6 +19,7 @@ class What(enum.Enum):
     DRAINING = "draining"
     ENDED = "ended"
     HUNG = "hung"  # The test has suspended it.
+    FAILING = "failing"  # It answers with errors.
     # About the program. The detail names a copy of it, as NODE.TIME, of which a process still lives.
     BESIDE = "beside"  # A new copy has found it.
     SURVIVED = "survived"  # It was found after a stop that the agent called a success.
@@ -92,7 +93,8 @@ class What(enum.Enum):
     WELL = "well"  # All services run, and nothing has happened for a while.
 
 
-STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED, What.HUNG)
+STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED, What.HUNG,
+          What.FAILING)
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
                 What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED, What.SET_ASIDE, What.RESUMED,
                 What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED, What.TOLD, What.PREDICTED, What.HELD,

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The rules about drawn services, on made-up records. Each must fire, and must spare its innocent neighbour."""
+import dataclasses
 import json
 import xml.etree.ElementTree as ET
 
@@ -12,7 +13,7 @@ from judge import Evidence, Offence, Verdict, judge
 from lab.harness import Suite, expect, main
 from plan import OF_SERVICES, Fault
 from records import Record
-from services import Agent, Check, Design, Form, Service, Unit
+from services import Agent, Check, Constraint, Design, Form, Service, Unit
 from shapes import SHAPES
 
 PROGRAM, WEB, SCRIPT, CLONE, STORE = NAMES = [f"drawn-{name}" for name in ("program", "web", "script", "clone", "store")]
@@ -25,15 +26,15 @@ WHOLE = [*(f"-9 n1 serving {name}" for name in NAMES), f"-9 n2 serving {CLONE}",
          f"-8 n1 primary {STORE}", "0 - opened"]
 
 
-def verdict(*story: str) -> Verdict:
+def verdict(*story: str, ties: tuple[Constraint, ...] = ()) -> Verdict:
     """All services run on n1, and the clones on n2 too."""
     records = sorted(map(Record.parse, [*WHOLE, *story]), key=lambda record: record.time)
-    return judge(Evidence(SHAPES["two"], records, {}, None, 0, DESIGN), finished=False)
+    return judge(Evidence(SHAPES["two"], records, {}, None, 0, dataclasses.replace(DESIGN, constraints=ties)), finished=False)
 
 
-def check(suite: Suite, title: str, offence: Offence | None, *story: str) -> None:
+def check(suite: Suite, title: str, offence: Offence | None, *story: str, ties: tuple[Constraint, ...] = ()) -> None:
     with suite.step(f"{title}: {offence.value if offence else 'no violation'}"):
-        found = verdict(*story)
+        found = verdict(*story, ties=ties)
         expect(found.offences == ([offence] if offence else []) and not found.expected, found)
 
 
@@ -132,6 +133,54 @@ def predictions(suite: Suite) -> None:
     check(suite, "the program has left the crash loop's node, and is down", broken, *loop, f"20 n2 began {PROGRAM} start")
 
 
+def broken_hosts(suite: Suite) -> None:
+    def broken(name: str, *story: str) -> tuple[str, ...]:
+        return f"5 n1 struck host-fails-check {name}", f"6 n1 failing {name}", *story, "80 n1 held host-fails-check"
+
+    def beside(own: str, other: str, **more: str) -> tuple[Constraint, ...]:
+        return Constraint("rsc_colocation", {"rsc": own, "with-rsc": other, "score": "INFINITY", **more}),
+
+    def banned(name: str) -> tuple[Constraint, ...]:
+        return Constraint("rsc_location", {"rsc": name, "node": "n2", "score": "-INFINITY"}),
+    down = Offence.LEFT_DOWN
+    check(suite, "a service leaves its broken host", None, *broken(WEB, f"20 n1 ended {WEB}", f"21 n2 serving {WEB}"))
+    check(suite, "it stays there", down, *broken(WEB))
+    check(suite, "it stays, although its clone runs on the other node", down, *broken(WEB), ties=beside(WEB, "drawn-clones"))
+    check(suite, "its clone does not run there", None, f"1 n2 ended {CLONE}", *broken(WEB), ties=beside(WEB, "drawn-clones"))
+    check(suite, "it is banned from the other node", None, *broken(WEB), ties=banned(WEB))
+    check(suite, "what must be with it is banned there", None, *broken(WEB), ties=beside(SCRIPT, WEB) + banned(SCRIPT))
+    check(suite, "another service is banned there", down, *broken(WEB), ties=banned(SCRIPT))
+    check(suite, "it must be with a primary", None, *broken(WEB), ties=beside(WEB, "drawn-stores", **{"with-rsc-role": "Promoted"}))
+    check(suite, "the other instance of a clone serves on", None, *broken(CLONE))
+    check(suite, "the other instance is stopped too", down, *broken(CLONE, f"20 n2 ended {CLONE}"))
+
+
+def bystanders(suite: Suite) -> None:
+    def during(fault: str, name: str, *story: str, node: str = "n2") -> tuple[str, ...]:
+        return f"5 {node} struck {fault} {name}", *story, f"80 {node} mended {fault} {name}"
+
+    def stops(node: str, name: str, count: int) -> list[str]:
+        return [f"{10 * number} {node} began {name} stop" for number in range(1, count + 1)]
+    spread, host, backend, demotion = Offence.SPREAD_FAILURE, "host-fails-check", "backend-fails-check", f"20 n1 demoting {STORE}"
+    check(suite, "a primary is demoted for a failing check", spread, *during(backend, WEB, demotion))
+    check(suite, "a primary is demoted for its failing replica", spread, *during(host, STORE, demotion))
+    check(suite, "a primary that fails its own check is demoted", None, *during(host, STORE, demotion, node="n1"))
+    check(suite, "a primary is demoted after the repair", None, *during(backend, WEB), f"90 n1 demoting {STORE}")
+    check(suite, "a primary follows a start that its agent has failed", None, *during("broken-host", WEB, demotion))
+    check(suite, "a primary needs the failing service", None, *during(backend, WEB, demotion),
+          ties=(Constraint("rsc_order", {"first": WEB, "then": "drawn-stores"}),))
+    check(suite, "a failing instance restarts a service, and then moves it", None, *during(host, CLONE, *stops("n2", WEB, 2)))
+    check(suite, "it stops that a third time", spread, *during(host, CLONE, *stops("n2", WEB, 3)))
+    check(suite, "a crashing instance may do that", None, *during("crashing-program", CLONE, *stops("n2", WEB, 3)))
+    check(suite, "but not a fourth time", spread, *during("crashing-program", CLONE, *stops("n2", WEB, 4)))
+    failed_start = stops("n2", CLONE, 2)
+    check(suite, "a service moves after the failed start", None, *during(host, CLONE, *failed_start, f"25 n1 began {WEB} stop"))
+    check(suite, "it is stopped for a later start", spread, *during(host, CLONE, *failed_start, f"75 n1 began {WEB} stop"))
+    check(suite, "the failing instance itself is stopped again and again", None, *during(host, CLONE, *stops("n2", CLONE, 6)))
+    check(suite, "a healthy instance is", spread, *during(host, CLONE, *stops("n1", CLONE, 3)))
+    check(suite, "the failing instance was the only one", None, f"1 n1 ended {CLONE}", *during(host, CLONE, *stops("n2", WEB, 6)))
+
+
 def safety(suite: Suite) -> None:
     check(suite, "a program starts beside its hung copy", Offence.TWO_COPIES, f"5 n1 hung {WEB}", f"9 n2 serving {WEB}")
     check(suite, "a program starts after its copy has ended", None, f"5 n1 ended {WEB}", f"9 n2 serving {WEB}")
@@ -195,4 +244,5 @@ def plans(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("chaos-views", places, findings, downtimes, predictions, safety, outputs, plans, needs_programs=False)
+    main("chaos-views", places, findings, downtimes, predictions, broken_hosts, bystanders, safety, outputs, plans,
+         needs_programs=False)

@@ -7,12 +7,13 @@ from collections.abc import Callable
 import visitor
 from agreement import REST, lost, unserved
 from commands import Administrator, Answer, Setting
+from containment import OF_HOSTS, is_bound_to_role, refuges
 from faults import Faults
 from lab.client import LabError
 from machines import Machines
-from plan import FAILOVER, OF_SERVICES, Command, Fault, Plan, Step
+from plan import FAILOVER, OF_BACKENDS, OF_SERVICES, Command, Fault, Plan, Step
 from records import What
-from services import Form
+from services import Agent, Design, Form
 from views import Reading, View, every_view, prediction
 
 LOSSES = (Fault.POWER, Fault.HANG, Fault.ISOLATION)
@@ -20,13 +21,25 @@ FAILURES = (Fault.SERVICE, *OF_SERVICES)
 LOOKING = 45  # Seconds in which a look must succeed. They hold two pauses of a crash loop.
 
 
-def event(step: Step, node: str, stopped: str) -> str:
-    """The fault in the words of what-if. That has none for a service that can start nowhere, and a stop costs the same."""
+def event(design: Design, step: Step, node: str, stopped: str) -> str:
+    """The fault in the words of what-if. That has none for a service that can work nowhere, and a stop costs the same.
+
+    That is also the lot of one that keeps failing beside a healthy primary, which is not demoted for it.
+    """
+    is_kept = design.unit_of(step.resource).form is Form.SINGLE and is_bound_to_role(design, step.resource)
+    for_good = f"{step.resource} fails for good on {node}"
     words: dict[Fault | Command, str] = {
         **dict.fromkeys(LOSSES, f"{node} dies"), Fault.RESTART: f"{node} leaves", Command.STANDBY: f"{node} standby",
-        **dict.fromkeys((Command.STOP, Fault.BROKEN_BACKEND), f"{stopped} stops"),
-        **dict.fromkeys((Fault.BROKEN_HOST, Fault.CRASHING_PROGRAM), f"{step.resource} fails for good on {node}")}
+        **dict.fromkeys((Command.STOP, *OF_BACKENDS), f"{stopped} stops"), Fault.BROKEN_HOST: for_good,
+        **dict.fromkeys((Fault.CRASHING_PROGRAM, Fault.HOST_FAILS_CHECK), f"{stopped} stops" if is_kept else for_good)}
     return words.get(step.act, f"{step.resource} fails on {node}")
+
+
+def returns_by_itself(design: Design, step: Step) -> bool:
+    """The cluster never gives up a start that has failed by its check. A checked `Process` that exits at once counts as such."""
+    service = design.services[step.resource]
+    return step.act is Fault.BACKEND_FAILS_CHECK or (
+        step.act is Fault.BROKEN_BACKEND and service.check is not None and service.agent is Agent.PROCESS)
 
 
 class Trials:
@@ -111,7 +124,7 @@ class Trials:
                 return False
             return time.time() >= began + step.seconds and all(seen(each, What.SUCCEEDED, step.resource, "stop") for each in hit)
         first, began = len(self.journal.records), time.time()
-        hit = self.truth.hosts(step.resource) if step.act in (Fault.BROKEN_BACKEND, Command.STOP) else [node]
+        hit = self.truth.hosts(step.resource) if step.act in (*OF_BACKENDS, Command.STOP) else [node]
         return handled
 
     def _try(self, step: Step) -> bool:
@@ -120,7 +133,8 @@ class Trials:
         stopped = step.resource if unit.form is Form.SINGLE else unit.name
         settings: dict[Fault | Command, Setting] = {Command.STANDBY: Setting(Command.STANDBY, node),
                                                     Command.STOP: Setting(Command.STOP, "-", stopped)}
-        promised = self._predict(step, event(step, node, stopped))
+        promised = self._predict(step, event(self.design, step, node, stopped))
+        must_move = step.act in OF_HOSTS and bool(refuges(self.design, self.truth, step.resource, node))
         handled = self._handled(step, node)
         self.machines.slow_boots.add(node)
         if setting := settings.get(step.act):
@@ -128,7 +142,8 @@ class Trials:
         else:
             self.faults.keep(step, node)
         awaited = {} if step.act is Fault.CRASHING_PROGRAM else promised  # A crash loop has had its time when it is handled.
-        self.machines.run_until(lambda: handled() and self._at_rest() and not lost(awaited, self.truth), FAILOVER)
+        self.machines.run_until(lambda: handled() and self._at_rest() and not lost(awaited, self.truth)
+                                and not (must_move and self.truth.answering(step.resource) <= {node}), FAILOVER + step.seconds)
         self.journal.note(node, What.HELD, step.act.value)
         self._look(since)
 
@@ -137,6 +152,8 @@ class Trials:
         if setting:
             self.administrator.insist(setting, step.number)
         elif step.act in FAILURES:
+            if returns_by_itself(self.design, step):
+                self._await_whole()  # The judge wants all services back here. The cleanup is only for the next fault.
             self.administrator.ask(["crm_resource", "--cleanup", "--resource", unit.name], via=step.number)
         self.machines.run_until(lambda: False, REST)
         whole = self._await_whole()
