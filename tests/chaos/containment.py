@@ -15,7 +15,7 @@ from spans import Blow, blows, stalled
 from truth import Truth
 from truthfulness import Lies
 
-OF_HOSTS = (Fault.BROKEN_HOST, Fault.HOST_FAILS_CHECK)
+OF_HOSTS = (Fault.BROKEN_HOST, Fault.CRASHING_PROGRAM, Fault.HOST_FAILS_CHECK)
 # These never end in a start that fails by its agent, after which a service may take a primary along, as under Pacemaker.
 REPEATING = (Fault.CRASHING_PROGRAM, *OF_CHECKS)
 # How often the failures of one instance may stop another service: for each failure that may restart it, and once to move it.

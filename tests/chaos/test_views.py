@@ -3,6 +3,7 @@
 import dataclasses
 import json
 import xml.etree.ElementTree as ET
+from unittest import mock
 
 import views
 from agreement import REST
@@ -10,6 +11,7 @@ from configuration import configuration
 from draw import KINDS
 from draw_services import DRAWN_SHAPES, TRIALS, draw_with_services
 from judge import Evidence, Offence, Verdict, judge
+from known_faults import KNOWN_FAULTS
 from lab.harness import Suite, expect, main
 from plan import OF_SERVICES, Fault
 from records import Record
@@ -126,11 +128,15 @@ def predictions(suite: Suite) -> None:
     loop = (f"5 n2 predicted crashing-program {json.dumps(on(PROGRAM, 'n2') | on(WEB, 'n1', fate='untouched'))}",
             f"6 n1 struck crashing-program {PROGRAM}", f"10 n1 ended {PROGRAM}", f"11 n1 began {PROGRAM} start",
             "50 n1 held crashing-program")
-    with suite.step("a crash loop that stays on its node is an expected failure"):
+    moved = f"20 n2 serving {PROGRAM}"
+    with suite.step("a crash loop that stays on its node breaks the prediction, and leaves the program down"):
+        expect(verdict(*loop).offences == [broken, Offence.LEFT_DOWN], verdict(*loop))
+    check(suite, "the program has left the crash loop's node", None, *loop, moved)
+    check(suite, "a bystander is down beside the crash loop", broken, *loop, moved, f"20 n1 ended {WEB}")
+    with (suite.step("a known fault excuses only its own offence"),
+          mock.patch.dict(KNOWN_FAULTS, known=(broken.value, lambda _shape, _records: iter([50.0])))):
         found = verdict(*loop)
-        expect(not found.violations and [name for name, _ in found.expected] == ["crash-loop-stays-on-its-node"], found)
-    check(suite, "a bystander is down beside the crash loop", broken, *loop, f"20 n1 ended {WEB}")
-    check(suite, "the program has left the crash loop's node, and is down", broken, *loop, f"20 n2 began {PROGRAM} start")
+        expect(found.offences == [Offence.LEFT_DOWN] and [name for name, _ in found.expected] == ["known"], found)
 
 
 def broken_hosts(suite: Suite) -> None:

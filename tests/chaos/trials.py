@@ -141,8 +141,7 @@ class Trials:
             self.administrator.impose(setting, step.number)
         else:
             self.faults.keep(step, node)
-        awaited = {} if step.act is Fault.CRASHING_PROGRAM else promised  # A crash loop has had its time when it is handled.
-        self.machines.run_until(lambda: handled() and self._at_rest() and not lost(awaited, self.truth)
+        self.machines.run_until(lambda: handled() and self._at_rest() and not lost(promised, self.truth)
                                 and not (must_move and self.truth.answering(step.resource) <= {node}), FAILOVER + step.seconds)
         self.journal.note(node, What.HELD, step.act.value)
         self._look(since)
