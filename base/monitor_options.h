@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <string>
 #include <string_view>
@@ -12,10 +13,20 @@ namespace systole {
 // One failed health check may be chance. After this many in a row, the service counts as not working.
 inline constexpr int kChecksThatConfirm = 2;
 
+// The default timeout of a start that waits for a check. It lasts until the program serves, and not only
+// until it runs.
+inline constexpr std::chrono::seconds kCheckedStartTimeout{120};
+
 // The check's URL. The names of its other options begin with this one.
 inline constexpr std::string_view kHealthCheck = "health-check";
 inline constexpr std::string_view kHealthCheckPassword = "health-check-password";
+inline constexpr std::string_view kHealthCheckSecret = "health-check-secret";
 inline constexpr std::string_view kHealthCheckFailures = "health-check-failures";
+inline constexpr std::string_view kHealthCheckStrict = "health-check-strict";
+// The id of a resource that starts later, and without which the check cannot pass.
+inline constexpr std::string_view kHealthCheckAfter = "health-check-after";
+// Its only value is Promoted.
+inline constexpr std::string_view kHealthCheckRole = "health-check-role";
 inline constexpr std::string_view kMonitorOnCrash = "monitor-on-crash";
 
 // Stands for "lrm://" in an action. A node of release 0.3.0 would look for a secret of the variable's name,
@@ -26,6 +37,22 @@ using HealthCheckOptions = std::map<std::string, std::string, std::less<>>;  // 
 
 inline bool is_health_check_option(std::string_view name) {
   return name == kHealthCheck || name.starts_with("health-check-");
+}
+
+// Whether the option can be kept outside the CIB, as a secret.
+inline bool is_health_check_secret(std::string_view name) {
+  return name == kHealthCheckPassword || name == kHealthCheckSecret;
+}
+
+// Whether a start is complete only when a health check has passed. `meta` maps the names of the resource's
+// meta attributes to their values.
+template <typename Meta>
+bool start_waits_for_check(const Meta& meta) {
+  const auto is_set = [&](std::string_view name) {
+    const auto found = meta.find(name);
+    return found != meta.end() && !found->second.empty();
+  };
+  return is_set(kHealthCheck) && !is_set(kHealthCheckAfter) && !is_set(kHealthCheckRole);
 }
 
 // The variable in which an action carries an option: CRM_meta_health_check for health-check.
@@ -46,7 +73,8 @@ inline std::string monitor_option_in(std::string_view variable) {
 }
 
 // The exit codes of systole-check, which reads each option from the variable OCF_RESKEY_NAME, and prints the
-// reason for its result.
-enum class CheckExit { kPassed = 0, kFailed = 1, kCannotRun = 2 };
+// reason for its result. Further lines have one of the two prefixes, and a member of CheckState.
+enum class CheckExit { kPassed = 0, kFailed = 1, kCannotRun = 2, kImpaired = 3 };
+inline constexpr std::string_view kImpairmentLine = "impairment=", kCertificateLine = "certificate-expires=";
 
 }  // namespace systole

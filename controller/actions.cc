@@ -179,6 +179,7 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.shutdown_lock = action.shutdown_lock();
   if (!waits_for_administrator(action)) r.obstacle = result.obstacle;
   r.clears_itself = !r.obstacle.empty();
+  r.check = result.check;
   r.failed_checks = result.failed_checks;
   r.failing_ms = to_ms(result.failing_for);
   if (r.obstacle == lrmd::kFailedCheck) r.exit_reason += " (the cluster tries again by itself)";

@@ -254,7 +254,7 @@ void Executor::State::finish(const std::string& name, std::optional<OpResult> re
 
 void Executor::State::deliver(const JobPtr& job, OpResult result) {
   const bool news = !job->reported || result.rc != job->last_rc || result.status != job->last_status ||
-                    result.failed_checks != job->last_failed_checks;
+                    result.failed_checks != job->last_failed_checks || result.check != job->last_check;
   if (job->answers_alarm && !finds_running(result))
     restarts.on_crash(job->op.resource, job->op.interval, ports.clock->now());
   if (news) job->changed_at = job->run_at;
@@ -262,6 +262,7 @@ void Executor::State::deliver(const JobPtr& job, OpResult result) {
   job->last_rc = result.rc;
   job->last_status = result.status;
   job->last_failed_checks = result.failed_checks;
+  job->last_check = result.check;
   if (result.status == OpStatus::kTimedOut) {
     log.warning("{} of {}: {} (machine starved for {} ms of it)", job->op.task, job->op.resource,
                 result.exit_reason, to_ms(result.starved));

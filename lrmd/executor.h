@@ -24,6 +24,7 @@
 #include <string>
 #include <vector>
 
+#include "base/check_state.h"
 #include "base/log.h"
 #include "base/ocf.h"
 #include "base/paths.h"
@@ -87,6 +88,7 @@ struct OpResult {
   // Of a recurring monitor: the health checks that have failed in a row, up to kChecksThatConfirm.
   int failed_checks = 0;
   Duration failing_for{};  // Since the first of those began, or since a remote node last answered.
+  CheckState check = {};
 };
 
 // Whether an agent has answered that its resource runs, in whichever role.

@@ -16,6 +16,32 @@ bool is_promoted(const OpResult& answer) {
   return answer.rc == ocf::kRunningPromoted || answer.rc == ocf::kDegradedPromoted;
 }
 
+CheckState state_in(const std::string& output) {
+  CheckState state;
+  for (const std::string& line : split(output.substr(std::min(output.find('\n'), output.size())), "\n")) {
+    if (line.starts_with(kImpairmentLine))
+      state.impairment = impairment_named(line.substr(kImpairmentLine.size()));
+    if (line.starts_with(kCertificateLine))
+      state.certificate_expires = number_from<std::int64_t>(line.substr(kCertificateLine.size())).value_or(0);
+  }
+  return state;
+}
+
+std::string_view impairment_words(Impairment impairment) {
+  switch (impairment) {
+    case Impairment::kBusy:
+      return "finds the server busy";
+    case Impairment::kRefused:
+      return "is refused by the server";
+    case Impairment::kLoading:
+      return "finds the server not ready yet";
+    case Impairment::kUnproven:
+    case Impairment::kNone:
+      break;
+  }
+  return "has not passed yet";
+}
+
 }  // namespace
 
 ProcessSpec check_invocation(const HealthCheckOptions& options, const Paths& paths, Duration patience) {
@@ -48,8 +74,9 @@ CheckAnswer check_answer(const HealthCheckOptions& options, const ProcessResult&
     case ProcessResult::End::kExited:
       break;
   }
-  const auto exit = static_cast<CheckExit>(std::min(process.code, static_cast<int>(CheckExit::kCannotRun)));
-  return {exit, clean(process.output.empty() ? process.errors : process.output)};
+  const bool is_known = process.code <= std::to_underlying(CheckExit::kImpaired);
+  return {is_known ? static_cast<CheckExit>(process.code) : CheckExit::kCannotRun,
+          clean(process.output.empty() ? process.errors : process.output), state_in(process.output)};
 }
 
 std::optional<HealthCheck> HealthCheck::of(const Operation& operation, Logger log) {
@@ -59,7 +86,7 @@ std::optional<HealthCheck> HealthCheck::of(const Operation& operation, Logger lo
   for (const auto& [variable, value] : operation.meta)
     if (const std::string name = monitor_option_in(variable); is_health_check_option(name))
       options[name] = value == kStoredCheckPassword ? kSecretReference : value;
-  if (!options.contains(kHealthCheck)) return std::nullopt;
+  if (recurs ? !options.contains(kHealthCheck) : !start_waits_for_check(options)) return std::nullopt;
   return HealthCheck(operation, std::move(options), std::move(log));
 }
 
@@ -67,7 +94,8 @@ HealthCheck::HealthCheck(const Operation& operation, HealthCheckOptions options,
     : log_(std::move(log)),
       options_(std::move(options)),
       starts_(operation.task == "start"),
-      monitor_(operation) {
+      monitor_(operation),
+      counts_failures_(start_waits_for_check(options_)) {
   // With an interval, because agents excuse in a probe what they call a failure otherwise.
   monitor_.task = "monitor";
   monitor_.interval = std::chrono::duration_cast<Milliseconds>(kBetweenMonitors);
@@ -93,12 +121,14 @@ void HealthCheck::on_agent(OpResult answer) {
   const bool runs = finds_running(answer);
   if (step_ == Step::kAgent) {
     result_ = std::move(answer);
-    step_ = runs ? Step::kCheck : Step::kDone;
+    const bool has_role = is_promoted(result_) || !options_.contains(kHealthCheckRole);
+    step_ = runs && has_role ? Step::kCheck : Step::kDone;
     // Many programs exit when their backend is down. It must not matter whether they do so within start_wait.
     if (starts_ && monitor_.agent == AgentId{"ocf", "systole", "Process"} &&
         result_.status == OpStatus::kDone && result_.rc == ocf::kGenericError)
       result_.obstacle = kFailedCheck;
   } else if (runs || answer.status != OpStatus::kDone) {
+    was_running_ |= runs;
     step_ = Step::kCheck;
   } else {
     fail_start("before the resource failed", answer.exit_reason);
@@ -110,21 +140,40 @@ void HealthCheck::on_check(const ProcessResult& process, Time now) {
   const CheckAnswer answer = check_answer(options_, process);
   const bool was_unrunnable = std::exchange(unrunnable_, answer.exit == CheckExit::kCannotRun);
   result_.exec_time += process.ran;
+  result_.check.certificate_expires = answer.state.certificate_expires;
   step_ = Step::kDone;
   if (unrunnable_) {
     if (!was_unrunnable)
       log_.warning("The health check of {} cannot be run: {}", monitor_.resource, answer.reason);
     if (!starts_) degrade("its health check cannot be run: " + answer.reason);
   } else if (answer.exit == CheckExit::kPassed) {
-    if (std::exchange(failures_, 0) > 0)
+    if (failures_ > 0 || impaired_since_)
       log_.notice("The health check of {} passes again", monitor_.resource);
+    failures_ = 0;
+    impaired_since_.reset();
+    counts_failures_ = true;
   } else {
-    if (!answer.reason.empty() || reason_.empty())
-      reason_ = answer.reason.empty() ? "No answer" : answer.reason;
-    if (starts_)
-      step_ = Step::kMonitor;
-    else
-      count_failure(now);
+    on_no_pass(answer, now);
+  }
+}
+
+void HealthCheck::on_no_pass(const CheckAnswer& answer, Time now) {
+  const bool is_answered = answer.exit == CheckExit::kImpaired;
+  // A check that the timeout has cut short tells nothing new.
+  if (!answer.reason.empty() || reason_.empty()) {
+    reason_ = answer.reason.empty() ? "No answer" : answer.reason;
+    is_loading_ = answer.state.impairment == Impairment::kLoading;
+  }
+  if (starts_) {
+    if (!is_answered || is_loading_) step_ = Step::kMonitor;
+  } else if (is_answered) {
+    failures_ = 0;
+    counts_failures_ = true;
+    impair(answer.state.impairment, now);
+  } else if (counts_failures_) {
+    count_failure(now);
+  } else {
+    impair(Impairment::kUnproven, now);
   }
 }
 
@@ -145,6 +194,16 @@ void HealthCheck::count_failure(Time now) {
                   failures_ > 1 ? fmt::format(" {} times in a row", failures_) : "", reason_);
 }
 
+void HealthCheck::impair(Impairment impairment, Time now) {
+  if (!impaired_since_) {
+    impaired_since_ = run_began_;
+    log_.notice("The health check of {} {}: {}", monitor_.resource, impairment_words(impairment), reason_);
+  }
+  result_.check.impairment = impairment;
+  result_.check.lasts = now - *impaired_since_ >= kLastingImpairment;
+  degrade(fmt::format("{} {}: {}", subject(), impairment_words(impairment), reason_));
+}
+
 void HealthCheck::degrade(std::string reason) {
   result_.rc = is_promoted(result_) ? ocf::kDegradedPromoted : ocf::kDegraded;
   result_.exit_reason = std::move(reason);
@@ -156,8 +215,11 @@ std::string HealthCheck::subject() const {
 }
 
 void HealthCheck::on_timeout() {
-  if (starts_ && step_ != Step::kDone && !reason_.empty())
-    fail_start(fmt::format("within {:g} s", static_cast<double>(monitor_.timeout.count()) / 1000));
+  if (!starts_ || step_ == Step::kDone || reason_.empty()) return;
+  fail_start(fmt::format("within {:g} s", static_cast<double>(monitor_.timeout.count()) / 1000));
+  if (was_running_)
+    result_.exit_reason += "; it was still running, so raise `op start timeout` if it needs longer";
+  result_.check.impairment = is_loading_ ? Impairment::kLoading : Impairment::kUnproven;
 }
 
 void HealthCheck::on_stop() {

@@ -6,6 +6,11 @@
 // A recurring monitor: when the agent has found the resource running, the check is run once. The monitor
 // fails when health-check-failures checks in a row have failed, and is "degraded" before that.
 // A check that cannot be run says nothing about the resource, and so the result is "degraded".
+//
+// A server that answers lives: if it is busy or refuses the login, a start is complete, and if it is loading,
+// the start goes on waiting. A monitor is "degraded" by all three.
+// Where no start waits for the check, a monitor counts failed checks only after the server's first answer.
+// Until then the check may lack another resource, and a restart would only lead to the same state again.
 #pragma once
 
 #include <optional>
@@ -24,6 +29,7 @@ ProcessSpec check_invocation(const HealthCheckOptions& options, const Paths& pat
 struct CheckAnswer {
   CheckExit exit = CheckExit::kCannotRun;
   std::string reason;  // One printable line, without secrets.
+  CheckState state = {};
 };
 CheckAnswer check_answer(const HealthCheckOptions& options, const ProcessResult& process);
 
@@ -55,7 +61,9 @@ class HealthCheck {
 
  private:
   HealthCheck(const Operation& operation, HealthCheckOptions options, Logger log);
+  void on_no_pass(const CheckAnswer& answer, Time now);
   void count_failure(Time now);
+  void impair(Impairment impairment, Time now);
   void degrade(std::string reason);
   std::string subject() const;
   void fail_start(std::string_view when, std::string_view more = {});
@@ -70,7 +78,11 @@ class HealthCheck {
   std::string reason_;  // Of the last check of this run that failed.
   int failures_ = 0;    // In a row.
   Time run_began_{}, failing_since_{};
+  std::optional<Time> impaired_since_;  // No check has passed since then.
   bool unrunnable_ = false;
+  bool is_loading_ = false;  // So the server has said in `reason_`.
+  bool counts_failures_;
+  bool was_running_ = false;  // Of a start: so the agent's last monitor has said.
 };
 
 }  // namespace systole::lrmd

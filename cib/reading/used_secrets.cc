@@ -25,7 +25,7 @@ std::vector<UsedSecret> used_secrets(const Document& document, std::string_view 
                            index.agent_part(resource, "class") == "stonith"});
       }
       for (const ConfigurationIndex::Pair& pair : index.pairs(owner, "meta_attributes"))
-        if (pair.name == kHealthCheckPassword && seen.insert(pair.name).second && pair.value == reference)
+        if (is_health_check_secret(pair.name) && seen.insert(pair.name).second && pair.value == reference)
           secrets.push_back({resource.attribute("id").value(), std::string(pair.name), false});
     }
   }

@@ -56,6 +56,11 @@ Entry entry(const Recorded& op, std::string id) {
   if (op.interval_ms > 0) e.emplace_back("degraded", op.degraded ? "true" : "false");
   if (op.failed_checks > 0) e.emplace_back(pengine::engine::kFailedChecks, std::to_string(op.failed_checks));
   if (op.failing_ms > 0) e.emplace_back(pengine::engine::kFailingFor, std::to_string(op.failing_ms));
+  if (op.check.impairment != Impairment::kNone)
+    e.emplace_back(pengine::engine::kImpairment, impairment_name(op.check.impairment));
+  if (op.check.lasts) e.emplace_back(pengine::engine::kImpairmentLasts, "true");
+  if (op.check.certificate_expires > 0)
+    e.emplace_back(pengine::engine::kCertificateExpires, std::to_string(op.check.certificate_expires));
   if (op.clears_itself) e.emplace_back(pengine::engine::kClearsItself, "true");
   if (!op.interrupted.empty()) e.emplace_back(pengine::engine::kInterrupted, op.interrupted);
   if (task == "start" && op.task != task && has_failed(op))
@@ -252,7 +257,8 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
     for (const char* name :
          {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot, pengine::engine::kNeedsRecovery,
           pengine::engine::kInterrupted, pengine::engine::kFailedReload, pengine::engine::kFailedChecks,
-          pengine::engine::kFailingFor, pengine::engine::kClearsItself})
+          pengine::engine::kImpairment, pengine::engine::kImpairmentLasts,
+          pengine::engine::kCertificateExpires, pengine::engine::kFailingFor, pengine::engine::kClearsItself})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }

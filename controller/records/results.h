@@ -70,8 +70,9 @@ struct Recorded {
   bool degraded = false;         // `rc` is the healthy counterpart of what the agent returned.
   std::string obstacle = {};     // The cause of this failure, if that can pass: see lrmd/watch/.
   bool clears_itself = false;    // There is such a cause. Unlike `obstacle`, this leaves the node.
-  int failed_checks = 0;         // These two are as in OpResult.
+  int failed_checks = 0;         // These three are as in OpResult.
   std::int64_t failing_ms = 0;
+  CheckState check = {};
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };

@@ -55,6 +55,9 @@ wire::Update to_wire(const HistoryUpdate& update) {
   w.set_clears_itself(op.clears_itself);
   w.set_failed_checks(static_cast<std::uint32_t>(op.failed_checks));
   w.set_failing_ms(op.failing_ms);
+  w.set_impairment(std::string(impairment_name(op.check.impairment)));
+  w.set_impairment_lasts(op.check.lasts);
+  w.set_certificate_expires(op.check.certificate_expires);
   for (const Entry& entry : update.entries) w.add_entries(entry.front().second);
   w.set_counts(update.failure.has_value());
   w.set_fatal(update.failure && update.failure->fatal);
@@ -96,7 +99,8 @@ Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) 
       .degraded = w.degraded(),
       .clears_itself = w.clears_itself(),
       .failed_checks = static_cast<int>(std::min<std::uint32_t>(w.failed_checks(), kChecksThatConfirm)),
-      .failing_ms = in_range(w.failing_ms())};
+      .failing_ms = in_range(w.failing_ms()),
+      .check = {impairment_named(w.impairment()), w.impairment_lasts(), in_range(w.certificate_expires())}};
   if (!w.restart_digest().empty() && is_plain_word(w.restart_parameters(), kLongText))
     op.restart = RestartRecord{w.restart_parameters(), w.restart_digest()};
   HistoryUpdate update{op, history_entries(op)};

@@ -31,6 +31,7 @@ struct Job {
   int last_rc = 0;
   OpStatus last_status{};
   int last_failed_checks = 0;
+  CheckState last_check;
   WallTime changed_at{};
   bool alarmed = false;          // Its next run is due to a watch.
   bool answers_alarm = false;    // Its present run is.

@@ -85,6 +85,20 @@ std::optional<OnFail> policy_of_promoted_monitor(const Configuration& config, co
   return std::nullopt;
 }
 
+// Whether the administrator has stopped a part of the resource, or a member before it in its group, or has
+// taken it over for a maintenance.
+bool may_be_down_on_purpose(const Configuration& config, ResourceId resource) {
+  if (!resource) return false;
+  std::vector<ResourceId> needed = config.primitives(resource);
+  if (const ResourceId group = config[resource].parent;
+      group && config[group].kind == Resource::Kind::kGroup && config.arrangement(group).ordered)
+    needed.insert(needed.end(), config[group].children.begin(),
+                  std::ranges::find(config[group].children, resource));
+  return config.settings(resource).maintenance || std::ranges::any_of(needed, [&](ResourceId id) {
+           return config.settings(id).target_role == Role::kStopped;
+         });
+}
+
 }  // namespace
 
 const Operation* find_operation(const Definition& definition, std::string_view name, Milliseconds interval) {
@@ -115,13 +129,16 @@ void add_monitor_options(const Configuration& config, const Call& call, Attribut
   // Only the resource's own options count, so that an action and its digest agree.
   variables.erase_if([](const auto& each) { return !monitor_option_in(each.first).empty(); });
   const bool monitors = call.name == "monitor" && call.interval.count() > 0;
-  if (!monitors && call.name != "start") return;
   const Definition& definition = config.definition(call.resource);
+  if (!monitors && (call.name != "start" || !start_waits_for_check(definition.meta))) return;
   const Operation* op = monitors ? find_operation(definition, call.name, call.interval) : nullptr;
   if (op && op->role == Role::kStopped) return;
   if (monitors && cib::is_false(definition.meta.get(kMonitorOnCrash)))
     variables[action_variable(kMonitorOnCrash)] = "false";
   if (definition.meta.get(kHealthCheck).empty()) return;
+  if (const auto needed = definition.meta.get(kHealthCheckAfter);
+      !needed.empty() && may_be_down_on_purpose(config, config.find_resource(needed)))
+    return;
   for (const auto& [name, value] : definition.meta)
     if (is_health_check_option(name) && !value.empty())
       variables[action_variable(name)] = value == "lrm://" ? kStoredCheckPassword : value;
@@ -132,8 +149,10 @@ Milliseconds call_timeout(const Configuration& config, const Call& call) {
   const Operation* op = find_operation(definition, call.name, call.interval);
   if (!op && call.name == "monitor" && call.interval.count() == 0) op = most_frequent_monitor(definition);
   const Call timed{call.resource, call.node, call.name, op ? op->interval : call.interval};
+  const bool waits = call.name == "start" && start_waits_for_check(definition.meta);
   return Milliseconds(
-      parse_interval_ms(configured_options(config, timed, op).get("timeout"), kDefaultTimeoutMs));
+      parse_interval_ms(configured_options(config, timed, op).get("timeout"),
+                        waits ? Milliseconds(kCheckedStartTimeout).count() : kDefaultTimeoutMs));
 }
 
 AttributeMap call_options(const Configuration& config, const Call& call) {

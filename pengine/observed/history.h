@@ -26,6 +26,10 @@ inline constexpr const char* kFailedReload = "failed-reload";
 // Attributes of a monitor's entry: OpResult::failed_checks, and OpResult::failing_for in milliseconds.
 inline constexpr const char* kFailedChecks = "failed-checks";
 inline constexpr const char* kFailingFor = "failing-for";
+// Attributes of the entry of a start or a monitor: the members of OpResult::check.
+inline constexpr const char* kImpairment = "impairment";
+inline constexpr const char* kImpairmentLasts = "impairment-lasts";
+inline constexpr const char* kCertificateExpires = "certificate-expires";
 // The attribute of a failure that its node takes back by itself when the cause has passed.
 inline constexpr const char* kClearsItself = "clears-itself";
 
