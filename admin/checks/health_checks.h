@@ -1,4 +1,4 @@
-// What a commit finds out about the health checks of resources (base/monitor_options.h).
+// How a commit tries the health checks of resources (base/monitor_options.h).
 #pragma once
 
 #include "admin/edit/note.h"
@@ -7,14 +7,12 @@
 
 namespace systole::crm {
 
-// Checks that are invalid, that are set where they have no effect, or that no monitor repeats. Pure.
-Notes health_check_mistakes(const cib::Document& document);
-
 // Tries each new or changed check on the members where its resource runs. One that fails is an error, because
 // it would take a working service down.
 Notes try_health_checks(Workspace& workspace, const cib::Document& before, const cib::Document& after);
 
-// The same for a password that is about to be stored as a secret.
-Notes try_check_password(cli::Session& session, const std::string& id, const std::string& password);
+// The same for an option that is about to be stored as a secret.
+Notes try_check_secret(cli::Session& session, const std::string& id, const std::string& option,
+                       const std::string& value);
 
 }  // namespace systole::crm

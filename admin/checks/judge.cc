@@ -1,10 +1,10 @@
 #include "admin/checks/judge.h"
 
 #include "admin/checks/addresses.h"
-#include "admin/checks/health_checks.h"
 #include "admin/checks/metadata.h"
 #include "admin/checks/rule_dates.h"
 #include "admin/checks/shared_sets.h"
+#include "admin/findings/checks/check_mistakes.h"
 #include "admin/findings/config/configuration.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
@@ -154,7 +154,8 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
 
   append(notes, shared_set_changes(old, after));
   append(notes, redivided_addresses(old, after));
-  append(notes, new_notes(&old, after, health_check_mistakes));
+  append(notes,
+         new_notes(&old, after, [&](const cib::Document& each) { return health_check_mistakes(each, now); }));
   if (deep) {
     append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
     append(notes, new_notes(&old, after, false_fence_devices));

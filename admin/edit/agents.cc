@@ -217,7 +217,10 @@ bool is_run_unasked(string_view action, pugi::xml_node resource) {
 }
 
 void check_operations(pugi::xml_node resource, const Agent& agent, string_view default_timeout,
-                      Checked& checked) {
+                      string_view default_of_start, Checked& checked) {
+  const auto default_of = [&](string_view name) {
+    return name == "start" ? default_of_start : default_timeout;
+  };
   std::set<string_view> configured;
   std::set<std::pair<string_view, std::int64_t>> recurring;
   std::set<std::pair<string_view, string_view>> single;  // Name and role.
@@ -243,14 +246,15 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
     if (!known && !agent.actions.empty()) report_unannounced(resource, op, agent, checked);
     if (advised == nullptr) continue;
     const auto own = own_timeout(op);
-    check_timeout(resource, name, own.empty() ? default_timeout : own, advised->attribute("timeout"),
+    check_timeout(resource, name, own.empty() ? default_of(name) : own, advised->attribute("timeout"),
                   own.empty(), checked);
   }
   // These are checked with the object that defines them.
   for (const auto op : borrowed_operations(resource)) configured.insert(attr(op, "name"));
   for (const auto& action : agent.actions)
     if (is_run_unasked(action.name, resource) && !configured.contains(action.name))
-      check_timeout(resource, action.name, default_timeout, action.attribute("timeout"), true, checked);
+      check_timeout(resource, action.name, default_of(action.name), action.attribute("timeout"), true,
+                    checked);
 }
 
 }  // namespace
@@ -349,7 +353,7 @@ std::string format_agent_info(const Agent& agent) {
 }
 
 Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node>& sets, const Agent& agent,
-                       string_view default_timeout) {
+                       string_view default_timeout, std::optional<string_view> default_of_start) {
   Checked checked;
   const auto id = attr(resource, "id");
   std::set<string_view> given;  // Never holds the empty name.
@@ -379,7 +383,7 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
       if (parameter.required && !parameter.deprecated && !given.contains(parameter.name) &&
           !given.contains(parameter.obsoletes) && !filled_in(agent, parameter.name) && !parameter.has_default)
         checked.errors.push_back(fmt::format("{}: required parameter {} not defined", id, parameter.name));
-  check_operations(resource, agent, default_timeout, checked);
+  check_operations(resource, agent, default_timeout, default_of_start.value_or(default_timeout), checked);
   return checked;
 }
 

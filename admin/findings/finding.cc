@@ -37,6 +37,7 @@ const char* Finding::kind_name() const {
                                      "crash-loop",
                                      "ran-twice",
                                      "unmonitored",
+                                     "certificate",
                                      "kept-off",
                                      "stuck-action",
                                      "work-undone",

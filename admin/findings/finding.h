@@ -77,6 +77,7 @@ struct Finding {
     kCrashLoop,
     kRanTwice,
     kUnmonitored,
+    kCertificate,
     kKeptOff,
     kStuckAction,
     kWorkUndone,

@@ -7,6 +7,8 @@
 
 #include "admin/findings/causes/causes.h"
 #include "admin/findings/checklist.h"
+#include "admin/findings/checks/check_mistakes.h"
+#include "admin/findings/checks/check_results.h"
 #include "admin/findings/config/alert_silences.h"
 #include "admin/findings/config/configuration.h"
 #include "admin/findings/config/idle_constraints.h"
@@ -113,10 +115,12 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   check_services(status);
   append(findings_, outdated_import_findings(document));
   append(findings_, agent_findings(document, local_time(in_.now)));
+  append(findings_, check_result_findings(document, status, local_time(in_.now)));
   append(findings_, unmonitored_findings(status));
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));
   append(findings_, option_findings(document));
+  append(findings_, crm::check_mistake_findings(document, local_time(in_.now)));
   append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
   append(findings_, bad_silence_findings(document, local_time(in_.now)));

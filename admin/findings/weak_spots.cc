@@ -1,6 +1,7 @@
 #include "admin/findings/weak_spots.h"
 
 #include "admin/edit/configuration.h"
+#include "admin/findings/checks/check_results.h"
 #include "base/ocf.h"
 #include "base/shell_quoted.h"
 #include "cib/reading/nodes.h"
@@ -105,6 +106,7 @@ Findings agent_findings(const cib::Document& document, LocalTime now) {
       for (const pugi::xml_node op : history) {
         auto finding = agent_finding(document, op, node);
         if (!finding) continue;
+        add_impairment(op, *finding);
         if (finding->kind == Finding::Kind::kMissingAgent && finding->grade == Finding::Grade::kNote &&
             state.attribute("remote_node").as_bool() &&
             has_stashed_secret(document, now, finding->object, node)) {

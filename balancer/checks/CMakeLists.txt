@@ -13,7 +13,7 @@ endforeach()
 compile_apart(mysql_probe.cc)
 component(balancer_checks
   DIRECTORIES . WITHOUT ${left_out}
-  USES base shared_library
+  USES balancer_config base shared_library
   LINKS PkgConfig::CHECK_LIBRARIES with_LDAP with_MYSQL with_PGSQL OpenSSL::SSL OpenSSL::Crypto)
 # Newer c-ares deprecates the functions that we call, and Debian 12's lacks their successors.
 target_compile_definitions(balancer_checks PRIVATE CARES_NO_DEPRECATED)

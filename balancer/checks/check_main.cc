@@ -3,25 +3,18 @@
 //
 //   systole-check PATIENCE    repeats a check that fails, for up to so many milliseconds
 //   systole-check validate    only says whether the check can be run on this host
-#include <poll.h>
 #include <unistd.h>
 
 #include <span>
 
 #include "balancer/checks/checker.h"
-#include "balancer/config/resource_check.h"
-#include "balancer/config/system.h"
+#include "balancer/checks/resource_run.h"
 #include "base/os/process/user.h"
 #include "base/text.h"
 #include "base/version_option.h"
 
 namespace systole::balancer {
 namespace {
-
-struct CheckEnd {
-  CheckExit exit;
-  std::string reason;
-};
 
 HealthCheckOptions options_in_environment() {
   constexpr std::string_view kPrefix = "OCF_RESKEY_";
@@ -43,38 +36,6 @@ void give_up_root() {
   if (::geteuid() == 0) std::ignore = become_user({kNobody, kNobody, std::vector<gid_t>()});
 }
 
-std::optional<Address> address_of(const std::string& host) {
-  if (const auto address = parse_address(host)) return address;
-  const auto ipv4 = real_system().resolve_host(host, Family::kIpv4);
-  return ipv4 ? ipv4 : real_system().resolve_host(host, Family::kIpv6);
-}
-
-CheckEnd run_until_passed(Check check, Milliseconds patience) {
-  using Clock = std::chrono::steady_clock;
-  const auto address = address_of(check.address);
-  if (!address) {
-    ::poll(nullptr, 0, static_cast<int>(patience.count()));
-    return {CheckExit::kFailed, fmt::format("The host name {} has no address", check.address)};
-  }
-  check.address = to_string(*address);
-  check.interval = Milliseconds(check.login.empty() ? 50 : 500);
-  const auto last_try = Clock::now() + patience;
-  std::optional<CheckEnd> end;
-  const auto checker = Checker::create(Logger(), [&](CheckId, const CheckResult& result) {
-    if (result.healthy || Clock::now() >= last_try)
-      end = {result.healthy ? CheckExit::kPassed : CheckExit::kFailed, result.reason};
-  });
-  if (!checker) return {CheckExit::kCannotRun, checker.error().message};
-  (*checker)->set({&check});
-  // The checker gives no result for a run that this host could not make.
-  const auto given_up = last_try + 2 * check.timeout + Seconds(2);
-  while (!end && Clock::now() < given_up) {
-    pollfd ready{(*checker)->descriptor(), POLLIN, 0};
-    if (::poll(&ready, 1, 1000) > 0) (*checker)->process();
-  }
-  return end.value_or(CheckEnd{CheckExit::kCannotRun, "This host lacks memory, descriptors or ports"});
-}
-
 CheckEnd run(std::span<char*> words) {
   const std::string_view word = words.size() == 1 ? words[0] : "";
   const auto patience = number_from<std::uint16_t>(word);
@@ -82,11 +43,11 @@ CheckEnd run(std::span<char*> words) {
     return {CheckExit::kCannotRun, "systole-check is run by the cluster for a resource with health-check"};
   const auto check = read_resource_check(options_in_environment());
   if (!check) return {CheckExit::kCannotRun, check.error().message};
-  if (const auto valid = validate_check(*check); !valid)
+  if (const auto valid = validate_check(check->check); !valid)
     return {CheckExit::kCannotRun, valid.error().message};
   if (!patience) return {CheckExit::kPassed, ""};
   give_up_root();
-  return run_until_passed(*check, Milliseconds(*patience));
+  return run_resource_check(*check, addresses_of(check->check.address), Milliseconds(*patience));
 }
 
 }  // namespace
@@ -95,6 +56,6 @@ CheckEnd run(std::span<char*> words) {
 int main(int argc, char** argv) {
   if (systole::answered_version(argc, argv)) return 0;
   const auto end = systole::balancer::run(std::span(argv, static_cast<std::size_t>(argc)).subspan(1));
-  fmt::print("{}\n", end.reason);
+  fmt::print("{}", end.output());
   return static_cast<int>(end.exit);
 }

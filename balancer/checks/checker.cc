@@ -75,6 +75,8 @@ ProbePtr make_probe(Context& context, const Check& check, CheckKind kind) {
       break;
     case CheckKind::kRadius:
       return radius_probe(context, check);
+    case CheckKind::kRedis:
+      return redis_probe(context, check);
     case CheckKind::kSimpleTcp:
       return check.udp ? simple_udp_probe(context, check) : simple_tcp_probe(context, check);
     case CheckKind::kSip:

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "balancer/config/check.h"
+#include "base/check_state.h"
 #include "base/log.h"
 #include "base/result.h"
 
@@ -22,6 +23,9 @@ struct CheckResult {
   std::string reason;                  // One short line of printable ASCII: "Connection refused".
   std::optional<int> weight;           // From a dynamic external check: replaces the configured weight.
   std::int64_t weight_adjustment = 0;  // From a dynamic file check: added to the weight.
+  // These two are for the checks of resources. A director takes an impaired server out like any other.
+  Impairment impairment = Impairment::kNone;
+  std::int64_t certificate_expires = 0;  // As in CheckState.
 };
 
 // Why the check can never pass (a bad regular expression, an unknown user, oracle), if so. Sends nothing.

@@ -109,7 +109,9 @@ class DnsProbe final : public Probe {
 
   Outcome judge(int status, const unsigned char* reply, int size) {
     if (!check_.dns_type.empty() && status == ARES_ENODATA) return passed("Answered without records");
-    if (status != ARES_SUCCESS) return library_failure(ares_strerror(status));
+    if (status != ARES_SUCCESS)
+      return library_failure(ares_strerror(status),
+                             status == ARES_EREFUSED ? Impairment::kRefused : Impairment::kNone);
     if (!check_.dns_type.empty() || question_.type == ns_t_ns) return passed("Answered");
     const std::vector<std::string> answers = answers_in(reply, size, question_.type);
     Search search(context_.pattern(check_.receive, {"multiline"}));

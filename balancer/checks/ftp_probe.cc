@@ -21,6 +21,11 @@ std::uint16_t passive_port(std::string_view reply) {
   return port <= UINT16_MAX ? static_cast<std::uint16_t>(port) : std::uint16_t{0};
 }
 
+Impairment ftp_impairment(std::string_view reply) {
+  if (reply.starts_with("421")) return Impairment::kBusy;
+  return is_one_of(reply.substr(0, 3), "332 530 532 534") ? Impairment::kRefused : Impairment::kNone;
+}
+
 class FtpDownload final : public StreamProbe {
  public:
   FtpDownload(Context& context, const Check& check, std::uint16_t port)
@@ -53,8 +58,12 @@ class FtpProbe final : public LineProbe {
       last_line_ = std::string(line.substr(0, 3)) + ' ';
     if (!line.starts_with(last_line_)) return;
     last_line_.clear();
+    // 120 says when the server will greet.
+    delay_ = line.starts_with("120") ? std::optional(failed(line, Impairment::kLoading)) : std::nullopt;
     if (!line.starts_with('1')) on_reply(line);
   }
+
+  std::optional<Outcome> outcome_so_far() override { return delay_; }
 
   void on_reply(std::string_view reply) {
     if (last_ == "USER" && reply.starts_with("331"))
@@ -65,7 +74,7 @@ class FtpProbe final : public LineProbe {
       const bool suffices =
           check_.dialect == Dialect::kLdirectord && check_.receive.empty() && last_ != "Greeting";
       return leave(suffices ? passed(fmt::format("Greeting succeeded, {} failed: {}", last_, reply))
-                            : failed(fmt::format("{} failed: {}", last_, reply)));
+                            : failed(fmt::format("{} failed: {}", last_, reply), ftp_impairment(reply)));
     }
     if (last_ == "Greeting") return command("USER", check_.login.empty() ? "anonymous" : check_.login);
     if (last_ == "USER" || last_ == "PASS")
@@ -95,6 +104,7 @@ class FtpProbe final : public LineProbe {
 
   std::string_view last_ = "Greeting";
   std::string last_line_;
+  std::optional<Outcome> delay_;
   bool confirmed_ = false;
   Timer downloaded_{context_.poller, [this] { conclude(); }};
   std::optional<FtpDownload> download_;

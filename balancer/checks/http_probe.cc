@@ -73,6 +73,7 @@ std::optional<HttpRequest> first_request(const Check& check, const CheckUrl& url
     if (is_keepalived || (check.dialect == Dialect::kOwn && check.port != (check.tls ? 443 : 80)))
       request->host_header += ":" + std::to_string(check.port);
   }
+  if (request && !check.http.login.empty()) request->login = check.http.login;
   if (request && !url.virtualhost.empty()) request->host_header = url.virtualhost;
   return request;
 }
@@ -134,6 +135,7 @@ class HttpProbe final : public Probe {
   void on_fetched() {
     Outcome result = *fetch_->outcome();
     fetch_.reset();
+    certificate_expires_ = std::max(certificate_expires_, result.result.certificate_expires);
     if (!result.result.healthy) return finish(result);
     if (check_.http.follow_redirects) {
       if (auto next = redirected(request_, *response_, check_.dialect)) {
@@ -143,6 +145,9 @@ class HttpProbe final : public Probe {
       }
     }
     result = response_->judge();
+    // Without a login, 401 is an unexpected status like any other.
+    if (!result.result.healthy && response_->status == 401 && !request_.login.empty())
+      result.result.impairment = Impairment::kRefused;
     if (!result.result.healthy && check_.http.urls.size() > 1)
       result = failed(url().path + ": " + result.result.reason);
     if (!result.result.healthy || ++index_ >= check_.http.urls.size()) return finish(std::move(result));

@@ -51,6 +51,28 @@ std::size_t ldap_message_size(std::string_view bytes) {
   return 2 + digits + size;
 }
 
+Impairment ldap_impairment(ber_int_t code, bool of_bind) {
+  switch (code) {
+    case LDAP_BUSY:
+    case LDAP_ADMINLIMIT_EXCEEDED:
+      return Impairment::kBusy;
+    case LDAP_UNAVAILABLE:
+      return Impairment::kLoading;
+    case LDAP_AUTH_METHOD_NOT_SUPPORTED:
+    case LDAP_STRONG_AUTH_REQUIRED:
+    case LDAP_CONFIDENTIALITY_REQUIRED:
+    case LDAP_INAPPROPRIATE_AUTH:
+    case LDAP_INVALID_CREDENTIALS:
+    case LDAP_INSUFFICIENT_ACCESS:
+      return Impairment::kRefused;
+    case LDAP_CONSTRAINT_VIOLATION:  // Servers say these of a locked account.
+    case LDAP_UNWILLING_TO_PERFORM:
+      return of_bind ? Impairment::kRefused : Impairment::kNone;
+    default:
+      return Impairment::kNone;
+  }
+}
+
 class LdapProbe final : public StreamProbe {
  public:
   LdapProbe(Context& context, const Check& check) : StreamProbe(context, check, check.tls) {}
@@ -97,7 +119,8 @@ class LdapProbe final : public StreamProbe {
     if (libldap().ber_scanf(message, "{e", &code) == LBER_ERROR) return false;
     if (code != LDAP_SUCCESS) {
       finish(failed(fmt::format("{} failed: {}", type == LDAP_RES_BIND ? "Bind" : "Search",
-                                libldap().ldap_err2string(code))));
+                                libldap().ldap_err2string(code)),
+                    ldap_impairment(code, type == LDAP_RES_BIND)));
     } else if (type == LDAP_RES_BIND) {
       if (last_id_ != 1) return false;
       send_message("{it{seeiibts{}}}", LDAP_REQ_SEARCH, check_.request.c_str(), LDAP_SCOPE_BASE,

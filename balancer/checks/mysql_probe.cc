@@ -4,6 +4,7 @@
 
 #include "balancer/checks/socket.h"
 #include "base/os/shared_library.h"
+#include "base/text.h"
 
 namespace systole::balancer::checks {
 namespace {
@@ -35,6 +36,47 @@ const Libmariadb& libmariadb() {
   static Libmariadb library;
   if (!library.loaded()) library = {};  // It may have been installed since.
   return library;
+}
+
+// By the error numbers of MariaDB's and MySQL's manuals. Neither's header has those of the other.
+Impairment mysql_impairment(unsigned error, std::string_view message) {
+  // With TLS, the client has a number of its own for what the server says in place of its greeting.
+  constexpr std::string_view kUnverified = "cannot be verified: ";
+  if (const std::size_t at = message.find(kUnverified); at != message.npos)
+    error = leading_number<unsigned>(message.substr(at + kUnverified.size()));
+  switch (error) {
+    case 1040:  // Too many connections,
+    case 1203:  // or too many of this user.
+    case 1135:  // No thread can be created.
+    case 1226:  // The user has reached a limit.
+      return Impairment::kBusy;
+    case 1044:  // Access is denied to the database,
+    case 1045:  // to the user,
+    case 1698:
+    case 1142:  // or to a table, a column, a command or a routine.
+    case 1143:
+    case 1227:
+    case 1370:
+    case 1129:  // The host is blocked,
+    case 1130:  // or has no account.
+    case 1820:  // The password has expired.
+    case 1862:
+    case 3118:  // The account is locked or blocked.
+    case 3955:
+    case 4150:
+    case 4151:
+    case 1251:  // The server and the client share no method of authentication.
+    case 1524:
+    case 2059:
+    case 5010:
+    case 3159:  // The server demands TLS.
+    case 3032:  // It admits only administrators.
+      return Impairment::kRefused;
+    case 1047:  // A Galera node is not synchronised.
+      return Impairment::kLoading;
+    default:
+      return Impairment::kNone;
+  }
 }
 
 class MysqlProbe final : public Probe {
@@ -94,8 +136,10 @@ class MysqlProbe final : public Probe {
   }
 
   void next_step() {
-    if (libmariadb().mysql_errno(connection_) != 0)
-      return finish(library_failure(libmariadb().mysql_error(connection_)));
+    if (const unsigned error = libmariadb().mysql_errno(connection_); error != 0) {
+      const std::string_view message = libmariadb().mysql_error(connection_);
+      return finish(library_failure(message, mysql_impairment(error, message)));
+    }
     if (step_ == Step::kLogin) {
       step_ = Step::kQuery;
       waiting_ = libmariadb().mysql_real_query_start(&query_error_, connection_, check_.request.c_str(),

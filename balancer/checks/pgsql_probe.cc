@@ -16,6 +16,7 @@ struct Libpq : SharedLibrary {
   SYSTOLE_FUNCTION(PQclear);
   SYSTOLE_FUNCTION(PQconnectPoll);
   SYSTOLE_FUNCTION(PQconnectStartParams);
+  SYSTOLE_FUNCTION(PQconnectionNeedsPassword);
   SYSTOLE_FUNCTION(PQconsumeInput);
   SYSTOLE_FUNCTION(PQerrorMessage);
   SYSTOLE_FUNCTION(PQfinish);
@@ -25,6 +26,7 @@ struct Libpq : SharedLibrary {
   SYSTOLE_FUNCTION(PQntuples);
   SYSTOLE_FUNCTION(PQresultStatus);
   SYSTOLE_FUNCTION(PQsendQuery);
+  SYSTOLE_FUNCTION(PQsetErrorVerbosity);
   SYSTOLE_FUNCTION(PQsetNoticeProcessor);
   SYSTOLE_FUNCTION(PQsetSingleRowMode);
   SYSTOLE_FUNCTION(PQsetnonblocking);
@@ -36,6 +38,29 @@ const Libpq& libpq() {
   static Libpq library;
   if (!library.loaded()) library = {};  // It may have been installed since.
   return library;
+}
+
+// Removes the SQLSTATE from a verbose message such as "FATAL:  53300: sorry", and returns it. libpq has no
+// other way to tell that of a failed login, and the words depend on the server's language.
+std::string take_sqlstate(std::string& message) {
+  constexpr std::string_view kBefore = ":  ", kAfter = ": ";
+  constexpr std::size_t kLength = 5;
+  const std::size_t at = message.find(kBefore);
+  if (at == message.npos) return {};
+  const std::size_t begin = at + kBefore.size();
+  const std::size_t end = message.find_first_not_of("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ", begin);
+  if (end != begin + kLength || message.compare(end, kAfter.size(), kAfter) != 0) return {};
+  std::string state = message.substr(begin, kLength);
+  message.erase(begin, kLength + kAfter.size());
+  return state;
+}
+
+// PostgreSQL's manual, appendix "PostgreSQL Error Codes".
+Impairment pgsql_impairment(std::string_view state) {
+  if (state == "53300") return Impairment::kBusy;  // too_many_connections
+  // The class "Invalid Authorization Specification", and insufficient_privilege.
+  if (state.starts_with("28") || state == "42501") return Impairment::kRefused;
+  return state == "57P03" ? Impairment::kLoading : Impairment::kNone;  // cannot_connect_now
 }
 
 class PgsqlProbe final : public Probe {
@@ -65,12 +90,19 @@ class PgsqlProbe final : public Probe {
     connection_ = libpq().PQconnectStartParams(keys.data(), values.data(), 0);
     if (connection_ == nullptr) return finish(system_failure(ENOMEM));
     if (libpq().PQstatus(connection_) == CONNECTION_BAD) return report_error();
+    libpq().PQsetErrorVerbosity(connection_, PQERRORS_VERBOSE);
     libpq().PQsetNoticeProcessor(connection_, [](void*, const char*) {}, nullptr);
     wait(EPOLLOUT);
   }
 
   void wait(std::uint32_t events) { watch_or_finish(watch_, libpq().PQsocket(connection_), events); }
-  void report_error() { finish(library_failure(libpq().PQerrorMessage(connection_))); }
+
+  void report_error() {
+    std::string message = libpq().PQerrorMessage(connection_);
+    const Impairment impairment = pgsql_impairment(take_sqlstate(message));
+    const bool lacks_password = libpq().PQconnectionNeedsPassword(connection_) != 0;
+    finish(library_failure(message, lacks_password ? Impairment::kRefused : impairment));
+  }
 
   void on_ready() {
     watch_.cancel();  // libpq may close or replace its socket.

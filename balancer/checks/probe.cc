@@ -22,7 +22,9 @@ std::string printable_line(std::string_view text) {
 }  // namespace
 
 Outcome passed(std::string_view reason) { return {{.healthy = true, .reason = printable_line(reason)}}; }
-Outcome failed(std::string_view reason) { return {{.healthy = false, .reason = printable_line(reason)}}; }
+Outcome failed(std::string_view reason, Impairment impairment) {
+  return {{.healthy = false, .reason = printable_line(reason), .impairment = impairment}};
+}
 Outcome reply_too_long() {
   return failed(fmt::format("The reply is longer than {} MiB", kMaxReplyBytes >> 20));
 }
@@ -34,9 +36,9 @@ Outcome system_failure(int error) {
   return outcome;
 }
 
-Outcome library_failure(std::string_view reason) {
+Outcome library_failure(std::string_view reason, Impairment impairment) {
   const Fd spare(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  return spare.open() ? failed(reason) : system_failure(errno);
+  return spare.open() ? failed(reason, impairment) : system_failure(errno);
 }
 
 Outcome judge_search(Search& search, const std::string& text, std::string_view reason, bool wanted) {

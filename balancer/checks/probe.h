@@ -26,11 +26,11 @@ struct Outcome {
 };
 
 Outcome passed(std::string_view reason);
-Outcome failed(std::string_view reason);
+Outcome failed(std::string_view reason, Impairment impairment = Impairment::kNone);
 Outcome reply_too_long();
 Outcome system_failure(int error);  // From errno; a shortage where the number says so.
 // For libraries, which hide errno: a shortage if descriptors cannot be had now.
-Outcome library_failure(std::string_view reason);
+Outcome library_failure(std::string_view reason, Impairment impairment = Impairment::kNone);
 // Passes if `search`, for the expression `text`, found what is `wanted`.
 Outcome judge_search(Search& search, const std::string& text, std::string_view reason, bool wanted = true);
 
@@ -72,6 +72,7 @@ class Probe {
   void finish(Outcome result) {  // The first call counts.
     if (outcome_) return;
     outcome_ = std::move(result);
+    outcome_->result.certificate_expires = certificate_expires_;
     done_->soon();
   }
   bool finished() const { return outcome_.has_value(); }
@@ -81,6 +82,7 @@ class Probe {
 
   Context& context_;
   const Check& check_;
+  std::int64_t certificate_expires_ = 0;  // For the outcome.
 
  private:
   Timer* done_ = nullptr;
@@ -96,6 +98,7 @@ ProbePtr simple_udp_probe(Context& context, const Check& check);
 ProbePtr ping_probe(Context& context, const Check& check);
 ProbePtr udp_probe(Context& context, const Check& check);
 ProbePtr radius_probe(Context& context, const Check& check);
+ProbePtr redis_probe(Context& context, const Check& check);
 ProbePtr sip_probe(Context& context, const Check& check);
 ProbePtr dns_probe(Context& context, const Check& check);
 ProbePtr http_probe(Context& context, const Check& check);

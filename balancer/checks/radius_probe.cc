@@ -63,8 +63,9 @@ class RadiusProbe final : public DatagramProbe {
     if (size < kHeaderSize || size > bytes.size()) return;
     if (md5_of(std::string(bytes.substr(0, size)).replace(4, kMd5Size, authenticator_) + check_.secret) !=
         bytes.substr(4, kMd5Size))
-      return finish(failed("The reply is not signed with the configured secret"));
-    finish(bytes[0] == kAccessAccept ? passed("Access accepted") : failed("Access rejected"));
+      return finish(failed("The reply is not signed with the configured secret", Impairment::kRefused));
+    finish(bytes[0] == kAccessAccept ? passed("Access accepted")
+                                     : failed("Access rejected", Impairment::kRefused));
   }
 
   const char id_ = random_bytes(1)[0];

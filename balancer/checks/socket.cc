@@ -9,6 +9,7 @@
 #include <array>
 #include <cstring>
 
+#include "balancer/checks/certificate.h"
 #include "base/os/addresses.h"
 
 namespace systole::balancer::checks {
@@ -140,6 +141,7 @@ bool StreamProbe::establish() {
       wait_for_tls(result);
       return false;
     }
+    certificate_expires_ = near_expiry(SSL_get0_peer_certificate(tls_), std::time(nullptr));
   }
   established_ = true;
   on_connected();

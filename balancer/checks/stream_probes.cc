@@ -93,6 +93,23 @@ std::vector<DialogueStep> dialogue_of(const Check& check) {
   }
 }
 
+// Of a reply that is not the good one. The words in brackets are those of RFC 5530 and RFC 3206.
+Impairment mail_impairment(CheckKind kind, std::string_view reply, bool is_greeting) {
+  if (kind == CheckKind::kSmtp) {
+    if (is_one_of(reply.substr(0, 3), "421 450 451 452 454")) return Impairment::kBusy;
+    return is_one_of(reply.substr(0, 3), "530 550 554") ? Impairment::kRefused : Impairment::kNone;
+  }
+  if (reply.starts_with("* BYE")) return Impairment::kBusy;
+  const std::string_view objection = kind == CheckKind::kImap ? "a NO" : "-ERR";
+  if (!reply.starts_with(objection)) return Impairment::kNone;
+  const std::vector<std::string> words = split(reply.substr(objection.size()));
+  const std::string code = words.empty() ? "-" : words.front();
+  if (is_one_of(code, "[SERVERBUG] [CORRUPTION] [SYS/PERM]")) return Impairment::kNone;
+  const bool is_busy =
+      is_greeting || is_one_of(code, "[UNAVAILABLE] [INUSE] [LIMIT] [IN-USE] [SYS/TEMP] [LOGIN-DELAY]");
+  return is_busy ? Impairment::kBusy : Impairment::kRefused;
+}
+
 class DialogueProbe final : public LineProbe {
  public:
   DialogueProbe(Context& context, const Check& check)
@@ -106,17 +123,27 @@ class DialogueProbe final : public LineProbe {
   }
 
   void on_line(std::string_view line) override {
-    if (continues(line)) return;
     DialogueStep& step = steps_[step_];
+    // A server may hang up after these, without a reply to what is still open.
+    if (line.starts_with("421") || line.starts_with("* BYE")) farewell_ = refusal(step, line);
+    if (continues(line)) return;
     if (!line.starts_with(step.good_reply) && !step.second_try.empty())
       return send(std::exchange(step.second_try, "") + "\r\n");
-    if (!line.starts_with(step.good_reply))
-      return finish(failed(fmt::format("{} failed: {}", step.name, line)));
+    if (!line.starts_with(step.good_reply)) return finish(refusal(step, line));
     if (++step_ < steps_.size()) return send(steps_[step_].command + "\r\n");
     if (step.command != "QUIT") send(check_.kind == CheckKind::kImap ? "b LOGOUT\r\n" : "QUIT\r\n");
     finish(passed(fmt::format("{} succeeded", step.name)));
   }
 
+  void on_end() override { farewell_ ? finish(*farewell_) : LineProbe::on_end(); }
+  void on_broken(const Outcome& cause) override { finish(farewell_.value_or(cause)); }
+
+  Outcome refusal(const DialogueStep& step, std::string_view line) const {
+    return failed(fmt::format("{} failed: {}", step.name, line),
+                  mail_impairment(check_.kind, line, step_ == 0));
+  }
+
+  std::optional<Outcome> farewell_;
   std::vector<DialogueStep> steps_;
   std::size_t step_ = 0;
 };

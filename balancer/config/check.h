@@ -32,6 +32,7 @@ enum class CheckKind : std::uint8_t {
   kPgsql,
   kPop,
   kRadius,
+  kRedis,
   kSimpleTcp,
   kSip,
   kSmtp,
@@ -63,6 +64,7 @@ struct HttpCheck {
   bool version_1_0 = false;
   bool follow_redirects = false;  // To other hosts only in ldirectord's dialect.
   bool sni = true;
+  std::string login;  // "user:password" for Basic authentication, or empty.
   std::string certificate_file, key_file, key_password;  // The client's. The server's is not verified.
 
   auto operator<=>(const HttpCheck&) const = default;
@@ -129,6 +131,7 @@ struct Check {
   std::string request, receive, login, password, database, secret;
   // keepalived's DNS_CHECK: "A", "SOA", ...; any answer passes. Empty: A or PTR, compared with `receive`.
   std::string dns_type;
+  std::vector<std::pair<int, int>> sip_codes;  // Inclusive ranges. Empty: 200.
 
   HttpCheck http;  // kHttp and kHttpProxy.
   UdpCheck datagram;

@@ -10,30 +10,34 @@ namespace systole::balancer {
 namespace {
 
 struct Scheme {
-  std::string_view names;    // The first is its usual one.
-  std::string_view service;  // As check_of_service() knows it.
-  std::uint16_t port;        // 0: the URL must have one.
+  std::string_view names;  // The first is its usual one.
+  CheckKind kind;
+  std::uint16_t port;  // 0: the URL must have one.
   // Which of "path", "login" and the options that follow "health-check-" have an effect.
   std::string_view takes;
+  bool tls = false;
 };
 
 // There is none that runs a program: whoever may write a resource's meta attributes would be root.
 constexpr std::array kSchemes = std::to_array<Scheme>({
-    {"http", "http", 80, "path expect status host"},
-    {"https", "https", 443, "path expect status host"},
-    {"tcp", "simpletcp", 0, "request expect"},
-    {"pgsql postgresql postgres", "pgsql", 5432, "path login password request"},
-    {"mysql mariadb", "mysql", 3306, "path login password request"},
-    {"redis", "simpletcp", 6379, "login password"},
-    {"dns", "dns", 53, "path expect"},
-    {"ftp", "ftp", 21, "path login password expect"},
-    {"imap", "imap", 143, "login password"},
-    {"imaps", "imaps", 993, "login password"},
-    {"ldap", "ldap", 389, "path login password expect"},
-    {"ldaps", "ldaps", 636, "path login password expect"},
-    {"pop3", "pop", 110, "login password"},
-    {"pop3s", "pops", 995, "login password"},
-    {"smtp", "smtp", 25, ""},
+    {"http", CheckKind::kHttp, 80, "path login password expect status host"},
+    {"https", CheckKind::kHttp, 443, "path login password expect status host", true},
+    {"tcp", CheckKind::kSimpleTcp, 0, "request expect"},
+    {"pgsql postgresql postgres", CheckKind::kPgsql, 5432, "path login password request"},
+    {"mysql mariadb", CheckKind::kMysql, 3306, "path login password request"},
+    {"redis", CheckKind::kRedis, 6379, "login password"},
+    {"dns", CheckKind::kDns, 53, "path expect"},
+    {"ftp", CheckKind::kFtp, 21, "path login password expect"},
+    {"imap", CheckKind::kImap, 143, "login password"},
+    {"imaps", CheckKind::kImap, 993, "login password", true},
+    {"ldap", CheckKind::kLdap, 389, "path login password expect"},
+    {"ldaps", CheckKind::kLdap, 636, "path login password expect", true},
+    {"pop3", CheckKind::kPop, 110, "login password"},
+    {"pop3s", CheckKind::kPop, 995, "login password", true},
+    {"radius", CheckKind::kRadius, 1812, "login password secret"},
+    {"sip", CheckKind::kSip, 5060, "login status"},
+    {"sip+tcp", CheckKind::kSip, 5060, "login status"},
+    {"smtp", CheckKind::kSmtp, 25, ""},
 });
 
 // SCHEME://[LOGIN@]HOST[:PORT][/PATH]
@@ -88,25 +92,19 @@ std::string without_escapes(std::string_view text) {
   return plain;
 }
 
-// Quoted for one of Redis's inline commands, whatever characters it has.
-std::string redis_word(std::string_view text) {
-  std::string word = "\"";
-  for (const char byte : text) word += fmt::format("\\x{:02x}", static_cast<unsigned char>(byte));
-  return word + '"';
-}
-
 class ResourceCheckReader {
  public:
   explicit ResourceCheckReader(const HealthCheckOptions& options) : options_(options) {}
 
-  Check read() const {
+  ResourceCheck read() const {
     const auto url = options_.find(kHealthCheck);
     if (url == options_.end()) refuse("{} has no effect without {}", options_.begin()->first, kHealthCheck);
     const CheckAddress address = at(url->first, [&] { return read_check_url(url->second); });
     refuse_unused(address);
-    Check check = check_of_service(address.scheme.service);
-    check.address = address.host;
-    check.port = address.port;
+    Check check{.kind = address.scheme.kind,
+                .address = address.host,
+                .port = address.port,
+                .tls = address.scheme.tls};
     check.login = without_escapes(address.login);
     check.password = option("password");
     read_exchange(address, check);
@@ -117,13 +115,26 @@ class ResourceCheckReader {
     }
     if (const std::string text = option("failures"); !text.empty())
       at("health-check-failures", [&] { return read_integer(text, 1, 10'000); });
-    return check;
+    if (const std::string role = option("role"); !role.empty() && !equal_ignoring_case(role, "Promoted"))
+      refuse("{}: invalid role {}; write Promoted, or remove it to check all roles", kHealthCheckRole,
+             shown(role));
+    const std::string strict = option("strict");
+    if (!strict.empty() && !cib::is_true(strict) && !cib::is_false(strict))
+      refuse("{}: invalid value {}; write true or false", kHealthCheckStrict, shown(strict));
+    return {std::move(check), cib::is_true(strict)};
   }
 
  private:
   std::string option(std::string_view suffix) const {
     const auto found = options_.find(fmt::format("{}-{}", kHealthCheck, suffix));
     return found == options_.end() ? std::string() : found->second;
+  }
+
+  std::vector<std::pair<int, int>> status_codes(int least, int most) const {
+    std::vector<std::pair<int, int>> codes;
+    for (const std::string& range : split(option("status"), " ,"))
+      codes.push_back(at("health-check-status", [&] { return read_range(range, least, most); }));
+    return codes;
   }
 
   void refuse_unused(const CheckAddress& address) const {
@@ -136,13 +147,14 @@ class ResourceCheckReader {
     for (const auto& [name, value] : options_) {
       if (name == kHealthCheck) continue;
       const std::string suffix = name.substr(kHealthCheck.size() + 1);
-      if (!is_one_of(suffix, "expect failures host password request status timeout"))
+      if (is_one_of(suffix, "after failures role strict timeout")) continue;
+      if (!is_one_of(suffix, "expect host password request secret status"))
         refuse("there is no option {}{}", shown(name),
                suffix == "interval" ? "; the check runs at the interval of the monitor" : "");
-      if (!is_one_of(suffix, takes) && !is_one_of(suffix, "failures timeout"))
-        refuse("{} has no effect on the check {}; remove it", name, kind);
+      if (!is_one_of(suffix, takes)) refuse("{} has no effect on the check {}; remove it", name, kind);
     }
-    if (address.login.empty() && (kind.ends_with("sql") || (kind != "redis" && !option("password").empty())))
+    if (address.login.empty() &&
+        (is_one_of(kind, "mysql pgsql radius") || (kind != "redis" && !option("password").empty())))
       refuse("{}: the URL needs a user, as in {}://monitor@127.0.0.1", kHealthCheck, kind);
   }
 
@@ -152,19 +164,21 @@ class ResourceCheckReader {
       const bool by_name = option("host").empty() && !parse_address(address.host);
       const std::string port = address.port == address.scheme.port ? "" : fmt::format(":{}", address.port);
       set_exchange(check, address.path, option("expect"), by_name ? address.host + port : option("host"));
-      for (const std::string& range : split(option("status"), " ,")) {
-        check.http.urls[0].status_codes.push_back(
-            at("health-check-status", [&] { return read_range(range, 100, 599); }));
-        check.http.follow_redirects = false;
-      }
+      check.http.urls[0].status_codes = status_codes(100, 599);
+      check.http.follow_redirects = check.http.urls[0].status_codes.empty();
+      if (!check.login.empty()) check.http.login = check.login + ":" + check.password;
     } else if (check.kind == CheckKind::kPgsql || check.kind == CheckKind::kMysql) {
       check.database = name;
       check.request = option("request").empty() ? "SELECT 1" : option("request");
-    } else if (address.scheme.names == "redis") {
-      const std::string user = check.login.empty() ? "" : redis_word(check.login) + " ";
-      const std::string login =
-          check.password.empty() ? "" : fmt::format("AUTH {}{}\r\n", user, redis_word(check.password));
-      set_exchange(check, login + "PING\r\n", "^\\+PONG", "");
+    } else if (check.kind == CheckKind::kSip) {
+      check.udp = address.scheme.names == "sip";
+      const std::string host = address.host.contains(':') ? "[" + address.host + "]" : address.host;
+      check.login = address.login.empty() ? host : address.login + "@" + host;  // The URI that it asks for.
+      check.sip_codes = status_codes(200, 699);
+    } else if (check.kind == CheckKind::kRadius) {
+      check.secret = option("secret");
+      if (check.secret.empty())
+        refuse("the check radius needs the shared secret; set {}", kHealthCheckSecret);
     } else if (check.kind == CheckKind::kSimpleTcp) {
       set_exchange(check, option("request"), option("expect"), "");
       if (check.request.empty() && check.receive.empty()) check.kind = CheckKind::kConnect;
@@ -181,7 +195,7 @@ class ResourceCheckReader {
 
 }  // namespace
 
-Result<Check> read_resource_check(const HealthCheckOptions& options) {
+Result<ResourceCheck> read_resource_check(const HealthCheckOptions& options) {
   if (options.empty()) return fail(Errc::kInvalidArgument, "{} is not set", kHealthCheck);
   try {
     return ResourceCheckReader(options).read();

@@ -7,7 +7,12 @@
 
 namespace systole::balancer {
 
-// Check::address is the URL's host, which may be a name. Error: kInvalidArgument, which quotes no password.
-Result<Check> read_resource_check(const HealthCheckOptions& options);
+struct ResourceCheck {
+  Check check;          // Its address is the URL's host, which may be a name.
+  bool strict = false;  // It fails where it would be impaired.
+};
+
+// Error: kInvalidArgument, which quotes no password.
+Result<ResourceCheck> read_resource_check(const HealthCheckOptions& options);
 
 }  // namespace systole::balancer

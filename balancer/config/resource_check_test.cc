@@ -9,7 +9,7 @@ namespace {
 Result<Check> check_of(const std::string& url, const HealthCheckOptions& suffixes = {}) {
   HealthCheckOptions options{{"health-check", url}};
   for (const auto& [suffix, value] : suffixes) options["health-check-" + suffix] = value;
-  return read_resource_check(options);
+  return read_resource_check(options).transform([](const ResourceCheck& read) { return read.check; });
 }
 
 TEST(ResourceCheck, ReadsAnHttpUrl) {
@@ -52,12 +52,6 @@ TEST(ResourceCheck, ATcpCheckOnlyConnectsUnlessItHasADialogue) {
   EXPECT_EQ(check.receive, "PONG");
 }
 
-TEST(ResourceCheck, ARedisCheckLogsInWithAnyPassword) {
-  EXPECT_EQ(check_of("redis://127.0.0.1")->request, "PING\r\n");
-  EXPECT_EQ(check_of("redis://127.0.0.1", {{"password", "a \""}})->request,
-            "AUTH \"\\x61\\x20\\x22\"\r\nPING\r\n");
-}
-
 TEST(ResourceCheck, RefusesWhatItWouldIgnoreOrMisread) {
   const std::vector<std::tuple<std::string, HealthCheckOptions, std::string>> cases{
       {"127.0.0.1:80", {}, "not a URL"},
@@ -67,7 +61,13 @@ TEST(ResourceCheck, RefusesWhatItWouldIgnoreOrMisread) {
       {"tcp://host", {}, "needs a port"},
       {"http://host:65536", {}, "needs a port"},
       {"tcp://host:1/x", {}, "takes no path"},
-      {"http://me@host", {}, "does not log in"},
+      {"smtp://me@host", {}, "does not log in"},
+      {"http://host", {{"password", "hunter2"}}, "needs a user"},
+      {"radius://me@host", {{"password", "hunter2"}}, "needs the shared secret"},
+      {"radius://host", {{"secret", "hunter2"}}, "needs a user"},
+      {"http://host", {{"secret", "hunter2"}}, "health-check-secret has no effect on the check http"},
+      {"http://host", {{"role", "Unpromoted"}}, "write Promoted"},
+      {"http://host", {{"strict", "perhaps"}}, "write true or false"},
       {"mysql://me:hunter2@host", {}, "must not have a password"},
       {"mysql://me:hunter2/3@host", {}, "needs a port"},
       {"mysql://host", {}, "needs a user"},

@@ -39,7 +39,7 @@ Result<void> check_runs_on_members(Session& session, const std::string& primitiv
 }
 
 const char* set_element_of(const SecretName& name) {
-  return name.parameter == kHealthCheckPassword ? "meta_attributes" : "instance_attributes";
+  return is_health_check_secret(name.parameter) ? "meta_attributes" : "instance_attributes";
 }
 
 }  // namespace
@@ -120,8 +120,8 @@ Result<void> Secrets::set(const SecretName& name, const std::string& value) {
     if (auto usable = check_runs_on_members(session_, name.resource); !usable) return usable;
   }
   if (auto safe = check_secret_transport(session_); !safe) return safe;
-  if (use_cib_ && name.parameter == kHealthCheckPassword && *before != value) {
-    for (const crm::Note& note : crm::try_check_password(session_, name.resource, value)) {
+  if (use_cib_ && is_health_check_secret(name.parameter) && *before != value) {
+    for (const crm::Note& note : crm::try_check_secret(session_, name.resource, name.parameter, value)) {
       if (note.severity == crm::Note::Severity::kError) return fail(Errc::kInvalidArgument, "{}", note.text);
       warn_(note.text);
     }

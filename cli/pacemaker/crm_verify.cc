@@ -1,4 +1,5 @@
 // crm_verify: is this configuration valid, and would the cluster act on it?
+#include "admin/findings/checks/check_mistakes.h"
 #include "admin/findings/remote_calls.h"
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
@@ -63,6 +64,8 @@ std::vector<Message> check_document(const cib::Document& document, WallTime now)
     if (clash.tie) messages.push_back({Message::Severity::kWarning, clash.warning(), true});
   for (const Finding& finding : lacking_rights_findings(document, local_time(now)))
     messages.push_back({Message::Severity::kWarning, finding.sentence(), true});
+  for (const crm::Note& note : crm::health_check_mistakes(document, local_time(now)))
+    messages.push_back({Message::Severity::kWarning, note.text, true});
   std::vector<pengine::Violation> withheld;
   for (const pengine::Problem& problem : pengine::verify(document, local_time(now), &withheld)) {
     if (told.contains(problem.message)) continue;
