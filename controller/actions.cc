@@ -186,6 +186,7 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   r.by_check = r.obstacle == lrmd::kFailedCheck;
   if (r.by_check) r.obstacle.clear();
   r.clears_itself = !r.obstacle.empty();
+  r.check = result.check;
   r.failed_checks = result.failed_checks;
   r.failing_ms = to_ms(result.failing_for);
   if (r.by_check) r.exit_reason += " (the cluster tries again by itself)";

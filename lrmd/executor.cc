@@ -249,12 +249,13 @@ void Executor::State::finish(const std::string& name, std::optional<OpResult> re
 
 void Executor::State::deliver(const JobPtr& job, OpResult result) {
   const bool news = !job->reported || result.rc != job->last_rc || result.status != job->last_status ||
-                    result.failed_checks != job->last_failed_checks;
+                    result.failed_checks != job->last_failed_checks || result.check != job->last_check;
   if (news) job->changed_at = job->run_at;
   job->reported = true;
   job->last_rc = result.rc;
   job->last_status = result.status;
   job->last_failed_checks = result.failed_checks;
+  job->last_check = result.check;
   if (result.status == OpStatus::kTimedOut) {
     log.warning("{} of {}: {} (machine starved for {} ms of it)", job->op.task, job->op.resource,
                 result.exit_reason, to_ms(result.starved));

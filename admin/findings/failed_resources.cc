@@ -38,6 +38,34 @@ Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool
           {{Fix::Kind::kCleanup, id, ban.node}, {Fix::Kind::kExplain, id}}};
 }
 
+// The cause may have been elsewhere, and the resource returns to the node if it has to.
+Finding avoided_finding(const pengine::FailedOperation& failure) {
+  const std::string& id = failure.resource;
+  return {
+      .grade = Finding::Grade::kNote,
+      .area = "resource",
+      .text = printable(fmt::format(
+          "{} works on another node, but not on {} ({}{}{}), which is now its last choice", id, failure.node,
+          failure.operation, failure.exit_reason.empty() ? "" : ": ", failure.exit_reason)),
+      .remedy = printable(fmt::format("fix the cause on that node, and then run: crm resource cleanup {} {}",
+                                      shell_quoted(id), shell_quoted(failure.node))),
+      .kind = Finding::Kind::kTooManyFailures,
+      .object = id,
+      .fixes = {{Fix::Kind::kCleanup, id, failure.node}, {Fix::Kind::kExplain, id}},
+      .cause = printable("it has failed on " + failure.node)};
+}
+
+bool works_there(const pengine::Reasons& reasons, const pengine::FailedOperation& failure) {
+  return std::ranges::any_of(reasons.placements, [&](const pengine::InstancePlacement& each) {
+    const auto there = std::ranges::find(each.from, failure.node);
+    if (each.configured != failure.resource || there == each.from.end()) return false;
+    const pengine::InstanceVerdict& verdict =
+        each.verdicts.at(static_cast<std::size_t>(there - each.from.begin()));
+    return failure.operation == "promote" ? verdict.primary
+                                          : verdict.condition == pengine::Condition::kWorking;
+  });
+}
+
 // Whether a failure bans the resource from one node. Software that a probe did not find has its own finding.
 bool is_ban_by_failure(const pengine::Reason& reason, const ClusterView& view) {
   if (reason.promotion || reason.node.empty() || reason.score > -pengine::kInfinity) return false;
@@ -178,6 +206,10 @@ std::vector<Finding> kept_off_findings(const cib::Document& document, const Clus
     if (const pugi::xml_node top = cib::top_resource(resource); top != resource)
       finding.group = top.attribute("id").value();
   }
+  for (const pengine::FailedOperation& failure : reasons->failures)
+    if (failure.in_a_row > 0 && working.contains(failure.resource) && !works_there(*reasons, failure) &&
+        told.emplace(failure.resource, failure.node).second)
+      findings.push_back(avoided_finding(failure));
   return findings;
 }
 

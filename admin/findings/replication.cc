@@ -450,6 +450,7 @@ class ReplicationJudge {
         words.add(fmt::format("constraint {} forbids a promotion on {}", replica.constraint, replica.node),
                   explain);
     for (const std::string& node : lone.failed_on) words.add("failures keep it off " + node, explain);
+    for (const std::string& node : lone.unhealthy) words.add("its health check fails on " + node, explain);
     reword(Kind::kNoTakeover,
            fmt::format("no replica of {} could take over from the primary on {}", id_, lone.node), words,
            true);

@@ -50,6 +50,7 @@ Finding lone_primary_finding(const pengine::LonePrimary& lone) {
                                      : fmt::format("the replica on {} has no promotion score", replica.node));
   }
   for (const std::string& node : lone.failed_on) causes.push_back("failures keep it off " + node);
+  for (const std::string& node : lone.unhealthy) causes.push_back("its health check fails on " + node);
   if (causes.empty()) causes.emplace_back("no replica runs");
   const std::string id = shell_quoted(lone.id);
   const std::string remedy =
@@ -159,7 +160,7 @@ Findings doubling_findings(const std::vector<pengine::Surplus>& surpluses, const
 
 // The only replica that could take over has just been restarted by the roll, and has to catch up.
 bool waits_for_rolled_replica(const pengine::LonePrimary& lone, const cib::roll::Record& roll) {
-  return lone.failed_on.empty() && roll.phase != cib::roll::Phase::kChecking &&
+  return lone.failed_on.empty() && lone.unhealthy.empty() && roll.phase != cib::roll::Phase::kChecking &&
          std::ranges::all_of(lone.replicas, [&](const pengine::LonePrimary::Replica& each) {
            return each.node == roll.node() || !each.constraint.empty();
          });

@@ -103,6 +103,15 @@ TEST_F(FailingServices, AThresholdKeepsItsMeaningAndStartsThatFailByTheirCheckDo
   EXPECT_TRUE(cluster->settle(Seconds(1)));
 }
 
+TEST_F(FailingServices, TheDefaultTimeoutOfACheckedStartDoublesWhenAllNodesHaveFailed) {
+  breaks(check_of("app"));
+  load(fmt::format(R"(<primitive id="app" class="ocf" provider="pacemaker" type="Dummy">{}</primitive>)",
+                   meta("app", {{"health-check", check_of("app")}})));
+  until("app start");
+  for (const int seconds : {120, 120, 120, 240})
+    EXPECT_EQ(until("app stop", minutes(5)) / Seconds(10), seconds / 10);
+}
+
 TEST_F(FailingServices, AnyOtherFailedStartBansTheNode) {
   breaks("app start");
   load(service("app"), in_order("app"));

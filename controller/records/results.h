@@ -71,8 +71,9 @@ struct Recorded {
   std::string obstacle = {};     // The cause of this failure, if that can pass: see lrmd/watch/.
   bool clears_itself = false;    // There is such a cause. Unlike `obstacle`, this leaves the node.
   bool by_check = false;         // It is a start whose health check has not passed.
-  int failed_checks = 0;         // These two are as in OpResult.
+  int failed_checks = 0;         // These three are as in OpResult.
   std::int64_t failing_ms = 0;
+  CheckState check = {};
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };

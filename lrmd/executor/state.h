@@ -30,6 +30,7 @@ struct Job {
   int last_rc = 0;
   OpStatus last_status{};
   int last_failed_checks = 0;
+  CheckState last_check;
   WallTime changed_at{};
   bool alarmed = false;          // Its next run is due to a watch.
   bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.

@@ -21,6 +21,9 @@ FailedOperation failed_operation(const Cluster& cluster, FailureId id) {
                       failure.exit_reason};
   out.clears_itself = failure.clears_itself;
   out.by_check = failure.by_check;
+  if (const engine::Streak* streak = cluster.observed[failure.resource].streak(failure.node);
+      streak != nullptr && streak->failure == id)
+    out.in_a_row = streak->count;
   if (out.operation == "monitor" && failure.interval.count() == 0) out.operation = "probe";
   if (!failure.interrupted.empty()) out.operation = failure.interrupted;
   for (const engine::Ban& ban : cluster.observed[failure.resource].bans)

@@ -25,6 +25,7 @@ struct FailedOperation {
   enum class Bars : std::uint8_t { kNoNode, kItsNode, kAllNodes } bars = Bars::kNoNode;
   bool clears_itself = false;  // It needs no cleanup: its node takes it back when the cause has passed.
   bool by_check = false;       // It is a start whose health check has not passed, and that is tried again.
+  int in_a_row = 0;            // Above 0: so many failures make the resource avoid the node.
 };
 
 struct Reason {

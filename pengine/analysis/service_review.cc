@@ -489,7 +489,7 @@ class Reviewer {
       broken = true;
       changed = std::max(changed, settled_at(service, node));
     }
-    for (const Served::Place& place : service.unhealthy) lone.failed_on.push_back(config_[place.node].name);
+    for (const Served::Place& place : service.unhealthy) lone.unhealthy.push_back(config_[place.node].name);
     broken |= !service.unhealthy.empty();
     if (broken) lone.until = changed + score_patience(definition(service));
     lone.excused = !broken || now_ <= lone.until;

@@ -65,6 +65,7 @@ struct LonePrimary {
   std::string id, group, node;
   std::vector<Replica> replicas = {};       // Those that work.
   std::vector<std::string> failed_on = {};  // Usable nodes that failures keep it off.
+  std::vector<std::string> unhealthy = {};  // Nodes on which the replica's health check fails.
   bool excused = false;                     // Nothing is broken, or `until` has not passed.
   std::int64_t until = 0;
 };

@@ -464,6 +464,14 @@ void dead_ends(const Situation& s, LocalTime now, const Memory& memory, WhatIf& 
   const Plan plan = schedule(s.document, options);
   if (const Quorum& quorum = plan.reasons->quorum; quorum.matters())
     out.dead_ends.push_back(fmt::format("{}. {}", quorum_loss(quorum), quorum_remedy(quorum)));
+  for (const FailedOperation& failure : plan.reasons->failures)
+    if (const auto outcome = std::ranges::find(out.services, failure.resource, &ServiceOutcome::id);
+        failure.in_a_row > 0 && outcome != out.services.end() &&
+        std::ranges::contains(outcome->after, failure.node) &&
+        !std::ranges::contains(outcome->before, failure.node))
+      out.assumptions.push_back(
+          fmt::format("{} works on {} now, although it has had to leave that node after its failures",
+                      failure.resource, failure.node));
   const ClusterStatus status = cluster_status(s.document, now);
   for (const NodeStatus& node : status.nodes) {
     if (node.shutdown && node.online)

@@ -44,6 +44,11 @@ AttributeMap call_attributes(const Stages& stages, const Call& call, bool downwa
   const AttributeMap options = call_options(config, call);
   out.reserve(out.size() + options.size() + (config[call.resource].clone ? 12 : 3));
   for (const auto& [name, value] : options) out[action_variable(name)] = value;
+  // It is tried again where its check has not passed only if no other node is left. It may just be slow.
+  if (const Streak* streak = stages.cluster.observed[call.resource].streak(call.node);
+      streak != nullptr && streak->of == Streak::Of::kCheckedStart && call.name == "start" &&
+      has_checked_start(config, call.resource) && has_default_timeout(config, call))
+    out["CRM_meta_timeout"] = std::to_string(2 * call_timeout(config, call).count());
   add_monitor_options(config, call, out);
   add_surroundings(config, call.resource, out);
   out["CRM_meta_on_node"] = config[call.node].name;
