@@ -165,6 +165,13 @@ TEST_F(FailingServices, AnAddressDoesNotWaitForAnInstanceThatIsTried) {
   EXPECT_LT(until("n2 vip start"), Seconds(2));
   until("n3 web start");
   cluster->run_for(Seconds(2));
+  Node& node = cluster->node("n1");
+  const auto foreseen =
+      pengine::what_if(node.cib().document(), node.local_now(), {"n2 dies"}, {}).value().services;
+  for (const char* id : {"vip", "web"})
+    EXPECT_THAT(std::ranges::find(foreseen, id, &pengine::ServiceOutcome::id)->after,
+                testing::ElementsAre("n1"))
+        << id;
   cluster->crash("n2");
   EXPECT_LT(until("n1 vip start"), Seconds(2));
   EXPECT_EQ(count("n3 vip start"), 0U);

@@ -159,7 +159,9 @@ std::vector<Entry> history_entries(const Recorded& op) {
 
 std::optional<Failure> counts_as(const Recorded& op, bool start_fatal, bool stop_fatal) {
   if (!has_failed(op)) return {};
-  if (op.by_check) return Failure{fmt::format("{}#{}_0", op.resource, pengine::engine::kCheckCounter)};
+  // It is fatal for all that add the counters up, such as a DC of an older release, which tries the next
+  // node.
+  if (op.by_check) return Failure{fmt::format("{}#{}_0", op.resource, pengine::engine::kCheckCounter), true};
   const bool start = op.task == "start", stop = op.task == "stop";
   const bool others = op.task == "promote" || op.task == "demote" || op.task == kDeclaredFailure;
   if (op.interval_ms == 0 && !start && !stop && !others) return {};

@@ -17,6 +17,7 @@
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/observed/history.h"
+#include "pengine/observed/streaks.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
@@ -159,11 +160,34 @@ void choose_dc(cib::Document& document) {
   if (best) set(document.root(), "dc-uuid", best.attribute("id").value());
 }
 
+template <class Visit>
+void each_history(const cib::Document& document, const Visit& visit) {
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children())
+      visit(state.attribute("uname").value(), history);
+}
+
+// The starts of a clone's instances that have failed by their checks, and have not succeeded since. The
+// memory has those only if no instance works.
+void add_failing_instances(const cib::Document& document, std::vector<InjectedOp>& failing) {
+  each_history(document, [&](const char* node, pugi::xml_node history) {
+    if (!history.find_child_by_attribute(engine::kFailedByCheck, "true")) return;
+    const std::string id = history.attribute("id").value();
+    const pugi::xml_node last = history.find_child_by_attribute("id", (id + "_last_0").c_str());
+    const bool works = last.attribute("rc-code").as_int() == 0 &&
+                       std::string_view(last.attribute("operation").value()) != "stop";
+    const std::string_view kind =
+        cib::top_resource(cib::find_resource(document, cib::configured_id(id))).name();
+    if (!works && kind != "primitive" && kind != "group") failing.push_back({id, "start", node, 0, 1});
+  });
+}
+
 std::vector<InjectedOp> failing_operations(const Situation& s, LocalTime now, const Present& present) {
   std::vector<InjectedOp> failing = s.failing;
   if (!present.trusts_devices)
     for (const DeviceFailure& failure : FencingPaths(s.document, now).failures())
       failing.push_back({failure.device, "start", failure.node, 0, 1});
+  add_failing_instances(s.document, failing);
   for (const auto& [id, known] : present.memory.down)
     for (const NamedAction& failure : known.failures)
       if (failure.task != kCheckTask) failing.push_back({id, failure.task, failure.node, 0, 1});
@@ -172,13 +196,6 @@ std::vector<InjectedOp> failing_operations(const Situation& s, LocalTime now, co
 
 // The entries of running monitors whose health checks fail, by node and by the id of the history.
 using FailingChecks = std::set<std::pair<std::string, std::string>>;
-
-template <class Visit>
-void each_history(const cib::Document& document, const Visit& visit) {
-  for (const pugi::xml_node state : document.section("status").children("node_state"))
-    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children())
-      visit(state.attribute("uname").value(), history);
-}
 
 FailingChecks failing_checks(const cib::Document& document) {
   FailingChecks failing;

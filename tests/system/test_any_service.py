@@ -150,7 +150,8 @@ def crashes(suite):
         with suite.step("one that keeps crashing is slowed down"):
             nodes.cluster.load("n1", "primitive brief ocf:systole:Process params command=sleep arguments=0.5 start_wait=0 "
                                      "op monitor interval=1h")
-            nodes.wait(lambda: "brief has ended more than 5 times within 60 s; delaying its start" in lab.log("n1"), "the delay")
+            nodes.wait(lambda: re.search(r"brief has failed \d+ times in a row on n1, and is restarted after a pause",
+                                         nodes.cluster.crm("n1", "explain", "brief").stdout), "the pause")
 
 
 def checks(suite):
@@ -202,7 +203,7 @@ def retries(suite):
             nodes.backend(False, "n2")
             nodes.apply(f"{APP} op monitor interval=1h op start timeout=1s meta health-check={URL}", "location far app 10: n2")
             nodes.cluster.wait_running("app", "n1")
-            time.sleep(7)  # The first pause is 5 s.
+            nodes.cluster.idle("n1")
             expect(nodes.lab.log("n2").count("start of app on n2") == 1 and nodes.starts("app") == 1, nodes.lab.log("n2"))
             nodes.backend(True, "n2")
             nodes.cluster.crm("n1", "-F", "node", "standby", "n1")

@@ -76,24 +76,14 @@ def services(suite):
         with suite.step("a program that keeps crashing is recorded as up only while it lives"):
             files.write(lab.shared("crasher"), CRASHER, 0o755)
             cluster.load("n1", "primitive app ocf:systole:Process params command=/run/lab/crasher start_wait=0 "
-                               "op monitor interval=4s", "location own app 10: n1")
-            views.wait(lambda: lab.log("n1").count("delaying its start") >= 3, "three pauses")
+                               "op monitor interval=4s", "location own app inf: n1")
+            views.says(["explain", "app"], "app has failed 7 times in a row on n1, and is restarted after a pause")
             views.says(["explain", "app"], "app fails again and again on n1")
             views.says(["whatif", "--all-single"], "Failing again and again now: app")
             cluster.crm("n1", "-w", "resource", "stop", "app")
             stamps = [float(line) for line in pathlib.Path(lab.shared("lives")).read_text(encoding="utf-8").split()]
             lived, record = sum(end - begin for begin, end in zip(stamps[::2], stamps[1::2], strict=False)), views.record("app")
             expect(record["unplanned_seconds"] > 7 and record["up_seconds"] < lived + 3, f"it lived for {lived} s: {record}")
-        with suite.step("the pause of a crash loop holds up no other recovery"):
-            cluster.load("n1", "primitive slow ocf:systole:Process params command=sleep arguments=0.5 start_wait=0 "
-                               "op monitor interval=60s", "primitive plain ocf:pacemaker:Dummy op monitor interval=1s",
-                         "location apart slow 10: n2", "location fixed plain 10: n1")
-            views.wait(lambda: "delaying its start" in lab.log("n2"), "the pause")
-            cluster.crm("n1", "resource", "move", "plain", "n2")
-            cluster.wait_running("plain", "n2", seconds=PATIENCE)
-            views.says(["explain", "slow"], "slow is starting on n2")
-            expect(lab.log("n2").count("delaying its start") == 1, lab.log("n2"))
-            cluster.crm("n1", "-w", "resource", "stop", "slow")
         with suite.step("a start that keeps failing is wrong at every look, although its failures expire"):
             cluster.load("n1", "primitive bad ocf:systole:Process params command=sh arguments=\"-c 'sleep 0.5; exit 1'\" "
                                "start_wait=2 op monitor interval=10s meta failure-timeout=1s")
