@@ -53,6 +53,10 @@ class Holder {
       if (part) hold_part(*part);
       if (const auto way = connection_to(action.node)) hold_part(*way);
     }
+    // What replaces a deleted resource may be the same service under another name.
+    all |= std::ranges::any_of(graph_.actions, [&](const Action& action) {
+      return action.kind == Action::Kind::kResource && action.task == "stop" && !part_of(action);
+    });
     for (std::size_t i = 0; i < graph_.actions.size(); ++i) {
       const Action& action = graph_.actions[i];
       const auto way = connection_to(action.node);

@@ -107,6 +107,17 @@ TEST_F(SlowActions, ADeletedResourceIsInDoubtAndAllWaitsForIt) {
   EXPECT_GT(until("web start"), Seconds(13));
 }
 
+TEST_F(SlowActions, ARenamedResourceDoesNotStartWhileItsFormerSelfWaitsForItsStop) {
+  load_and_settle(service("old") + service("slow"));
+  cluster->takes["slow start"] = Seconds(20);
+  cluster->dies(*cluster->where("slow").begin(), "slow");
+  until("slow start");
+  cluster->change({.kind = cib::Op::Kind::kDeleteAll, .xpath = "//primitive[@id='old']"});
+  load(service("new"));
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_LE(times("old stop").at(0), times("new start").at(0));
+}
+
 TEST_F(SlowActions, ALeftActionKeepsItsSlot) {
   cluster->configure(
       "crm_config",
