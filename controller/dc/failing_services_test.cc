@@ -120,6 +120,16 @@ TEST_F(FailingServices, ItDoesNotMoveIfThatWouldLeaveADependentDown) {
   EXPECT_EQ(count("tied stop"), 0U);
 }
 
+TEST_F(FailingServices, WhatMustBeWithItDoesNotStartDuringItsPause) {
+  load_and_settle(service("app") + service("tied"), prefers("app", "n1", "INFINITY") + with("tied", "app"));
+  breaks("app monitor");
+  cluster->run_for(minutes(5));
+  until("app stop");
+  cluster->dies("n1", "tied");
+  until("tied start");
+  EXPECT_GE(times("app start").back(), times("tied stop").back());
+}
+
 TEST_F(FailingServices, NoHealthyPrimaryIsDemotedForWhatRunsBesideIt) {
   load_and_settle(database() + checked("app"),
                   primary_in_order("dbs") + with("app", "dbs", "Promoted") + after("app", "dbs", "promote"));
@@ -138,6 +148,65 @@ TEST_F(FailingServices, APrimaryThatCrashesRestartsInPlaceUnlessAReplicaIsKnownT
   }
   EXPECT_EQ(count("n1 db promote"), 6U);
   EXPECT_EQ(count("db promote"), 6U);
+}
+
+TEST_F(FailingServices, APrimaryThatFailsItsCheckKeepsItsRoleThroughFailedStarts) {
+  load_and_settle(database({{"health-check", check_of("db")}}), primary_in_order("dbs"));
+  breaks(check_of("db"), {"n1"});
+  cluster->run_for(minutes(25));
+  EXPECT_EQ(count("db promote"), 0U);
+  cluster->failing.clear();
+  EXPECT_LT(until("n1 db promote"), Seconds(62));
+}
+
+TEST_F(FailingServices, AnInstanceThatWasNoPrimaryAndFailsItsCheckIsPassedOver) {
+  breaks(check_of("db"), {"n1"});
+  load(database({{"health-check", check_of("db")}}), primary_in_order("dbs"));
+  EXPECT_LT(until("n2 db promote"), Seconds(50));
+}
+
+TEST_F(FailingServices, AClockThatIsSetBackDoesNotKeepItDown) {
+  load_and_settle(service("app"), in_order("app"));
+  breaks("app monitor");
+  cluster->takes["app monitor"] = Milliseconds(400);
+  cluster->run_for(minutes(1));
+  for (const char* node : {"n1", "n2", "n3"}) cluster->clock_is_wrong(node, -minutes(60));
+  cluster->run_for(minutes(20));
+  cluster->failing.clear();
+  cluster->run_for(Seconds(62));
+  EXPECT_EQ(cluster->where("app").size(), 1U);
+}
+
+TEST_F(FailingServices, AHealthyPrimaryGivesWayOnlyToAnInstanceThatHasPassedItsCheck) {
+  load_and_settle(database({{"health-check", check_of("db")}}), primary_in_order("dbs"));
+  breaks(check_of("db"), {"n1"});
+  cluster->crash("n1");
+  until("n2 db promote");
+  cluster->boot("n1");
+  cluster->run_for(Seconds(30));
+  EXPECT_EQ(count("n2 db demote"), 0U);
+  cluster->failing.clear();
+  EXPECT_LT(until("n1 db promote"), Seconds(2));
+}
+
+TEST_F(FailingServices, NoPauseLeavesAServiceWithoutItsPrimaryForTheSakeOfAThreshold) {
+  load_and_settle(database({{"migration-threshold", "10"}}), primary_in_order("dbs"));
+  breaks("db promote", {"n1"});
+  cluster->dies("n1", "db");
+  cluster->run_for(minutes(8));
+  EXPECT_EQ(count("n1 db promote"), 9U);
+  for (const Time demoted : times("n2 db demote"))
+    EXPECT_THAT(times("n2 db promote"),
+                testing::Contains(testing::AllOf(testing::Gt(demoted), testing::Lt(demoted + Seconds(1)))));
+}
+
+TEST_F(FailingServices, NothingWaitsForAGuestThatKeepsFailingIfItCanRunElsewhere) {
+  breaks(check_of("vm"));
+  load(checked("vm", {{"remote-node", "guest"}}) + service("app"),
+       prefers("app", "guest", "20") + prefers("app", "n1"));
+  EXPECT_LT(until("app start"), Seconds(50));
+  cluster->run_for(minutes(25));
+  EXPECT_EQ(count("app stop"), 0U);
 }
 
 TEST_F(FailingServices, APromotionThatKeepsFailingPassesOnForGood) {

@@ -10,6 +10,7 @@ namespace {
 constexpr const char* kInARow = "in-a-row";
 constexpr const char* kRowBegan = "row-began";
 constexpr const char* kRestartAt = "restart-at";
+constexpr const char* kOfPrimary = "row-of-primary";  // The failure before this one was a primary's.
 
 std::int64_t stamp_in(pugi::xml_node entry, const char* name) {
   return std::clamp<std::int64_t>(entry.attribute(name).as_llong(), 0, UINT32_MAX);
@@ -29,10 +30,20 @@ std::int64_t pause_after(std::int64_t failures) {
                   std::int64_t{1} << std::min<std::int64_t>(failures - Streak::kTolerated, 16));
 }
 
+// Whether the failure is that of a primary, or of a start that follows one.
+bool is_of_primary(pugi::xml_node failure) {
+  const std::string_view task = failure.attribute("operation").value();
+  if (task == "start") return failure.attribute(kOfPrimary).as_bool();
+  const Entry entry{.xml = failure, .key = failure.attribute("transition-key").value()};
+  return task == "demote" || (task == "monitor" && entry.expected() == ocf::kRunningPromoted);
+}
+
 std::optional<Streak::Of> subject_of(const Entry& entry) {
   using enum Streak::Of;
-  if (entry.task == Task::kStart)
-    return entry.xml.attribute(kFailedByCheck).as_bool() ? std::optional(kCheckedStart) : std::nullopt;
+  if (entry.task == Task::kStart) {
+    if (!entry.xml.attribute(kFailedByCheck).as_bool()) return std::nullopt;
+    return is_of_primary(entry.xml) ? kPrimary : kCheckedStart;
+  }
   if (entry.task == Task::kPromote) return kPromotion;
   if (entry.task == Task::kDemote) return kPrimary;
   if (entry.task == Task::kStop || entry.probe()) return std::nullopt;
@@ -59,6 +70,11 @@ void continue_streak(pugi::xml_node entry, pugi::xml_node before) {
   if (count == 0 || begin - end_of(before) >= Streak::kProof) {
     count = restart_at = 0;
     began = begin;
+  }
+  if (const bool of_primary = count > 0 && is_of_primary(before);
+      of_primary || before.attribute(kOfPrimary)) {
+    entry.remove_attribute(kOfPrimary);
+    entry.append_attribute(kOfPrimary) = of_primary;
   }
   // A monitor may report one failure with several exit codes, and the demotion after a crash often fails too.
   const bool is_same = stamp_in(before, "call-id") == stamp_in(entry, "call-id") ||
@@ -90,7 +106,8 @@ std::optional<Streak> read_streak(const Incident& incident, const Presence& pres
   // The clock of an earlier DC may have been ahead.
   if (streak.restart_at > now + 2 * Streak::kLongestPause || streak.restart_at <= streak.last)
     streak.restart_at = 0;
-  if (!streak.is_spent() || has_recovered(streak, presence, entries, now)) return std::nullopt;
+  const bool is_spent = streak.is_spent() || entry.task == Task::kStart;
+  if (!is_spent || has_recovered(streak, presence, entries, now)) return std::nullopt;
   return streak;
 }
 
