@@ -93,6 +93,7 @@ std::unique_ptr<Cluster> Run::start(std::uint64_t seed, const SeedOptions& optio
   cluster->real().two_feeds = workload_.two_feeds;
   cluster->real().outlets = workload_.outlets;
   cluster->real().habits = workload_.habits;
+  cluster->real().warm_up = workload_.checks;
   return cluster;
 }
 

@@ -45,7 +45,7 @@ struct Fault {
   Duration when{};
   std::uint64_t draw = 0;  // Decides the details: which node, how long.
   unsigned node = 0;       // The id of the node that it strikes, unless the draw decides that.
-  Duration lasts{};        // Of a sickness.
+  Duration lasts{};        // Of a sickness, or of a fault of services.
 };
 
 // What to leave out: indexes into the parts as drawn.
@@ -141,6 +141,7 @@ struct Workload {
   Rules rules;
   Shape shape = Shape::kNone;                 // As drawn.
   std::map<std::string, AgentHabits> habits;  // By service.
+  std::map<std::string, Duration> checks;     // The services with a health check: ClusterWorld::warm_up.
   bool only_migrates = false;                 // Nothing happens for which a virtual machine has to be booted.
   std::optional<Duration> harmless_from;      // From then on nothing happens that is worth an interruption.
   Seconds recheck{60};                        // cluster-recheck-interval

@@ -52,7 +52,7 @@ class Failover : public Liveness {
     const bool runs = std::ranges::any_of(owed.services, [&](const std::string& service) {
       return std::ranges::any_of(bench_.real().where(service), member);
     });
-    return !runs && is_configured(owed.top, dc) &&
+    return !runs && !keeps_failing(owed.top) && is_configured(owed.top, dc) &&
            std::ranges::any_of(dc.view.members, [&](const NodeLife& life) {
              return may_run(owed, *bench_.cluster.machine(life.node), dc.node->cib().document());
            });
@@ -63,6 +63,7 @@ class Failover : public Liveness {
            (failed == failures_.end() || !failed->second.contains(owed.top));
   }
   // What has failed on a node may be kept away from it: until its failures expire and the DC plans anew.
+  // After failed checks, and after crashes without a threshold, it has to return by itself.
   void note_failures(const Machine& dc) {
     failures_.clear();
     const cib::Document& document = dc.node->cib().document();
@@ -77,9 +78,11 @@ class Failover : public Liveness {
           if (!name.starts_with(kLastFailure)) continue;
           const std::string resource(name.substr(kLastFailure.size(), name.find('#') - kLastFailure.size()));
           const auto* service = bench_.workload.service(resource);
-          if (service == nullptr) continue;
+          if (service == nullptr || counts_checks(name) ||
+              (name.contains("#monitor_") && !has_meta(document, resource, "migration-threshold")))
+            continue;
           const WallTime when{Seconds(pair.attribute("value").as_llong())};
-          const bool over = clocks_agree && expires(document, resource) &&
+          const bool over = clocks_agree && has_meta(document, resource, "failure-timeout") &&
                             bench_.world().wall() - when > kExpiry + recheck();
           if (!over) failures_[node].insert(service->top);
         }
@@ -88,11 +91,12 @@ class Failover : public Liveness {
   }
   // The longest interval that is set, and a margin.
   Seconds recheck() const { return bench_.workload.recheck + Seconds(15); }
-  static bool expires(const cib::Document& document, const std::string& resource) {
+  static bool has_meta(const cib::Document& document, const std::string& resource, const char* name) {
     const pugi::xml_node found = document.section("resources").find_node([&](const pugi::xml_node& node) {
-      return std::string_view(node.name()) == "primitive" && node.attribute("id").value() == resource;
+      return std::string_view(node.name()) == "primitive" &&
+             node.attribute("id").value() == resource.substr(0, resource.find(':'));
     });
-    return !found.child("meta_attributes").find_child_by_attribute("name", "failure-timeout").empty();
+    return !found.child("meta_attributes").find_child_by_attribute("name", name).empty();
   }
 
   static constexpr std::string_view kLastFailure = "last-failure-";

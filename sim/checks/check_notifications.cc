@@ -18,6 +18,7 @@ class Notifications : public Liveness {
 
   void happened(const Event& event) override {
     forget_lost_remotes();
+    if (event.kind == Kind::kHostLost) excuse(event.node);  // A guest may never begin another life.
     const Workload::Service* service = bench_.workload.service(event.resource);
     if (service == nullptr || !service->notified) return;
     if (event.kind == Kind::kAgentRuns) began(event);

@@ -14,6 +14,7 @@ using Machine = Cluster::Machine;
 
 constexpr unsigned kMostStarts = 30, kMostViews = 40;
 constexpr Seconds kLook{1};  // not_yet_stable() is asked at least so often.
+constexpr Seconds kLongestPause{120};  // Before a restart: a minute, or two by the clock of another DC.
 
 class Plans : public Checker {
  public:
@@ -33,6 +34,17 @@ bool has_holder(const cib::Document& document) {
               .select_node("node[not(@type='remote') and not(*/nvpair[@name='standby' and @value='on'])]")
               .node()
               .empty();
+}
+
+// A resource that is in its pause after failures, during which the DC is idle. Empty: none.
+std::string pausing(const Machine& dc) {
+  const std::int64_t now = epoch_seconds(dc.node->local_now());
+  for (const pugi::xpath_node& found :
+       dc.node->cib().document().section("status").select_nodes(".//lrm_rsc_op[@restart-at]")) {
+    const std::int64_t end = found.node().attribute("restart-at").as_llong();
+    if (end >= now && end <= now + kLongestPause.count()) return found.parent().attribute("id").value();
+  }
+  return {};
 }
 
 }  // namespace
@@ -126,7 +138,11 @@ std::string Rest::not_yet_stable() {
       return "L5 one configuration: " + m->name + " has another version";
     const controller::NodeStatus status = m->node->status();
     if (status.dc != first.node->status().dc) return "L2 one DC: " + m->name + " knows another DC";
-    if (status.state == "S_IDLE") ++idle;
+    if (status.state == "S_IDLE") {
+      ++idle;
+      if (const std::string resource = pausing(*m); !resource.empty())
+        return fmt::format("L3 what runs: {} waits for its restart", resource);
+    }
     if (status.state != "S_IDLE" && status.state != "S_NOT_DC")
       return fmt::format("L2 one DC: {} is in {}", m->name, status.state);
   }

@@ -105,7 +105,8 @@ class Stacks : public Liveness {
   }
   // What is blocked on a node that has left is no excuse: that node is to be fenced.
   bool is_wanted(const std::string& service, const Machine& dc) {
-    return is_configured(bench_.workload.service(service)->top, dc) &&
+    const std::string& top = bench_.workload.service(service)->top;
+    return is_configured(top, dc) && !keeps_failing(top) &&
            std::ranges::none_of(stops_[service].blocked, [&](const Life& life) {
              return life == life_of(life.node) &&
                     std::ranges::count(dc.view.members, bench_.cluster.through(life.node).life) > 0;
@@ -123,7 +124,8 @@ class Stacks : public Liveness {
   static bool has_failed(const std::string& service, const Machine& m, const cib::Document& document) {
     const pugi::xml_node state = document.section("status").find_child_by_attribute("uname", m.name.c_str());
     const auto counts = [prefix = "fail-count-" + service + "#"](const pugi::xml_node& pair) {
-      return std::string_view(pair.attribute("name").value()).starts_with(prefix);
+      const std::string_view name = pair.attribute("name").value();
+      return name.starts_with(prefix) && !counts_checks(name);
     };
     return !state.child("transient_attributes").find_node(counts).empty();
   }

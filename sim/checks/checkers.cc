@@ -93,7 +93,8 @@ constexpr CheckerName kNames[] = {
      "at rest each node's disk has the cluster's key, or its daemon has said that it has not"},
     {"L12 failover",
      "what nothing keeps from running runs: at rest, and in each part with quorum two minutes after the last "
-     "trouble, whoever stays dead; and its DC plans anew as often as cluster-recheck-interval says"},
+     "trouble, whoever stays dead, and without a cleanup after failed checks or crashes; and its DC plans "
+     "anew as often as cluster-recheck-interval says"},
     {"L13 no fencing loop",
      "no node is fenced three times for failed stops of a resource, with no successful action of it there in "
      "between; nor five times if the resource runs elsewhere"},

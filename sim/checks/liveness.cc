@@ -5,6 +5,7 @@
 #include "controller/records/attributes.h"
 #include "controller/records/properties.h"
 #include "pengine/analysis/stop_failures.h"
+#include "pengine/observed/streaks.h"
 
 namespace systole::sim {
 
@@ -98,7 +99,7 @@ bool Liveness::is_well(const Cluster::Machine& dc) {
   const double ails = network.loss + network.duplication + network.corruption + network.spike +
                       agents.start_fails + agents.stop_fails + agents.promote_fails + agents.monitor_fails +
                       agents.hangs + agents.start_lies + agents.monitor_lies + agents.service_dies;
-  if (ails > 0 || in_maintenance(dc)) return false;
+  if (ails > 0 || in_maintenance(dc) || bench_.world().now() < bench_.real().slow_until) return false;
   return std::ranges::all_of(dc.view.members, [&](const NodeLife& life) {
     const Cluster::Machine& m = *bench_.cluster.machine(life.node);
     // Where sickness is judged, a sick disk excuses nothing while its node is in the ring.
@@ -115,6 +116,16 @@ bool Liveness::is_configured(const std::string& top, const Cluster::Machine& dc)
   const pugi::xml_node role =
       resource.child("meta_attributes").find_child_by_attribute("name", "target-role");
   return resource && std::string_view(role.attribute("value").value()) != "Stopped";
+}
+
+bool Liveness::keeps_failing(const std::string& top) const {
+  return std::ranges::any_of(bench_.real().service_faults, [&](const auto& fault) {
+    return bench_.workload.service(fault.first.second)->top == top;
+  });
+}
+
+bool Liveness::counts_checks(std::string_view attribute) {
+  return attribute.substr(attribute.find('#') + 1).starts_with(pengine::engine::kCheckCounter);
 }
 
 bool Liveness::may_run_on(const std::string& service, const Cluster::Machine& m,

@@ -31,6 +31,9 @@ class Liveness : public Checker {
   static bool in_maintenance(const Cluster::Machine& dc);
   // And is not to be stopped.
   static bool is_configured(const std::string& top, const Cluster::Machine& dc);
+  bool keeps_failing(const std::string& top) const;  // One of its services has a ServiceFault on some node.
+  // Whether a fail count or last failure is that of starts which have failed by their health checks.
+  static bool counts_checks(std::string_view attribute);
   // Whether the node is neither in standby, nor leaving, nor one that the workload bans the service from or
   // that the status names as kept free of it after failed stops. A guest that is left off runs on none.
   bool may_run_on(const std::string& service, const Cluster::Machine& m, const cib::Document& document) const;

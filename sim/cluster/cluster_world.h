@@ -30,6 +30,12 @@ enum class LocalFault {
   kHoldsRole,   // Its demotion and its stop fail, until the host boots.
   kBroken,      // All that its agent is asked fails, probes too, also after a boot.
 };
+// What is wrong with a service whose agent works. A boot does not help.
+enum class ServiceFault : std::uint8_t {
+  kCrashes,  // Soon after each start.
+  kFailsCheck,
+  kFailsPromotion,
+};
 // What the agent of a service does beyond the common model.
 struct AgentHabits {
   // The promotion score that it sets for its node, by the state of the service there. Empty: it has none.
@@ -104,6 +110,17 @@ class ClusterWorld {
   std::map<std::string, int> broken_agents;
   std::map<std::pair<std::string, std::string>, LocalFault> local_faults;  // By node and resource.
   std::map<std::string, AgentHabits> habits;                               // By resource.
+  using Place = std::pair<std::string, std::string>;                       // A node and a resource.
+  std::set<std::pair<Place, ServiceFault>> service_faults;                 // Without a node: on all.
+  bool has(ServiceFault fault, const std::string& node, const std::string& resource) const {
+    return service_faults.contains({{node, resource}, fault}) ||
+           service_faults.contains({{"", resource}, fault});
+  }
+  std::map<std::string, Duration> warm_up;  // By resource: from its start until it passes its health check.
+  // By resource and action, or "probe": the percentage of its timeout that it takes.
+  std::map<std::pair<std::string, std::string>, int> slow;
+  std::function<void(Duration takes)> on_slow;  // Such an action begins.
+  Time slow_until{};                            // When the last of them ends.
   // What crm_attribute does for an agent: a transient attribute of its node. An empty value deletes it.
   std::function<void(const std::string& node, const std::string& name, const std::string& value)>
       set_attribute;

@@ -12,6 +12,7 @@ using Kind = ClusterWorld::Event::Kind;
 
 // OCF exit codes, as far as the model uses them.
 constexpr int kOk = 0, kFailed = 1, kUnimplemented = 3, kNotRunning = 7, kPromoted = 8;
+constexpr Seconds kLongestTimeout{20};  // A slow action takes a share of its timeout, or of this.
 constexpr int kOff = 2;  // A fence agent's status.
 
 constexpr std::string_view kFenceMetadata = R"(<?xml version="1.0"?>
@@ -48,6 +49,11 @@ std::map<std::string, std::string> options_of(const std::string& input) {
   return options;
 }
 
+std::string variable(const ProcessSpec& spec, std::string_view name) {
+  const auto found = std::ranges::find(spec.environment, name, [](const auto& each) { return each.first; });
+  return found == spec.environment.end() ? std::string() : found->second;
+}
+
 class SimProcesses : public Processes {
  public:
   SimProcesses(ClusterWorld& world, std::string node, const Ports& ports)
@@ -79,6 +85,8 @@ class SimProcesses : public Processes {
     } else if (program.find("/resource.d/") != std::string::npos ||
                program.find("/agents/") != std::string::npos) {
       run_agent(id, spec);
+    } else if (program.ends_with("/systole-check")) {
+      run_check(id, spec);
     } else if (program == "/bin/ping") {
       examine(id);
     } else {
@@ -138,6 +146,9 @@ class SimProcesses : public Processes {
   }
 
   void examine(Id id);
+  void run_check(Id id, const ProcessSpec& spec);
+  void try_check(Id id, const std::string& resource, Time until);
+  Duration delay_of(const std::string& resource, const std::string& action, const ProcessSpec& spec);
   void run_agent(Id id, const ProcessSpec& spec);
   void effect(const std::string& resource, const std::string& address, const std::string& action);
   int judge(const std::string& resource, const std::string& address);
@@ -154,6 +165,7 @@ class SimProcesses : public Processes {
   Clock& clock_;
   Random& random_;
   std::map<Id, Running> running_;
+  std::map<std::string, Time> warm_at_;  // By resource.
   Id next_ = 1;
 };
 
@@ -165,9 +177,48 @@ void SimProcesses::examine(Id id) {
   exit_after(id, between(Milliseconds(20), world_.heuristics_take), chance(faults.fails) ? kFailed : kOk);
 }
 
+// The URL is tcp://RESOURCE:1, and the argument says for how many milliseconds the check is repeated.
+void SimProcesses::run_check(Id id, const ProcessSpec& spec) {
+  const std::string url = variable(spec, "OCF_RESKEY_health_check");
+  const std::size_t host = url.find("//") + 2;
+  try_check(id, url.substr(host, url.rfind(':') - host),
+            clock_.now() + Milliseconds(number_from<int>(spec.argv.at(1)).value()));
+}
+
+void SimProcesses::try_check(Id id, const std::string& resource, Time until) {
+  if (world_.active(node_, resource) && clock_.now() >= warm_at_[resource] &&
+      !world_.has(ServiceFault::kFailsCheck, node_, resource))
+    return exit_after(id, Milliseconds(5), kOk);
+  if (clock_.now() >= until) return exit_after(id, Milliseconds(5), kFailed, "Connection refused");
+  running_[id].timer =
+      timers_.after(Milliseconds(250), [this, id, resource, until] { try_check(id, resource, until); });
+}
+
+Duration SimProcesses::delay_of(const std::string& resource, const std::string& action,
+                                const ProcessSpec& spec) {
+  if (world_.slow.empty()) return {};
+  const auto number = [&](std::string_view name) {
+    return number_from<int>(variable(spec, name)).value_or(0);
+  };
+  const bool probes = action == "monitor" && number("OCF_RESKEY_CRM_meta_interval") == 0;
+  const auto slow = world_.slow.find({resource, probes ? "probe" : action});
+  if (slow == world_.slow.end()) return {};
+  const Duration delay =
+      std::min<Duration>(Milliseconds(number("OCF_RESKEY_CRM_meta_timeout")), kLongestTimeout) *
+      slow->second / 100;
+  world_.world().trace(
+      fmt::format("FAULT the {} of {} on {} takes {} ms", slow->first.second, resource, node_, to_ms(delay)));
+  world_.slow_until = std::max(world_.slow_until, world_.world().now() + delay);
+  world_.on_slow(delay);
+  return delay;
+}
+
 void SimProcesses::effect(const std::string& resource, const std::string& address,
                           const std::string& action) {
   if (action == "start" || action == "migrate_from") world_.activate(node_, resource, address);
+  if (const auto warm_up = world_.warm_up.find(resource);
+      action == "start" && warm_up != world_.warm_up.end())
+    warm_at_[resource] = clock_.now() + warm_up->second;
   if (action == "stop" || action == "migrate_to") world_.deactivate(node_, resource, address, action);
   if ((action == "promote" || action == "demote") && world_.active(node_, resource, address))
     world_.promote(node_, resource, action == "promote");
@@ -185,6 +236,7 @@ void SimProcesses::set_score(const std::string& resource) {
 }
 
 bool SimProcesses::fails_here(const std::string& resource, const std::string& action) const {
+  if (action == "promote" && world_.has(ServiceFault::kFailsPromotion, node_, resource)) return true;
   const auto found = world_.local_faults.find({node_, resource});
   if (found == world_.local_faults.end()) return false;
   const bool active = world_.active(node_, resource);
@@ -235,7 +287,7 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
     if (name == "OCF_RESKEY_CRM_meta_notify_type") when = value + "-";
     if (name == "OCF_RESKEY_CRM_meta_notify_operation") of = value;
   }
-  const Duration time = takes(resource, action);
+  const Duration time = std::max(takes(resource, action), delay_of(resource, action, spec));
   if (action == "meta-data") return exit_after(id, time, kOk, std::string(kAgentMetadata));
   if (const auto error = world_.exec_errors.find(resource);
       error != world_.exec_errors.end() && !world_.executable_on.contains(node_))

@@ -64,6 +64,15 @@ constexpr FaultKind kKinds[] = {
      &Injector::agents_lie},
     {"agents-good", 5, "agents do what they say", &Injector::agents_good},
     {"service-dies", 3, "a service dies by itself", &Injector::service_dies},
+    {"slow-actions", 0,
+     "some actions of some services take up to 80 % of their timeouts, and other faults strike meanwhile",
+     &Injector::slow_actions},
+    {"service-crashes", 0, "a service dies soon after each start, on one node or on all",
+     &Injector::service_crashes},
+    {"check-fails", 0, "a service fails its health check, on one node or on all", &Injector::check_fails},
+    {"promotion-fails", 0, "a primary dies, and promotions fail on one node or on all",
+     &Injector::promotion_fails},
+    {"services-good", 0, "services work, and no action is slow", &Injector::services_good},
     {"fencing-bad", 2, "fencing devices fail, hang, or answer 90 s late", &Injector::fencing_bad},
     {"fencing-lies", 2, "fencing devices claim a success that they did not bring about, or deny one",
      &Injector::fencing_lies},
@@ -331,6 +340,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   if (versions.chance(0.25)) w.older = versions.next();
   SeededRandom arbitrators(seed ^ 0x716e657464ULL);
   if (profile == Profile::kDevice) draw_arbitrator_changes(arbitrators, w);
+  SeededRandom services(seed ^ 0x7365727669636573ULL);
+  if (services.chance(0.5) && w.nodes <= 12) draw_service_faults(services, w);
   w.nodes = nodes;
   if (w.device_votes > 0) w.device_votes = votes_of(w.device, nodes);
   w.fault_parts = w.faults.size();

@@ -545,6 +545,7 @@ void Injector::calm() {
   next_reading_ = nullptr;
   next_agent_.clear();
   cluster_.real().local_faults.clear();
+  services_good(*cluster_.machines()[0], world_.random());
   cluster_.real().agents = {};
   cluster_.real().broken_agents.clear();
   cluster_.real().devices.clear();

@@ -25,6 +25,7 @@ struct FaultKind {
 std::span<const FaultKind> fault_kinds();
 const FaultKind& fault_kind(const std::string& name);
 void draw_faults(SeededRandom& random, Workload& workload, Profile profile);
+void draw_service_faults(SeededRandom& random, Workload& workload);         // service_faults.cc
 Workload draw_sick_workload(std::uint64_t seed, const Drop& drop);          // sick_stories.cc
 void draw_quorum(SeededRandom& random, membership::QuorumOptions& quorum);  // Options with which nodes elect.
 
@@ -112,6 +113,11 @@ class Injector : public Cluster::Observer {
   void holder_fails(Cluster::Machine&, SeededRandom&);
   void admin_remote(Cluster::Machine&, SeededRandom&);
   void service_dies(Cluster::Machine&, SeededRandom&);
+  void slow_actions(Cluster::Machine&, SeededRandom&);  // These five: service_faults.cc.
+  void check_fails(Cluster::Machine&, SeededRandom&);
+  void promotion_fails(Cluster::Machine&, SeededRandom&);
+  void service_crashes(Cluster::Machine&, SeededRandom&);
+  void services_good(Cluster::Machine&, SeededRandom&);
   void fencing_bad(Cluster::Machine&, SeededRandom&);
   void fencing_lies(Cluster::Machine&, SeededRandom&);
   void power_off(Cluster::Machine&, SeededRandom&);  // These three: fencing/power_faults.cc.
@@ -191,6 +197,8 @@ class Injector : public Cluster::Observer {
                                                             SeededRandom& random);
   void spoil(const std::string& node, const std::string& service, LocalFault fault, Duration lasts);
   void move_away(const Workload::Stack& stack, const std::string& node, Duration lasts);
+  void give_occasion(SeededRandom& random);  // For actions, or for another plan.
+  std::optional<ClusterWorld::Place> keep_failing(ServiceFault fault, SeededRandom& random);
   RemoteHosts::Remote& some_remote(SeededRandom& random);
   void bring_back_remotes();
   void copy_keys();
@@ -212,6 +220,7 @@ class Injector : public Cluster::Observer {
   Time changing_until_{};                                    // The arbitrator; likewise.
   unsigned flapping_ = 0;                                    // A calm ends flapping and crash loops.
   unsigned lossy_ = 0;                                       // Likewise, of a network that loses datagrams.
+  unsigned slowness_ = 0;  // Slow actions replace those that were drawn before.
   Time frozen_until_{};
   Duration lasts_{};                            // Of the fault that is being brought about.
   std::map<std::string, Time> next_reconnect_;  // By remote node: the earliest time for its next cleanup.

@@ -98,9 +98,13 @@ class HealthTruth : public Liveness {
   }
   bool is_down(const Workload::Service& service) const {
     return std::ranges::all_of(bench_.workload.services, [&](const Workload::Service& each) {
+      const auto fails_check = [&](const std::string& node) {
+        return bench_.real().has(ServiceFault::kFailsCheck, node, each.id);
+      };
       return name_of(each) != name_of(service) ||
-             (each.promoted > 0 ? bench_.real().where_promoted(each.id) : bench_.real().where(each.id))
-                 .empty();
+             std::ranges::all_of(
+                 each.promoted > 0 ? bench_.real().where_promoted(each.id) : bench_.real().where(each.id),
+                 fails_check);
     });
   }
   // A copy that is not probed yet, or whose node waits to be fenced, is out of the cluster's sight.
