@@ -128,6 +128,18 @@ TEST(Workload, EverySeedGivesADocumentThatParses) {
   for (const auto& [what, count] : rare) EXPECT_GT(count, 3U) << what;
 }
 
+TEST(Workload, HealthChecksAndFaultsOfServicesAreDrawn) {
+  std::map<std::string, std::size_t> drawn;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const Workload w = draw_workload(seed, Profile::kMixed);
+    drawn["health-check"] += w.cib.contains("health-check");
+    for (const Fault& fault : w.faults) ++drawn[fault.kind];
+  }
+  for (const char* what :
+       {"health-check", "slow-actions", "service-crashes", "check-fails", "promotion-fails"})
+    EXPECT_GT(drawn[what], 10U) << what;
+}
+
 TEST(Workload, EachKindOfConstraintIsDrawn) {
   std::map<std::string, std::size_t> kinds;
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {

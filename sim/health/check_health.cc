@@ -122,6 +122,11 @@ class HealthTruth : public Liveness {
            std::ranges::any_of(bench_.workload.services,
                                [&](const Workload::Service& each) { return concerns(name, each); });
   }
+  // Health waits for three runs of its monitor and a pause, and perhaps for as long as a restart may take.
+  bool has_just_crashed(const std::string& resource) const {
+    const auto crashed = crashed_.find(cib::configured_id(resource));
+    return crashed != crashed_.end() && now() - crashed->second < Seconds(360);
+  }
   bool is_wanted(const Workload::Service& service);
   void follow_services();
   void look(const Machine& dc) override;
@@ -139,8 +144,9 @@ class HealthTruth : public Liveness {
   std::map<std::string, Outage> outages_;      // By service, while it is wanted and down.
   std::map<std::string, Incident> incidents_;  // By id.
   std::map<std::string, Time> down_;           // By service: when it was last down or an action on it failed.
+  std::map<std::string, Time> crashed_;        // By primitive: when it last had a ServiceFault.
   std::set<std::pair<std::string, std::string>>
-      unrecovered_;  // Services with the node where an action failed.
+      unrecovered_;  // Services with the node where an action failed, or where a slow stop is under way.
   std::set<std::pair<std::string, std::string>>
       seen_;  // Services with a node whose daemon has run their agent.
   std::map<std::pair<NodeId, NodeId>, Time> judged_;  // By member and node: its condition_since at that time.
@@ -172,6 +178,7 @@ void HealthTruth::follow_services() {
       now() - upset_ > kAnnouncing)
     whole_ = now();
   for (const Workload::Service& service : bench_.workload.services) {
+    if (keeps_failing(service.top)) crashed_[cib::configured_id(service.id)] = now();
     const bool failed = std::ranges::count(unrecovered_ | std::views::keys, service.id) > 0;
     if (failed || is_down(service) || agents.start_lies + agents.monitor_lies > 0)
       down_[name_of(service)] = now();
@@ -218,6 +225,9 @@ void HealthTruth::happened(const ClusterWorld::Event& event) {
     upset_ = now();
   const Workload::Service* acted_on = bench_.workload.service(event.resource);
   if (acted_on != nullptr && is_down(*acted_on)) down_[name_of(*acted_on)] = now();
+  if (event.kind == Event::kAgentRuns && event.action == "stop" &&
+      bench_.real().slow.contains({event.resource, "stop"}))
+    unrecovered_.emplace(event.resource, event.node);
   if (acted_on != nullptr && event.kind == Event::kAgentEnds) {
     const bool failed =
         event.code != 0 && (event.action != "monitor" || (event.code != 7 && event.code != 8));
@@ -328,7 +338,8 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
     case Kind::kMissingAgent:
       return service == nullptr && finding.object.starts_with("broken");
     case Kind::kCrashLoop:  // Its end is told by the clock.
-      return std::ranges::any_of(machines, [](const auto& m) { return m->host->wall_offset != Duration{}; });
+      return has_just_crashed(finding.object) ||
+             std::ranges::any_of(machines, [](const auto& m) { return m->host->wall_offset != Duration{}; });
     case Kind::kClockDiffers:
       return std::ranges::any_of(
           machines, [](const auto& m) { return m->host->wall_offset != Duration{} || m->host->drift != 0; });
