@@ -26,8 +26,8 @@ struct Claim {
   auto operator<=>(const Claim&) const = default;
 };
 
-std::optional<Claim> claim_of(const pengine::Action& action) {
-  if (!is_notification(action, "post")) return {};
+std::optional<Claim> claim_of(const pengine::Action& action, const char* type) {
+  if (!is_notification(action, type)) return {};
   const std::string task = action_attribute(action, "CRM_meta_notify_operation");
   return Claim{task, action_attribute(action, fmt::format("CRM_meta_notify_{}_resource", task)),
                action_attribute(action, fmt::format("CRM_meta_notify_{}_uname", task)),
@@ -37,6 +37,29 @@ std::optional<Claim> claim_of(const pengine::Action& action) {
 // Each plan numbers the instances of an anonymous clone anew.
 bool is_same_primitive(std::string_view instance, std::string_view other) {
   return pengine::engine::without_instance(instance) == pengine::engine::without_instance(other);
+}
+
+// A plan that stops all instances has nobody to tell afterwards, but the next one may keep some. So these
+// stops are owed until all of them have ended, and stand in for the calls of their round.
+void add_unheard_stops(const pengine::Graph& graph,
+                       std::map<Claim, std::vector<std::size_t>>& calls_by_claim) {
+  std::set<Claim> unheard;
+  for (const pengine::Action& action : graph.actions)
+    if (const auto claim = claim_of(action, "pre");
+        claim && claim->task == "stop" && !calls_by_claim.contains(*claim))
+      unheard.insert(*claim);
+  for (const Claim& claim : unheard) {
+    std::set<std::string> primitives;
+    std::istringstream instances(claim.instances);
+    for (std::string instance; instances >> instance;)
+      primitives.emplace(pengine::engine::without_instance(instance));
+    for (std::size_t i = 0; i < graph.actions.size(); ++i) {
+      const pengine::Action& action = graph.actions[i];
+      if (action.kind == pengine::Action::Kind::kResource && action.task == "stop" &&
+          primitives.contains(std::string(pengine::engine::without_instance(action.resource))))
+        calls_by_claim[claim].push_back(i);
+    }
+  }
 }
 
 // A late round announces entries that are listed already.
@@ -130,7 +153,8 @@ std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, co
   std::vector<Announcement> owed;
   std::map<Claim, std::vector<std::size_t>> calls_by_claim;
   for (std::size_t i = 0; i < graph.actions.size(); ++i)
-    if (const auto claim = claim_of(graph.actions[i])) calls_by_claim[*claim].push_back(i);
+    if (const auto claim = claim_of(graph.actions[i], "post")) calls_by_claim[*claim].push_back(i);
+  add_unheard_stops(graph, calls_by_claim);
   for (const auto& [claim, calls] : calls_by_claim) {
     std::set<std::string> listeners;
     for (const std::size_t call : calls) {

@@ -86,6 +86,24 @@ TEST_F(SlowActions, ASlowPromotionIsStillAnnounced) {
   EXPECT_GT(times("n2 ip start").at(0), times("db notify").back());
 }
 
+TEST_F(SlowActions, InstancesThatStayAfterAllAreToldOfTheOneThatHasStopped) {
+  load_and_settle(clone("db", service("db"), {{"notify", "true"}, {"ordered", "true"}}));
+  cluster->takes["db stop"] = Seconds(5);
+  load(clone("db", "", {{"target-role", "Stopped"}}));
+  until("db stop");
+  std::vector<std::string> told;
+  cluster->called = [&](const std::string&, const std::string&, const std::string& action,
+                        TestCluster::Environment with) {
+    if (action == "notify")
+      told.push_back(with["OCF_RESKEY_CRM_meta_notify_type"] + "-" +
+                     with["OCF_RESKEY_CRM_meta_notify_operation"]);
+  };
+  load(clone("db", "", {{"target-role", "Started"}}));
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_EQ(std::ranges::count(told, "post-stop"), 2);
+  cluster->called = nullptr;
+}
+
 TEST_F(SlowActions, NoSlowActionDelaysAFencingNotEvenAConnectedOne) {
   load_and_settle(service("web") + service("slow"), prefers("web", "n3") + prefers("slow", "n2"));
   cluster->takes["slow start"] = Seconds(40);
