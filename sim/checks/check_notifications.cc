@@ -148,8 +148,13 @@ class Notifications : public Liveness {
 
   void look(const Machine& dc) override {
     forget_lost_remotes();
-    if (!is_well_for(kBound)) return;
     const Time now = bench_.world().now();
+    // A start goes on after its agent has ended, until its health check passes.
+    for (Debt& debt : debts_)
+      if (debt.action == "start" && debt.ended && !debt.recorded &&
+          bench_.real().has(ServiceFault::kFailsCheck, debt.actor, debt.service))
+        debt.ended = now;
+    if (!is_well_for(kBound)) return;
     if (bench_.await_fencing.contains(dc.id) || awaits_remote()) fencing_ = now;
     for (const Debt& debt : debts_) {
       const bool due = debt.ended && now - std::max(*debt.ended, fencing_) > kBound;

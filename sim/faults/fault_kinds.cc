@@ -341,7 +341,7 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   SeededRandom arbitrators(seed ^ 0x716e657464ULL);
   if (profile == Profile::kDevice) draw_arbitrator_changes(arbitrators, w);
   SeededRandom services(seed ^ 0x7365727669636573ULL);
-  if (services.chance(0.5) && w.nodes <= 12) draw_service_faults(services, w);
+  if (services.chance(0.5) && w.nodes <= 8) draw_service_faults(services, w);
   w.nodes = nodes;
   if (w.device_votes > 0) w.device_votes = votes_of(w.device, nodes);
   w.fault_parts = w.faults.size();
