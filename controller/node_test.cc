@@ -521,11 +521,9 @@ TEST_F(ClusterTest, ACleanupCountsNoOtherResourcesFailureAgain) {
   cluster->primitive("a");
   cluster->primitive("b", Milliseconds(300));
   ASSERT_TRUE(cluster->settle());
-  cluster->configure(
-      "crm_config",
-      R"(<cluster_property_set id="one"><nvpair id="l" name="batch-limit" value="1"/></cluster_property_set>)");
   cluster->hanging = {"n1 c start"};  // The recovery of b waits for its end.
   cluster->primitive("c");
+  cluster->configure("constraints", R"(<rsc_order id="o" first="c" then="b" kind="Optional"/>)");
   cluster->run_for(Milliseconds(500));
   cluster->dies("n1", "b");
   cluster->run_for(Seconds(1));

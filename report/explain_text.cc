@@ -479,9 +479,9 @@ std::string reason_text(const Reason& r) {
       return fmt::format("{} has failed there {} times in a row, and another node can take {}", r.other,
                          r.count, r.promotion ? "the role" : "it");
     case Cause::kLagging:
-      return fmt::format(
-          "it must be with {}, whose instance there keeps failing or has yet to pass its health check",
-          r.other);
+      if (r.promotion) return "it has yet to work there, and the present primary works";
+      return fmt::format("it would need {} there, which keeps failing or has yet to pass its health check",
+                         r.other);
     case Cause::kSick:
       return "the node is sick, and a healthy one can take it";
     case Cause::kNoGain:

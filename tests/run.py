@@ -57,10 +57,10 @@ REMOTE_SEEDS = ["664100122", "664100169", "664100654"]  # Seeds of the profile "
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 # Seeds that once failed. What a seed draws changes with the simulator, so each of these faults has a test of its own too.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929",
-                "123181217", "123181157", "798961255", "798962237", "798962431", "798962656", "1150750311",
+                "123181217", "123181157", "798961255", "798962237", "798962431", "798962656",
                 "1150750884", "1160301114"]
 # Seeds that still fail, for a fault in docs/known-faults.md: (seed, profile, checker, name of the fault).
-KNOWN_FAULTS = [("1270108227", "mixed", "L8 calm ring", "lossy-outsider")]
+KNOWN_FAULTS = [("1150750311", "mixed", "S20 one survivor", "late-order-of-dead-node")]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.

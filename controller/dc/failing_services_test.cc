@@ -112,6 +112,12 @@ TEST_F(FailingServices, TheDefaultTimeoutOfACheckedStartDoublesWhenAllNodesHaveF
     EXPECT_EQ(until("app stop", minutes(5)) / Seconds(10), seconds / 10);
 }
 
+TEST_F(FailingServices, AnOptionalOrderWaitsForOneTryOnEachNode) {
+  breaks(check_of("app"));
+  load(checked("app") + service("next"), R"(<rsc_order id="o" first="app" then="next" kind="Optional"/>)");
+  EXPECT_EQ(until("next start") / Seconds(45), 3);
+}
+
 TEST_F(FailingServices, AnyOtherFailedStartBansTheNode) {
   breaks("app start");
   load(service("app"), in_order("app"));
