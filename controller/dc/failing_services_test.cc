@@ -152,6 +152,15 @@ TEST_F(FailingServices, NoHealthyPrimaryIsDemotedForWhatRunsBesideIt) {
   cluster->run_for(minutes(35));
   EXPECT_EQ(route("app"), "n1 ");
   EXPECT_EQ(count("db demote"), 0U);
+  Node& node = cluster->node("n1");
+  pengine::Present present;
+  present.memory.down["app"] = {1, {{"start", "app", "n1"}}};
+  const pengine::WhatIf foreseen =
+      pengine::what_if(node.cib().document(), node.local_now(), {"n3 dies"}, present).value();
+  EXPECT_TRUE(foreseen.settled);
+  EXPECT_THAT(foreseen.still_down, testing::ElementsAre("app"));
+  EXPECT_THAT(std::ranges::find(foreseen.services, "db", &pengine::ServiceOutcome::id)->promoted_after,
+              testing::ElementsAre("n1"));
 }
 
 TEST_F(FailingServices, APrimaryThatCrashesRestartsInPlaceUnlessAReplicaIsKnownToBeInSync) {

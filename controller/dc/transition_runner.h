@@ -74,7 +74,8 @@ class TransitionRunner {
 
   // An aborted transition ends without its slow actions. They are left running, and are still awaited.
   bool awaits_left_actions() const { return !left_.empty(); }
-  std::vector<bool> held_in(const pengine::Graph& graph) const;  // The actions that have to wait for those.
+  // The actions of the next plan that have to wait for those. It takes over the starts that it can.
+  std::vector<bool> held_in(const pengine::Graph& graph);
 
   void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why,
              const Awaited& awaited, const std::vector<bool>& held);
@@ -110,7 +111,7 @@ class TransitionRunner {
 
   // In transition_runner_slow.cc.
   bool leave_slow_actions();
-  bool will_be_asked_again(const pengine::Action& action,
+  bool will_be_asked_again(const pengine::Action& action, int transition,
                            std::optional<pengine::ClusterStatus>& status) const;
   void on_check_passed(const pengine::Action& action);
   void await_left(LeftId id, Time until);

@@ -52,7 +52,7 @@ bool TransitionRunner::leave_slow_actions() {
     const bool takes_slot = transition_->takes_slot(index);
     transition_->take_back(index);
     note_owed(notifications_.ended(index));  // The call has been made, and must not be repeated.
-    if (will_be_asked_again(action, status)) continue;
+    if (will_be_asked_again(action, transition_->id(), status)) continue;
     const LeftId id{transition_->id(), action.id};
     left_[id] = {action, patience, takes_slot, stops_of_primaries_.contains(index)};
     await_left(id, patience.until);
@@ -63,13 +63,13 @@ bool TransitionRunner::leave_slow_actions() {
 // While a backend is down, some start nearly always waits for its health check. The next plan finds it
 // pending and asks for it again, as a new DC would, so that only what is ordered after it waits, and a stop
 // can end it.
-bool TransitionRunner::will_be_asked_again(const pengine::Action& action,
+bool TransitionRunner::will_be_asked_again(const pengine::Action& action, int transition,
                                            std::optional<pengine::ClusterStatus>& status) const {
   const cib::Document& document = replica_.document();
   // Without probes, a refresh before the next plan would erase all knowledge of the start.
   if (!is_checked_start(action) || skips_probes(document.root())) return false;
   // A plan that did not see the start could start the resource on a second node.
-  const std::string key = to_string(TransitionKey{action.id, transition_->id(), ocf::kOk, uuid_});
+  const std::string key = to_string(TransitionKey{action.id, transition, ocf::kOk, uuid_});
   if (!node_state(document, std::string_view(action.node)).find_node([&](pugi::xml_node entry) {
         return key == entry.attribute("transition-key").value();
       }))
@@ -121,7 +121,14 @@ void TransitionRunner::forget_left_on(const std::string& node) {
   }
 }
 
-std::vector<bool> TransitionRunner::held_in(const pengine::Graph& graph) const {
+std::vector<bool> TransitionRunner::held_in(const pengine::Graph& graph) {
+  // A resource may be managed again since its start was left.
+  std::optional<pengine::ClusterStatus> status;
+  std::erase_if(left_, [&](const auto& each) {
+    const bool is_taken_over = will_be_asked_again(each.second.action, each.first.first, status);
+    if (is_taken_over) ports_.timers->cancel(each.second.patience.timer);
+    return is_taken_over;
+  });
   if (left_.empty()) return std::vector<bool>(graph.actions.size());
   std::vector<pengine::Action> running;
   for (const auto& [id, left] : left_) running.push_back(left.action);

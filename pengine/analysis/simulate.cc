@@ -135,7 +135,8 @@ bool is_promoted(pugi::xml_node resource) {
              (entries.back().task == engine::Task::kPromote ? ocf::kOk : ocf::kRunningPromoted);
 }
 
-void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime now, bool keep_pending) {
+// True: a start has failed again that has failed by its health check before.
+bool record(cib::Document& document, Lookup& lookup, const Record& r, WallTime now, bool keep_pending) {
   pugi::xml_node resource = history_of(lookup, node_state(document, r.node, r.node_id), r);
   if (!keep_pending) remove_pending(resource);
   const int call = next_call_id(resource);
@@ -148,6 +149,10 @@ void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime n
                            : is_promoted(resource) ? "promote"
                                                    : "start";
   const std::string key = fmt::format("{}_{}_{}", name, task, r.interval_ms);
+  const bool by_check = task == "start" && r.failed() &&
+                        child_with(resource, "lrm_rsc_op", "id", name + "_last_failure_0")
+                            .attribute(engine::kFailedByCheck)
+                            .as_bool();
   for (const std::string& op_id : entry_ids(name, r, key)) {
     pugi::xml_node op = child_with(resource, "lrm_rsc_op", "id", op_id);
     pugi::xml_document before;
@@ -175,8 +180,10 @@ void record(cib::Document& document, Lookup& lookup, const Record& r, WallTime n
     if (reload && task == "promote" && !r.digest.empty()) set(op, "op-started-digest", r.digest);
     if (!r.migrate_source.empty()) set(op, "migrate_source", r.migrate_source);
     if (!r.migrate_target.empty()) set(op, "migrate_target", r.migrate_target);
+    if (by_check) set(op, engine::kFailedByCheck, "true");
     if (op_id.ends_with("_last_failure_0")) engine::continue_streak(op, before.first_child());
   }
+  return by_check;
 }
 
 // Says what it sets. `fatal`: after this one there is no other attempt.
@@ -352,9 +359,10 @@ class Runner {
       r.rc = wanted->rc;
       r.exit_reason = "User-injected result";
     }
-    record(result_.after, lookup_, r, now_, faults_.keep_traces);
+    const bool by_check = record(result_.after, lookup_, r, now_, faults_.keep_traces);
     if (r.failed()) {
       const bool fatal = !faults_.keep_traces && (r.task == "start" || r.task == "stop");
+      if (by_check) r.task = engine::kCheckCounter;
       for (SimulatedStep& step : count_failure(result_.after, lookup_, r, now_, fatal)) note(std::move(step));
       ++result_.failed;
     }

@@ -125,8 +125,9 @@ class MotiveReader {
     if (placement_[step.resource].pause == engine::Pause::kForPromotion)
       return fmt::format("another instance of {} is promoted first", id);
     const engine::Streak& streak = *cluster_.observed[step.resource].streak(step.node);
-    return fmt::format("{} has failed {} times in a row on {}, and is restarted after a pause of {} s", id,
-                       streak.count, cluster_.config[step.node].name, streak.restart_at - streak.last);
+    return fmt::format(
+        "{} has failed {} times in a row on {}, and is restarted after a pause of up to a minute", id,
+        streak.count, cluster_.config[step.node].name);
   }
 
   // "the start of db"

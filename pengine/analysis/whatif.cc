@@ -228,6 +228,27 @@ void fail_checks_again(cib::Document& document, const FailingChecks& failing) {
   });
 }
 
+// A start that keeps failing by its check would be tried for ever, so the prediction ends in its pause. All
+// other pauses pass. Returns whether there is such a start.
+bool end_vain_tries(cib::Document& document, const std::vector<InjectedOp>& failing, LocalTime now) {
+  if (failing.empty()) return false;
+  bool any = false;
+  each_history(document, [&](const char* node, pugi::xml_node history) {
+    const std::string id = history.attribute("id").value();
+    const pugi::xml_node failure = history.find_child_by_attribute("id", (id + "_last_failure_0").c_str());
+    if (!failure) return;
+    const bool is_vain = failure.attribute(engine::kFailedByCheck).as_bool() &&
+                         std::ranges::any_of(failing, [&](const InjectedOp& op) {
+                           return op.task == "start" && op.node == node &&
+                                  cib::configured_id(op.resource) == cib::configured_id(id);
+                         });
+    set(failure, "restart-at",
+        std::to_string(is_vain ? epoch_seconds(now) + engine::Streak::kLongestPause : 0));
+    any |= is_vain;
+  });
+  return any;
+}
+
 // A failure that was injected in maintenance has no monitor that a cancellation could end.
 bool is_idle(const Plan& plan, bool is_first) {
   return std::ranges::all_of(plan.graph.actions, [&](const Action& action) {
@@ -238,11 +259,11 @@ bool is_idle(const Plan& plan, bool is_first) {
 void carry_out_plans(Situation& s, LocalTime now, const Present& present, int most) {
   Options options;
   options.now = now;
-  options.pauses = false;
   const Votes& votes = present;
   const std::vector<InjectedOp> failing = failing_operations(s, now, present);
   const std::set<std::string> followed = follow_replication(s, {}, now, votes);
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
+    options.pauses = end_vain_tries(s.document, failing, now);
     AdmittedPlan admitted = admitted_plan(s.document, options);
     if (admitted.document) s.document = std::move(*admitted.document);
     const Plan& plan = admitted.plan;
