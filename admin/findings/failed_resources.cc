@@ -58,7 +58,10 @@ Finding avoided_finding(const pengine::FailedOperation& failure) {
 bool works_there(const pengine::Reasons& reasons, const pengine::FailedOperation& failure) {
   return std::ranges::any_of(reasons.placements, [&](const pengine::InstancePlacement& each) {
     const auto there = std::ranges::find(each.from, failure.node);
-    if (each.configured != failure.resource || there == each.from.end()) return false;
+    if (each.configured != failure.resource) return false;
+    // An instance that is being tried there has a finding of its own.
+    if (failure.operation != "promote" && each.to == failure.node) return true;
+    if (there == each.from.end()) return false;
     const pengine::InstanceVerdict& verdict =
         each.verdicts.at(static_cast<std::size_t>(there - each.from.begin()));
     return failure.operation == "promote" ? verdict.primary

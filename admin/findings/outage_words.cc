@@ -34,9 +34,9 @@ void add_objections(const pengine::Reasons& reasons, const pengine::InstancePlac
         continue;
       node.reasons.push_back(reason);
     }
-    if (!outage.of_primary)
-      objections.insert(fmt::format("on {}, {}", verdict.node,
-                                    fmt::join(report::placement_clauses(whole, instance, node), ", ")));
+    if (const auto clauses = report::placement_clauses(whole, instance, node);
+        !outage.of_primary && !clauses.empty())
+      objections.insert(fmt::format("on {}, {}", verdict.node, fmt::join(clauses, ", ")));
     instance.nodes.push_back(std::move(node));
   }
   if (!outage.of_primary || placement.to.empty()) return;

@@ -118,6 +118,55 @@ TEST_F(FailingServices, AnOptionalOrderWaitsForOneTryOnEachNode) {
   EXPECT_EQ(until("next start") / Seconds(45), 3);
 }
 
+TEST_F(FailingServices, APrimaryRestartsInPlaceAlsoIfItsRecoveryIsInterrupted) {
+  const auto scores = [](const char* n3) {
+    return prefers("dbs", "n1", "10", "Promoted") + prefers("dbs", "n2", "10", "Promoted") +
+           prefers("dbs", "n3", n3, "Promoted");
+  };
+  load_and_settle(database(), scores("20"));
+  load_and_settle("", scores("10"));
+  cluster->takes["db stop"] = Seconds(2);
+  cluster->dies("n3", "db");
+  until("db stop");
+  load(service("other"));
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_EQ(count("n3 db promote"), 1U);
+  EXPECT_EQ(count("db promote"), 1U);
+}
+
+TEST_F(FailingServices, AReplicaThatWorksIsPromotedBeforeAnEqualOneThatRestarts) {
+  load_and_settle(database({{"health-check", check_of("db")}}), prefers("dbs", "n1", "10", "Promoted") +
+                                                                    prefers("dbs", "n2", "10", "Promoted") +
+                                                                    prefers("dbs", "n3", "20", "Promoted"));
+  for (const auto& [broken, good] : {std::pair("n1", "n2"), {"n2", "n1"}}) {
+    breaks(check_of("db"), {broken});
+    until(fmt::format("{} db start", broken));
+    cluster->run_for(Seconds(1));
+    load("", prefers("dbs", "n3", "-INFINITY", "Promoted"));
+    EXPECT_LT(until(fmt::format("{} db promote", good)), Seconds(2));
+    cluster->failing.clear();
+    load("", prefers("dbs", "n3", "20", "Promoted"));
+    cluster->run_for(minutes(1));
+  }
+}
+
+TEST_F(FailingServices, AnAddressStaysUntilTheCheckHasFailedOftenEnough) {
+  load_and_settle(clone("web", checked("web", {{"health-check-failures", "10"}})) + service("vip"),
+                  with("vip", "webs") + prefers("vip", "n3"));
+  breaks(check_of("web"), {"n3"});
+  cluster->run_for(Seconds(10));
+  EXPECT_EQ(count("vip stop"), 0U);
+}
+
+TEST_F(FailingServices, RemovingACheckEndsTheWaitOfAStart) {
+  breaks(check_of("app"));
+  load(checked("app") + service("next"), after("next", "app"));
+  cluster->run_for(Seconds(5));
+  cluster->change({.kind = cib::Op::Kind::kDeleteAll, .xpath = "//nvpair[@name='health-check']"});
+  EXPECT_LT(until("next start"), Seconds(1));
+  EXPECT_EQ(count("app stop"), 0U);
+}
+
 TEST_F(FailingServices, AnyOtherFailedStartBansTheNode) {
   breaks("app start");
   load(service("app"), in_order("app"));

@@ -1,5 +1,6 @@
 #include "controller/local/runner.h"
 
+#include "base/monitor_options.h"
 #include "base/mutation.h"
 #include "base/ocf.h"
 #include "controller/actions.h"
@@ -13,6 +14,13 @@ constexpr const char* kNoTransition = "00000000-0000-0000-0000-000000000000";  /
 
 std::string unasked_key(const wire::Action& action) {
   return to_string(TransitionKey{0, 0, action.expected_rc(), kNoTransition});
+}
+
+std::map<std::string, std::string> check_options(const wire::Action& action) {
+  std::map<std::string, std::string> options;
+  for (const auto& [name, value] : action.meta())
+    if (is_health_check_option(monitor_option_in(name))) options.emplace(name, value);
+  return options;
 }
 
 }  // namespace
@@ -40,6 +48,11 @@ void Runner::make_way(const wire::Action& action) {
   if (changes_state(task)) cancel_recurring(action.resource());
   if (lowers(task)) withdraw(action.resource(), "promote");
   if (task == Task::kStop) withdraw(action.resource(), "start");
+  // The check for which a start waits has been changed or removed, and so the start begins anew.
+  if (const InFlightPtr same = task == Task::kStart ? same_in_flight(action) : nullptr;
+      same && executor_.awaits_check(action.resource()) &&
+      check_options(same->action) != check_options(action))
+    break_off(action.resource());
 }
 
 void Runner::perform(wire::Action action, const std::string& key, std::int64_t now) {

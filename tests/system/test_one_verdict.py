@@ -91,7 +91,7 @@ def services(suite):
             for _ in range(20):
                 expect(views.is_wrong("not-running", "n2"), views.text("cluster", "health"))
                 time.sleep(0.2)
-            views.says(["whatif", "--all-single"], "Not running even now: app bad slow")
+            views.says(["whatif", "--all-single"], "Not running even now: app bad")
             cluster.crm("n1", "resource", "stop", "bad")
             views.wait(lambda: not views.findings("not-running"), "the end of the fault")
 
