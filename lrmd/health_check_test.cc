@@ -59,6 +59,7 @@ class HealthCheckTest : public testing::Test {
     EXPECT_TRUE(
         world.wait_until([&] { return std::ranges::count(world.read("calls"), '\n') == 2 * checks; }));
     std::vector<std::pair<int, Impairment>> seen;
+    seen.reserve(results.size());
     for (const OpResult& each : results) seen.emplace_back(each.rc, each.check.impairment);
     return seen;
   }
@@ -133,6 +134,7 @@ TEST_F(HealthCheckTest, AMonitorFailsInItsRoleAfterThreeFailedChecksInARow) {
   ask("monitor", Milliseconds(1));
   ASSERT_TRUE(has_results(6));
   std::vector<std::pair<int, int>> seen;
+  seen.reserve(results.size());
   for (const OpResult& each : results) seen.emplace_back(each.rc, each.failed_checks);
   EXPECT_EQ(seen, (decltype(seen){{ocf::kDegradedPromoted, 1},
                                   {ocf::kDegradedPromoted, 2},

@@ -479,12 +479,13 @@ std::string reason_text(const Reason& r) {
       return fmt::format("{} has failed there {} times in a row, and another node can take {}", r.other,
                          r.count, r.promotion ? "the role" : "it");
     case Cause::kLagging:
-      if (r.promotion) return "it has yet to work there, and the present primary works";
+      if (r.promotion) return "it has yet to work there, and another instance works";
       return fmt::format("it would need {} there, which keeps failing or has yet to pass its health check",
                          r.other);
     case Cause::kSick:
       return "the node is sick, and a healthy one can take it";
     case Cause::kNoGain:
+      if (r.promotion && r.score < 0) return "the failed primary restarts in place, and has the same score";
       return "moving it and the resources colocated with it would meet fewer of their preferences than "
              "staying";
     case Cause::kNotEnabled:

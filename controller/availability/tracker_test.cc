@@ -1,6 +1,7 @@
 // From changes of a CIB to entries: Tracker and EntryWriter together.
 #include "controller/availability/tracker.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "cib/reading/replication.h"

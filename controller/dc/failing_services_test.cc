@@ -11,7 +11,7 @@ using std::chrono::minutes;
 class FailingServices : public ServiceTest {
  protected:
   void breaks(const std::string& what, const Nodes& nodes = {"n1", "n2", "n3"}) {
-    for (const std::string& node : nodes) cluster->failing.insert(node + " " + what);
+    for (const std::string& node : nodes) cluster->failing.insert(fmt::format("{} {}", node, what));
   }
   // The nodes of its starts, without those that repeat the one before.
   std::string route(const std::string& id) const {
@@ -38,7 +38,7 @@ TEST_F(FailingServices, AfterTheThirdFailureTheGroupMovesAndStaysUntilACleanup) 
   load_and_settle("<group id=\"g\">" + service("ip") + service("app") + "</group>", in_order("g"));
   breaks("app monitor", {"n1"});
   cluster->run_for(minutes(30));
-  EXPECT_EQ(count("n1 app start"), 2U);
+  EXPECT_EQ(calls_of("n1 app start"), 2U);
   EXPECT_EQ(route("ip"), "n2 ");
   cluster->failing.clear();
   cluster->node("n1").cleanup("app", "n1", [](const auto&) {});
@@ -95,7 +95,7 @@ TEST_F(FailingServices, AThresholdKeepsItsMeaningAndStartsThatFailByTheirCheckDo
   breaks("app monitor", {"n1"});
   breaks(check_of("web"));
   cluster->run_for(minutes(9));
-  EXPECT_EQ(count("n1 app start"), 4U);
+  EXPECT_EQ(calls_of("n1 app start"), 4U);
   EXPECT_EQ(route("web"), "n1 n2 n3 ");
   cluster->failing.clear();
   cluster->run_for(Seconds(62));
@@ -130,8 +130,66 @@ TEST_F(FailingServices, APrimaryRestartsInPlaceAlsoIfItsRecoveryIsInterrupted) {
   until("db stop");
   load(service("other"));
   ASSERT_TRUE(cluster->settle());
-  EXPECT_EQ(count("n3 db promote"), 1U);
-  EXPECT_EQ(count("db promote"), 1U);
+  EXPECT_EQ(calls_of("n3 db promote"), 1U);
+  EXPECT_EQ(calls_of("db promote"), 1U);
+}
+
+TEST_F(FailingServices, APrimaryKeepsItsRoleAmongEqualsThroughPausesAndBesideAFormerPrimary) {
+  const auto scores = [](const char* n1, const char* n3) {
+    return prefers("dbs", "n1", n1, "Promoted") + prefers("dbs", "n2", "10", "Promoted") +
+           prefers("dbs", "n3", n3, "Promoted");
+  };
+  load_and_settle(database(), scores("20", "10"));
+  cluster->dies("n1", "db");
+  until("n1 db promote");
+  load_and_settle("", scores("10", "20"));
+  load_and_settle("", scores("10", "10"));
+  for (std::size_t crashes = 1; crashes <= 6; ++crashes) {
+    cluster->dies("n3", "db");
+    until("db promote");
+    cluster->run_for(Seconds(2));
+    EXPECT_EQ(calls_of("n3 db promote"), crashes);
+  }
+  EXPECT_EQ(calls_of("db promote"), 6U);
+}
+
+TEST_F(FailingServices, ACheckedPrimaryThatIsDeclaredFailedRestartsInPlace) {
+  const auto scores = [](const char* n3) {
+    return prefers("dbs", "n1", "10", "Promoted") + prefers("dbs", "n2", "10", "Promoted") +
+           prefers("dbs", "n3", n3, "Promoted");
+  };
+  load_and_settle(database({{"health-check", check_of("db")}}), scores("20"));
+  load_and_settle("", scores("10"));
+  cluster->takes["db stop"] = Seconds(2);
+  ASSERT_TRUE(cluster->node("n3").declare_failed("db", ""));
+  until("db stop");
+  load(service("other"));
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_EQ(calls_of("n3 db promote"), 1U);
+  EXPECT_EQ(calls_of("db promote"), 1U);
+}
+
+TEST_F(FailingServices, AnAddressDoesNotReturnToAnInstanceThatKeepsFailingItsCheck) {
+  load_and_settle(clone("web", checked("web", {{"health-check-failures", "10"}})) + service("vip"),
+                  with("vip", "webs") + prefers("vip", "n3"));
+  for (int crashes = 0; crashes < 3; ++crashes) {
+    cluster->dies("n3", "web");
+    cluster->run_for(Seconds(10));
+  }
+  calls.clear();
+  breaks(check_of("web"), {"n3"});
+  cluster->run_for(Seconds(30));
+  EXPECT_EQ(calls_of("vip start"), 0U);
+}
+
+TEST_F(FailingServices, ACheckThatIsRemovedWhileTheAgentRunsIsNotAwaited) {
+  breaks(check_of("app"));
+  cluster->takes["app start"] = Seconds(5);
+  load(checked("app") + service("next"), after("next", "app"));
+  cluster->run_for(Seconds(2));
+  cluster->change({.kind = cib::Op::Kind::kDeleteAll, .xpath = "//nvpair[@name='health-check']"});
+  EXPECT_LT(until("next start"), Seconds(10));
+  EXPECT_EQ(calls_of("app stop"), 0U);
 }
 
 TEST_F(FailingServices, AReplicaThatWorksIsPromotedBeforeAnEqualOneThatRestarts) {
@@ -155,7 +213,7 @@ TEST_F(FailingServices, AnAddressStaysUntilTheCheckHasFailedOftenEnough) {
                   with("vip", "webs") + prefers("vip", "n3"));
   breaks(check_of("web"), {"n3"});
   cluster->run_for(Seconds(10));
-  EXPECT_EQ(count("vip stop"), 0U);
+  EXPECT_EQ(calls_of("vip stop"), 0U);
 }
 
 TEST_F(FailingServices, RemovingACheckEndsTheWaitOfAStart) {
@@ -164,14 +222,14 @@ TEST_F(FailingServices, RemovingACheckEndsTheWaitOfAStart) {
   cluster->run_for(Seconds(5));
   cluster->change({.kind = cib::Op::Kind::kDeleteAll, .xpath = "//nvpair[@name='health-check']"});
   EXPECT_LT(until("next start"), Seconds(1));
-  EXPECT_EQ(count("app stop"), 0U);
+  EXPECT_EQ(calls_of("app stop"), 0U);
 }
 
 TEST_F(FailingServices, AnyOtherFailedStartBansTheNode) {
   breaks("app start");
   load(service("app"), in_order("app"));
   cluster->run_for(minutes(30));
-  EXPECT_EQ(count("app start"), 3U);
+  EXPECT_EQ(calls_of("app start"), 3U);
 }
 
 TEST_F(FailingServices, ItDoesNotMoveIfThatWouldLeaveADependentDown) {
@@ -181,7 +239,7 @@ TEST_F(FailingServices, ItDoesNotMoveIfThatWouldLeaveADependentDown) {
   breaks("app monitor", {"n1"});
   cluster->run_for(minutes(15));
   EXPECT_EQ(route("app"), "n1 ");
-  EXPECT_EQ(count("tied stop"), 0U);
+  EXPECT_EQ(calls_of("tied stop"), 0U);
 }
 
 TEST_F(FailingServices, WhatMustBeWithItDoesNotStartDuringItsPause) {
@@ -200,7 +258,7 @@ TEST_F(FailingServices, NoHealthyPrimaryIsDemotedForWhatRunsBesideIt) {
   breaks(check_of("app"));
   cluster->run_for(minutes(35));
   EXPECT_EQ(route("app"), "n1 ");
-  EXPECT_EQ(count("db demote"), 0U);
+  EXPECT_EQ(calls_of("db demote"), 0U);
   Node& node = cluster->node("n1");
   pengine::Present present;
   present.memory.down["app"] = {1, {{"start", "app", "n1"}}};
@@ -219,15 +277,15 @@ TEST_F(FailingServices, APrimaryThatCrashesRestartsInPlaceUnlessAReplicaIsKnownT
     until("db promote");
     cluster->run_for(Seconds(2));
   }
-  EXPECT_EQ(count("n1 db promote"), 6U);
-  EXPECT_EQ(count("db promote"), 6U);
+  EXPECT_EQ(calls_of("n1 db promote"), 6U);
+  EXPECT_EQ(calls_of("db promote"), 6U);
 }
 
 TEST_F(FailingServices, APrimaryThatFailsItsCheckKeepsItsRoleThroughFailedStarts) {
   load_and_settle(database({{"health-check", check_of("db")}}), primary_in_order("dbs"));
   breaks(check_of("db"), {"n1"});
   cluster->run_for(minutes(25));
-  EXPECT_EQ(count("db promote"), 0U);
+  EXPECT_EQ(calls_of("db promote"), 0U);
   cluster->failing.clear();
   EXPECT_LT(until("n1 db promote"), Seconds(62));
 }
@@ -257,7 +315,7 @@ TEST_F(FailingServices, AHealthyPrimaryGivesWayOnlyToAnInstanceThatHasPassedItsC
   until("n2 db promote");
   cluster->boot("n1");
   cluster->run_for(Seconds(30));
-  EXPECT_EQ(count("n2 db demote"), 0U);
+  EXPECT_EQ(calls_of("n2 db demote"), 0U);
   cluster->failing.clear();
   EXPECT_LT(until("n1 db promote"), Seconds(2));
 }
@@ -267,7 +325,7 @@ TEST_F(FailingServices, NoPauseLeavesAServiceWithoutItsPrimaryForTheSakeOfAThres
   breaks("db promote", {"n1"});
   cluster->dies("n1", "db");
   cluster->run_for(minutes(8));
-  EXPECT_EQ(count("n1 db promote"), 9U);
+  EXPECT_EQ(calls_of("n1 db promote"), 9U);
   for (const Time demoted : times("n2 db demote"))
     EXPECT_THAT(times("n2 db promote"),
                 testing::Contains(testing::AllOf(testing::Gt(demoted), testing::Lt(demoted + Seconds(1)))));
@@ -279,15 +337,15 @@ TEST_F(FailingServices, NothingWaitsForAGuestThatKeepsFailingIfItCanRunElsewhere
        prefers("app", "guest", "20") + prefers("app", "n1"));
   EXPECT_LT(until("app start"), Seconds(50));
   cluster->run_for(minutes(25));
-  EXPECT_EQ(count("app stop"), 0U);
+  EXPECT_EQ(calls_of("app stop"), 0U);
 }
 
 TEST_F(FailingServices, APromotionThatKeepsFailingPassesOnForGood) {
   breaks("db promote", {"n1"});
   load(database(), primary_in_order("dbs"));
   cluster->run_for(minutes(30));
-  EXPECT_EQ(count("n1 db promote"), 3U);
-  EXPECT_EQ(count("n2 db promote"), count("n2 db demote") + 1);
+  EXPECT_EQ(calls_of("n1 db promote"), 3U);
+  EXPECT_EQ(calls_of("n2 db promote"), calls_of("n2 db demote") + 1);
   EXPECT_LT(times("db demote").back() - times("db promote").front(), Seconds(2));
   EXPECT_EQ(cluster->where("db").size(), 3U);
 }
@@ -307,7 +365,7 @@ TEST_F(FailingServices, AnAddressDoesNotWaitForAnInstanceThatIsTried) {
         << id;
   cluster->crash("n2");
   EXPECT_LT(until("n1 vip start"), Seconds(2));
-  EXPECT_EQ(count("n3 vip start"), 0U);
+  EXPECT_EQ(calls_of("n3 vip start"), 0U);
 }
 
 TEST_F(FailingServices, TheRestartsOfOneInstanceStopNothingElse) {
@@ -322,9 +380,9 @@ TEST_F(FailingServices, TheRestartsOfOneInstanceStopNothingElse) {
     cluster->run_for(minutes(1));
     calls.clear();
     cluster->run_for(minutes(15));
-    EXPECT_GT(count("n3 web start"), 5U) << fault;
+    EXPECT_GT(calls_of("n3 web start"), 5U) << fault;
     for (const char* other : {"vip", "lb", "be", "last", "n1 side", "n2 side"})
-      EXPECT_EQ(count(fmt::format("{} stop", other)), 0U) << other;
+      EXPECT_EQ(calls_of(fmt::format("{} stop", other)), 0U) << other;
     EXPECT_EQ(cluster->where("vip"), Nodes{"n2"});
     EXPECT_EQ(cluster->where("be").size(), 3U);
     EXPECT_EQ(cluster->where("last"), Nodes{"n3"});

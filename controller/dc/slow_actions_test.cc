@@ -29,8 +29,8 @@ TEST_F(SlowActions, AnUnrelatedRecoveryDoesNotWaitAndTheSlowActionRunsOnce) {
     EXPECT_FALSE(cluster->settle(Seconds(2)));
   }
   ASSERT_TRUE(cluster->settle());
-  EXPECT_EQ(count("slow stop"), 1U);
-  EXPECT_EQ(count("slow start"), 1U);
+  EXPECT_EQ(calls_of("slow stop"), 1U);
+  EXPECT_EQ(calls_of("slow start"), 1U);
   EXPECT_EQ(cluster->query("n3", "/cib/status/slow_actions"), "");
 }
 
@@ -61,14 +61,14 @@ TEST_F(SlowActions, ASlowNotificationHoldsUpOnlyItsCloneAndIsNotRepeated) {
   until("db promote");
   cluster->takes["db notify"] = Seconds(15);
   until("db notify");
-  const std::size_t notified = count("db notify");
+  const std::size_t notified = calls_of("db notify");
   for (int i = 0; i < 2; ++i) {
     cluster->run_for(Seconds(2));
     cluster->dies("n3", "web");
     EXPECT_LT(until("web start"), Milliseconds(1200));
   }
   ASSERT_TRUE(cluster->settle());
-  EXPECT_EQ(count("db notify"), notified);
+  EXPECT_EQ(calls_of("db notify"), notified);
   EXPECT_GE(times("n2 ip start").at(0) - times("db notify").back(), Seconds(15));
 }
 
@@ -77,12 +77,12 @@ TEST_F(SlowActions, ASlowPromotionIsStillAnnounced) {
   cluster->takes["db promote"] = Seconds(15);
   load("", prefers("dbs", "n2", "100", "Promoted"));
   until("db promote");
-  const std::size_t notified = count("db notify");
+  const std::size_t notified = calls_of("db notify");
   cluster->dies("n3", "web");
   EXPECT_LT(until("web start"), Milliseconds(1200));
   ASSERT_TRUE(cluster->settle());
-  EXPECT_EQ(count("db promote"), 1U);
-  EXPECT_EQ(count("db notify"), notified + 3);
+  EXPECT_EQ(calls_of("db promote"), 1U);
+  EXPECT_EQ(calls_of("db notify"), notified + 3);
   EXPECT_GT(times("n2 ip start").at(0), times("db notify").back());
 }
 

@@ -107,10 +107,12 @@ class TransitionRunner {
     Patience patience;
     bool takes_slot = true;
     bool of_primary = false;  // As in `stops_of_primaries_`.
+    bool was_in_cib = false;  // The CIB showed it when it was left, and so has every plan since.
   };
 
   // In transition_runner_slow.cc.
   bool leave_slow_actions();
+  bool is_in_cib(const pengine::Action& action, int transition) const;
   bool will_be_asked_again(const pengine::Action& action, int transition,
                            std::optional<pengine::ClusterStatus>& status) const;
   void on_check_passed(const pengine::Action& action);

@@ -1,5 +1,6 @@
 // TransitionRunner: an aborted transition does not wait for slow actions, but leaves them to the next plan.
 #include <algorithm>
+#include <ranges>
 
 #include "base/ocf.h"
 #include "cib/reading/resources.h"
@@ -54,10 +55,18 @@ bool TransitionRunner::leave_slow_actions() {
     note_owed(notifications_.ended(index));  // The call has been made, and must not be repeated.
     if (will_be_asked_again(action, transition_->id(), status)) continue;
     const LeftId id{transition_->id(), action.id};
-    left_[id] = {action, patience, takes_slot, stops_of_primaries_.contains(index)};
+    left_[id] = {action, patience, takes_slot, stops_of_primaries_.contains(index),
+                 is_in_cib(action, id.first)};
     await_left(id, patience.until);
   }
   return true;
+}
+
+bool TransitionRunner::is_in_cib(const pengine::Action& action, int transition) const {
+  const std::string key = to_string(TransitionKey{action.id, transition, ocf::kOk, uuid_});
+  return node_state(replica_.document(), std::string_view(action.node)).find_node([&](pugi::xml_node entry) {
+    return key == entry.attribute("transition-key").value();
+  });
 }
 
 // While a backend is down, some start nearly always waits for its health check. The next plan finds it
@@ -69,11 +78,7 @@ bool TransitionRunner::will_be_asked_again(const pengine::Action& action, int tr
   // Without probes, a refresh before the next plan would erase all knowledge of the start.
   if (!is_checked_start(action) || skips_probes(document.root())) return false;
   // A plan that did not see the start could start the resource on a second node.
-  const std::string key = to_string(TransitionKey{action.id, transition, ocf::kOk, uuid_});
-  if (!node_state(document, std::string_view(action.node)).find_node([&](pugi::xml_node entry) {
-        return key == entry.attribute("transition-key").value();
-      }))
-    return false;
+  if (!is_in_cib(action, transition)) return false;
   if (!status) status = pengine::cluster_status(document, effects_.local_now());
   return !is_unmanaged(*status, action.resource);
 }
@@ -125,13 +130,14 @@ std::vector<bool> TransitionRunner::held_in(const pengine::Graph& graph) {
   // A resource may be managed again since its start was left.
   std::optional<pengine::ClusterStatus> status;
   std::erase_if(left_, [&](const auto& each) {
-    const bool is_taken_over = will_be_asked_again(each.second.action, each.first.first, status);
+    const bool is_taken_over =
+        each.second.was_in_cib && will_be_asked_again(each.second.action, each.first.first, status);
     if (is_taken_over) ports_.timers->cancel(each.second.patience.timer);
     return is_taken_over;
   });
   if (left_.empty()) return std::vector<bool>(graph.actions.size());
-  std::vector<pengine::Action> running;
-  for (const auto& [id, left] : left_) running.push_back(left.action);
+  const auto running =
+      left_ | std::views::values | std::views::transform(&Left::action) | std::ranges::to<std::vector>();
   return held_actions(graph, running,
                       pengine::engine::read_configuration(replica_.document(), effects_.local_now()));
 }

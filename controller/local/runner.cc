@@ -168,7 +168,16 @@ void Runner::run(const wire::Action& action, const std::string& key) {
 void Runner::call_agent(const InFlightPtr& job) {
   const wire::Action call = action_to_call(records_[job->action.resource()], job->action, job->call.purpose);
   lrmd::Operation operation = to_operation(call, job->key);
-  operation.on_check_awaited = [this, job] { tell_wait(job->action, job->key, Duration::zero()); };
+  operation.on_check_awaited = [this, job, check = check_options(job->action)] {
+    tell_wait(job->action, job->key, Duration::zero());
+    if (check == check_options(job->action)) return;
+    // The check was changed while the agent ran. The executor cannot be called from its own callback.
+    ports_.timers->after(Duration::zero(), [this, job, alive = alive_.watch()] {
+      if (!alive || same_in_flight(job->action) != job) return;
+      break_off(job->action.resource());
+      run(job->action, job->key);
+    });
+  };
   job->call_id = executor_.execute(std::move(operation),
                                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
 }
@@ -370,7 +379,8 @@ Result<void> Runner::declare_failed(const std::string& resource, const std::stri
   wire::Action action = *started;
   action.set_task(kDeclaredFailure);
   action.set_interval_ms(0);
-  Recorded op = pending(action, to_string(TransitionKey{0, 0, ocf::kOk, kNoTransition}),
+  const int expected = records_[resource].promoted ? ocf::kRunningPromoted : ocf::kOk;
+  Recorded op = pending(action, to_string(TransitionKey{0, 0, expected, kNoTransition}),
                         epoch_seconds(ports_.clock->wall()));
   op.call_id = is_built_in(action) ? ++device_calls_ : executor_.take_call_id();
   op.failing_ms = silence_of(action);

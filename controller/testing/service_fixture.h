@@ -89,19 +89,20 @@ class ServiceTest : public ClusterTest {
       if (call == words || call.ends_with(" " + words)) found.push_back(time);
     return found;
   }
-  std::size_t count(const std::string& words) const { return times(words).size(); }
+  std::size_t calls_of(const std::string& words) const { return times(words).size(); }
   // The time until its next call, or `most`.
   Duration until(const std::string& words, Duration most = Seconds(200)) {
     const Time began = cluster->loop.now();
-    for (const std::size_t before = count(words);
-         count(words) == before && cluster->loop.now() - began < most;)
+    for (const std::size_t before = calls_of(words);
+         calls_of(words) == before && cluster->loop.now() - began < most;)
       cluster->run_for(Milliseconds(20));
     return cluster->loop.now() - began;
   }
   std::string story() const {
     std::string text;
     for (const auto& [call, time] : calls)
-      text += fmt::format("{:.1f} {}\n", to_ms(time.time_since_epoch()) / 1000.0, call);
+      text +=
+          fmt::format("{:.1f} {}\n", std::chrono::duration<double>(time.time_since_epoch()).count(), call);
     return text;
   }
   void TearDown() override {

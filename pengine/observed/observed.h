@@ -61,6 +61,7 @@ struct Failure {
   std::string interrupted = {};   // The action that a crash has interrupted, if the entry stands for that.
   bool clears_itself = false;     // Its node takes it back when the cause has passed.
   bool by_check = false;          // It is a start whose health check has not passed.
+  bool of_primary = false;        // streaks.h counts it as the failure of a primary.
 };
 
 // What a changed definition demands of an active resource, if it stays where it is.

@@ -29,7 +29,8 @@ Failure failure_from(const Incident& incident, ResourceId resource, NodeId node)
           .entry = std::string(entry.text("id")),
           .interrupted = std::string(entry.text(kInterrupted)),
           .clears_itself = entry.xml.attribute(kClearsItself).as_bool(),
-          .by_check = entry.xml.attribute(kFailedByCheck).as_bool()};
+          .by_check = entry.xml.attribute(kFailedByCheck).as_bool(),
+          .of_primary = counts_for_primary(entry)};
 }
 
 FenceCause fence_cause_of(const Configuration& config, const Failure& failure) {

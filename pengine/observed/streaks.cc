@@ -35,7 +35,7 @@ bool is_of_primary(pugi::xml_node failure) {
   const std::string_view task = failure.attribute("operation").value();
   if (task == "start") return failure.attribute(kOfPrimary).as_bool();
   const Entry entry{.xml = failure, .key = failure.attribute("transition-key").value()};
-  return task == "demote" || (task == "monitor" && entry.expected() == ocf::kRunningPromoted);
+  return task == "demote" || entry.expected() == ocf::kRunningPromoted;
 }
 
 std::optional<Streak::Of> subject_of(const Entry& entry) {
@@ -89,6 +89,10 @@ void continue_streak(pugi::xml_node entry, pugi::xml_node before) {
     entry.remove_attribute(name);
     entry.append_attribute(name) = static_cast<long long>(value);
   }
+}
+
+bool counts_for_primary(const Entry& entry) {
+  return stamp_in(entry.xml, kInARow) > 0 && subject_of(entry) == Streak::Of::kPrimary;
 }
 
 std::optional<Streak> read_streak(const Incident& incident, const Presence& presence,

@@ -14,6 +14,9 @@ inline constexpr const char* kFailedByCheck = "failed-by-check";
 // Adds the streak to `entry`, a new last failure. `before` is the entry that it replaces, and may be null.
 void continue_streak(pugi::xml_node entry, pugi::xml_node before);
 
+// Whether the entry is a counted failure of a primary, or of a start that follows one.
+bool counts_for_primary(const Entry& entry);
+
 // The streak that a history ends with, without its node and failure. `incident` is one of `presence`.
 std::optional<Streak> read_streak(const Incident& incident, const Presence& presence,
                                   std::span<const Entry> entries, std::int64_t now);

@@ -22,7 +22,8 @@ def health(cluster):
 
 
 def told(cluster, words):
-    return wait_for(lambda: [each for each in health(cluster) if words in each["text"]], PATIENCE, words, 0.3, lambda: health(cluster))[0]
+    return wait_for(lambda: [each for each in health(cluster) if words in each["text"]], PATIENCE, words, 0.3,
+                    lambda: health(cluster))[0]
 
 
 def services(suite):
@@ -36,7 +37,8 @@ def services(suite):
         with suite.step("a program that crashes on a remote node and on a member ends up on the host that works"):
             for node in (far, "n1"):
                 lab.exec(node, "touch", "/run/broken", check=True)
-            cluster.load("n1", "primitive app ocf:systole:Process params command=/run/lab/program start_wait=0 op monitor interval=1s",
+            cluster.load("n1", "primitive app ocf:systole:Process params command=/run/lab/program start_wait=0 "
+                               "op monitor interval=1s",
                          f"location first app 30: {far}", "location second app 20: n1")
             note = told(cluster, f"app works on another node, but not on {far}")
             cluster.wait_running("app", "n2", seconds=PATIENCE)
@@ -47,8 +49,9 @@ def services(suite):
             cluster.crm("n1", *note["remedy"].split("run: crm ")[1].split())
             cluster.wait_running("app", far, seconds=PATIENCE)
         with suite.step("an address starts beside the instance that works, while another still waits for its check"):
-            cluster.load("n1", "primitive web ocf:systole:Process params command=/run/lab/server start_wait=0 op monitor interval=1s "
-                               "op start timeout=1h meta health-check=http://127.0.0.1:8099/", "clone webs web",
+            cluster.load("n1", "primitive web ocf:systole:Process params command=/run/lab/server start_wait=0 "
+                               "op monitor interval=1s op start timeout=1h meta health-check=http://127.0.0.1:8099/",
+                         "clone webs web",
                          "primitive vip ocf:pacemaker:Dummy op monitor interval=1s", "order vip-after Mandatory: webs vip",
                          "colocation vip-with inf: vip webs", "location vip-first vip 20: n1", "location vip-second vip 10: n2")
             cluster.wait_running("vip", "n2", seconds=PATIENCE)

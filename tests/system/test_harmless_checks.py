@@ -149,7 +149,8 @@ def later_resources(suite):
         with suite.step("a stop of the server on purpose does not touch the address"):
             bed.cluster.crm("n1", "-w", "resource", "stop", "web")
             bed.stays("vip", 2)
-            expect(not bed.findings("degraded"), bed.health())
+            expect(not bed.findings("degraded"),
+                   bed.health())
             bed.cluster.crm("n1", "-w", "resource", "start", "web")
             bed.passes()
         with suite.step("a server that is away for another reason has the address restarted once, and not again"):
@@ -234,7 +235,8 @@ def https_on_remote(suite):
                       "primitive web ocf:systole:Process params command=python3 arguments=/run/lab/server.py "
                       "op monitor interval=500ms meta health-check=https://me@localhost:8443/ health-check-password=pw")
             bed.health_says("the certificate that the health check of web gets on r1")
-            expect([each["grade"] for each in bed.findings("certificate")] == ["note"] and not bed.findings("degraded"), bed.health())
+            expect([each["grade"] for each in bed.findings("certificate")] == ["note"] and not bed.findings("degraded"),
+                   bed.health())
         with suite.step("a refused login degrades it"):
             bed.set("web", "health-check-password", "other")
             bed.health_says("correct the check's user or password")

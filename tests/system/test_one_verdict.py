@@ -152,7 +152,8 @@ def remote(suite):
             frozen = time.time()
             lab.freeze(far)
             outages = views.wait(lambda: views.record("app")["outages"], "the outage")
-            expect(outages[-1]["cause"] == "node-lost" and -2.5 < outages[-1]["begin"] - frozen < 1, f"frozen at {frozen}: {outages}")
+            expect(outages[-1]["cause"] == "node-lost" and -2.5 < outages[-1]["begin"] - frozen < 1,
+                   f"frozen at {frozen}: {outages}")
 
 
 if __name__ == "__main__":
