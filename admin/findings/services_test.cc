@@ -198,7 +198,7 @@ TEST_F(Verdicts, AReplicaThatFailuresKeepAwayCannotTakeOver) {
 }
 
 TEST_F(Verdicts, ACrashLoopNeedsThreeCloseFailuresAndEndsByItself) {
-  run("primitive app Dummy op monitor interval=5s\nlocation home app 10: n1");
+  run("primitive app Dummy op monitor interval=5s\nlocation home app inf: n1");
   const auto fail = [&](std::initializer_list<int> seconds_ago) {
     result("app", "monitor", "n1", 7, 5000);
     std::string times;
@@ -214,7 +214,7 @@ TEST_F(Verdicts, ACrashLoopNeedsThreeCloseFailuresAndEndsByItself) {
   fail({10, 20});
   expect_wrong({"crash-loop app"});
   settle();
-  pass(30);
+  pass(31);  // With the second for which its restart has paused.
   expect_wrong({"crash-loop app"});
   pass(1);
   expect_wrong({});

@@ -99,9 +99,18 @@ class Notifications : public Liveness {
     std::set<std::string> owed;
     if (event.action == "start") owed.insert(event.node);
     for (const auto& [node, service] : up_)
-      if (service == event.resource && bench_.cluster.through(node).view == reporter.view) owed.insert(node);
+      if (service == event.resource && bench_.cluster.through(node).view == reporter.view &&
+          !awaits_check(node, service))
+        owed.insert(node);
     for (const std::string& node : owed)
       debts_.push_back({node, event.resource, event.action, event.node, reporter.life, {}});
+  }
+  // An instance with a health check is not active before its start has passed that check.
+  bool awaits_check(const std::string& node, const std::string& service) const {
+    return bench_.workload.checks.contains(service) && std::ranges::any_of(debts_, [&](const Debt& debt) {
+             return debt.action == "start" && debt.actor == node && debt.to == node &&
+                    debt.service == service && !debt.recorded;
+           });
   }
   void ended(const Event& event) {
     if (event.action == "notify") return;

@@ -149,8 +149,7 @@ def later_resources(suite):
         with suite.step("a stop of the server on purpose does not touch the address"):
             bed.cluster.crm("n1", "-w", "resource", "stop", "web")
             bed.stays("vip", 2)
-            expect(not bed.findings("degraded"),
-                   bed.health())
+            expect(not bed.findings("degraded"), bed.health())
             bed.cluster.crm("n1", "-w", "resource", "start", "web")
             bed.passes()
         with suite.step("a server that is away for another reason has the address restarted once, and not again"):
