@@ -212,9 +212,9 @@ TEST_F(Verdicts, ACrashLoopNeedsThreeCloseFailuresAndEndsByItself) {
   expect_wrong({});
   settle();
   fail({10, 20});
-  expect_wrong({"crash-loop app"});
+  expect_wrong({"crash-loop app", "not-running app"});  // Its restart pauses for a second.
   settle();
-  pass(31);  // With the second for which its restart has paused.
+  pass(31);
   expect_wrong({"crash-loop app"});
   pass(1);
   expect_wrong({});

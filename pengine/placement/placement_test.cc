@@ -233,6 +233,15 @@ TEST_F(Placing, AMissingTicketStopsOrDemotes) {
   EXPECT_EQ(of("a").obstacle, Obstacle::kTicket);
 }
 
+TEST_F(Placing, AFrozenCloneGetsNoFurtherInstanceOrPrimary) {
+  add(collection("clone", "web-clone", primitive("web")));
+  run_on("web", "n2");
+  add_database(5, 5, 5, {{"promoted-max", "2"}});
+  constrain("rsc_ticket", R"(rsc="web-clone" ticket="t" loss-policy="freeze")");
+  constrain("rsc_ticket", R"(rsc="db-clone" rsc-role="Promoted" ticket="t" loss-policy="freeze")");
+  EXPECT_EQ(placed(), "web:0=n2 web:1=- web:2=- db:0=n1* db:1=n2 db:2=n3");
+}
+
 TEST_F(Placing, AStoppedPrimaryIsNamedThroughTheChain) {
   add(primitive("c") + primitive("b") + primitive("a", {{"target-role", "Stopped"}}) + primitive("d"));
   colocate("c", "b", "INFINITY");

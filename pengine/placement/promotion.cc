@@ -173,7 +173,7 @@ class Election {
     for (std::size_t index = 0; index < config_.tickets.size(); ++index) {
       const TicketDependency& ticket = config_.tickets[index];
       if (only_demotes(ticket) && names(ticket.resource, candidate.instance) &&
-          ticket_withheld(board_.cluster(), ticket))
+          ticket_withheld(board_.cluster(), ticket, candidate.instance))
         credit(candidate, {.kind = Term::Kind::kTicket, .id = ticket.id, .count = static_cast<int>(index)},
                -kInfinity);
     }

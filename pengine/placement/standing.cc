@@ -213,11 +213,13 @@ class Standing {
   void add_tickets() {
     for (std::size_t index = 0; index < config_.tickets.size(); ++index) {
       const TicketDependency& dependency = config_.tickets[index];
-      if (only_demotes(dependency) || !ticket_withheld(cluster_, dependency)) continue;
+      if (only_demotes(dependency)) continue;
       const Term term{.kind = Term::Kind::kTicket, .id = dependency.id, .count = static_cast<int>(index)};
       const ResourceId named = constrained(config_, dependency.resource);
 
-      each_primitive(config_, named, [&](ResourceId id) { sheets_[id].rule_out(term, Obstacle::kTicket); });
+      each_primitive(config_, named, [&](ResourceId id) {
+        if (ticket_withheld(cluster_, dependency, id)) sheets_[id].rule_out(term, Obstacle::kTicket);
+      });
     }
   }
 
@@ -234,12 +236,13 @@ class Standing {
 
 Sheets standing_scores(const Cluster& cluster, bool itemised) { return Standing(cluster, itemised).take(); }
 
-bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency) {
+bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency, ResourceId instance) {
   if (dependency.granted && !dependency.standby) return false;
-  // With loss-policy=freeze, what is active when the ticket is lost is left alone.
-  const bool frozen = !dependency.granted && dependency.loss_policy == LossPolicy::kFreeze &&
-                      home_of(cluster, dependency.resource);
-  return !frozen;
+  // With loss-policy=freeze, an instance keeps the role that it has, but none gets it anew.
+  const ResourceState& state = cluster.observed[instance];
+  const bool has_role =
+      dependency.role == Role::kPromoted ? state.role == Role::kPromoted : !state.active.empty();
+  return dependency.granted || dependency.loss_policy != LossPolicy::kFreeze || !has_role;
 }
 
 }  // namespace systole::pengine::engine::placing

@@ -13,8 +13,8 @@ inline bool only_demotes(const TicketDependency& dependency) {
   return dependency.role == Role::kPromoted && dependency.loss_policy != LossPolicy::kStop;
 }
 
-// Whether the resource lacks the ticket, and is not frozen for that.
-bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency);
+// Whether the instance lacks the ticket, and is not frozen for that.
+bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency, ResourceId instance);
 
 inline Term location_term(const Location& location) {
   return {.kind = Term::Kind::kLocation, .id = location.rule.empty() ? location.id : location.rule};
