@@ -281,6 +281,25 @@ TEST_F(FailingServices, APrimaryThatCrashesRestartsInPlaceUnlessAReplicaIsKnownT
   EXPECT_EQ(calls_of("db promote"), 6U);
 }
 
+TEST_F(FailingServices, WhatIfForeseesWhatAFailingCheckDoes) {
+  load_and_settle(database({{"health-check", check_of("db")}}) + checked("app") + service("plain"),
+                  primary_in_order("dbs") + in_order("app"));
+  Node& node = cluster->node("n1");
+  const auto ask = [&](const std::string& event) {
+    return pengine::what_if(node.cib().document(), node.local_now(), {event});
+  };
+  const auto outcome = [&](const std::string& id, const std::string& how) {
+    const pengine::WhatIf foreseen = ask(fmt::format("{} fails {}", id, how)).value();
+    EXPECT_TRUE(foreseen.settled);
+    return *std::ranges::find(foreseen.services, id, &pengine::ServiceOutcome::id);
+  };
+  EXPECT_THAT(outcome("app", "its check").after, testing::ElementsAre("n2"));
+  EXPECT_THAT(outcome("db", "its check on n1").promoted_after, testing::IsEmpty());
+  EXPECT_THAT(outcome("db", "its check on n2").promoted_after, testing::ElementsAre("n1"));
+  EXPECT_THAT(outcome("db", "for good on n1").promoted_after, testing::ElementsAre("n2"));
+  EXPECT_FALSE(ask("plain fails its check"));
+}
+
 TEST_F(FailingServices, APrimaryThatFailsItsCheckKeepsItsRoleThroughFailedStarts) {
   load_and_settle(database({{"health-check", check_of("db")}}), primary_in_order("dbs"));
   breaks(check_of("db"), {"n1"});

@@ -475,6 +475,7 @@ Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const Inje
            op.task,
            op.interval_ms,
            op.rc};
+  if (op.task == "monitor" && op.rc == ocf::kFailedPromoted) r.target_rc = ocf::kRunningPromoted;
   r.exit_reason = "Simulated action result";
   r.digest = op.digest;
   record(document, lookup, r, now, true);

@@ -7,6 +7,8 @@
 #include "cib/reading/resources.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/config/basics.h"
+#include "pengine/config/operations.h"
+#include "pengine/observed/streaks.h"
 
 namespace systole::pengine {
 namespace {
@@ -138,6 +140,29 @@ Words primitives_in(pugi::xml_node r) {
   return ids;
 }
 
+// Those of the primitives whose starts must pass a health check.
+Words with_checked_starts(const Scene& scene, const Words& primitives) {
+  const engine::Configuration config = engine::read_configuration(scene.s.document, scene.now);
+  Words checked;
+  for (const engine::ResourceId root : config.roots)
+    for (const engine::ResourceId id : config.primitives(root))
+      if (std::ranges::contains(primitives, config.definition(id).id) && has_checked_start(config, id))
+        checked.push_back(config.definition(id).id);
+  return checked;
+}
+
+// A simulated start fails by its check if the failure before it has.
+void blame_check(cib::Document& document, const InjectedOp& start) {
+  const pugi::xml_node state = cib::node_state(document, start.node);
+  for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
+    const std::string id = history.attribute("id").value();
+    pugi::xml_node failure = history.find_child_by_attribute("id", (id + "_last_failure_0").c_str());
+    if (cib::configured_id(id) != cib::configured_id(start.resource)) continue;
+    failure.remove_attribute(engine::kFailedByCheck);
+    failure.append_attribute(engine::kFailedByCheck) = true;
+  }
+}
+
 Result<std::string> resource_event(Scene& scene, const std::string& text, const std::string& id, Words rest) {
   pugi::xml_node r = resource_of(scene, id);
   const std::string verb = rest.front();
@@ -147,12 +172,11 @@ Result<std::string> resource_event(Scene& scene, const std::string& text, const 
     return fmt::format("resource {} is to be {}", id, verb == "stops" ? "stopped" : "started");
   }
   if (verb != "fails") return unknown(scene, text, fmt::format("resource {} does not know \"{}\"", id, verb));
-  bool for_good = false;
+  const bool by_check = std::ranges::starts_with(rest, Words{"its", "check"});
+  const bool lasts = by_check || std::ranges::starts_with(rest, Words{"for", "good"});
+  const std::string how = lasts ? fmt::format(" {} {}", rest[0], rest[1]) : "";
+  if (lasts) rest.erase(rest.begin(), rest.begin() + 2);
   std::string node;
-  if (rest.size() >= 2 && rest[0] == "for" && rest[1] == "good") {
-    for_good = true;
-    rest.erase(rest.begin(), rest.begin() + 2);
-  }
   if (rest.size() == 2 && rest[0] == "on") {
     node = rest[1];
     if (!is_node(scene, node)) return unknown(scene, text, fmt::format("there is no node {}", node));
@@ -160,10 +184,14 @@ Result<std::string> resource_event(Scene& scene, const std::string& text, const 
   }
   if (!rest.empty()) return unknown(scene, text, fmt::format("what does \"{}\" mean?", fmt::join(rest, " ")));
   const std::vector<Service> services = services_of(scene.s.document, scene.now);
-  for (const std::string& primitive : primitives_in(r)) {
-    if (fail_resource(scene.s, services, primitive, node, for_good, scene.now))
-      return fmt::format("resource {} fails{}{}", primitive, for_good ? " for good" : "",
-                         node.empty() ? " where it runs" : " on " + node);
+  const Words primitives = by_check ? with_checked_starts(scene, primitives_in(r)) : primitives_in(r);
+  if (by_check && primitives.empty())
+    return fail(Errc::kInvalidArgument, "\"{}\": {} has no health check that its start must pass", text, id);
+  for (const std::string& primitive : primitives) {
+    if (!fail_resource(scene.s, services, primitive, node, lasts, scene.now)) continue;
+    if (by_check) blame_check(scene.s.document, scene.s.failing.back());
+    return fmt::format("resource {} fails{}{}", primitive, how,
+                       node.empty() ? " where it runs" : " on " + node);
   }
   return fail(Errc::kInvalidArgument, "\"{}\": {} does not run{}, so it cannot fail there", text, id,
               node.empty() ? "" : " on " + node);
@@ -196,7 +224,7 @@ std::int64_t interval_ms(std::string_view text) { return cib::parse_operation_in
 
 std::string event_help() {
   return "  NODE dies | leaves | returns | standby | online | maintenance\n"
-         "  RESOURCE fails [for good] [on NODE] | stops | starts\n"
+         "  RESOURCE fails [for good | its check] [on NODE] | stops | starts\n"
          "  device DEVICE fails\n"
          "  ticket TICKET revoked | granted | standby | active\n"
          "  quorum lost | regained\n"

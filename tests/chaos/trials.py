@@ -24,14 +24,15 @@ LOOKING = 45  # Seconds in which a look must succeed. They hold two pauses of a 
 def event(design: Design, step: Step, node: str, stopped: str) -> str:
     """The fault in the words of what-if. That has none for a service that can work nowhere, and a stop costs the same.
 
-    That is also the lot of one that keeps failing beside a healthy primary, which is not demoted for it.
+    That is also the lot of one that keeps crashing beside a healthy primary, which is not demoted for it.
     """
     is_kept = design.unit_of(step.resource).form is Form.SINGLE and is_bound_to_role(design, step.resource)
     for_good = f"{step.resource} fails for good on {node}"
     words: dict[Fault | Command, str] = {
         **dict.fromkeys(LOSSES, f"{node} dies"), Fault.RESTART: f"{node} leaves", Command.STANDBY: f"{node} standby",
         **dict.fromkeys((Command.STOP, *OF_BACKENDS), f"{stopped} stops"), Fault.BROKEN_HOST: for_good,
-        **dict.fromkeys((Fault.CRASHING_PROGRAM, Fault.HOST_FAILS_CHECK), f"{stopped} stops" if is_kept else for_good)}
+        Fault.CRASHING_PROGRAM: f"{stopped} stops" if is_kept else for_good,
+        Fault.HOST_FAILS_CHECK: f"{step.resource} fails its check on {node}"}
     return words.get(step.act, f"{step.resource} fails on {node}")
 
 

@@ -71,7 +71,7 @@ constexpr Command kCommands[] = {
      .help = "Simulates the events. Shows where resources end up, which stop, and what cannot be recovered.\n"
              "Events:\n"
              "  NODE dies | leaves | returns | standby | online | maintenance\n"
-             "  RESOURCE fails [for good] [on NODE] | stops | starts\n"
+             "  RESOURCE fails [for good | its check] [on NODE] | stops | starts\n"
              "  device DEVICE fails\n"
              "  ticket TICKET revoked | granted | standby | active\n"
              "  quorum lost | regained\n"
