@@ -153,6 +153,25 @@ TEST_F(FailingServices, APrimaryKeepsItsRoleAmongEqualsThroughPausesAndBesideAFo
   EXPECT_EQ(calls_of("db promote"), 6U);
 }
 
+TEST_F(FailingServices, AFormerPrimaryThatKeepsFailingDoesNotHoldUpALaterFailover) {
+  const auto scores = [](const char* n2, const char* n3) {
+    return prefers("dbs", "n1", "10", "Promoted") + prefers("dbs", "n2", n2, "Promoted") +
+           prefers("dbs", "n3", n3, "Promoted");
+  };
+  load_and_settle(database({{"health-check", check_of("db")}}), scores("10", "20"));
+  breaks(check_of("db"), {"n3"});
+  until("n3 db start");
+  load("", scores("20", "10"));
+  cluster->run_for(minutes(3));
+  EXPECT_EQ(calls_of("n2 db promote"), 1U);
+  cluster->takes["db demote"] = Seconds(2);
+  load("", scores("-INFINITY", "10"));
+  cluster->run_for(Seconds(1));
+  load(service("other"));
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(calls_of("n1 db promote"), 1U);
+}
+
 TEST_F(FailingServices, ACheckedPrimaryThatIsDeclaredFailedRestartsInPlace) {
   const auto scores = [](const char* n3) {
     return prefers("dbs", "n1", "10", "Promoted") + prefers("dbs", "n2", "10", "Promoted") +

@@ -23,7 +23,7 @@ void keep_earlier_failures(pugi::xml_node resource, pugi::xml_node present, cons
     times = old.attribute("last-rc-change").value() +
             (times.empty() ? "" : " " + times.substr(0, times.find(' ')));
   if (!entry.attribute(kEarlierFailures)) entry.append_attribute(kEarlierFailures) = times.c_str();
-  pengine::engine::continue_streak(entry, old);
+  pengine::engine::continue_streak(entry, old, present);
 }
 
 }  // namespace

@@ -181,7 +181,7 @@ bool record(cib::Document& document, Lookup& lookup, const Record& r, WallTime n
     if (!r.migrate_source.empty()) set(op, "migrate_source", r.migrate_source);
     if (!r.migrate_target.empty()) set(op, "migrate_target", r.migrate_target);
     if (by_check) set(op, engine::kFailedByCheck, "true");
-    if (op_id.ends_with("_last_failure_0")) engine::continue_streak(op, before.first_child());
+    if (op_id.ends_with("_last_failure_0")) engine::continue_streak(op, before.first_child(), resource);
   }
   return by_check;
 }

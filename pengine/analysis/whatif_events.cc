@@ -140,13 +140,17 @@ Words primitives_in(pugi::xml_node r) {
   return ids;
 }
 
-// Those of the primitives whose starts must pass a health check.
+// Those of the primitives that a failing health check restarts, and whose starts must pass it.
 Words with_checked_starts(const Scene& scene, const Words& primitives) {
   const engine::Configuration config = engine::read_configuration(scene.s.document, scene.now);
+  const auto only_demotes = [](const engine::Operation& op) {
+    return op.attributes.get("on-fail") == "demote";
+  };
   Words checked;
   for (const engine::ResourceId root : config.roots)
     for (const engine::ResourceId id : config.primitives(root))
-      if (std::ranges::contains(primitives, config.definition(id).id) && has_checked_start(config, id))
+      if (std::ranges::contains(primitives, config.definition(id).id) && has_checked_start(config, id) &&
+          std::ranges::none_of(config.definition(id).operations, only_demotes))
         checked.push_back(config.definition(id).id);
   return checked;
 }
@@ -186,7 +190,8 @@ Result<std::string> resource_event(Scene& scene, const std::string& text, const 
   const std::vector<Service> services = services_of(scene.s.document, scene.now);
   const Words primitives = by_check ? with_checked_starts(scene, primitives_in(r)) : primitives_in(r);
   if (by_check && primitives.empty())
-    return fail(Errc::kInvalidArgument, "\"{}\": {} has no health check that its start must pass", text, id);
+    return fail(Errc::kInvalidArgument,
+                "\"{}\": {} has no health check that its start must pass, or has on-fail=demote", text, id);
   for (const std::string& primitive : primitives) {
     if (!fail_resource(scene.s, services, primitive, node, lasts, scene.now)) continue;
     if (by_check) blame_check(scene.s.document, scene.s.failing.back());

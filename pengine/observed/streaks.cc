@@ -1,8 +1,11 @@
 #include "pengine/observed/streaks.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/ocf.h"
+#include "cib/reading/resources.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -38,6 +41,21 @@ bool is_of_primary(pugi::xml_node failure) {
   return task == "demote" || entry.expected() == ocf::kRunningPromoted;
 }
 
+// Whether another instance has been promoted since that time, and has not been demoted or stopped.
+bool has_successor(pugi::xml_node history, std::int64_t since) {
+  const std::string_view primitive = cib::without_instance(history.attribute("id").value());
+  for (const pugi::xml_node state : history.root().child("cib").child("status").children("node_state"))
+    for (const pugi::xml_node other : state.child("lrm").child("lrm_resources").children()) {
+      const std::string_view id = other.attribute("id").value();
+      if (other == history || cib::without_instance(id) != primitive) continue;
+      const pugi::xml_node last = other.find_child_by_attribute("id", fmt::format("{}_last_0", id).c_str());
+      if (std::string_view(last.attribute("operation").value()) == "promote" &&
+          last.attribute("rc-code").as_int() == ocf::kOk && stamp_in(last, "last-rc-change") >= since)
+        return true;
+    }
+  return false;
+}
+
 std::optional<Streak::Of> subject_of(const Entry& entry) {
   using enum Streak::Of;
   if (entry.task == Task::kStart) {
@@ -63,7 +81,7 @@ bool has_recovered(const Streak& streak, const Presence& presence, std::span<con
 
 }  // namespace
 
-void continue_streak(pugi::xml_node entry, pugi::xml_node before) {
+void continue_streak(pugi::xml_node entry, pugi::xml_node before, pugi::xml_node history) {
   const std::int64_t begin = begin_of(entry), end = end_of(entry);
   std::int64_t count = stamp_in(before, kInARow), began = stamp_in(before, kRowBegan);
   std::int64_t restart_at = stamp_in(before, kRestartAt);
@@ -71,7 +89,7 @@ void continue_streak(pugi::xml_node entry, pugi::xml_node before) {
     count = restart_at = 0;
     began = begin;
   }
-  if (const bool of_primary = count > 0 && is_of_primary(before);
+  if (const bool of_primary = count > 0 && is_of_primary(before) && !has_successor(history, began);
       of_primary || before.attribute(kOfPrimary)) {
     entry.remove_attribute(kOfPrimary);
     entry.append_attribute(kOfPrimary) = of_primary;

@@ -12,7 +12,8 @@ inline constexpr std::string_view kCheckCounter = "health-check";
 inline constexpr const char* kFailedByCheck = "failed-by-check";
 
 // Adds the streak to `entry`, a new last failure. `before` is the entry that it replaces, and may be null.
-void continue_streak(pugi::xml_node entry, pugi::xml_node before);
+// `history` is the resource's history on that node, within the whole CIB.
+void continue_streak(pugi::xml_node entry, pugi::xml_node before, pugi::xml_node history);
 
 // Whether the entry is a counted failure of a primary, or of a start that follows one.
 bool counts_for_primary(const Entry& entry);

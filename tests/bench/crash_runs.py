@@ -17,7 +17,7 @@ from lab.products import PEER, SYSTOLE, Manager
 from lab.watch import http_once
 
 INTERVAL = 10
-REST = 13  # Seconds between a recovery and the next interval with a kill. So no minute has more than five kills.
+REST = 13  # Seconds between a recovery and the next interval with a kill.
 PACE = 0.002
 PATIENCE = 60
 NGINX, CONF = "/usr/sbin/nginx", "/srv/nginx.conf"
@@ -65,10 +65,12 @@ class Server:
         self.cluster, self.setting, self.stopping = cluster, setting, stopping
         self.lab: Lab = cluster.lab
         dc = cluster.view("n1").dc
+        self.counts_crashes = False
         self.node = next(node for node in self.lab.names if node != dc)
         self.proc = pathlib.Path(f"/proc/{self.lab.pid(self.node)}/root/proc")  # It lists only the node's processes.
 
     def configure(self, product: Manager) -> None:
+        self.counts_crashes = product is SYSTOLE
         conf = web.NGINX_CONF.replace("worker_processes 1", f"worker_processes {WORKERS}")
         for node in self.lab.names:
             self.lab.write(node, CONF, "daemon off;\n" * self.setting.foreground + conf)
@@ -108,6 +110,9 @@ class Server:
     def crash(self, offset: float) -> Crash:
         """The rest is counted from the call, which must come just after the server has begun to answer."""
         due = time.monotonic() + REST + offset
+        self._pause_until(due - offset - INTERVAL)
+        if self.counts_crashes:  # Each kill is to be a first one: after the third in a row, the server would leave its node.
+            self.cluster.crm(self.node, "resource", "cleanup", "web")
         self._pause_until(due - offset - INTERVAL / 2)
         self.cluster.wait_running("web", self.node, seconds=INTERVAL // 2 - 1, asking=self.node)
         victims = self.processes()
