@@ -116,7 +116,7 @@ std::optional<ClusterWorld::Place> Injector::keep_failing(ServiceFault fault, Se
   const std::string service = one_of(services, random);
   std::vector<std::string> nodes = real.where_promoted(service);
   if (nodes.empty() || random.chance(0.4)) nodes = real.where(service);
-  const ClusterWorld::Place place{nodes.empty() || random.chance(0.4) ? "" : one_of(nodes, random), service};
+  ClusterWorld::Place place{nodes.empty() || random.chance(0.4) ? "" : one_of(nodes, random), service};
   world_.trace(fmt::format("FAULT it is {} on {}, for {} s", service,
                            place.first.empty() ? "all nodes" : place.first, lasts_ / Seconds(1)));
   real.service_faults.emplace(place, fault);
