@@ -152,8 +152,10 @@ Result<void> launch(const Program& program, const Family& family, const std::str
   if (!pipe.open()) return fail(Errc::kIo, "cannot make a pipe: {}", std::strerror(errno));
   const auto keeper = fork_copy({}, [&] {
     pipe.read.reset();
-    if (const auto kept = run_keeper(program, family, name, record, pipe.write); !kept)
-      tell(pipe.write, kept.error().message);
+    const auto kept = run_keeper(program, family, name, record, pipe.write);
+    if (kept) return;
+    Family::leave();  // A monitor that follows the failed start can come before this process has ended.
+    tell(pipe.write, kept.error().message);
   });
   if (!keeper) return fail(Errc::kIo, "cannot start a process: {}", keeper.error().text());
   pipe.write.reset();
