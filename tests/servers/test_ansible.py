@@ -5,12 +5,17 @@ SYSTOLE_ANSIBLE=PROGRAM runs that ansible-playbook in place of Debian 13's.
 """
 import contextlib
 import itertools
+import json
+import os
 import re
+import shlex
+import subprocess
 
 from lab.guests.ansible import BOTH, CONFIGURATION, CURRENT, OLDEST, Control, ansible_playbook, daemons
 from lab.guests.installation import build_packages, page, scratch_directory
 from lab.guests.servers import NETWORK, PATIENCE, servers
-from lab.harness import expect, main, wait_for
+from lab.harness import FENCING, Cluster, expect, main, wait_for
+from lab.paths import ROOT
 
 NOBODY = "-"
 # Prints the node that answers each request. A request that gets no answer is sent again, so that it cannot outlast a node's turn,
@@ -28,6 +33,32 @@ for _ in range(30000):
         if timeouts % 10 == 0:
             print("{NOBODY}", flush=True)
     time.sleep(0.05)
+"""
+# The role's last two steps, with the facts that its earlier steps would have set. They need neither packages nor systemd.
+LAST_STEPS = """
+- hosts: cluster
+  gather_facts: false
+  tasks:
+    - set_fact:
+        systole_running: "{{ inventory_hostname not in started }}"
+        systole_pending: false
+        systole_extra_pending: false
+        systole_outdated: false
+        systole_to_reload: "{{ inventory_hostname in reloaded }}"
+    - command: systole crm cluster health --output-as=json
+      register: systole_health
+      when: systole_running
+      changed_when: false
+      failed_when: false
+    - import_role: {name: systole, tasks_from: configuration}
+    - import_role: {name: systole, tasks_from: outcome}
+      when: inventory_hostname == ansible_play_batch[0]
+"""
+SERVICES = FENCING.format(nodes="n1 n2") + """
+primitive disk ocf:pacemaker:Dummy params state=/run/disk op monitor interval=1s
+primitive app ocf:pacemaker:Dummy op monitor interval=1s
+group both disk app
+location near both 100: n1
 """
 STARTS, STOPS = ["start of address", "start of nginx"], ["stop of nginx", "stop of address"]
 
@@ -88,6 +119,17 @@ def run_again(suite, lab, control, release):
         changed, said = control.play(release)
         expect(changed == dict.fromkeys(lab.names, 0), said)
         expect(before == (daemons(lab), lab.output("n1", "cibadmin -Q -o configuration")), "the cluster has changed")
+    with suite.step("a service that was stopped by hand in a maintenance fails no run, whether that changes something or not"):
+        holder = lab.wait("n1", lambda v: v.running_on("nginx"), "the service runs").running_on("nginx")[0]
+        lab.shell(holder, "crm -w maintenance on; systemctl stop nginx; crm resource refresh nginx")
+        wait_for(lambda: not lab.succeeds("n1", "crm cluster health"), PATIENCE, "health fails", every=1)
+        changed, said = control.play(release)
+        expect(changed == dict.fromkeys(lab.names, 0) and "nginx is down" in said, said)
+        with control.configured(CONFIGURATION + "tag spare: nginx\n"):
+            changed, said = control.play(release)
+        expect(changed["n1"] == 1 and "nginx is down" in said, said)
+        lab.shell("n1", "crm -w maintenance off")
+        control.play(release)
     with suite.step("check mode shows what a changed configuration would do, and does not do it"):
         with control.configured(CONFIGURATION.replace("web address nginx", "web address nginx meta target-role=Stopped")):
             changed, said = control.play(release, "--check")
@@ -182,5 +224,66 @@ def upgrades(suite):
         upgrade(suite, lab, control)
 
 
+def play_last_steps(lab, release, configuration, fails=False, reloaded=(), started=()):
+    """(whether the run has reported a change, its output). Ansible runs on this machine, and its `systole` is that of n1."""
+    directory = scratch_directory()
+    words, environment = lab.command("n1", "systole")
+    words = ["env", "-i", *(f"{name}={value}" for name, value in environment.items()), *words]
+    (directory / "systole").write_text(f'#!/bin/sh\nexec {shlex.join(words)} "$@"\n')
+    (directory / "systole").chmod(0o755)
+    (directory / "inventory").write_text("[cluster]\nn1\nn2\n")
+    (directory / "play.yml").write_text(LAST_STEPS)
+    variables = {"systole_configuration": configuration, "systole_wait_seconds": 1 if fails else 60, "reloaded": reloaded,
+                 "started": started, "ansible_python_interpreter": "/usr/bin/python3", "ansible_pipelining": True}
+    done = subprocess.run([*ansible_playbook(release), "-c", "local", "-i", "inventory", "-e", json.dumps(variables), "play.yml"],
+                          env=os.environ | {"PATH": f"{directory}:{os.environ['PATH']}", "ANSIBLE_HOME": str(directory),
+                                            "ANSIBLE_ROLES_PATH": str(ROOT / "packaging/ansible/roles")},
+                          cwd=directory, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    expect((done.returncode != 0) == fails and "DEPRECATION" not in done.stdout, done.stdout)
+    return bool(re.search(r"changed=[1-9]", done.stdout)), done.stdout
+
+
+def waiting(suite, release):
+    with suite.laboratory(2, two_node=True) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online("n1", "n2")
+        nowhere = "primitive lost ocf:pacemaker:Dummy\nlocation nowhere lost rule -inf: defined #uname\n"
+
+        def stop_by_hand(maintenance):
+            lab.exec("n1", "sh", "-ec", f"crm -w {maintenance}; rm /run/disk; crm -w resource refresh disk", check=True)
+            wait_for(lambda: lab.exec("n1", "crm", "cluster", "health").returncode == 1, 60, "health fails", every=0.2)
+
+        def expect_run(configuration, changes, listed, **options):
+            changed, said = play_last_steps(lab, release, configuration, **options)
+            expect(changed == changes and re.findall(r"(\w+) is down:", said.rpartition("fatal:")[2]) == listed, said)
+
+        with suite.step(f"a run that changes the configuration waits until the services run ({release})"):
+            expect_run(SERVICES, True, [])
+            expect(cluster.view("n1").running_on("app") == ["n1"], cluster.text("n1"))
+        with suite.step("in a maintenance, a run that changes nothing lists a service that was stopped by hand"):
+            stop_by_hand("maintenance on")
+            expect_run(SERVICES, False, ["disk"])
+        with suite.step("so does a run that adds a service, which cannot start yet"):
+            services = SERVICES + "primitive new ocf:pacemaker:Dummy\n"
+            expect_run(services, True, ["disk", "new"])
+        with suite.step("in a node's maintenance, a run fails only for the service that was not down before"):
+            cluster.crm("n1", "-w", "maintenance", "off")
+            stop_by_hand("node maintenance n1")
+            expect_run(services + nowhere, True, ["lost"], fails=True)
+        with suite.step("without a maintenance, a run fails for that service only if it has changed something on some host"):
+            cluster.crm("n1", "-w", "node", "ready", "n1")
+            expect_run(services + nowhere, False, ["lost"])
+            expect_run(services + nowhere, False, ["lost"], fails=True, reloaded=["n2"])
+            expect_run(services + nowhere, False, ["lost"], fails=True, started=["n2"])
+
+
+def waiting_with_oldest(suite):
+    waiting(suite, OLDEST)
+
+
+def waiting_with_current(suite):
+    waiting(suite, CURRENT)
+
+
 if __name__ == "__main__":
-    main("ansible", installation, upgrades)
+    main("ansible", waiting_with_oldest, waiting_with_current, installation, upgrades)

@@ -35,8 +35,8 @@
       ansible.builtin.import_tasks: configuration.yml
       when: systole_configuration | length > 0
 
-    - name: Wait until the cluster is healthy
-      ansible.builtin.import_tasks: healthy.yml
+    - name: Check what this run has done to the cluster
+      ansible.builtin.import_tasks: outcome.yml
       when: not ansible_check_mode and systole_configuration | length > 0 and inventory_hostname == ansible_play_batch[0]
 
     # A command is skipped in check mode, whatever it would do.

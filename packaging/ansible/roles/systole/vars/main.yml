@@ -38,3 +38,16 @@ systole_node_ids: "{{ groups[systole_group] | map('extract', hostvars) | map(att
 # A message about a refused line may repeat the line.
 systole_secret: '(?i)((?:pass|secret|token|key|community)[\w-]*=)(?:"[^"]*"|\S+)'
 systole_masked: '\1******'
+
+# Whether this run has done something on any host that can affect the cluster's health.
+systole_has_changed: >-
+  {{ systole_applied | default({}) is changed
+     or ansible_play_batch | map('extract', hostvars, 'systole_running') | list is not all
+     or ansible_play_batch | map('extract', hostvars, 'systole_outdated') | list is any
+     or ansible_play_batch | map('extract', hostvars, 'systole_to_reload') | list is any
+     or ansible_play_batch | map('extract', hostvars, 'systole_extra_pending') | list is any }}
+systole_wrong_before: >-
+  {{ ansible_play_batch | map('extract', hostvars, 'systole_health') | map(attribute='stdout', default='') | select
+     | map('from_json') | map(attribute='findings') | flatten | selectattr('grade', 'eq', 'wrong') | list }}
+# The findings that a service causes when somebody stops it by hand.
+systole_outage_kinds: [not-running, no-primary, no-takeover, replication, writes-wait]
