@@ -123,6 +123,7 @@ for component in systole compat qnetd remote; do
   sed -e 's/\.[578]$/&*/' -e '\|^%{_docdir}/|d' %{build_directory}/install_manifest_$component.txt >$component.files
   sed -i 's|/libstdc++.so.6$||' $component.files  # The package owns the copy's directory too.
 done
+cmake -DBUILD=%{build_directory} -DROOT=%{buildroot} -P packaging/man/set_directories.cmake
 # These names belong to pacemaker-schemas, which must stay because sbd needs Pacemaker's libraries. Only crmsh reads them.
 rm -f %{buildroot}%{_datadir}/pacemaker/pacemaker-*.rng
 sed -i '\|/pacemaker-[^/]*\.rng$|d' compat.files

@@ -96,6 +96,9 @@ def rpm(suite):
         system.run("grep -x EnvironmentFile=-/etc/sysconfig/systole /usr/lib/systemd/system/systole.service")
         system.run("grep -rlE '/etc/default|common-auth' /usr/libexec/systole /usr/lib/systemd/system/systole* "
                    "/etc/pam.d/systole-web", 1)
+    with suite.step("the manual pages name the packages' own directories"):
+        system.run("zgrep -q /usr/libexec/systole/agents /usr/share/man/man7/systole-agents.7*")
+        system.run("zgrep -E '/etc/default|/usr/lib/systole' /usr/share/man/man?/systole*", 1)
 
 
 COROSYNC_CONF = """totem {\nversion: 2\ncluster_name: test\n}\nsystole {\nprovider: corosync\n}

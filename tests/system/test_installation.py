@@ -4,6 +4,7 @@ import atexit
 import collections
 import filecmp
 import functools
+import json
 import os
 import pathlib
 import re
@@ -87,6 +88,42 @@ def manual_pages(suite):
     return None
 
 
+def directories_in_pages(suite):
+    """A project that has only our options stands for the build, and the reference's text for the pages that are made from it."""
+    presets = json.loads((SOURCE / "CMakePresets.json").read_text())["configurePresets"]
+    portable = next(preset["cacheVariables"] for preset in presets if preset["name"] == "portable-rpm")
+    absolute = {"CMAKE_INSTALL_LIBEXECDIR": "/usr/libexec", "CMAKE_INSTALL_MANDIR": "/usr/share/man",
+                "CMAKE_INSTALL_DOCDIR": "/usr/share/doc/packages/systole", "SYSTOLE_ENVIRONMENT_DIR": "/etc/ha-settings"}
+    text = (SOURCE / "docs/reference/ports-and-files.md").read_text() + (SOURCE / "packaging/man/systole.8").read_text()
+
+    def page_with(variables):
+        with tempfile.TemporaryDirectory() as name:
+            top = pathlib.Path(name)
+            (top / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 4.4)\nproject(systole NONE)\n"
+                                                f"include({SOURCE}/cmake/options.cmake)\n")
+            subprocess.run(["cmake", "-S", top, "-B", top / "build", "-DCMAKE_INSTALL_PREFIX=/usr", "-DCMAKE_INSTALL_LIBDIR=lib",
+                            *(f"-D{key}={value}" for key, value in variables.items())], check=True, stdout=subprocess.DEVNULL)
+            page = top / "usr/share/man/man7/systole-files.7"
+            page.parent.mkdir(parents=True)
+            page.write_text(text)
+            page.with_name("systole-link.7").symlink_to(page.name)
+            subprocess.run(["cmake", f"-DBUILD={top}/build", f"-DROOT={top}", "-P", SOURCE / "packaging/man/set_directories.cmake"],
+                           check=True)
+            expect(page.with_name("systole-link.7").is_symlink(), "the link has become a file")
+            return page.read_text()
+
+    with suite.step("with Debian's directories, a manual page stays as it is"):
+        expect(page_with({"SYSTOLE_ENVIRONMENT_DIR": "default"}) == text, "it has changed")
+    for title, variables, wanted in (
+            ("the portable RPM packages' directories", portable, ["/etc/sysconfig/systole-web", "/usr/lib64/stonith/plugins"]),
+            ("absolute directories", absolute, ["/etc/ha\\-settings/sbd", ".IR /usr/share/doc/packages/systole ."])):
+        with suite.step(f"with {title}, it names those and not Debian's"):
+            page = page_with(variables)
+            for path in (*wanted, "/usr/libexec/systole/bin", "/usr/libexec/pacemaker", "/usr/lib/systemd/system"):
+                expect(path in page, f"it lacks {path}")
+            expect(not (left := re.findall(r"/etc/default\S*|/usr/lib/systole\S*", page)), left)
+
+
 def versions(suite):
     version = re.search(r"project\(systole VERSION (\S+)", (SOURCE / "CMakeLists.txt").read_text())[1]
     with suite.step("every installed program answers --version"):
@@ -117,4 +154,4 @@ def cpp_library(suite):
 
 
 if __name__ == "__main__":
-    main("installation", manual, manual_pages, versions, cpp_library)
+    main("installation", manual, manual_pages, directories_in_pages, versions, cpp_library)
