@@ -159,6 +159,7 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
 fi
 [ "$1" != 0 ] || %{_datadir}/systole/selinux/module remove || :
 [ "$1" != 0 ] || %{steps}/systole-keep-files forget || :
+[ "$1" != 0 ] || %{steps}/systole-unit-alias remove remote || :
 
 # The files of these packages that the configuration uses outlast their removal. zypper erases a package before it installs the
 # one that replaces it, so the scripts of compat would come too late.
@@ -202,15 +203,26 @@ step=upgrade
 %preun pacemaker
 [ "$1" != 0 ] || %{steps}/systole-unit-alias remove || :
 
+%pre remote
+%{save_environment}
+[ "$1" != 1 ] || touch %{first_install} || :
+
 %post remote
 %{_datadir}/systole-remote/selinux/module install || :
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
+
+%posttrans remote
+%{restore_environment}
+step=upgrade
+! rm %{first_install} 2>/dev/null || step=add
+%{steps}/systole-unit-alias $step remote || :
 
 %preun remote
 if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
   systemctl disable --now systole-remote.service || exit
 fi
 [ "$1" != 0 ] || %{_datadir}/systole-remote/selinux/module remove || :
+[ "$1" != 0 ] || %{steps}/systole-unit-alias remove remote || :
 
 %post qnetd
 systemd-sysusers systole-qnetd.conf
@@ -261,6 +273,7 @@ fi
 %dir %{_libexecdir}/systole/agents/*
 %dir %{_libexecdir}/systole/bin
 %dir %{_libexecdir}/systole/bin/shims
+%{steps}/systole-unit-alias
 
 %files qnetd -f qnetd.files
 %license LICENSE NOTICE %{?portable:portable/*}

@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
-"""Pacemaker's and Corosync's unit names and host settings under a real systemd, with Debian's packages and ours.
+"""Pacemaker's and Corosync's unit names and host settings, mostly under a real systemd, with Debian's packages and ours.
 
 SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of building them.
 """
 import os
 import pathlib
+import subprocess
 
 from lab.guests.installation import COROSYNC_CONF, build_packages, needs_root, scratch_directory
 from lab.guests.servers import PATIENCE, servers
 from lab.harness import expect, main, wait_for
 from lab.packages import downloaded
+from lab.paths import ROOT
 
 ALIAS = "/usr/lib/systole/bin/systole-unit-alias"
 DROP_INS = "/etc/systemd/system/pacemaker.service.d"
@@ -42,6 +44,26 @@ primitive app ocf:site:Slow
 %s
 END"""
 SETTINGS = r"printf 'PCMK_node_start_state=standby\nPCMK_fail_fast=yes\nSITE=north\n' >>/etc/default/pacemaker"
+
+REMOTE_UNITS = """(cd /etc/systemd/system; mkdir -p pacemaker_remote.service.d
+printf '[Unit]\\nAfter=storage.service\\n[Service]\\nLimitNOFILE=4321\\n' >pacemaker_remote.service.d/site.conf
+printf '[Unit]\\nBefore=pacemaker_remote.service\\n[Service]\\nExecStart=/bin/true\\n' >container.service)
+"""
+# A host that has only the files of the package systole-remote, and no running systemd. Its scripts are the functions.
+BARE_HOST = f"""for directory in /run /etc/systemd/system /usr/lib/systemd/system /usr/local/lib; do
+  mount -t tmpfs -o mode=755 tmpfs $directory
+done
+mkdir /run/bin; cp {ROOT}/packaging/steps/systole-unit-alias /run/bin/
+sed 's|@PROGRAMS@/systole-remote|/bin/true|; s|@ENVIRONMENT@|/run|' {ROOT}/packaging/systemd/systole-remote.service.in \\
+  >/usr/lib/systemd/system/systole-remote.service
+script() {{
+  file={ROOT}/debian/systole-remote.$1; shift
+  sed 's|/usr/lib/systole/bin|/run/bin|; s|/usr/share/.*/selinux/module|true|' $file | sh -s "$@"
+}}
+install() {{ script preinst install "$@"; script postinst configure "$@"; }}
+upgrade() {{ script preinst upgrade 0.5.0; script postinst configure 0.5.0; }}
+alias=/usr/lib/systemd/system/pacemaker_remote.service
+{REMOTE_UNITS}"""
 
 
 class Host:
@@ -231,7 +253,60 @@ def corosyncs_name(suite):
                         "systemctl stop corosync", named=False)
 
 
+def remote_scripts(suite):
+    def run(script):
+        done = subprocess.run(["unshare", "--mount", "sh", "-ec", BARE_HOST + script], text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"})
+        expect(done.returncode == 0, f"{script}\n{done.stdout}")
+        return done.stdout
+
+    with suite.step("after the installation of systole-remote, systemd applies the old unit's drop-ins and orderings to ours"):
+        said = run("install; SYSTEMD_LOG_LEVEL=debug systemd-analyze verify --man=no container.service systole-remote.service || :")
+        ours = said.partition("-> Unit systole-remote.service:")[2].partition("-> Unit ")[0]
+        for line in ("After: storage.service", "After: container.service", "LimitNOFILE: 4321"):
+            expect(line in ours, f"{line} is not in: {ours or said}")
+    with suite.step("an upgrade keeps the name, a removal frees it, and a new installation takes it again"):
+        run("install; upgrade; script prerm upgrade 0.6.0; test -L $alias; script prerm remove; test ! -L $alias\n"
+            "install 0.5.0; test -L $alias")
+    with suite.step("the link that started the old unit at boot is deleted"):
+        run("wants=/etc/systemd/system/multi-user.target.wants; mkdir $wants; ln -s $alias $wants/; install; rmdir $wants")
+    with suite.step("an upgrade does not wake drop-ins that had no effect, and says how to"):
+        said = run("upgrade; test ! -L $alias; /run/bin/systole-unit-alias add remote; test -L $alias")
+        expect("After=storage.service" in said and "systole-unit-alias add remote" in said and "pcs" not in said, said)
+    with suite.step("the unit of a pacemaker-remote that is still installed outlasts the installation and the removal"):
+        said = run("echo '[Unit]' >$alias; install; script prerm remove; test -f $alias; test ! -L $alias")
+        expect("pacemaker-remote is installed: remove it" in said, said)
+    for obstacle, reason in (
+            ("printf '[Service]\\nKillMode=mixed' >$old.d/bad.conf", "move it to systole-remote.service.d"),
+            ("mkdir $old.requires; ln -s /lib/systemd/system/sbd_remote.service $old.requires/", "would start sbd_remote.service"),
+            ("cp -r $old.d systole-remote.service.d", "would read only one of them"),
+            ("ln -s /dev/null $old", "is masked")):
+        with suite.step(f"the name is left out with the reason: {reason}"):
+            said = run(f"cd /etc/systemd/system; old=pacemaker_remote.service; {obstacle}; install; test ! -L $alias")
+            expect(reason in said, said)
+    with suite.step("files that use Debian's second name are listed"):
+        said = run("cd /etc/systemd/system; cp -r pacemaker_remote.service.d pacemaker-remote.service.d\n"
+                   "echo After=pacemaker-remote.service >>container.service; install; test -L $alias")
+        expect("pacemaker-remote.service.d/site.conf" in said and "container.service" in said, said)
+
+
+def remote_name(suite):
+    debian = downloaded(["pacemaker-remote"], str(scratch_directory()))
+    with servers(suite, 1, [build_packages()["systole-remote"], *debian]) as lab:
+        with suite.step("systole-remote replaces pacemaker-remote, and gets its drop-ins and orderings"):
+            lab.shell("n1", f"mkdir ours; mv systole*.deb ours/; dpkg -i --force-confold ./*.deb\n{REMOTE_UNITS}")
+            lab.shell("n1", "systemctl disable --now pacemaker_remote\n"
+                            "apt-get install ./ours/systole-remote_*.deb pacemaker-remote-; systemctl start container")
+            expect(lab.unit("n1", "pacemaker_remote", "Id") == "systole-remote.service", "the name is not ours")
+            expect(lab.unit("n1", "systole-remote", "LimitNOFILE") == "4321", "the drop-in does not apply")
+            expect("systole-remote.service" in lab.unit("n1", "container", "Before"), "the ordering does not apply")
+        with suite.step("its removal frees the name, and a new installation takes it again"):
+            lab.shell("n1", "dpkg --remove systole-remote; test ! -L /lib/systemd/system/pacemaker_remote.service\n"
+                            "dpkg -i ours/systole-remote_*.deb")
+            expect(lab.unit("n1", "pacemaker_remote", "Id") == "systole-remote.service", "the name is not ours")
+
+
 if __name__ == "__main__":
     if os.geteuid() != 0:
         main("pacemaker-unit", needs_root)
-    main("pacemaker-unit", there_and_back, upgrade_and_shutdown, corosyncs_name)
+    main("pacemaker-unit", there_and_back, upgrade_and_shutdown, corosyncs_name, remote_scripts, remote_name)
