@@ -63,7 +63,7 @@ be installed beside them, and starts nothing by itself.
 %package compat
 Summary:        Pacemaker, Corosync and crmsh command names for Systole
 Requires:       %{name} = %{version}-%{release}
-Recommends:     pacemaker-schemas
+Recommends:     logrotate, pacemaker-schemas
 Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli
 Provides:       %{pacemaker_2}, %{pacemaker_3}, corosync = 3.1.7
 
@@ -131,6 +131,7 @@ grep -v '/corosync[-.]' compat.files >pacemaker.files
 install -D -m 644 -t %{buildroot}%{_sysconfdir}/sysconfig packaging/environment/*
 install -D -m 644 -t %{buildroot}%{_datadir}/systole/pam packaging/pam/redhat packaging/pam/suse
 install -D -m 644 -t %{buildroot}%{_sysconfdir}/sos/extras.d packaging/sos/systole
+install -D -m 644 packaging/logrotate.conf %{buildroot}%{_sysconfdir}/logrotate.d/corosync
 install -D -m 644 /dev/null %{buildroot}%{_sysconfdir}/pam.d/systole-web
 
 # Nothing starts before it is configured, and an upgrade restarts neither the daemon nor the arbitrator.
@@ -253,6 +254,7 @@ fi
 %config(noreplace) %{_sysconfdir}/sysconfig/systole-web
 
 %files compat -f compat.files
+%config(noreplace) %{_sysconfdir}/logrotate.d/corosync
 %dir %{_datadir}/pacemaker
 %dir %{_libexecdir}/pacemaker
 %dir %{_prefix}/lib/ocf/resource.d/pacemaker

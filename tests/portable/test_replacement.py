@@ -161,7 +161,7 @@ def with_apt(suite):
             for file in $files; do echo '# ours' >>$file; done; sha256sum $files >/sums
             modes() {{ stat -c '%n %a %U %G' $files /etc/pacemaker /var/lib/pacemaker/cib /var/lib/pacemaker/pengine; }}
             systemd-tmpfiles --create systole.conf; touch /var/lib/pacemaker/pengine/pe-input-0.bz2  # As a running daemon has.
-            modes >/modes; apt purge '~c'; test ! -e /etc/logrotate.d/corosync
+            modes >/modes; apt purge '~c'; test ! -e /etc/init.d/corosync; grep systoled /etc/logrotate.d/corosync
             sha256sum --check /sums; modes | diff /modes -; test ! -e /var/lib/systole-kept/purge""")
     with suite.step("apt: an interrupted purge loses no file, nor does one of a linked file, and a full disk stops it"):
         system.run(f"""{apt}keep=/usr/lib/systole/bin/systole-keep-files
@@ -173,6 +173,7 @@ def with_apt(suite):
             cp --remove-destination /srv/corosync.conf /etc/corosync/""")
     with suite.step("apt: Debian's packages return over those files, and Systole leaves no copies"):
         system.run(f"""{apt}apt -o Dpkg::Options::=--force-confold install pacemaker corosync ldirectord; sha256sum --check /sums
+            grep corosync-cfgtool /etc/logrotate.d/corosync
             apt purge systole systole-compat; test ! -e /var/lib/systole-kept; test ! -e /etc/dpkg/dpkg.cfg.d/systole""")
     with suite.step("apt: on a remote node, a purge of Pacemaker spares the key"):
         system.run(f"""{apt}apt install /packages/systole-remote_*.deb; apt purge pacemaker-common

@@ -8,12 +8,14 @@ import os
 import re
 
 from lab.guests.installation import build_packages, needs_root, scratch_directory
-from lab.guests.servers import NETWORK, PATIENCE, servers
-from lab.harness import expect, main, wait_for
+from lab.guests.servers import NETWORK, PATIENCE, run, servers
+from lab.harness import Cluster, expect, main, rewrite, wait_for
 from lab.packages import downloaded
+from lab.paths import ROOT, TESTBEDS
 
 ADDRESS = f"{NETWORK}100"
 CONF = "/etc/corosync/corosync.conf"
+LOG, RULE = "/var/log/corosync/corosync.log", "/etc/logrotate.d/corosync"
 INSTALL = """
 dpkg --purge sbd
 dpkg --install --force-unsafe-io ./*.deb
@@ -94,6 +96,8 @@ def setting_up(suite, site):
         lab.wait("n1", lambda view: view.online == ["n1", "n2"] and view.quorate, "both online")
         lab.shell("n1", f"grep cluster_uuid {CONF}")
         site.expect_on_all("journalctl -u systole | grep -i 'corosync.conf.*\\(unknown\\|ignored\\|no effect\\)'", "")
+    with suite.step("the package has a rule for the log that pcs has asked for"):
+        lab.shell("n1", f"test -s {LOG}; grep -F {LOG} {RULE}")
 
 
 def running_a_service(suite, site):
@@ -262,5 +266,57 @@ def life(suite):
             stage(suite, Pcs(lab))
 
 
+def log_rotation(suite):
+    """In namespaces, with the log that pcs asks for."""
+    run(TESTBEDS / "install-packages", "logrotate", timeout=None)
+    with suite.laboratory(1, start=False) as lab:
+        rewrite(lab, lambda text: text.replace("to_logfile: no", f"to_logfile: yes\n  logfile: {LOG}"))
+        lab.write("n1", "/srv/rule", (ROOT / "packaging/logrotate.conf").read_text())
+        lab.start("n1")
+        cluster = Cluster(lab)
+        cluster.wait_online("n1")
+
+        def shell(script):
+            return lab.exec("n1", "sh", "-ec", script, check=True).stdout
+
+        def logs_a_change():
+            shell("crm_attribute --name turn --update $(date +%s%N)")
+            return shell(f"cat {LOG}")
+
+        for turn in ("first", "second"):
+            with suite.step(f"after the {turn} rotation, the daemon writes to the new file, which others cannot read"):
+                shell("logrotate --force --state /srv/state /srv/rule")
+                wait_for(logs_a_change, 30, "a line in the new log", every=0.3)
+                expect((said := shell(f"stat -c '%U %a' {LOG}")) == "hacluster 640\n", said)
+        with suite.step("the old files together have every line"):
+            wait_for(lambda: shell(f"zcat {LOG}.2.gz; cat {LOG}.1 {LOG}") == lab.log("n1"), 30, "the lines of standard error")
+
+
+def rule_changes_hands(suite):
+    """dpkg in an empty root, with stand-ins that have only the rule."""
+    top = scratch_directory()
+    rules = {"corosync": f"{LOG} {{\n  nocreate\n}}\n", "systole-compat": (ROOT / "packaging/logrotate.conf").read_text()}
+    for name, rule in rules.items():
+        control = (f"Package: {name}\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: stand-in\n"
+                   + ("" if name == "corosync" else "Conflicts: corosync\n"))
+        for path, text in ((RULE[1:], rule), ("DEBIAN/conffiles", f"{RULE}\n"), ("DEBIAN/control", control)):
+            (top / name / path).parent.mkdir(parents=True, exist_ok=True)
+            (top / name / path).write_text(text)
+        run("dpkg-deb", "--build", top / name)
+    (top / "root/var/lib/dpkg").mkdir(parents=True)
+
+    def dpkg(*words):
+        run("dpkg", f"--root={top}/root", f"--log={top}/log", *words)
+
+    dpkg("--install", top / "corosync.deb")
+    for old, new in (("corosync", "systole-compat"), ("systole-compat", "corosync")):
+        with suite.step(f"{new} gets the rule's file from a removed {old} without a question, and a purge of that spares it"):
+            dpkg("--remove", old)
+            dpkg("--install", top / f"{new}.deb")
+            dpkg("--purge", old)
+            found = {path.name: path.read_text() for path in (top / "root/etc/logrotate.d").iterdir()}
+            expect(found == {"corosync": rules[new]}, found)
+
+
 if __name__ == "__main__":
-    main("pcs-life", life if os.geteuid() == 0 else needs_root)
+    main("pcs-life", *([log_rotation, rule_changes_hands, life] if os.geteuid() == 0 else [needs_root]))
