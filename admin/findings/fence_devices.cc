@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/unix_time.h"
 #include "cib/fencing/power_reading.h"
+#include "cib/fencing/regular_check.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -64,8 +65,9 @@ Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::
                                    last.exit_reason.empty() ? "" : ": " + last.exit_reason);
     const bool needed = dependents.contains(id);
     if (needed) text += fmt::format(", and has no other way to fence {}", fmt::join(dependents.at(id), ", "));
+    const bool by_check = std::ranges::any_of(list, &pengine::DeviceFailure::is_regular_check);
     Finding& finding = findings.emplace_back(
-        Finding{needed || untried.empty() ? Finding::Grade::kWrong : Finding::Grade::kNote,
+        Finding{needed || by_check || untried.empty() ? Finding::Grade::kWrong : Finding::Grade::kNote,
                 "fencing",
                 printable(text),
                 "repair it or its parameters; crm fencing check tests it, and ends this if it works",
@@ -74,6 +76,16 @@ Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::
                 {{Fix::Kind::kEdit, id}, {Fix::Kind::kCleanup, id}}});
     if (last.time > 0) finding.since = from_epoch_seconds(last.time);
   }
+  return findings;
+}
+
+Findings unchecked_device_findings(const pengine::FencingPaths& paths) {
+  Findings findings;
+  for (const auto& [id, device] : paths.registry().devices)
+    if (const std::string why = cib::fencing::why_unchecked(device); !why.empty())
+      findings.push_back({Finding::Grade::kNote, "fencing",
+                          printable(fmt::format("device {} is unchecked, because {}", id, why)),
+                          "test it now and then: crm fencing check --fire NODE"});
   return findings;
 }
 

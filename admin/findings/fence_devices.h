@@ -10,6 +10,8 @@ namespace systole::cli {
 // One for each device whose start, probe or monitor has failed. It is wrong if a node's fencing depends on
 // that, or if the device has failed on every node that may run it.
 Findings device_failure_findings(const pengine::FencingPaths& paths, const cib::Document& document);
+// Notes on the devices that the cluster cannot check regularly.
+Findings unchecked_device_findings(const pengine::FencingPaths& paths);
 // Notes on devices that keep the early power query from a node only because their agent is not known, and on
 // those for which pcmk_early_query=true can have no effect.
 Findings early_query_findings(const pengine::FencingPaths& paths);

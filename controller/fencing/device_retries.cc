@@ -38,6 +38,7 @@ bool DeviceRetries::concerns_failures(const cib::Change& change) const {
 }
 
 void DeviceRetries::on_change(const cib::Change& change) {
+  if (change.op == nullptr || change.configuration) checks_.on_configuration();
   if (concerns_failures(change)) read_failures();
   if (change.op == nullptr || change.op->client != clients::kCleanup) return;
   // The scheduler erases single failures. A whole history is erased by a person, or by a member's good try.
@@ -61,6 +62,7 @@ void DeviceRetries::on_readings(const ipc::FenceCheck& own) {
 
 void DeviceRetries::try_soon(const std::string& device) {
   node_.fencer().allow_login(device);
+  checks_.try_soon(device);
   const auto found = devices_.find(device);
   if (found == devices_.end() || std::ranges::count(found->second.nodes, node_.name()) == 0) return;
   ports_.timers->after(kCleanupEnds, [this, alive = alive_.watch(), device] {
@@ -73,6 +75,7 @@ void DeviceRetries::read_failures() {
   std::map<std::string, std::set<std::string>> failed_on;
   std::set<std::string> failed;
   for (const pengine::DeviceFailure& failure : pengine::device_failures(node_.cib().document(), configured)) {
+    if (failure.is_regular_check()) continue;
     failed_on[failure.device].insert(failure.node);
     failed.insert(failure.device);
     devices_.try_emplace(failure.device);

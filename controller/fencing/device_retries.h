@@ -10,6 +10,7 @@
 #include <map>
 
 #include "base/lifetime.h"
+#include "controller/fencing/device_checks.h"
 #include "controller/node.h"
 #include "ipc/systole.pb.h"
 
@@ -53,6 +54,7 @@ class DeviceRetries {
   Logger log_;
   Node& node_;
   std::map<std::string, Failing> devices_;
+  DeviceChecks checks_{ports_, log_, node_};  // The same events concern them.
   Lifetime alive_;
 };
 

@@ -51,7 +51,7 @@ stonith::EarlyQuery::Effects Node::State::early_query_effects() {
                        std::function<void(const stonith::EarlyQuery::Reading&)> done) {
     // Its password may be wrong, and each check would bring a locked account nearer.
     const auto failed_here = [&](const pengine::DeviceFailure& failure) {
-      return failure.device == device && failure.node == name;
+      return failure.device == device && (failure.node == name || failure.is_regular_check());
     };
     if (std::ranges::any_of(pengine::device_failures(replica.document(), fencer.registry().devices),
                             failed_here)) {

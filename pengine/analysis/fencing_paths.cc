@@ -3,6 +3,8 @@
 #include <algorithm>
 #include "base/ocf.h"
 #include "base/shell_quoted.h"
+#include "base/text.h"
+#include "cib/fencing/regular_check.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/watchdogs.h"
 #include "pengine/observed/presence.h"
@@ -43,10 +45,29 @@ std::set<std::string> living_nodes(const cib::Document& document) {
   return names;
 }
 
+std::vector<DeviceFailure> failed_device_checks(const cib::Document& document) {
+  std::vector<DeviceFailure> failures;
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    if (!lives(state) || state.attribute("remote_node").as_bool()) continue;
+    for (const pugi::xml_node set : state.child("transient_attributes").children())
+      for (const pugi::xml_node pair : set.children()) {
+        const std::string_view name = pair.attribute("name").value();
+        if (!name.starts_with(cib::fencing::kFailedCheckPrefix)) continue;
+        std::string_view value = pair.attribute("value").value();
+        const auto time = leading_number<std::uint32_t>(take_until(value, ' '));
+        failures.push_back({std::string(name.substr(cib::fencing::kFailedCheckPrefix.size())),
+                            state.attribute("uname").value(), std::string(DeviceFailure::kRegularCheck),
+                            std::string(value), time});
+      }
+  }
+  return failures;
+}
+
 std::vector<DeviceFailure> device_failures(const cib::Document& document,
                                            const std::map<std::string, cib::fencing::Device>& devices) {
   const std::set<std::string> living = living_nodes(document);
-  std::vector<DeviceFailure> failures;
+  std::vector<DeviceFailure> failures = failed_device_checks(document);
+  std::erase_if(failures, [&](const DeviceFailure& failure) { return !devices.contains(failure.device); });
   for (const pugi::xml_node state : document.section("status").children("node_state")) {
     const std::string node = state.attribute("uname").value();
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
@@ -123,7 +144,9 @@ std::vector<DeviceFailure> FencingPaths::doubts(const std::string& node) const {
   for (const std::string& executor : peers_of(node)) {
     std::set<std::string> failed;
     for (const DeviceFailure& failure : failures_) {
-      if (failure.node != executor || std::ranges::count(devices, failure.device) == 0) continue;
+      if ((failure.node != executor && !failure.is_regular_check()) ||
+          std::ranges::count(devices, failure.device) == 0)
+        continue;
       failed.insert(failure.device);
       doubts.push_back(failure);
     }

@@ -11,11 +11,16 @@ namespace systole::pengine {
 // The cluster nodes whose daemons run.
 std::set<std::string> living_nodes(const cib::Document& document);
 
-// The start, probe or monitor of a device has failed on a node, and has not succeeded there since.
+// The start, probe, monitor or regular check of a device has failed on a node, and has not succeeded there
+// since. Only one member runs the regular check, so its failure counts for all.
 struct DeviceFailure {
+  static constexpr std::string_view kRegularCheck = "regular check";
   std::string device, node, operation, exit_reason;
   std::int64_t time = 0;  // Unix seconds; 0: unknown.
+
+  bool is_regular_check() const { return operation == kRegularCheck; }
 };
+std::vector<DeviceFailure> failed_device_checks(const cib::Document& document);  // On living nodes.
 // Those of `devices` on living nodes.
 std::vector<DeviceFailure> device_failures(const cib::Document& document,
                                            const std::map<std::string, cib::fencing::Device>& devices);
