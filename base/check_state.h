@@ -1,4 +1,4 @@
-// What a resource's health check has found out, other than that it passes or fails. Pure.
+// What a resource's monitor or health check has found out, other than that it passes or fails. Pure.
 #pragma once
 
 #include <algorithm>
@@ -38,6 +38,7 @@ struct CheckState {
   Impairment impairment = Impairment::kNone;
   bool lasts = false;                    // No check has passed for kLastingImpairment.
   std::int64_t certificate_expires = 0;  // Unix seconds, if that is soon or past. Otherwise 0.
+  bool ended = false;  // A program or unit without a monitor of its own has ended without an error.
 
   bool operator==(const CheckState&) const = default;
 };

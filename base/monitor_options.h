@@ -28,6 +28,8 @@ inline constexpr std::string_view kHealthCheckAfter = "health-check-after";
 // Its only value is Promoted.
 inline constexpr std::string_view kHealthCheckRole = "health-check-role";
 inline constexpr std::string_view kMonitorOnCrash = "monitor-on-crash";
+// Its value for the monitor that the cluster gives to a program or unit that has none.
+inline constexpr std::string_view kOnlyCrashes = "only";
 
 // Stands for "lrm://" in an action. A node of release 0.3.0 would look for a secret of the variable's name,
 // and refuse to run the agent.

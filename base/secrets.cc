@@ -37,16 +37,50 @@ std::string_view url_password(std::string_view url) {
   return end == url.npos ? std::string_view() : url.substr(0, end).substr(colon < end ? colon + 1 : 0);
 }
 
+// A short option means a password only to some programs. A line may have the arguments without the program's
+// name, so the option for the user's name tells the program too.
+struct ShortOptions {
+  explicit ShortOptions(std::string_view line)
+      : of_mysql(contains_any(line, {"mysql", "mariadb", " -u"}) || line.starts_with("-u")),
+        of_ipmitool(contains_any(line, {"ipmi", " -U"}) || line.starts_with("-U")),
+        of_sshpass(line.contains("sshpass")),
+        of_redis(contains_any(line, {"redis-cli", "valkey-cli"})) {}
+
+  // `word` begins with a hyphen, and `rest` follows it in the same text.
+  std::string_view secret_after(std::string_view word, std::string_view rest) const {
+    const std::string_view attached(word.data() + 2, word.size() + rest.size() - 2);
+    if (word == "-u" || word == "--user") {  // As curl has it: USER:PASSWORD
+      const std::string_view login = leading_value(rest.substr(std::min<std::size_t>(rest.size(), 1)));
+      const std::size_t colon = login.find(':');
+      if (colon == login.npos || all_digits(login.substr(0, colon)) || login.contains("://")) return {};
+      return login.substr(colon + 1);
+    }
+    if ((of_ipmitool && word.starts_with("-P")) || (of_sshpass && word.starts_with("-p")) ||
+        (of_redis && word == "-a"))
+      return leading_value(attached);
+    return of_mysql && word.starts_with("-p") && !attached.starts_with(' ') ? leading_value(attached)
+                                                                            : std::string_view();
+  }
+
+  bool of_mysql, of_ipmitool, of_sshpass, of_redis;
+};
+
 // The secret that a word announces. `before` is the character before the word, and `rest` follows it.
 std::string_view announced_secret(char before, std::string_view word, std::string_view rest, TextKind kind) {
   if (rest.starts_with("://")) return url_password(rest.substr(3));
   if (word == "Bearer" && rest.starts_with(' ')) return leading_value(rest);
+  // The name of a member in JSON.
+  if ((before == '"' || before == '\'') && rest.starts_with(before) && rest.substr(1).starts_with(':'))
+    rest.remove_prefix(1);
   const bool option = word.starts_with('-') && rest.starts_with(' ');
   if (!option && !rest.starts_with('=') && !rest.starts_with(':')) return {};
   const std::string name = lower_case(word);
   if (name.ends_with("authorization") && rest.starts_with(':'))
     return leading_value(rest.substr(1), "\r\n\"'");
   if (!is_secret_name(name)) return {};
+  // The quotes may enclose the whole pair, as in systemd's Environment=.
+  if (kind == TextKind::kValue && (before == '"' || before == '\'') && rest.starts_with('='))
+    return leading_value(rest.substr(1), std::string{before, '\n'});
   if (contains_any(name, {"passw", "passphrase", "secret"}) || name.ends_with("pw") || name.ends_with("pwd"))
     return leading_value(rest.substr(1));
   if (rest.starts_with('=') && (before == '?' || before == '&' || before == ';'))
@@ -59,18 +93,29 @@ std::string_view announced_secret(char before, std::string_view word, std::strin
 
 bool is_secret_name(std::string_view name, const SecretNames& declared) {
   const std::string lower = lower_case(name);
-  return contains_any(lower, {"passw", "passphrase", "pwd", "secret", "token", "community", "credential"}) ||
+  return contains_any(lower, {"passw", "passphrase", "pwd", "secret", "token", "community", "credential",
+                              "masterauth", "cli_auth"}) ||
          lower.ends_with("key") || lower.ends_with("pass") || lower.ends_with("pw") ||
          lower.ends_with("_kg") || declared.contains(name);
 }
 
 std::vector<std::string_view> inline_secrets(std::string_view text, TextKind kind) {
   std::vector<std::string_view> secrets;
-  for (std::size_t at = 0; at < text.size(); ++at) {
+  ShortOptions options("");  // Of the line that ends at `line_end`.
+  for (std::size_t at = 0, line_end = 0; at < text.size(); ++at) {
     const std::size_t first = at;
     while (at < text.size() && is_name_character(text[at])) ++at;
-    const std::string_view secret = announced_secret(first == 0 ? ' ' : text[first - 1],
-                                                     text.substr(first, at - first), text.substr(at), kind);
+    const char before = first == 0 ? ' ' : text[first - 1];
+    const std::string_view word = text.substr(first, at - first), rest = text.substr(at);
+    std::string_view secret = announced_secret(before, word, rest, kind);
+    if (secret.empty() && word.size() > 1 && word.starts_with('-') && kValueEnds.contains(before)) {
+      if (first >= line_end) {
+        const std::size_t line = text.rfind('\n', first) + 1;
+        line_end = text.find('\n', first);
+        options = ShortOptions(text.substr(line, line_end - line));
+      }
+      secret = options.secret_after(word, rest);
+    }
     if (secret.empty()) continue;
     secrets.push_back(secret);
     at = static_cast<std::size_t>(secret.data() - text.data()) + secret.size();

@@ -22,7 +22,7 @@ enum class TextKind {
 };
 
 // The parts of `text` that are secrets by their context, in order: password=VALUE and its like, the password
-// of a URL, and the credentials of an Authorization header.
+// of a URL, the credentials of an Authorization header, and the password options of some well-known programs.
 std::vector<std::string_view> inline_secrets(std::string_view text, TextKind kind);
 
 // Replaces each of the `secrets`, the longest first: one may be a part of another.

@@ -14,6 +14,18 @@ TEST(SecretRules, SecretsWithinAValueAreFound) {
       {"http://h:8080/to/a@b", {}},
       {"curl -H 'Authorization: Basic QQ==' -H \"X-Api-Key: K3\"", {"Basic QQ==", "K3"}},
       {"run --password 'two words' --token=T4 -v", {"two words", "T4"}},
+      {"mysql -h db -pS1 app", {"S1"}},
+      {"-uroot -p'S 2'", {"S 2"}},
+      {"mysql -u root -p app", {}},
+      {"httpd -p8080 -P 22", {}},
+      {"ipmitool -I lanplus -U admin -P S3 power status", {"S3"}},
+      {"curl -s -u admin:S4 http://h/", {"S4"}},
+      {"podman run -u 1000:1000 image", {}},
+      {"sshpass -p S5 ssh h", {"S5"}},
+      {"mysql\nhttpd -p80", {}},
+      {R"({"user": "u", "password": "S6", "n": 1})", {"S6"}},
+      {"'DB_PASSWORD=two words' A=1", {"two words"}},
+      {"--masterauth S7", {"S7"}},
       {"password=", {}},
       {"password='", {}}};
   for (const auto& [text, secrets] : cases)

@@ -174,6 +174,7 @@ lrmd::Operation to_operation(const wire::Action& action, const std::string& key)
 
 Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   Recorded r = pending(action, result.transition_key, epoch_seconds(result.changed_at));
+  r.kind.advice = result.advice;
   r.call_id = result.call_id;
   r.rc = effective_rc(result.rc);
   r.degraded = r.rc != result.rc;

@@ -525,8 +525,9 @@ void Node::name_node(NodeId id, const std::string& name) {
 
 NodeStatus Node::status() const {
   const State& s = *state_;
-  return {s.dc_name(), s.shutdown.requested() ? "S_STOPPING" : s.engine.state(), s.replica.synced(),
-          s.shutdown.requested(), s.clocks.ahead()};
+  return {s.dc_name(),        s.shutdown.requested() ? "S_STOPPING" : s.engine.state(),
+          s.replica.synced(), s.shutdown.requested(),
+          s.clocks.ahead(),   s.runner.has_services()};
 }
 
 Result<void> Node::check_invariants() const {

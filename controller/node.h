@@ -60,6 +60,7 @@ struct NodeStatus {
   bool synced = false;
   bool shutting_down = false;
   std::map<std::string, Duration> clocks_ahead;  // Clocks::ahead()
+  bool has_services = false;                     // Also those that an earlier daemon has left running.
 };
 
 class Node {

@@ -261,6 +261,7 @@ void Executor::State::deliver(const JobPtr& job, OpResult result) {
                 result.exit_reason, to_ms(result.starved));
   }
   if (!news || !job->report) return;
+  result.advice = job->advice;
   result.resource = job->op.resource;
   result.task = job->op.task;
   result.interval = job->op.interval;
@@ -273,7 +274,7 @@ void Executor::State::deliver(const JobPtr& job, OpResult result) {
 }
 
 void Executor::State::schedule_again(const std::string& name, const JobPtr& job) {
-  const bool runs = finds_running({.rc = job->last_rc, .status = job->last_status});
+  const bool runs = finds_running({.rc = job->last_rc, .status = job->last_status}) && !job->last_check.ended;
   job->alarmed = job->alarmed && runs;
   job->timer = ports.timers->after(job->alarmed ? Milliseconds::zero() : job->op.interval, [this, name, job] {
     job->timer = 0;

@@ -24,6 +24,7 @@
 #include <string>
 #include <vector>
 
+#include "base/advised_timeouts.h"
 #include "base/check_state.h"
 #include "base/log.h"
 #include "base/ocf.h"
@@ -90,6 +91,7 @@ struct OpResult {
   int failed_checks = 0;
   Duration failing_for{};  // Since the first of those began, or since a remote node last answered.
   CheckState check = {};
+  AdvisedTimeouts advice = {};  // The agent's, as far as it is known. Empty for a recurring operation.
 };
 
 // Whether an agent has answered that its resource runs, in whichever role.

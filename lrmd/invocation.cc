@@ -53,7 +53,7 @@ Result<void> add_meta(const Operation& operation, Environment& e) {
   std::size_t used = 0;
   for (const auto& [name, value] : operation.meta) {
     // The service would inherit the password of its health check.
-    if (!monitor_option_in(name).empty()) continue;
+    if (!monitor_option_in(name).empty() && !notices_only_crashes(operation)) continue;
     std::string variable = "OCF_RESKEY_" + name;
     // CRM_meta_notify-start-resource cannot be read by a shell.
     std::replace(variable.begin(), variable.end(), '-', '_');
@@ -117,7 +117,9 @@ Result<ProcessSpec> unit_invocation(const Operation& op, const std::string& prog
   const bool status = op.task == "monitor" || op.task == "status";
   if (!status && op.task != "start" && op.task != "stop")
     return fail(Errc::kUnsupported, "a systemd unit has no action \"{}\"", op.task);
-  const char* check = op.interval > Milliseconds::zero() ? "monitor" : "probe";
+  const char* check = notices_only_crashes(op)             ? "crashed"
+                      : op.interval > Milliseconds::zero() ? "monitor"
+                                                           : "probe";
   return to_spec({program, status ? check : op.task, unit_name(op.agent.type),
                   std::to_string(op.timeout.count()), "--managed"},
                  {});

@@ -14,6 +14,9 @@ inline constexpr std::string_view kReasonPrefix = "ocf-exit-reason:";
 
 // Exit statuses by which a shell, env(1) or systole-unit says that it could not run what it was asked to.
 inline constexpr int kExitCannotRun = 126, kExitNotFound = 127;
+// The one by which Process and systole-unit say that what they run has ended without an error, to a monitor
+// of notices_only_crashes().
+inline constexpr int kEndedInOrder = 100;
 
 // The process for an operation of the agent at `program`. Errors: kInvalidArgument (a parameter whose name or
 // value cannot stand in an environment), kUnsupported (the class has no such action).
@@ -22,6 +25,9 @@ Result<ProcessSpec> invocation(const Operation& operation, const std::string& pr
 // For "meta-data" of an ocf agent.
 ProcessSpec metadata_invocation(const AgentId& agent, const std::string& program, const Paths& paths,
                                 const std::string& node_name);
+
+// Whether it is the monitor of a program or unit that has none of its own.
+bool notices_only_crashes(const Operation& op);
 
 // The result of an operation for which find_agent() or invocation() failed.
 OpResult not_executed(const Error& error);

@@ -2,7 +2,9 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/monitor_options.h"
 #include "base/ocf.h"
+#include "base/secrets.h"
 #include "base/text.h"
 #include "lrmd/invocation.h"
 
@@ -71,8 +73,17 @@ void judge_exit(const Operation& op, const ProcessResult& process, OpResult& res
     result.rc = lsb_code(op, process.code);
   } else if (agent_class == "heartbeat") {
     result.rc = heartbeat_code(op, process.code, process.output);
+  } else if (process.code == kEndedInOrder && notices_only_crashes(op)) {
+    result.rc = ocf::kOk;
+    result.check.ended = true;
   } else {
     result.rc = process.code;
+  }
+  // Many agents give no exit reason, but say on standard error what is wrong.
+  if (result.exit_reason.empty() && !finds_running(result) &&
+      (result.rc != ocf::kNotRunning || !is_status(op))) {
+    const std::string said = last_line(process.errors);
+    result.exit_reason = without_values(said, inline_secrets(said, TextKind::kProse));
   }
 }
 
@@ -121,6 +132,11 @@ std::size_t character_at(std::string_view s) {
 }
 
 }  // namespace
+
+bool notices_only_crashes(const Operation& op) {
+  const auto option = op.meta.find(action_variable(kMonitorOnCrash));
+  return option != op.meta.end() && option->second == kOnlyCrashes;
+}
 
 std::string printable(std::string_view text, std::size_t most) {
   if (text.size() > most) {

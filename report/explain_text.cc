@@ -275,7 +275,7 @@ class ExplanationPrinter {
     constexpr std::array kWords{"was last seen on", "was last seen on the lost node",
                                 "has failed on",    "may be running on",
                                 "is stopping on",   "is starting on",
-                                "runs on"};
+                                "has ended on",     "runs on"};
     std::map<Condition, std::vector<std::string_view>> nodes;
     for (const auto& [node, verdict] : std::views::zip(p.from, p.verdicts))
       nodes[verdict.condition].push_back(node);

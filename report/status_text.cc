@@ -114,6 +114,7 @@ std::string resource_line(const ResourceStatus& r) {
     flags.emplace_back("maintenance");
   else if (!r.managed)
     flags.emplace_back("unmanaged");
+  if (r.verdict().condition == Condition::kEnded) flags.emplace_back("ended");
   if (r.failure_ignored) flags.emplace_back("failure ignored");
   if (!flags.empty()) text += fmt::format(" ({})", fmt::join(flags, ", "));
   if (several) text += fmt::format(" [ {} ]", fmt::join(r.nodes, " "));

@@ -10,7 +10,9 @@
 
 #include "agents/process/keeper.h"
 #include "agents/process/record.h"
+#include "base/monitor_options.h"
 #include "base/os/child_end.h"
+#include "lrmd/invocation.h"
 #include "lrmd/watch/watching_agents.h"
 
 namespace systole::agents::process {
@@ -99,6 +101,8 @@ class Instance {
       return Ocf::kSuccess;
     }
     const Record record = record_with_end();
+    if (record.status == 0 && parameter(action_variable(kMonitorOnCrash).c_str()) == kOnlyCrashes)
+      return static_cast<Ocf>(lrmd::kEndedInOrder);
     auto left = family_.members();
     if (!left) return refuse(Ocf::kGeneric, left.error().message);
     std::erase_if(*left, [&](const ProcessStat& each) { return each.pid == record.keeper; });

@@ -127,6 +127,7 @@ Result<ProgramEnd> run_program(ProgramCall call) {
   Streams streams;
   const auto status =
       start_program(call, streams).and_then([&](pid_t pid) { return await_program(call, pid, streams); });
+  if (!status && call.last_words != nullptr) *call.last_words = streams.output.kept + streams.errors.kept;
   if (!status) return fail(status.error());
   if (call.capture != ProgramCall::Capture::kApart && streams.output.pipe.ours.open())
     discard_the_rest(streams.output.pipe.ours);

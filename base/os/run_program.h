@@ -29,6 +29,7 @@ struct ProgramCall {
   std::size_t most_kept = 1 << 20;  // Bytes of each stream.
   bool may_be_shell_text =
       false;  // A file without a #! line is then run by /bin/sh, as one from PATH always is.
+  std::string* last_words = nullptr;  // If the program is killed, this gets what it has printed until then.
 };
 
 struct ProgramEnd {

@@ -12,4 +12,14 @@ std::optional<MemberRelease> member_release(pugi::xml_node node_state) {
   return MemberRelease{release.value(), node_state.attribute(kLevelAttribute).as_uint()};
 }
 
+bool all_members_speak(pugi::xml_node status, unsigned level) {
+  bool any = false;
+  for (const pugi::xml_node state : status.children("node_state")) {
+    const auto release = member_release(state);
+    if (release && release->level < level) return false;
+    any = any || release.has_value();
+  }
+  return any;
+}
+
 }  // namespace systole::cib

@@ -19,4 +19,8 @@ struct MemberRelease {
 // member.
 std::optional<MemberRelease> member_release(pugi::xml_node node_state);
 
+inline constexpr unsigned kLevelOfRelease05 = 6;
+// False if no member names its release, as in a CIB of Pacemaker.
+bool all_members_speak(pugi::xml_node status, unsigned level);
+
 }  // namespace systole::cib

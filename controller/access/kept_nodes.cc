@@ -12,8 +12,8 @@
 #include "cib/ops/formats.h"
 #include "cib/tree/elements.h"
 #include "controller/records/known_nodes.h"
-#include "controller/records/left_services.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/verdict/left_services.h"
 
 namespace systole::controller {
 namespace {
@@ -171,7 +171,7 @@ std::string kept_sentence(const NeededNode& node, std::string_view part) {
     case NeededNode::Reason::kLost:
       return because(fmt::format("{}stonith_admin --confirm {}", kLost, name));
     case NeededNode::Reason::kLeftRunning:
-      return because(left_services_text(node.name));
+      return because(pengine::left_services_text(node.name));
     case NeededNode::Reason::kLostRemote:
       break;
   }
@@ -196,7 +196,7 @@ std::vector<NeededNode> needed_nodes(const cib::Document& present, const members
     } else if (node.reachable || node.expected_up || (node.unclean && (node.lost || configured != nullptr))) {
       // An entry that has no state and is not in corosync.conf may be a typing mistake, and can be deleted.
       needed.push_back({node.name, kLost});
-    } else if (has_left_services(status, node)) {
+    } else if (pengine::has_left_services(status, node)) {
       needed.push_back({node.name, kLeftRunning});
     }
   }

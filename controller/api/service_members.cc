@@ -2,9 +2,11 @@
 // declared failures, the directors' status and test alerts.
 #include <algorithm>
 
+#include "cib/document/member_release.h"
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
 #include "controller/records/remote_states.h"
+#include "controller/secrets/exchange.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 
@@ -17,15 +19,15 @@ Response response_of(const Result<void>& result) {
   return response;
 }
 
-// Response.text is the digest of a checked secret.
-void check_secret(Processes& processes, const Paths& paths, const ipc::SecretRequest& body,
+// Response.text is the digest of a checked secret, if it `tells` that.
+void check_secret(Processes& processes, const Paths& paths, const ipc::SecretRequest& body, bool tells,
                   const MemberPoll::Respond& respond) {
   ProcessSpec spec = lrmd::secret_tool(paths, "digest", body.resource(), {body.parameter()});
-  processes.start(std::move(spec), [respond](const ProcessResult& result) {
+  processes.start(std::move(spec), [respond, tells](const ProcessResult& result) {
     Response response;
     if (const std::string failure = lrmd::secret_tool_failure(result); !failure.empty())
       set_error(response, {Errc::kIo, failure});
-    response.set_text(result.output);
+    if (tells) response.set_text(result.output);
     respond(response);
   });
 }
@@ -42,8 +44,7 @@ Response summarize_answers(const MemberPoll::Answers& answers, const std::string
   Response response;
   for (const MemberPoll::Answer& answer : answers) {
     ipc::NodeAnswer& summary = *response.add_answers() = answer.summary;
-    if (summary.state() != ipc::NodeAnswer::DONE || digest.empty() || answer.response.text() == digest)
-      continue;
+    if (!has_value(answer) || answer.response.text() == digest) continue;
     summary.set_state(ipc::NodeAnswer::FAILED);
     summary.set_message(fmt::format("its value differs from the one on {}", model->summary.node()));
     response.add_items(summary.node());
@@ -56,7 +57,15 @@ Response summarize_answers(const MemberPoll::Answers& answers, const std::string
 void Service::State::do_members_part(const Request& request, const MemberPoll::Respond& respond) {
   const ipc::FenceRequest& body = request.fence();
   if (request.has_secret() && request.secret().kind() == ipc::SecretRequest::CHECK)
-    return check_secret(*ports.processes, node.paths(), request.secret(), respond);
+    return secrets::ask_if_encrypted(
+        node, [weak = weak_from_this(), asked = request.secret(), respond](bool encrypted) {
+          const auto self = weak.lock();
+          if (!self) return;
+          // A member of release 0.4.0 would take a missing digest for another value.
+          const bool is_mixed =
+              !cib::all_members_speak(self->node.cib().document().section("status"), cib::kLevelOfRelease05);
+          check_secret(*self->ports.processes, self->node.paths(), asked, encrypted || is_mixed, respond);
+        });
   if (request.has_secret() && host.change_secret && ipc::SecretRequest::Kind_IsValid(request.secret().kind()))
     return host.change_secret(request.secret(),
                               [weak = weak_from_this(), respond,

@@ -76,6 +76,7 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
   out.set_state(now.state);
   out.set_synced(now.synced);
   out.set_shutting_down(now.shutting_down);
+  out.set_has_services(now.has_services);
   const membership::RingStatus ring = node.membership().status();
   out.set_ring_state(ring_state(ring.state));
   out.set_enforces_acls(true);

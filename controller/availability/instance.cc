@@ -22,7 +22,9 @@ bool found_running(const Recorded& op) {
 bool found_absent(const Recorded& op) {
   return returned(op, ocf::kNotRunning) || returned(op, ocf::kInvalidArgs) || op.rc == ocf::kNotInstalled;
 }
-Instance as_monitored(const Recorded& op) { return {Phase::kRunning, returned(op, ocf::kRunningPromoted)}; }
+Instance as_monitored(const Recorded& op) {
+  return {.phase = Phase::kRunning, .promoted = returned(op, ocf::kRunningPromoted), .ended = op.check.ended};
+}
 
 Instance after_dispatch(Instance instance, const Recorded& op) {
   if (op.task == "monitor") return instance;
@@ -60,6 +62,7 @@ Recorded read_operation(pugi::xml_node lrm_rsc_op) {
   op.interrupted = lrm_rsc_op.attribute(pengine::engine::kInterrupted).value();
   op.failed_checks = lrm_rsc_op.attribute(pengine::engine::kFailedChecks).as_int();
   op.failing_ms = lrm_rsc_op.attribute(pengine::engine::kFailingFor).as_llong();
+  op.check.ended = lrm_rsc_op.attribute(pengine::engine::kProgramEnded).as_bool();
   op.changed = lrm_rsc_op.attribute("last-rc-change").as_llong();
   return op;
 }

@@ -19,6 +19,7 @@ struct Instance {
   bool promoted = false;
   bool busy = false;  // An action that changes its state is under way.
   bool fails_check = false;  // Of kFailed. Only a check that passes, or a restart, ends that.
+  bool ended = false;        // Of kRunning: see CheckState::ended.
   bool operator==(const Instance&) const = default;
 };
 

@@ -37,6 +37,7 @@ constexpr const char* kNoNode = "no-node";
 constexpr const char* kDrill = "drill";  // Only in answers: drill_causes.h.
 constexpr const char* kRoll = "roll";
 constexpr const char* kStopped = "stopped";
+constexpr const char* kEnded = "ended";
 constexpr const char* kMove = "move";
 constexpr const char* kStandby = "standby";
 constexpr const char* kShutdown = "shutdown";

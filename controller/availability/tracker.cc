@@ -491,10 +491,13 @@ Entry Tracker::explain_stop(const Place& place, std::int64_t now) {
 Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
   Entry unmonitored{.state = State::kUnknown, .cause = causes::kMaintenance};
   if (settings_.maintenance || item.maintenance) return unmonitored;
-  std::optional<Entry> up, unknown;
+  std::optional<Entry> up, unknown, ended;
   for (const auto& [place, instance] : primitive.instances) {
     const bool running = counts(item, instance, Phase::kRunning);
-    if (running && !settings_.nodes_in_maintenance.contains(place.first)) {
+    if (running && instance.ended) {
+      ended = planned(causes::kEnded);
+      ended->node = name_of(place.first);
+    } else if (running && !settings_.nodes_in_maintenance.contains(place.first)) {
       // While it runs twice, as in a live migration, it stays where it was.
       if (!up || (primitive.reported && primitive.reported->node == name_of(place.first)))
         up = judge_running(item, primitive, place.first);
@@ -510,7 +513,7 @@ Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
         unknown->exit_reason = primitive.reason->exit_reason;
     }
   }
-  return up ? *up : unknown ? *unknown : judge_down(item, primitive);
+  return up ? *up : unknown ? *unknown : ended ? *ended : judge_down(item, primitive);
 }
 
 // A replicated database is up only while its primary takes writes.
@@ -558,7 +561,8 @@ void Tracker::report(const Item& item, std::int64_t at) {
         std::tie(migration->cause, migration->detail, migration->exit_reason);
   entry.at = std::max({at, primitive.changed, primitive.served_until});
   // What is found stopped keeps the cause that the record has from before, which may be a planned one.
-  const bool may_be_planned = entry.state == State::kPlanned || entry.cause == causes::kFoundStopped;
+  const bool may_be_planned = (entry.state == State::kPlanned && entry.cause != causes::kEnded) ||
+                              entry.cause == causes::kFoundStopped;
   if (may_be_planned && !item.disabled && !settings_.stop_all && !item.fence_device)
     gaps_.add(item.id, entry.at);
   else

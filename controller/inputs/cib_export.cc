@@ -51,6 +51,8 @@ Result<void> CibExport::add_checkpoint(std::string_view text, const cib::Version
 
 Result<bool> CibExport::write(std::string_view text, bool has_resources, const cib::ExportRecord& record) {
   using enum cib::ExportState;
+  // A daemon that starts on a full disk has not made it.
+  if (auto made = files_.make_directory(directory_, 0750); !made) return fail(made.error());
   const auto present = files_.read(path_);
   if (!present && present.error().code != Errc::kNotFound) return fail(present.error());
   const bool predates_record =

@@ -57,6 +57,8 @@ void InputArchive::reserve_number(std::string_view file_name) {
 }
 
 Result<void> InputArchive::load() {
+  // A daemon that starts on a full disk has not made these.
+  if (auto made = files_.make_directory(directory_, 0750); !made) return made;
   if (auto made = files_.make_directory(index_directory(directory_), 0700); !made || loaded_) return made;
   const auto inputs = files_.list(directory_), indexes = files_.list(index_directory(directory_));
   if (!inputs || !indexes) return fail(inputs ? indexes.error() : inputs.error());

@@ -2,12 +2,23 @@
 
 #include <pugixml.hpp>
 
+#include "cib/document/values.h"
 #include "controller/records/digest.h"
 
 namespace systole::controller {
 namespace {
 
 std::string agent_name(const wire::Action& action) { return action.provider() + ":" + action.type(); }
+
+AdvisedTimeouts advice_in(std::string_view metadata) {
+  pugi::xml_document document;
+  document.load_buffer(metadata.data(), metadata.size());
+  AdvisedTimeouts advice;
+  for (const pugi::xml_node action : document.child("resource-agent").child("actions"))
+    if (const auto timeout = cib::parse_duration(action.attribute("timeout").value()))
+      advice.add(action.attribute("name").value(), std::chrono::ceil<Seconds>(*timeout));
+  return advice;
+}
 
 }  // namespace
 
@@ -67,6 +78,7 @@ void ReloadRules::answered(const std::string& name, const Result<std::string>& m
   if (metadata && *metadata != agent.metadata) {
     agent.metadata = *metadata;
     agent.parameters = reload_support(*metadata);
+    agent.advice = advice_in(*metadata);
   }
   settle(agent);
 }
@@ -86,6 +98,11 @@ std::optional<RestartRecord> ReloadRules::record_for(const wire::Action& action)
   const std::optional<AgentParameters>& parameters = found->second.parameters;
   if (!parameters) return std::nullopt;
   return restart_record(*parameters, {action.parameters().begin(), action.parameters().end()});
+}
+
+AdvisedTimeouts ReloadRules::advice_for(const wire::Action& action) const {
+  const auto found = action.agent_class() == "ocf" ? agents_.find(agent_name(action)) : agents_.end();
+  return found == agents_.end() ? AdvisedTimeouts() : found->second.advice;
 }
 
 }  // namespace systole::controller

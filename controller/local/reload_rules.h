@@ -43,11 +43,14 @@ class ReloadRules {
   void learn(const wire::Action& action);
   bool pending(const wire::Action& action) const;
   std::optional<RestartRecord> record_for(const wire::Action& action) const;
+  // The same metadata has the agent's advised timeouts. They are empty until it has been read.
+  AdvisedTimeouts advice_for(const wire::Action& action) const;
 
  private:
   struct Agent {
     std::string metadata;
     std::optional<AgentParameters> parameters;
+    AdvisedTimeouts advice;
     bool asking = false;
     bool pending = true;
   };

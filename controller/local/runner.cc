@@ -3,6 +3,7 @@
 #include "base/monitor_options.h"
 #include "base/mutation.h"
 #include "base/ocf.h"
+#include "cib/reading/advice.h"
 #include "controller/actions.h"
 #include "controller/local/tasks.h"
 #include "controller/records/configured.h"
@@ -57,7 +58,12 @@ void Runner::make_way(const wire::Action& action) {
 
 void Runner::perform(wire::Action action, const std::string& key, std::int64_t now) {
   make_way(action);
-  const Milliseconds missing = missing_time(action);
+  Milliseconds missing = missing_time(action);
+  if (action.mutable_meta()->erase(cib::kTakesAdvice) > 0) {
+    const Seconds advised = std::max(history_.advice(action.resource()).of(action.task()),
+                                     reload_rules_.advice_for(action).of(action.task()));
+    missing = std::max(missing, advised - Milliseconds(action.timeout_ms()));
+  }
   if (missing > Milliseconds::zero()) {
     action.set_timeout_ms(action.timeout_ms() + static_cast<std::uint32_t>(missing.count()));
     (*action.mutable_meta())["CRM_meta_timeout"] = std::to_string(action.timeout_ms());
@@ -498,6 +504,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed, std:
   const bool as_started = changes_role(task_of(action)) && record.has_parameters();
   const wire::Action& in_effect = as_started ? *record.started : action;
   if (as_started || op.stays_promoted) op.started_digest = in_effect.digest();
+  if (op.kind.advice.empty()) op.kind.advice = reload_rules_.advice_for(action);
   std::optional<wire::Action> needs_rules;
   if (active && ReloadRules::concerns(action)) {
     op.restart = reload_rules_.record_for(in_effect);

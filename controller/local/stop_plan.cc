@@ -1,6 +1,8 @@
 #include "controller/local/stop_plan.h"
 
 #include "cib/document/options.h"
+#include "cib/reading/advice.h"
+#include "cib/reading/resources.h"
 #include "controller/local/tasks.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
@@ -22,7 +24,8 @@ void force_property(cib::Document& input, const char* name, bool value) {
   pair.append_attribute("value") = value;
 }
 
-LocalHistory history_of(const std::vector<ResourceRecord>& services, const FailedStops& failed) {
+LocalHistory history_of(const std::vector<ResourceRecord>& services, const FailedStops& failed,
+                        const cib::AdviceByResource& advice) {
   LocalHistory history;
   int calls = 0;
   const auto add = [&](const wire::Action& action, Task task, int rc) {
@@ -30,6 +33,8 @@ LocalHistory history_of(const std::vector<ResourceRecord>& services, const Faile
     Recorded op = pending(action, to_string(TransitionKey{0, 0, ocf::kOk, "own"}), 0);
     op.task = pengine::engine::task_name(task);
     op.interval_ms = 0;
+    if (const auto known = advice.find(cib::without_instance(op.resource)); known != advice.end())
+      op.kind.advice = known->second;
     op.started_digest = op.digest;
     op.call_id = ++calls;
     op.rc = rc;
@@ -87,9 +92,10 @@ pengine::Graph plan_own_stop(const StopSetting& setting, StopGoal goal,
   const auto policy = property(setting.document, "no-quorum-policy", setting.now);
   if (services.empty() || (goal == StopGoal::kNoQuorumPolicy && (policy == "ignore" || policy == "freeze")))
     return {};
+  const LocalHistory history =
+      history_of(services, failed, cib::recorded_advice(setting.document.section("status")));
   pengine::Graph graph =
-      pengine::schedule(input_for_own_stop(setting, goal, history_of(services, failed)), {.now = setting.now})
-          .graph;
+      pengine::schedule(input_for_own_stop(setting, goal, history), {.now = setting.now}).graph;
   // Any other action becomes a pseudo action without a task, so that the orders through it still hold.
   for (pengine::Action& action : graph.actions) {
     if (belongs_to_own_stop(action, setting.name)) continue;

@@ -1,8 +1,8 @@
 // The plan of a member that stops resources without a DC. Pure.
 //
-// The scheduler makes it, from the configuration and from the node's own records. The status section is not
-// used, because no result may have reached it for a while. The node cannot act on others, so it plans as if
-// it were alone, without fencing.
+// The scheduler makes it, from the configuration and from the node's own records. Of the status section it
+// uses only the agents' advised timeouts, because no result may have reached it for a while. The node cannot
+// act on others, so it plans as if it were alone, without fencing.
 #pragma once
 
 #include <map>

@@ -8,11 +8,11 @@
 #include "cib/document/path.h"
 #include "controller/messages.pb.h"
 #include "controller/records/configured.h"
-#include "controller/records/left_services.h"
 #include "controller/records/node_states.h"
 #include "controller/records/results.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/verdict/left_services.h"
 
 namespace systole::controller {
 namespace {
@@ -178,10 +178,10 @@ Result<std::vector<wire::Cleanup>> cleanup_messages(const cib::Document& documen
   if (std::ranges::any_of(document.section("status").children("node_state"), is_no_member)) {
     const pengine::ClusterStatus status = pengine::cluster_status(document, local_time(now));
     for (const pengine::NodeStatus& node : status.nodes) {
-      const bool has_left = has_left_services(status, node);
+      const bool has_left = pengine::has_left_services(status, node);
       if (has_left && node.name == what.node())
         return fail(Errc::kUnavailable, "the history of {} is kept, because {}", node.name,
-                    left_services_text(node.name));
+                    pengine::left_services_text(node.name));
       if (has_left || (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost))
         spared.insert(node.name);
     }

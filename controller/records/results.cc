@@ -62,6 +62,7 @@ Entry entry(const Recorded& op, std::string id) {
   if (op.check.lasts) e.emplace_back(pengine::engine::kImpairmentLasts, "true");
   if (op.check.certificate_expires > 0)
     e.emplace_back(pengine::engine::kCertificateExpires, std::to_string(op.check.certificate_expires));
+  if (op.check.ended) e.emplace_back(pengine::engine::kProgramEnded, "true");
   if (op.clears_itself) e.emplace_back(pengine::engine::kClearsItself, "true");
   if (op.by_check) e.emplace_back(pengine::engine::kFailedByCheck, "true");
   if (!op.interrupted.empty()) e.emplace_back(pengine::engine::kInterrupted, op.interrupted);
@@ -79,6 +80,12 @@ int expected_rc(const Recorded& op) {
   return key ? key->expected_rc : ocf::kOk;
 }
 
+void set_advice(pugi::xml_node lrm_resource, const AdvisedTimeouts& advice) {
+  if (advice.empty()) return;
+  lrm_resource.remove_attribute(kAdvisedTimeoutsAttribute);
+  lrm_resource.append_attribute(kAdvisedTimeoutsAttribute) = advice.text().c_str();
+}
+
 pugi::xml_node append_lrm_resource(pugi::xml_node resources, const std::string& id,
                                    const ResourceKind& kind) {
   pugi::xml_node element = resources.append_child("lrm_resource");
@@ -86,6 +93,7 @@ pugi::xml_node append_lrm_resource(pugi::xml_node resources, const std::string& 
   element.append_attribute("type") = kind.type.c_str();
   element.append_attribute("class") = kind.agent_class.c_str();
   if (!kind.provider.empty()) element.append_attribute("provider") = kind.provider.c_str();
+  set_advice(element, kind.advice);
   return element;
 }
 
@@ -182,14 +190,18 @@ std::string count_up(std::string_view value, bool fatal) {
 void LocalHistory::restore(const HistoryUpdate& update) {
   if (update.entries.empty()) return;
   Resource& resource = resources_[update.op.resource];
-  resource.kind = update.op.kind;
+  const AdvisedTimeouts known = std::exchange(resource.kind, update.op.kind).advice;
+  if (resource.kind.advice.empty()) resource.kind.advice = known;
   for (const Entry& e : update.entries) resource.entries[e.front().second] = update.op;
 }
 
 std::vector<HistoryUpdate> LocalHistory::all() const {
   std::vector<HistoryUpdate> updates;
   for (const auto& [name, resource] : resources_)
-    for (const auto& [id, op] : resource.entries) updates.push_back({op, {entry(op, id)}});
+    for (const auto& [id, op] : resource.entries) {
+      updates.push_back({op, {entry(op, id)}});
+      updates.back().op.kind.advice = resource.kind.advice;
+    }
   return updates;
 }
 
@@ -237,6 +249,11 @@ std::int64_t LocalHistory::last_change(const std::string& resource, int call_id)
   return last;
 }
 
+AdvisedTimeouts LocalHistory::advice(const std::string& resource) const {
+  const auto found = resources_.find(resource);
+  return found == resources_.end() ? AdvisedTimeouts() : found->second.kind.advice;
+}
+
 std::string LocalHistory::to_lrm(const std::string& node_id, pugi::xml_node known) const {
   pugi::xml_document document;
   pugi::xml_node lrm = document.append_child("lrm");
@@ -264,7 +281,7 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
           pengine::engine::kInterrupted, pengine::engine::kFailedReload, pengine::engine::kFailedChecks,
           pengine::engine::kImpairment, pengine::engine::kImpairmentLasts,
           pengine::engine::kCertificateExpires, pengine::engine::kFailingFor, pengine::engine::kClearsItself,
-          pengine::engine::kFailedByCheck})
+          pengine::engine::kFailedByCheck, pengine::engine::kProgramEnded})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }
@@ -288,7 +305,10 @@ pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node
                               const std::vector<Entry>& entries) {
   pugi::xml_node resources = only_child(child_with_id(node_state, "lrm", node_id), "lrm_resources");
   pugi::xml_node element = resources.find_child_by_attribute("lrm_resource", "id", resource.c_str());
-  if (!element) element = append_lrm_resource(resources, resource, kind);
+  if (element)
+    set_advice(element, kind.advice);
+  else
+    element = append_lrm_resource(resources, resource, kind);
   for (const Entry& e : entries) {
     const std::string& id = e.front().second;
     // A later result of the same operation, in the same message, counts.

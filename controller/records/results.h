@@ -35,6 +35,7 @@ std::string operation_key(std::string_view resource, std::string_view task, std:
 
 struct ResourceKind {
   std::string agent_class, provider, type;
+  AdvisedTimeouts advice = {};  // If it is empty, what an earlier result has recorded stays.
 };
 
 // op-force-restart and op-restart-digest: the parameters whose change needs a restart, not a reload.
@@ -128,6 +129,7 @@ class LocalHistory {
   // Unix seconds: the latest last-rc-change of the operation's call; 0: none is known. Results of one call
   // are told apart by it alone.
   std::int64_t last_change(const std::string& resource, int call_id) const;
+  AdvisedTimeouts advice(const std::string& resource) const;
   bool knows(const std::string& resource) const { return resources_.contains(resource); }
   bool empty() const { return resources_.empty(); }
   // <lrm id="NODE_ID">…</lrm>. What waits for this node by `known`, its <lrm> so far, still does.

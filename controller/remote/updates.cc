@@ -54,6 +54,8 @@ wire::Update to_wire(const HistoryUpdate& update) {
   w.set_degraded(op.degraded);
   w.set_clears_itself(op.clears_itself);
   w.set_by_check(op.by_check);
+  w.set_advised_timeouts(op.kind.advice.text());
+  w.set_program_ended(op.check.ended);
   w.set_failed_checks(static_cast<std::uint32_t>(op.failed_checks));
   w.set_failing_ms(op.failing_ms);
   w.set_impairment(std::string(impairment_name(op.check.impairment)));
@@ -102,7 +104,9 @@ Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) 
       .by_check = w.by_check(),
       .failed_checks = static_cast<int>(std::min<std::uint32_t>(w.failed_checks(), kChecksThatConfirm)),
       .failing_ms = in_range(w.failing_ms()),
-      .check = {impairment_named(w.impairment()), w.impairment_lasts(), in_range(w.certificate_expires())}};
+      .check = {impairment_named(w.impairment()), w.impairment_lasts(), in_range(w.certificate_expires()),
+                w.program_ended()}};
+  op.kind.advice.add(w.advised_timeouts());
   if (!w.restart_digest().empty() && is_plain_word(w.restart_parameters(), kLongText))
     op.restart = RestartRecord{w.restart_parameters(), w.restart_digest()};
   HistoryUpdate update{op, history_entries(op)};

@@ -54,6 +54,14 @@ bool has_cipher(const membership::EngineKeys& keys) {
 
 }  // namespace
 
+void ask_if_encrypted(Node& node, std::function<void(bool)> done) {
+  if (node.config().provider == membership::Provider::kRing) return done(true);
+  node.membership().read_engine(
+      [done = std::move(done)](const std::shared_ptr<const membership::EngineKeys>& keys) {
+        done(keys && has_cipher(*keys));
+      });
+}
+
 Exchange::Exchange(Ports ports, Logger log, Node& node, Store::Place place)
     : ports_(ports), log_(std::move(log)), node_(node), store_(*ports.processes, std::move(place)) {
   const Lifetime::Watch alive = alive_.watch();
@@ -154,13 +162,10 @@ void Exchange::send(unsigned round, Kind kind, std::string_view body) {
     log_.debug("A message about secrets was not sent: {}", sent.error().message);
 }
 
-// Corosync's cipher can change while it runs, so it is read before each message that tells of a value.
 void Exchange::send_if_encrypted(Kind kind, std::string body) {
-  if (node_.config().provider == membership::Provider::kRing) return send(round_.number, kind, body);
-  node_.membership().read_engine([this, round = round_.alive.watch(), kind, body = std::move(body)](
-                                     const std::shared_ptr<const membership::EngineKeys>& keys) {
+  ask_if_encrypted(node_, [this, round = round_.alive.watch(), kind, body = std::move(body)](bool encrypted) {
     if (!round) return;
-    if (keys && has_cipher(*keys)) return send(round_.number, kind, body);
+    if (encrypted) return send(round_.number, kind, body);
     end_hold();
   });
 }

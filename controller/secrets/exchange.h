@@ -19,6 +19,10 @@ class SecretRequest;
 
 namespace systole::controller::secrets {
 
+// Whether the messages between the members are encrypted. Corosync's cipher can change while it runs, so ask
+// before each message that tells of a secret's value. `done` may be called at once.
+void ask_if_encrypted(Node& node, std::function<void(bool)> done);
+
 class Exchange {
  public:
   // A joining node's first probes wait for the round, but no longer than this.

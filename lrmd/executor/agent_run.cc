@@ -126,14 +126,21 @@ void Executor::State::ended(const std::string& name, ProcessResult process) {
   }
   if (job->check && job->check->step() == HealthCheck::Step::kCheck) return after_check(name, process);
   if (job->offer.watch != nullptr) job->offer.subject = trimmed(std::exchange(process.output, {}));
+  if (job->op.agent.agent_class == "systemd") {
+    AdvisedTimeouts advice;
+    advice.add(std::exchange(process.output, {}));
+    // A unit's timeouts can be changed while it runs, which its monitor then reports.
+    if (!advice.empty() && std::exchange(job->advice, advice) != advice) job->reported = false;
+  }
   if (!job->recurring) watches.note_task(name, job->call().task, job->started);
   constexpr Seconds kMetadataWait{1};
   conclude(name, process, ports.clock->now() + kMetadataWait);
 }
 
 // An agent's text enters the cluster here, so its secrets are taken out here. A first probe may end before
-// the agent's metadata is known. If it quotes a parameter, it waits until `latest`; then all parameters count
-// as secret.
+// the agent's metadata is known. It waits for that until `latest`, because the start that follows needs the
+// advised timeouts. So does any result that quotes a parameter; after that time all parameters count as
+// secret.
 void Executor::State::conclude(const std::string& name, const ProcessResult& process, Time latest) {
   Resource& resource = resources[name];
   const JobPtr job = resource.active;
@@ -145,7 +152,8 @@ void Executor::State::conclude(const std::string& name, const ProcessResult& pro
   masked.output = without_secrets(process.output, job->op.parameters, secret);
   masked.errors = without_secrets(process.errors, job->op.parameters, secret);
   const bool quotes = masked.output != process.output || masked.errors != process.errors;
-  if (quotes && !declared && ports.clock->now() < latest) {
+  const bool is_probe = !job->recurring && job->op.task == "monitor";
+  if ((quotes || is_probe) && !declared && ports.clock->now() < latest) {
     ports.timers->after(Milliseconds(10), [this, guard = alive.watch(), name, process, latest] {
       if (guard) conclude(name, process, latest);
     });

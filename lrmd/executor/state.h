@@ -35,6 +35,7 @@ struct Job {
   bool alarmed = false;          // Its next run is due to a watch.
   bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
   MonitorWatches::Offer offer;
+  AdvisedTimeouts advice;
   AgentLog output;
   std::optional<HealthCheck> check;
 

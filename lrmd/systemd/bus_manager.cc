@@ -62,7 +62,11 @@ Error to_error(const char* method, int code, const sd_bus_error& error) {
 }
 
 std::string read_string(sd_bus_message* variant) {
-  const char* text = nullptr;
+  const char *text = nullptr, *type = nullptr;
+  if (sd_bus_message_peek_type(variant, nullptr, &type) > 0 && type != nullptr && *type == 't') {
+    std::uint64_t number = 0;
+    return sd_bus_message_read(variant, "v", "t", &number) > 0 ? std::to_string(number) : "";
+  }
   return sd_bus_message_read(variant, "v", "s", &text) > 0 ? text : "";
 }
 

@@ -49,7 +49,7 @@ class UnitManager {
   virtual ~UnitManager() = default;
   virtual Time now() const = 0;
   virtual Result<UnitState> state(const std::string& unit) = 0;
-  // A string property of the unit's type, such as Result, Type or KillMode. Empty if there is none.
+  // A property of the unit's type, such as Result or TimeoutStopUSec, as text. Empty if there is none.
   virtual std::string property(const UnitState& unit, const std::string& name) = 0;
   // The number of processes in the unit's control group.
   virtual Result<std::size_t> processes(const std::string& unit) = 0;

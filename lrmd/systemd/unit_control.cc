@@ -118,6 +118,25 @@ UnitOutcome UnitControl::monitor() {
   return state ? judge_status(*state) : from_error(state.error());
 }
 
+UnitOutcome UnitControl::check_for_crash() {
+  const UnitOutcome found = probe();
+  return found.rc == ocf::kNotRunning && found.reason.empty() ? UnitOutcome{kEndedInOrder, ""} : found;
+}
+
+AdvisedTimeouts UnitControl::advice() {
+  constexpr Seconds kMargin{30};
+  AdvisedTimeouts advice;
+  const auto state = manager_.state(unit_);
+  if (!state || state->load_state != "loaded") return advice;
+  for (const auto& [action, name] : {std::pair("start", "TimeoutStartUSec"), {"stop", "TimeoutStopUSec"}}) {
+    // Mounts, sockets and swaps have one timeout for both. "infinity" is the largest number.
+    const auto micros = number_from<std::uint64_t>(
+        manager_.property(*state, state->id.ends_with(".service") ? name : "TimeoutUSec"));
+    if (micros) advice.add(action, Seconds(static_cast<std::int64_t>(*micros / 1'000'000)) + kMargin);
+  }
+  return advice;
+}
+
 UnitOutcome UnitControl::judge_status(const UnitState& state) {
   if (state.up()) {
     adopt(state, std::min(kReloadPatience, options_.timeout / 4));

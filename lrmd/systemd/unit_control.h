@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include "base/advised_timeouts.h"
 #include "lrmd/systemd/manager.h"
 
 namespace systole::lrmd {
@@ -34,6 +35,10 @@ class UnitControl {
   UnitOutcome probe();
   // Recurring check: waits for a start or restart, but a unit that stops has failed.
   UnitOutcome monitor();
+  // As probe(), but kEndedInOrder for a unit that has ended without a failure.
+  UnitOutcome check_for_crash();
+  // The unit's own timeouts, and some time for systemd to end what outlasts them.
+  AdvisedTimeouts advice();
 
  private:
   using Settled = std::function<bool(const UnitState&)>;

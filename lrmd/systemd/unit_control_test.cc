@@ -94,6 +94,17 @@ TEST_F(UnitControlTest, AStartAwaitsItsJobAcrossALostConnection) {
   EXPECT_THAT(systemd.calls, ElementsAre("start", "start"));
 }
 
+TEST_F(UnitControlTest, TheAdviceIsTheUnitsOwnTimeoutAndHalfAMinute) {
+  systemd.properties = {{"TimeoutStartUSec", "18446744073709551615"}, {"TimeoutStopUSec", "90000000"}};
+  EXPECT_EQ(through({inactive}).advice().text(), "start=900 stop=120");
+}
+
+TEST_F(UnitControlTest, WithoutAMonitorOnlyAFailedUnitHasCrashed) {
+  EXPECT_EQ(through({active}).check_for_crash().rc, ocf::kOk);
+  EXPECT_EQ(through({unit_in("deactivating", "stop"), inactive}).check_for_crash().rc, kEndedInOrder);
+  EXPECT_EQ(through({failed}).check_for_crash().rc, ocf::kNotRunning);
+}
+
 TEST_F(UnitControlTest, AFailedStartSaysWhy) {
   systemd.properties["Result"] = "exit-code";
   const UnitOutcome outcome = through({inactive, failed}).start();

@@ -15,7 +15,7 @@ namespace systole::lrmd {
 namespace {
 
 constexpr const char* kUsage =
-    "Usage: systole-unit start|stop|probe|monitor|validate-all UNIT TIMEOUT_MS [--managed]\n"
+    "Usage: systole-unit start|stop|probe|monitor|crashed|validate-all UNIT TIMEOUT_MS [--managed]\n"
     "       systole-unit watch UNIT...\n"
     "This program is run by systoled. To operate a resource by hand, use crm_resource --force-start.\n";
 
@@ -31,6 +31,7 @@ UnitOutcome perform(UnitControl& control, const std::string& action) {
   if (action == "stop") return control.stop();
   if (action == "probe") return control.probe();
   if (action == "monitor") return control.monitor();
+  if (action == "crashed") return control.check_for_crash();
   if (action != "validate-all") return {ocf::kUnimplemented, "a systemd unit has no action " + action};
   const UnitOutcome found = control.probe();
   return found.rc == ocf::kNotRunning ? UnitOutcome{} : found;
@@ -48,6 +49,9 @@ int operate(const std::vector<std::string>& words) {
   UnitControl control(*manager, words[1], options, [](const std::string& line) { print_line(stderr, line); });
   const UnitOutcome outcome = perform(control, words[0]);
   if (!outcome.reason.empty()) print_line(stderr, std::string(kReasonPrefix) + outcome.reason);
+  const bool answered = outcome.rc == ocf::kOk || outcome.rc == ocf::kNotRunning;
+  if (managed && answered && is_one_of(words[0], "probe start monitor crashed"))
+    print_line(stdout, control.advice().text());
   return outcome.rc;
 }
 

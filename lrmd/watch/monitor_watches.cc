@@ -4,6 +4,7 @@
 
 #include "base/monitor_options.h"
 #include "lrmd/agents.h"
+#include "lrmd/invocation.h"
 #include "lrmd/systemd/unit_files.h"
 #include "lrmd/watch/watching_agents.h"
 
@@ -23,7 +24,7 @@ Watch* MonitorWatches::watch_of(const std::string& program) {
 void MonitorWatches::add(const Operation& monitor, int key, const Offer& offer, const Alarm& alarm) {
   const bool switched_off = std::ranges::any_of(
       monitor.meta, [](const auto& each) { return monitor_option_in(each.first) == kMonitorOnCrash; });
-  if (switched_off) return remove(monitor.resource, key);
+  if (switched_off && !notices_only_crashes(monitor)) return remove(monitor.resource, key);
   const auto with_news = [&](std::string news) { return [alarm, news = std::move(news)] { alarm(news); }; };
   if (monitor.agent.agent_class == "systemd") {
     const std::string unit = unit_name(monitor.agent.type);

@@ -28,6 +28,7 @@ struct Served {
   const Run* ignored = nullptr;           // A monitor that fails with on-fail=ignore.
   std::optional<NamedAction> unrefuted;   // A failed check that only the cluster's memory still confirms.
   bool in_doubt = false;                  // An instance may or may not have survived a failed stop.
+  bool ended = false;                     // An instance has done its work, as a job does.
 
   ResourceId first() const { return instances.front(); }
   bool works_on(NodeId node) const { return std::ranges::count(working, node, &Place::node) > 0; }
@@ -138,6 +139,7 @@ class Reviewer {
       service.unhealthy.push_back({id, at.node});
     else if (verdict.condition == Condition::kFailed && !at.failure)
       service.ignored = ignored_failure(id, at.node);
+    service.ended |= verdict.condition == Condition::kEnded;
     service.in_doubt |= verdict.condition == Condition::kUnknown;
     if (verdict.condition == Condition::kWorking) service.working.push_back({id, at.node});
     if (verdict.primary) service.primaries.push_back({id, at.node});
@@ -195,7 +197,9 @@ class Reviewer {
     if (definition(service).fence_device) return;  // The fencer uses it whether it runs or not.
     const bool promotable = wants_primary(service);
     if (promotable && service.primaries.size() == 1) find_lone_primary(service);
-    if (!(promotable ? service.primaries : service.working).empty() || is_dispensable(service)) return;
+    if (!(promotable ? service.primaries : service.working).empty() || service.ended ||
+        is_dispensable(service))
+      return;
     // While a promotion is retried, the instance is restarted too. That is one outage.
     const bool of_primary = promotable && (!service.working.empty() ||
                                            deadlines().recent_failure(service.first(), Task::kPromote));

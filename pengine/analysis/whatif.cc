@@ -422,7 +422,7 @@ std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
     s.wants_primary = wants_primary;
     for (const auto& [node, verdict] : std::views::zip(r->nodes, r->verdicts)) {
       if (verdict.condition > Condition::kLost) s.occupied.push_back(node);
-      if (verdict.condition == Condition::kWorking) s.nodes.push_back(node);
+      if (verdict.condition >= Condition::kEnded) s.nodes.push_back(node);
       if (verdict.primary) s.promoted.push_back(node);
     }
   }

@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "base/text.h"
+#include "cib/document/member_release.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
@@ -13,6 +14,17 @@ namespace {
 void collect_primitives(const Configuration& config, ResourceId id, std::vector<ResourceId>& out) {
   if (config[id].is_primitive()) out.push_back(id);
   for (const ResourceId child : config[id].children) collect_primitives(config, child, out);
+}
+
+// A node of release 0.4.0 would take the orderly end of a program for a failure. Its remote daemon does not
+// name its release.
+bool all_nodes_notice_crashes(pugi::xml_node status) {
+  const auto is_older_remote = [](pugi::xml_node state) {
+    return state.attribute("remote_node").as_bool() && state.attribute("in_ccm").as_bool() &&
+           state.attribute(cib::kReleaseAttribute) &&
+           *state.attribute(cib::kReleaseAttribute).value() == '\0';
+  };
+  return cib::all_members_speak(status, cib::kLevelOfRelease05) && !status.find_child(is_older_remote);
 }
 
 void check_fencing(Reading& reading) {
@@ -147,6 +159,9 @@ Configuration read_configuration(const cib::Document& document, LocalTime now, c
   Reading reading{.cib = document.root(), .configuration = document.root().child("configuration")};
   reading.left_out = left_out;
   reading.config.now = now;
+  reading.config.advice = cib::recorded_advice(reading.cib.child("status"));
+  reading.config.takes_advice = cib::all_members_speak(reading.cib.child("status"), cib::kLevelOfRelease05);
+  reading.notices_crashes = all_nodes_notice_crashes(reading.cib.child("status"));
   read_policy(reading);
   read_nodes(reading);
   read_resources(reading);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/local_time.h"
+#include "cib/reading/advice.h"
 #include "pengine/config/basics.h"
 #include "pengine/config/words.h"
 
@@ -82,6 +83,7 @@ struct Operation {
   Milliseconds interval{0};
   Role role = Role::kUnknown;
   bool enabled = true;
+  bool only_crashes = false;  // The cluster's own monitor of a program or unit that has none.
   AttributeMap attributes;
   std::vector<NvSet> meta, parameters;
 };
@@ -245,6 +247,8 @@ struct Configuration {
   std::vector<TicketDependency> tickets;
   std::vector<std::string> utilization_names;
   std::vector<NvSet> op_defaults;
+  cib::AdviceByResource advice;
+  bool takes_advice = false;  // No member has a release that would not wait for an advised timeout.
   std::vector<Problem> problems;
   std::optional<WallTime> recheck_by;  // When a rule changes next.
   bool reads_history = false;          // A constraint names a resource as only the history does.

@@ -122,6 +122,26 @@ Settings read_settings(Reading& reading, const Definition& definition) {
   return settings;
 }
 
+// The node is told of a crash at once, so the interval only covers a watch that fails. A unit that somebody
+// restarts is waited for, so the timeout covers systemd's default timeouts for a stop and a start.
+void watch_for_crashes(Definition& definition) {
+  const bool is_watched =
+      definition.agent.agent_class == "systemd" || definition.agent == Agent{"ocf", "systole", "Process"};
+  const auto recurs = [](const Operation& op) {
+    return op.task == Task::kMonitor && op.interval.count() > 0;
+  };
+  if (!is_watched || std::ranges::any_of(definition.operations, recurs) ||
+      !meta_flag(definition.meta, kMonitorOnCrash, true))
+    return;
+  Operation op{.id = definition.id + "-crashes",
+               .name = "monitor",
+               .task = Task::kMonitor,
+               .interval = std::chrono::minutes(5),
+               .only_crashes = true};
+  op.attributes.emplace("timeout", "210s");
+  definition.operations.push_back(std::move(op));
+}
+
 // The clone that it is or is in, or null.
 const Definition* enclosing_clone(const Configuration& config, const Definition& definition) {
   const Definition* at = &definition;
@@ -206,6 +226,7 @@ Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId pa
   evaluate_sets(utilization, reading.rule_input(), amounts);
   definition.utilization = reading.utilization(amounts);
   settle_options(reading, definition);
+  if (reading.notices_crashes) watch_for_crashes(definition);
   reading.subject.clear();
   return definition;
 }

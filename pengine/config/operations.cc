@@ -2,12 +2,11 @@
 
 #include "base/monitor_options.h"
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
 namespace {
-
-constexpr std::int64_t kDefaultTimeoutMs = 20'000;
 
 RuleInput input_for(const Configuration& config, ResourceId resource, NodeId node) {
   const Agent& agent = config.definition(resource).agent;
@@ -34,7 +33,7 @@ AttributeMap configured_options(const Configuration& config, const Call& call, c
 const Operation* most_frequent_monitor(const Definition& definition) {
   const Operation* found = nullptr;
   for (const Operation& op : definition.operations)
-    if (op.task == Task::kMonitor && op.enabled && op.interval.count() > 0 &&
+    if (op.task == Task::kMonitor && op.enabled && op.interval.count() > 0 && !op.only_crashes &&
         (!found || op.interval < found->interval))
       found = &op;
   return found;
@@ -133,6 +132,10 @@ void add_monitor_options(const Configuration& config, const Call& call, Attribut
   if (!monitors && (call.name != "start" || !start_waits_for_check(definition.meta))) return;
   const Operation* op = monitors ? find_operation(definition, call.name, call.interval) : nullptr;
   if (op && op->role == Role::kStopped) return;
+  if (op && op->only_crashes) {
+    variables[action_variable(kMonitorOnCrash)] = kOnlyCrashes;
+    return;
+  }
   if (monitors && cib::is_false(definition.meta.get(kMonitorOnCrash)))
     variables[action_variable(kMonitorOnCrash)] = "false";
   if (definition.meta.get(kHealthCheck).empty()) return;
@@ -159,9 +162,14 @@ Milliseconds call_timeout(const Configuration& config, const Call& call) {
   if (!op && call.name == "monitor" && call.interval.count() == 0) op = most_frequent_monitor(definition);
   const Call timed{call.resource, call.node, call.name, op ? op->interval : call.interval};
   const bool waits = call.name == "start" && start_waits_for_check(definition.meta);
+  Seconds usual = waits ? kCheckedStartTimeout : kDefaultActionTimeout;
+  if (const auto advice = config.advice.find(cib::without_instance(definition.id));
+      advice != config.advice.end())
+    usual = std::max(usual, call.name == "migrate"
+                                ? std::max(advice->second.of("migrate_to"), advice->second.of("migrate_from"))
+                                : advice->second.of(call.name));
   return Milliseconds(
-      parse_interval_ms(configured_options(config, timed, op).get("timeout"),
-                        waits ? Milliseconds(kCheckedStartTimeout).count() : kDefaultTimeoutMs));
+      parse_interval_ms(configured_options(config, timed, op).get("timeout"), Milliseconds(usual).count()));
 }
 
 AttributeMap call_options(const Configuration& config, const Call& call) {

@@ -21,7 +21,8 @@ struct Reading {
   TextTable<pugi::xml_node> templates;
   TextTable<std::vector<std::string>> aliases;  // Tags and templates, with the ids that they stand for.
   std::unordered_set<std::string> said;
-  std::string subject = {};  // The id of the object that is being read, for Problem::object.
+  std::string subject = {};      // The id of the object that is being read, for Problem::object.
+  bool notices_crashes = false;  // A program or unit without a monitor gets Operation::only_crashes.
 
   bool leaves_out(std::string_view id) const { return left_out && left_out(id); }
 

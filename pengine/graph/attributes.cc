@@ -49,6 +49,9 @@ AttributeMap call_attributes(const Stages& stages, const Call& call, bool downwa
       streak != nullptr && streak->of == Streak::Of::kCheckedStart && call.name == "start" &&
       has_checked_start(config, call.resource) && has_default_timeout(config, call))
     out["CRM_meta_timeout"] = std::to_string(2 * call_timeout(config, call).count());
+  if (config.takes_advice && (AdvisedTimeouts::covers(call.name) || call.name == "migrate") &&
+      has_default_timeout(config, call))
+    out[cib::kTakesAdvice] = "true";
   add_monitor_options(config, call, out);
   add_surroundings(config, call.resource, out);
   out["CRM_meta_on_node"] = config[call.node].name;

@@ -30,6 +30,7 @@ inline constexpr const char* kFailingFor = "failing-for";
 inline constexpr const char* kImpairment = "impairment";
 inline constexpr const char* kImpairmentLasts = "impairment-lasts";
 inline constexpr const char* kCertificateExpires = "certificate-expires";
+inline constexpr const char* kProgramEnded = "program-ended";
 // The attribute of a failure that its node takes back by itself when the cause has passed.
 inline constexpr const char* kClearsItself = "clears-itself";
 

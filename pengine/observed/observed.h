@@ -80,6 +80,7 @@ struct Activity {
   bool in_doubt = false;  // A failed stop has expired, and its monitor has not told since whether it runs.
   bool fails_ignored = false;  // The last result of a monitor is a failure, and has on-fail=ignore.
   bool fails_check = false;    // A monitor says that enough health checks have failed in a row.
+  bool ended = false;          // See CheckState::ended.
 };
 
 // A recurring operation that a node runs now. One whose failure has expired is not listed, so it is started

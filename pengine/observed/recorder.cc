@@ -286,6 +286,8 @@ void Recorder::enter_activity(const Visit& visit) {
                     .fails_check = std::ranges::any_of(presence.recurring, [](const Entry* entry) {
                       return entry->xml.attribute(kFailedChecks).as_int() >= kChecksThatConfirm;
                     })};
+  activity.ended = std::ranges::any_of(
+      presence.recurring, [](const Entry* entry) { return entry->xml.attribute(kProgramEnded).as_bool(); });
   if (activity.role == Role::kStarted && config_.promotable(visit.resource))
     activity.role = Role::kUnpromoted;
   if (visit.history.other_agent) activity.change = Change::kRestart;

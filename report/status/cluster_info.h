@@ -74,7 +74,8 @@ struct ClusterInfo {
   std::string state;       // Of the local controller: "S_IDLE"…
   std::string ring_state;  // "OPERATIONAL"…
   bool synced = false, shutting_down = false;
-  std::string release;  // Of this node's daemon.
+  bool has_services = false;  // This node runs some, or an earlier daemon has left some running.
+  std::string release;        // Of this node's daemon.
   // Of the user who asked, as in ipc::Status.
   bool read_only = false, partial_view = false;
   struct Warning {

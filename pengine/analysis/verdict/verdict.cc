@@ -9,7 +9,8 @@
 namespace systole::pengine {
 
 const char* condition_name(Condition condition) {
-  constexpr std::array kNames{"stopped", "lost", "failed", "unknown", "stopping", "starting", "working"};
+  constexpr std::array kNames{"stopped",  "lost",     "failed", "unknown",
+                              "stopping", "starting", "ended",  "working"};
   return kNames.at(std::to_underlying(condition));
 }
 
@@ -32,6 +33,7 @@ InstanceVerdict engine::verdict_on(const Cluster& cluster, ResourceId instance, 
   if (at.fails_ignored) return {kFailed};
   if (at.fails_check) return {.condition = kFailed, .fails_check = true};
   if (at.in_doubt) return {kUnknown};
+  if (at.ended) return {kEnded};
   const auto watches = [&](const Operation& op) {
     return op.task == Task::kMonitor && op.enabled && op.interval.count() > 0 && op.role != Role::kStopped &&
            (op.role == Role::kPromoted) == (at.role == Role::kPromoted);

@@ -18,6 +18,7 @@ enum class Condition : std::uint8_t {
   kUnknown,  // It may or may not have survived a failed stop.
   kStopping,
   kStarting,  // A start is complete only when the resource's health check has passed.
+  kEnded,     // It has no monitor, and its program has ended without an error. It still counts as started.
   kWorking,
 };
 const char* condition_name(Condition condition);  // "stopped", "lost" and so on.

@@ -6,10 +6,10 @@
 
 #include "pengine/analysis/cluster_status.h"
 
-namespace systole::controller {
+namespace systole::pengine {
 
-bool has_left_services(const pengine::ClusterStatus& status, const pengine::NodeStatus& node);
+bool has_left_services(const ClusterStatus& status, const NodeStatus& node);
 // Says that, and how to end it.
 std::string left_services_text(const std::string& node);
 
-}  // namespace systole::controller
+}  // namespace systole::pengine

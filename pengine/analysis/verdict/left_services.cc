@@ -1,4 +1,4 @@
-#include "controller/records/left_services.h"
+#include "pengine/analysis/verdict/left_services.h"
 
 #include <fmt/format.h>
 
@@ -6,13 +6,13 @@
 
 #include "base/shell_quoted.h"
 
-namespace systole::controller {
+namespace systole::pengine {
 
 // A fencing device and a connection end with their node's daemon.
-bool has_left_services(const pengine::ClusterStatus& status, const pengine::NodeStatus& node) {
-  if (node.kind != pengine::NodeStatus::Kind::kMember || node.reachable || node.lost) return false;
-  for (const pengine::ResourceStatus& top : status.resources)
-    for (const pengine::ResourceStatus* each : top.primitives())
+bool has_left_services(const ClusterStatus& status, const NodeStatus& node) {
+  if (node.kind != NodeStatus::Kind::kMember || node.reachable || node.lost) return false;
+  for (const ResourceStatus& top : status.resources)
+    for (const ResourceStatus* each : top.primitives())
       if (!each->managed && std::ranges::contains(each->nodes, node.name) &&
           !each->agent.starts_with("stonith:") && each->agent != "ocf:pacemaker:remote")
         return true;
@@ -27,4 +27,4 @@ std::string left_services_text(const std::string& node) {
       shell_quoted(node));
 }
 
-}  // namespace systole::controller
+}  // namespace systole::pengine
