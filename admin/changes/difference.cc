@@ -4,7 +4,10 @@
 #include <map>
 
 #include "admin/edit/configuration.h"
+#include "admin/edit/fit.h"
+#include "admin/edit/redactor.h"
 #include "admin/language/format.h"
+#include "admin/language/kinds.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
 
@@ -36,12 +39,32 @@ std::string change_lines(const ObjectChange& change) {
     text += fmt::format("  {}\n", *next++);
   }
   for (; next != after.end(); ++next) text += fmt::format("+ {}\n", *next);
+  if (change.password_changes) text += "  # A hidden password of this object changes.\n";
   return text;
+}
+
+// Writes the object's `definition` without its secrets, and returns them. Those of its members do not count.
+Words hide_passwords(pugi::xml_node object, const FormatOptions& options, const SecretNames& declared,
+                     std::string& definition) {
+  if (!object) return {};
+  pugi::xml_document copy;
+  // Some kinds are known by their section.
+  const pugi::xml_node masked = copy.append_child(object.parent().name()).append_copy(object);
+  Redactor redactor;
+  redactor.declare(declared);
+  for (const pugi::xml_node member : elements(masked))
+    if (is_resource(member)) redactor.redact_tree(member);
+  Words secrets = redactor.redact_tree(masked);
+  definition = format_object(masked, options);
+  std::erase(secrets, kObscured);
+  std::ranges::sort(secrets);
+  return secrets;
 }
 
 }  // namespace
 
-std::vector<ObjectChange> object_changes(const cib::Document& before, const cib::Document& after) {
+std::vector<ObjectChange> object_changes(const cib::Document& before, const cib::Document& after,
+                                         const SecretNames& declared) {
   const Configuration old_configuration(before.root()), new_configuration(after.root());
   const FormatOptions old_format{referenced_ids(old_configuration.node())},
       new_format{referenced_ids(new_configuration.node())};
@@ -60,8 +83,12 @@ std::vector<ObjectChange> object_changes(const cib::Document& before, const cib:
   }
   for (const auto object : old_objects)
     if (unmatched.contains(describe(object)))
-      changes.push_back(
-          {.object = describe(object), .before = format_object(object, old_format), .old_node = object});
+      changes.push_back({.object = describe(object), .old_node = object});
+  for (ObjectChange& change : changes) {
+    const Words old_secrets = hide_passwords(change.old_node, old_format, declared, change.before),
+                new_secrets = hide_passwords(change.new_node, new_format, declared, change.after);
+    change.password_changes = !old_secrets.empty() && !new_secrets.empty() && old_secrets != new_secrets;
+  }
   return changes;
 }
 

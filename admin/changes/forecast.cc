@@ -129,8 +129,8 @@ std::vector<std::string> fencing_doubts(const cib::Document& after, const std::v
 bool has_status(const cib::Document& document) { return !document.section("status").empty(); }
 
 std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now,
-                         bool partial_view) {
-  const auto changes = object_changes(before, after);
+                         bool partial_view, const SecretNames& declared) {
+  const auto changes = object_changes(before, after, declared);
   std::string text =
       "Changes:\n" + (changes.empty() ? "  none in any definition\n" : difference_text(changes));
   text += "\nTransition Summary:\n";

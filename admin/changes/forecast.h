@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/secrets.h"
 #include "pengine/scheduler.h"
 
 namespace systole::crm {
@@ -29,6 +30,6 @@ inline constexpr const char* kCannotPredict =
 
 // The difference and the transition, as `commit --dry-run` and `undo` print them.
 std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now,
-                         bool partial_view = false);
+                         bool partial_view = false, const SecretNames& declared = {});
 
 }  // namespace systole::crm

@@ -4,7 +4,6 @@
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
 #include "admin/session/host.h"
-#include "base/monitor_options.h"
 #include "cib/document/check.h"
 #include "cib/document/nearest.h"
 
@@ -20,7 +19,7 @@ struct Indexed {
 };
 
 // Empty where op_defaults have several: which one applies depends on their rules and scores.
-std::string default_timeout(const Configuration& configuration, bool waits_for_check = false) {
+std::string default_timeout(const Configuration& configuration) {
   std::set<string_view> values;
   bool unconditional = false;
   for (const auto set : elements(configuration.section("op_defaults")))
@@ -28,10 +27,7 @@ std::string default_timeout(const Configuration& configuration, bool waits_for_c
       values.insert(attr(pair, "value"));
       unconditional |= !set.child("rule");
     }
-  const std::string of_checked_start = fmt::format("{}s", kCheckedStartTimeout.count());
-  if (!unconditional)
-    values.insert(waits_for_check ? of_checked_start
-                                  : cib::find_option(cib::OptionScope::kOperation, "timeout")->default_value);
+  if (!unconditional) values.insert(kAdviceApplies);
   return values.size() == 1 ? std::string(*values.begin()) : std::string();
 }
 
@@ -106,14 +102,9 @@ Checked judge_resource(Workspace& workspace, const Indexed& where, pugi::xml_nod
   // Other checks tell of a missing template, and of a class that is not implemented.
   if (!definition || !cib::is_implemented_class(attr(definition, "class"))) return {};
   const auto& agent = agent_of(workspace, definition);
-  HealthCheckOptions meta;
-  for (const auto owner : {resource, definition})
-    for (const auto set : owner.children("meta_attributes"))
-      for (const auto pair : set.children("nvpair")) meta.emplace(attr(pair, "name"), attr(pair, "value"));
   if (agent)
     return check_resource(resource, parameter_sets(where.ids, resource), *agent,
-                          default_timeout(where.configuration),
-                          default_timeout(where.configuration, start_waits_for_check(meta)));
+                          default_timeout(where.configuration));
   const std::string message = fmt::format("{}: {}", attr(resource, "id"), agent.error().message);
   if (agent.error().code != Errc::kNotFound) return {.warnings = {message}};
   return {.errors = {message + (suggest ? suggest_agent(workspace, definition) : "")}};

@@ -5,6 +5,7 @@
 #include "admin/language/attributes.h"
 #include "admin/language/words.h"
 #include "admin/language/xml.h"
+#include "base/advised_timeouts.h"
 #include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
@@ -145,6 +146,9 @@ bool filled_in(const Agent& agent, string_view name) {
 
 void check_timeout(pugi::xml_node resource, string_view op_name, string_view given, string_view advised,
                    bool is_default, Checked& checked) {
+  const std::string usual = fmt::format(
+      "{}s", (AdvisedTimeouts::covers(op_name) ? kLongestAdvisedTimeout : kDefaultActionTimeout).count());
+  if (given == kAdviceApplies) given = usual;
   const auto have = parse_interval(given), want = parse_interval(advised);
   if (have < 0 || want < 0 || have >= want) return;
   checked.warnings.push_back(fmt::format("{}: {} times out after {}{}, but its agent asks for at least {}",
@@ -217,10 +221,7 @@ bool is_run_unasked(string_view action, pugi::xml_node resource) {
 }
 
 void check_operations(pugi::xml_node resource, const Agent& agent, string_view default_timeout,
-                      string_view default_of_start, Checked& checked) {
-  const auto default_of = [&](string_view name) {
-    return name == "start" ? default_of_start : default_timeout;
-  };
+                      Checked& checked) {
   std::set<string_view> configured;
   std::set<std::pair<string_view, std::int64_t>> recurring;
   std::set<std::pair<string_view, string_view>> single;  // Name and role.
@@ -240,21 +241,21 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
       if (action.name != name) continue;
       known = true;
       // Of several monitors the one for the same role, else the first.
-      if (advised == nullptr || equal_ignoring_case(action.attribute("role"), attr(op, "role")))
+      if (advised == nullptr || (equal_ignoring_case(action.attribute("role"), attr(op, "role")) &&
+                                 leading_number<int>(action.attribute("depth")) == 0))
         advised = &action;
     }
     if (!known && !agent.actions.empty()) report_unannounced(resource, op, agent, checked);
     if (advised == nullptr) continue;
     const auto own = own_timeout(op);
-    check_timeout(resource, name, own.empty() ? default_of(name) : own, advised->attribute("timeout"),
+    check_timeout(resource, name, own.empty() ? default_timeout : own, advised->attribute("timeout"),
                   own.empty(), checked);
   }
   // These are checked with the object that defines them.
   for (const auto op : borrowed_operations(resource)) configured.insert(attr(op, "name"));
   for (const auto& action : agent.actions)
     if (is_run_unasked(action.name, resource) && !configured.contains(action.name))
-      check_timeout(resource, action.name, default_of(action.name), action.attribute("timeout"), true,
-                    checked);
+      check_timeout(resource, action.name, default_timeout, action.attribute("timeout"), true, checked);
 }
 
 }  // namespace
@@ -353,7 +354,7 @@ std::string format_agent_info(const Agent& agent) {
 }
 
 Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node>& sets, const Agent& agent,
-                       string_view default_timeout, std::optional<string_view> default_of_start) {
+                       string_view default_timeout) {
   Checked checked;
   const auto id = attr(resource, "id");
   std::set<string_view> given;  // Never holds the empty name.
@@ -371,6 +372,11 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
           cib::fencing::fences_nothing(attr(pair, "value")))
         checked.warnings.push_back(fmt::format(
             "{}: action={} is ignored, because it would fence nothing: remove it", id, attr(pair, "value")));
+      // Our IPaddr2 may stand in for that of the provider heartbeat. Under its own name, another check tells.
+      if (parameter != nullptr && agent.provider != "systole" &&
+          parameter->longdesc.contains("Has no effect"))
+        checked.warnings.push_back(
+            fmt::format("{}: parameter {} has no effect with this node's agent", id, name));
       if (parameter != nullptr && !parameter->options.empty() &&
           std::find(parameter->options.begin(), parameter->options.end(), attr(pair, "value")) ==
               parameter->options.end())
@@ -383,7 +389,7 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
       if (parameter.required && !parameter.deprecated && !given.contains(parameter.name) &&
           !given.contains(parameter.obsoletes) && !filled_in(agent, parameter.name) && !parameter.has_default)
         checked.errors.push_back(fmt::format("{}: required parameter {} not defined", id, parameter.name));
-  check_operations(resource, agent, default_timeout, default_of_start.value_or(default_timeout), checked);
+  check_operations(resource, agent, default_timeout, checked);
   return checked;
 }
 

@@ -54,10 +54,10 @@ struct Checked {
 };
 // A primitive or template against its agent: unknown and missing parameters are errors, timeouts below the
 // advised ones warnings. `sets` are its instance_attributes (its template's too); `default_timeout` holds
-// where an operation has none, and also for the start unless `default_of_start` is given.
+// where an operation has none. It is kAdviceApplies if op_defaults set none either.
+inline constexpr std::string_view kAdviceApplies = "advised";
 Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node>& sets, const Agent& agent,
-                       std::string_view default_timeout,
-                       std::optional<std::string_view> default_of_start = std::nullopt);
+                       std::string_view default_timeout);
 
 // cib::parse_duration() in milliseconds; negative when it is none.
 std::int64_t parse_interval(std::string_view text);

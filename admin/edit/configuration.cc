@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/edit/agent_state.h"
+#include "admin/edit/first_defaults.h"
 #include "admin/language/attributes.h"
 #include "admin/language/comments.h"
 #include "admin/language/xml.h"
@@ -154,6 +155,14 @@ Result<void> Configuration::put_attribute_set(const Object& object, Put how, IdI
     if (how != Put::kReplace) merge_pairs(old, given, object.given_ids, ids);
     if (how == Put::kReplace || !comments.empty()) set_comments(old, comments);
     return {};
+  }
+  // The stickiness that `crm cluster init` has written would go before that of a later set.
+  if (const auto initial = ids.holder(kInitialStickiness);
+      !old && plain && initial.parent().parent() == place && attr(initial, "value") == "1" &&
+      given.find_child_by_attribute("nvpair", "name", "resource-stickiness")) {
+    const auto unwanted = elements(initial.parent()).size() == 1 ? initial.parent() : initial;
+    ids.remove(unwanted);
+    unwanted.parent().remove_child(unwanted);
   }
   const auto fresh = old ? place.insert_copy_before(given, old) : place.append_copy(given);
   adopt_ids(fresh, old, object.given_ids);

@@ -1,27 +1,44 @@
 #include "admin/edit/fit.h"
 
+#include <ranges>
 #include "admin/edit/follow.h"
+#include "admin/edit/redactor.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
 
 namespace systole::crm {
 namespace {
 
+// The values that the element `part` can have in `old`, if its attribute `field` is shown with a mask.
+std::set<std::string_view> values_behind(pugi::xml_node part, const char* field, pugi::xml_node old) {
+  pugi::xml_document copy;
+  Redactor().redact_tree(copy.append_copy(old));
+  std::vector<pugi::xml_node> real, shown;
+  walk(old, [&](pugi::xml_node each) { real.push_back(each); });
+  walk(copy.first_child(), [&](pugi::xml_node each) { shown.push_back(each); });
+  const std::string_view masked = attr(part, field);
+  std::set<std::string_view> values;
+  for (const auto& [each, hidden] : std::views::zip(real, shown))
+    if (name_of(each) == name_of(part) && attr(each, "name") == attr(part, "name") &&
+        (masked == kObscured || masked == attr(each, field) || masked == attr(hidden, field)))
+      values.insert(attr(each, field));
+  return values;
+}
+
 Result<void> restore_obscured(pugi::xml_node object, pugi::xml_node old) {
   Result<void> result;
-  walk(object, [&](pugi::xml_node pair) {
-    if (name_of(pair) != "nvpair" || attr(pair, "value") != kObscured) return;
-    std::set<std::string_view> values;
-    walk(old, [&](pugi::xml_node each) {
-      if (name_of(each) == "nvpair" && attr(each, "name") == attr(pair, "name"))
-        values.insert(attr(each, "value"));
-    });
-    if (values.size() == 1)
-      set_attr(pair, "value", *values.begin());
-    else
-      result =
-          fail(Errc::kInvalidConfig, "{}: the value of {} was hidden ({}) when this text was made; put it in",
-               object_id(object), attr(pair, "name"), kObscured);
+  walk(object, [&](pugi::xml_node part) {
+    for (const char* field : {"value", "options", "run-command", "description"}) {
+      if (!has_mask(attr(part, field))) continue;
+      const bool is_prose = std::string_view(field) == "description";
+      const std::set<std::string_view> values = values_behind(part, field, old);
+      if (values.size() == 1)
+        set_attr(part, field, *values.begin());
+      else if (!is_prose)
+        result = fail(Errc::kInvalidConfig,
+                      "{}: the value of {} was hidden ({}) when this text was made; put it in",
+                      object_id(object), part.attribute("name").as_string(part.name()), kObscured);
+    }
   });
   return result;
 }

@@ -34,7 +34,26 @@ std::string without_inline(std::string_view text, TextKind kind) {
   return kept.append(text);
 }
 
+// The program tells what the options in its arguments mean. Empty for another element.
+std::string program_before(pugi::xml_node pair) {
+  if (attr(pair, "name") != "arguments") return {};
+  const std::string_view command =
+      attr(pair.parent().find_child_by_attribute("nvpair", "name", "command"), "value");
+  const std::string_view name = command.substr(command.rfind('/') + 1);
+  return inline_secrets(name, TextKind::kValue).empty() && !is_secret_name(name) ? std::string(name) + ' '
+                                                                                 : "";
+}
+
 }  // namespace
+
+bool has_mask(std::string_view value) {
+  for (std::size_t at = value.find(kObscured); at != value.npos;) {
+    const std::size_t end = std::min(value.find_first_not_of('*', at), value.size());
+    if (end - at == kObscured.size()) return true;
+    at = value.find(kObscured, end);
+  }
+  return false;
+}
 
 bool Redactor::is_secret(std::string_view name) const {
   return is_secret_name(name, declared_) || (also_secret_ && also_secret_(std::string(name)));
@@ -46,38 +65,45 @@ void Redactor::remember(std::string_view secret) {
   known_.insert(escaped_for_xml(secret));
 }
 
-void Redactor::hide(pugi::xml_attribute value) {
+void Redactor::hide(pugi::xml_attribute value, std::vector<std::string>& hidden) {
   const std::string_view text = value.value();
   if (text.empty() || text == "lrm://") return;  // That only says that it is stored elsewhere.
   remember(text);
+  hidden.emplace_back(text);
   value.set_value(std::string(kObscured).c_str());
 }
 
-void Redactor::redact_tree(pugi::xml_node tree) {
-  walk(tree, [&](pugi::xml_node element) {
-    if (name_of(element) == "nvpair" && is_secret(attr(element, "name"))) hide(element.attribute("value"));
-    // A patch has a changed value twice.
-    const auto changed = element.parent().parent().child("change-result").child("nvpair");
-    if (name_of(element) == "change-attr" && attr(element, "name") == "value" &&
-        is_secret(attr(changed, "name")))
-      hide(element.attribute("value"));
+std::vector<std::string> Redactor::redact_tree(pugi::xml_node tree) {
+  std::vector<std::string> hidden;
+  const auto is_secret_whole = [this](pugi::xml_node element) {
+    if (name_of(element) == "nvpair") return is_secret(attr(element, "name"));
     // The address of a web hook is its password.
-    if (name_of(element) == "recipient" && attr(element, "value").starts_with("http"))
-      hide(element.attribute("value"));
+    return name_of(element) == "recipient" && attr(element, "value").starts_with("http");
+  };
+  walk(tree, [&](pugi::xml_node element) {
+    // A patch has a changed value twice.
+    const bool is_new_value = name_of(element) == "change-attr" && attr(element, "name") == "value";
+    if (is_secret_whole(is_new_value ? element.parent().parent().child("change-result").first_child()
+                                     : element))
+      hide(element.attribute("value"), hidden);
     // A digest of all parameters would confirm a guess.
     for (const char* digest : {"op-digest", "op-restart-digest", "op-started-digest"})
       element.remove_attribute(digest);
-    for (const char* name : {"value", "description", "exit-reason", "options", "run-command"})
-      if (auto attribute = element.attribute(name))
-        attribute.set_value(without_inline(attribute.value(), std::string_view(name) == "description" ||
-                                                                      std::string_view(name) == "exit-reason"
-                                                                  ? TextKind::kProse
-                                                                  : TextKind::kValue)
-                                .c_str());
+    for (const char* name : {"value", "description", "exit-reason", "options", "run-command"}) {
+      pugi::xml_attribute attribute = element.attribute(name);
+      const TextKind kind = is_one_of(name, "description exit-reason") ? TextKind::kProse : TextKind::kValue;
+      if (!attribute) continue;
+      const std::string program = program_before(element), text = program + attribute.value();
+      const std::vector<std::string_view> secrets = inline_secrets(text, kind);
+      if (secrets.empty()) continue;
+      hidden.insert(hidden.end(), secrets.begin(), secrets.end());
+      attribute.set_value(without_inline(text, kind).substr(program.size()).c_str());
+    }
     for (auto child : element.children())
       if (child.type() == pugi::node_comment)
         child.set_value(without_inline(child.value(), TextKind::kProse).c_str());
   });
+  return hidden;
 }
 
 void Redactor::redact_repetitions(pugi::xml_node tree) const {

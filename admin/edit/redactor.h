@@ -1,4 +1,4 @@
-// Redactor: takes passwords and their like out of what goes into a report. Pure.
+// Redactor: takes passwords and their like out of what goes into a report or onto a screen. Pure.
 #pragma once
 
 #include <functional>
@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 #include "base/secrets.h"
 
 namespace systole::crm {
@@ -22,8 +23,8 @@ class Redactor {
     return *this;
   }
 
-  // Hides the secrets of a CIB or a patch in place, and remembers them for redact_text().
-  void redact_tree(pugi::xml_node tree);
+  // Hides the secrets of a CIB or a patch in place, and remembers them for redact_text(). Returns them.
+  std::vector<std::string> redact_tree(pugi::xml_node tree);
   // Hides the remembered secrets where a CIB has them again: in other parameters, in messages, in comments.
   void redact_repetitions(pugi::xml_node tree) const;
   // Hides the remembered secrets, password=VALUE and its like, and the password of a URL.
@@ -31,12 +32,15 @@ class Redactor {
   bool is_secret(std::string_view name) const;
 
  private:
-  void hide(pugi::xml_attribute value);
+  void hide(pugi::xml_attribute value, std::vector<std::string>& hidden);
   void remember(std::string_view secret);
 
   IsSecret also_secret_;
   SecretNames declared_;
   std::set<std::string> known_;
 };
+
+// Whether a value has a mask. A longer or shorter row of asterisks is text.
+bool has_mask(std::string_view value);
 
 }  // namespace systole::crm

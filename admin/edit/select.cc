@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "admin/edit/fit.h"
+#include "admin/edit/redactor.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
@@ -114,8 +115,11 @@ std::string as_xml(const WorkingCopy& copy, const Nodes* objects) {
   return "<?xml version=\"1.0\" ?>\n" + print(cib);
 }
 
-cib::Document obscure(const cib::Document& document, const Words& patterns) {
+cib::Document obscure(const cib::Document& document, const Selection& selection) {
+  const Words& patterns = selection.obscured;
   auto hidden = document.clone();
+  if (selection.redacted)
+    Redactor().declare(*selection.redacted).redact_tree(hidden.section("configuration"));
   walk(hidden.root(), [&](pugi::xml_node pair) {
     const auto matches = [&](const std::string& pattern) { return glob_match(pattern, attr(pair, "name")); };
     if (name_of(pair) == "nvpair" && pair.attribute("value") && std::ranges::any_of(patterns, matches))
@@ -194,10 +198,11 @@ Result<Nodes> select_objects(const WorkingCopy& copy, const Selection& selection
 }
 
 Result<std::string> show_selection(const WorkingCopy& copy, const Selection& selection, bool sorted) {
-  if (!selection.obscured.empty()) {
-    const WorkingCopy hidden{obscure(copy.base, selection.obscured), obscure(copy.mine, selection.obscured)};
+  if (!selection.obscured.empty() || selection.redacted) {
+    const WorkingCopy hidden{obscure(copy.base, selection), obscure(copy.mine, selection)};
     Selection rest = selection;
     rest.obscured.clear();
+    rest.redacted.reset();
     return show_selection(hidden, rest, sorted);
   }
   if (selection.xml && selection.filters.empty() && !selection.changed) return as_xml(copy, nullptr);

@@ -1,11 +1,13 @@
 // What `show`, `save` and `edit` print: the objects that a person named, as text or XML.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "admin/edit/configuration.h"
 #include "admin/edit/working_copy.h"
 #include "base/result.h"
+#include "base/secrets.h"
 
 namespace systole::crm {
 
@@ -16,6 +18,8 @@ struct Selection {
   Words filters;
   Words obscured;  // Patterns of the names whose values are hidden.
   bool one_line = false;
+  // If it is set, passwords are hidden. It names the parameters that the agents declare secret.
+  std::optional<SecretNames> redacted = {};
 };
 Selection parse_selection(const Words& words);
 

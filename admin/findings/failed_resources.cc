@@ -64,8 +64,7 @@ bool works_there(const pengine::Reasons& reasons, const pengine::FailedOperation
     if (there == each.from.end()) return false;
     const pengine::InstanceVerdict& verdict =
         each.verdicts.at(static_cast<std::size_t>(there - each.from.begin()));
-    return failure.operation == "promote" ? verdict.primary
-                                          : verdict.condition == pengine::Condition::kWorking;
+    return failure.operation == "promote" ? verdict.primary : verdict.condition >= pengine::Condition::kEnded;
   });
 }
 

@@ -213,6 +213,19 @@ Findings unmonitored_findings(const pengine::ClusterStatus& status) {
   for (const pengine::ResourceStatus& top : status.resources) {
     for (const pengine::ResourceStatus* each : top.primitives()) {
       const std::string id = cib::configured_id(each->id);
+      if (std::ranges::contains(each->verdicts, pengine::Condition::kEnded,
+                                &pengine::InstanceVerdict::condition) &&
+          !each->disabled && told.insert(id).second)
+        findings.push_back(
+            {.grade = Finding::Grade::kNote,
+             .area = "resource",
+             .text = printable(fmt::format(
+                 "{} has ended without an error, and is not started again because it has no monitor", id)),
+             .remedy = printable(
+                 fmt::format("if it is to keep running: crm configure monitor {} 10s", shell_quoted(id))),
+             .kind = Finding::Kind::kUnmonitored,
+             .object = id,
+             .fixes = {{Fix::Kind::kEdit, id}}});
       if (!each->verdict().unmonitored || each->orphaned || each->disabled ||
           each->agent == "ocf:pacemaker:remote" || each->agent.starts_with("stonith:") ||
           !told.insert(id).second)

@@ -4,6 +4,7 @@
 
 #include "admin/language/cursor.h"
 #include "admin/language/text.h"
+#include "base/secrets.h"
 #include "base/text.h"
 
 namespace systole::crm {
@@ -149,9 +150,9 @@ Result<Words> split_words(std::string_view line, std::vector<std::size_t>* offse
     else
       words.back() += c;
   }
-  if (open != 0)
+  if (const std::string_view rest = line.substr(open != 0 ? begin : 0); open != 0)
     return fail(Errc::kParse, "a quote ({}) is opened and not closed: {}", open,
-                beginning(line.substr(begin), 80));
+                beginning(without_values(std::string(rest), inline_secrets(rest, TextKind::kValue)), 80));
   return words;
 }
 

@@ -23,7 +23,8 @@ constexpr MarkedKind kMarkedKinds[] = {
     {cib::Part::Of::kNode, "maintenance", "true", "crm node ready"},
     {cib::Part::Of::kResource, "maintenance", "true", "crm maintenance off"},
     {cib::Part::Of::kResource, "is-managed", "false", "crm resource manage"},
-    {cib::Part::Of::kResource, "target-role", "Stopped", "crm resource start"}};
+    {cib::Part::Of::kResource, "target-role", "Stopped", "crm resource start"},
+    {cib::Part::Of::kResource, "target-role", "Unpromoted", "crm resource promote"}};
 
 struct MarkedPair {
   cib::Part part;
@@ -44,7 +45,8 @@ std::vector<MarkedPair> marked_pairs(const Configuration& configuration) {
       for (const pugi::xml_node pair : set.children("nvpair")) {
         if (!cib::tree::has_mark(pair)) continue;
         for (const MarkedKind& kind : kMarkedKinds)
-          if (kind.of == of && kind.name == attr(pair, "name"))
+          if (kind.of == of && kind.name == attr(pair, "name") &&
+              (kind.value == "Unpromoted") == (attr(pair, "value") == "Unpromoted"))
             found.push_back({{of, id, set.name(), std::string(kind.name)},
                              pair,
                              std::string(kind.ended_by) + (is_section ? "" : " " + shell_quoted(id))});

@@ -10,7 +10,7 @@
 
 namespace systole::crm {
 
-// Marks the value that set_value() has just written, if it begins a maintenance or a stop.
+// Marks the value that set_value() has just written, if it begins a maintenance, a stop or a demotion.
 void mark_value(const SetValue& request, const Configuration& configuration);
 
 // Puts the marks of `before` on the values and moves that are the same in `after`.

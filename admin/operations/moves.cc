@@ -134,9 +134,12 @@ Result<std::string> node_meant(const Change& change, const std::string& id, cons
 // Replaces the bans from that node, and the other moves for which `ends` holds.
 void replace_moves(const Ban& request, const std::string& id, const std::function<bool(pugi::xml_node)>& ends,
                    WallTime now, Change& change, const PromotionScore* promotion = nullptr) {
-  for (const pugi::xml_node old : moves_of(change.configuration(), request.resource))
-    if (attr(old, "id") != id && (ends(old) || (!is_preference(old) && concerns_node(old, request.node))))
-      old.parent().remove_child(old);
+  for (const pugi::xml_node old : moves_of(change.configuration(), request.resource)) {
+    if (attr(old, "id") == id || (!ends(old) && (is_preference(old) || !concerns_node(old, request.node))))
+      continue;
+    change.tell(fmt::format("It replaces the constraint {}, which is deleted", attr(old, "id")));
+    old.parent().remove_child(old);
+  }
   put_location(request, id, now, change.configuration(), promotion);
   if (request.marked)
     cib::tree::add_mark(

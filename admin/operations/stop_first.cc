@@ -90,7 +90,7 @@ bool is_blocked(const pengine::ResourceStatus& r) {
 int serving_parts(const pengine::ResourceStatus& r) {
   int parts = 0;
   for (const pengine::ResourceStatus& child : r.children) parts += serving_parts(child);
-  if (!r.children.empty() || !r.works()) return parts;
+  if (!r.children.empty() || r.verdict().condition < pengine::Condition::kEnded) return parts;
   return r.verdict().primary ? 2 : 1;
 }
 

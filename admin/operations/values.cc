@@ -1,8 +1,11 @@
 #include "admin/operations/values.h"
 
+#include "admin/edit/fit.h"
+#include "admin/edit/redactor.h"
 #include "admin/language/input_text.h"
 #include "admin/session/document_session.h"
 #include "cib/document/aliases.h"
+#include "cib/document/check.h"
 #include "cib/document/values.h"
 
 namespace systole::crm {
@@ -200,6 +203,12 @@ Result<WrittenPairs> set_value(const SetValue& request, LocalTime now, Change& c
     return attribute_of(request, change.copy.mine.root());
   });
   if (!attribute) return fail(attribute.error());
+  if (request.value && has_mask(*request.value) && request.value != present_value(*attribute))
+    return fail(Errc::kInvalidConfig, "The value of {} has a masked password ({}); type it in", request.name,
+                kObscured);
+  if (std::string_view(request.element) == "utilization" && request.value && !request.counts)
+    if (const std::string fault = cib::utilization_fault(request.name, *request.value); !fault.empty())
+      return fail(Errc::kInvalidArgument, "{}", fault);
   SetValue result = request;
   if (request.counts && request.value)
     result.value = cli::counted_value(present_value(*attribute), *request.value);

@@ -1,5 +1,7 @@
 #include "admin/session/calling_agent.h"
 
+#include <algorithm>
+#include <ranges>
 #include "admin/session/host.h"
 #include "base/text.h"
 #include "cib/document/author.h"
@@ -47,5 +49,21 @@ std::optional<std::string> agent_behind(const std::string& proc) {
 }
 
 std::optional<std::string> calling_agent() { return agent_behind("/proc"); }
+
+std::optional<std::vector<std::string>> calling_crmsh(const std::string& proc) {
+  constexpr int kMostAncestors = 3;  // A shell, and sudo for crmsh's option `user`.
+  std::string process = "self";
+  for (int i = 0; i < kMostAncestors; ++i) {
+    process =
+        value_after(read_file(fmt::format("{}/{}/status", proc, process)).value_or(""), "\n", "PPid:\t");
+    auto words = split(read_file(fmt::format("{}/{}/cmdline", proc, process)).value_or(""), {"\0", 1});
+    const auto script = std::ranges::find_if(words | std::views::drop(1),
+                                             [](const std::string& word) { return !word.starts_with('-'); });
+    if (script != words.end() && words.front().contains("python") &&
+        (*script == "crm" || script->ends_with("/crm")))
+      return words;
+  }
+  return std::nullopt;
+}
 
 }  // namespace systole::cli

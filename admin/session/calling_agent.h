@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace systole::cli {
 
@@ -11,5 +12,8 @@ namespace systole::cli {
 std::optional<std::string> calling_agent();
 // The same for the process `self` of a directory that is laid out as /proc.
 std::optional<std::string> agent_behind(const std::string& proc);
+
+// The command line of crmsh, if that runs this tool, by itself or through a shell.
+std::optional<std::vector<std::string>> calling_crmsh(const std::string& proc = "/proc");
 
 }  // namespace systole::cli

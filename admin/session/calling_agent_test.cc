@@ -36,6 +36,17 @@ TEST_F(CallingAgentTest, TheNearestAncestorThatIsAnAgentNamesIt) {
   EXPECT_EQ(agent_behind(proc_), "(drbd)");
 }
 
+TEST_F(CallingAgentTest, CrmshIsKnownByItsInterpreterAndScript) {
+  using namespace std::string_literals;
+  process("8", "crm", "1");
+  process("9", "sh", "8");
+  process("self", "cibadmin", "9");
+  std::ofstream(proc_ / "8/cmdline") << "/usr/bin/python3\0-s\0/usr/sbin/crm\0configure\0"s;
+  EXPECT_EQ(calling_crmsh(proc_).value_or(std::vector<std::string>(1)).back(), "configure");
+  std::ofstream(proc_ / "8/cmdline") << "/usr/bin/python3\0/usr/sbin/pcs\0crm\0"s;
+  EXPECT_EQ(calling_crmsh(proc_), std::nullopt);
+}
+
 TEST_F(CallingAgentTest, WhoLogsInThroughAServiceOfTheClusterIsAPerson) {
   process("8", "sshd", "1", "OCF_RESOURCE_INSTANCE=ssh");
   process("self", "crm", "8", "", "12");

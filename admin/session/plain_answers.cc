@@ -120,6 +120,7 @@ ClusterInfo plain_info(const ipc::Status& s) {
     info.warnings.push_back({s.warnings(i), i < s.warning_objects_size() ? s.warning_objects(i) : ""});
   info.memory = plain_memory(s.memory());
   info.shutting_down = s.shutting_down();
+  info.has_services = s.has_services();
   info.token_rotation_us = s.token_rotation_us();
   info.silence_limit_ms = s.silence_limit_ms();
   info.longest_silence_ms = s.longest_silence_ms();

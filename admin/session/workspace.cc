@@ -79,4 +79,10 @@ SecretNames Workspace::private_parameters(pugi::xml_node tree) {
   return names;
 }
 
+SecretNames Workspace::private_parameters(const WorkingCopy& copy) {
+  SecretNames names = private_parameters(copy.base.section("resources"));
+  names.merge(private_parameters(copy.mine.section("resources")));
+  return names;
+}
+
 }  // namespace systole::crm

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "admin/edit/agents.h"
+#include "admin/edit/working_copy.h"
 #include "admin/session/context.h"
 
 namespace systole::crm {
@@ -24,7 +25,8 @@ class Workspace {
 
   // What the agents that `tree` names declare secret, as far as they are installed on this node.
   SecretNames private_parameters(pugi::xml_node tree);
-  std::optional<cli::ClusterInfo> cluster_info();  // Of a running cluster only.
+  SecretNames private_parameters(const WorkingCopy& copy);  // Of both its versions.
+  std::optional<cli::ClusterInfo> cluster_info();           // Of a running cluster only.
 
  protected:
   void switch_to_shadow(const std::string& name);  // Empty: the cluster, or CIB_file.

@@ -16,6 +16,7 @@
 #include "agents/ipaddr/virtual_mac.h"
 #include "agents/ipaddr/watch.h"
 #include "agents/shared_address/share_filter.h"
+#include "base/os/run_program.h"
 
 namespace systole::agents {
 namespace {
@@ -468,6 +469,36 @@ Ocf cannot_exist(std::string_view action, const Error& why) {
   return action == "monitor" || action == "status" ? Ocf::kNotRunning : report(why);
 }
 
+// Its failure must neither keep the address down nor get the node fenced.
+void run_script(const char* name, const Settings& s) {
+  const std::string script = parameter(name);
+  if (script.empty()) return;
+  const auto end = run_program({.words = {script, to_string(s.wish.ip)},
+                                .capture = ProgramCall::Capture::kMerged,
+                                .timeout = Seconds(10),
+                                .own_session = true,
+                                .may_be_shell_text = true});
+  if (!end) return say(fmt::format("{}: {}", name, end.error().message));
+  if (end->code != 0) say(fmt::format("{} has exited with {}: {}", name, end->code, end->output));
+}
+
+bool is_held(Netlink& netlink, const Settings& s) {
+  const auto held = look(netlink, s);
+  return held && held->entry;
+}
+
+Ocf start_with_script(Netlink& netlink, const Settings& s) {
+  const bool is_new = !parameter("local_start_script").empty() && !is_held(netlink, s);
+  const Result<void> started = start(netlink, s);
+  if (started && is_new) run_script("local_start_script", s);
+  return done(started);
+}
+
+Ocf stop_with_script(Netlink& netlink, const Settings& s) {
+  if (!parameter("local_stop_script").empty() && is_held(netlink, s)) run_script("local_stop_script", s);
+  return done(stop(netlink, s));
+}
+
 }  // namespace
 
 Ocf ip_action(std::string_view action) {
@@ -488,8 +519,8 @@ Ocf ip_action(std::string_view action) {
   if (action != "validate-all") {
     if (const auto code = share_action(action, *netlink, *s)) return *code;
   }
-  if (action == "start") return done(start(*netlink, *s));
-  if (action == "stop") return done(stop(*netlink, *s));
+  if (action == "start") return start_with_script(*netlink, *s);
+  if (action == "stop") return stop_with_script(*netlink, *s);
   return action == "validate-all" ? validate(*netlink, *s) : monitor(*netlink, *s);
 }
 

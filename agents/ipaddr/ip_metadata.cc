@@ -79,8 +79,10 @@ constexpr Parameter kParameters[] = {
     {"ARP_REPEAT", "integer", "5", "IPaddr's name of arp_count", "See arp_count."},
     {"ARP_BACKGROUND", "boolean", "true", "IPaddr's name of arp_bg", "See arp_bg."},
     {"ARP_NETMASK", "string", "ffffffffffff", "Accepted for compatibility", "Has no effect."},
-    {"local_start_script", "string", "", "Accepted for compatibility", "Has no effect."},
-    {"local_stop_script", "string", "", "Accepted for compatibility", "Has no effect."},
+    {"local_start_script", "string", "", "Program to run when the address has been added",
+     "It gets the address as its argument, and may run for 10 s. Its failure is only logged."},
+    {"local_stop_script", "string", "", "Program to run before the address is removed",
+     "As local_start_script."},
 };
 
 }  // namespace

@@ -180,6 +180,25 @@ class ConfigurationCheck {
   void check_node(pugi::xml_node node) {
     const std::string_view name = node.attribute("uname").value();
     check_sets(name, node, "instance_attributes", OptionScope::kNode);
+    check_utilization(name, node);
+  }
+
+  void check_utilization(std::string_view owner, pugi::xml_node element) {
+    for (const auto& pair : index_.pairs(element, "utilization"))
+      if (const std::string fault = utilization_fault(pair.name, pair.value); !fault.empty())
+        add(owner, {ProblemKind::kMistyped, fault});
+  }
+
+  // If the provider is heartbeat, only the node knows whose agent it runs.
+  void check_own_address(std::string_view id, pugi::xml_node resource) {
+    if (index_.agent_part(resource, "provider") != "systole" ||
+        index_.agent_part(resource, "type") != "IPaddr2")
+      return;
+    for (const auto& pair : index_.pairs(resource, "instance_attributes"))
+      if (is_one_of(pair.name,
+                    "arp_sender send_arp_opts run_arping lvs_ipv6_addrlabel lvs_ipv6_addrlabel_value "
+                    "flush_routes ARP_NETMASK"))
+        add(id, {ProblemKind::kNotImplemented, fmt::format("parameter {} has no effect", pair.name)});
   }
 
   void check_resource(pugi::xml_node resource) {
@@ -187,6 +206,8 @@ class ConfigurationCheck {
     check_agent(id, resource);
     check_sets(id, resource, "meta_attributes", OptionScope::kResource);
     check_clone_options(id, resource);
+    check_utilization(id, resource);
+    check_own_address(id, resource);
     check_remote_rights(id, resource);
     if (index_.agent_part(resource, "class") == "stonith")
       check_sets(id, resource, "instance_attributes", OptionScope::kFencing);
@@ -288,6 +309,14 @@ class ConfigurationCheck {
 
 bool is_implemented_class(std::string_view agent_class) {
   return agent_class != "upstart" && agent_class != "nagios";
+}
+
+std::string utilization_fault(std::string_view name, std::string_view value) {
+  const std::string_view number = trimmed(value.starts_with('+') ? value.substr(1) : value);
+  if (number.empty() || number_from<std::int64_t>(number)) return {};
+  return fmt::format(
+      "utilization {}={} counts as {}: give a whole number, in one unit for all nodes and resources",
+      excerpt(name), excerpt(value), leading_number<std::int64_t>(number));
 }
 
 std::optional<ConfigProblem> check_option(OptionScope scope, std::string_view name, std::string_view value) {

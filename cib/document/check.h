@@ -37,6 +37,9 @@ std::vector<ConfigProblem> check_configuration(const Document& document);
 // One name and value. Nothing for a name that is unknown and resembles no option.
 std::optional<ConfigProblem> check_option(OptionScope scope, std::string_view name, std::string_view value);
 
+// Empty if the value is a whole number. The scheduler ignores a unit and a fraction.
+std::string utilization_fault(std::string_view name, std::string_view value);
+
 // False for upstart and nagios, which the schema allows.
 bool is_implemented_class(std::string_view agent_class);
 

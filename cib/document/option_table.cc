@@ -28,6 +28,8 @@ constexpr Option missing(Option option, std::string_view harmless = {}) {
 constexpr std::string_view kFixedJoin = "a joining node has 20 s to report its resources";
 
 constexpr Option kClusterOptions[] = {
+    {"add-advised-monitors", kBoolean, "true",
+     "Whether `crm configure primitive` and the console give a new resource its agent's monitors"},
     {"batch-limit", kInteger, "0", "Most actions that run at once in the cluster; 0: no limit"},
     formerly("transition_idle_timeout",
              {"cluster-delay", kDuration, "60s", "How long the DC waits for a result beyond its timeout"}),
@@ -172,7 +174,7 @@ constexpr Option kResourceOptions[] = {
     {"maintenance", kBoolean, "false", "Whether the cluster neither starts, stops nor monitors it"},
     {"migration-threshold", kScore, "INFINITY", "Failures after which it is banned from a node", "default"},
     {"monitor-on-crash", kBoolean, "true",
-     "Whether its monitor runs at once when its process, unit or address ends"},
+     "Whether the end of its process, unit or address is noticed at once"},
     {"multiple-active", kChoice, "stop_start", "What is done when it is found active on several nodes",
      "stop_start stop_only stop_unexpected block"},
     {"notify", kBoolean, "false", "Whether the instances of a clone are notified of each other's actions"},
@@ -215,7 +217,8 @@ constexpr Option kOperationOptions[] = {
      "Started Stopped Promoted Unpromoted Master Slave"},
     {"start-delay", kDuration, "0", "Wait before the first run"},
     {"timeout", kDuration, "20s",
-     "Time after which it has failed; 2min for a start that waits for a health check"},
+     "Time after which it has failed; longer if the agent advises that, and for a start that waits for a "
+     "health check"},
 
     missing({"record-pending", kBoolean, "true", "pending operations are always recorded"}, "true"),
     missing({"requires", kChoice, "", "set the resource's meta attribute requires",

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <sys/stat.h>
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -74,12 +75,13 @@ void create_private_file(const std::string& path) {
 }
 
 bool has_no_room_for_log(const std::string& path) {
-  if (::access((path + "-wal").c_str(), F_OK) == 0) return false;
+  constexpr off_t kIndexOfLog = 32 << 10;  // SQLite needs this much to read a file in WAL mode.
+  if (struct stat log{}; ::stat((path + "-wal").c_str(), &log) == 0 && log.st_size > 0) return false;
   const std::string trial = path + ".trial";
-  if (!Fd(::open(trial.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600)).open())
-    return errno == ENOSPC || errno == EDQUOT;
-  ::unlink(trial.c_str());
-  return false;
+  const Fd file(::open(trial.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
+  const int error = file.open() ? ::posix_fallocate(file.get(), 0, kIndexOfLog) : errno;
+  if (file.open()) ::unlink(trial.c_str());
+  return error == ENOSPC || error == EDQUOT;
 }
 
 Result<void> restrict_journal_files(const std::string& path) {

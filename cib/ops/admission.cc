@@ -22,6 +22,15 @@ Result<void> refuse_costly(const std::string& path) {
               beginning(path, 200));
 }
 
+bool has_control_character(std::string_view text) {
+  for (std::uint32_t code = 0; !text.empty();) {
+    const std::size_t length = utf8_length(text, code);
+    if (length == 0 || code < 0x20 || (code >= 0x7f && code < 0xa0)) return true;
+    text.remove_prefix(length);
+  }
+  return false;
+}
+
 // A CIB has no text. The schema says so of the configuration alone, and a joiner would read something else in
 // what is written of CDATA, of white space, and of pieces that lie side by side. Nor could it read a document
 // with a name that is none, which a patch gives as a value.
@@ -35,6 +44,11 @@ Result<void> refuse_harmful(pugi::xml_node element) {
   const char* const name = element.attribute("name").value();
   if (std::strcmp(element.name(), "change-attr") == 0 && !is_name(name))
     return fail(Errc::kInvalidArgument, "'{}' is not a valid attribute name", name);
+  // A node's name is printed in many places, where a line feed would begin a line of the sender's choice.
+  const bool is_in_value =
+      std::strcmp(name, std::strcmp(element.name(), "nvpair") == 0 ? "remote-node" : "uname") == 0;
+  if (has_control_character(element.attribute(is_in_value ? "value" : "uname").value()))
+    return fail(Errc::kInvalidArgument, "the name of a node cannot have a control character");
   for (const pugi::xml_node child : element.children()) {
     if (child.type() == pugi::node_pcdata || child.type() == pugi::node_cdata)
       return fail(Errc::kInvalidConfig, "<{}>: text is not allowed in it: \"{}\"", element.name(),

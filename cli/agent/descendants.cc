@@ -33,16 +33,17 @@ struct EndHeader {
   std::size_t output_size = 0;
 };
 
-void send_end(const Fd& pipe, const Result<ProgramEnd>& end) {
+void send_end(const Fd& pipe, const Result<ProgramEnd>& end, const std::string* last_words) {
+  const std::string said = last_words != nullptr ? *last_words : "";
   const EndHeader header = end ? EndHeader{true, Errc::kIo, end->code, end->signal, end->output.size()}
-                               : EndHeader{false, end.error().code};
+                               : EndHeader{false, end.error().code, 0, 0, said.size()};
   std::string bytes(sizeof header, '\0');
   std::memcpy(bytes.data(), &header, sizeof header);
-  bytes += end ? end->output + end->errors : end.error().message;
+  bytes += end ? end->output + end->errors : said + end.error().message;
   write_all(pipe.get(), bytes);
 }
 
-Result<ProgramEnd> receive_end(const Fd& pipe) {
+Result<ProgramEnd> receive_end(const Fd& pipe, std::string* last_words) {
   std::string bytes;
   std::array<char, 4096> buffer{};
   for (;;) {
@@ -55,16 +56,18 @@ Result<ProgramEnd> receive_end(const Fd& pipe) {
   if (bytes.size() < sizeof header + header.output_size)
     return fail(Errc::kIo, "The process that was to run the agent has ended without a result");
   bytes.erase(0, sizeof header);
-  if (!header.ran) return fail(Error{header.failure, bytes});
+  if (!header.ran && last_words != nullptr) *last_words = bytes.substr(0, header.output_size);
+  if (!header.ran) return fail(Error{header.failure, bytes.substr(header.output_size)});
   return ProgramEnd{header.code, bytes.substr(0, header.output_size), bytes.substr(header.output_size),
                     header.signal};
 }
 
 // The keeper only collects, as init would, because an agent may be waiting for an id to disappear. A child of
 // it runs the program. The pipe ends when that child is gone, so that it is never taken for one of the run's.
-[[noreturn]] void be_keeper(Fd pipe, const std::function<Result<ProgramEnd>()>& work) {
+[[noreturn]] void be_keeper(Fd pipe, const std::function<Result<ProgramEnd>()>& work,
+                            const std::string* last_words) {
   if (::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) ::_exit(1);
-  const auto runner = fork_copy({}, [&] { send_end(pipe, work()); });
+  const auto runner = fork_copy({}, [&] { send_end(pipe, work(), last_words); });
   if (!runner) ::_exit(1);
   for (;;) {
     const auto ended = TEMP_FAILURE_RETRY(::wait(nullptr));
@@ -144,12 +147,14 @@ Result<ProgramEnd> Descendants::run(const ProgramCall& call, const std::function
   Pipe end;
   if (!end.open()) return fail(Errc::kIo, "Could not make a pipe: {}", std::strerror(errno));
   const auto keeper = fork_copy({.death_signal = SIGKILL}, [&] {
-    be_keeper(std::move(end.write), [&] { return prepare().and_then([&] { return run_program(call); }); });
+    be_keeper(
+        std::move(end.write), [&] { return prepare().and_then([&] { return run_program(call); }); },
+        call.last_words);
   });
   if (!keeper) return fail(Errc::kIo, "Could not start a process: {}", keeper.error().text());
   keeper_ = *keeper;
   end.write.reset();
-  return receive_end(end.read);
+  return receive_end(end.read, call.last_words);
 }
 
 bool Descendants::keeper_runs() {

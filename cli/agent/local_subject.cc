@@ -97,14 +97,16 @@ Result<Answer> LocalSubject::run(const Call& given) {
   Run& run = runs_.emplace_back();
   if (call.action == "start") run.origin = Origin::kStart;
   const auto began = std::chrono::steady_clock::now();
+  std::string last_words;
   auto end = run.descendants.run({.words = {settings_.path, call.action},
                                   .environment = variables,
                                   .capture = ProgramCall::Capture::kApart,
                                   .timeout = call.timeout,
-                                  .own_session = true},
+                                  .own_session = true,
+                                  .last_words = &last_words},
                                  [&] { return prepare_process(environment->at("HA_RSCTMP"), call.hidden); });
   const auto took = std::chrono::duration_cast<Milliseconds>(std::chrono::steady_clock::now() - began);
-  if (settings_.shows != Shows::kNothing) show(call, end, trace ? trace->text() : "");
+  if (settings_.shows != Shows::kNothing) show(call, end, (trace ? trace->text() : "") + last_words);
   if (!end) return fail(std::move(end.error()));
   return Answer{end->code, std::move(end->output), std::move(end->errors), took};
 }

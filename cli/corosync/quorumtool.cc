@@ -121,7 +121,9 @@ std::string status_text(const ClusterInfo& info, const Parsed& parsed, std::int6
 }
 
 int no_answer(Context& context, const Error& error) {
-  if (error.code != Errc::kUnavailable) return corosync_error(context, error.message);
+  // A daemon that refuses a connection is running.
+  if (error.code != Errc::kUnavailable || error.message.contains("too many connections"))
+    return corosync_error(context, error.message);
   context.console->err("Cannot initialize CMAP service\n");  // By exactly this, pcs knows a stopped node.
   return 1;
 }

@@ -54,15 +54,17 @@ bool rehearse_commit(Shell& shell, const WorkingCopy& copy, bool force, bool dee
   if (notes.empty()) notes = review(shell, merged->base, merged->mine, {force, deep});
   const bool good = shell.report(notes, &copy);
   if (gravest(notes) == Note::Severity::kRefusal) return false;
-  warn_of(shell, {.changed = &merged->mine}, &merged->base);
+  const Disruption disruption{.changed = &merged->mine};
+  const bool is_refused = !is_allowed(shell, disruption, warn_of(shell, disruption, &merged->base));
   show_preview(shell, *merged);
   const auto allowed = would_accept(**shell.session(), merged->base, merged->mine);
-  return allowed ? shell.report(*allowed) && good : shell.error(allowed.error());
+  return allowed ? shell.report(*allowed) && good && !is_refused : shell.error(allowed.error());
 }
 
 void show_preview(Shell& shell, const WorkingCopy& copy) {
   const auto info = shell.cluster_info();
-  shell.out(preview_text(copy.base, copy.mine, shell.context().now(), info && info->partial_view));
+  shell.out(preview_text(copy.base, copy.mine, shell.context().now(), info && info->partial_view,
+                         shell.private_parameters(copy)));
 }
 
 }  // namespace systole::crm

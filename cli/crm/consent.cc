@@ -32,6 +32,14 @@ Assessment warn_of(Shell& shell, const Disruption& disruption, const cib::Docume
 }
 
 bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& assessment) {
+  if (!assessment.abandoned.empty()) {
+    const bool fences =
+        cli::has_finding(assessment.findings, cli::Finding::Kind::kUnclean, assessment.abandoned.front());
+    if (!(fences ? shell.options().may_fence : shell.options().may_run_twice))
+      return shell.error(fmt::format(
+          "Nothing is changed while {} is away. To go on all the same, run crm {} ...",
+          cli::printable(join(assessment.abandoned, " and ")), fences ? "--may-fence" : "--may-run-twice"));
+  }
   if (!assessment.refusal) return true;
   const std::string text = assessment.refusal->sentence();
   if (assessment.refusal->kind == cli::Finding::Kind::kPowerOn)

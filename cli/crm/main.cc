@@ -17,6 +17,8 @@ constexpr std::string_view kUsage =
     "  -c, --cib SHADOW    work on a shadow configuration instead of the cluster\n"
     "  -F, --force         go on in spite of errors; answer questions with yes\n"
     "  -w, --wait          wait until the cluster has done what a change leads to\n"
+    "      --may-fence     go on although a node that is away would be fenced\n"
+    "      --may-run-twice go on although a service could be started a second time\n"
     "  -o, --opt NAME=VALUE  set an option for this run; `crm options show` lists them\n"
     "  -D, --display TYPE  plain, color or color-always\n"
     "  -R, --regression-tests, -X FILE: accepted\n"
@@ -69,6 +71,10 @@ Parsed parse_options(const std::vector<std::string>& args, Options& options) {
           fmt::format("{} is not offered: `crm help history` and `crm help script` say what to use", arg);
     else if (is("-F", "--force"))
       options.force = true;
+    else if (is("--may-fence", "--may-fence"))
+      options.may_fence = true;
+    else if (is("--may-run-twice", "--may-run-twice"))
+      options.may_run_twice = true;
     else if (is("-w", "--wait"))
       options.wait = true;
     else if (is("-d", "--debug"))

@@ -12,6 +12,7 @@
 #include "cli/crm/commit.h"
 #include "cli/crm/support/not_offered.h"
 #include "cli/crm/support/waiting.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::crm {
 namespace {
@@ -32,6 +33,18 @@ void forget_wanted(const Operation& operation, const Configuration& configuratio
   for (const std::string& id : without_tags(configuration, meta->resources))
     walk(configuration.find_resource(id),
          [&](pugi::xml_node part) { known.wanted.erase(object_id(moved_whole(part))); });
+}
+
+Words still_running(Shell& shell, const std::set<std::string>& named) {
+  const auto document = shell.fresh_document();
+  if (!document) return {};
+  const pengine::ClusterStatus status = pengine::cluster_status(*document, local_time(shell.context().now()));
+  Words running;
+  for (const std::string& id : named)
+    if (const auto* found = cli::find_status(status.resources, id);
+        found != nullptr && found->active() && found->disabled)
+      running.push_back(id);
+  return running;
 }
 
 }  // namespace
@@ -191,13 +204,25 @@ bool Shell::settle(bool always) {
   auto waited = wait_idle_and_report(*this, kSettleTimeout);
   // A command that always waits judges itself whether the work that the DC has left undone matters.
   if (always && !waited && waited.error().code == Errc::kConflict) waited = {};
-  // The exit code stays 0: the cluster may have recovered, or the failure may have another cause.
+  // Other failures are only warnings: the cluster may have recovered, or they may have another cause.
+  Words failed;
   if (known_failures_) {
     const RecordedFailures before = *std::exchange(known_failures_, present_failures());
-    for (const std::string& text : new_failures(before, known_failures_.value_or(RecordedFailures())))
-      warn(text);
+    const RecordedFailures after = known_failures_.value_or(RecordedFailures());
+    for (const std::string& text : new_failures(before, after)) warn(text);
+    // A start that is repeated causes no action, but has worked no better than the first.
+    failed = left_failed(named_.contains("resource start") ? RecordedFailures() : before, after, named_);
   }
-  return waited ? true : error(waited.error());
+  const std::set<std::string> named = std::exchange(named_, {});
+  if (!waited) return error(waited.error());
+  if (const Words running = named.contains("resource stop") ? still_running(*this, named) : Words();
+      !running.empty())
+    return error(cli::printable(
+        fmt::format("The change was made, but {0} still runs; `crm explain {0}` says why", running.front())));
+  for (const std::string& id : failed)
+    error(cli::printable(
+        fmt::format("The change was made, but {0} does not work; `crm explain {0}` says why", id)));
+  return failed.empty();
 }
 
 std::optional<RecordedFailures> Shell::present_failures() {
@@ -275,6 +300,10 @@ bool Shell::run_command(const Command& command, Words args, std::string_view raw
     if (const auto local = cli::check_no_cib_server(); !local) return error(local.error());
   if (working_ && command.run != run_define) working_->index.reset();
   if (options_.wait && !known_failures_) known_failures_ = present_failures();
+  if (options_.wait) {
+    named_.insert(args.begin(), args.end());
+    if (&level() == &resource_level()) named_.insert("resource " + std::string(command.name));
+  }
   return command.run(*this, Invocation{command, std::move(args), raw});
 }
 

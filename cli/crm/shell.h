@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ namespace systole::crm {
 
 struct Options {
   bool force = false, wait = false, debug = false;
+  bool may_fence = false, may_run_twice = false;  // Each lifts one kind of refusal. `force` lifts neither.
   bool colour = true;  // On a terminal only.
   bool sort = true;    // Objects in `show` by kind and id.
   bool colour_always = false;
@@ -145,6 +147,7 @@ class Shell : public Workspace {
   UnsetCloneOptions excused_;  // Of the working copy: warned of already, or loaded from a file.
 
   std::optional<RecordedFailures> known_failures_;  // With -w: before the command, or after the last wait.
+  std::set<std::string> named_;                     // With -w: the words of the commands since then.
 
   bool quit_ = false;
   bool one_shot_ = false;

@@ -142,7 +142,12 @@ Result<std::string> Secrets::get(const SecretName& name) {
 }
 
 Result<void> Secrets::check(const SecretName& name) {
-  return require_secret(name).and_then([&] { return on_members(Action::kCheck, name); });
+  return require_secret(name).and_then([&] {
+    if (const auto transport = check_secret_transport(session_);
+        !transport && transport.error().code == Errc::kDenied)
+      warn_("The members' values are not compared, because Corosync does not encrypt");
+    return on_members(Action::kCheck, name);
+  });
 }
 
 Result<void> Secrets::stash(const SecretName& name) {

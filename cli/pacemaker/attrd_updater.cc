@@ -4,6 +4,7 @@
 #include "admin/state/running.h"
 #include "base/pattern.h"
 #include "cib/document/fail_counts.h"
+#include "cib/reading/resources.h"
 #include "cli/tool/attributes.h"
 #include "cli/tool/exit_codes.h"
 #include "cli/tool/options.h"
@@ -183,6 +184,14 @@ int run_crm_failcount(Context& context) {
   if (!node) return answer.fail(node.error());
   std::string operation = parsed.value("operation");
   if (clear) {
+    // A deleted resource can still have a history.
+    const auto known = (*session)->document();
+    const auto has_id = [id = cib::without_instance(resource)](pugi::xml_node each) {
+      return cib::without_instance(each.attribute("id").value()) == id;
+    };
+    if (known && !known->section("resources").find_node(has_id) &&
+        !known->section("status").find_node(has_id))
+      return answer.fail({Errc::kNotFound, fmt::format("Resource '{}' not found", resource)});
     const auto done = (*session)->cleanup({resource, *node, operation, parsed.value("interval"), false});
     if (done) answer.text(fmt::format("Cleaned up {} on {}\n", printable(resource), printable(*node)));
     return answer.finish(done);

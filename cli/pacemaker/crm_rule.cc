@@ -3,6 +3,7 @@
 #include "admin/session/document_session.h"
 #include "base/unix_time.h"
 #include "cib/rules/rules.h"
+#include "cli/tool/dates.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -59,7 +60,7 @@ RuleVerdict judge_rule(const cib::Document& document, const std::string& id, Wal
 
 Result<WallTime> rule_date(const Context& context, const Parsed& parsed) {
   if (!parsed.has("date")) return context.now();
-  const auto seconds = cib::rules::parse_date(parsed.value("date"), local_time(context.now()).utc_offset);
+  const auto seconds = parse_local_date(parsed.value("date"), context.now());
   if (!seconds)
     return fail(Errc::kInvalidArgument, "--date: \"{}\" is not a date; use for example 2030-01-31",
                 parsed.value("date"));

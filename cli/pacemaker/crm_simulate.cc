@@ -13,6 +13,7 @@
 #include "base/unix_time.h"
 #include "cib/document/saved.h"
 #include "cib/rules/rules.h"
+#include "cli/tool/dates.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -79,7 +80,7 @@ Manual crm_simulate_manual() {
 std::optional<std::int64_t> epoch_seconds_of(const std::string& text, WallTime now) {
   const bool digits = text.find_first_not_of("0123456789") == std::string::npos;
   if (digits && text.size() > 4 && text.size() < 15) return number_from<std::int64_t>(text);
-  return cib::rules::parse_date(text, local_time(now).utc_offset);
+  return parse_local_date(text, now);
 }
 
 // Of a status, nothing but what crm_simulate does not show unless it is asked to.

@@ -2,6 +2,7 @@
 
 #include "admin/checks/validation.h"
 #include "admin/session/document_session.h"
+#include "base/secrets.h"
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
 #include "cli/pacemaker/crm_resource.h"
@@ -129,9 +130,12 @@ int change_parameter(const ResourceCall& call, const cib::Document& document, pu
   const auto written = change.make(document.clone(), requests);
   if (!written) return call.answer.fail(written.error());
   for (const crm::Written& each : *written) {
+    const std::string shown = is_secret_name(name)
+                                  ? "***"
+                                  : without_values(each.value, inline_secrets(each.value, TextKind::kValue));
     const std::string line =
         value ? fmt::format("Set '{}' option: id={}{} name={} value={}", each.owner, each.pair,
-                            each.is_new ? " set=" + each.set : "", name, each.value)
+                            each.is_new ? " set=" + each.set : "", name, shown)
               : fmt::format("Deleted '{}' option: id={} name={}", each.owner, each.pair, name);
     if (!call.quiet) call.answer.text(printable(line) + "\n");
   }

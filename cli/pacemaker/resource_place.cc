@@ -2,6 +2,7 @@
 #include "admin/operations/operations.h"
 #include "admin/session/node_names.h"
 #include "admin/state/running.h"
+#include "cib/rules/calendar.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
 #include "report/status/cluster_view.h"
@@ -9,16 +10,20 @@
 namespace systole::cli {
 namespace {
 
+void tell_removed(const ResourceCall& call, const crm::WorkingCopy& copy) {
+  const crm::IdIndex left(copy.mine.section("constraints"));
+  for (const pugi::xml_node old : crm::elements(copy.base.section("constraints")))
+    if (!call.quiet && left.holder(crm::attr(old, "id")).empty())
+      call.answer.text(fmt::format("Removing constraint: {}\n", printable(crm::attr(old, "id"))));
+}
+
 int clear(const ResourceCall& call, cib::Document document, const std::string& id) {
   crm::Workspace workspace(call.context, &call.session);
   const crm::Operation request =
       crm::ClearMoves{id, call.node, call.parsed.has("expired"), call.force && !id.empty()};
   const auto change = crm::commit_unreviewed(workspace, std::move(document), {&request, 1});
   if (!change) return call.answer.fail(change.error());
-  const crm::IdIndex left(change->copy.mine.section("constraints"));
-  for (const pugi::xml_node old : crm::elements(change->copy.base.section("constraints")))
-    if (!call.quiet && left.holder(crm::attr(old, "id")).empty())
-      call.answer.text(fmt::format("Removing constraint: {}\n", printable(crm::attr(old, "id"))));
+  tell_removed(call, change->copy);
   return call.answer.finish();
 }
 
@@ -85,6 +90,11 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
       return call.answer.fail(exit_status::kError, possible.error().message);
   const auto change = crm::commit_unreviewed(workspace, std::move(document), requests);
   if (!change) return call.answer.fail(change.error());
+  tell_removed(call, change->copy);
+  if (const LocalTime now = local_time(call.context.now()); ban.lifetime && !call.quiet)
+    call.answer.text(fmt::format(  // pcs looks for these words.
+        "Migration will take effect until: {}\n",
+        iso_text(cib::rules::add_duration({epoch_seconds(now), now.utc_offset.count()}, *ban.lifetime))));
   if (bans && !call.quiet)
     call.err(fmt::format(
         "WARNING: {1} is now barred from {2} on {3}, even when no other node can take it.\n"

@@ -1,9 +1,11 @@
 #include "cli/pacemaker/restore.h"
 
 #include "admin/edit/agent_state.h"
+#include "admin/session/calling_agent.h"
 #include "admin/session/node_list.h"
 #include "base/text.h"
 #include "cib/agents/guarded_change.h"
+#include "cib/agents/kept_state.h"
 #include "cib/document/author.h"
 
 namespace systole::cli {
@@ -14,6 +16,29 @@ pugi::xml_node nodes_in(pugi::xml_node element) {
   if (std::string_view(element.name()) == "cib") element = element.child("configuration");
   if (std::string_view(element.name()) == "configuration") element = element.child("nodes");
   return std::string_view(element.name()) == "nodes" ? element : pugi::xml_node();
+}
+
+// crmsh sends a backup as an edit of the present configuration, which the daemon takes for intended. So of an
+// agent's state, its patch changes only what its command line names.
+void keep_state_from_crmsh(Session& session, cib::Op& op, std::vector<std::string>& warnings) {
+  const auto words = op.kind == cib::Op::Kind::kPatch ? calling_crmsh() : std::nullopt;
+  if (!words || session.place() != Session::Place::kLive || run_by_agent() ||
+      cib::may_restore_agents_state(op))
+    return;
+  const auto present = session.document();
+  if (!present) return;
+  cib::Document wanted = present->clone();
+  if (!cib::apply(wanted, op)) return;  // The daemon will say why.
+  const cib::AgentsParts kept = cib::keep_agents_state(*present, wanted, [&](const cib::PlacedPart& placed) {
+    return std::ranges::any_of(*words, [&](const std::string& word) {
+      return word == placed.part.name || word.starts_with(placed.part.name + "=") ||
+             word.ends_with("." + placed.part.name);
+    });
+  });
+  if (kept.empty()) return;
+  for (const cib::AgentsPart& each : kept) warnings.push_back(each.sentence());
+  op.xml = cib::diff(*present, wanted, false);
+  if (op.xml.empty()) op.xml = R"(<diff format="2"/>)";
 }
 
 }  // namespace
@@ -36,8 +61,9 @@ Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op) {
   return warnings;
 }
 
-Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_run,
+Result<std::string> send_and_warn(Session& session, cib::Op op, bool dry_run,
                                   std::vector<std::string>& warnings) {
+  keep_state_from_crmsh(session, op, warnings);
   using enum cib::Op::Kind;
   const bool replaces = op.kind == kReplace || op.kind == kPatch;
   const bool deletes = op.kind == kDelete || op.kind == kDeleteAll;

@@ -12,7 +12,7 @@ Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op);
 
 // Sends `op`, and appends to `warnings` the agents' state that it has replaced, and the entries of their
 // record that it has removed. The daemon replaces only such state as was edited on purpose.
-Result<std::string> send_and_warn(Session& session, const cib::Op& op, bool dry_run,
+Result<std::string> send_and_warn(Session& session, cib::Op op, bool dry_run,
                                   std::vector<std::string>& warnings);
 
 }  // namespace systole::cli

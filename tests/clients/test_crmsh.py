@@ -69,6 +69,25 @@ def debians_crmsh(suite, release, version):
             site.lab.exec("n1", "sh", "-c", "cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl",
                           input=SYSTEMCTL, check=True)
         run_steps(suite, site, f"crmsh {version}", "", version)
+        restore(suite, site, version)
+
+
+def restore(suite, site, version):
+    def agent_sets(value):
+        site.ok(f"OCF_RESOURCE_INSTANCE=db crm_attribute --type crm_config --set-name db-state --name db-copy -v {value}")
+
+    def stored():
+        return site.ok("crm_attribute --type crm_config --name db-copy -G -q").strip()
+
+    with suite.step(f"a restore through crmsh {version} keeps an agent's state, and a command that names the value sets it"):
+        site.ok("crm configure primitive db ocf:heartbeat:Dummy")
+        agent_sets("SYNC")
+        site.ok("crm configure save /tmp/backup.crm && crm resource param db set fake later")
+        agent_sets("DISCONNECT")
+        site.ok("crm configure load update /tmp/backup.crm")
+        expect(stored() == "DISCONNECT" and "later" not in site.ok("crm configure show db"), site.ok("crm configure show"))
+        site.ok("crm configure property db-state: db-copy=SYNC")
+        expect(stored() == "SYNC", stored())
 
 
 def crmsh_4(suite):

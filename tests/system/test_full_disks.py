@@ -35,6 +35,8 @@ def full_disks(suite):
             fill(lab, "n3")
             lab.start("n3")
             cluster.wait_online(*lab.names)
+        with suite.step("the history can be read on the node that has started on a full disk"):
+            expect(lab.exec("n3", "crm", "history", "log", check=True).stdout, "it is empty")
         with suite.step("the daemon of the serving node crashes and restarts: nobody is fenced, and the service is not stopped"):
             lab.kill_daemon("n1")
             wait_for(lambda: lab.ask("daemon", node="n1")["daemon"] is None, 10, "the daemon's end")

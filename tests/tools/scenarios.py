@@ -14,7 +14,7 @@ DIVIDED = ("tests/clients/test_health_alerts.py", "tests/fencing/test_two_node_r
            "tests/postgresql/test_hardships.py", "tests/postgresql/test_sickness.py",
            "tests/replicas/*", "tests/roll/test_bad_updates.py", "tests/roll/test_drills.py",
            "tests/roll/test_interruptions.py", "tests/system/test_corosync_provider.py", "tests/system/test_incidents.py",
-           "tests/system/test_links.py", "tests/upgrade/test_upgrade.py")
+           "tests/system/test_links.py", "tests/system/test_unasked_safety.py", "tests/upgrade/test_upgrade.py")
 # These scenarios are due more often than the rest of their scripts. Each is a job, and the rest is one more.
 APART = {"tests/web/test_browser.py": ["failover"], "tests/web/test_previews.py": ["members"],
          "tests/web/test_disruptions.py": ["disruptions"], "tests/sbd/test_disks.py": ["outage_and_fencing"],

@@ -1,6 +1,6 @@
 #include "web/api/agents.h"
 
-#include "admin/edit/agents.h"
+#include "admin/edit/advised_monitors.h"
 #include "admin/language/parse.h"
 #include "admin/language/xml.h"
 #include "base/secrets.h"
@@ -9,20 +9,14 @@
 namespace systole::web {
 namespace {
 
-// What is worth configuring of the agent's advice. Two monitors must differ in their intervals.
-Json advised_operations(const crm::Agent& agent) {
-  static const std::set<std::string> kConfigured = {"start", "stop", "monitor", "promote", "demote"};
-  std::set<std::pair<std::string, std::int64_t>> seen;
+// The other advised timeouts apply without being configured.
+Json advised_operations(const crm::Agent& agent, const cib::Document& document) {
   Json list = Json::array();
-  for (const crm::AgentAction& action : agent.actions) {
-    const bool recurs = action.name == "monitor";
-    const std::int64_t interval = recurs ? crm::parse_interval(action.attribute("interval")) : 0;
-    const bool says_something = recurs ? interval > 0 : !action.attribute("timeout").empty();
-    if (!kConfigured.contains(action.name) || !says_something || !seen.emplace(action.name, interval).second)
-      continue;
-    Json operation{{"name", action.name}, {"interval", recurs ? action.attribute("interval") : "0s"}};
-    for (const char* key : {"timeout", "role"})
-      if (!action.attribute(key).empty()) operation[key] = action.attribute(key);
+  for (const crm::AdvisedMonitor& monitor :
+       crm::advised_monitors(agent, crm::Configuration(document.root()))) {
+    Json operation{{"name", "monitor"}, {"interval", monitor.interval}};
+    if (!monitor.timeout.empty()) operation["timeout"] = monitor.timeout;
+    if (monitor.promoted) operation["role"] = "Promoted";
     list.push_back(std::move(operation));
   }
   return list;
@@ -56,6 +50,8 @@ Result<Json> agent_description(cli::Session& cluster, const std::string& name) {
   if (!xml) return fail(xml.error());
   auto agent = crm::parse_metadata(*xml, part("class"), part("provider"), part("type"));
   if (!agent) return fail(Errc::kInvalidConfig, "{}", agent.error().message);
+  const auto document = cluster.document();
+  if (!document) return fail(document.error());
   if (agent->agent_class == "stonith")
     for (crm::AgentParameter& option : crm::describe_options(cib::OptionScope::kFencing, "").parameters)
       if (agent->parameter(option.name) == nullptr) agent->parameters.push_back(std::move(option));
@@ -63,7 +59,7 @@ Result<Json> agent_description(cli::Session& cluster, const std::string& name) {
               {"summary", agent->shortdesc},
               {"description", agent->longdesc},
               {"parameters", parameters_json(agent->parameters)},
-              {"operations", advised_operations(*agent)},
+              {"operations", advised_operations(*agent, *document)},
               {"meta", parameters_json(crm::describe_options(cib::OptionScope::kResource, "").parameters)}};
 }
 

@@ -63,16 +63,6 @@ class MaskedObject {
   std::map<std::string, std::vector<std::string>> secrets_;  // By MaskSlot::key(), in the object's order.
 };
 
-std::string masked_definition(pugi::xml_node object, const crm::FormatOptions& options,
-                              const SecretNames& declared) {
-  if (!object) return {};
-  pugi::xml_document copy;
-  // Some kinds are known by their section.
-  const pugi::xml_node masked = copy.append_child(object.parent().name()).append_copy(object);
-  crm::Redactor().declare(declared).redact_tree(masked);
-  return crm::format_object(masked, options);
-}
-
 }  // namespace
 
 cib::Document Mask::masked(const cib::Document& document) {
@@ -92,16 +82,14 @@ void Mask::hide_in_exit_reasons(cib::Document& document) {
 }
 
 Json masked_difference(const cib::Document& before, const cib::Document& after, const SecretNames& declared) {
-  const crm::FormatOptions old_format{crm::referenced_ids(before.section("configuration"))},
-      new_format{crm::referenced_ids(after.section("configuration"))};
   Json list = Json::array();
-  for (const crm::ObjectChange& change : crm::object_changes(before, after))
+  for (const crm::ObjectChange& change : crm::object_changes(before, after, declared))
     list.push_back({{"object", change.object},
                     {"change", !change.old_node   ? "added"
                                : !change.new_node ? "removed"
                                                   : "changed"},
-                    {"before", masked_definition(change.old_node, old_format, declared)},
-                    {"after", masked_definition(change.new_node, new_format, declared)}});
+                    {"before", change.before},
+                    {"after", change.after}});
   return list;
 }
 

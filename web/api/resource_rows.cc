@@ -31,6 +31,7 @@ std::string state_on_node(const ResourceStatus& instance) {
   if (condition == kLost) return "unclean";
   if (instance.blocked) return "blocked";
   if (condition == kFailed || instance.failed) return "failed";
+  if (condition == kEnded) return "ended";
   const std::string state = lower_case(instance.role_text());
   return state == "stopped" || state == "unknown" ? "" : state;
 }

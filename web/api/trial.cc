@@ -6,6 +6,7 @@
 #include "admin/checks/judge.h"
 #include "admin/checks/validation.h"
 #include "admin/findings/config/configuration.h"
+#include "admin/language/format.h"
 #include "admin/operations/disruption/side_effects.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
@@ -297,7 +298,7 @@ Error Trial::refusal(const Error& error) {
 std::string Trial::subject() const {
   std::string text = request_;
   for (const crm::ObjectChange& each : crm::object_changes(change_.copy.base, change_.copy.mine))
-    text += fmt::format("\n{}\n{}", each.object, each.before);
+    text += fmt::format("\n{}\n{}", each.object, each.old_node ? crm::format_object(each.old_node) : "");
   // A node that has restarted or rejoined since is not the one that the user chose to fence, or saw to be
   // off.
   const auto add_life = [&](const auto* order) {

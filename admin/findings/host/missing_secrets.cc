@@ -99,7 +99,14 @@ std::vector<Finding> secret_findings(Session& session, const cib::Document& docu
       }
     }
   }
-  if (findings.empty() && !secrets.empty())
+  if (!findings.empty() || secrets.empty()) return findings;
+  if (const auto transport = check_secret_transport(session);
+      !transport && transport.error().code == Errc::kDenied)
+    findings.push_back(
+        {Finding::Grade::kNote, "secrets",
+         "they are intact on all members, but were not compared, because Corosync does not encrypt",
+         "set totem.crypto_cipher in corosync.conf"});
+  else
     findings.push_back({Finding::Grade::kGood, "secrets", "they are intact and the same on all members", ""});
   return findings;
 }

@@ -12,10 +12,14 @@
 #include "admin/operations/operations.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
+#include "base/shell_quoted.h"
 #include "cib/document/values.h"
 #include "cib/reading/roll.h"
+#include "cib/rules/properties.h"
 #include "ipc/systole.pb.h"
+#include "pengine/analysis/verdict/left_services.h"
 #include "report/format/output.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::crm {
 namespace {
@@ -55,6 +59,16 @@ std::vector<Kind> orders_of(const Disruption& disruption) {
   for (const Order& order : disruption.orders)
     if (const Kind* each = std::get_if<Kind>(&order)) found.push_back(*each);
   return found;
+}
+
+// Without fencing, the scheduler takes it that nothing runs on an absent node. Its history still tells.
+pengine::ClusterStatus status_with_fencing(const cib::Document& document, WallTime now) {
+  const cib::Document copy = document.clone();
+  for (const pugi::xpath_node& found :
+       copy.section("crm_config")
+           .select_nodes("*/nvpair[@name='stonith-enabled' or @name='fencing-enabled']"))
+    found.parent().remove_child(found.node());
+  return pengine::cluster_status(copy, local_time(now));
 }
 
 class DisruptionCheck {
@@ -133,11 +147,54 @@ class DisruptionCheck {
     stops_something_ = effects.stops_something;
     waits_for_fencing_ = effects.needs_fencing;
     const std::string cause = effects.loses_quorum ? add_lost_quorum() : "";
+    check_abandoned();
+    check_absent_remotes();
     for (const std::string& node : effects.fenced)
-      if (!absent_.contains(node) || leaving_.contains(node))
+      if ((!absent_.contains(node) || leaving_.contains(node)) &&
+          !std::ranges::contains(result_.abandoned, node))
         add(HarmGrade::kWrong, HarmKind::kUnclean, node, node + " will be fenced because of this");
     if (restarts()) result_.refusal = held_restart(live_, disruption_);
     for (cli::Finding& outage : effects.outages) add_outage(std::move(outage), cause);
+  }
+
+  void check_abandoned() {
+    if (disruption_.changed == nullptr || std::ranges::all_of(info_.nodes, &cli::ClusterInfo::Node::member))
+      return;
+    const auto before = status_with_fencing(live_, now_), after = status_with_fencing(after_, now_);
+    for (const pengine::NodeStatus& node : before.nodes) {
+      if (!pengine::has_left_services(before, node) || absent_.contains(node.name)) continue;
+      const auto then = std::ranges::find(after.nodes, node.name, &pengine::NodeStatus::name);
+      if (then == after.nodes.end() || !then->unclean) continue;
+      result_.abandoned.push_back(node.name);
+      const bool fences = cib::ClusterProperties(after_.root(), local_time(now_)).flag("stonith-enabled");
+      add(HarmGrade::kWrong, fences ? HarmKind::kUnclean : HarmKind::kRanTwice, node.name,
+          fmt::format("{} was stopped in maintenance and has left services running, so {}", node.name,
+                      fences ? "it will be fenced because of this" : "they can be started a second time"),
+          fmt::format("start the cluster there first, or make sure that the node is off and run: "
+                      "stonith_admin --confirm {}",
+                      shell_quoted(node.name)));
+    }
+  }
+
+  // The cluster does not connect during a maintenance, so it cannot know whether such a node is back.
+  void check_absent_remotes() {
+    const auto is_absent_remote = [](const pengine::NodeStatus& node) {
+      return node.kind == pengine::NodeStatus::Kind::kRemote && !node.online;
+    };
+    if (disruption_.changed == nullptr || std::ranges::none_of(node_states(live_), is_absent_remote)) return;
+    const auto before = pengine::cluster_status(live_, local_time(now_)),
+               after = pengine::cluster_status(after_, local_time(now_));
+    const auto is_managed = [](const pengine::ClusterStatus& status, const std::string& connection) {
+      const auto* found = cli::find_status(status.resources, connection);
+      return found != nullptr && found->managed;
+    };
+    for (const pengine::NodeStatus& node : before.nodes)
+      if (is_absent_remote(node) && node.resources_running > 0 && after.properties.fencing &&
+          !is_managed(before, node.name) && is_managed(after, node.name))
+        add(HarmGrade::kWrong, HarmKind::kUnclean, node.name,
+            node.name +
+                " has left services running and is not connected. It will be fenced unless its daemon runs "
+                "again");
   }
 
   // Returns the finding's identity if the loss explains outages.

@@ -53,6 +53,9 @@ struct Assessment {
   // confirmation with `unless_on`. It is not repeated among the findings. The request itself can lift it:
   // Move::may_stop and StartWithout::ignore_power.
   std::optional<cli::Finding> refusal = {};
+  // These nodes were stopped in maintenance and have left services running, and the change ends that
+  // maintenance. Each has a finding, of the kind kUnclean or, without fencing, kRanTwice.
+  Words abandoned = {};
 
   bool has_harm() const;
   const cli::Finding* first(cli::Finding::Kind kind) const;  // Of the harms; null if there is none.

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "admin/edit/advised_monitors.h"
 #include "admin/findings/outage.h"
 #include "admin/operations/roll/roll_plan.h"
 #include "admin/state/running.h"
@@ -35,6 +36,12 @@ bool only_measures(const cib::Document& document, pugi::xml_node primitive) {
 // Of its most frequent monitor on the node, with the time that it takes.
 Milliseconds monitor_time(const cib::Document& document, const std::string& resource,
                           const std::string& node) {
+  // The cluster's own watch for crashes would take the kill for an orderly end.
+  const pugi::xml_node primitive = cib::find_resource(document, resource);
+  const pugi::xml_node model =
+      document.section("resources")
+          .find_child_by_attribute("template", "id", primitive.attribute("template").value());
+  if (primitive && !crm::names_monitor(primitive) && !crm::names_monitor(model)) return {};
   std::optional<std::int64_t> least;
   for (const pugi::xml_node history :
        cib::node_state(document, node).child("lrm").child("lrm_resources").children())

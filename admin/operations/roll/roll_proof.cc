@@ -80,6 +80,9 @@ bool has_setting(const cib::Document& document, pugi::xml_node monitor, const ch
 // A monitor whose failure the cluster ignores has a result too.
 bool counts_as_working(const pengine::InstanceVerdict& verdict, const cli::Tolerance& tolerance) {
   using Kind = cli::Finding::Kind;
+  // After a bad update, a server may print its usage and exit with 0. Only a person knows that it is a job.
+  if (verdict.condition == pengine::Condition::kEnded)
+    return std::ranges::contains(tolerance.ignored, Kind::kUnmonitored);
   if (verdict.condition != pengine::Condition::kFailed)
     return verdict.condition == pengine::Condition::kWorking;
   return std::ranges::contains(tolerance.ignored, verdict.fails_check ? Kind::kDegraded : Kind::kBadUpdate);

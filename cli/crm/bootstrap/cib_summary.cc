@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "admin/edit/first_defaults.h"
 #include "base/text.h"
 #include "cib/rules/resolver.h"
 #include "cli/tool/output.h"
@@ -80,6 +81,18 @@ std::string connection_resource(const std::string& name, const std::string& serv
   std::ostringstream text;
   xml.print(text);
   return text.str();
+}
+
+// The set has the id that `crm configure rsc_defaults` uses, so that a later value replaces this one.
+std::optional<cib::Op> first_defaults_op(const cib::Document& document) {
+  if (document.section("resources").first_child() || document.section("rsc_defaults").first_child())
+    return {};
+  return cib::Op{.kind = cib::Op::Kind::kModify,
+                 .section = "rsc_defaults",
+                 .xml = fmt::format(R"(<meta_attributes id="rsc-options"><nvpair id="{}" )"
+                                    R"(name="resource-stickiness" value="1"/></meta_attributes>)",
+                                    kInitialStickiness),
+                 .allow_create = true};
 }
 
 }  // namespace systole::crm::bootstrap

@@ -383,6 +383,7 @@ class FakeHost final : public Host {
     site_.sbd_timeout = timeout;
     return {};
   }
+  Result<void> set_first_defaults() override { return {}; }
   Result<void> ask_for_watchdog(std::int64_t timeout) override {
     site_.watchdog_timeout = timeout;
     return {};

@@ -150,6 +150,7 @@ class Host {
   virtual Result<bool> conf_differs() = 0;  // corosync.conf on the disk is not the one in use.
   virtual Result<std::vector<std::string>> members_with_device_vote() = 0;
   virtual Result<CibSummary> cib() = 0;
+  virtual Result<void> set_first_defaults() = 0;                  // As first_defaults_op().
   virtual Result<void> reload() = 0;                              // corosync.conf, on all members.
   virtual Result<void> forget_node(const std::string& name) = 0;  // Deletes a stopped node from the CIB.
 

@@ -171,6 +171,7 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
   if (auto voted = wait_for_arbitrator(op, here, *conf); !voted) return voted;
   if (auto formed = wait_until_formed(op, here, *conf); !formed) return formed;
   if (auto enabled = set_enabled(op, here, true); !enabled) return enabled;
+  if (auto set = here.host->set_first_defaults(); !set) return set;
   for (Machine* other : *others)
     if (auto added = add_node(op, *other, here, {}, ""); !added) return added;
   if (request.arbitrator) {

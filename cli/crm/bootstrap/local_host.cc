@@ -214,6 +214,9 @@ class LocalHost final : public Host {
   Result<void> add_sbd_device(std::int64_t timeout) override {
     return change_cib(sbd_device_op, Seconds(timeout));
   }
+  Result<void> set_first_defaults() override {
+    return change_cib([](const cib::Document& document, Seconds) { return first_defaults_op(document); }, {});
+  }
   Result<void> ask_for_watchdog(std::int64_t timeout) override {
     return change_cib(watchdog_timeout_op, Seconds(timeout));
   }

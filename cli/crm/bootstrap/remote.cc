@@ -76,6 +76,7 @@ class RemoteHost final : public Host {
     return call<std::string>("find_watchdog", device_or_driver);
   }
   Result<void> add_sbd_device(std::int64_t timeout) override { return call<void>("add_sbd_device", timeout); }
+  Result<void> set_first_defaults() override { return call<void>("set_first_defaults"); }
   Result<void> ask_for_watchdog(std::int64_t timeout) override {
     return call<void>("ask_for_watchdog", timeout);
   }
@@ -190,6 +191,7 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "write_sbd_header") return run_method(host, &Host::write_sbd_header, in);
   if (method == "find_watchdog") return run_method(host, &Host::find_watchdog, in);
   if (method == "add_sbd_device") return run_method(host, &Host::add_sbd_device, in);
+  if (method == "set_first_defaults") return run_method(host, &Host::set_first_defaults, in);
   if (method == "ask_for_watchdog") return run_method(host, &Host::ask_for_watchdog, in);
   if (method == "sbd_readers") return run_method(host, &Host::sbd_readers, in);
   if (method == "enlist") return run_method(host, &Host::enlist, in);

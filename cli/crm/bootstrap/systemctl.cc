@@ -38,9 +38,11 @@ Result<UnitState> query_unit(const std::string& name) {
               "--property=Id,LoadState,ActiveState,SubState,UnitFileState,Job,WantedBy,RequiredBy", "--",
               name})
       .transform([&](const std::string& properties) {
-        // pacemaker.service may be a link to our own unit, for scripts that know only that name.
-        const bool ours = ("\n" + properties).find(fmt::format("\nId={}\n", kUnit)) != std::string::npos;
-        return ours && name != kUnit ? UnitState{} : parse_unit_state(properties);
+        // Pacemaker's names may be links to our own units, for scripts that know only those names.
+        const auto is_alias_of = [&](std::string_view own) {
+          return name != own && ("\n" + properties).contains(fmt::format("\nId={}\n", own));
+        };
+        return is_alias_of(kUnit) || is_alias_of(kRemoteUnit) ? UnitState{} : parse_unit_state(properties);
       });
 }
 

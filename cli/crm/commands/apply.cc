@@ -206,17 +206,18 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
 }
 
 std::string outcome_json(const WorkingCopy& copy, const ApplyRequest& request, const Remarks& remarks,
-                         bool predictable, WallTime now) {
+                         bool predictable, WallTime now, const SecretNames& declared) {
   const auto definition = [](const std::string& text) {
     return text.empty() ? cli::OrderedJson() : cli::OrderedJson(text);
   };
   cli::OrderedJson json{{"changed", copy.changed()}, {"dry_run", request.dry_run}};
-  std::vector<ObjectChange> changes = object_changes(copy.base, copy.mine);
+  std::vector<ObjectChange> changes = object_changes(copy.base, copy.mine, declared);
   changes.insert(changes.end(), remarks.reordered.begin(), remarks.reordered.end());
   json["changes"] = cli::json_array(changes, [&](const ObjectChange& change) {
     return cli::OrderedJson{{"object", change.object},
                             {"before", definition(change.before)},
-                            {"after", definition(change.after)}};
+                            {"after", definition(change.after)},
+                            {"password_changes", change.password_changes}};
   });
   json["kept"] = remarks.kept;
   for (const KeptMark& each : remarks.marked)
@@ -242,9 +243,11 @@ std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyReque
   const auto info = shell.cluster_info();
   const WallTime now = shell.context().now();
   const bool partial = info && info->partial_view;
-  if (request.json) return outcome_json(copy, request, remarks, has_status(copy.mine) && !partial, now);
+  const SecretNames declared = copy.changed() ? shell.private_parameters(copy) : SecretNames();
+  if (request.json)
+    return outcome_json(copy, request, remarks, has_status(copy.mine) && !partial, now, declared);
   std::string text = cli::printable_lines(difference_text(remarks.reordered));
-  if (copy.changed()) text += preview_text(copy.base, copy.mine, now, partial) + '\n';
+  if (copy.changed()) text += preview_text(copy.base, copy.mine, now, partial, declared) + '\n';
   for (const std::string& what : remarks.kept)
     text += fmt::format("Kept, although the file lacks it: {}\n", cli::printable(what));
   for (const std::string& what : remarks.not_applied)
@@ -268,7 +271,8 @@ std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyReque
 
 bool would_commit(Shell& shell, const WorkingCopy& copy, Scrutiny scrutiny) {
   if (!shell.report(review(shell, copy.base, copy.mine, scrutiny), &copy)) return false;
-  warn_of(shell, {.changed = &copy.mine}, &copy.base);
+  const Disruption disruption{.changed = &copy.mine};
+  if (!is_allowed(shell, disruption, warn_of(shell, disruption, &copy.base))) return false;
   const auto allowed = would_accept(**shell.session(), copy.base, copy.mine);
   return allowed ? shell.report(*allowed) : shell.error(allowed.error());
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "admin/edit/advised_monitors.h"
 #include "admin/edit/agents.h"
 #include "admin/edit/follow.h"
 #include "admin/edit/select.h"
@@ -116,6 +117,24 @@ bool put_values(Shell& shell, const Object& object, std::vector<SetValue> values
   });
 }
 
+// The words for the monitors of a new primitive that names none. The commit tells of an agent that is
+// missing.
+Words missing_monitors(Shell& shell, const Configuration& configuration, pugi::xml_node primitive) {
+  const pugi::xml_node model =
+      primitive.attribute("template") ? configuration.find(attr(primitive, "template")) : primitive;
+  if (!model || names_monitor(primitive) || names_monitor(model)) return {};
+  const auto& agent = shell.agent(std::string(attr(model, "class")), std::string(attr(model, "provider")),
+                                  std::string(attr(model, "type")));
+  Words words;
+  if (!agent && shell.options().force && attr(model, "class") != "stonith")
+    shell.warn(fmt::format("{} gets no monitor, because its agent cannot be asked on this node",
+                           object_id(primitive)));
+  if (agent)
+    for (const AdvisedMonitor& monitor : advised_monitors(*agent, configuration))
+      words.append_range(monitor.words());
+  return words;
+}
+
 }  // namespace
 
 bool run_define(Shell& shell, const Invocation& call) {
@@ -129,10 +148,16 @@ bool run_define(Shell& shell, const Invocation& call) {
   Words words = call.args;
   words.insert(words.begin(), std::string(call.command.name));
   std::size_t words_left = std::string::npos;
-  const auto object =
-      call.command.name == "xml" ? parse_statement(call.raw) : parse_object(words, &words_left);
+  auto object = call.command.name == "xml" ? parse_statement(call.raw) : parse_object(words, &words_left);
   if (!object) return shell.error_at_word(words_left, object.error().message);
   Configuration configuration((*copy)->mine.root());
+  const Words monitors =
+      call.command.name == "primitive" ? missing_monitors(shell, configuration, object->node()) : Words();
+  if (!monitors.empty()) {
+    words.append_range(monitors);
+    object = parse_object(words);
+    if (!object) return shell.error(object.error());
+  }
   if (!(*copy)->index) (*copy)->index.emplace(configuration.node());
   const std::string line = shell.line_number() > 0 ? std::to_string(shell.line_number()) : "";
   Notes warnings;
@@ -148,6 +173,9 @@ bool run_define(Shell& shell, const Invocation& call) {
   if (auto put = configuration.put(*object, Configuration::Put::kCreate, *(*copy)->index); !put)
     return shell.error(put.error());
   note_origin(**copy, *object, line);
+  if (!monitors.empty())
+    shell.info(
+        fmt::format("{} gets what its agent advises: {}", object_id(object->node()), join(monitors, " ")));
   Successors containers;
   add_members(object->node(), containers);
   const Words notes = redirect_all(configuration.section("constraints"), containers);
@@ -178,15 +206,8 @@ bool run_show(Shell& shell, const Invocation& call) {
       return shell.error(fmt::format("object {} does not exist", selection.filters[0]));
   // What is on a screen gets pasted into tickets. Scripts and backups read a pipe or a file, and need the
   // values.
-  if (selection.obscured.empty() && shell.context().console->terminal()) {
-    const pugi::xml_node configuration = (*copy)->mine.section("configuration");
-    const SecretNames declared = shell.private_parameters(configuration);
-    SecretNames secret;
-    walk(configuration, [&](pugi::xml_node pair) {
-      if (is_secret_name(attr(pair, "name"), declared)) secret.emplace(attr(pair, "name"));
-    });
-    selection.obscured.assign(secret.begin(), secret.end());
-  }
+  if (selection.obscured.empty() && shell.context().console->terminal())
+    selection.redacted = shell.private_parameters((*copy)->mine.section("configuration"));
   auto text = show_selection(**copy, selection, shell.options().sort);
   if (!text) return shell.error(text.error());
   const bool colour = shell.options().colour &&

@@ -4,6 +4,7 @@
 
 #include "admin/changes/dropped.h"
 #include "admin/edit/agent_state.h"
+#include "admin/edit/redactor.h"
 #include "admin/language/xml.h"
 #include "admin/session/host.h"
 #include "admin/session/notices.h"
@@ -106,6 +107,18 @@ Result<std::string> dropped_patch(const cli::DroppedChange& change) {
   return cib::diff(*before, *after, false);
 }
 
+std::string patch_for_people(Shell& shell, const std::string& patch) {
+  const auto tree = cib::parse_xml(patch, cib::kMaxWritten);
+  if (!tree) return "(it cannot be shown: " + cli::printable(tree.error().message) + ")";
+  Redactor redactor;
+  redactor.declare(shell.private_parameters(tree->document_element()));
+  if (const auto present = shell.fresh_document())
+    redactor.declare(shell.private_parameters(present->section("resources")));
+  const bool has_secrets = !redactor.redact_tree(tree->document_element()).empty();
+  return cli::printable_lines(has_secrets ? cib::to_xml(tree->document_element())
+                                          : redactor.redact_text(patch));
+}
+
 std::string history_time(Shell& shell, std::int64_t unix_seconds) {
   const WallTime when{Seconds(unix_seconds)};
   return zoned_text(shell.context().console->terminal() ? local_time(when) : LocalTime(when));
@@ -126,7 +139,7 @@ bool run_dropped(Shell& shell, const Invocation& call) {
     if (call.args.empty()) continue;
     const auto patch = dropped_patch(change);
     if (!patch) return shell.error(patch.error());
-    shell.out(*patch + '\n');
+    shell.out(patch_for_people(shell, *patch) + '\n');
   }
   return true;
 }

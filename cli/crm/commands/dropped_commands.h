@@ -19,4 +19,7 @@ bool run_dismiss(Shell& shell, const Invocation& call);
 // The change as a patch.
 Result<std::string> dropped_patch(const cli::DroppedChange& change);
 
+// A patch of the configuration without passwords and control characters.
+std::string patch_for_people(Shell& shell, const std::string& patch);
+
 }  // namespace systole::crm

@@ -252,7 +252,9 @@ class ReportCollector {
       if (const auto file = scratch.write(fmt::format("{}/{}", top, name), bytes); !file)
         return fail(file.error());
     files_["description.txt"] = fmt::format(
-        "Report of {}, made at {}.\nSecrets are replaced by {}. Of a log file it has the last 16 MiB.\n{}",
+        "Report of {}, made at {}.\nSecrets are replaced by {}. No program can know every way to write a "
+        "password, so look through these files before you pass them on.\nOf a log file it has the last 16 "
+        "MiB.\n{}",
         cli::host_name(), utc_text(shell_.context().now()), kObscured, missing_);
     for (auto& [name, text] : files_)
       if (const auto file =

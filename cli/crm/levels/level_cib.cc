@@ -5,6 +5,7 @@
 #include "admin/session/host.h"
 #include "cib/document/saved.h"
 #include "cib/ops/ops.h"
+#include "cli/crm/commands/dropped_commands.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
@@ -142,6 +143,8 @@ Result<cib::Document> read_shadow(Shell& shell, const std::string& name) {
 void ask_as(Shell& shell, Shell& other) {
   other.ask_line = shell.ask_line;
   other.typed = shell.can_ask() && !shell.options().force;
+  other.options().may_fence = shell.options().may_fence;
+  other.options().may_run_twice = shell.options().may_run_twice;
 }
 
 bool replace_in_cluster(Shell& shell, const cib::Document* base, const cib::Document& shadow) {
@@ -220,7 +223,7 @@ bool run_diff(Shell& shell, const Invocation& call) {
   root.insert_copy_before(shadow->section("configuration"), old);
   root.remove_child(old);
   const std::string patch = cib::diff(*live, wanted, false);
-  shell.out(patch.empty() ? std::string{} : patch + '\n');
+  shell.out(patch.empty() ? std::string{} : patch_for_people(shell, patch) + '\n');
   return true;
 }
 

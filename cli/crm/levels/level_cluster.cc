@@ -70,6 +70,7 @@ bool has_joined_others(cli::Session& session, const cli::ClusterInfo& info, Wall
 }
 
 // The first node of a cold start succeeds with a warning, because a script may start the next one only then.
+// A node that has left services running is no such node: the others would fence it when the maintenance ends.
 bool run_wait_for_startup(Shell& shell, const Invocation& call) {
   Duration most = kStartupTimeout;
   if (call.args.size() > 1) return shell.usage(call);
@@ -92,7 +93,14 @@ bool run_wait_for_startup(Shell& shell, const Invocation& call) {
       if (has_joined_others(**session, *info, now)) return true;
       if (!started) started = now;
       const auto patience = std::max<Duration>(kPatienceForOthers, Milliseconds(info->silence_limit_ms));
-      if (now >= end || now - *started >= patience) {
+      // A node that has quorum by itself manages what it has left.
+      const bool must_join = info->has_services && !info->quorate;
+      if (must_join && now >= end)
+        return shell.error(
+            "this node has left services running, and has not joined other nodes that have quorum. Do not "
+            "end "
+            "the maintenance until it has. See: crm status");
+      if (!must_join && (now >= end || now - *started >= patience)) {
         shell.warn("this node has started, but has not joined other nodes that have quorum. See: crm status");
         return true;
       }
@@ -363,7 +371,7 @@ constexpr Command kCommands[] = {
      .brief = "wait until this node has joined",
      .help =
          "Waits at most TIME (60s). A node that finds no other nodes with quorum within 20s, as in a cold\n"
-         "start, counts as started, with a warning.",
+         "start, counts as started, with a warning. It fails if it has left services running.",
      .run = run_wait_for_startup},
     {.name = "reload",
      .usage = "",

@@ -18,13 +18,13 @@ constexpr Command kCommands[] = {
          "[<name>=<value>...]...]",
      .brief = "define a resource",
      .help = "A resource: something that the cluster starts, monitors and stops through an agent.\n\n"
-             "  primitive WebIP ocf:heartbeat:IPaddr2 params ip=192.0.2.10 cidr_netmask=24 op monitor "
-             "interval=10s\n"
+             "  primitive WebIP ocf:heartbeat:IPaddr2 params ip=192.0.2.10 cidr_netmask=24\n"
              "  primitive WebSite lsb:httpd\n\n"
              "params go to the agent (`ra info AGENT` lists them), meta to the cluster (target-role, "
              "is-managed,\n"
              "resource-stickiness, migration-threshold…), op says how often and how long (monitor "
              "interval=10s timeout=20s).\n"
+             "Without op monitor, it gets the monitor that its agent advises.\n"
              "The prefix ocf:heartbeat: and the keyword params may be omitted.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kAgent, Arg::kDefinition}},

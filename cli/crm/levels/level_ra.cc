@@ -160,7 +160,7 @@ bool run_validate(Shell& shell, const Invocation& call) {
   if (!agent) return shell.error(agent.error());
   std::vector<pugi::xml_node> sets;
   for (const auto set : node.children("instance_attributes")) sets.push_back(set);
-  const auto checked = check_resource(node, sets, *agent, "20s");
+  const auto checked = check_resource(node, sets, *agent, kAdviceApplies);
   for (const auto& message : checked.warnings) shell.warn(message);
   for (const auto& message : checked.errors) shell.error(message);
   if (!checked.errors.empty()) return false;

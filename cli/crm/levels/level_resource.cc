@@ -6,6 +6,7 @@
 #include "admin/language/xml.h"
 #include "admin/session/document_session.h"
 #include "admin/state/running.h"
+#include "base/advised_timeouts.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
@@ -41,7 +42,8 @@ constexpr char kTargetRole[] = "target-role", kIsManaged[] = "is-managed";
 constexpr char kStarted[] = "Started", kStopped[] = "Stopped", kPromoted[] = "Promoted",
                kUnpromoted[] = "Unpromoted";
 constexpr char kTrue[] = "true", kFalse[] = "false";
-constexpr Seconds kStopPatience{300};  // Then a restart gives the roles back, and fails.
+// Then a restart gives the roles back, and fails.
+constexpr Seconds kStopPatience = kLongestAdvisedTimeout + Seconds(60);
 
 // Judges one half of a restart. Work that the DC has left undone is an error only if it includes that half.
 bool check_restart_half(Shell& shell, const Words& ids, bool running) {

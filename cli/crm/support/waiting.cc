@@ -3,7 +3,9 @@
 #include <chrono>
 #include <utility>
 
+#include "base/advised_timeouts.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/verdict/slow_actions.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/fencing_words.h"
@@ -50,6 +52,15 @@ std::string awaited_text(cli::Session& session, WallTime now) {
                           : fmt::format("the DC {} to finish its work", info->dc);
 }
 
+// Whether the DC waits for an action that is still within its timeout.
+bool has_action_in_time(cli::Session& session, WallTime now) {
+  const auto document = session.document();
+  return document &&
+         document->section("status").child(pengine::kSlowActionList).find_child([&](pugi::xml_node action) {
+           return action.attribute("until").as_llong() > epoch_seconds(now);
+         });
+}
+
 }  // namespace
 
 void WaitReporter::report() {
@@ -66,8 +77,11 @@ Result<void> wait_idle_and_report(Shell& shell, Seconds limit) {
   for (const auto end = std::chrono::steady_clock::now() + limit;; reporter.report()) {
     auto idle = (*shell.session())->wait_idle(kReportEvery);
     if (idle || idle.error().code != Errc::kTimeout) return idle;
-    if (std::chrono::steady_clock::now() >= end)
-      return fail(Errc::kTimeout, "no result within {} s; the operation may still complete", limit.count());
+    if (const auto now = std::chrono::steady_clock::now();
+        now >= end + kLongestAdvisedTimeout ||
+        (now >= end && !has_action_in_time(**shell.session(), shell.context().now())))
+      return fail(Errc::kTimeout, "no result within {} s; the operation may still complete",
+                  (now - end + limit) / Seconds(1));
   }
 }
 

@@ -19,7 +19,8 @@ class WaitReporter {
   std::string said_;
 };
 
-// As Session::wait_idle(), with a report every two seconds.
+// As Session::wait_idle(), with a report every two seconds. It waits longer for an action that is within its
+// timeout.
 Result<void> wait_idle_and_report(Shell& shell, Seconds limit);
 
 }  // namespace systole::crm

@@ -21,6 +21,8 @@ struct Conversion {
   // state.
   pugi::xml_document status = {};
   std::vector<std::string> errors = {}, warnings = {}, notes = {};  // Errors yield to --force.
+  // Errors that foresee a fencing, and a service that runs twice. Each kind yields only to its own option.
+  std::vector<std::string> fencings = {}, doublings = {};
 };
 
 // `members` is corosync.conf's node list; empty: it is not known, and Pacemaker's list is kept.

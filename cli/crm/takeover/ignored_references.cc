@@ -73,7 +73,7 @@ void remove_ignored_references(const cib::Document& pacemaker, Conversion& conve
                                          attr(reference, "id-ref"), attr(reference.parent(), "id"));
     const pugi::xml_node part = part_without_effect(reference, is_3);
     if (!is_known || !part || has_other_users(pacemaker, reference, part)) {
-      conversion.errors.push_back(
+      conversion.doublings.push_back(
           fact +
           ". Systole would follow it, so a probe could miss a running service, which would then start twice. "
           "Replace it "

@@ -19,9 +19,9 @@ void check_sbd_disk(const SbdHost& host, membership::Provider provider, Moment m
       "without sbd the fencing device {} reports success although the node keeps running", device);
   const bool runs_with_systole = host.running && !host.apart;
   if (provider != membership::Provider::kCorosync && !(moment == Moment::kAfterSwitch && runs_with_systole))
-    conversion.errors.push_back(fmt::format("sbd stops with Corosync, and {}. {}", harm, kKeepCorosync));
+    conversion.doublings.push_back(fmt::format("sbd stops with Corosync, and {}. {}", harm, kKeepCorosync));
   else if (!runs_with_systole)
-    conversion.errors.push_back(fmt::format(
+    conversion.doublings.push_back(fmt::format(
         "sbd {}, and {}. On all nodes, run: systemctl add-requires systole.service sbd.service",
         host.running ? "is not required by systole.service" : "is not running on this node", harm));
   conversion.notes.emplace_back("Only this node's sbd was checked. Run this with --dry-run on every node");

@@ -103,7 +103,7 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
   Words users = cli::lock_manager_users(conversion.document);
   if (users.empty() && running) users.emplace_back("This host");  // Its dlm_controld is not the cluster's.
   if (users.empty()) return;
-  conversion.errors.push_back(
+  conversion.fencings.push_back(
       fmt::format("{} {} DLM, and stopping Corosync while DLM runs gets the nodes fenced. {}",
                   fmt::join(users, ", "), users.size() == 1 ? "needs" : "need", kKeepCorosync));
 }
@@ -147,17 +147,24 @@ std::size_t count_primitives(const cib::Document& document) {
   return document.section("resources").select_nodes(".//primitive").size();
 }
 
-// Tells all that was found. False: there are errors, and no --force.
+// Tells all that was found. False: there is an error that no option overrides.
 bool tell_findings(Shell& shell, const Conversion& conversion) {
   for (const std::string& note : conversion.notes) shell.info(cli::printable(note));
   for (const std::string& warning : conversion.warnings) shell.warn(cli::printable(warning));
-  for (const std::string& error : conversion.errors) {
-    if (shell.options().force)
-      shell.warn(cli::printable(error));
-    else
-      shell.error(cli::printable(error));
-  }
-  return conversion.errors.empty() || shell.options().force;
+  bool fits = true;
+  const auto tell = [&](const Words& errors, bool overridden, const char* option) {
+    fits = fits && (errors.empty() || overridden);
+    for (const std::string& error : errors) {
+      if (overridden)
+        shell.warn(cli::printable(error));
+      else
+        shell.error(fmt::format("{} (crm {} overrides this)", cli::printable(error), option));
+    }
+  };
+  tell(conversion.errors, shell.options().force, "--force");
+  tell(conversion.fencings, shell.options().may_fence, "--may-fence");
+  tell(conversion.doublings, shell.options().may_run_twice, "--may-run-twice");
+  return fits;
 }
 
 bool dry_run(Shell& shell, cib::Document pacemaker, bool own_arbitrator) {
@@ -186,7 +193,7 @@ void check_cluster(const cib::Document& current, const Members& members, Convers
         "This cluster has resources already. The import would replace its whole configuration");
   for (const cli::ClusterInfo::Node& node : members) {
     if (!node.member)
-      conversion.errors.push_back(
+      conversion.fencings.push_back(
           fmt::format("Node {} has not joined, and would be fenced. Stop Pacemaker there as on this node, "
                       "and start Systole",
                       node.name));
@@ -312,8 +319,7 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
   check_cluster(*current, info->nodes, *conversion);
   if (info->device_votes > 0 && !info->device_casts) check_arbitrator(shell.context().paths, *conversion);
   check_host(shell.context().paths, Moment::kAfterSwitch, *conversion);
-  if (!tell_findings(shell, *conversion))
-    return shell.error("Nothing was imported; crm --force overrides this");
+  if (!tell_findings(shell, *conversion)) return shell.error("Nothing was imported");
   WorkingCopy copy{std::move(*current), conversion->document.clone()};
   if (!commit_copy(shell, copy, shell.options().force, true)) return false;
   shell.forget_working();

@@ -9,7 +9,7 @@ export type Tone = "good" | "warn" | "bad" | "info" | "idle";
 const LOOKS: [Tone, IconName, string][] = [
   ["good", "check", "started online up succeeded unpromoted streaming"],
   ["good", "star", "promoted primary"],
-  ["idle", "stop", "stopped cancelled"],
+  ["idle", "stop", "stopped cancelled ended"],
   ["info", "clock", "pending starting stopping migrating promoting demoting shutdown"],
   ["info", "clock", "recovering connecting rewinding copying"],
   ["warn", "half", "partial degraded"],
