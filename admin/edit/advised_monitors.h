@@ -8,6 +8,9 @@ namespace systole::crm {
 
 inline constexpr std::string_view kAddAdvisedMonitors = "add-advised-monitors";  // A cluster property.
 
+// The id of such a monitor has this in it, so that `crm configure monitor` can take its place.
+inline constexpr std::string_view kAdvisedMonitorId = "-advised-monitor";
+
 struct AdvisedMonitor {
   std::string interval;
   std::string timeout;  // Empty: the agent advises none, or op_defaults set one.

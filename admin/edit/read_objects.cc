@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include <map>
+#include "admin/edit/advised_monitors.h"
 #include "admin/edit/agents.h"
 #include "admin/edit/read_objects.h"
 #include "admin/language/comments.h"
@@ -9,6 +10,7 @@
 #include "admin/language/input_text.h"
 #include "admin/language/text.h"
 #include "admin/language/xml.h"
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/schema/upgrade.h"
 #include "cib/tree/marks.h"
@@ -162,6 +164,15 @@ Result<void> add_monitor(pugi::xml_node primitive, std::string_view target, std:
   auto operations = primitive.child("operations");
   if (const auto owner = attr(operations, "id-ref"); !owner.empty())
     return fail(Errc::kInvalidConfig, "{} takes its operations from {}: add the monitor there", id, owner);
+  // A script that names its monitors after the primitive gets what it got without the advised ones.
+  const auto is_promoted = [](std::string_view name) { return is_one_of(name, "Promoted Master"); };
+  for (pugi::xml_node op : elements(operations)) {
+    if (!attr(op, "id").contains(kAdvisedMonitorId)) continue;
+    if (is_promoted(attr(op, "role")) == is_promoted(*role) && *role != "Stopped")
+      operations.remove_child(op);
+    else if (parse_interval(attr(op, "interval")) == parse_interval(interval))
+      set_attr(op, "interval", fmt::format("{}s", parse_interval(interval) / 1000 + 1));
+  }
   for (const auto op : elements(operations))
     if (attr(op, "name") == "monitor" && parse_interval(attr(op, "interval")) == parse_interval(interval))
       return fail(Errc::kExists, "{} has a monitor with interval {} already", id, interval);

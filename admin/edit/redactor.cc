@@ -34,16 +34,6 @@ std::string without_inline(std::string_view text, TextKind kind) {
   return kept.append(text);
 }
 
-// The program tells what the options in its arguments mean. Empty for another element.
-std::string program_before(pugi::xml_node pair) {
-  if (attr(pair, "name") != "arguments") return {};
-  const std::string_view command =
-      attr(pair.parent().find_child_by_attribute("nvpair", "name", "command"), "value");
-  const std::string_view name = command.substr(command.rfind('/') + 1);
-  return inline_secrets(name, TextKind::kValue).empty() && !is_secret_name(name) ? std::string(name) + ' '
-                                                                                 : "";
-}
-
 }  // namespace
 
 bool has_mask(std::string_view value) {
@@ -57,6 +47,18 @@ bool has_mask(std::string_view value) {
 
 bool Redactor::is_secret(std::string_view name) const {
   return is_secret_name(name, declared_) || (also_secret_ && also_secret_(std::string(name)));
+}
+
+// The program tells what the options in its arguments mean. A patch has only the arguments, so the program is
+// remembered from an earlier tree. Empty for another element.
+std::string Redactor::program_before(pugi::xml_node pair) {
+  if (attr(pair, "name") != "arguments") return {};
+  std::string& program = programs_[std::string(attr(pair, "id"))];
+  const std::string_view command =
+      attr(pair.parent().find_child_by_attribute("nvpair", "name", "command"), "value");
+  const std::string_view name = command.substr(command.rfind('/') + 1);
+  if (!name.empty() && inline_secrets(name, TextKind::kValue).empty()) program = std::string(name) + ' ';
+  return program;
 }
 
 void Redactor::remember(std::string_view secret) {
@@ -83,9 +85,9 @@ std::vector<std::string> Redactor::redact_tree(pugi::xml_node tree) {
   walk(tree, [&](pugi::xml_node element) {
     // A patch has a changed value twice.
     const bool is_new_value = name_of(element) == "change-attr" && attr(element, "name") == "value";
-    if (is_secret_whole(is_new_value ? element.parent().parent().child("change-result").first_child()
-                                     : element))
-      hide(element.attribute("value"), hidden);
+    const pugi::xml_node owner =
+        is_new_value ? element.parent().parent().child("change-result").first_child() : element;
+    if (is_secret_whole(owner)) hide(element.attribute("value"), hidden);
     // A digest of all parameters would confirm a guess.
     for (const char* digest : {"op-digest", "op-restart-digest", "op-started-digest"})
       element.remove_attribute(digest);
@@ -93,7 +95,7 @@ std::vector<std::string> Redactor::redact_tree(pugi::xml_node tree) {
       pugi::xml_attribute attribute = element.attribute(name);
       const TextKind kind = is_one_of(name, "description exit-reason") ? TextKind::kProse : TextKind::kValue;
       if (!attribute) continue;
-      const std::string program = program_before(element), text = program + attribute.value();
+      const std::string program = program_before(owner), text = program + attribute.value();
       const std::vector<std::string_view> secrets = inline_secrets(text, kind);
       if (secrets.empty()) continue;
       hidden.insert(hidden.end(), secrets.begin(), secrets.end());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <pugixml.hpp>
 #include <set>
 #include <string>
@@ -33,11 +34,13 @@ class Redactor {
 
  private:
   void hide(pugi::xml_attribute value, std::vector<std::string>& hidden);
+  std::string program_before(pugi::xml_node pair);
   void remember(std::string_view secret);
 
   IsSecret also_secret_;
   SecretNames declared_;
   std::set<std::string> known_;
+  std::map<std::string, std::string, std::less<>> programs_;  // By the id of the nvpair with their arguments.
 };
 
 // Whether a value has a mask. A longer or shorter row of asterisks is text.

@@ -257,9 +257,11 @@ TEST_F(TrueAnswers, AnOptionWithSeveralNamesIsOneOption) {
 
 TEST_F(TrueAnswers, TheClassicMistakesWithAPromotableCloneGetWarnings) {
   install("true");
-  EXPECT_THAT(crm("configure\nprimitive drbd Strict\nprimitive fs Dummy\ngroup nfs fs"), IsEmpty());
+  EXPECT_THAT(
+      crm("configure\nprimitive drbd Strict\nprimitive fs Dummy op monitor interval=10s\ngroup nfs fs"),
+      IsEmpty());
   EXPECT_THAT(crm("configure clone disks drbd meta promotable=true notify=true"),
-              AllOf(HasSubstr("promote times out after 20s"), HasSubstr("notify times out after 20s")));
+              AllOf(testing::Not(HasSubstr("promote times out")), HasSubstr("notify times out after 20s")));
   EXPECT_THAT(crm("configure order o Mandatory: disks:promote fs:start"),
               HasSubstr("inf: fs disks:Promoted"));
   EXPECT_THAT(crm("configure colocation any-role inf: nfs disks\nconfigure verify"),

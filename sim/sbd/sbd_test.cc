@@ -159,9 +159,12 @@ TEST_F(SharedDiskFencing, AMessageOnAMinorityOfTheDisksFencesNobody) {
   EXPECT_FALSE(outcome.succeeded);
   EXPECT_THAT(outcome.reason, testing::HasSubstr("/dev/sbd0: it does not answer"));
   EXPECT_EQ(site_->resets, Names());
+  // Otherwise a member that hears of this outcome late would seem to answer the next request.
+  ASSERT_TRUE(site_->run_until([this] { return site_->outcomes.size() == 3; }, Seconds(5)));
   site_->disks().set_path(other_, 1, Path::kWorks);
   site_->machine(holder_).awaited = true;
-  EXPECT_TRUE(fence(holder_).succeeded) << "one disk that hangs delays nothing";
+  const stonith::Outcome second = fence(holder_);
+  EXPECT_TRUE(second.succeeded) << "one disk that hangs delays nothing: " << second.reason;
 }
 
 class SharedDiskNodes : public SharedDiskFencing, public testing::WithParamInterface<unsigned> {};

@@ -58,6 +58,10 @@ def monitors(suite):
             expect(shown.count("op monitor") == 2 and shown.count("role=Promoted") == 1, shown)
             site.idle("n1")
             expect("no monitor" not in (health := site.said("crm", "cluster", "health")), health)
+        with suite.step("a monitor that a script adds afterwards takes the place of the advised one of its role"):
+            site.said("crm", "configure", given="monitor plain 10s:45s\nmonitor db:Promoted 11s\nmonitor db 10s\n")
+            shown = site.said("crm", "configure", "show", "plain", "db")
+            expect(shown.count("op monitor") == 3 and "timeout=45s" in shown and "interval=11s role=Promoted" in shown, shown)
         with suite.step("a loaded file, and a primitive under add-advised-monitors=false, are stored as they are written"):
             site.load("n1", "primitive loaded ocf:systole:Dummy", "property add-advised-monitors=false")
             site.said("crm", "configure", "primitive", "bare", "ocf:systole:Dummy")

@@ -258,6 +258,7 @@ TEST_F(ApiTest, TextHoldsDefinitionsAndNoCommands) {
 }
 
 TEST_F(ApiTest, ATextEditKeepsTheChangesOfOthersOrConflicts) {
+  crm("configure property add-advised-monitors=false\n");
   crm("configure\nprimitive a Dummy params fake=a\nprimitive b Dummy\nprimitive c Dummy\n");
   const Json opened = get("configuration");
   crm("resource param a set fake theirs\nconfigure\ndelete b\nprimitive new Dummy\nproperty batch-limit=4\n");

@@ -250,8 +250,9 @@ TEST_F(ApplyTest, ADryRunTellsTheDifferenceAndCommitsNothing) {
   EXPECT_THAT(apply(kFile, "--dry-run"), HasSubstr("+ group g a b"));
   const auto json = nlohmann::json::parse(apply(kFile, "--dry-run --output-as=json"));
   EXPECT_EQ(json["changed"], true);
-  EXPECT_THAT(json["changes"].dump(),
-              HasSubstr(R"({"after":"group g a b","before":null,"object":"group:g"})"));
+  EXPECT_THAT(
+      json["changes"].dump(),
+      HasSubstr(R"({"after":"group g a b","before":null,"object":"group:g","password_changes":false})"));
   EXPECT_EQ(document_->serialize(), before);
 }
 

@@ -153,12 +153,20 @@ bool run_define(Shell& shell, const Invocation& call) {
   Configuration configuration((*copy)->mine.root());
   const Words monitors =
       call.command.name == "primitive" ? missing_monitors(shell, configuration, object->node()) : Words();
+  if (!(*copy)->index) (*copy)->index.emplace(configuration.node());
   if (!monitors.empty()) {
-    words.append_range(monitors);
+    int number = 0;
+    for (const std::string& word : monitors) {
+      words.push_back(word);
+      if (word != "monitor") continue;
+      std::string id;
+      do id = fmt::format("{}{}-{}", object_id(object->node()), kAdvisedMonitorId, ++number);
+      while ((*copy)->index->holder(id));
+      words.push_back("id=" + id);
+    }
     object = parse_object(words);
     if (!object) return shell.error(object.error());
   }
-  if (!(*copy)->index) (*copy)->index.emplace(configuration.node());
   const std::string line = shell.line_number() > 0 ? std::to_string(shell.line_number()) : "";
   Notes warnings;
   const auto fitted = Definitions(shell, Definitions::From::kCommand, warnings)

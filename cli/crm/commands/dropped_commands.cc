@@ -113,10 +113,10 @@ std::string patch_for_people(Shell& shell, const std::string& patch) {
   Redactor redactor;
   redactor.declare(shell.private_parameters(tree->document_element()));
   if (const auto present = shell.fresh_document())
-    redactor.declare(shell.private_parameters(present->section("resources")));
+    redactor.declare(shell.private_parameters(present->section("resources")))
+        .redact_tree(present->section("resources"));
   const bool has_secrets = !redactor.redact_tree(tree->document_element()).empty();
-  return cli::printable_lines(has_secrets ? cib::to_xml(tree->document_element())
-                                          : redactor.redact_text(patch));
+  return cli::printable_lines(has_secrets ? cib::to_xml(tree->document_element()) : patch);
 }
 
 std::string history_time(Shell& shell, std::int64_t unix_seconds) {

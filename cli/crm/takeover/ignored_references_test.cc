@@ -36,7 +36,7 @@ std::vector<std::string> errors(const std::string& resources, const char* featur
   pacemaker.root().attribute("crm_feature_set") = features;
   EXPECT_TRUE(pacemaker.section("resources").append_buffer(resources.data(), resources.size()));
   const auto conversion = convert(std::move(pacemaker), cib::Document::empty(), {});
-  return conversion ? conversion->errors : std::vector{conversion.error().message};
+  return conversion ? conversion->doublings : std::vector{conversion.error().message};
 }
 
 TEST(IgnoredReferences, AReferenceOutOfACloneABundleOrATemplateIsAnError) {

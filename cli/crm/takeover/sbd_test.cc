@@ -35,11 +35,12 @@ Conversion checked_sbd(const char* agent, const char* timeout, const SbdHost& ho
 TEST(SbdTakeover, ADiskNeedsAnSbdThatRunsWheneverSystoleDoes) {
   for (const char* agent : {"fence_sbd", "external/sbd"}) {
     EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true}).errors, IsEmpty());
-    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true}, Provider::kRing).errors,
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true}).doublings, IsEmpty());
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true}, Provider::kRing).doublings,
                 ElementsAre(HasSubstr("To keep Corosync")));
-    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true, true}).errors,
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true, true}).doublings,
                 ElementsAre(HasSubstr("not required")));
-    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, false}).errors,
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, false}).doublings,
                 ElementsAre(HasSubstr("not running")));
     EXPECT_THAT(checked_sbd(agent, "0", {kDiskSettings, true}).errors,
                 ElementsAre(HasSubstr("SBD_SYNC_RESOURCE_STARTUP=no")));

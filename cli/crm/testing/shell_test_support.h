@@ -27,6 +27,7 @@ struct FakeConsole : cli::Console {
   bool terminal() const override { return false; }
 };
 
+// It advises no monitor of depth 0, so a primitive is stored as a test has typed it.
 inline void write_agent(const std::filesystem::path& path, const std::string& parameters) {
   std::filesystem::create_directories(path.parent_path());
   std::ofstream(path)
@@ -37,7 +38,7 @@ inline void write_agent(const std::filesystem::path& path, const std::string& pa
              parameters +
              "</parameters><actions><action name=\"start\" timeout=\"20s\"/>"
              "<action name=\"stop\" timeout=\"20s\"/><action name=\"monitor\" timeout=\"20s\" "
-             "interval=\"10s\"/>"
+             "interval=\"10s\" depth=\"10\"/>"
              "<action name=\"meta-data\" timeout=\"5s\"/></actions></resource-agent>\nEND\n";
   ::chmod(path.c_str(), 0755);
 }
