@@ -1,5 +1,6 @@
 // The API's routes on a FakeCluster.
 #include <gmock/gmock.h>
+#include <fstream>
 
 #include "admin/session/host.h"
 #include "cli/crm/testing/cluster_test_support.h"
@@ -179,6 +180,10 @@ TEST_F(ApiTest, AChangeOfTheSubjectOrOfTheEffectIsAConflict) {
 }
 
 TEST_F(ApiTest, AFormCreatesAndEditsAResource) {
+  const std::string program = path("ocf/resource.d/heartbeat/IPaddr2");
+  std::string script = cli::read_file(program).value();
+  script.replace(script.find("depth=\"10\""), 10, "depth=\"0\"");
+  std::ofstream(program) << script;
   const Json agent = get("agent", {{"name", "ocf:heartbeat:IPaddr2"}});
   EXPECT_EQ(item_with(agent["parameters"], "name", "ip")["required"], true);
   EXPECT_THAT(get("agents")["agents"], testing::Contains("ocf:heartbeat:IPaddr2"));
