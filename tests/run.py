@@ -59,8 +59,8 @@ LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 MENDED_SEEDS = ["2921", "5036", "798564767", "883100064", "883100136", "883101265", "895566604", "895567340", "895567929",
                 "123181217", "123181157", "798961255", "798962237", "798962431", "798962656",
                 "1150750884", "1160301114"]
-# Seeds that still fail, for a fault in docs/known-faults.md: (seed, profile, checker, name of the fault).
-KNOWN_FAULTS = [("1150750311", "mixed", "S20 one survivor", "late-order-of-dead-node")]
+# Seeds that still fail, for a fault in docs/known-faults.md: (seed, options, checker, name of the fault).
+KNOWN_FAULTS = [("1190109464", ["--profile", "device", "--nodes", "2"], "S20 one survivor", "late-order-of-dead-node")]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, MORE_CLUSTERS = "1-12", "13-600"  # Seeds of the comparison with Pacemaker.
 FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
@@ -172,8 +172,8 @@ class Plan:
                 *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS),
                 *(Job(f"sim-{seed}", [program, "--profile", "remote", "--seed", seed]) for seed in REMOTE_SEEDS),
                 *(Job(f"sim-known-{fault}", [sys.executable, "tests/tools/known_fault.py", checker,
-                                             program, "--profile", profile, "--seed", seed])
-                  for seed, profile, checker, fault in KNOWN_FAULTS)]
+                                             program, *options, "--seed", seed])
+                  for seed, options, checker, fault in KNOWN_FAULTS)]
         played = self.add("sim", jobs, self.programs(), background=True)
         inputs = ["tests/inputs/restless", str(RESTLESS)]
         judge = Job("restless", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
