@@ -64,6 +64,7 @@ struct Action {
   // In a bundle with a primitive. Of a container: its guest node. Of a connection: where the container runs.
   std::string replica_node, replica_host;
   FenceCause fence_cause{};  // Of fencing.
+  std::string spends = {};   // Of a start: the id of the restart request that is erased when it begins.
   bool operator==(const Action&) const = default;
 };
 struct Synapse {
@@ -87,6 +88,7 @@ struct Score {
   std::string function, resource, node;
   int value = 0;
 };
+inline constexpr const char* kChangedDefinition = "resource definition change";  // A Decision::reason.
 // One line of "Transition Summary".
 struct Decision {
   std::string resource;
@@ -131,6 +133,8 @@ struct Plan {
   // Node names to be fenced.
   std::vector<std::string> fence;
   std::vector<Violation> violations;  // Found by the verifier.
+  // Of cib/reading/restarts.h, to be stored before the first action: elements, and ids.
+  std::vector<std::string> written_notes, erased_notes;
 };
 
 // Never throws, never loops, on any document that Document::parse accepts.

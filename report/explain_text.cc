@@ -480,8 +480,12 @@ std::string reason_text(const Reason& r) {
                          r.count, r.promotion ? "the role" : "it");
     case Cause::kLagging:
       if (r.promotion) return "it has yet to work there, and another instance works";
-      return fmt::format("it would need {} there, which keeps failing or has yet to pass its health check",
-                         r.other);
+      return fmt::format(
+          "it would need {} there, which keeps failing, is being restarted or has yet to pass its health "
+          "check",
+          r.other);
+    case Cause::kRestart:
+      return "it is to be restarted there, and another instance can take the role";
     case Cause::kSick:
       return "the node is sick, and a healthy one can take it";
     case Cause::kNoGain:

@@ -74,6 +74,7 @@ const char* Finding::kind_name() const {
                                      "host-unchecked",
                                      "lock-manager",
                                      "roll",
+                                     "restart",
                                      "drill",
                                      "bad-update",
                                      "start-held",

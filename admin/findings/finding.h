@@ -114,6 +114,7 @@ struct Finding {
     kHostUnchecked,
     kLockManager,
     kRoll,
+    kRestart,
     kDrill,
     kBadUpdate,
     kStartHeld,

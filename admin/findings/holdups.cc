@@ -2,6 +2,7 @@
 
 #include "pengine/analysis/holdups.h"
 #include "report/format/output.h"
+#include "report/status/restart_words.h"
 
 namespace systole::cli {
 namespace {
@@ -25,6 +26,10 @@ std::vector<Finding> holdup_findings(const cib::Document& document) {
     findings.push_back({Finding::Grade::kWrong, "plans", printable(pengine::holdup_cause(holdup)),
                         printable(pengine::holdup_remedy(holdup, report)), Finding::Kind::kWorkUndone,
                         holdup_name(holdup.kind)});
+  for (const RestartProgress& each : restart_progress(document))
+    findings.push_back({each.has_halted() ? Finding::Grade::kWrong : Finding::Grade::kNote, "restart",
+                        each.text, each.has_halted() ? each.remedy : "wait; crm status shows its progress",
+                        Finding::Kind::kRestart, each.resource});
   return findings;
 }
 

@@ -1,4 +1,4 @@
-// Findings of `crm cluster health` about work that the DC has left undone. Pure.
+// Findings of `crm cluster health` about work that the DC has left undone, or has yet to do. Pure.
 #pragma once
 
 #include <vector>
@@ -7,7 +7,7 @@
 
 namespace systole::cli {
 
-// One finding in the area "plans" for each holdup.
+// One finding in the area "plans" for each holdup, and one for each restart and rollout.
 std::vector<Finding> holdup_findings(const cib::Document& document);
 
 }  // namespace systole::cli

@@ -1,5 +1,7 @@
 #include "admin/operations/change.h"
 
+#include "admin/operations/restart.h"
+
 namespace systole::crm {
 
 Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders) {
@@ -18,6 +20,8 @@ Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders
       sent = session.set_expected_votes(expected->votes);
     else if (const auto* dismissal = std::get_if<Dismiss>(&order))
       sent = session.dropped_changes({dismissal->id}).transform([](const auto&) {});
+    else if (const auto* restart = std::get_if<Restart>(&order))
+      sent = restart_and_watch(session, *restart);
     else if (const auto* rest = std::get_if<AfterStop>(&order))
       sent = rest->carry_out(session);
     else

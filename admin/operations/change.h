@@ -1,8 +1,6 @@
 // Change: what an operation asks of the cluster. Nothing of it has been done yet, so it can be previewed.
 #pragma once
 
-#include <functional>
-#include <set>
 #include <variant>
 #include "admin/edit/agent_state.h"
 #include "admin/edit/configuration.h"
@@ -35,40 +33,24 @@ struct Dismiss {
   std::string id;  // Of a dropped change.
 };
 
-// The second half of a restart or a deletion, which waits until the cluster has stopped the resources.
-struct AfterStop {
-  using Role = std::optional<std::string>;  // A target-role, if one is set.
-  struct RoleChange {
-    Role before, meanwhile;  // Of the resource alone: roles in shared sets and templates are not touched.
-  };
-
+// The cluster stops and starts the resources, and what depends on them.
+struct Restart {
   Words resources;
-  std::map<std::string, RoleChange> roles =
-      {};                                   // What the first half has changed, in them and their members.
-  std::map<std::string, int> serving = {};  // For each, its working instances and promotions before.
-  bool deletes = false;                     // Otherwise they get their roles back.
-  std::string node = {}, ban = {};  // A single instance is kept off its node by this constraint instead.
-  bool in_full = true;              // Otherwise it is enough that a part of each works again.
-  Duration limit = Seconds(3600);   // Of each wait.
-  // The resources and their containers that a command had stopped already before the first half.
-  std::set<std::string> stopped_before = {};
+  std::string node = {};  // One resource, which runs there. Of a clone or a bundle, only that instance.
+  bool rolling = false;   // One instance of a clone at a time.
+};
 
-  // Asked every second of a wait. True ends the wait, but the roles are still put back.
-  using Interrupted = std::function<bool()>;
+// The second half of the deletion of what is running, which waits until the cluster has stopped it.
+struct AfterStop {
+  Words resources;
 
-  // A role that someone has set since the first half stays, and so does a stop by a command.
   Result<void> apply(Configuration configuration) const;
-  // Until the resources have stopped, or the cluster has nothing more to do.
-  Result<void> await_stop(cli::Session& session, const Interrupted& interrupted) const;
-  // Commits apply(). It is an error too if a command has stopped a resource since the first half.
-  Result<void> release(cli::Session& session) const;
-  // A restart ends when the resources work again, and fails if they do not.
-  Result<void> carry_out(cli::Session& session, const Interrupted& interrupted = {}) const;
+  Result<void> carry_out(cli::Session& session) const;
 };
 
 // A request that is no change of the configuration.
 using Order = std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, StopWaiting, ExpectVotes,
-                           Dismiss, AfterStop>;
+                           Dismiss, Restart, AfterStop>;
 
 struct Change {
   WorkingCopy copy;

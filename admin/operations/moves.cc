@@ -170,10 +170,9 @@ std::string ban_id(const std::string& resource, const std::string& node) {
   return cli::xml_id(fmt::format("cli-ban-{}-on-{}", resource, node));
 }
 
-std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration,
-                          bool promoted) {
+std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration) {
   std::string id = cli::unused_id(configuration.node(), ban_id(resource, node));
-  put_location({resource, node, std::nullopt, promoted}, id, {}, configuration);
+  put_location({resource, node, std::nullopt, false}, id, {}, configuration);
   return id;
 }
 

@@ -80,11 +80,9 @@ struct Undo {
   std::string version;                // Empty: the newest change that can be undone.
   bool may_lose_agent_state = false;  // As for PutObjects.
 };
-// A restart, or the deletion of what is running.
+// The deletion of what is running.
 struct StopFirst {
   Words resources;
-  bool deletes = false;
-  std::string node = {};  // One resource, which runs there. Of a clone or a bundle, only that instance stops.
 };
 
 struct Reapply {
@@ -119,7 +117,7 @@ struct StartWithout {
 using Operation = std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
                                ClusterMaintenance, Drain, ReloadDirectors, Delete, PutObjects, Undo,
                                StopFirst, ConfirmOff, StopWaiting, Dismiss, Reapply, SetMembers,
-                               SetAttributes, SetLevels, ExpectVotes, StartWithout>;
+                               SetAttributes, SetLevels, ExpectVotes, StartWithout, Restart>;
 
 // Each adds its part to a change. After an error, the change is not to be used.
 Result<void> add(Workspace& workspace, const SetMeta& request, Change& change);
@@ -137,6 +135,7 @@ Result<void> add(Workspace& workspace, const Delete& request, Change& change);
 Result<void> add(Workspace& workspace, const PutObjects& request, Change& change);
 Result<void> add(Workspace& workspace, const Undo& request, Change& change);
 Result<void> add(Workspace& workspace, const StopFirst& request, Change& change);
+Result<void> add(Workspace& workspace, const Restart& request, Change& change);
 Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change);
 Result<void> add(Workspace& workspace, const StopWaiting& request, Change& change);
 Result<void> add(Workspace& workspace, const ExpectVotes& request, Change& change);
@@ -159,8 +158,7 @@ pugi::xml_node moved_whole(pugi::xml_node resource);
 Result<std::string> only_place(const pengine::ClusterStatus& status, const std::string& resource);
 std::string ban_id(const std::string& resource, const std::string& node);
 // Adds a ban that replaces no other, and returns its id.
-std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration,
-                          bool promoted = false);
+std::string add_spare_ban(const std::string& resource, const std::string& node, Configuration configuration);
 
 // A tag stands for the resources in it.
 Words without_tags(const Configuration& configuration, const Words& ids);
@@ -170,8 +168,6 @@ std::optional<std::string> find_running(Workspace& workspace, const Words& resou
 Notes check_inactive(Workspace& workspace, const Words& resources, bool force);
 // An error while a lost node is not fenced: what a restart stops could not start again.
 Result<void> check_restart(const cib::Document& live);
-// For a change that must be made although the daemon may be restarting or merging just now.
-Result<void> with_retries(const std::function<Result<void>()>& attempt);
 // Why the cluster would neither stop nor start the resource or a part of it; nothing if it manages all.
 std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id);
 // "PT1H30M", "P1D", "P1M", "30min", "2h". kParse.

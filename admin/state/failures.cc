@@ -64,6 +64,7 @@ Result<RecordedFailures> recorded_failures(cli::Session& session, LocalTime now)
   if (!document) return fail(document.error());
   const pengine::ClusterStatus status = pengine::cluster_status(*document, now);
   RecordedFailures recorded;
+  recorded.rollouts = cib::restarts::read(*document).rollouts;
   for (const pengine::ResourceStatus& resource : status.resources) add_wanted(resource, recorded.wanted);
   auto& failures = recorded.failures;
   std::set<std::string> failed_promotions;

@@ -9,6 +9,7 @@
 
 #include "admin/session/session.h"
 #include "base/local_time.h"
+#include "cib/reading/restarts.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {
@@ -23,6 +24,7 @@ struct RecordedFailures {
   // The resources, containers and tags with a part that is blocked, or is wanted and does not work. A part
   // whose promotion has failed needs a primary.
   std::set<std::string> down;
+  std::vector<cib::restarts::Rollout> rollouts;
 };
 
 Result<RecordedFailures> recorded_failures(cli::Session& session, LocalTime now);

@@ -33,6 +33,7 @@ constexpr std::array kCauseWordings = std::to_array<CauseWording>({
     {"standby", "a node was put in standby", "{1} was put in standby"},
     {"shutdown", "a node was shut down", "{1} was shut down"},
     {"configuration", "the configuration was changed", "{1} changed the configuration"},
+    {"restart", "restarted on request", "{1} restarted it"},
     {"cleanup", "moved or restarted after a cleanup", ""},
     {"node-joined", "moved because a node joined", "moved because {1} joined"},
     {"scheduler", "a rule or a timeout took effect", ""},

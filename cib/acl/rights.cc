@@ -5,6 +5,7 @@
 #include <set>
 #include "cib/document/path.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/restarts.h"
 
 namespace systole::cib::acl {
 namespace {
@@ -33,6 +34,8 @@ bool remove_unreadable(const Rights& rights, pugi::xml_node node, Rights::Access
 // A digest of parameters would confirm a guess of a hidden one.
 void remove_revealing_digests(const Rights& rights, const Document& document) {
   if (rights.may_read_all(document.section("resources"))) return;
+  for (pugi::xml_node rollout : document.section("status").children(restarts::kRollout))
+    rollout.remove_attribute("version");
   std::set<std::string_view> known;
   for (const pugi::xml_node top : document.section("resources").children())
     if (rights.may_read_all(top) && !top.select_node("descendant-or-self::*[@template or @id-ref]"))

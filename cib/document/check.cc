@@ -209,6 +209,7 @@ class ConfigurationCheck {
     check_utilization(id, resource);
     check_own_address(id, resource);
     check_remote_rights(id, resource);
+    check_rollout(id, resource);
     if (index_.agent_part(resource, "class") == "stonith")
       check_sets(id, resource, "instance_attributes", OptionScope::kFencing);
     for (const pugi::xml_node op : index_.operations(resource)) check_operation(id, op);
@@ -233,6 +234,20 @@ class ConfigurationCheck {
   bool has_meta(pugi::xml_node resource, std::string_view name) {
     return std::ranges::any_of(index_.pairs(resource, "meta_attributes"),
                                [&](const auto& pair) { return pair.name == name; });
+  }
+
+  void check_rollout(std::string_view id, pugi::xml_node resource) {
+    pugi::xml_node top = resource;
+    while (top.parent().attribute("id")) top = top.parent();
+    const bool has_primaries = std::ranges::any_of(
+        index_.pairs(top, "meta_attributes"),
+        [](const auto& pair) { return pair.name == "promotable" && is_true(pair.value); });
+    const std::string_view tag = top.name();
+    if (tag == "template" || (tag == "clone" && !has_primaries)) return;
+    for (const char* name : {"rollout", "rollout-wait"})
+      if (has_meta(resource, name))
+        add(id, {ProblemKind::kMistyped,
+                 fmt::format("meta attribute {} has an effect only in a clone without primaries", name)});
   }
 
   // On a service it would seem to narrow the rights of the nodes where that runs.

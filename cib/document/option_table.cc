@@ -198,6 +198,12 @@ constexpr Option kResourceOptions[] = {
      "nothing quorum fencing unfencing"},
     {"resource-stickiness", kScore, "", "Preference for its current node; by default 1 in clones, else 0",
      "default"},
+    {"rollout", kBoolean, "",
+     "Whether a change restarts the instances of a clone one at a time; by default true with a health check "
+     "or a Process"},
+    {"rollout-wait", kDuration, "",
+     "How long a new instance must work before a rollout stops the next; by default 30s, or two intervals of "
+     "a slower monitor"},
     {"target-role", kChoiceAnyCase, "Started", "The role that the cluster keeps it in",
      "Started Stopped Promoted Unpromoted Master Slave default"},
 

@@ -47,7 +47,7 @@ bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& as
         text +
         ". Nothing was changed. If you have seen for yourself that the node is down, add --ignore-power");
   const bool restarts = std::ranges::any_of(
-      disruption.orders, [](const Order& order) { return std::holds_alternative<AfterStop>(order); });
+      disruption.orders, [](const Order& order) { return std::holds_alternative<Restart>(order); });
   if (restarts) return shell.overrides(text, "; crm -F restarts it all the same");
   return shell.error(
       text + ". Nothing was moved, because the start could not run. To move it all the same, add --may-stop");

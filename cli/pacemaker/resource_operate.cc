@@ -2,11 +2,11 @@
 #include <optional>
 
 #include "admin/operations/operations.h"
+#include "admin/operations/restart.h"
 #include "admin/session/rest.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/attributes.h"
 #include "cli/tool/exit_codes.h"
-#include "cli/tool/signal_trap.h"
 #include "ipc/systole.pb.h"
 #include "report/status/cluster_view.h"
 
@@ -79,7 +79,10 @@ Duration limit(const ResourceCall& call) {
 }
 
 int wait(const ResourceCall& call) {
-  const auto idle = call.session.wait_idle(limit(call));
+  const auto idle = call.session.wait_idle(limit(call)).and_then([&]() -> Result<void> {
+    if (call.session.place() != Session::Place::kLive) return {};
+    return crm::await_rollouts(call.session, [](const auto&) { return true; }, limit(call));
+  });
   return idle ? call.answer.finish() : call.answer.fail(idle.error());
 }
 
@@ -89,22 +92,15 @@ int restart(const ResourceCall& call) {
   const pugi::xml_node resource = find_resource(*document, call.resource);
   if (!resource) return call.not_found();
   crm::Workspace workspace(call.context, &call.session);
-  const crm::Operation request = crm::StopFirst{{crm::object_id(resource)}, false, call.node};
-  // Ctrl-C or a lost terminal must not leave the resource stopped.
-  std::optional<SignalTrap> trap(std::in_place, SignalTrap::Afterwards::kRaised);
-  auto stop = crm::commit_unreviewed(workspace, document->clone(), {&request, 1});
-  if (!stop && stop.error().code == Errc::kInvalidConfig)
-    return call.answer.fail(exit_status::kError, stop.error().message);
-  if (!stop) return call.answer.fail(stop.error());
-  auto& rest = std::get<crm::AfterStop>(stop->orders.front());
-  rest.in_full = false;
-  rest.limit = limit(call);
-  if (const auto restarted = rest.carry_out(call.session, SignalTrap::has_arrived); !restarted) {
-    const int status = call.answer.finish(restarted);
-    call.context.console->flush();
-    return status;
-  }
-  trap.reset();
+  const auto change =
+      crm::prepare(workspace, document->clone(), crm::Restart{{crm::object_id(resource)}, call.node});
+  if (!change && change.error().code == Errc::kInvalidConfig)
+    return call.answer.fail(exit_status::kError, change.error().message);
+  if (!change) return call.answer.fail(change.error());
+  if (const auto restarted =
+          crm::restart_and_watch(call.session, *change->order<crm::Restart>(), limit(call));
+      !restarted)
+    return call.answer.finish(restarted);
   return call.answer.finish(wait_for_rest(call.session, limit(call)));
 }
 

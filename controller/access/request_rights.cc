@@ -7,6 +7,7 @@
 #include "cib/acl/operations.h"
 #include "cib/acl/rights.h"
 #include "cib/reading/resources.h"
+#include "controller/access/restart_rights.h"
 #include "controller/records/attributes.h"
 #include "controller/records/properties.h"
 #include "ipc/systole.pb.h"
@@ -207,6 +208,8 @@ class RequestRules {
             rights_.of(configured_resource(document_, body.resource())).write || controls(body.node()),
             "declare resource " + body.resource() + " failed",
             "write access to the resource or to the status section");
+      case ipc::ControlRequest::RESTART:
+        return restart(body);
       case ipc::ControlRequest::SHUTDOWN:
         return need_control(or_local(body.node()), "shut down node " + or_local(body.node()));
       case ipc::ControlRequest::SET_EXPECTED_VOTES:
@@ -220,6 +223,14 @@ class RequestRules {
       default:
         return unclassified();
     }
+  }
+
+  Result<void> restart(const ipc::ControlRequest& body) const {
+    for (const std::string& id : body.resources())
+      if (!may_stop(document_, context_.permissions, id) &&
+          (body.node().empty() || !may_ban(document_, context_.permissions, id, body.node())))
+        return need(false, "restart resource " + id, "the right to set its target-role");
+    return {};
   }
 
   Result<void> cleanup(const std::string& resource, const std::string& node) const {

@@ -98,6 +98,8 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
       return remote_keys(body, reply);
     case ipc::ControlRequest::FAIL_RESOURCE:
       return fail_resource(body, user, reply);
+    case ipc::ControlRequest::RESTART:
+      return restart(body, user, reply);
     case ipc::ControlRequest::REPROBE:
       reply.arm();
       return node.cleanup("", body.node(),

@@ -160,6 +160,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void remote_keys(const ipc::ControlRequest& body, const Reply& reply);
   void share_remote_keys(const ipc::ControlRequest& body, const MemberPoll::Respond& respond);
   void fail_resource(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
+  void restart(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
   Result<void> set_expected_votes(unsigned votes);
   void shutdown(const std::string& target, const Reply& reply);
   void note_cleanup(const std::string& resource, const std::string& on, const std::string& user) const;

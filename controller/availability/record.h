@@ -43,6 +43,7 @@ constexpr const char* kStandby = "standby";
 constexpr const char* kShutdown = "shutdown";
 constexpr const char* kConfiguration = "configuration";
 constexpr const char* kCleanup = "cleanup";
+constexpr const char* kRestart = "restart";
 constexpr const char* kNodeJoined = "node-joined";
 constexpr const char* kScheduler = "scheduler";
 constexpr const char* kMaintenance = "maintenance";

@@ -100,6 +100,8 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
   if (change.configuration) return on_configuration(change, now);
   const std::string& client = change.op->client;
   if (client == clients::kCleanup) return episode_.note(now, Trigger::kAdministrator, causes::kCleanup, "");
+  if (client == clients::kRestart)
+    return episode_.note(now, Trigger::kAdministrator, causes::kRestart, change.op->user);
   if (!is_reserved_client(client)) {
     episode_.note(now, Trigger::kAdministrator, causes::kConfiguration, change.op->user);
     return check_settings(now);

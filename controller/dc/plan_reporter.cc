@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "cib/reading/restarts.h"
 #include "controller/inputs/input_note.h"
 #include "controller/records/notes.h"
 #include "controller/records/properties.h"
@@ -36,6 +37,26 @@ void log_problems(const Logger& log, const pengine::Plan& plan) {
   }
 }
 
+void store_restart_notes(const pengine::Plan& plan, const cib::Document& document, const Logger& log,
+                         const PlanReporter::Effects& effects) {
+  namespace restarts = cib::restarts;
+  if (plan.erased_notes.empty() && plan.written_notes.empty()) return;
+  constexpr const char* kSubject = "the state of restarts";
+  for (const restarts::Request& request : restarts::read(document).requests)
+    if (std::ranges::contains(plan.erased_notes, request.id))
+      log.about(request.node, request.instance)
+          .notice("The request to restart {} on {} has lapsed", request.instance, request.node);
+  for (const std::string& id : plan.erased_notes)
+    effects.submit(erase_notes(restarts::path_of(id)), kSubject, true);
+  if (plan.written_notes.empty()) return;
+  effects.submit(merge_notes(plan.written_notes), kSubject, true);
+  cib::Document written = cib::Document::empty();
+  for (const std::string& note : plan.written_notes) restarts::put(written, note);
+  for (const restarts::Rollout& rollout : restarts::read(written).rollouts)
+    if (rollout.state == restarts::Rollout::State::kHalted)
+      log.about("", rollout.clone).warning("The rollout of {} has halted: {}", rollout.clone, rollout.reason);
+}
+
 }  // namespace
 
 PlanReporter::PlanReporter(Logger log, NodeLife self, const cib::Replica& replica, SchedulerPort& scheduler,
@@ -48,6 +69,7 @@ PlanReporter::PlanReporter(Logger log, NodeLife self, const cib::Replica& replic
 
 void PlanReporter::report(const pengine::Plan& plan, const Use& use) {
   check(use.transition == 0 || !use.holdup, "a plan that is held up is not carried out");
+  store_restart_notes(plan, replica_.document(), log_, effects_);
   std::vector<pengine::Holdup> holdups = holdups_of(plan);
   if (use.holdup) holdups.push_back(*use.holdup);
   if (use.transition == 0 && holdups.empty()) last_saved_ = {};

@@ -5,11 +5,13 @@
 #include "base/ocf.h"
 #include "base/secrets.h"
 #include "cib/document/fail_counts.h"
+#include "cib/reading/restarts.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
 #include "controller/records/configured.h"
 #include "controller/records/known_nodes.h"
 #include "controller/records/node_states.h"
+#include "controller/records/notes.h"
 #include "controller/records/properties.h"
 
 namespace systole::controller {
@@ -250,6 +252,9 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
     transition_->confirm(index, false);
     return;
   }
+  if (!action.spends.empty())
+    effects_.submit(erase_notes(cib::restarts::path_of(action.spends)), "the start for a restart request",
+                    true);
   wire::Action& sent = *(is_routed(action) ? batch.add_remote_actions() : batch.add_actions()) =
       to_wire(action, *target, transition_->graph(), 0);
   if (action.task == "start" || (action.task == "migrate_from" && is_connection(sent)))

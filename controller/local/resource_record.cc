@@ -1,5 +1,6 @@
 #include "controller/local/resource_record.h"
 
+#include "base/monitor_options.h"
 #include "base/mutation.h"
 #include "controller/local/tasks.h"
 #include "controller/records/digest.h"
@@ -9,6 +10,13 @@ namespace {
 
 std::map<std::string, std::string> parameters(const wire::Action& action) {
   return {action.parameters().begin(), action.parameters().end()};
+}
+
+void take_definition(const wire::Action& started, wire::Action& action) {
+  action.set_agent_class(started.agent_class());
+  action.set_provider(started.provider());
+  action.set_type(started.type());
+  *action.mutable_parameters() = started.parameters();
 }
 
 void note_answer(ResourceRecord& record, const wire::Action& action, const Recorded& op) {
@@ -77,12 +85,25 @@ wire::Action ResourceRecord::fitted(wire::Action action) const {
   const Task task = task_of(action);
   const bool acts_on_what_runs = lowers(task) || task == Task::kMigrateTo || is_probe(action);
   if (!acts_on_what_runs || !differs(action) || mutation("stopped-as-configured")) return action;
-  action.set_agent_class(started->agent_class());
-  action.set_provider(started->provider());
-  action.set_type(started->type());
-  *action.mutable_parameters() = started->parameters();
+  take_definition(*started, action);
   action.set_digest(operation_digest(parameters(*started)));
   return action;
+}
+
+wire::Action ResourceRecord::as_started(wire::Action monitor) const {
+  if (!differs(monitor)) return monitor;
+  take_definition(*started, monitor);
+  const auto is_of_check = [](const auto& each) {
+    return is_health_check_option(monitor_option_in(each.first));
+  };
+  auto& meta = *monitor.mutable_meta();
+  for (auto each = meta.begin(); each != meta.end();) each = is_of_check(*each) ? meta.erase(each) : ++each;
+  for (const auto& each : started->meta())
+    if (is_of_check(each)) meta.insert(each);
+  // It differs from that of the configuration, also if the change is taken back, so the monitor is renewed
+  // then.
+  monitor.set_digest(operation_digest(parameters(*started)));
+  return monitor;
 }
 
 void ResourceRecord::begin_change(const wire::Action& action) {

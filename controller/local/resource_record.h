@@ -62,6 +62,8 @@ struct ResourceRecord {
   // `action` with the agent and the parameters of what runs, if it acts on that: a probe, a stop, a demotion,
   // or a migration away.
   wire::Action fitted(wire::Action action) const;
+  // The recurring monitor with the agent, the parameters and the health check of the start.
+  wire::Action as_started(wire::Action monitor) const;
 
   // This action is the next one that changes the resource's state.
   void begin_change(const wire::Action& action);

@@ -4,6 +4,7 @@
 #include "base/mutation.h"
 #include "base/ocf.h"
 #include "cib/reading/advice.h"
+#include "cib/reading/restarts.h"
 #include "controller/actions.h"
 #include "controller/local/tasks.h"
 #include "controller/records/configured.h"
@@ -58,6 +59,11 @@ void Runner::make_way(const wire::Action& action) {
 
 void Runner::perform(wire::Action action, const std::string& key, std::int64_t now) {
   make_way(action);
+  if (action.mutable_meta()->erase(cib::restarts::kAsStarted) > 0) {
+    // A refresh must not make an old instance pass for a new one.
+    records_.change(action.resource(), [](ResourceRecord& record) { record.refreshed = false; });
+    if (action.interval_ms() > 0) action = records_[action.resource()].as_started(std::move(action));
+  }
   Milliseconds missing = missing_time(action);
   if (action.mutable_meta()->erase(cib::kTakesAdvice) > 0) {
     const Seconds advised = std::max(history_.advice(action.resource()).of(action.task()),

@@ -28,6 +28,7 @@ constexpr const char* kAttributes = "attrd";      // Transient attributes.
 constexpr const char* kCleanup = "crmd-cleanup";  // Erased history.
 constexpr const char* kFencing = "crmd-fencing";  // A node confirmed down.
 constexpr const char* kNotes = "crmd-notes";      // notes.h
+constexpr const char* kRestart = "crmd-restart";  // An administrator's restart requests.
 }  // namespace clients
 bool is_reserved_client(std::string_view client);
 

@@ -1,5 +1,7 @@
 #include "controller/records/notes.h"
 
+#include <fmt/ranges.h>
+
 #include "controller/records/node_states.h"
 
 namespace systole::controller {
@@ -23,6 +25,10 @@ cib::Op write_note(std::string xml) { return note_op(cib::Op::Kind::kReplace, {}
 
 cib::Op amend_note(std::string xpath, std::string xml) {
   return note_op(cib::Op::Kind::kModify, std::move(xpath), std::move(xml));
+}
+
+cib::Op merge_notes(const std::vector<std::string>& elements) {
+  return note_op(cib::Op::Kind::kModify, {}, fmt::format("<status>{}</status>", fmt::join(elements, "")));
 }
 
 cib::Op erase_notes(std::string xpath) { return note_op(cib::Op::Kind::kDeleteAll, std::move(xpath), {}); }

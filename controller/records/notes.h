@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cib/ops/ops.h"
 
@@ -10,6 +11,7 @@ namespace systole::controller {
 
 cib::Op write_note(std::string xml);                     // Replaces the element of that name, or adds it.
 cib::Op amend_note(std::string xpath, std::string xml);  // Sets attributes. kNotFound if the element is gone.
+cib::Op merge_notes(const std::vector<std::string>& elements);  // Each by its name and id.
 cib::Op erase_notes(std::string xpath);
 
 }  // namespace systole::controller

@@ -32,6 +32,7 @@ const char* cause_name(Cause cause) {
                                            "no-gain",
                                            "failing",
                                            "lagging",
+                                           "restart",
                                            "sick"};
   static_assert(std::size(kNames) == static_cast<std::size_t>(Cause::kSick) + 1);
   return kNames[static_cast<std::size_t>(cause)];

@@ -9,6 +9,7 @@
 #include "cib/document/fail_counts.h"
 #include "cib/reading/counting.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/restarts.h"
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/config/digest.h"
 #include "pengine/observed/history.h"
@@ -223,6 +224,8 @@ class Runner {
     for (const pugi::xml_node state : before.root().child("status").children("node_state"))
       for (const pugi::xml_node r : state.child("lrm").child("lrm_resources").children("lrm_resource"))
         known_.emplace(r.attribute("id").value());
+    for (const std::string& note : plan.written_notes) cib::restarts::put(result_.after, note);
+    for (const std::string& id : plan.erased_notes) cib::restarts::erase(result_.after, id);
     for (const InjectedOp& op : faults.operations) injected_.emplace(cib::without_instance(op.resource), &op);
   }
 
@@ -338,6 +341,7 @@ class Runner {
     const std::string name = name_of(action);
     const std::string often = interval > 0 && action.task != "delete" ? std::to_string(interval) : "";
     note({SimulatedStep::Kind::kResource, action.task, action.node, name, often});
+    if (!action.spends.empty()) cib::restarts::erase(result_.after, action.spends);
     if (action.task == "delete") {
       if (pugi::xml_node r = history(action); r && !faults_.keep_traces) r.parent().remove_child(r);
       lookup_.forget();

@@ -35,6 +35,8 @@ class MotiveReader {
         return "it is active on several nodes";
       case Motive::Kind::kChanged:
         return "its definition changed";
+      case Motive::Kind::kAsked:
+        return "an administrator has asked for its restart";
       case Motive::Kind::kPending:
         return "an earlier transition began it, and it has not finished";
       case Motive::Kind::kRequired:

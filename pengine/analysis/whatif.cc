@@ -269,6 +269,9 @@ void carry_out_plans(Situation& s, LocalTime now, const Present& present, int mo
     const Plan& plan = admitted.plan;
     s.unfenced.clear();
     if (is_idle(plan, s.rounds == 0)) return;
+    // A rollout needs a plan for each instance.
+    constexpr int kMostRounds = 200;
+    if (!plan.written_notes.empty() && most < kMostRounds) ++most;
     const FailingChecks sick = failing_checks(s.document);
     std::set<std::string> by_itself;
     s.unfenced = unfenceable(s, plan, now, present, by_itself);

@@ -160,7 +160,8 @@ Configuration read_configuration(const cib::Document& document, LocalTime now, c
   reading.left_out = left_out;
   reading.config.now = now;
   reading.config.advice = cib::recorded_advice(reading.cib.child("status"));
-  reading.config.takes_advice = cib::all_members_speak(reading.cib.child("status"), cib::kLevelOfRelease05);
+  reading.config.has_no_old_member =
+      cib::all_members_speak(reading.cib.child("status"), cib::kLevelOfRelease05);
   reading.notices_crashes = all_nodes_notice_crashes(reading.cib.child("status"));
   read_policy(reading);
   read_nodes(reading);

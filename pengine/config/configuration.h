@@ -248,7 +248,7 @@ struct Configuration {
   std::vector<std::string> utilization_names;
   std::vector<NvSet> op_defaults;
   cib::AdviceByResource advice;
-  bool takes_advice = false;  // No member has a release that would not wait for an advised timeout.
+  bool has_no_old_member = false;  // Release 0.4.0 knows neither advised timeouts nor rollouts.
   std::vector<Problem> problems;
   std::optional<WallTime> recheck_by;  // When a rule changes next.
   bool reads_history = false;          // A constraint names a resource as only the history does.

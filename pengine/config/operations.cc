@@ -30,15 +30,6 @@ AttributeMap configured_options(const Configuration& config, const Call& call, c
   return options;
 }
 
-const Operation* most_frequent_monitor(const Definition& definition) {
-  const Operation* found = nullptr;
-  for (const Operation& op : definition.operations)
-    if (op.task == Task::kMonitor && op.enabled && op.interval.count() > 0 && !op.only_crashes &&
-        (!found || op.interval < found->interval))
-      found = &op;
-  return found;
-}
-
 // How long until the next multiple of the interval after (or before) the origin.
 std::optional<std::int64_t> delay_from_origin(const Configuration& config, std::string_view origin,
                                               Milliseconds interval) {
@@ -104,6 +95,15 @@ const Operation* find_operation(const Definition& definition, std::string_view n
   const Operation* found = nullptr;
   for (const Operation& op : definition.operations)
     if (op.interval == interval && op.name == name && (!found || (op.enabled && !found->enabled)))
+      found = &op;
+  return found;
+}
+
+const Operation* most_frequent_monitor(const Definition& definition) {
+  const Operation* found = nullptr;
+  for (const Operation& op : definition.operations)
+    if (op.task == Task::kMonitor && op.enabled && op.interval.count() > 0 && !op.only_crashes &&
+        (!found || op.interval < found->interval))
       found = &op;
   return found;
 }

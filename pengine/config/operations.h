@@ -36,9 +36,17 @@ Milliseconds call_timeout(const Configuration& config, const Call& call);  // Th
 // The digest of a monitor covers them, so that a change renews the monitor and restarts nothing.
 void add_monitor_options(const Configuration& config, const Call& call, AttributeMap& variables);
 
+const Operation* most_frequent_monitor(const Definition& definition);  // Null: none is configured.
 bool has_default_timeout(const Configuration& config, const Call& call);
 // Whether the resource's start is complete only when its health check has passed.
 bool has_checked_start(const Configuration& config, ResourceId resource);
+
+// Whether it is a clone without primaries that is not part of a bundle.
+bool can_roll_out(const Configuration& config, ResourceId clone);
+// Whether changed parameters restart its instances one at a time.
+bool rolls_out(const Configuration& config, ResourceId clone);
+// For how long a new instance must have worked before the next one stops.
+Seconds rollout_wait(const Configuration& config, ResourceId clone);
 
 enum class OnFail : std::uint8_t {  // In rising order of severity.
   kIgnore,

@@ -49,7 +49,7 @@ AttributeMap call_attributes(const Stages& stages, const Call& call, bool downwa
       streak != nullptr && streak->of == Streak::Of::kCheckedStart && call.name == "start" &&
       has_checked_start(config, call.resource) && has_default_timeout(config, call))
     out["CRM_meta_timeout"] = std::to_string(2 * call_timeout(config, call).count());
-  if (config.takes_advice && (AdvisedTimeouts::covers(call.name) || call.name == "migrate") &&
+  if (config.has_no_old_member && (AdvisedTimeouts::covers(call.name) || call.name == "migrate") &&
       has_default_timeout(config, call))
     out[cib::kTakesAdvice] = "true";
   add_monitor_options(config, call, out);
@@ -97,6 +97,15 @@ void add_migration(const Configuration& config, const Step& step, AttributeMap& 
   if (leaving && !config[step.resource].connects) out["CRM_meta_record_pending"] = "true";
 }
 
+// Before its probe, it is not known whether an instance is an old one.
+bool is_as_started(const Stages& stages, const Step& step) {
+  const Renewals& renewals = stages.placement.renewals;
+  if (step.verb == Verb::kProbe)
+    return renewals.rollouts.contains(stages.cluster.config[step.resource].clone);
+  return renewals.waits(step.resource) &&
+         !stages.transition.in_graph(stages.transition.of[step.resource].start);
+}
+
 }  // namespace
 
 bool is_downward(const Step& step) {
@@ -114,6 +123,7 @@ AttributeMap resource_attributes(const Stages& stages, const Step& step, const N
       if (step.expects == Role::kStopped || step.expects == Role::kPromoted)
         out["CRM_meta_op_target_rc"] =
             std::to_string(step.expects == Role::kStopped ? kNotRunningCode : kPromotedCode);
+      if (is_as_started(stages, step)) out[cib::restarts::kAsStarted] = "true";
       break;
     case Verb::kStart:
     case Verb::kStop:

@@ -28,7 +28,9 @@ std::string motive_words(const Stages& stages, const Motive& motive) {
     case Motive::Kind::kMultiple:
       return "being multiply active";
     case Motive::Kind::kChanged:
-      return "resource definition change";
+      return kChangedDefinition;
+    case Motive::Kind::kAsked:
+      return "a restart request";
     case Motive::Kind::kPaused:
       return "a pause before its start";
     case Motive::Kind::kWithheld:

@@ -50,6 +50,9 @@ class ActionWriter {
     const ResourceState& state = cluster_.observed[step.resource];
     if (step.verb == Verb::kStop && state.locked_to == step.node) action.shutdown_lock = state.locked_at;
     action.earliest_stamp = earliest_stamp(step);
+    const auto& spent = stages_.placement.restarts.spent;
+    if (const auto request = spent.find(step.resource); step.verb == Verb::kStart && request != spent.end())
+      action.spends = request->second;
     name_replica(step.resource, action);
     if (options_.attributes) action.attributes = resource_attributes(stages_, step, variables_).release();
     return action;
@@ -111,7 +114,8 @@ class ActionWriter {
   const NotifyVariables& variables_;
 };
 
-Graph empty_graph(const Cluster& cluster) {
+Graph empty_graph(const Stages& stages) {
+  const Cluster& cluster = stages.cluster;
   const Policy& policy = cluster.config.policy;
   Graph graph;
   graph.cluster_delay = policy.cluster_delay;
@@ -121,9 +125,8 @@ Graph empty_graph(const Cluster& cluster) {
   graph.failed_stop_offset = "INFINITY";
   graph.failed_start_offset = policy.start_failure_fatal ? "INFINITY" : "1";
   graph.recheck_by = cluster.config.recheck_by;
-  if (const auto& expiry = cluster.observed.recheck_by;
-      expiry && (!graph.recheck_by || *expiry < *graph.recheck_by))
-    graph.recheck_by = expiry;
+  for (const auto& time : {cluster.observed.recheck_by, stages.placement.restarts.recheck_by})
+    if (time && (!graph.recheck_by || *time < *graph.recheck_by)) graph.recheck_by = time;
   return graph;
 }
 
@@ -134,7 +137,7 @@ Graph graph_of(const Stages& stages, const Options& options, std::vector<Source>
   Table<VertexId, int> position(order.size());
   for (std::size_t i = 0; i < order.size(); ++i) position[order[i]] = static_cast<int>(i);
 
-  Graph graph = empty_graph(stages.cluster);
+  Graph graph = empty_graph(stages);
   graph.actions.reserve(order.size());
   graph.synapses.reserve(order.size());
   const ActionWriter writer(stages, options, variables);
@@ -161,6 +164,8 @@ Plan make_plan(const Stages& stages, const Options& options, std::vector<Source>
   plan.graph = graph_of(stages, options, sources);
   plan.decisions = decisions_of(stages);
   plan.scores = stages.placement.scores;
+  plan.written_notes = stages.placement.restarts.written;
+  plan.erased_notes = stages.placement.restarts.erased;
   for (const auto* problems :
        {&cluster.config.problems, &cluster.observed.problems, &stages.transition.problems})
     plan.problems.insert(plan.problems.end(), problems->begin(), problems->end());

@@ -73,7 +73,8 @@ class InstancePlanner {
       return state_.failed ? Why::kFailed : Why::kNone;
     if (&at != here_) return Why::kNone;
     if (is_multiple() && !only_lost_elsewhere()) return Why::kMultiple;
-    if (at.change == Change::kRestart) return Why::kChanged;
+    if (at.change == Change::kRestart && !placement_.renewals.waits(id_)) return Why::kChanged;
+    if (placement_.renewals.now.contains(id_)) return Why::kAsked;
     if (repeats(at, Task::kStop)) return Why::kPending;
     return std::nullopt;
   }

@@ -46,6 +46,7 @@ struct Motive {
     kFailed,       // Recovery from ResourceState::failure.
     kMultiple,     // It is active on several nodes.
     kChanged,      // Its definition changed.
+    kAsked,        // An administrator has asked for its restart.
     kPending,      // An earlier transition began it.
     kUnmanaged,    // The resource is unmanaged or blocked.
     kUnreachable,  // The node is offline, or unclean and cannot be fenced.

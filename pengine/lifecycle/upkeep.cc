@@ -41,6 +41,9 @@ class UpkeepPlanner {
     const Role role = final_role();
     const bool reloads = role != Role::kStopped && add_reload();
     const bool renewed = reloads || agenda_.in_graph(steps_.start) || role != state_.role || reconnects();
+    // An instance that waits for its turn in a rollout keeps the monitors that fit its parameters.
+    if (placement_.renewals.waits(id_) && !renewed && !state_.maintenance && !state_.recurring.empty())
+      return;
     for (const Recurring& running : state_.recurring)
       if (is_unwanted(running)) cancel(running);
     if (state_.maintenance || cluster_.config[id_].removed) return;

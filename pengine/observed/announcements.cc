@@ -22,6 +22,8 @@ pugi::xml_node last_one_time_entry(pugi::xml_node state, const std::string& inst
   return {};
 }
 
+}  // namespace
+
 Announcement::Progress progress_of(const Announcement& change, const cib::Document& document) {
   const pugi::xml_node state = cib::node_state(document, change.node);
   // Fencing leaves a node down and without a history.
@@ -39,8 +41,6 @@ Announcement::Progress progress_of(const Announcement& change, const cib::Docume
                     !has_value(last, "transition-key", change.after);
   return done ? Announcement::Progress::kDone : Announcement::Progress::kNotDone;
 }
-
-}  // namespace
 
 std::vector<Announcement> read_announcements(const cib::Document& document) {
   std::vector<Announcement> all;

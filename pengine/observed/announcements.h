@@ -35,6 +35,7 @@ struct Announcement {
 // Entries that cannot be understood are left out.
 std::vector<Announcement> read_announcements(const cib::Document& document);
 std::string announcements_xml(const std::vector<Announcement>& announcements);
+Announcement::Progress progress_of(const Announcement& change, const cib::Document& document);
 // A change that is planned from `document`. It has no id yet.
 Announcement announcement_of(const cib::Document& document, Task task, std::string instance,
                              std::string node);

@@ -224,6 +224,7 @@ const Streak* ResourceState::streak(NodeId node) const {
 Cluster observe(Configuration config, const cib::Document& document, const LeftOut& left_out) {
   Observed observed = Observer(config, document, left_out).observe();
   observed.announcements = read_announcements(document);
+  observed.restarts = cib::restarts::read(document);
   return {std::move(config), std::move(observed)};
 }
 

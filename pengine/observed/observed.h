@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/fence_cause.h"
+#include "cib/reading/restarts.h"
 #include "pengine/config/configuration.h"
 #include "pengine/config/operations.h"
 #include "pengine/observed/announcements.h"
@@ -81,6 +82,9 @@ struct Activity {
   bool fails_ignored = false;  // The last result of a monitor is a failure, and has on-fail=ignore.
   bool fails_check = false;    // A monitor says that enough health checks have failed in a row.
   bool ended = false;          // See CheckState::ended.
+  std::int64_t since = 0;      // Unix seconds: when its start has ended, or a probe has found it.
+
+  bool works() const { return !failure && !pending && !in_doubt && !fails_ignored && !fails_check && !ended; }
 };
 
 // A recurring operation that a node runs now. One whose failure has expired is not listed, so it is started
@@ -196,6 +200,7 @@ struct Observed {
   Table<FailureId, Failure> failures;
   std::vector<Cleanup> cleanups;
   std::vector<Announcement> announcements;
+  cib::restarts::Notes restarts;
   std::vector<Problem> problems;
   std::optional<WallTime> recheck_by;  // When a failure, a lock or the wait for a joining node expires.
 

@@ -290,6 +290,9 @@ void Recorder::enter_activity(const Visit& visit) {
       presence.recurring, [](const Entry* entry) { return entry->xml.attribute(kProgramEnded).as_bool(); });
   if (activity.role == Role::kStarted && config_.promotable(visit.resource))
     activity.role = Role::kUnpromoted;
+  for (const Entry* entry : presence.definitive)
+    activity.since =
+        std::max(activity.since, entry->time + entry->xml.attribute("exec-time").as_uint() / 1000);
   if (visit.history.other_agent) activity.change = Change::kRestart;
   if (observed_[visit.node].online && !observed_[visit.node].unclean)
     for (const Entry* entry : presence.definitive)

@@ -33,6 +33,7 @@ enum class Cause : std::uint8_t {
   kNoGain,        // Moving it and its partners would meet fewer of their preferences than staying.
   kFailing,       // `other` has failed there `count` times in a row, the last time with `failure`.
   kLagging,       // It must be with the clone `other`, which works elsewhere and cannot be counted on there.
+  kRestart,       // Its primary there is to be restarted, and another instance can have the role.
   kSick,          // The node is sick, and a healthy one can take it.
 };
 

@@ -96,6 +96,7 @@ Placement place(const Cluster& cluster, const PlacementOptions& options) {
   placing::close_loops(board);
   Placement placement = std::move(board).finish();
   placing::apply_quorum_policy(cluster, placement);
+  placement.renewals = options.renewals;
   return placement;
 }
 

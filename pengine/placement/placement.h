@@ -3,6 +3,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -92,6 +95,23 @@ struct Correction {
   bool promotion = false;  // It counts for the choice of who is promoted, not for the place.
 };
 
+// What is restarted although nothing has failed or moves, and what is not yet (dependencies/restarts.h).
+struct Renewals {
+  std::set<ResourceId> now;      // Primitives.
+  std::set<ResourceId> waiting;  // Primitives that go on as they were started, unless they are also in `now`.
+  std::set<ResourceId> in_turns;  // Clones and bundles with a request or a rollout.
+  std::set<ResourceId> rollouts;  // Clones.
+
+  bool waits(ResourceId id) const { return waiting.contains(id) && !now.contains(id); }
+};
+
+// What the plan changes in cib::restarts::Notes.
+struct RestartNotes {
+  std::vector<std::string> written, erased;  // As in Plan.
+  std::map<ResourceId, std::string> spent;   // The request that the start of an instance spends.
+  std::optional<WallTime> recheck_by;        // When a new instance has worked for long enough.
+};
+
 struct Placement {
   Table<ResourceId, Assignment> resources;  // Of collections nothing is filled.
   NodeSet usable;  // Nodes that can take resources, with remote and guest nodes whose connection is placed.
@@ -106,6 +126,8 @@ struct Placement {
   // The bans that are not applied to primitives which break a mandatory colocation already. These may keep
   // their node or role, but not take it anew.
   std::vector<Correction> tolerated;
+  Renewals renewals;      // Those of the options.
+  RestartNotes restarts;  // Set when the course is final.
 
   const Assignment& operator[](ResourceId id) const { return resources[id]; }
 };
@@ -117,6 +139,7 @@ struct PlacementOptions {
   // it adds to the number of resources on each node those that were left out and come before this root.
   std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;
   std::vector<Correction> corrections;
+  Renewals renewals;
   std::vector<ResourceId> first;  // Top-level resources that get their capacity before all others.
   std::vector<ResourceId>
       idle;  // Primitives that will not run wherever they are placed. They take no capacity.

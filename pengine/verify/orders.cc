@@ -102,8 +102,8 @@ class OrderCheck {
            (timeline_.migrates(id) || timeline_.observed[id].on(deed.node) == nullptr);
   }
 
-  // Only its interleaved partner has to wait for an instance that keeps failing or has to pass a check, or
-  // that follows such an instance, provided that another one stays up.
+  // Only its interleaved partner has to wait for an instance that keeps failing, has to pass a check or
+  // is restarted in its turn, or that follows such an instance, provided that another one stays up.
   bool may_lag(const Rule& rule, const Act& first, const Act& then) const {
     const ResourceId top = config_[first.resource].top;
     if (first.deed.task != Task::kStart || top != rule.first.named || !is_replicated(config_[top]) ||
@@ -117,9 +117,20 @@ class OrderCheck {
     return std::ranges::any_of(config_.primitives(top), stays) && is_in_doubt(top, config_.orders.size());
   }
 
+  bool takes_turns(ResourceId id) const {
+    const cib::restarts::Notes& notes = timeline_.observed.restarts;
+    const ResourceId top = config_[id].top;
+    const auto names_it = [&](const cib::restarts::Request& request) {
+      return config_.find_resource(request.instance) == id;
+    };
+    return notes.rollout_of(config_[top].id) != nullptr || std::ranges::any_of(notes.requests, names_it) ||
+           (std::ranges::contains(timeline_.observed[id].active, Change::kRestart, &Activity::change) &&
+            rolls_out(config_, top));
+  }
+
   bool is_in_doubt(ResourceId top, std::size_t depth) const {
     const auto by_itself = [&](ResourceId id) {
-      return has_checked_start(config_, id) || !timeline_.observed[id].streaks.empty();
+      return has_checked_start(config_, id) || !timeline_.observed[id].streaks.empty() || takes_turns(id);
     };
     const auto by_order = [&](const Order& order) {
       return order.then == top && is_replicated(config_[order.first]) && !circular_.contains(order.id) &&

@@ -8,6 +8,7 @@
 #include "report/status/fencing_words.h"
 #include "report/status/replication_words.h"
 #include "report/status/resource_tree.h"
+#include "report/status/restart_words.h"
 #include "report/status/roll_words.h"
 #include "report/status/status_words.h"
 #include "report/status/vrrp_words.h"
@@ -50,6 +51,7 @@ class Text {
     if (o_.failures) failures();
     if (o_.failures) blocked();
     if (o_.failures) holdups();
+    if (o_.failures) restarts();
     fencing();
     if (o_.tickets) tickets();
     if (o_.bans) bans();
@@ -362,6 +364,15 @@ class Text {
     }
   }
 
+  void restarts() {
+    const std::vector<RestartProgress> all = restart_progress(document_);
+    if (!all.empty()) heading("Restarts");
+    for (const RestartProgress& each : all) {
+      item(each.has_halted() ? coloured(each.text, kRed) : each.text);
+      if (each.has_halted()) item(each.remedy, 2);
+    }
+  }
+
   static std::string failure_in_detail(const OperationView& f) {
     std::string what = fmt::format("{} on {} '{}' ({}): call={}, status='{}'", printable(f.key),
                                    printable(f.node), ocf_text(f.rc), f.rc, f.call, f.status);
@@ -464,6 +475,8 @@ std::string status_simple(const StatusData& data) {
   if (data.view.dc.empty()) problems.emplace_back("No DC");
   if (!pengine::read_holdups(*data.input->document).holdups.empty())
     problems.emplace_back("work left undone");
+  if (std::ranges::any_of(restart_progress(*data.input->document), &RestartProgress::has_halted))
+    problems.emplace_back("rollout halted");
   for (const NodeStatus& node : data.view.status.nodes) {
     if (node.online)
       ++(node.standby ? standby : node.maintenance ? maintenance : online);

@@ -10,6 +10,7 @@
 #include "report/status/fencing_words.h"
 #include "report/status/replication_words.h"
 #include "report/status/resource_tree.h"
+#include "report/status/restart_words.h"
 #include "report/status/status_words.h"
 #include "report/status/vrrp_words.h"
 
@@ -380,8 +381,11 @@ class Tree {
     set(n, "message", "OK");
     // Pacemaker's schema has no other place for them.
     const pengine::HoldupReport report = pengine::read_holdups(document_);
-    if (report.holdups.empty()) return;
+    std::vector<RestartProgress> halted = restart_progress(document_);
+    std::erase_if(halted, [](const RestartProgress& each) { return !each.has_halted(); });
+    if (report.holdups.empty() && halted.empty()) return;
     xml_node errors = add(n, "errors");
+    for (const RestartProgress& each : halted) set_text(add(errors, "error"), each.text + ". " + each.remedy);
     for (const pengine::Holdup& holdup : report.holdups)
       set_text(add(errors, "error"),
                pengine::holdup_cause(holdup) + ". " + pengine::holdup_remedy(holdup, report));

@@ -22,7 +22,7 @@ Result<Action> read_meta(ActionRequest& request, const char* verb, const char* n
 
 Result<Action> read_restart(ActionRequest& request) {
   const crm::Words ids = request.selection();
-  return request.action(crm::StopFirst{ids}, resource_command("restart", ids));
+  return request.action(crm::Restart{ids}, resource_command("restart", ids));
 }
 
 Result<Action> read_move(ActionRequest& request, bool ban) {
@@ -139,7 +139,7 @@ Result<Action> read_delete(ActionRequest& request) {
   const std::string id = of_resource ? request.required_resource() : request.members.word("object");
   if (!of_resource || !request.members.flag("stop"))
     return request.action(crm::Delete{{id}}, {"configure", "delete", id}, {.deep = true});
-  auto action = request.action(crm::StopFirst{{id}, true}, {}, {.deep = true});
+  auto action = request.action(crm::StopFirst{{id}}, {}, {.deep = true});
   if (action)
     action->command = [id](const cib::Document&, const Json&) {
       return command_line({"-w", "resource", "stop", id}) + " && " +

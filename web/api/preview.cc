@@ -62,7 +62,8 @@ Result<Json> carry_out(const Actor& actor, Trial& trial, Tasks* background) {
   crm::Change& change = trial.change();
   Quota::Claim room;
   if (background != nullptr &&
-      (change.order<crm::Fence>() != nullptr || change.order<crm::AfterStop>() != nullptr)) {
+      (change.order<crm::Fence>() != nullptr || change.order<crm::AfterStop>() != nullptr ||
+       change.order<crm::Restart>() != nullptr)) {
     room = background->reserve(actor.identity.user);
     if (!room)
       return fail(Errc::kInvalidConfig,
@@ -93,7 +94,7 @@ Json refusal_json(Trial& trial, const cli::Finding& harm) {
   refusal["override"] = nullptr;
   if (harm.kind == cli::Finding::Kind::kPowerOn)
     refusal["override"] = "ignore_power";
-  else if (trial.change().order<crm::AfterStop>() == nullptr)
+  else if (trial.change().order<crm::Restart>() == nullptr)
     refusal["override"] = "may_stop";
   return {{"error",
            {{"code", "rejected"},

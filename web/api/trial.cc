@@ -8,6 +8,7 @@
 #include "admin/findings/config/configuration.h"
 #include "admin/language/format.h"
 #include "admin/operations/disruption/side_effects.h"
+#include "admin/operations/restart.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "cib/document/values.h"
@@ -61,7 +62,7 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   const crm::WorkingCopy& copy = change_.copy;
   (void)mask_.masked(copy.mine);
   const auto* rest = change_.order<crm::AfterStop>();
-  const bool deletes = rest != nullptr && rest->deletes;
+  const bool deletes = rest != nullptr;
   if (const auto* meta = action.asks<crm::SetMeta>()) warn_if_in_vain(*meta);
   const cib::Document last = copy.mine.clone();
   if (rest != nullptr)
@@ -73,7 +74,9 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
     return fail(Errc::kInvalidConfig, "{}",
                 crm::join(lines(change_.notes, crm::Note::Severity::kError), "\n"));
 
-  if (copy.changed() || rest != nullptr) {
+  if (const auto* restart = change_.order<crm::Restart>())
+    if (auto allowed = crm::send_requests(**workspace.session(), *restart, true); !allowed) return allowed;
+  if (copy.changed() || deletes) {
     cli::Session& cluster = **workspace.session();
     auto allowed = check_access(cluster, copy.mine);
     if (allowed && deletes) allowed = check_access(cluster, last);
@@ -244,15 +247,12 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
   const auto* rest = change_.order<crm::AfterStop>();
   const cib::Document last = after_.clone();
   if (rest != nullptr) (void)rest->apply(crm::Configuration(last.root()));
-  // A restart has no lasting consequence. Of other changes, the review has seen only the readable part.
-  if (rest != nullptr && !rest->deletes)
-    std::erase_if(all, [](const crm::Note& note) { return note.kind == crm::Note::Kind::kConsequence; });
-  else if (sight_.restricted() && (copy.changed() || rest != nullptr))
-    crm::append(all, consequences(last));
+  // The review has seen only the readable part.
+  if (sight_.restricted() && (copy.changed() || rest != nullptr)) crm::append(all, consequences(last));
   if (rest != nullptr)
     all.push_back({kWarning, crm::Note::Kind::kConsequence, "",
                    fmt::format("This takes two changes. If {} or its console goes down between them, what "
-                               "was stopped stays stopped until you start it",
+                               "was stopped stays stopped and is not deleted",
                                sight_.info().local_node)});
 
   std::vector<std::string> list;

@@ -107,13 +107,13 @@ class DisruptionCheck {
     result_.findings.push_back(
         {grade, "failover", cli::printable(text), cli::printable(remedy), kind, object});
   }
-  bool restarts() const { return rest_ && !rest_->deletes; }
+  bool restarts() const { return !orders_of<Restart>(disruption_).empty(); }
   bool disturbs() const {
     return stops_something_ || !absent_.empty() || !disruption_.moved.empty() || restarts();
   }
   std::string without() const { return fmt::format("{}", fmt::join(absent_, " and ")); }
 
-  // The CIB as the cluster will have it when it begins to act. After a restart, when it begins to start.
+  // The CIB as the cluster will have it when it begins to act. Of a deletion, after the stop.
   cib::Document expected() const {
     std::vector<Order> orders = disruption_.orders;
     for (const std::string& node : leaving_) orders.emplace_back(TransientAttribute{node, "shutdown", "1"});
@@ -155,6 +155,7 @@ class DisruptionCheck {
         add(HarmGrade::kWrong, HarmKind::kUnclean, node, node + " will be fenced because of this");
     if (restarts()) result_.refusal = held_restart(live_, disruption_);
     for (cli::Finding& outage : effects.outages) add_outage(std::move(outage), cause);
+    result_.findings.append_range(effects.restarts);
   }
 
   void check_abandoned() {
@@ -396,8 +397,7 @@ const cli::Finding* Assessment::first(cli::Finding::Kind kind) const {
 }
 
 std::optional<cli::Finding> held_restart(const cib::Document& live, const Disruption& disruption) {
-  const auto rests = orders_of<AfterStop>(disruption);
-  const Result<void> possible = rests.empty() || rests.front().deletes ? Result<void>() : check_restart(live);
+  const Result<void> possible = orders_of<Restart>(disruption).empty() ? Result<void>() : check_restart(live);
   if (possible) return std::nullopt;
   return cli::Finding{HarmGrade::kWrong, "failover", possible.error().message, "", HarmKind::kStartHeld};
 }

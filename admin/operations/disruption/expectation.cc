@@ -1,5 +1,6 @@
 #include "admin/operations/disruption/expectation.h"
 
+#include "admin/operations/restart.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
 #include "base/ocf.h"
@@ -167,6 +168,7 @@ class Expecter {
   void operator()(const StopWaiting&) { pengine::inject_quorum(document_, true); }
   void operator()(const ExpectVotes&) { pengine::inject_quorum(document_, true); }
   void operator()(const Dismiss&) {}
+  void operator()(const Restart& restart) { (void)put_requests(document_, restart, now_); }
   void operator()(const AfterStop&) {}
 
  private:

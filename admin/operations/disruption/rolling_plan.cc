@@ -5,7 +5,9 @@
 #include "admin/findings/database/upkeep.h"
 #include "admin/operations/disruption/side_effects.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/restart.h"
 #include "base/shell_quoted.h"
+#include "cib/reading/resources.h"
 #include "report/format/output.h"
 #include "report/status/replication_words.h"
 
@@ -42,20 +44,20 @@ std::string primary_at_rest(pengine::Situation& situation, const RollingPlan& pl
 Result<void> predict_switchover(const cib::Document& live, LocalTime now, const pengine::Present& present,
                                 RollingPlan& plan) {
   pengine::Situation situation{live.clone()};
-  const std::string ban =
-      add_spare_ban(plan.clone, plan.primary, Configuration(situation.document.root()), true);
+  if (auto asked = put_requests(situation.document, {{plan.clone}, plan.primary}, now); !asked) return asked;
   const cli::Findings harms = cli::side_effects(live, situation.document, now, present).outages;
-  plan.successor = primary_at_rest(situation, plan, now, present);
+  for (const pengine::Decision& step : pengine::schedule(situation.document, {.now = now}).decisions)
+    if (cib::without_instance(step.resource) == plan.database && step.next_role == "Promoted" &&
+        !step.blocked)
+      plan.successor = step.to.empty() ? step.from : step.to;
   if (std::ranges::count(plan.replicas, plan.successor) == 0)
-    return fail(
-        Errc::kInvalidConfig,
-        "no replica of {} could take over, because the cluster would promote none; see: crm explain {}",
-        plan.database, shell_quoted(plan.database));
+    return fail(Errc::kInvalidConfig,
+                "no replica of {} could take over, because the cluster would promote none or would have to "
+                "stop something; see: crm explain {}",
+                plan.database, shell_quoted(plan.database));
   if (!harms.empty())
     return fail(Errc::kInvalidConfig, "{} cannot switch over to {}: {}", plan.database, plan.successor,
                 harms.front().text);
-  Configuration configuration(situation.document.root());
-  configuration.section("constraints").remove_child(configuration.find(ban));
   plan.returns = primary_at_rest(situation, plan, now, present) == plan.primary;
   return {};
 }
@@ -67,7 +69,7 @@ std::string RollingPlan::text() const {
   for (const std::string& node : replicas)
     steps.push_back(fmt::format("Restart the replica on {}, and wait until it is in sync.", node));
   steps.push_back(
-      fmt::format("Switch over from {0} to {1}, which restarts {0} as a replica.", primary, successor));
+      fmt::format("Switch over from {0} to {1}, and restart {0} as a replica.", primary, successor));
   if (returns)
     steps.push_back(
         fmt::format("Let the cluster switch back, because its configuration prefers {}.", primary));

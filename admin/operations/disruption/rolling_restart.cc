@@ -2,9 +2,9 @@
 
 #include <fmt/ranges.h>
 
-#include "admin/changes/patch.h"
 #include "admin/findings/weak_spots.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/restart.h"
 #include "admin/state/failures.h"
 #include "admin/state/running.h"
 #include "base/shell_quoted.h"
@@ -52,56 +52,31 @@ class RollingRestart {
     if (node == database_.primary)
       return fail(Errc::kConflict, "the primary has moved to {} meanwhile", node);
     ports_.tell(fmt::format("Restarting the replica on {}", node));
-    return with_ban(node, false, [&] { return has_instance(node) ? node + " has not stopped yet" : ""; })
-        .and_then([&] { return await_all(); })
-        .transform([&] { ports_.tell(fmt::format("{} is in sync again", node)); });
+    return restart(node).and_then([&] { return await_all(); }).transform([&] {
+      ports_.tell(fmt::format("{} is in sync again", node));
+    });
   }
 
   Result<void> switch_over() {
     if (database_.primary != plan_.primary)
       return fail(Errc::kConflict, "the primary has moved to {} meanwhile", database_.primary);
     ports_.tell(fmt::format("Switching over from {}", plan_.primary));
-    const auto promotion = [&]() -> std::string {
-      const pengine::DatabaseCopy* copy = database_.find(database_.primary);
-      const bool is_done =
-          copy != nullptr && copy->node != plan_.primary && copy->is(cib::replication::State::kPrimary);
-      return is_done ? "" : "no replica has been promoted yet";
-    };
-    return with_ban(plan_.primary, true, promotion)
-        .and_then([&] {
-          ports_.tell(fmt::format("{} is promoted", database_.primary));
-          return await_all();
-        })
-        .transform([&] { ports_.tell("Every replica is in sync again"); });
+    return restart(plan_.primary).and_then([&] { return await_all(); }).transform([&] {
+      ports_.tell(fmt::format("{} is promoted, and every replica is in sync again", database_.primary));
+    });
   }
 
-  // -- Bans
-
-  Result<void> with_ban(const std::string& node, bool promoted, const Obstacle& obstacle) {
-    std::string ban;
-    Result<void> done = edit([&](Configuration configuration) {
-                          // An attempt that has had no answer may have made it.
-                          if (ban.empty() || !configuration.find(ban))
-                            ban = add_spare_ban(plan_.clone, node, configuration, promoted);
-                        }).and_then([&] { return await(obstacle); });
-    if (ban.empty()) return done;
-    const Result<void> removed = edit([&](Configuration configuration) {
-      configuration.section("constraints").remove_child(configuration.find(ban));
-    });
-    if (removed) return done;
-    return fail(removed.error().code,
-                "{}the constraint {} could not be removed ({}); run: crm configure delete {}",
-                done ? "" : done.error().message + ", and ", ban, removed.error().message, shell_quoted(ban));
-  }
-
-  Result<void> edit(const std::function<void(Configuration)>& change) {
-    return with_retries([&] {
-      return session_.document().and_then([&](cib::Document live) {
-        WorkingCopy copy = WorkingCopy::of(std::move(live));
-        change(Configuration(copy.mine.root()));
-        return copy.changed() ? commit_unmerged(session_, copy) : Result<void>();
-      });
-    });
+  // The cluster gives the role of a primary to a replica first.
+  Result<void> restart(const std::string& node) {
+    auto watch = RestartWatch::ask(session_, {{plan_.clone}, node}, ports_.now());
+    if (!watch) return fail(watch.error());
+    using enum RestartWatch::Stage;
+    RestartWatch::Stage stage = kAsked;
+    return await([&] {
+             stage = watch->look(document_, ports_.now());
+             return stage == kAsked ? node + " has not been restarted yet" : "";
+           })
+        .and_then([&] { return stage == kLapsed ? fail(watch->failure()) : Result<void>(); });
   }
 
   // -- Waiting
@@ -147,7 +122,7 @@ class RollingRestart {
 
   // It fails if an operation of the database has failed since the first call.
   Result<void> look() {
-    const auto document = session_.document();
+    auto document = session_.document();
     if (!document) return fail(document.error());
     const LocalTime now = ports_.now();
     auto database = database_to_roll(*document, plan_.database, now);
@@ -169,6 +144,7 @@ class RollingRestart {
       if (cib::without_instance(op.resource) == plan_.database &&
           failures_.emplace(op.node, op.key, op.call).second && !is_first)
         return fail(Errc::kConflict, "{}", cli::printable(failure_sentence(op)));
+    document_ = std::move(*document);
     return {};
   }
 
@@ -188,6 +164,7 @@ class RollingRestart {
   Words nodes_;
 
   // From the last look().
+  cib::Document document_ = cib::Document::empty();
   pengine::ReplicatedDatabase database_;
   std::vector<Place> places_;
   bool has_work_ = false;  // The scheduler has a step for the database.

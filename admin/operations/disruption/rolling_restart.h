@@ -1,4 +1,4 @@
-// Carries out a rolling restart. It moves each server with a ban, which it removes however that step ends.
+// Carries out a rolling restart. It asks the cluster to restart one server after the other.
 #pragma once
 
 #include <functional>

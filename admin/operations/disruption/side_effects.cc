@@ -8,6 +8,7 @@
 #include "admin/findings/outage_words.h"
 #include "admin/state/running.h"
 #include "admin/state/service_states.h"
+#include "cib/document/member_release.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/service_review.h"
@@ -38,6 +39,7 @@ class Comparison {
       return !step.resource.empty() && !step.from.empty();
     });
     effects_.needs_fencing = !first.plan.fence.empty();
+    if (upheaval_ == Upheaval::kChange) add_whole_restarts(first);
     if (upheaval_ == Upheaval::kChange && is_harmless(first.plan)) return std::move(effects_);
     if (upheaval_ != Upheaval::kChange) take_activity_from_before();
     const pengine::Situation with = settled(after_), without = settled(before_);
@@ -55,6 +57,41 @@ class Comparison {
  private:
   static bool has_quorum(const cib::Document& document) {
     return document.root().attribute("have-quorum").as_bool();
+  }
+
+  // Whether there are several instances, and the plan restarts a part of each for its new parameters.
+  static bool restarts_all(const pengine::ResourceStatus& clone, const pengine::Plan& plan) {
+    const auto restarts = [&](const pengine::ResourceStatus* part) {
+      return std::ranges::any_of(plan.decisions, [&](const pengine::Decision& step) {
+        return step.resource == part->id && step.reason == pengine::kChangedDefinition && !step.blocked &&
+               step.action == "Restart";
+      });
+    };
+    int count = 0;
+    for (const pengine::ResourceStatus& instance : clone.children) {
+      if (std::ranges::none_of(instance.primitives(), &pengine::ResourceStatus::works)) continue;
+      if (std::ranges::none_of(instance.primitives(), restarts)) return false;
+      ++count;
+    }
+    return count > 1;
+  }
+
+  void add_whole_restarts(const pengine::PlanWithStatus& first) {
+    for (const pengine::ResourceStatus& clone : first.before.resources) {
+      if (clone.kind < pengine::ResourceStatus::Kind::kClone || !restarts_all(clone, first.plan) ||
+          restarts_all(clone, pengine::schedule(before_, {.now = now_, .attributes = false})))
+        continue;
+      const bool could_roll = clone.kind == pengine::ResourceStatus::Kind::kClone && !clone.promotable &&
+                              cib::all_members_speak(before_.section("status"), cib::kLevelOfRelease05);
+      effects_.restarts.push_back(
+          {.grade = Finding::Grade::kWrong,
+           .area = "resource",
+           .text = printable(fmt::format(
+               "all instances of {} will stop together for this change{}", clone.id,
+               could_roll ? ". With the meta attribute rollout=true, they restart one at a time" : "")),
+           .kind = Finding::Kind::kRestart,
+           .object = clone.id});
+    }
   }
 
   // Most changes end here, after one run of the scheduler.

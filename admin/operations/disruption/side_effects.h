@@ -10,7 +10,8 @@
 namespace systole::cli {
 
 struct SideEffects {
-  Findings outages = {};  // Of the kinds kNotRunning, kNoPrimary and kWritesWait.
+  Findings outages = {};   // Of the kinds kNotRunning, kNoPrimary and kWritesWait.
+  Findings restarts = {};  // Of clones whose instances all stop for their new parameters.
   std::set<std::string> fenced = {};
   bool loses_quorum = false;     // For the members that are left, if there are any.
   bool stops_something = false;  // Even if that starts again elsewhere.
@@ -20,7 +21,7 @@ struct SideEffects {
 // How the cluster gets from the one CIB to the other. That decides the wording.
 enum class Upheaval : std::uint8_t {
   kChange,   // Only the configuration or an attribute differs.
-  kRestart,  // Resources have been stopped, and may now start again.
+  kRestart,  // The second CIB has restart requests.
   kAbsence,  // Nodes are shutting down, or are lost.
 };
 

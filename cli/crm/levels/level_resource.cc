@@ -6,7 +6,6 @@
 #include "admin/language/xml.h"
 #include "admin/session/document_session.h"
 #include "admin/state/running.h"
-#include "base/advised_timeouts.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
@@ -14,15 +13,12 @@
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/operations.h"
 #include "cli/crm/commit.h"
-#include "cli/crm/planned/rolling_restart.h"
+#include "cli/crm/planned/restart.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
 #include "cli/crm/status/locate.h"
 #include "cli/crm/support/tools.h"
-#include "cli/crm/support/waiting.h"
 #include "cli/fencing/secrets.h"
-#include "cli/tool/signal_trap.h"
-#include "pengine/analysis/holdups.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {
@@ -42,58 +38,6 @@ constexpr char kTargetRole[] = "target-role", kIsManaged[] = "is-managed";
 constexpr char kStarted[] = "Started", kStopped[] = "Stopped", kPromoted[] = "Promoted",
                kUnpromoted[] = "Unpromoted";
 constexpr char kTrue[] = "true", kFalse[] = "false";
-// Then a restart gives the roles back, and fails.
-constexpr Seconds kStopPatience = kLongestAdvisedTimeout + Seconds(60);
-
-// Judges one half of a restart. Work that the DC has left undone is an error only if it includes that half.
-bool check_restart_half(Shell& shell, const Words& ids, bool running) {
-  const auto document = shell.fresh_document();
-  if (!document) return shell.error(document.error());
-  if (pengine::read_holdups(*document).holdups.empty()) return true;
-  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
-  for (const auto& id : ids)
-    if (places_of(status, id).empty() == running)
-      return shell.error(
-          fmt::format("resource {} did not {}, and the DC has left work undone: see crm cluster health", id,
-                      running ? "start again" : "stop"));
-  return true;
-}
-
-// However the wait ends, also by Ctrl-C or a lost terminal, the resources must get their roles back.
-bool stop_and_release(Shell& shell, Change& stop, const AfterStop& rest, const std::string& names) {
-  const cli::SignalTrap trap(cli::SignalTrap::Afterwards::kRaised);
-  if (!commit_copy(shell, stop.copy, shell.options().force, false, Disruption::of(stop))) return false;
-  shell.info(fmt::format("ordering {} to stop", names));
-  WaitReporter reporter(shell);
-  // This is asked before each second of the wait.
-  const auto is_interrupted = [&, seconds = 0]() mutable {
-    if (seconds++ >= 2) reporter.report();
-    return cli::SignalTrap::has_arrived();
-  };
-  const auto waited = rest.await_stop(**shell.session(), is_interrupted);
-  const bool stopped =
-      waited ? check_restart_half(shell, rest.resources, false) : shell.error(waited.error().message);
-  const auto released = rest.release(**shell.session());
-  if (released)
-    shell.info(fmt::format("ordering {} to start", names));
-  else
-    shell.error(released.error().message);
-  shell.context().console->flush();
-  return stopped && released;
-}
-
-bool run_restart(Shell& shell, const Invocation& call) {
-  if (Words others = call.args; std::erase(others, "--rolling") > 0)
-    return others.size() == 1 ? run_rolling_restart(shell, others.front()) : shell.usage(call);
-  if (call.args.empty()) return shell.usage(call);
-  auto stop = shell.fresh_document().and_then(
-      [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
-  if (!stop) return shell.error(stop.error().message);
-  AfterStop rest = std::get<AfterStop>(stop->orders.front());
-  rest.limit = kStopPatience;
-  if (!shell.report(stop->notes) || !stop_and_release(shell, *stop, rest, join(call.args, " "))) return false;
-  return !shell.options().wait || (shell.settle(true) && check_restart_half(shell, rest.resources, true));
-}
 
 bool run_maintenance(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
@@ -233,10 +177,13 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource}},
     {.name = "restart",
      .usage = "<rsc> [<rsc>...] | <clone> --rolling",
-     .brief = "stop, wait, start",
+     .brief = "have the cluster stop and start it",
      .help =
-         "What depends on it is stopped and started too. While a lost node is not fenced, this needs -F.\n\n"
-         "--rolling is for a clone of ocf:systole:PostgreSQL. It restarts one replica after the other, and "
+         "What depends on it is stopped and started too. The command only watches, and succeeds when the "
+         "resource works again. While a lost node is not fenced, this needs -F.\n\n"
+         "--rolling restarts one instance of a clone at a time. The next one stops when the last has worked "
+         "for 30 s, or for the clone's rollout-wait. If one fails, the others are left alone.\n\n"
+         "For a clone of ocf:systole:PostgreSQL, --rolling restarts one replica after the other, and "
          "then switches over, which empties unlogged tables. It shows its plan first, and stops nothing if "
          "a server's settings are wrong or a replica could not take over.\n\n"
          "  restart db-clone --rolling",

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "admin/operations/restart.h"
 #include "base/advised_timeouts.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/verdict/slow_actions.h"
@@ -63,12 +64,35 @@ bool has_action_in_time(cli::Session& session, WallTime now) {
 
 }  // namespace
 
-void WaitReporter::report() {
-  if (!shell_.options().wait) return;
-  const std::string text = awaited_text(**shell_.session(), shell_.context().now());
+void WaitReporter::report(const std::string& rollout) {
+  if (rollout.empty() && !shell_.options().wait) return;
+  const std::string text =
+      rollout.empty()
+          ? "Waiting for " + cli::printable(awaited_text(**shell_.session(), shell_.context().now()))
+          : "Waiting, because " + rollout;
   if (std::exchange(said_, text) == text) return;
   shell_.context().console->flush();
-  shell_.context().console->err(fmt::format("Waiting for {}\n", cli::printable(text)));
+  shell_.context().console->err(text + "\n");
+}
+
+Result<void> wait_for_rollouts(Shell& shell, const std::vector<cib::restarts::Rollout>& before,
+                               const std::set<std::string>& named, Seconds limit) {
+  using cib::restarts::Rollout;
+  const auto document = (*shell.session())->document();
+  if (!document) return fail(document.error());
+  std::set<std::string> clones;
+  for (const std::string& word : named)
+    clones.emplace(cib::top_resource(cib::find_resource(*document, word)).attribute("id").value());
+  const auto is_chosen = [&](const Rollout& rollout) {
+    return clones.contains(rollout.clone) || std::ranges::none_of(before, [&](const Rollout& old) {
+             return old.clone == rollout.clone && old.since == rollout.since &&
+                    old.version == rollout.version;
+           });
+  };
+  if (std::ranges::none_of(cib::restarts::read(*document).rollouts, is_chosen)) return {};
+  WaitReporter reporter(shell);
+  return await_rollouts(**shell.session(), is_chosen, limit + kLongestAdvisedTimeout,
+                        [&](const std::string& progress) { reporter.report(progress); });
 }
 
 Result<void> wait_idle_and_report(Shell& shell, Seconds limit) {

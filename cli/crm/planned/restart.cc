@@ -1,9 +1,13 @@
-#include "cli/crm/planned/rolling_restart.h"
+#include "cli/crm/planned/restart.h"
 
 #include "admin/changes/forecast.h"
 #include "admin/operations/disruption/rolling_restart.h"
+#include "admin/operations/restart.h"
 #include "admin/session/host.h"
+#include "base/advised_timeouts.h"
+#include "cli/crm/commit.h"
 #include "cli/crm/consent.h"
+#include "cli/crm/support/waiting.h"
 #include "cli/tool/signal_trap.h"
 #include "report/status/cluster_votes.h"
 
@@ -28,9 +32,7 @@ Result<RollingPlan> plan_after_checks(Shell& shell, const std::string& resource)
   return plan_from_cluster(shell, resource);
 }
 
-}  // namespace
-
-bool run_rolling_restart(Shell& shell, const std::string& resource) {
+bool restart_database(Shell& shell, const std::string& resource) {
   const auto plan = plan_after_checks(shell, resource);
   if (!plan) return shell.error("nothing was restarted: " + plan.error().message);
   shell.out(plan->text());
@@ -46,6 +48,29 @@ bool run_rolling_restart(Shell& shell, const std::string& resource) {
                                }};
   const auto done = restart_rolling(**shell.session(), *plan, ports);
   return done || shell.error("the rolling restart is incomplete: " + done.error().message);
+}
+
+}  // namespace
+
+bool run_restart(Shell& shell, const Invocation& call) {
+  Words resources = call.args;
+  const bool rolling = std::erase(resources, "--rolling") > 0;
+  if (resources.empty() || (rolling && resources.size() > 1)) return shell.usage(call);
+  if (!shell.live()) return shell.error("a restart needs a running cluster");
+  auto live = shell.fresh_document();
+  if (!live) return shell.error(live.error());
+  if (rolling && database_to_roll(*live, resources.front(), local_time(shell.context().now())))
+    return restart_database(shell, resources.front());
+  auto change = prepare(shell, std::move(*live), Restart{resources, "", rolling});
+  if (!change) return shell.error(change.error().message);
+  if (!shell.report(change->notes) || !commit_change(shell, *change)) return false;
+  shell.info(fmt::format("ordering {} to restart", join(resources, " ")));
+  shell.context().console->flush();
+  WaitReporter reporter(shell);
+  const auto done =
+      restart_and_watch(**shell.session(), *change->order<Restart>(), kLongestAdvisedTimeout + Seconds(60),
+                        [&](const std::string& progress) { reporter.report(progress); });
+  return done ? shell.settle() : shell.error(done.error().message);
 }
 
 }  // namespace systole::crm
