@@ -76,13 +76,12 @@ Result<void> watch(cli::Session& session, Duration limit, const Judge& judge) {
   for (Duration busy{}; busy < limit;) {
     const auto idle = session.wait_idle(kLookEvery);
     const bool is_idle = idle || idle.error().code == Errc::kConflict;  // The DC has left work undone.
-    if (!is_idle && idle.error().code != Errc::kTimeout && idle.error().code != Errc::kUnavailable)
-      return idle;
+    if (!is_idle && idle.error().code != Errc::kTimeout) return idle;
     const auto document = session.document();
     if (!document) return fail(document.error());
     if (auto answer = judge(*document, is_idle)) return std::move(*answer);
     busy = is_idle ? Duration() : busy + kLookEvery;
-    if (is_idle || idle.error().code != Errc::kTimeout) cli::sleep_for(kLookEvery);
+    if (is_idle) cli::sleep_for(kLookEvery);
   }
   return fail(Errc::kTimeout, "the cluster is still busy after {} s, and goes on by itself",
               to_ms(limit) / 1000);
@@ -173,6 +172,9 @@ RestartWatch::Stage RestartWatch::look(const cib::Document& document, LocalTime 
   });
   if (std::ranges::any_of(awaited_, is_open)) {
     has_seen_requests_ = true;
+    failure_ =
+        fmt::format("{} was not restarted, because the DC has left work undone: see crm cluster health",
+                    join(restart_.resources, ", "));
     return Stage::kAsked;
   }
   if (!awaited_.empty()) {
@@ -217,7 +219,7 @@ Result<void> restart_and_watch(cli::Session& session, const Restart& restart, Du
                      return judge_rollout(*rollout, tell);
                  if (stage == kDone) return Result<void>();
                  // The document is read after the answer that the cluster is idle, and may show new work.
-                 idle_looks = is_idle && stage != kAsked ? idle_looks + 1 : 0;
+                 idle_looks = is_idle && (stage != kAsked || !restart.rolling) ? idle_looks + 1 : 0;
                  if (idle_looks > (stage == kUnpromoted ? kLongestElection / kLookEvery : 1) ||
                      (stage == kLapsed && progress->has_seen_requests()))
                    return fail(progress->failure());

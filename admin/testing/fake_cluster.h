@@ -2,9 +2,12 @@
 // sessions.
 #pragma once
 
+#include "admin/operations/restart.h"
 #include "admin/session/document_session.h"
+#include "admin/session/host.h"
 #include "admin/session/recorded_change.h"
 #include "cib/acl/rights.h"
+#include "cib/document/member_release.h"
 #include "cib/document/values.h"
 #include "ipc/systole.pb.h"
 
@@ -25,6 +28,14 @@ struct FakeCluster {
   std::optional<std::string> agent;     // Who makes the changes; nothing: a person.
 
   std::unique_ptr<cli::Session> session(const std::string& user = "root");
+  // Every node says that it has this release.
+  void name_releases() {
+    for (pugi::xml_node state : document.section("status").children("node_state")) {
+      state.append_attribute(cib::kReleaseAttribute) = "0.5.0";
+      state.append_attribute(cib::kLevelAttribute) = cib::kLevelOfRelease05;
+      if (!state.attribute("incarnation")) state.append_attribute("incarnation") = 1;
+    }
+  }
 };
 
 class FakeClusterSession : public cli::DocumentSession {
@@ -82,6 +93,12 @@ class FakeClusterSession : public cli::DocumentSession {
   }
   Result<ipc::Response> ask_daemon(const ipc::Request& request, Duration) override {
     ipc::Response response;
+    if (const ipc::ControlRequest& body = request.control();
+        body.kind() == ipc::ControlRequest::RESTART && !body.dry_run())
+      return put_requests(cluster_.document,
+                          {{std::from_range, body.resources()}, body.node(), body.rolling()},
+                          local_time(cli::host_now()))
+          .transform([&] { return response; });
     if (!request.history().sides()) return response;
     const FakeCluster::Entry& entry =
         cluster_.journal.at(static_cast<std::size_t>(request.history().entry() - 1));

@@ -46,7 +46,8 @@ class HeldUpSession : public FakeClusterSession {
   std::function<void()> plan_;
 };
 
-TEST_F(ChangesTest, ARestartFailsIfItCannotWaitForTheStop) {
+TEST_F(ChangesTest, ARestartFailsIfItCannotWatch) {
+  cluster_.name_releases();
   struct Disconnected : FakeClusterSession {
     using FakeClusterSession::FakeClusterSession;
     Result<void> wait_idle(Duration) override { return fail(Errc::kUnavailable, "the connection was lost"); }
@@ -65,6 +66,7 @@ TEST_F(ChangesTest, ARestartFailsIfItCannotWaitForTheStop) {
 }
 
 TEST_F(ChangesTest, ARestartFailsOnlyForAHoldupOfItsOwn) {
+  cluster_.name_releases();
   const auto restart = [&](bool carried_out) {
     cli::Context c = cluster_context();
     c.open = [&](const cli::SessionChoice&) -> std::unique_ptr<cli::Session> {
@@ -81,7 +83,7 @@ TEST_F(ChangesTest, ARestartFailsOnlyForAHoldupOfItsOwn) {
   EXPECT_EQ(restart(true), 0) << console_.all;
   settle();
   EXPECT_EQ(restart(false), 1);
-  EXPECT_THAT(console_.all, HasSubstr("resource web did not stop"));
+  EXPECT_THAT(console_.all, HasSubstr("web was not restarted"));
 }
 
 TEST_F(ChangesTest, ACommitAfterADryRunCommits) {

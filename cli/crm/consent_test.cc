@@ -158,6 +158,7 @@ TEST_F(Consent, TheEndOfAMaintenanceWarnsOfAFencing) {
 }
 
 TEST_F(Consent, AMoveIsRefusedWhileItsStartWouldWaitForAFencing) {
+  cluster_.name_releases();
   remove(2, false);
   const auto refused = AllOf(HasSubstr("ERROR: web may stay stopped"), HasSubstr("--may-stop"));
   EXPECT_THAT(command("resource move web node2", 1), refused);
@@ -171,6 +172,7 @@ TEST_F(Consent, AMoveIsRefusedWhileItsStartWouldWaitForAFencing) {
 }
 
 TEST_F(Consent, ARestartIsAlsoRefusedToAUserWhoSeesOnlyAPart) {
+  cluster_.name_releases();
   remove(2, false);
   cluster_.info.partial_view = true;
   EXPECT_THAT(command("resource restart web", 1), HasSubstr("node3 is lost and not fenced yet"));

@@ -2,6 +2,7 @@
 // and everything runs where the document says.
 #include <algorithm>
 
+#include "cib/reading/restarts.h"
 #include "controller/inputs/exported_xml.h"
 #include "sim/checks/checkers.h"
 
@@ -147,6 +148,12 @@ std::string Rest::not_yet_stable() {
       return fmt::format("L2 one DC: {} is in {}", m->name, status.state);
   }
   const cib::Document& document = first.node->cib().document();
+  const cib::restarts::Notes restarts = cib::restarts::read(document);
+  if (!restarts.requests.empty())
+    return "L3 what runs: the request " + restarts.requests.front().id + " is open";
+  for (const cib::restarts::Rollout& rollout : restarts.rollouts)
+    if (rollout.state == cib::restarts::Rollout::State::kGoesOn)
+      return fmt::format("L3 what runs: the rollout of {} goes on: {}", rollout.clone, rollout.reason);
   for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
     const bool wanted =
         remote.container.empty()

@@ -150,6 +150,9 @@ constexpr FaultKind kKinds[] = {
     {"admin-resource", 3, "a resource is added, or deleted, perhaps while it runs",
      &Injector::admin_resource},
     {"admin-parameter", 3, "a resource's address changes, perhaps while it runs", &Injector::admin_parameter},
+    {"admin-restart", 0, "a resource or one instance is restarted, or a clone one instance at a time",
+     &Injector::admin_restart},
+    {"admin-rollout", 0, "a clone gets another address, one instance at a time", &Injector::admin_rollout},
     {"admin-cleanup", 3, "history and fail counts of a resource, or all, are erased",
      &Injector::admin_cleanup},
     {"admin-ticket", 2, "a ticket is revoked or granted", &Injector::admin_ticket},
@@ -342,6 +345,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   if (profile == Profile::kDevice) draw_arbitrator_changes(arbitrators, w);
   SeededRandom services(seed ^ 0x7365727669636573ULL);
   if (services.chance(0.5) && w.nodes <= 8) draw_service_faults(services, w);
+  SeededRandom deployments(seed ^ 0x6465706c6f79ULL);
+  if (deployments.chance(0.5) && w.nodes <= 8) draw_deployments(deployments, w);
   w.nodes = nodes;
   if (w.device_votes > 0) w.device_votes = votes_of(w.device, nodes);
   w.fault_parts = w.faults.size();

@@ -26,6 +26,7 @@ std::span<const FaultKind> fault_kinds();
 const FaultKind& fault_kind(const std::string& name);
 void draw_faults(SeededRandom& random, Workload& workload, Profile profile);
 void draw_service_faults(SeededRandom& random, Workload& workload);         // service_faults.cc
+void draw_deployments(SeededRandom& random, Workload& workload);            // restart_faults.cc
 Workload draw_sick_workload(std::uint64_t seed, const Drop& drop);          // sick_stories.cc
 void draw_quorum(SeededRandom& random, membership::QuorumOptions& quorum);  // Options with which nodes elect.
 
@@ -148,6 +149,8 @@ class Injector : public Cluster::Observer {
   void admin_role(Cluster::Machine&, SeededRandom&);
   void admin_resource(Cluster::Machine&, SeededRandom&);
   void admin_parameter(Cluster::Machine&, SeededRandom&);
+  void admin_restart(Cluster::Machine&, SeededRandom&);  // These two: restart_faults.cc.
+  void admin_rollout(Cluster::Machine&, SeededRandom&);
   void admin_cleanup(Cluster::Machine&, SeededRandom&);
   void admin_ticket(Cluster::Machine&, SeededRandom&);
   void grant_ticket(Cluster::Machine& m, bool granted);

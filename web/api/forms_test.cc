@@ -108,12 +108,13 @@ TEST_F(FormsTest, ARestartIsRefusedWhileAnotherStopsTheResource) {
               HasSubstr("keeps its members"));
 }
 
-TEST_F(FormsTest, ARestartAndADeletionPreviewBothHalves) {
+TEST_F(FormsTest, ARestartAndADeletionPreviewAllSteps) {
+  cluster_.name_releases();
   crm("configure\nprimitive a Dummy\ncolocation c inf: a web\norder o Mandatory: web a\nlocation l a 5: "
       "node1\n");
   settle();
   EXPECT_THAT(steps(preview({{"action", "restart"}, {"resource", "web"}})),
-              ElementsAre("Stop a node1>", "Stop web node1>", "Start web >node1", "Start a >node1"));
+              testing::UnorderedElementsAre("Restart a node1>node1", "Restart web node1>node1"));
   const Json deletion = preview({{"action", "delete"}, {"resource", "web"}, {"stop", true}});
   EXPECT_THAT(steps(deletion), ElementsAre("Stop a node1>", "Stop web node1>", "Start a >node1"));
   EXPECT_EQ(item_with(deletion["difference"], "object", "primitive:web")["change"], "removed");
@@ -121,10 +122,11 @@ TEST_F(FormsTest, ARestartAndADeletionPreviewBothHalves) {
 
 // Nothing carries out a transition here.
 TEST_F(FormsTest, WhatDidNotStopIsNeitherDeletedNorCalledRestarted) {
+  cluster_.name_releases();
   const std::string before = shown();
   const Json restart{{"action", "restart"}, {"resource", "web"}},
       deletion{{"action", "delete"}, {"resource", "web"}, {"stop", true}};
-  EXPECT_THAT(confirm(restart, preview(restart), 422).dump(), HasSubstr("web did not stop"));
+  EXPECT_THAT(confirm(restart, preview(restart), 422).dump(), HasSubstr("web was not restarted"));
   EXPECT_EQ(shown(), before);
   EXPECT_THAT(confirm(deletion, preview(deletion), 422).dump(), HasSubstr("web was not deleted"));
   EXPECT_THAT(shown(), HasSubstr("primitive web"));

@@ -146,6 +146,7 @@ TEST_F(OutageTest, TheStopOfAnUnmanagedResourceSaysWhyNothingHappens) {
 }
 
 TEST_F(OutageTest, ARestartBesideAnUnfencedNodeIsRefusedEverywhere) {
+  cluster_.name_releases();
   crm("configure\nproperty stonith-enabled=true\ncommit force\n");
   pengine::inject_node(cluster_.document, "node3", false, false);
   const std::string before = shown();

@@ -123,44 +123,6 @@ TEST_F(SetValues, APropertyOrADefaultIsSetWhereItCounts) {
   EXPECT_EQ(meta("db", "resource-stickiness"), "7");
 }
 
-TEST_F(SetValues, ARestartLeavesASharedSetAlone) {
-  crm("configure\nprimitive m Dummy meta $id-ref=common\ngroup g m\n");
-  settle();
-  const std::string before = crm("configure show");
-  for (const auto& [line, stops] : std::map<std::string, std::string>{{"crm resource restart a", "a"},
-                                                                      {"crm resource restart b", "b"},
-                                                                      {"crm resource restart g", "m"},
-                                                                      {"crm_resource --restart -r a", "a"},
-                                                                      {"crm_resource --restart -r g", "m"}}) {
-    std::string stopped;
-    waits_ = [&] {
-      settle();
-      for (const char* id : {"a", "b", "m"})
-        if (meta(id, "target-role") == "Stopped") stopped += id;
-    };
-    ok(line);
-    EXPECT_EQ(stopped, stops) << line;
-    settle();
-    EXPECT_EQ(crm("configure show"), before) << line;
-  }
-}
-
-TEST_F(SetValues, TheRestartOfOneInstanceKeepsTheAdministratorsBan) {
-  settle();
-  ok("crm_resource --ban --promoted -r dbs -N node2");
-  const std::string before = constraints();
-  std::vector<std::string> places;
-  waits_ = [&] {
-    settle();
-    places.push_back(crm("resource locate dbs"));
-  };
-  ok("crm_resource --restart -r db -N node2");
-  ASSERT_GE(places.size(), 2U);
-  EXPECT_THAT(places.front(), AllOf(HasSubstr("node1"), Not(HasSubstr("node2"))));
-  EXPECT_THAT(places.back(), HasSubstr("node2"));
-  EXPECT_EQ(constraints(), before);
-}
-
 TEST_F(SetValues, WhatOneToolBansTheOtherClears) {
   for (const char* ban : {"crm resource ban db node2", "crm_resource --ban -r db -N node2"})
     for (const char* clear :

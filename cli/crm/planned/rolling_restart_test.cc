@@ -16,6 +16,7 @@ class RollingRestartTest : public ClusterShellTest {
  protected:
   void SetUp() override {
     ClusterShellTest::SetUp();
+    cluster_.name_releases();
     configure(std::string(cli::MadeUpDatabase::kConfiguration) + "property stonith-enabled=false");
     agent_.replicate("node1", "node2");
     advance();
@@ -68,7 +69,6 @@ class RollingRestartTest : public ClusterShellTest {
                                              advance();
                                              return goes_on();
                                            }});
-    EXPECT_THAT(cluster_.document.serialize(), Not(HasSubstr("cli-ban")));
     return done ? "done" : done.error().message;
   }
 
@@ -84,14 +84,15 @@ TEST_F(RollingRestartTest, TheReplicasComeFirstAndThenTheSwitchover) {
                             HasSubstr("3. Switch over from node1 to node2"),
                             HasSubstr("Unlogged tables are emptied"), Not(HasSubstr("switch back"))));
   EXPECT_EQ(roll(), "done");
-  EXPECT_THAT(events_, ElementsAre("stop node2", "stop node3", "demote node1", "promote node2"));
+  EXPECT_THAT(events_,
+              ElementsAre("stop node2", "stop node3", "demote node1", "promote node2", "stop node1"));
 }
 
 TEST_F(RollingRestartTest, ALoweredLimitRestartsTheReplicasOnceMore) {
-  restarts_needed_ = {{"node1", 2}, {"node2", 2}, {"node3", 2}};
+  restarts_needed_ = {{"node1", 3}, {"node2", 2}, {"node3", 2}};
   EXPECT_EQ(roll(), "done");
-  EXPECT_THAT(events_, ElementsAre("stop node2", "stop node3", "demote node1", "promote node2", "stop node3",
-                                   "stop node1"));
+  EXPECT_THAT(events_, ElementsAre("stop node2", "stop node3", "demote node1", "promote node2", "stop node1",
+                                   "stop node3", "stop node1"));
   restarts_needed_["node3"] = 3;
   EXPECT_THAT(roll(), HasSubstr("db on node3 still needs a restart for max_connections"));
 }
@@ -100,7 +101,7 @@ TEST_F(RollingRestartTest, AMoveEndsAtTheSwitchover) {
   crm("resource move db-clone node1 force");
   EXPECT_THAT(plan(), testing::Not(HasSubstr("switch back")));
   EXPECT_EQ(roll(), "done");
-  EXPECT_EQ(events_.back(), "promote node2");
+  EXPECT_THAT(events_, AllOf(testing::Contains("promote node2"), Not(testing::Contains("promote node1"))));
   EXPECT_THAT(cluster_.document.serialize(), testing::Not(HasSubstr("cli-prefer-db-clone")));
 }
 
@@ -129,10 +130,11 @@ TEST_F(RollingRestartTest, NothingStopsIfItCouldNotWork) {
   EXPECT_THAT(events_, IsEmpty());
 }
 
-TEST_F(RollingRestartTest, AnInterruptionLeavesNoBan) {
+TEST_F(RollingRestartTest, AnInterruptionLeavesNoRequest) {
   for (const std::size_t events : {1U, 4U}) {
     EXPECT_EQ(roll([&] { return events_.size() < events; }), "it was interrupted");
     advance();
+    EXPECT_TRUE(cib::restarts::read(cluster_.document).empty());
     events_.clear();
   }
 }
@@ -164,10 +166,9 @@ TEST_F(RollingRestartTest, AFailedStartEndsIt) {
 }
 
 TEST_F(RollingRestartTest, TheShellKnowsWhatItAppliesTo) {
-  EXPECT_THAT(crm("resource restart ip --rolling", 1),
-              HasSubstr("needs a promotable clone with one ocf:systole:PostgreSQL"));
+  EXPECT_THAT(crm("resource restart ip --rolling", 1), HasSubstr("needs a clone without primaries"));
   EXPECT_THAT(crm("resource restart db-clone ip --rolling", 1), HasSubstr("usage"));
-  EXPECT_THAT(crm("resource restart db-clone"), HasSubstr("use: crm resource restart db-clone --rolling"));
+  EXPECT_THAT(crm("resource restart db-clone", 1), HasSubstr("use: crm resource restart db-clone --rolling"));
   EXPECT_THAT(crm("node standby node1"), HasSubstr("Unlogged tables are emptied on the new primary"));
 }
 

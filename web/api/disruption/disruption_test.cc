@@ -129,6 +129,7 @@ TEST_F(WebDisruptionTest, AMoveThatCannotStartIsRefusedUnlessItMayStop) {
   const Json refused = preview(move_, 422)["error"]["refusal"];
   EXPECT_EQ(refused["harms"][0]["kind"], "start-held");
   EXPECT_EQ(refused["override"], "may_stop");
+  cluster_.name_releases();
   EXPECT_EQ(preview({{"action", "restart"}, {"resource", "web"}}, 422)["error"]["refusal"]["override"],
             nullptr);
   EXPECT_EQ(shown(), before);
