@@ -10,6 +10,7 @@
 
 #include "agents/process/keeper.h"
 #include "agents/process/record.h"
+#include "agents/process/stop.h"
 #include "base/monitor_options.h"
 #include "base/os/child_end.h"
 #include "lrmd/invocation.h"
@@ -20,8 +21,6 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-// After the last of its descendants, a keeper waits up to a second for its log.
-constexpr Duration kKeeperEnds = Milliseconds(1500);
 constexpr Duration kEndIsRecorded = Milliseconds(250);
 
 Ocf refuse(Ocf code, std::string_view reason) {
@@ -36,31 +35,6 @@ Ocf refuse_parameters(const Error& error) {
 Milliseconds action_timeout() {
   const unsigned given = number_parameter("CRM_meta_timeout", 0, std::numeric_limits<int>::max());
   return Milliseconds(given > 0 ? given : 20'000);
-}
-
-std::string describe(const std::vector<ProcessStat>& processes) {
-  constexpr std::size_t kMostNamed = 5;
-  std::vector<std::string> names;
-  for (const ProcessStat& each : std::span(processes).first(std::min(processes.size(), kMostNamed)))
-    names.push_back(fmt::format("{} ({})", each.pid, each.name));
-  return fmt::format("{}{}", fmt::join(names, ", "), processes.size() > kMostNamed ? " and more" : "");
-}
-
-void ask_to_end(const std::vector<ProcessStat>& processes, pid_t keeper) {
-  for (const ProcessStat& each : processes) {
-    if (each.pid != keeper) send_signal(each, read_stop_signal().value_or(SIGTERM));
-    send_signal(each, SIGCONT);
-  }
-}
-
-// A process that keeps handing over to a new one is caught by its group. The program has a session of its
-// own, so no other process can be in such a group.
-void kill_all_but(const std::vector<ProcessStat>& processes, pid_t keeper) {
-  for (const ProcessStat& each : processes) {
-    if (each.pid == keeper) continue;
-    if (each.group > 1 && each.group != keeper && each.group != ::getpgrp()) ::kill(-each.group, SIGKILL);
-    send_signal(each, SIGKILL);
-  }
 }
 
 std::string record_path(std::string name) {
@@ -81,7 +55,7 @@ class Instance {
     if (program->start_wait >= action_timeout())
       return refuse(Ocf::kNotConfigured, "start_wait must be shorter than the timeout of the start");
     // What a crash has left must not run beside the new program.
-    const auto started = end_all((action_timeout() - program->start_wait) / 2).and_then([&] {
+    const auto started = end_all(family_, path_, (action_timeout() - program->start_wait) / 2).and_then([&] {
       return launch(*program, family_, name_, path_);
     });
     if (started) return Ocf::kSuccess;
@@ -90,7 +64,7 @@ class Instance {
   }
 
   Ocf stop() {
-    const auto ended = end_all(action_timeout());
+    const auto ended = end_all(family_, path_, action_timeout());
     return ended ? Ocf::kSuccess : refuse(Ocf::kGeneric, ended.error().message);
   }
 
@@ -103,7 +77,7 @@ class Instance {
     const Record record = record_with_end();
     if (record.status == 0 && parameter(action_variable(kMonitorOnCrash).c_str()) == kOnlyCrashes)
       return static_cast<Ocf>(lrmd::kEndedInOrder);
-    auto left = family_.members();
+    auto left = record.is_final() ? std::vector<ProcessStat>() : family_.members();
     if (!left) return refuse(Ocf::kGeneric, left.error().message);
     std::erase_if(*left, [&](const ProcessStat& each) { return each.pid == record.keeper; });
     if (left->empty())
@@ -118,13 +92,7 @@ class Instance {
   }
 
  private:
-  // The mark shows that the ids in the record have not gone to other processes.
-  std::optional<ProcessStat> running_program() const {
-    const Record record = load_record(path_);
-    if (record.keeper <= 0 || record.status || !family_.has_mark(record.keeper)) return std::nullopt;
-    const auto program = process_stat(record.program);
-    return program && program->parent == record.keeper && !program->ended ? program : std::nullopt;
-  }
+  std::optional<ProcessStat> running_program() const { return family_.program(load_record(path_)); }
 
   // A monitor that the program's end has brought forward may come before the keeper has recorded that.
   Record record_with_end() const {
@@ -135,42 +103,6 @@ class Instance {
       if (!family_.has_mark(record.keeper)) return load_record(path_);
       std::this_thread::sleep_for(Milliseconds(2));
     }
-  }
-
-  // Succeeds when it has seen that no process is left. The keeper is never killed: a list of processes can
-  // miss one that forks and ends meanwhile, but the keeper knows from the kernel whether it has descendants.
-  Result<void> end_all(Duration time) {
-    const auto began = SteadyClock::now();
-    const auto kill_at = began + time - std::min<Duration>(Seconds(5), time / 4);
-    const auto give_up_at = began + time - std::min<Duration>(Milliseconds(500), time / 10);
-    const pid_t keeper = load_record(path_).keeper;
-    auto last_seen = began;  // Anything but a keeper that only finishes its log.
-    bool asked = false, killed = false;
-    for (int empty_lists = 0; empty_lists < 2;) {
-      const auto left = family_.members();
-      if (!left) return fail(left.error());
-      const auto now = SteadyClock::now();
-      const bool logs = left->size() == 1 && left->front().pid == keeper && !family_.has_mark(keeper);
-      if (left->empty() || (logs && (now - last_seen > kKeeperEnds || now >= give_up_at))) {
-        ++empty_lists;
-        continue;
-      }
-      empty_lists = 0;
-      if (!logs) last_seen = now;
-      if (now >= give_up_at) return fail(Errc::kTimeout, "these processes do not end: {}", describe(*left));
-      if (!std::exchange(asked, true)) ask_to_end(*left, keeper);
-      if (now >= kill_at && !logs) {
-        if (!std::exchange(killed, true))
-          say(fmt::format("Killing what has not ended within {} ms: {}", to_ms(now - began),
-                          describe(*left)));
-        kill_all_but(*left, keeper);
-      }
-      std::this_thread::sleep_for(
-          killed ? Milliseconds(2)
-                 : std::clamp<Duration>((now - began) / 4, Milliseconds(1), Milliseconds(50)));
-    }
-    ::unlink(path_.c_str());
-    return {};
   }
 
   std::string name_, path_;

@@ -1,12 +1,14 @@
 #include "agents/process/family.h"
 
+#include <fmt/ranges.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <map>
-#include <set>
+#include <span>
 
 #include "base/os/child_end.h"
 
@@ -27,6 +29,21 @@ std::uint64_t mark_of(const std::string& record) {
 }
 
 bool is_same(const ProcessStat& a, const ProcessStat& b) { return a.pid == b.pid && a.began == b.began; }
+
+// All its threads are dead, and a debugger has yet to collect them. Until then they are still counted.
+bool is_held(const ProcessStat& process) {
+  const auto is_dead = [](const std::string& status) { return status.contains("\nState:\tZ"); };
+  if (const std::string status = process_file(process.pid, "status");
+      !is_dead(status) || status.contains("\nTracerPid:\t0\n"))
+    return false;
+  std::error_code error;
+  for (std::filesystem::directory_iterator thread(fmt::format("/proc/{}/task", process.pid), error), end;
+       !error && thread != end; thread.increment(error))
+    if (!is_dead(process_file(process.pid,
+                              fmt::format("task/{}/status", thread->path().filename().string()).c_str())))
+      return false;
+  return !error;
+}
 
 }  // namespace
 
@@ -52,6 +69,16 @@ bool Family::has_mark(pid_t pid) const {
   return process_file(pid, "limits").find(fmt::format(" {} ", mark_)) != std::string::npos;
 }
 
+std::optional<ProcessStat> Family::keeper(const Record& record) const {
+  return record.keeper > 0 && has_mark(record.keeper) ? process_stat(record.keeper) : std::nullopt;
+}
+
+std::optional<ProcessStat> Family::program(const Record& record) const {
+  if (record.status || !keeper(record)) return std::nullopt;
+  const auto program = process_stat(record.program);
+  return program && program->parent == record.keeper && !program->ended ? program : std::nullopt;
+}
+
 Result<std::vector<ProcessStat>> Family::members() {
   auto ids = process_ids();
   if (!ids || std::ranges::count(*ids, ::getpid()) == 0)
@@ -75,6 +102,7 @@ Result<std::vector<ProcessStat>> Family::members() {
       // The list takes time to read. An older process can only be the child of an earlier one with this id.
       if (child->second.began >= found[next].began) found.push_back(child->second);
   }
+  has_held_process_ = std::erase_if(found, is_held) > 0;
   std::erase_if(found, [](const ProcessStat& process) { return process.ended; });
   return known_ = std::move(found);
 }
@@ -82,6 +110,14 @@ Result<std::vector<ProcessStat>> Family::members() {
 bool is_running(const ProcessStat& process) {
   const auto now = process_stat(process.pid);
   return now && is_same(*now, process) && !now->ended;
+}
+
+std::string describe(const std::vector<ProcessStat>& processes) {
+  constexpr std::size_t kMostNamed = 5;
+  std::vector<std::string> names;
+  for (const ProcessStat& each : std::span(processes).first(std::min(processes.size(), kMostNamed)))
+    names.push_back(fmt::format("{} ({})", each.pid, each.name));
+  return fmt::format("{}{}", fmt::join(names, ", "), processes.size() > kMostNamed ? " and more" : "");
 }
 
 void send_signal(const ProcessStat& process, int signal) {

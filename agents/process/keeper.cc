@@ -98,13 +98,14 @@ void keep(Record record, const std::string& path, OutputLog& log, Fd output, con
       if (child == record.program && !record.status) record.status = status;
     has_children = child == 0;
     log.add(hear(output));  // After the reaping, so that it has the last words of those that have ended.
-    if (!record.status || !agent.open()) continue;
-    log.end_line();
-    record.last_output = log.last();
-    (void)store(record, path);  // Without it the monitor still finds the program gone.
-    agent.reset();
+    const bool has_just_ended = record.status && agent.open();
+    if (has_just_ended || !has_children) log.end_line();
+    if (has_just_ended) record.last_output = log.last();
+    if (!has_children) record.keeper = 0;
+    // Without the record, a monitor or a stop finds out from the list of processes.
+    if (has_just_ended || !has_children) (void)store(record, path);
+    if (has_just_ended) agent.reset();
   }
-  log.end_line();
 }
 
 Result<void> run_keeper(const Program& program, const Family& family, const std::string& name,

@@ -128,8 +128,10 @@ std::vector<AgentParameter> program_parameters() {
         "A list of NAME=VALUE, written like the arguments. The program also gets PATH, HOME, USER, LOGNAME, "
         "SHELL and LANG, and nothing else."}},
       {{"stop_signal", "string", "TERM", "Stop signal",
-        "A stop sends this signal to the program and all its descendants. Those that remain get KILL 5 s "
-        "before the stop would time out, or after three quarters of a timeout below 20 s."}},
+        "A stop sends this signal to the program. Its descendants get it when the program has ended, or "
+        "after four fifths of the time until KILL. "
+        "Those that remain get KILL 5 s before the stop would time out, or after three quarters of a timeout "
+        "below 20 s."}},
       {{"start_wait", "string", "1s", "Time that a start waits",
         "The start fails if the program ends within this time. A health check is the better way to wait "
         "until it is ready."}},

@@ -31,8 +31,8 @@ std::string Record::describe_end() const {
 // It is not synced, because it must not wait for a disk, and no boot needs it.
 Result<void> store(const Record& record, const std::string& path) {
   const std::string text =
-      fmt::format("process 1 {} {} {}\n{}", record.keeper, record.program,
-                  record.status ? std::to_string(*record.status) : "-", record.last_output);
+      fmt::format("process 1 {} {} {}\n{}", record.is_final() ? "-" : std::to_string(record.keeper),
+                  record.program, record.status ? std::to_string(*record.status) : "-", record.last_output);
   const std::string draft = path + "~";
   const Fd file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
   errno = file.open() ? ENOSPC : errno;  // A short write sets none.

@@ -1,7 +1,8 @@
 // Record: what a keeper tells the agent's later actions, in a file that a boot removes.
 //
 // The file has "process 1 KEEPER PROGRAM STATUS" in its first line, where STATUS is "-" while the program
-// runs. The program's last output follows.
+// runs, and KEEPER is "-" once the keeper has seen the end of all its descendants. The program's last output
+// follows.
 #pragma once
 
 #include <sys/types.h>
@@ -18,6 +19,7 @@ struct Record {
   std::optional<int> status;  // As waitpid() has it, once the program has ended.
   std::string last_output;
 
+  bool is_final() const { return keeper == 0 && status; }  // No process is left.
   // "exited with status 3. Its last output: …", in one line.
   std::string describe_end() const;
 };

@@ -4,9 +4,11 @@ import contextlib
 import os
 import pathlib
 import pwd
+import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -228,6 +230,68 @@ def stopping(suite):
             other_node.act("monitor", 0)
 
 
+def order_of_the_stop(suite):
+    def start(text):
+        for name in ("ready", "told"):
+            (place.folder / name).unlink(missing_ok=True)
+        (place.folder / "program.pl").write_text(text)
+        place.act("start", 0, command="perl", arguments="program.pl")
+        place.text("ready")
+    with fresh_place() as place:
+        with suite.step("a program that waits for its worker's job gets the signal alone"):
+            start("""
+                $SIG{TERM} = sub { open F, ">told" };
+                fork or do { $SIG{TERM} = 'DEFAULT'; `echo >ready`; select undef, undef, undef, 0.02 until -e "told";
+                             select undef, undef, undef, 0.4; exit };
+                wait; print "the job ended with $?\\n";""")
+            place.act("stop", 0)
+            expect("the job ended with 0\n" in place.text("log"), place.text("log"))
+        with suite.step("the worker of a program that does not end is told before the kill, and nobody is told twice"):
+            start("""
+                $| = 1; $who = "program"; $SIG{TERM} = sub { print "$who is told\\n" };
+                fork or do { $who = "worker"; `echo >ready` };
+                sleep 600 while 1;""")
+            place.act("stop", 0, timeout=2000)
+            told = [line.split("info: ")[1] for line in place.text("log").splitlines() if "is told" in line]
+            expect(told == ["program is told", "worker is told"], told)
+        for kind, text in (("a program", "exec sleep 600"), ("a wrapper script", "sleep 600; exit")):
+            with suite.step(f"the stop of {kind} does not list the node's processes, which would make many stops quadratic"):
+                if not shutil.which("strace"):
+                    suite.skip("the cost of a stop", "strace is not installed")
+                    break
+
+                def lists_nothing(text=text):
+                    place.act("start", 0, command=place.script(text))
+                    place.wrapper = ["strace", "-e", "trace=openat"]
+                    calls = place.act("stop", 0)
+                    place.wrapper = []
+                    return "Process-app" in calls and '"/proc",' not in calls
+                wait_for(lists_nothing, 10, "a stop without a list")  # It does list them if the keeper is slow to answer.
+
+
+def debugging(suite):
+    if os.geteuid() != 0 or not shutil.which("gdb"):
+        return suite.skip("a program under a debugger", "that needs root and gdb")
+    threads = "-c 'import threading, time; threading.Thread(target=time.sleep, args=[600]).start()'"
+    for command, arguments in (("sleep", "600"), (sys.executable, threads)):
+        with fresh_place() as place, suite.step(f"a stop succeeds while a debugger holds {command}, and the next start lasts"):
+            place.act("start", 0, command=command, arguments=arguments, start_wait="300ms")
+            keeper, program = place.pids()
+            with subprocess.Popen(["gdb", "-nx", "-q", "--readnever", "-p", str(program), "-ex", "shell echo >attached"],
+                                  cwd=place.folder, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as debugger:
+                try:
+                    place.text("attached")
+                    debugger.send_signal(signal.SIGSTOP)
+                    place.act("stop", 0, timeout=4000)
+                    expect(has_ended(keeper) and has_ended(program) and os.path.exists(f"/proc/{program}"), "it was not held")
+                    place.act("monitor", 7)
+                    place.act("start", 0, command="sleep", arguments="600")
+                finally:
+                    debugger.kill()
+            place.act("monitor", 0)
+    return None
+
+
 def watching(suite):
     def switches(pid):
         return [line for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines() if line.startswith("voluntary")]
@@ -256,4 +320,4 @@ def watching(suite):
 
 
 if __name__ == "__main__":
-    main("process-agent", launching, journal, refusals, stopping, watching)
+    main("process-agent", launching, journal, refusals, stopping, order_of_the_stop, debugging, watching)
