@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
+#include "lrmd/watch/watching_agents.h"
 
 namespace systole::lrmd {
 namespace {
@@ -100,6 +101,7 @@ HealthCheck::HealthCheck(const Operation& operation, HealthCheckOptions options,
   monitor_.task = "monitor";
   monitor_.interval = std::chrono::duration_cast<Milliseconds>(kBetweenMonitors);
   monitor_.meta.erase("CRM_meta_name");
+  monitor_.meta[kAwaitsCheck] = "true";
   if (const auto given = options_.find(kHealthCheckFailures); given != options_.end())
     most_failures_ = std::max(1, number_from<int>(given->second).value_or(kUsualFailures));
 }
@@ -129,6 +131,7 @@ void HealthCheck::on_agent(OpResult answer) {
       result_.obstacle = kFailedCheck;
   } else if (runs || answer.status != OpStatus::kDone) {
     was_running_ |= runs;
+    if (runs) remark_ = std::move(answer.exit_reason);
     step_ = Step::kCheck;
   } else {
     fail_start("before the resource failed", answer.exit_reason);
@@ -219,6 +222,7 @@ void HealthCheck::on_timeout() {
   fail_start(fmt::format("within {:g} s", static_cast<double>(monitor_.timeout.count()) / 1000));
   if (was_running_)
     result_.exit_reason += "; it was still running, so raise `op start timeout` if it needs longer";
+  if (!remark_.empty()) result_.exit_reason += "; " + remark_;
   result_.check.impairment = is_loading_ ? Impairment::kLoading : Impairment::kUnproven;
 }
 

@@ -83,6 +83,7 @@ class HealthCheck {
   bool is_loading_ = false;  // So the server has said in `reason_`.
   bool counts_failures_;
   bool was_running_ = false;  // Of a start: so the agent's last monitor has said.
+  std::string remark_;        // The exit reason of that monitor.
 };
 
 }  // namespace systole::lrmd

@@ -3,6 +3,7 @@
 #include "base/monitor_options.h"
 #include "lrmd/secrets/secret.h"
 #include "lrmd/systemd/unit_files.h"
+#include "lrmd/watch/watching_agents.h"
 
 namespace systole::lrmd {
 namespace {
@@ -32,8 +33,7 @@ Environment ocf_environment(const AgentId& agent, const std::string& instance, c
   e["OCF_RESOURCE_PROVIDER"] = agent.provider;
   e["OCF_EXIT_REASON_PREFIX"] = kReasonPrefix;
   e["OCF_RESKEY_CRM_meta_on_node"] = node_name;
-  // Nodes that share one file system, told apart by their run folders, must not share their agents' state.
-  e["HA_RSCTMP"] = paths.run == Paths{}.run ? "/run/resource-agents" : paths.run + "/resource-agents";
+  e["HA_RSCTMP"] = agent_state_directory(paths);
   e["HA_cluster_type"] = "corosync";
   e["HA_quorum_type"] = "corosync";
   e.try_emplace("HA_logfacility", "none");  // What agents say on standard error reaches us.

@@ -41,7 +41,7 @@ std::string record_path(std::string name) {
   std::error_code ignored;
   std::filesystem::create_directories(state_directory(), ignored);
   std::ranges::replace(name, '/', '_');
-  return fmt::format("{}/Process-{}", state_directory(), name);
+  return fmt::format("{}/{}{}", state_directory(), lrmd::kProcessRecord, name);
 }
 
 class Instance {
@@ -68,8 +68,24 @@ class Instance {
     return ended ? Ocf::kSuccess : refuse(Ocf::kGeneric, ended.error().message);
   }
 
+  Ocf reload() {
+    const auto signal = read_reload_signal();
+    if (!signal) return refuse_parameters(signal.error());
+    if (!*signal)
+      return refuse(
+          Ocf::kUnimplemented,
+          "set the parameter reload_signal to the signal on which the program reloads, such as HUP");
+    const auto program = running_program();
+    if (!program) return refuse(Ocf::kNotRunning, "the program is not running");
+    send_signal(*program, **signal);
+    return Ocf::kSuccess;
+  }
+
   Ocf monitor() {
-    if (const auto program = running_program()) {
+    const Record present = load_record(path_);
+    if (const auto program = family_.program(present)) {
+      if (boolean_parameter(lrmd::kAwaitsCheck, false) && !present.last_lines().empty())
+        exit_reason("its last output: " + present.last_lines());
       if (std::getenv(lrmd::kWatchVariable) != nullptr)
         fmt::print("{} {} {}\n", name_, program->pid, program->began.count());
       return Ocf::kSuccess;
@@ -111,11 +127,13 @@ class Instance {
 
 Ocf act(std::string_view action) {
   if (action == "validate-all") {
-    const auto program = read_program();
+    // A start does not ask for this signal, so that a wrong one cannot keep the program down.
+    const auto program = read_reload_signal().and_then([](auto) { return read_program(); });
     return program ? Ocf::kSuccess : refuse_parameters(program.error());
   }
   const char* name = std::getenv("OCF_RESOURCE_INSTANCE");
   Instance instance(name != nullptr && *name != '\0' ? name : "default");
+  if (action == "reload") return instance.reload();
   return action == "start" ? instance.start() : action == "stop" ? instance.stop() : instance.monitor();
 }
 
@@ -130,6 +148,7 @@ Agent process_agent() {
           "ends, the monitor runs at once. A stop ends the program and all its descendants, and waits for "
           "them.",
       .parameters = program_parameters(),
+      .reloads = true,
       .act = act,
       .timeout = 20};
 }

@@ -18,6 +18,14 @@
 namespace systole::agents::process {
 namespace {
 
+using Pace = std::chrono::steady_clock;
+
+// The output of a program that runs is stored for a start that fails, so the pauses can grow with its age.
+constexpr Milliseconds kShortestPause{250}, kLongestPause{10'000};
+// This is journald's default for a service. The daemon's unit has lifted it, because all programs share that
+// unit.
+constexpr int kMostLines = 10'000;
+constexpr Seconds kPeriodOfLines{30};
 constexpr std::size_t kKeptOutput = 2048, kLongestLoggedLine = 4096, kPipeSize = 65536;
 // What the keeper writes to the agent when the program runs. Anything else is an error. It closes the pipe
 // when the program has ended.
@@ -50,8 +58,10 @@ class OutputLog {
   explicit OutputLog(std::string name) : name_(std::move(name)) {
     program_invocation_short_name = name_.data();
     const std::string node = parameter("CRM_meta_on_node", "-");
+    const LogTargets targets = output_targets(name_);
+    is_limited_ = targets.syslog;
     try {
-      writer_.emplace(output_targets(name_), node);
+      writer_.emplace(targets, node);
     } catch (const std::exception&) {
       writer_.emplace(LogTargets{.syslog = true, .journal = ""}, node);
     }
@@ -70,14 +80,32 @@ class OutputLog {
   void end_line() {
     if (line_.empty()) return;
     const std::string line = without_secrets(std::exchange(line_, {}), parameters_);
-    log_.info("{}", line);
+    if (admits_line()) log_.info("{}", line);
     last_.append(line).append("\n");
     last_.erase(0, last_.size() - std::min(last_.size(), kKeptOutput));
   }
   const std::string& last() const { return last_; }
 
  private:
+  // One program must not push everything else out of the system's log.
+  bool admits_line() {
+    if (!is_limited_) return true;
+    const auto now = Pace::now();
+    if (now >= period_ends_) {
+      period_ends_ = now + kPeriodOfLines;
+      lines_ = 0;
+    }
+    if (++lines_ == kMostLines + 1)
+      log_.warning("The program has written {} lines within {} s, so its output is dropped for the next {} s",
+                   kMostLines, kPeriodOfLines.count(),
+                   std::chrono::ceil<Seconds>(period_ends_ - now).count());
+    return lines_ <= kMostLines;
+  }
+
   std::string name_, line_, last_;
+  bool is_limited_ = false;
+  Pace::time_point period_ends_;
+  std::int64_t lines_ = 0;  // In this period.
   // Those in which a password may stand.
   std::map<std::string, std::string> parameters_{{"arguments", parameter("arguments")},
                                                  {"environment", parameter("environment")}};
@@ -85,12 +113,15 @@ class OutputLog {
   Logger log_;
 };
 
-// Returns when no descendant is left.
-void keep(Record record, const std::string& path, OutputLog& log, Fd output, const Fd& signals, Fd agent) {
+// Returns the program's status when no descendant is left.
+int keep(Record record, const std::string& path, OutputLog& log, Fd output, const Fd& signals, Fd agent) {
   ::fcntl(output.get(), F_SETFL, O_NONBLOCK);
+  const auto has_new_output = [&] { return agent.open() && log.last() != record.last_output; };
+  const auto began = Pace::now();
+  auto next_store = began;
   for (bool has_children = true; has_children;) {
     std::array<pollfd, 2> ready{{{signals.get(), POLLIN, 0}, {output.get(), POLLIN, 0}}};
-    ::poll(ready.data(), ready.size(), -1);
+    ::poll(ready.data(), ready.size(), has_new_output() ? static_cast<int>(kShortestPause.count()) : -1);
     if (ready[1].revents == POLLHUP) output.reset();
     if (ready[0].revents != 0) hear(signals);
     pid_t child = 0;
@@ -98,21 +129,24 @@ void keep(Record record, const std::string& path, OutputLog& log, Fd output, con
       if (child == record.program && !record.status) record.status = status;
     has_children = child == 0;
     log.add(hear(output));  // After the reaping, so that it has the last words of those that have ended.
-    const bool has_just_ended = record.status && agent.open();
-    if (has_just_ended || !has_children) log.end_line();
-    if (has_just_ended) record.last_output = log.last();
+    const bool is_an_end = (record.status && agent.open()) || !has_children;
+    if (is_an_end) log.end_line();
+    if (!is_an_end && (!has_new_output() || Pace::now() < next_store)) continue;
+    if (agent.open()) record.last_output = log.last();
     if (!has_children) record.keeper = 0;
-    // Without the record, a monitor or a stop finds out from the list of processes.
-    if (has_just_ended || !has_children) (void)store(record, path);
-    if (has_just_ended) agent.reset();
+    (void)store(record, path);  // Without it, a monitor or a stop finds out from the list of processes.
+    next_store =
+        Pace::now() + std::clamp<Duration>((Pace::now() - began) / 10, kShortestPause, kLongestPause);
+    if (record.status) agent.reset();
   }
+  return record.status.value_or(0);
 }
 
-Result<void> run_keeper(const Program& program, const Family& family, const std::string& name,
-                        const std::string& path, Fd& agent) {
+Result<int> run_keeper(const Program& program, const Family& family, const std::string& name,
+                       const std::string& path, Fd& agent) {
   // Until it has the mark, it stays in the agent's process group. So if the start is killed, the keeper
   // either dies with it or is found by the stop.
-  if (auto joined = family.join(); !joined) return joined;
+  if (auto joined = family.join(); !joined) return fail(joined.error());
   const auto failure = [](int error) {
     return fail(Errc::kIo, "cannot start the program's keeper: {}", std::strerror(error));
   };
@@ -137,9 +171,9 @@ Result<void> run_keeper(const Program& program, const Family& family, const std:
   const auto stored = store(record, path);
   tell(agent, stored ? kLaunched : stored.error().message);
   OutputLog log(name);
-  keep(record, path, log, std::move(output.read), signals, std::move(agent));
+  const int status = keep(record, path, log, std::move(output.read), signals, std::move(agent));
   Family::leave();  // That tells a stop that nothing is left, even if the log's disk hangs.
-  return {};
+  return status;
 }
 
 }  // namespace
@@ -154,7 +188,8 @@ Result<void> launch(const Program& program, const Family& family, const std::str
   const auto keeper = fork_copy({}, [&] {
     pipe.read.reset();
     const auto kept = run_keeper(program, family, name, record, pipe.write);
-    if (kept) return;
+    // The daemon sees only the keeper's end if a script runs this agent, and must be able to tell a crash.
+    if (kept) ::_exit(WIFSIGNALED(*kept) ? 128 + WTERMSIG(*kept) : WEXITSTATUS(*kept));
     Family::leave();  // A monitor that follows the failed start can come before this process has ended.
     tell(pipe.write, kept.error().message);
   });

@@ -85,6 +85,16 @@ Result<void> read_account(Program& program, Variables& variables) {
   return {};
 }
 
+std::optional<int> signal_named(const std::string& given) {
+  static const std::map<std::string, int> kSignals{{"term", SIGTERM}, {"int", SIGINT},    {"quit", SIGQUIT},
+                                                   {"hup", SIGHUP},   {"usr1", SIGUSR1},  {"usr2", SIGUSR2},
+                                                   {"kill", SIGKILL}, {"winch", SIGWINCH}};
+  const std::string name = lower_case(given);
+  for (const auto& [known, number] : kSignals)
+    if (name == known || name == "sig" + known || name == std::to_string(number)) return number;
+  return std::nullopt;
+}
+
 // What does not depend on the node.
 Result<Program> read_settings() {
   const std::string command = parameter("command");
@@ -103,6 +113,9 @@ Result<Program> read_settings() {
                 parameter("start_wait"));
   program.start_wait = *wait;
   if (const auto signal = read_stop_signal(); !signal) return fail(signal.error());
+  auto allowance = read_allowance();
+  if (!allowance) return fail(allowance.error());
+  program.allowance = std::move(*allowance);
   auto arguments = words_of("arguments");
   if (!arguments) return fail(arguments.error());
   program.words = std::move(*arguments);
@@ -113,7 +126,7 @@ Result<Program> read_settings() {
 }  // namespace
 
 std::vector<AgentParameter> program_parameters() {
-  return {
+  std::vector<AgentParameter> parameters{
       {{"command", "string", "", "Program",
         "The whole path of the program, or its name in the standard directories. It must stay in the "
         "foreground."},
@@ -132,21 +145,31 @@ std::vector<AgentParameter> program_parameters() {
         "after four fifths of the time until KILL. "
         "Those that remain get KILL 5 s before the stop would time out, or after three quarters of a timeout "
         "below 20 s."}},
+      {.text = {"reload_signal", "string", "", "Reload signal",
+                "The action reload sends this signal, such as HUP, to the program and to none of its "
+                "descendants. Without it, "
+                "a reload fails. A change of this parameter restarts nothing."},
+       .reloadable = true},
       {{"start_wait", "string", "1s", "Time that a start waits",
         "The start fails if the program ends within this time. A health check is the better way to wait "
         "until it is ready."}},
   };
+  parameters.append_range(allowance_parameters());
+  return parameters;
 }
 
 Result<int> read_stop_signal() {
-  static const std::map<std::string, int> kSignals{{"term", SIGTERM}, {"int", SIGINT},    {"quit", SIGQUIT},
-                                                   {"hup", SIGHUP},   {"usr1", SIGUSR1},  {"usr2", SIGUSR2},
-                                                   {"kill", SIGKILL}, {"winch", SIGWINCH}};
-  const std::string given = parameter("stop_signal", "TERM"), name = lower_case(given);
-  for (const auto& [known, number] : kSignals)
-    if (name == known || name == "sig" + known || name == std::to_string(number)) return number;
+  const std::string given = parameter("stop_signal", "TERM");
+  if (const auto signal = signal_named(given)) return *signal;
   return fail(Errc::kInvalidArgument,
               "stop_signal is \"{}\"; use TERM, INT, QUIT, HUP, USR1, USR2, WINCH or KILL", given);
+}
+
+Result<std::optional<int>> read_reload_signal() {
+  const std::string given = parameter("reload_signal");
+  if (const auto signal = signal_named(given); given.empty() || (signal && signal != SIGKILL)) return signal;
+  return fail(Errc::kInvalidArgument,
+              "reload_signal is \"{}\"; use HUP, USR1, USR2, WINCH, INT, QUIT or TERM", given);
 }
 
 Result<Program> read_program() {
@@ -168,14 +191,17 @@ Result<Program> read_program() {
 }
 
 Result<pid_t> start_program(const Program& program, int output) {
+  if (const auto allowed = prepare_allowance(program.allowance); !allowed) return fail(allowed.error());
   // It has a session of its own, because a script's `kill 0` must not reach the keeper.
-  const auto child =
-      start_child({program.words, program.environment}, {.grouping = ChildSetup::Grouping::kOwnSession,
-                                                         .restored = every_signal(),
-                                                         .blocked = signal_set({}),
-                                                         .streams = {ChildSetup::kInherit, output, output},
-                                                         .user = program.account,
-                                                         .directory = program.directory});
+  const auto child = start_child({.words = program.words,
+                                  .environment = program.environment,
+                                  .before_exec = [&](Executable&) { apply_allowance(program.allowance); }},
+                                 {.grouping = ChildSetup::Grouping::kOwnSession,
+                                  .restored = every_signal(),
+                                  .blocked = signal_set({}),
+                                  .streams = {ChildSetup::kInherit, output, output},
+                                  .user = program.account,
+                                  .directory = program.directory});
   if (child) return *child;
   const StepError error = child.error();
   if (error.concerns_user())

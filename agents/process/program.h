@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agents/agent.h"
+#include "agents/process/allowance.h"
 #include "base/os/process/user.h"
 #include "base/time.h"
 
@@ -19,6 +20,7 @@ struct Program {
   std::string directory;
   std::optional<UserIds> account;  // Nothing: the agent's.
   Milliseconds start_wait{0};
+  Allowance allowance = {};
 };
 
 std::vector<AgentParameter> program_parameters();
@@ -27,6 +29,7 @@ std::vector<AgentParameter> program_parameters();
 // lacks the program, the directory, the user or the group.
 Result<Program> read_program();
 Result<int> read_stop_signal();
+Result<std::optional<int>> read_reload_signal();
 
 // `output` becomes its standard output and error.
 Result<pid_t> start_program(const Program& program, int output);

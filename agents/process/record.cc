@@ -14,18 +14,22 @@
 
 namespace systole::agents::process {
 
-std::string Record::describe_end() const {
+std::string Record::last_lines() const {
   constexpr std::size_t kMostLines = 3, kLongestLine = 200;
-  std::string text = !status                ? "has ended"
-                     : WIFSIGNALED(*status) ? fmt::format("died of signal {} ({})", WTERMSIG(*status),
-                                                          ::strsignal(WTERMSIG(*status)))
-                                            : fmt::format("exited with status {}", WEXITSTATUS(*status));
   auto lines = split<std::string_view>(last_output, "\r\n");
   for (std::string_view& line : lines) line = beginning(trimmed(line), kLongestLine);
   std::erase(lines, "");
-  if (lines.empty()) return text;
-  return fmt::format("{}. Its last output: {}", text,
-                     fmt::join(std::span(lines).last(std::min(lines.size(), kMostLines)), " | "));
+  return fmt::format("{}", fmt::join(std::span(lines).last(std::min(lines.size(), kMostLines)), " | "));
+}
+
+std::string Record::describe_end() const {
+  const std::string text =
+      !status ? "has ended"
+      : WIFSIGNALED(*status)
+          ? fmt::format("died of signal {} ({})", WTERMSIG(*status), ::strsignal(WTERMSIG(*status)))
+          : fmt::format("exited with status {}", WEXITSTATUS(*status));
+  const std::string lines = last_lines();
+  return lines.empty() ? text : fmt::format("{}. Its last output: {}", text, lines);
 }
 
 // It is not synced, because it must not wait for a disk, and no boot needs it.

@@ -20,6 +20,7 @@ struct Record {
   std::string last_output;
 
   bool is_final() const { return keeper == 0 && status; }  // No process is left.
+  std::string last_lines() const;                          // Of the output, in one line.
   // "exited with status 3. Its last output: …", in one line.
   std::string describe_end() const;
 };

@@ -4,6 +4,8 @@ import contextlib
 import os
 import pathlib
 import pwd
+import resource
+import select
 import shutil
 import signal
 import socket
@@ -128,20 +130,87 @@ def launching(suite):
     return None
 
 
+def allowances(suite):
+    def limits(pid):
+        rows = pathlib.Path(f"/proc/{pid}/limits").read_text().splitlines()
+        return {row[4:26].strip(): row[26:].split()[:2] for row in rows}
+    hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    with fresh_place() as place:
+        program = place.script("umask >$1; exec sleep 600")
+        place.wrapper = ["sh", "-c", 'ulimit -Sn 1024; umask 077; exec "$@"', "sh"]
+        with suite.step("by default a program may open more than 1024 files, and has the umask 0022"):
+            place.act("start", 0, "usual", command=program, arguments="usual")
+            found = limits(place.pids("usual")[1])
+            expect(found["open files"] == [str(min(hard, 65536)), str(hard)] and place.text("usual") == "0022\n", found)
+        with suite.step("limits and the umask are given to the program, and do not bind its keeper"):
+            place.act("start", 0, command=program, arguments="given", umask="027", limit_nofile="16:64", limit_core="0",
+                      limit_memlock="4K:8K", limit_stack="2M", limit_nproc="2000")
+            keeper, found = (limits(pid) for pid in place.pids())
+            wanted = {"open files": ["16", "64"], "core file size": ["0", "0"], "locked memory": ["4096", "8192"],
+                      "stack size": ["2097152"] * 2, "processes": ["2000"] * 2}
+            expect(wanted.items() <= found.items() and keeper["open files"][0] == "1024", found)
+            expect(place.text("given") == "0027\n", place.text("given"))
+        if os.geteuid() != 0:
+            return suite.skip("another user binds a low port", "that needs root")
+        with suite.step("another user can bind a low port with its capability, and has no other"):
+            place.wrapper = ["unshare", "--net"]
+            given = {"user": "nobody", "command": place.script(
+                "set -e; perl -MIO::Socket::INET -e 'IO::Socket::INET->new(LocalPort => 80, Listen => 1) or die $!'\n"
+                "grep -E 'Cap(Prm|Eff)' /proc/self/status >rights; exec sleep 600", "server")}
+            expect("Permission denied" in place.act("start", 1, "low", start_wait="19s", **given), "it needs no right")
+            place.act("start", 0, "low", ambient_capabilities="CAP_NET_BIND_SERVICE", **given)
+            expect([int(word, 16) for word in place.text("rights").split()[1::2]] == [1 << 10] * 2, place.text("rights"))
+        with suite.step("a start fails with the reason if the node cannot grant what is asked"):
+            place.wrapper = ["setpriv", "--bounding-set", "-net_raw,-sys_resource"]
+            for words, given in (("cannot grant CAP_NET_RAW", {"ambient_capabilities": "CAP_NET_RAW"}),
+                                 ("cannot raise limit_nofile above", {"limit_nofile": hard + 1})):
+                expect(words in place.act("start", 1, "denied", command=program, **given), words)
+    return None
+
+
+def reloading(suite):
+    with fresh_place() as place:
+        with suite.step("a reload sends reload_signal to the program alone, and reload-agent sends nothing"):
+            place.act("reload", 7, reload_signal="HUP")
+            place.act("start", 0, command=place.script(
+                "trap 'echo HUP >>heard' HUP; trap 'echo USR1 >>heard' USR1; sleep 600 & echo $! >worker\n"
+                "while :; do sleep 0.02; done"))
+            worker = int(place.text("worker"))
+            place.act("reload-agent", 0, reload_signal="HUP")
+            place.act("reload", 0, reload_signal="SIGUSR1")
+            expect(place.text("heard") == "USR1\n" and not has_ended(worker), place.text("heard"))
+        with suite.step("without a signal it says what to set, and a wrong one is refused but keeps no program down"):
+            expect("ocf-exit-reason:set the parameter reload_signal" in place.act("reload", 3), "no advice")
+            for action in ("reload", "validate-all"):
+                expect('reload_signal is "KILL"' in place.act(action, 6, command="sleep", reload_signal="KILL"), action)
+            place.act("start", 0, "other", command="sleep", arguments="600", reload_signal="KILL")
+
+
 def journal(suite):
-    with fresh_place() as place, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as entries, \
-            suite.step("a line in the journal has the fields by which health advises to look for it"):
-        (place.folder / "run/systemd/journal").mkdir(parents=True)
-        entries.bind(str(place.folder / "run/systemd/journal/socket"))
-        entries.settimeout(30)
-        place.wrapper = ["unshare", "--map-root-user", "--mount", "sh", "-c",
-                         'mount --bind "$0" /run && exec env -u SYSTOLE_LOG "$@"', place.folder / "run"]
-        place.act("start", 0, command=place.script("echo hello; exec sleep 600"), CRM_meta_on_node="n1")
-        place.wrapper = []
-        entry = entries.recv(4096)
-        for name, value in (("SYSTOLE_RESOURCE", "app"), ("SYSTOLE_NODE", "n1"), ("SYSLOG_IDENTIFIER", "app"),
-                            ("MESSAGE", "[output] info: hello")):
-            expect(f"{name}\n".encode() + len(value).to_bytes(8, "little") + f"{value}\n".encode() in entry, entry)
+    def field(name, value):
+        return f"{name}\n".encode() + len(value).to_bytes(8, "little") + f"{value}\n".encode()
+    with fresh_place() as place, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as entries:
+        with suite.step("a line in the journal has the fields by which health advises to look for it"):
+            (place.folder / "run/systemd/journal").mkdir(parents=True)
+            entries.bind(str(place.folder / "run/systemd/journal/socket"))
+            entries.settimeout(30)
+            place.wrapper = ["unshare", "--map-root-user", "--mount", "sh", "-c",
+                             'mount --bind "$0" /run && exec env -u SYSTOLE_LOG "$@"', place.folder / "run"]
+            place.act("start", 0, CRM_meta_on_node="n1", command=place.script(
+                "echo hello; for part in 1 2 3; do until [ -e go$part ]; do sleep 0.02; done; seq 4000; done; echo last; exit 1"))
+            place.wrapper = []
+            entry = entries.recv(4096)
+            for name, value in (("SYSTOLE_RESOURCE", "app"), ("SYSTOLE_NODE", "n1"), ("SYSLOG_IDENTIFIER", "app"),
+                                ("MESSAGE", "[output] info: hello")):
+                expect(field(name, value) in entry, entry)
+        with suite.step("a program gets 10,000 lines into the journal within 30 s, and the log says that the rest is dropped"):
+            for part, lines in ((1, 4000), (2, 4000), (3, 2000)):  # In parts, so that the queue of the log has room.
+                (place.folder / f"go{part}").touch()
+                entry = [entries.recv(4096) for _ in range(lines)][-1]
+            expect(b"its output is dropped" in entry and field("SYSTOLE_RESOURCE", "app") in entry, entry)
+            wait_for(lambda: place.record().read_text().startswith("process 1 - "), 30, "the program's end")
+            expect("4000 | last" in place.act("monitor", 7), "the reason lacks the dropped lines")
+            expect(not select.select([entries], [], [], 0.2)[0], "more lines were logged")
 
 
 def refusals(suite):
@@ -170,6 +239,9 @@ def refusals(suite):
                 (5, "directory /nowhere", {"directory": "/nowhere"}), (6, "closing quote", {"arguments": "'a"}),
                 (6, "word 2 of", {"environment": "A=1 hunter2"}), (6, "stop_signal is", {"stop_signal": "STOP"}),
                 (6, "no duration", {"start_wait": "soon"}), (6, "shorter than", {"start_wait": "20s"}),
+                (6, "no octal mask", {"umask": "0089"}), (6, "write a number", {"limit_nofile": "64K"}),
+                (6, "a size such as", {"limit_core": "-1"}), (6, "above the hard one", {"limit_stack": "infinity:1G"}),
+                (6, 'has "CAP_PORTS"', {"ambient_capabilities": "CAP_NET_RAW CAP_PORTS"}),
                 (1, "needs a first line", {"command": place.folder / "text"})):
             with suite.step(f"a start says '{words}', while the probe and the stop succeed"):
                 given = {"command": "sleep", "arguments": "600", **parameters}
@@ -277,7 +349,8 @@ def debugging(suite):
         with fresh_place() as place, suite.step(f"a stop succeeds while a debugger holds {command}, and the next start lasts"):
             place.act("start", 0, command=command, arguments=arguments, start_wait="300ms")
             keeper, program = place.pids()
-            with subprocess.Popen(["gdb", "-nx", "-q", "--readnever", "-p", str(program), "-ex", "shell echo >attached"],
+            with subprocess.Popen(["gdb", "-nx", "-q", "--readnever", "-iex", "set auto-load off", "-p", str(program),
+                                   "-ex", "shell echo >attached"],
                                   cwd=place.folder, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as debugger:
                 try:
                     place.text("attached")
@@ -320,4 +393,4 @@ def watching(suite):
 
 
 if __name__ == "__main__":
-    main("process-agent", launching, journal, refusals, stopping, order_of_the_stop, debugging, watching)
+    main("process-agent", launching, allowances, reloading, journal, refusals, stopping, order_of_the_stop, debugging, watching)
