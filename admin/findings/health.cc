@@ -27,6 +27,7 @@
 #include "admin/findings/host/sbd_disk.h"
 #include "admin/findings/host/shared_findings.h"
 #include "admin/findings/host/sick_nodes.h"
+#include "admin/findings/host/stray_programs.h"
 #include "admin/findings/host/this_host.h"
 #include "admin/findings/membership.h"
 #include "admin/findings/node_identity.h"
@@ -298,6 +299,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (with_secrets) append(findings, remote_key_findings(session, status));
   append(findings, lock_policy_findings(document));
   if (checks.host) probe_host(session, input, findings);
+  if (checks.host && !input.info.partial_view)
+    append(findings, stray_program_findings(context, session, status));
   Findings shared = checks.shared ? read_shared_findings(session, input.info) : Findings();
   // Root has just seen for itself what the daemon found earlier.
   if (checks.host && ::geteuid() == 0)
