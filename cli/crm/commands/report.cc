@@ -13,7 +13,6 @@
 #include "cib/document/bzip2.h"
 #include "cib/document/saved.h"
 #include "cib/journal/notes.h"
-#include "cib/reading/roll.h"
 #include "cli/crm/commands/explain_time.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/report_nodes.h"
@@ -222,7 +221,9 @@ class ReportCollector {
     add("kernel.log",
         kernel && !kernel->empty() ? kernel : output_of(shell_.context(), {"dmesg", "--ctime"}));
     std::set<std::string> logs(files.begin(), files.end());
-    if (cli::file_exists(cib::roll::kCommandLog)) logs.insert(cib::roll::kCommandLog);
+    // These are of a roll's command, and of the programs of Process on a host without syslog.
+    for (const std::string& name : cli::list_folder("/var/log"))
+      if (name.starts_with("systole-") && name.ends_with(".log")) logs.insert("/var/log/" + name);
     for (const auto& file : logs) {
       std::string name = file;
       std::ranges::replace(name, '/', '_');
