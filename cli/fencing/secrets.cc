@@ -4,7 +4,9 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/session/secret_transport.h"
+#include "admin/state/running.h"
 #include "base/monitor_options.h"
+#include "cib/reading/resources.h"
 #include "cli/tool/output.h"
 #include "cli/tool/values.h"
 #include "lrmd/secrets/secret.h"
@@ -36,6 +38,14 @@ Result<void> check_runs_on_members(Session& session, const std::string& primitiv
                   primitive, printable(node.name));
   }
   return {};
+}
+
+// A health check and a fencing device read their secrets at each use.
+bool may_keep_old_value(Session& session, const SecretName& name) {
+  const auto document = session.document();
+  return document && !is_health_check_secret(name.parameter) &&
+         cib::agent_part(*document, find_resource(*document, name.resource), "class") != "stonith" &&
+         !crm::places_of(pengine::cluster_status(*document, local_time(host_now())), name.resource).empty();
 }
 
 const char* set_element_of(const SecretName& name) {
@@ -126,9 +136,17 @@ Result<void> Secrets::set(const SecretName& name, const std::string& value) {
       warn_(note.text);
     }
   }
+  const bool is_new = files_.read(name).value_or("") != value;
   // The files come first: agents run as soon as the CIB changes.
   if (auto stored = on_members(Action::kSet, name, value); !stored) return stored;
-  if (*before == lrmd::kSecretReference) return {};
+  if (*before == lrmd::kSecretReference) {
+    if (is_new && may_keep_old_value(session_, name))
+      warn_(fmt::format(
+          "{0} is running, and a new secret restarts nothing. A service that has read {1} at its start "
+          "keeps the old value until: crm resource restart {0}",
+          name.resource, name.parameter));
+    return {};
+  }
   if (auto changed = configure(name, std::string(lrmd::kSecretReference)); !changed) return changed;
   if (*before)
     warn_(fmt::format(
