@@ -5,6 +5,9 @@ component(cli
   WITHOUT late_crypto.cc main.cc
   USES admin membership
   LINKS ncurses)
+if(TARGET cli_test)
+  add_dependencies(cli_test agent_Process)  # A new agent runs it.
+endif()
 add_subdirectory(crm)
 
 compile_apart(late_crypto.cc)

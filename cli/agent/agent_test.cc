@@ -11,6 +11,7 @@
 
 #include "admin/session/host.h"
 #include "cli/testing/tools_test_support.h"
+#include "places.h"
 
 namespace systole::cli {
 namespace {
@@ -25,21 +26,19 @@ class AgentTool : public ::testing::Test {
     ASSERT_NE(::mkdtemp(directory_.data()), nullptr);
     path_ = directory_ + "/shop";
     bench_.environment["HA_RSCTMP"] = directory_;
+    bench_.environment["SYSTOLE_AGENTS_DIR"] = SYSTOLE_AGENTS_BUILT;
+    bench_.environment["SYSTOLE_LOG"] = directory_ + "/output";
     ASSERT_EQ(bench_.run({"systole-agent", "new", path_}).code, 0);
     script_ = *read_file(path_);
   }
   void TearDown() override {
     EXPECT_TRUE(write_file(path_, script_, 0755));
-    EXPECT_TRUE(
-        run_isolated({path_, "stop"},
-                     {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESOURCE_INSTANCE=agent-test"},
-                     "", Seconds(60)));
+    EXPECT_EQ(act("stop").code, 0);
     std::filesystem::remove_all(directory_);
   }
 
   Outcome test(std::vector<std::string> options = {}) {
-    options.insert(options.begin(),
-                   {"systole-agent", "test", path_, "-o", "logfile=" + directory_ + "/output"});
+    options.insert(options.begin(), {"systole-agent", "test", path_});
     return bench_.run(options);
   }
 
@@ -47,6 +46,16 @@ class AgentTool : public ::testing::Test {
     std::string script = *read_file(path_);
     ASSERT_THAT(script, HasSubstr(from));
     ASSERT_TRUE(write_file(path_, script.replace(script.find(from), from.size(), to), 0755));
+  }
+
+  // The agent then does without Process. Its start can call `launch`.
+  void use_pid_file(const std::string& stop) {
+    edit(
+        "monitor() {",
+        R"(launch() { setsid env -i "$program" "$arguments" >/dev/null 2>&1 3>&- & echo $! >"$HA_RSCTMP/pid"; }
+monitor() {)");
+    edit("monitor) monitor ;;", R"(monitor) [ -e "$HA_RSCTMP/pid" ] || exit 7 ;;)");
+    edit("stop) stop ;;", "stop) " + stop + " ;;");
   }
 
   void expect_caught(const std::string& check) {
@@ -65,34 +74,22 @@ class AgentTool : public ::testing::Test {
     EXPECT_EQ(::kill(pid, SIGKILL), 0);
   }
 
-  ProgramEnd traced(const std::string& action, const std::string& where) {
-    return run_isolated({path_, action},
-                        {"PATH=/usr/bin:/bin", "OCF_RESOURCE_INSTANCE=web", "HA_RSCTMP=" + directory_,
-                         "OCF_RESKEY_trace_ra=1", "OCF_RESKEY_" + where},
-                        "", Seconds(60))
-        .value();
+  ProgramEnd run_agent(const std::string& action, std::vector<std::string> variables) {
+    variables.emplace_back("PATH=/usr/bin:/bin");
+    for (const auto& [name, value] : bench_.environment)
+      variables.push_back(fmt::format("{}={}", name, value));
+    return run_isolated({path_, action}, variables, "", Seconds(60)).value();
   }
 
-  // Starts a program that creates the file "ran", and returns the start's exit status as a line.
-  std::string start_touch() {
-    // cat ends with the last process that has inherited descriptor 4.
-    return run_isolated({"/bin/sh", "-c", "{ \"$0\" start 4>&1; echo $?; } 2>/dev/null | cat", path_},
-                        {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESKEY_program=/bin/touch",
-                         "OCF_RESKEY_arguments=" + directory_ + "/ran", "OCF_RESKEY_logfile=/dev/null"},
-                        "", Seconds(60))
-        .value()
-        .output;
+  ProgramEnd traced(const std::string& action, const std::string& where) {
+    return run_agent(action, {"OCF_RESOURCE_INSTANCE=web", "OCF_RESKEY_trace_ra=1", "OCF_RESKEY_" + where});
   }
 
   // Runs one action for the resource that the test uses, with a shell script as its program.
   ProgramEnd act(const std::string& action, const std::string& timeout = "20000") {
-    return run_isolated(
-               {path_, action},
-               {"PATH=/usr/bin:/bin", "OCF_RESOURCE_INSTANCE=agent-test", "HA_RSCTMP=" + directory_,
-                "OCF_RESKEY_program=" + directory_ + "/program", "OCF_RESKEY_arguments=" + directory_,
-                "OCF_RESKEY_logfile=" + directory_ + "/output", "OCF_RESKEY_CRM_meta_timeout=" + timeout},
-               "", Seconds(60))
-        .value();
+    return run_agent(action,
+                     {"OCF_RESOURCE_INSTANCE=agent-test", "OCF_RESKEY_program=" + directory_ + "/program",
+                      "OCF_RESKEY_arguments=" + directory_, "OCF_RESKEY_CRM_meta_timeout=" + timeout});
   }
   void write_program(const std::string& commands) {
     ASSERT_TRUE(write_file(directory_ + "/program", "#!/bin/sh\n" + commands + "\n", 0755));
@@ -114,10 +111,11 @@ class AgentTool : public ::testing::Test {
     while (runs(id)) sleep_for(Milliseconds(5));
   }
 
-  // Starts a program whose worker first runs `setup`, and returns the worker.
+  // Starts a program whose worker leaves the session and runs `setup`, and returns the worker.
   pid_t start_with_worker(const std::string& setup) {
-    write_program(
-        fmt::format(R"(sh -c '{}; echo $$ >"$0/worker"; while :; do sleep 0.1; done' "$1"; exit)", setup));
+    write_program(fmt::format(
+        R"(echo $$ >"$1/main"; setsid sh -c '{}; echo $$ >"$0/worker"; while :; do sleep 0.1; done' "$1"; exit)",
+        setup));
     EXPECT_EQ(act("start").code, 0);
     return id_in("worker");
   }
@@ -131,26 +129,7 @@ TEST_F(AgentTool, ANewAgentPassesAndIsLeftStopped) {
   EXPECT_EQ(outcome.code, 0) << outcome.out;
   EXPECT_THAT(outcome.out, HasSubstr(" 0 failed, 0 with a warning, "));
   EXPECT_THAT(outcome.out, HasSubstr("ok       start succeeds after a crash without a stop"));
-  EXPECT_FALSE(file_exists(directory_ + "/shop-agent-test.pid"));
-}
-
-TEST_F(AgentTool, AStartThatIsKilledBeforeItWritesThePidRunsNoProgram) {
-  edit("echo \"$! ", "kill -s KILL $$; echo \"$! ");
-  EXPECT_EQ(start_touch(), "137\n");
-  EXPECT_FALSE(file_exists(directory_ + "/ran"));
-}
-
-TEST_F(AgentTool, AStartThatCannotWriteThePidRunsNoProgram) {
-  edit("$this_boot\" >\"$pidfile\"", "$this_boot\" >/dev/full");
-  EXPECT_EQ(start_touch(), "1\n");
-  EXPECT_FALSE(file_exists(directory_ + "/ran"));
-}
-
-TEST_F(AgentTool, TheProgramRunsAlthoughItsProcessStallsUntilTheStartHasEnded) {
-  edit("echo \"$! ", "until [ -e \"$HA_RSCTMP/stalled\" ]; do sleep 0.01; done; echo \"$! ");
-  edit("kill -0 $$", "{ touch \"$HA_RSCTMP/stalled\"; while kill -0 $$; do sleep 0.01; done; false; }");
-  EXPECT_EQ(start_touch(), "0\n");
-  EXPECT_TRUE(file_exists(directory_ + "/ran"));
+  EXPECT_FALSE(file_exists(directory_ + "/Process-agent-test"));
 }
 
 TEST_F(AgentTool, NewOverwritesNothingAndRefusesOddNames) {
@@ -168,7 +147,7 @@ TEST_F(AgentTool, JsonHasEachVerdictAndTheExitReason) {
   const Outcome outcome = test({"--output-as=json", "-o", "program=/no/such"});
   EXPECT_EQ(outcome.code, 1);
   EXPECT_THAT(outcome.out, HasSubstr(R"("result": "failed")"));
-  EXPECT_THAT(outcome.out, HasSubstr("/no/such is not installed"));
+  EXPECT_THAT(outcome.out, HasSubstr("/no/such does not exist"));
 }
 
 TEST_F(AgentTool, CatchesBrokenXml) {
@@ -182,19 +161,19 @@ TEST_F(AgentTool, CatchesAMissingAction) {
 }
 
 TEST_F(AgentTool, CatchesAProbeThatFailsAndThenStartsNothing) {
-  edit("is_running || return $OCF_NOT_RUNNING", "is_running || return 1");
+  edit("process monitor || return\n", "process monitor || return 1\n");
   edit("start) start ;;", "start) touch \"$HA_RSCTMP/started\" ;;");
   expect_caught("a probe reports a stopped resource");
   EXPECT_FALSE(file_exists(directory_ + "/started"));
 }
 
 TEST_F(AgentTool, CatchesAStopThatIsNotIdempotent) {
-  edit("stop) stop ;;", "stop) is_running && stop ;;");
+  edit("stop) stop ;;", "stop) process monitor && stop ;;");
   expect_caught("a second stop succeeds");
 }
 
 TEST_F(AgentTool, CatchesAStartThatIsNotIdempotent) {
-  edit("start) start ;;", "start) ! is_running && start ;;");
+  edit("start) start ;;", "start) ! process monitor && start ;;");
   expect_caught("a second start succeeds");
 }
 
@@ -204,18 +183,20 @@ TEST_F(AgentTool, CatchesAStopThatStopsNothing) {
 }
 
 TEST_F(AgentTool, CatchesAStopThatOnlyForgetsTheProcess) {
-  edit("stop) stop ;;", "stop) rm -f \"$pidfile\" ;;");
-  edit("setsid ", "setsid env -i ");
+  edit("start) start ;;", "start) [ -e \"$HA_RSCTMP/pid\" ] || launch ;;");
+  use_pid_file("rm -f \"$HA_RSCTMP/pid\"");
   expect_one_survivor();
 }
 
 TEST_F(AgentTool, CatchesASecondStartThatLaunchesACopy) {
-  edit("if ! is_running; then\n    end_processes", "if true; then\n    :");
+  edit("start) start ;;", "start) launch ;;");
+  use_pid_file(R"sh(kill "$(cat "$HA_RSCTMP/pid")"; rm -f "$HA_RSCTMP/pid")sh");
   expect_one_survivor();
 }
 
 TEST_F(AgentTool, AStopMayWaitForTheProcessIdToDisappear) {
-  edit("stop) stop ;;", "stop) stop; while kill -0 \"$pid\"; do sleep 0.1; done ;;");
+  edit("start) start ;;", "start) [ -e \"$HA_RSCTMP/pid\" ] || launch ;;");
+  use_pid_file(R"sh(while kill "$(cat "$HA_RSCTMP/pid")"; do sleep 0.1; done; rm -f "$HA_RSCTMP/pid")sh");
   EXPECT_EQ(test({"--no-kill"}).code, 0);
 }
 
@@ -256,15 +237,16 @@ TEST_F(AgentTool, CatchesAMonitorThatHidesThePromotedRole) {
 }
 
 TEST_F(AgentTool, ADaemonThatKeepsTheAgentsOutputOpenIsNoTimeout) {
-  edit("</dev/null >/dev/null 2>&1 &", "&");
-  edit(" >>\"$logfile\" 2>&1", "");
+  edit("start) start ;;", "start) [ -e \"$HA_RSCTMP/pid\" ] || launch ;;");
+  use_pid_file(R"sh(kill "$(cat "$HA_RSCTMP/pid")"; rm -f "$HA_RSCTMP/pid")sh");
+  edit(" >/dev/null 2>&1 3>&- &", " &");
   EXPECT_EQ(test({"--no-kill"}).code, 0);
 }
 
 TEST_F(AgentTool, ANewAgentEndsTheWorkersOfADeadProgram) {
   const pid_t worker = start_with_worker(R"(trap "sleep 0.5; touch $0/ended; exit" TERM)");
-  kill_and_wait(id_in("shop-agent-test.pid"));
-  EXPECT_THAT(act("monitor").errors, HasSubstr("has ended, but its workers still run"));
+  kill_and_wait(id_in("main"));
+  EXPECT_THAT(act("monitor").errors, HasSubstr("the program has left"));
   EXPECT_EQ(act("stop").code, 0);
   EXPECT_TRUE(file_exists(directory_ + "/ended"));
   EXPECT_FALSE(runs(worker));
@@ -279,29 +261,18 @@ TEST_F(AgentTool, ANewAgentKillsAWorkerThatIgnoresSigterm) {
 
 TEST_F(AgentTool, ANewAgentStartsNoCopyBesideOldWorkers) {
   const pid_t worker = start_with_worker(":");
-  kill_and_wait(id_in("shop-agent-test.pid"));
+  kill_and_wait(id_in("main"));
   EXPECT_EQ(act("start").code, 0);
   EXPECT_FALSE(runs(worker));
 }
 
-TEST_F(AgentTool, ANewAgentLeavesASessionAloneThatOnlyHasItsOldPid) {
-  const pid_t worker = start_with_worker(":"), leader = id_in("shop-agent-test.pid");
-  const std::string file = directory_ + "/shop-agent-test.pid", record = read_file(file).value();
-  ASSERT_TRUE(write_file(file, fmt::format("{} 1\n", leader)));  // Another time of start.
-  EXPECT_EQ(act("stop").code, 0);
-  kill_and_wait(leader);
-  ASSERT_TRUE(write_file(file, record.substr(0, record.rfind(' ')) + " another-boot\n"));
-  EXPECT_EQ(act("stop").code, 0);
-  EXPECT_TRUE(runs(worker));
-  ASSERT_TRUE(write_file(file, record));
-}
-
 TEST_F(AgentTool, ANewAgentKeepsTheOutputAndQuotesItsEnd) {
-  ASSERT_TRUE(write_file(directory_ + "/output", "earlier\n"));
-  write_program("echo starting; echo no such port >&2; exit 3");
+  write_program("echo starting; sleep 0.5; echo no such port >&2; exit 3");
   edit("is_healthy() { true; }", "is_healthy() { false; }");
-  EXPECT_THAT(act("start").errors, HasSubstr("ended while it was starting: starting no such port"));
-  EXPECT_EQ(read_file(directory_ + "/output").value(), "earlier\nstarting\nno such port\n");
+  const ProgramEnd end = act("start");
+  EXPECT_EQ(end.code, 1);
+  EXPECT_THAT(end.errors, HasSubstr("exited with status 3. Its last output: starting | no such port"));
+  EXPECT_THAT(read_file(directory_ + "/output").value(), HasSubstr("info: starting\n"));
 }
 
 TEST_F(AgentTool, AnActiveResourceIsLeftAlone) {
@@ -317,7 +288,7 @@ TEST_F(AgentTool, OnlyProcessesOfTheStartAreKilled) {
   if (own == 0) ::_exit(::execl("/bin/sleep", "sleep", "60", nullptr));
   edit("start) start ;;", R"(start) echo >>"$HA_RSCTMP/starts"; start ;;)");
   edit("monitor) monitor ;;", R"(monitor)
-  if [ -e "$HA_RSCTMP/starts" ] && [ $(wc -l <"$HA_RSCTMP/starts") = 4 ] && is_running; then
+  if [ -e "$HA_RSCTMP/starts" ] && [ $(wc -l <"$HA_RSCTMP/starts") = 4 ] && process monitor; then
     setsid sleep 60 >/dev/null 2>&1 3>&- & echo $! >"$HA_RSCTMP/other"
   fi; monitor ;;)");
   const Outcome outcome = test();
@@ -342,9 +313,9 @@ TEST_F(AgentTool, WithoutItsProgramTheAgentCannotReachTheHostsProcesses) {
 }
 
 TEST_F(AgentTool, AHelperThatEndsByItselfIsNotTakenForTheService) {
-  edit("start) start ;;", R"(start) touch "$pidfile.on"; sleep 1.5 >/dev/null 2>&1 3>&- & ;;)");
-  edit("stop) stop ;;", R"(stop) rm -f "$pidfile.on" ;;)");
-  edit("monitor) monitor ;;", R"(monitor) [ -e "$pidfile.on" ] || exit 7 ;;)");
+  edit("start) start ;;", R"(start) touch "$HA_RSCTMP/on"; sleep 1.5 >/dev/null 2>&1 3>&- & ;;)");
+  edit("stop) stop ;;", R"(stop) rm -f "$HA_RSCTMP/on" ;;)");
+  edit("monitor) monitor ;;", R"(monitor) [ -e "$HA_RSCTMP/on" ] || exit 7 ;;)");
   const Outcome outcome = test();
   EXPECT_EQ(outcome.code, 0) << outcome.out;
   EXPECT_THAT(outcome.out, HasSubstr("skipped  recovery from a crash"));
@@ -367,7 +338,7 @@ TEST_F(AgentTool, ATraceIsShownAlsoOfAnActionThatHangs) {
 
 TEST_F(AgentTool, TheParametersForTracingAreTaken) {
   test({"-o", "trace_ra=1", "-o", "trace_file=" + directory_ + "/trace", "-o", "program=/no/such"});
-  EXPECT_THAT(read_file(directory_ + "/trace").value_or(""), HasSubstr("+ exit 5"));
+  EXPECT_THAT(read_file(directory_ + "/trace").value_or(""), HasSubstr("+ process validate-all"));
   EXPECT_EQ(test({"-VV", "-o", "trace_ra=1"}).code, 64);
 }
 
@@ -387,7 +358,7 @@ TEST_F(AgentTool, NamesWhatXmlAndTheSchemaForbid) {
        "must have <version> before <shortdesc>"},
       {"<actions>", "<version>1.1</version><actions>", "has a second <version>"},
       {"<actions>", "<actions><acton/>", "<actions> has the unknown element <acton>"},
-      {"<content type=\"string\"/>", "", "parameter pidfile lacks <content>"}};
+      {"<content type=\"string\"/>", "", "parameter user lacks <content>"}};
   for (const auto& [from, to, says] : cases) {
     ASSERT_TRUE(write_file(path_, script_, 0755));
     edit(from, to);

@@ -3,12 +3,14 @@
 #include <array>
 #include <filesystem>
 
+#include "admin/findings/host/stray_programs.h"
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
 #include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/agent/first_line.h"
 #include "cli/agent/local_subject.h"
+#include "cli/agent/running_copy.h"
 #include "cli/agent/skeleton.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -30,6 +32,7 @@ Manual agent_manual() {
          {"name", 'n', T::kValue, "ID", "The resource's name (default: agent-test)"},
          {"metadata-only", 0, T::kNothing, "", "Check the metadata and start nothing"},
          {"no-kill", 0, T::kNothing, "", "Do not kill the service to test its recovery"},
+         {"force", 0, T::kNothing, "", "Test although the cluster runs a resource with this agent"},
          {"use-daemon", 0, T::kNothing, "",
           "Let the agent connect to this node's daemon, and so change its cluster"},
          {"verbose", 'V', T::kNothing, "", "Show what each action prints; twice: also its shell trace"},
@@ -37,7 +40,8 @@ Manual agent_manual() {
       "  systole agent new myservice\n"
       "  systole agent test ./myservice -o program=/usr/bin/myservice -o arguments=--foreground\n"
       "  systole agent test ocf:heartbeat:Dummy\n",
-      "0 if no check failed, 1 if one did, 64 for wrong usage.",
+      "0 if no check failed, 1 if one did, 64 for wrong usage. Any other code means that the test was "
+      "refused or could not be run.",
       false,
       "text json"};
 }
@@ -57,7 +61,8 @@ int write_agent(Context& context, const std::string& path, bool promotable) {
         context,
         fmt::format("'{}' is not an agent name: use letters, digits, '_', '-' and '.'", printable(name)));
   if (file_exists(path)) return report(context, Error{Errc::kExists, fmt::format("{} already exists", path)});
-  if (auto ok = write_file(path, skeleton(name, promotable), 0755); !ok) return report(context, ok.error());
+  if (auto ok = write_file(path, skeleton(name, promotable, context.paths.own_agents), 0755); !ok)
+    return report(context, ok.error());
   context.console->out(
       fmt::format("Wrote {0}. Adapt the parts marked ADAPT, then:\n"
                   "  systole agent test {0}\n"
@@ -156,14 +161,24 @@ std::optional<Description> describe(Subject& subject, const std::string& path, c
   return check_metadata(answer->output, std::filesystem::path(path).filename(), tell);
 }
 
+Result<void> check_cluster(const Context& context, const Trial& trial) {
+  const auto document = context.cluster().and_then([](const auto& session) { return session->document(); });
+  if (document) return check_no_running_copy(*document, local_time(context.now()), trial);
+  if (!file_exists(context.paths.conf)) return {};
+  return fail(document.error().code,
+              "This host is a cluster node, but cannot ask whether the resource runs elsewhere: {}. Give "
+              "--force if it does not",
+              document.error().message);
+}
+
 int test_agent(Context& context, const Parsed& parsed) {
   const std::string format = parsed.value("output-as", "text");
   const auto path = program_named(context, parsed.operands[1]);
   if (!path) return report(context, path.error());
   using enum LocalSubject::Shows;
   const auto shows = parsed.count("verbose") > 1 ? kTrace : parsed.has("verbose") ? kOutput : kNothing;
-  const auto subject = LocalSubject::create(
-      context, {*path, parsed.value("name", "agent-test"), shows, parsed.has("use-daemon")});
+  const std::string name = parsed.value("name", kTestedResource);
+  const auto subject = LocalSubject::create(context, {*path, name, shows, parsed.has("use-daemon")});
   if (!subject) return report(context, subject.error());
 
   Verdicts verdicts(*context.console, format == "json");
@@ -172,6 +187,9 @@ int test_agent(Context& context, const Parsed& parsed) {
       description && !parsed.has("metadata-only")) {
     const auto parameters = given_parameters(parsed, *description);
     if (!parameters) return report(context, parameters.error());
+    const Trial trial{std::filesystem::path(*path).filename(), name, description->required, *parameters};
+    if (const auto alone = parsed.has("force") ? Result<void>() : check_cluster(context, trial); !alone)
+      return report(context, alone.error());
     exercise(**subject, *description, *parameters,
              parsed.has("no-kill") ? Killing::kForbidden : Killing::kAllowed, tell);
   }

@@ -26,7 +26,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view kCommonTools =
     "awk bash busybox cat coreutils dash env flock gawk grep logger mawk nohup runuser sed setsid sh sleep "
     "su "
-    "sudo systole tail tee timeout";
+    "sudo Process systole tail tee timeout";
 
 bool is_program(const std::string& path) {
   return path.starts_with('/') && is_regular_file(path) && is_executable(path);

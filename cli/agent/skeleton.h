@@ -5,8 +5,8 @@
 
 namespace systole::cli::agent {
 
-// A complete agent that supervises a foreground program and its workers. `name` has only letters, digits,
-// '_', '-' and '.'.
-std::string skeleton(const std::string& name, bool promotable);
+// A complete agent that has ocf:systole:Process run a foreground program. `name` has only letters, digits,
+// '_', '-' and '.'. `own_agents` is the directory of our agents.
+std::string skeleton(const std::string& name, bool promotable, const std::string& own_agents);
 
 }  // namespace systole::cli::agent

@@ -58,7 +58,7 @@ class Report:
 
     def __init__(self, lab, agent, parameters=""):
         options = [word for parameter in parameters.split() for word in ("-o", parameter)]
-        done = lab.exec("n1", "env", "APP_HOME=/srv", "systole", "agent", "test", agent, "--output-as=json",
+        done = lab.exec("n1", "env", "APP_HOME=/srv", "systole", "agent", "test", agent, "--output-as=json", "--force",
                         "--name", re.split("[:/]", agent)[-1], *options, timeout=PATIENCE)
         expect(done.stdout.startswith("{"), f"{agent}: {done.stdout}{done.stderr}")
         checks = json.loads(done.stdout)["checks"]
@@ -132,8 +132,11 @@ def tracing_by_hand(suite):
         with suite.step("the trace is not taken for an exit reason"):
             said = run("crm_resource", "-r", "d", "--force-start", "-VV", "--output-as=xml")
             expect(said.returncode == 0 and "+ exit 0" in said.stdout and "reason=" not in said.stdout, said.stdout)
-        with suite.step("systole agent test shows them too"):
-            said = run("systole", "agent", "test", "ocf:heartbeat:Dummy", "-VV", "-o", "state=/srv/t")
+        with suite.step("systole agent test refuses on a node that cannot ask its cluster"):
+            said = run("systole", "agent", "test", "ocf:heartbeat:Dummy")
+            expect(said.returncode != 0 and "cannot ask whether the resource runs elsewhere" in said.stderr, said.stderr)
+        with suite.step("with --force it runs, and shows the commands too"):
+            said = run("systole", "agent", "test", "ocf:heartbeat:Dummy", "--force", "-VV", "-o", "state=/srv/t")
             expect(said.returncode == 0 and "+ touch /srv/t\n" in said.stderr, said.stdout + said.stderr)
 
 

@@ -21,6 +21,7 @@ def agents_in_a_cluster(suite):
             return
         cluster = Cluster(lab)
         with suite.step("a new promotable agent and the agents that come with Systole pass systole agent test"):
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
             for node in lab.names:
                 lab.exec(node, "sh", "-ec", CREATE, check=True)
             for agent in (AGENT, *(f"ocf:pacemaker:{name}" for name in ("Stateful", "attribute", "SysInfo", "HealthCPU"))):
@@ -28,7 +29,6 @@ def agents_in_a_cluster(suite):
                 expect(said.returncode == 0 and " 0 with a warning" in said.stdout, said.stdout + said.stderr)
             expect(attribute(lab, "n1", "opa-agent-test") == "", "the test changed the running cluster")
         with suite.step("an agent under test finds the daemon only with --use-daemon"):
-            cluster.wait_online(*lab.names, seconds=PATIENCE)
             lab.write("n1", "/srv/asks", "#!/bin/sh\ntest -S $SYSTOLE_RUN_DIR/ipc\n")
             said = lab.exec("n1", "sh", "-c", "chmod +x /srv/asks; for option in '' --use-daemon; do "
                             "systole agent test /srv/asks -V $option 2>&1 | grep ^==; done")

@@ -73,7 +73,8 @@ def traces(suite):
         with suite.step("the traces and debug messages of agents that are run by hand"):
             site.shell("n1", f"""umask 022; crm_resource -r usual --force-check trace_ra=1 trace_dir=/srv/hand
                 OCF_TRACE_RA=1 OCF_TRACE_FILE=/srv/named/trace crm_resource -r usual --force-check
-                HA_debug=1 HA_DEBUGLOG=/srv/debug systole agent test {DUMMY} -n {SECRET} -o trace_ra=1 -o trace_dir=/srv/tested""")
+                HA_debug=1 HA_DEBUGLOG=/srv/debug systole agent test {DUMMY} --force -n {SECRET} \\
+                    -o trace_ra=1 -o trace_dir=/srv/tested""")
             expect_private(site, "n1", "/srv/hand/Dummy/", "/srv/named/trace", "/srv/debug", "/srv/tested/Dummy/")
         if not os.path.exists("/usr/sbin/fence_dummy"):
             return suite.skip("the debug file of a fence agent", "it needs fence-agents")
