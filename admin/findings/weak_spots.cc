@@ -7,8 +7,10 @@
 #include "cib/reading/nodes.h"
 #include "cib/reading/roll.h"
 #include "cib/rules/resolver.h"
+#include "cib/tree/marks.h"
 #include "lrmd/secrets/secret.h"
 #include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/prediction/primary_moves.h"
 #include "pengine/observed/history.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
@@ -173,9 +175,33 @@ Findings intervention_findings(const cib::Document& document, const pengine::Clu
                {resource.maintenance ? Fix::Kind::kEndMaintenance : Fix::Kind::kManage, id});
       };
   if (!status.properties.maintenance) std::ranges::for_each(status.resources, look_at);
+  // The DC ends a marked move in time. The exception is a DC of release 0.4.0, before the first promotion.
+  const auto may_promote = [](pugi::xml_node move) {
+    return !cib::tree::has_mark(move, cib::tree::Mark::kPromoted);
+  };
+  for (const pengine::PrimaryMove& move : pengine::primary_moves(document, status.now, may_promote)) {
+    const pengine::DrawnPrimary* lacking = move.without_replica();
+    if ((lacking == nullptr && cib::tree::has_mark(move.constraint)) ||
+        cib::rules::Resolver(document.root(), status.now).location_score(move.constraint, move.node) <= 0)
+      continue;
+    const std::string id = move.constraint.attribute("rsc").value();
+    note(kMoveConstraint, "config", move.constraint.attribute("id").value(),
+         lacking != nullptr
+             ? fmt::format(
+                   " draws the primary of {} to {}, where no replica works: one that starts there can be "
+                   "promoted without its data",
+                   lacking->resource, move.node)
+             : fmt::format(
+                   " draws the primary of {} to {} until it is cleared: the replica there can be promoted "
+                   "after it has lost its data",
+                   move.drawn.front().resource, move.node),
+         "crm resource clear " + shell_quoted(id), {Fix::Kind::kClearMove, id});
+    if (lacking != nullptr) findings.back().grade = Finding::Grade::kWrong;
+  }
   for (const pugi::xml_node location : document.section("constraints").children("rsc_location")) {
     const std::string id = location.attribute("rsc").value();
-    if (crm::is_move_constraint(location) && !location.child("rule").child("date_expression"))
+    if (crm::is_move_constraint(location) && !location.child("rule").child("date_expression") &&
+        !has_finding(findings, kMoveConstraint, location.attribute("id").value()))
       note(kMoveConstraint, "config", location.attribute("id").value(),
            " is left from a move or a ban, and still decides where " + id + " runs",
            "crm resource clear " + shell_quoted(id), {Fix::Kind::kClearMove, id});

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "cib/document/values.h"
 #include "cib/tree/marks.h"
+#include "pengine/analysis/prediction/primary_moves.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 
@@ -149,6 +150,16 @@ void replace_moves(const Ban& request, const std::string& id, const std::functio
                                : fmt::format("It stays until `crm resource clear {}`", request.resource));
 }
 
+// The mark lets the DC end the move.
+void promote_once(const pengine::PrimaryMove& move, const std::string& node, bool marks, Change& change) {
+  for (const pengine::DrawnPrimary& drawn : move.drawn)
+    if (drawn.resource != attr(move.constraint, "rsc"))
+      change.tell(fmt::format("A colocation draws the primary of {} to {} too", drawn.resource, node));
+  if (!marks) return;
+  cib::tree::add_mark(move.constraint);
+  change.tell(fmt::format("It promotes {} only once: the DC ends the move before any later promotion", node));
+}
+
 }  // namespace
 
 pugi::xml_node moved_whole(pugi::xml_node resource) {
@@ -212,10 +223,9 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   }
   change.tell(fmt::format("Move constraint created for {}{} {} {}", handover ? "the primary of " : "", id,
                           away ? "away from" : "to", *node));
-  const auto* moved = cli::find_status(status.resources, object_id(whole));
-  const bool draws_primary = moved != nullptr && moved->promotable && !away;
-  const bool places_container = name_of(whole) == "bundle" && !handover && !request.promoted;
-  if (draws_primary && places_container)
+  if (const auto* moved = cli::find_status(status.resources, object_id(whole));
+      moved != nullptr && moved->promotable && name_of(whole) == "bundle" && !away && !handover &&
+      !request.promoted)
     change.tell("It places a container. To move the primary, name a replica instead of a host");
   const Ban place{handover ? object_id(whole) : id, *node, request.lifetime, request.promoted || handover,
                   request.marked};
@@ -224,33 +234,34 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
     if (!is_preference(old)) return handover && is_about_primary(old) && concerns_node(old, handover->host);
     return away || name_of(whole) != "bundle" || is_about_primary(old) == place.promoted;
   };
-  if (handover)
-    replace_moves(place, handover_id(place.resource, *node), ends, now, change, &handover->score);
-  else
-    replace_moves(place, away ? ban_id(id, *node) : "cli-prefer-" + id, ends, now, change);
+  const std::string name = handover ? handover_id(place.resource, *node)
+                           : away   ? ban_id(id, *node)
+                                    : "cli-prefer-" + id;
+  replace_moves(place, name, ends, now, change, handover ? &handover->score : nullptr);
   if (!request.may_stop) change.moved.push_back(object_id(whole));
-  if (draws_primary && !places_container) {
-    change.tell(
-        fmt::format("It promotes {} only once: the DC ends the move before any later promotion", *node));
-    const auto places = places_of(status, object_id(whole));
-    if (name_of(whole) != "bundle" && std::ranges::any_of(places, &Place::promoted) &&
-        std::ranges::count(places, *node, &Place::node) == 0)
-      change.notes.push_back(
-          {Note::Severity::kWarning, Note::Kind::kConsequence, id,
-           fmt::format(
-               "{} does not run on {}. It is promoted there as soon as it has started and has a promotion "
-               "score, which some agents give to a copy without data",
-               id, *node)});
-  }
-  if (!request.predicts || !workspace.live() || !has_status(change.copy.mine) ||
+  const auto drawing = pengine::primary_moves(change.copy.mine, local_time(now),
+                                              [&](pugi::xml_node each) { return attr(each, "id") == name; });
+  if (!drawing.empty()) promote_once(drawing.front(), *node, request.marked || workspace.live(), change);
+  if ((!request.predicts && drawing.empty()) || !workspace.live() || !has_status(change.copy.mine) ||
       workspace.cluster_info().value_or(cli::ClusterInfo()).partial_view)
     return {};
+  // Some agents give a promotion score to a copy without data as soon as it has started.
+  if (const auto* lacking = drawing.empty() ? nullptr : drawing.front().without_replica())
+    return fail(
+        Errc::kInvalidArgument,
+        "{0} was not moved: that would draw the primary of {1} to {2}, where no replica of it works. Move "
+        "it when one does and has its data; see: crm explain {1}",
+        id, lacking->resource, *node);
   const Words containers = containers_of(status, object_id(whole));
-  if (const auto obstacle =
-          handover ? move_obstacle(change.copy.mine, now, handover->primitive, handover->replica)
-                   : move_obstacle(change.copy.mine, now, containers.empty() ? id : object_id(whole),
-                                   request.node, containers))
-    change.notes.push_back({Note::Severity::kWarning, Note::Kind::kConsequence, id, *obstacle});
+  const auto obstacle = handover
+                            ? move_obstacle(change.copy.mine, now, handover->primitive, handover->replica)
+                            : move_obstacle(change.copy.mine, now, containers.empty() ? id : object_id(whole),
+                                            request.node, containers);
+  if (!obstacle) return {};
+  if (!drawing.empty())
+    return fail(Errc::kInvalidArgument, "{}. Nothing was moved, because the move of a primary does not wait",
+                *obstacle);
+  change.notes.push_back({Note::Severity::kWarning, Note::Kind::kConsequence, id, *obstacle});
   return {};
 }
 

@@ -28,7 +28,7 @@ int clear(const ResourceCall& call, cib::Document document, const std::string& i
 }
 
 // A move is refused while its start would have to wait for a fencing. At other times, this tool predicts
-// nothing.
+// only the move of a primary.
 Result<void> check_move(crm::Workspace& workspace, const cib::Document& live, const std::string& whole,
                         const std::vector<crm::Operation>& requests) {
   if (!workspace.live() || crm::unfenced_nodes(live).empty() ||
@@ -67,10 +67,8 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
     ban.lifetime = *lifetime;
   }
   std::vector<crm::Operation> requests;
-  // The constraints are those of Pacemaker's tool. Only the move of a primary in a running cluster gets a
-  // mark, by which the DC ends it before it can promote a copy without data.
-  const auto* whole = find_status(status.resources, crm::object_id(crm::moved_whole(resource)));
-  const bool marked = whole != nullptr && whole->promotable && call.session.place() == Session::Place::kLive;
+  // The constraints are those of Pacemaker's tool, so only a move of a primary in a running cluster gets a
+  // mark.
   if (prefers)
     requests.emplace_back(crm::Move{.resource = ban.resource,
                                     .node = call.node,
@@ -78,7 +76,7 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
                                     .force = true,
                                     .promoted = ban.promoted,
                                     .predicts = false,
-                                    .marked = marked});
+                                    .marked = false});
   const bool bans = !prefers || (call.force && present && !is_there);
   if (bans && (moves || call.node.empty())) ban.node = *present;
   if (bans) requests.emplace_back(ban);

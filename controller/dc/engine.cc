@@ -492,7 +492,8 @@ void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
   if (MarkChange marks = mark_change(replica_.document(), plan, effects_.local_now());
       early_write_.write(std::move(marks.op), "the marks of commands")) {
     for (const std::string& move : marks.ended)
-      log_.notice("The move {} ends, because its resource needs another promotion", move);
+      log_.notice("The move {} ends, because it could promote a copy that has restarted or fallen behind",
+                  move);
     return due(Changed::kStatus, "the marks of commands were updated");
   }
   early_write_.on_plan_admitted();

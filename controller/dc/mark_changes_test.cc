@@ -89,6 +89,15 @@ TEST_F(MarkChanges, TheRoleDoesNotReturnAfterTheLossOfItsNodeWhichWasTheDc) {
   expect_ended();
 }
 
+TEST_F(MarkChanges, AMoveThatWouldWaitForItsCopyEnds) {
+  set_node_attribute(1, "standby", "on");
+  cluster->configure("constraints", with_mark(kMove));
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_EQ(cluster->query("n2", "//rsc_location"), "");
+  set_node_attribute(1, "standby", "off");
+  EXPECT_EQ(count("n1 db promote"), 0U);
+}
+
 TEST_F(MarkChanges, AConstraintWithoutAMarkIsLeftAlone) {
   move_to_n1(kMove);
   set_node_attribute(1, "standby", "on");

@@ -66,7 +66,7 @@ def failover_and_return(suite: Suite) -> None:
             config = f"/etc/postgresql/{site.installation.version}/main/postgresql.conf"
             site.cluster.crm("n1", "-w", "resource", "demote", "db-clone")
             site.lab.exec("n2", "sh", "-ec", f"mkfifo {config}.slow; echo \"include '{config}.slow'\" >>{config}", check=True)
-            site.cluster.crm("n1", "resource", "move", "db-clone", "n1")
+            site.cluster.crm("n1", "configure", "location", "db-on-n1", "db-clone", "inf:", "n1")
             site.cluster.crm("n1", "resource", "promote", "db-clone")
             wait_for(servers, PATIENCE, "the start as a replica")
             site.cluster.crm("n1", "-w", "resource", "stop", "db-clone")

@@ -53,6 +53,7 @@ PARTS_OF = {
     "controller/fencing/sbd_*": "sbd",
     "controller/dc/mark_changes.cc": "replicas",
     "pengine/analysis/prediction/marks.cc": "replicas",
+    "pengine/analysis/prediction/primary_moves.cc": "replicas postgresql",
     "controller/remote/*": "replicas",
     "daemon/*": "chaos tsan upgrade",
     "daemon/remote/*": "clients replicas",

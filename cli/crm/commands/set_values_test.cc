@@ -234,13 +234,12 @@ TEST_F(SetValues, PacemakersToolsMarkOnlyTheMoveOfAPrimary) {
   EXPECT_THAT(cluster_.document.serialize(), HasSubstr("systole-mark"));
 }
 
-TEST_F(SetValues, AMoveOfAPrimaryWarnsOfACopyThatDoesNotRunAndIsNewAfterAnUndo) {
+TEST_F(SetValues, AMoveOfAPrimaryNeedsACopyThatRunsAndIsNewAfterAnUndo) {
   crm("configure\nprimitive s Dummy\nclone ss s meta promotable=true\nnode node1 attributes master-s=5\n"
       "node node2 attributes master-s=1\nnode node3 attributes standby=on\n");
   settle();
-  EXPECT_THAT(crm("resource move ss node3"),
-              HasSubstr("ss does not run on node3. It is promoted there as soon as"));
-  EXPECT_THAT(crm("resource move ss node2"), Not(HasSubstr("does not run on")));
+  EXPECT_THAT(crm("resource move ss node3", 1), HasSubstr("to node3, where no replica of it works"));
+  crm("resource move ss node2");
   const auto move = [&] { return cluster_.document.section("constraints").child("rsc_location"); };
   pugi::xml_document noted;
   cib::tree::add_mark(noted.append_copy(move()), cib::tree::Mark::kPromoted);

@@ -3,47 +3,30 @@
 #include <algorithm>
 
 #include "cib/reading/resources.h"
-#include "cib/tree/elements.h"
 #include "cib/tree/marks.h"
-#include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/prediction/primary_moves.h"
 
 namespace systole::pengine {
 namespace {
 
-// The clone or bundle whose primary the constraint draws to a node, if it has one. A bundle's other
-// preference places only its containers.
-pugi::xml_node resource_of_primary_move(const cib::Document& document, pugi::xml_node constraint) {
-  using cib::tree::attr;
-  if (!attr(constraint, "id").starts_with("cli-prefer-") || !cib::tree::has_mark(constraint)) return {};
-  const pugi::xml_node resource = cib::find_resource(document, attr(constraint, "rsc"));
-  const bool is_handover = cib::tree::name_of(resource) == "bundle" && attr(constraint, "role") == "Promoted";
-  return cib::is_clone(resource) || is_handover ? resource : pugi::xml_node();
+// The nodes on which the plan has that action of the resource.
+std::set<std::string> planned_on(const Plan& plan, std::string_view task, const DrawnPrimary& drawn) {
+  std::set<std::string> nodes;
+  for (const Action& action : plan.graph.actions)
+    if (action.task == task && drawn.primitives.contains(cib::configured_id(action.resource)))
+      nodes.insert(action.node);
+  return nodes;
 }
 
-// The move may name a bundle's replica by its host. A primary that has failed or is lost still counts.
-bool is_promoted_by(pugi::xml_node move, const ClusterStatus& status) {
-  using cib::tree::attr;
-  const pugi::xml_node test = move.child("rule").find_child_by_attribute("attribute", "#uname");
-  const std::string_view target = test.empty() ? attr(move, "node") : attr(test, "value");
-  const auto moved = std::ranges::find(status.resources, attr(move, "rsc"), &ResourceStatus::id);
-  if (moved == status.resources.end()) return false;
-  const auto is_target = [&](const std::string& name) {
-    const auto node = std::ranges::find(status.nodes, name, &NodeStatus::name);
-    return name == target || (moved->kind == ResourceStatus::Kind::kBundle && node != status.nodes.end() &&
-                              node->host == target);
+// Before its promotion, a move is good only for the replica that ran when it was made.
+bool ends_move(const Plan& plan, const DrawnPrimary& drawn, bool is_noted) {
+  const auto includes_target = [&](const std::set<std::string>& nodes) {
+    return std::ranges::find_first_of(nodes, drawn.places) != nodes.end();
   };
-  return std::ranges::any_of(moved->primitives(), [&](const ResourceStatus* instance) {
-    return instance->role == Role::kPromoted && std::ranges::any_of(instance->nodes, is_target);
-  });
-}
-
-bool plans_promotion(const Plan& plan, pugi::xml_node resource) {
-  const std::vector<pugi::xml_node> primitives = cib::primitives_in(resource);
-  return std::ranges::any_of(plan.graph.actions, [&](const Action& action) {
-    return action.task == "promote" && std::ranges::any_of(primitives, [&](pugi::xml_node primitive) {
-             return cib::tree::attr(primitive, "id") == cib::without_instance(action.resource);
-           });
-  });
+  const std::set<std::string> promotions = planned_on(plan, "promote", drawn);
+  if (is_noted || drawn.promoted) return !promotions.empty();
+  return !drawn.has_replica || includes_target(planned_on(plan, "stop", drawn)) ||
+         (!promotions.empty() && !includes_target(promotions));
 }
 
 }  // namespace
@@ -52,17 +35,17 @@ UpdatedMarks updated_marks(const cib::Document& document, const Plan& plan, Loca
   using cib::tree::Mark;
   UpdatedMarks change;
   std::vector<std::string> promoted;
-  std::optional<ClusterStatus> status;
-  for (const pugi::xml_node move : document.section("constraints").children("rsc_location")) {
-    const pugi::xml_node resource = resource_of_primary_move(document, move);
-    if (resource.empty()) continue;
-    const bool is_noted = cib::tree::has_mark(move, Mark::kPromoted);
-    if (!is_noted && !status) status = cluster_status(document, now, Pending::kLeftOut);
-    if (!is_noted && !is_promoted_by(move, *status)) continue;
-    if (plans_promotion(plan, resource))
-      change.ended.emplace_back(move.attribute("id").value());
-    else if (!is_noted)
-      promoted.emplace_back(move.attribute("id").value());
+  const bool promotes = std::ranges::contains(plan.graph.actions, "promote", &Action::task);
+  const auto may_change = [&](pugi::xml_node move) {
+    return cib::tree::has_mark(move) && (promotes || !cib::tree::has_mark(move, Mark::kPromoted));
+  };
+  for (const PrimaryMove& move : primary_moves(document, now, may_change)) {
+    const bool is_noted = cib::tree::has_mark(move.constraint, Mark::kPromoted);
+    if (std::ranges::any_of(move.drawn,
+                            [&](const DrawnPrimary& each) { return ends_move(plan, each, is_noted); }))
+      change.ended.emplace_back(move.constraint.attribute("id").value());
+    else if (!is_noted && std::ranges::all_of(move.drawn, &DrawnPrimary::promoted))
+      promoted.emplace_back(move.constraint.attribute("id").value());
   }
   if (change.ended.empty() && promoted.empty() &&
       !cib::tree::has_stale_marks(document.section("configuration")))

@@ -2,9 +2,10 @@
 //
 // A move's INFINITY outweighs every promotion score, and some agents, such as redis, give a score to a copy
 // that has no data yet. So a marked move of a primary is good for one promotion. The DC notes in the mark
-// that its node has been promoted, and deletes the move before it carries out any later promotion.
+// that its node has been promoted, and deletes the move before it carries out any later promotion. It also
+// deletes a move whose replica stops or fails before its promotion, or is passed over.
 //
-// It also deletes a mark whose value another tool has changed, before that value can be set again.
+// The DC deletes a mark whose value another tool has changed, before that value can be set again.
 #pragma once
 
 #include <optional>
