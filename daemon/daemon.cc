@@ -12,6 +12,7 @@
 #include "base/os/asio_runtime.h"
 #include "base/os/early_signals.h"
 #include "base/version.h"
+#include "cib/document/author.h"
 #include "cib/journal/sqlite_journal.h"
 #include "controller/api/service.h"
 #include "controller/fencing/device_removal.h"
@@ -27,6 +28,7 @@
 #include "daemon/identity.h"
 #include "daemon/invariants/invariant_watch.h"
 #include "daemon/last_word.h"
+#include "daemon/login.h"
 #include "daemon/node_device.h"
 #include "daemon/node_services.h"
 #include "daemon/nodes/node_list.h"
@@ -329,7 +331,9 @@ void Daemon::start_node() {
 Result<void> Daemon::start_api() {
   ipc::Server::Handler handler;
   handler.request = [this](ipc::Server::Connection from, const ipc::Peer& peer, ipc::Request request) {
-    const controller::Service::Caller caller = caller_of(peer, request);
+    controller::Service::Caller caller = caller_of(peer, request);
+    if (request.has_cib() && request.cib().kind() != ipc::CibRequest::QUERY)
+      caller.login = login_of(peer, cib::take_sudo_remark(*request.mutable_client()));
     if (service_) return service_->request(from, caller, std::move(request));
     ipc::Response refusal;
     refusal.set_id(request.id());

@@ -136,7 +136,7 @@ Result<Response> Client::call(Request request, const Patience& patience) {
   State& s = *state_;
   const std::uint64_t id = s.next++;
   request.set_id(id);
-  request.set_client(s.name);
+  if (request.client().empty()) request.set_client(s.name);
   const auto wait =
       Milliseconds(request.timeout_ms() == 0 ? kDefaultTimeoutMs : request.timeout_ms()) + kGrace;
   auto bytes = frame(request);

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <optional>
 #include <set>
 
@@ -77,6 +78,9 @@ class LiveSession : public Session {
     if (op.kind == cib::Op::Kind::kQuery || dry_run || cib::is_for_status(op))
       return send(std::move(op), dry_run);
     const auto agent = find_agent_ == nullptr ? std::nullopt : find_agent_();
+    // Neither an agent nor a program that acts for others is the person who has once run sudo.
+    if (const char* sudo = std::getenv("SUDO_USER"); sudo != nullptr && !agent && who_.user.empty())
+      op.client = cib::with_sudo_remark(op.client, sudo);
     auto [answer, recorded] =
         send_recorded(std::move(op), agent, [this](cib::Op each) { return send(std::move(each), false); });
     if (answer && !recorded)
@@ -87,12 +91,6 @@ class LiveSession : public Session {
   }
 
   Result<std::string> send(cib::Op op, bool dry_run) {
-    // A remark for the journal. A connection has one name for all its requests, so it needs its own.
-    if (const std::string remark = std::exchange(op.client, {}); !remark.empty()) {
-      LiveSession remarked(paths_, client_name_ + ' ' + remark, who_);
-      remarked.chosen_timeout_ = chosen_timeout_;
-      return remarked.send(std::move(op), dry_run);
-    }
     // What the daemon does not do on its main loop is done here.
     if (op.kind == cib::Op::Kind::kQuery && !op.xpath.empty() && !cib::is_cheap_path(op.xpath)) {
       auto whole = document();
@@ -109,6 +107,7 @@ class LiveSession : public Session {
     if (op.kind == cib::Op::Kind::kReplace && op.section.empty()) keep_feature_set(op.xml);
     const bool is_change = op.kind != cib::Op::Kind::kQuery && !dry_run;
     Request request;
+    if (!op.client.empty()) request.set_client(client_name_ + ' ' + op.client);  // A remark for the journal.
     ipc::CibRequest& body = *request.mutable_cib();
     body.set_kind(wire_kind(op.kind));
     body.set_section(std::move(op.section));
@@ -412,6 +411,7 @@ class LiveSession : public Session {
       }
       cib::Op patch;
       patch.kind = cib::Op::Kind::kPatch;
+      patch.client = op.client;
       patch.xml = cib::diff(*before, after, true);
       if (patch.xml.empty()) return std::string();
       auto done = send(std::move(patch), dry_run);
@@ -489,14 +489,12 @@ class LiveSession : public Session {
         request.has_cleanup() || request.has_control() ||
         (request.has_attribute() && request.attribute().kind() != ipc::AttributeRequest::WAITING);
     if (const auto agent = names_agent && find_agent_ != nullptr ? find_agent_() : std::nullopt)
-      return LiveSession(paths_, cib::with_agent_remark(client_name_, *agent), who_)
-          .call(std::move(request), timeout, patience);
+      request.set_client(cib::with_agent_remark(client_name_, *agent));
     if (!client_) {
       auto connected = ipc::Client::connect(paths_.socket(), client_name_);
       if (!connected) return fail(connected.error());
       client_.emplace(std::move(*connected));
     }
-    request.set_client(client_name_);
     request.set_user(who_.user);
     request.mutable_groups()->Assign(who_.groups.begin(), who_.groups.end());
     request.set_timeout_ms(

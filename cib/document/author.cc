@@ -1,6 +1,31 @@
 #include "cib/document/author.h"
 
+#include <algorithm>
+
 namespace systole::cib {
+namespace {
+
+constexpr std::string_view kLoginAs = " as ", kSudoRemark = " sudo=";
+
+}  // namespace
+
+std::string with_login(const std::string& user, const std::string& login) {
+  return login.empty() || login == user ? user : std::string(login).append(kLoginAs).append(user);
+}
+
+std::string with_sudo_remark(const std::string& remark, std::string_view user) {
+  if (user.empty() || user.contains(' ')) return remark;
+  return std::string(kSudoRemark.substr(1)).append(user).append(remark.empty() ? "" : " ").append(remark);
+}
+
+std::string take_sudo_remark(std::string& client) {
+  const std::size_t at = client.find(kSudoRemark);
+  if (at == std::string::npos) return {};
+  const std::size_t begin = at + kSudoRemark.size(), end = std::min(client.find(' ', begin), client.size());
+  std::string user = client.substr(begin, end - begin);
+  client.erase(at, end - at);
+  return user;
+}
 
 std::string undo_remark(std::string_view version) { return std::string("undo ").append(version); }
 
@@ -26,12 +51,14 @@ Author Author::parse(std::string_view text) {
   author.undoes = cut_at(text.rfind(kUndo), kUndo.size());
   author.client = cut_at(text.find(kVia), kVia.size());
   author.node = cut_at(text.rfind('@'), 1);
-  author.user = text;
+  const std::size_t as = text.rfind(kLoginAs);
+  author.user = as == text.npos ? text : text.substr(as + kLoginAs.size());
+  if (as != text.npos) author.login = text.substr(0, as);
   return author;
 }
 
 std::string Author::text() const {
-  std::string text = user.empty() ? "?" : user;
+  std::string text = user.empty() ? "?" : with_login(user, login);
   if (!node.empty()) text += "@" + node;
   if (!client.empty()) text += " via " + client;
   if (!undoes.empty()) text += " " + undo_remark(undoes);

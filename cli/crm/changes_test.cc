@@ -188,7 +188,7 @@ TEST_F(ChangesTest, UndoGoesBackOneChangeAtATime) {
   crm("configure undo");
   EXPECT_EQ(shown(), second);
   const std::string output = crm("configure undo");
-  EXPECT_THAT(output, HasSubstr("made by root@node1 via crm at "));
+  EXPECT_THAT(output, HasSubstr("made by root@node1 via crm resource param at "));
   EXPECT_THAT(output, HasSubstr("  primitive web Dummy\n- \tparams fake=2\n+ \tparams fake=1\n"));
   EXPECT_EQ(shown(), first);
   EXPECT_THAT(crm("configure undo"), ContainsRegex("Stop +web"));

@@ -25,6 +25,7 @@ Words remarks_on_switchovers(Shell& shell, const Change& change) {
 
 bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep, const Disruption& besides) {
   bool has_consent = false;
+  if (copy.remark.empty()) copy.remark = shell.last_command;
   const auto done = commit(shell, copy, {force, deep}, [&](const Notes& notes, const WorkingCopy& merged) {
     const bool approved = shell.report(notes, &copy) || (gravest(notes) == Note::Severity::kError &&
                                                          shell.ask("There are errors. Commit all the same"));

@@ -260,6 +260,7 @@ bool Shell::leave_configure() {
     working_.reset();
     return true;
   }
+  if (!one_shot_) last_command = "configure commit";
   if (!interactive && working_->rehearsed) {
     info("Dry run: the changes were not committed");
     working_.reset();
@@ -304,6 +305,7 @@ bool Shell::run_command(const Command& command, Words args, std::string_view raw
     named_.insert(args.begin(), args.end());
     if (&level() == &resource_level()) named_.insert("resource " + std::string(command.name));
   }
+  last_command = fmt::format("{}{}{}", level().name, level().name.empty() ? "" : " ", command.name);
   return command.run(*this, Invocation{command, std::move(args), raw});
 }
 

@@ -94,7 +94,8 @@ class Shell : public Workspace {
 
   Options& options() { return options_; }
   bool interactive = false;
-  bool typed = false;  // A person has typed this one command at a prompt.
+  bool typed = false;        // A person has typed this one command at a prompt.
+  std::string last_command;  // For the history: "resource stop". Never an argument, which may be a password.
   // Asks a person; set by the terminal.
   std::function<std::optional<std::string>(const std::string& prompt)> ask_line;
   // Shows a text that is longer than the window in the pager; set by the terminal. False: it has not.

@@ -55,6 +55,7 @@ class Service {
     std::string user;           // As the kernel names the peer, or for whom an unrestricted peer acts.
     bool unrestricted = false;  // By ACLs. The others get what those allow while `enable-acl` is on.
     std::vector<std::string> groups = {};
+    std::string login = {};  // As in cib::Author. It gives no rights.
   };
   // Every request is answered once: with what was asked, an error, or
   // kTimeout after its time.

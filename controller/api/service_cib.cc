@@ -2,6 +2,7 @@
 #include "cib/acl/operations.h"
 #include "cib/agents/basis.h"
 #include "cib/agents/guarded_change.h"
+#include "cib/document/author.h"
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
 #include "cib/ops/op_target.h"
@@ -99,7 +100,7 @@ Result<void> Service::State::try_change(const Caller& caller, cib::Op op) const 
 
 void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, const std::string& client,
                          const Reply& reply) {
-  const std::string& user = caller.user;
+  const std::string user = cib::with_login(caller.user, caller.login);
   const auto kind = to_kind(body.kind());
   if (!kind) return reply(fail(Errc::kUnsupported, "this daemon does not know this request about the CIB"));
   cib::Op op = to_op(*kind, body, user, client);

@@ -99,7 +99,7 @@ def stale_replica(suite):
             client.wait(lambda: cluster.view("n3").running_on("pg") == ["n2"], "the replica on n2")
             time.sleep(30)  # The agent offers a replica for promotion after four monitors.
             expect(not client.is_primary("n2") and data_status(lab, "n2") == "DISCONNECT", cluster.text("n3"))
-            expect("via crm at" in said[0].stdout, said[0].stdout)
+            expect("via crm node standby at" in said[0].stdout, said[0].stdout)
             expect(all("pg-data-status of node n2 stays as it is now" in each.stderr for each in said[1:]), said)
         with suite.step("without its lock n1 is the primary again, with every row"):
             lab.exec("n1", "sh", "-ec", f"{PREPARE}; rm /srv/pg/tmp/PGSQL.lock", check=True)

@@ -58,7 +58,7 @@ def restore(suite):
             cluster.crm("n1", "node", "standby", "n3")
             agent_sets("stale")
             log = cluster.crm("n1", "history", "log", str(len(calls))).stdout.splitlines()
-            expect([line.partition("@n2 via crm_attribute agent=")[2] for line in reversed(log)] ==
+            expect([line.partition("@n2 via crm_attribute agent=")[2].partition(" ")[0] for line in reversed(log)] ==
                    [agent for _, agent in calls.values()], log)
         with suite.step("undo takes back the administrator's standby, and not the agent's writes"):
             cluster.crm("n1", "configure", "undo")

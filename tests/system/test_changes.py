@@ -78,10 +78,13 @@ def recover_changes(suite, lab, cluster):
     with suite.step("the loser's history has true times, and every entry can be shown"):
         log = cluster.crm("n3", "history", "log", "100").stdout
         expect("1970" not in log and "not recorded" not in log, log)
-        shown = {version: cluster.crm("n3", "history", "diff", version).stdout for version in set(re.findall(r"^\S+", log, re.M))}
+        shown = {version: cluster.crm("n3", "history", "diff", "--xml", version).stdout
+                 for version in set(re.findall(r"^\S+", log, re.M))}
         expect(all("<diff" in text for text in shown.values()), str(shown))
         loser = re.search(r"^(\S+) .*superseded by", log, re.M)[1]
         expect('id="extra"' in shown[loser], shown[loser])
+        texts = {version: cluster.crm("n3", "history", "diff", version).stdout for version in shown}
+        expect("+ primitive extra" in texts[loser].partition("superseded by")[2], texts[loser])
     with suite.step("reapply on another node restores three changes and reports the one that conflicts"):
         result = cluster.crm("n1", "history", "reapply", check=False)
         expect(result.returncode != 0 and "conflicts" in result.stderr, result.stdout + result.stderr)

@@ -176,7 +176,8 @@ def passwords(suite):
             said += site.said("crm", "-F", "configure", "apply", "/run/lab/new.crm")
             said += site.said("crm", "-F", "configure", "undo", "--dry-run")
             for version in json.loads(site.said("crm", "history", "log", "--output-as=json"))["versions"]:
-                said += site.said("crm", "history", "diff", version["version"], code=None)
+                for form in ([], ["--xml"]):
+                    said += site.said("crm", "history", "diff", *form, version["version"], code=None)
             said += site.said("crm", given="cib new trial\nconfigure set bmc.password PLANTED3\nconfigure commit\ncib diff\n")
             expect(SECRET not in said and "127.0.0.2" in said and "A hidden password of this object changes" in said, said)
         with suite.step("show hides them on a terminal, and what programs read stays whole"):

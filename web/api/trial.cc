@@ -48,6 +48,7 @@ Result<Trial> Trial::run(const Actor& actor, const Json& request) {
   if (!action) return fail(Error{action.error().code, trial.mask_.text(action.error().message)});
   if (const auto checked = trial.check(workspace, *action); !checked)
     return fail(trial.refusal(checked.error()));
+  if (trial.change_.copy.remark.empty()) trial.change_.copy.remark = request.value("action", "");
   trial.request_ = json_line(request);
   trial.command_ = action->command(trial.change_.copy.base, trial.difference_);
   return trial;

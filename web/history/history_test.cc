@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
+#include "admin/changes/change_summary.h"
 #include "admin/testing/fake_cluster.h"
-#include "web/history/change_summary.h"
 #include "web/history/routes.h"
 #include "web/history/timeline.h"
 
@@ -117,7 +117,7 @@ TEST_F(WebHistory, NamesANodeAndSaysWhatWasDeleted) {
 
 std::vector<std::string> deeds(const std::string& changes) {
   std::vector<std::string> list;
-  for (const PatchedObject& object : patched_objects("<diff>" + changes + "</diff>"))
+  for (const crm::PatchedObject& object : crm::patched_objects("<diff>" + changes + "</diff>"))
     list.push_back(fmt::format("{} {}", object.verb, object.name));
   return list;
 }

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "admin/changes/change_summary.h"
 #include "admin/state/figures.h"
 #include "base/text.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "report/status/fencing_words.h"
-#include "web/history/change_summary.h"
 
 namespace systole::web {
 namespace {
@@ -48,11 +48,7 @@ std::string failure_text(const ipc::Availability::Event& event) {
 class Timeline {
  public:
   Timeline(cli::Session& cluster, const TimelineQuery& query, const cib::Document& configuration)
-      : cluster_(cluster), query_(query), mask_(configuration) {
-    for (const pugi::xml_node node : configuration.section("nodes").children("node"))
-      node_names_[object_name("node", node.attribute("id").value())] =
-          object_name("node", node.attribute("uname").value());
-  }
+      : cluster_(cluster), query_(query), mask_(configuration), nodes_(configuration.section("nodes")) {}
 
   Result<TimelinePage> read() {
     // In this order, so that of events at one time the cause comes below its effects.
@@ -276,23 +272,25 @@ class Timeline {
     };
     if (!query_.resource.empty() && !is_named(query_.resource) && std::ranges::none_of(members_, is_named))
       return false;
-    std::vector<PatchedObject> patched = patched_objects(version.patch);
+    const std::vector<crm::PatchedObject> patched = crm::patched_objects(version.patch, nodes_);
     std::vector<std::string> objects;
-    for (PatchedObject& object : patched) {
-      if (const auto node = node_names_.find(object.name); node != node_names_.end())
-        object.name = node->second;
+    for (const crm::PatchedObject& object : patched)
       if (objects.size() < kListedObjects) objects.push_back(object.name);
-    }
     const cib::Author author = cib::Author::parse(version.author);
     const std::string who = author.agent.empty()
-                                ? author.user
+                                ? cib::with_login(author.user, author.login)
                                 : fmt::format("On {}, {}", author.node, cib::agent_text(author.agent));
+    const std::string note = cib::note_for_display(version.note);
+    const std::string text = !patched.empty() ? who + " " + crm::objects_text(patched)
+                             : note.empty()   ? who + " changed the configuration"
+                                              : "Configuration: " + note;
     return add({kChange,
                 version.when * 1000,
-                change_text(who, cib::note_for_display(version.note), patched) + switches_text(version.patch),
+                text + crm::switches_text(version.patch),
                 {{"version", version.version},
                  {"entry", version.entry},
                  {"user", author.user},
+                 {"login", author.login},
                  {"author", version.author},
                  {"note", version.note},
                  {"objects", objects}}});
@@ -301,7 +299,7 @@ class Timeline {
   cli::Session& cluster_;
   const TimelineQuery& query_;
   Mask mask_;
-  NamedValues node_names_;         // "node:n2" for "node:2".
+  pugi::xml_node nodes_;
   std::set<std::string> members_;  // The resource asked for, and those in it.
   std::vector<TimelineEvent> events_;
   std::vector<std::string> notes_;
@@ -333,7 +331,7 @@ bool concerns_node(const Json& event, const std::string& node) {
   for (const char* member : {"node", "from", "to", "target"})
     if (event.value(member, "") == node) return true;
   const auto objects = event.value("objects", std::vector<std::string>());
-  return std::ranges::count(objects, object_name("node", node)) > 0;
+  return std::ranges::count(objects, crm::object_name("node", node)) > 0;
 }
 
 Result<Mask> read_mask(cli::Session& cluster) {

@@ -142,6 +142,7 @@ Result<cib::Document> read_shadow(Shell& shell, const std::string& name) {
 // The person at the shell also answers for a commit through another one.
 void ask_as(Shell& shell, Shell& other) {
   other.ask_line = shell.ask_line;
+  other.last_command = shell.last_command;
   other.typed = shell.can_ask() && !shell.options().force;
   other.options().may_fence = shell.options().may_fence;
   other.options().may_run_twice = shell.options().may_run_twice;

@@ -2,6 +2,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "admin/changes/change_summary.h"
+#include "admin/changes/difference.h"
+#include "admin/changes/sides.h"
 #include "base/text.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
@@ -9,29 +12,40 @@
 #include "cli/crm/commands/move.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/support/command_options.h"
+#include "report/format/output.h"
 
 namespace systole::crm {
 namespace {
 
 constexpr unsigned kMost = 10'000;  // Entries that the daemon lists.
 
-std::string log_line(Shell& shell, const cli::JournalVersion& version) {
-  const std::string when = version.when == 0 ? "(time not recorded) " : history_time(shell, version.when);
-  return fmt::format("{:<12} {} {}{}{}\n", version.version, when, version.author,
-                     version.note.empty() ? "" : "  ", cib::note_for_display(version.note));
+std::string log_line(Shell& shell, const cli::JournalVersion& version, pugi::xml_node nodes = {}) {
+  std::string line = fmt::format(
+      "{:<12} {} {}", version.version,
+      version.when == 0 ? "(time not recorded) " : history_time(shell, version.when), version.author);
+  for (const std::string& part :
+       {objects_text(patched_objects(version.patch, nodes)), cib::note_for_display(version.note)})
+    if (!part.empty()) line += "  " + part;
+  return cli::printable(line) + '\n';
 }
 
 // The members have the names that the web API's history gives them.
-std::string log_json(const std::vector<cli::JournalVersion>& versions) {
+std::string log_json(const std::vector<cli::JournalVersion>& versions, pugi::xml_node nodes) {
   using Json = nlohmann::ordered_json;
   Json list = Json::array();
-  for (const cli::JournalVersion& version : versions)
+  for (const cli::JournalVersion& version : versions) {
+    const cib::Author author = cib::Author::parse(version.author);
+    Words objects;
+    for (const PatchedObject& object : patched_objects(version.patch, nodes)) objects.push_back(object.name);
     list.push_back({{"version", version.version},
                     {"entry", version.entry},
                     {"time", version.when == 0 ? Json() : Json(version.when)},
-                    {"user", cib::Author::parse(version.author).user},
+                    {"user", author.user},
+                    {"login", author.login},
                     {"author", version.author},
-                    {"note", cib::note_for_display(version.note)}});
+                    {"note", cib::note_for_display(version.note)},
+                    {"objects", objects}});
+  }
   return Json{{"versions", std::move(list)}}.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -46,10 +60,31 @@ std::optional<cib::HistoryGap> gap_with(const std::vector<cli::JournalVersion>& 
   return std::nullopt;
 }
 
-bool show_entry(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
+bool show_patch(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
   const auto patch = version.patch.empty() ? session.history_difference(version.entry) : version.patch;
   if (!patch) return shell.error(patch.error());
   shell.out(patch->empty() ? "(no change of the configuration)\n" : patch_for_people(shell, *patch) + '\n');
+  return true;
+}
+
+// A superseded CIB is compared with the one that has replaced it, which is the next entry.
+Result<Sides> compared_sides(cli::Session& session, const cli::JournalVersion& version) {
+  if (cib::is_superseded_note(version.note)) {
+    auto next = sides_of(session, version.entry + 1);
+    if (next) return Sides{std::move(next->after), std::move(next->before)};
+    if (next.error().code != Errc::kNotFound) return next;
+  }
+  return sides_of(session, version.entry);
+}
+
+bool show_definitions(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
+  auto sides = compared_sides(session, version);
+  if (!sides) return shell.error(sides.error());
+  const WorkingCopy copy{std::move(sides->before), std::move(sides->after)};
+  const auto changes = object_changes(copy.base, copy.mine, shell.private_parameters(copy));
+  shell.out(changes.empty() ? fmt::format("(no change in any definition; see `crm history diff --xml {}`)\n",
+                                          version.version)
+                            : cli::printable_lines(difference_text(changes)));
   return true;
 }
 
@@ -76,22 +111,29 @@ bool run_log(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   auto versions = (*session)->history(std::min(most, kMost));
   if (!versions) return shell.error(versions.error());
+  // Where ACLs hide the nodes, those keep their ids.
+  const auto nodes = (*session)->cib({.section = "nodes"}).and_then([](const std::string& xml) {
+    return cib::parse_xml(xml);
+  });
+  const pugi::xml_node section = nodes ? nodes->document_element() : pugi::xml_node();
   if (wants_json(*parsed))
-    shell.out(log_json(*versions));
+    shell.out(log_json(*versions, section));
   else
-    for (const auto& version : *versions) shell.out(log_line(shell, version));
+    for (const auto& version : *versions) shell.out(log_line(shell, version, section));
   return true;
 }
 
 bool run_diff(Shell& shell, const Invocation& call) {
-  if (call.args.size() > 1)
+  Words args = call.args;
+  const auto show_entry = std::erase(args, "--xml") > 0 ? show_patch : show_definitions;
+  if (args.size() > 1)
     return shell.error(
         "comparing two transitions is not offered: use `crm_diff -o FILE -n FILE`, or `history diff "
         "VERSION`");
-  if (call.args.size() != 1) return shell.usage(call);
+  if (args.size() != 1) return shell.usage(call);
   auto session = shell.session();
   if (!session) return shell.error(session.error());
-  const std::string& wanted = call.args[0];
+  const std::string& wanted = args[0];
   const auto is_wanted = [&](const cli::JournalVersion& version) { return version.version == wanted; };
   auto versions = (*session)->history(kMost / 10);
   if (versions && std::ranges::none_of(*versions, is_wanted)) versions = (*session)->history(kMost);
@@ -124,14 +166,15 @@ bool run_diff(Shell& shell, const Invocation& call) {
 constexpr Command kCommands[] = {
     {.name = "log",
      .usage = "[<how many>] [--output-as=text|json]",
-     .brief = "versions of the configuration: who, when",
-     .help = "Newest first.",
+     .brief = "versions of the configuration: who, when, what",
+     .help = "Newest first, each with its author, its command and the objects that it changed.",
      .run = run_log,
      .other_names = "latest,show"},
     {.name = "diff",
-     .usage = "<version>",
+     .usage = "[--xml] <version>",
      .brief = "what a version changed",
-     .help = "After a merge several entries may have the same version; all are shown. A superseded CIB is\n"
+     .help = "Shows the definitions that differ, or with --xml the patch. Passwords are hidden in both.\n"
+             "After a merge several entries may have the same version; all are shown. A superseded CIB is\n"
              "shown as its difference from the one that replaced it.\n"
              "  diff 0.12.0",
      .run = run_diff},

@@ -126,9 +126,14 @@ TEST_F(StatusCommand, AclsHideAResourceFromNamesAndFromJson) {
 TEST_F(StatusCommand, TheHistorysLogIsJsonToo) {
   crm("resource start tick");
   const cli::JournalVersion& newest = cluster_.journal.back().version;
-  const nlohmann::json expected{{"version", newest.version}, {"entry", newest.entry},
-                                {"time", 1'790'000'000},     {"user", "root"},
-                                {"author", newest.author},   {"note", ""}};
+  const nlohmann::json expected{{"version", newest.version},
+                                {"entry", newest.entry},
+                                {"time", 1'790'000'000},
+                                {"user", "root"},
+                                {"author", "root@node1 via crm resource start"},
+                                {"note", ""},
+                                {"login", ""},
+                                {"objects", {"primitive:tick"}}};
   EXPECT_EQ(json_of("history log 1")["versions"], nlohmann::json::array({expected}));
   EXPECT_EQ(json_of("history show")["versions"].size(), cluster_.journal.size());
 }

@@ -1,16 +1,15 @@
-#include "web/history/change_summary.h"
+#include "admin/changes/change_summary.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <algorithm>
 #include <map>
-#include <pugixml.hpp>
 #include <set>
 #include <span>
 
 #include "base/text.h"
 
-namespace systole::web {
+namespace systole::crm {
 namespace {
 
 constexpr std::size_t kNamedObjects = 3;
@@ -91,9 +90,7 @@ std::string object_name(std::string_view element, std::string_view id) {
   return kind.empty() || id.empty() ? kind : kind + ":" + std::string(id);
 }
 
-std::string change_text(const std::string& user, const std::string& note,
-                        const std::vector<PatchedObject>& objects) {
-  if (objects.empty()) return note.empty() ? user + " changed the configuration" : "Configuration: " + note;
+std::string objects_text(const std::vector<PatchedObject>& objects) {
   std::vector<std::string> clauses;
   for (const std::string_view verb : {kCreated, kChanged, kDeleted}) {
     std::vector<std::string_view> names;
@@ -105,10 +102,10 @@ std::string change_text(const std::string& user, const std::string& note,
           fmt::format("{} {}{}", verb, fmt::join(std::span(names).first(named), ", "),
                       names.size() > named ? fmt::format(" and {} more", names.size() - named) : ""));
   }
-  return fmt::format("{} {}", user, fmt::join(clauses, "; "));
+  return fmt::format("{}", fmt::join(clauses, "; "));
 }
 
-std::vector<PatchedObject> patched_objects(const std::string& patch) {
+std::vector<PatchedObject> patched_objects(const std::string& patch, pugi::xml_node nodes) {
   pugi::xml_document diff;
   diff.load_buffer(patch.data(), patch.size());
   std::vector<PatchedObject> objects;
@@ -127,6 +124,11 @@ std::vector<PatchedObject> patched_objects(const std::string& patch) {
   for (PatchedObject& object : objects)
     if (frees_members && object.verb == kCreated && is_kind(object.name, {"primitive", "group"}))
       object.verb = kChanged;
+  for (const pugi::xml_node node : nodes.children("node"))
+    if (const auto found = std::ranges::find(objects, object_name("node", node.attribute("id").value()),
+                                             &PatchedObject::name);
+        found != objects.end())
+      found->name = object_name("node", node.attribute("uname").value());
   return objects;
 }
 
@@ -144,4 +146,4 @@ std::string switches_text(const std::string& patch) {
   return settings.empty() ? "" : fmt::format(" ({})", fmt::join(settings, ", "));
 }
 
-}  // namespace systole::web
+}  // namespace systole::crm
