@@ -146,13 +146,16 @@ Result<RestartWatch> RestartWatch::ask(cli::Session& session, const Restart& res
   for (const Request& request : *requests)
     watch.awaited_.push_back(pengine::engine::announcement_of(*before, pengine::engine::Task::kStart,
                                                               request.instance, request.node));
-  // What has failed before must work afterwards, at least in part.
+  // What has failed before must work afterwards, but one broken node does not fail the restart of a clone.
   const auto status = pengine::cluster_status(*before, now);
   for (const std::string& id : restart.resources) {
     const std::string_view kind = cib::top_resource(cib::find_resource(*before, id)).name();
-    if (kind == "primitive" || kind == "group") watch.restart_.node.clear();  // It may come back elsewhere.
+    const bool is_single = kind == "primitive" || kind == "group";
+    if (is_single) watch.restart_.node.clear();  // It may come back elsewhere.
     const auto [working, primaries] = serving_of(status, id, watch.restart_.node);
-    watch.serving_[id] = {std::max(1, working), primaries};
+    const bool is_whole_clone = !is_single && restart.node.empty();
+    const auto asked = static_cast<int>(std::ranges::count(*requests, id, &Request::subject));
+    watch.serving_[id] = {std::max(working, is_whole_clone ? 1 : asked), primaries};
   }
   return send_requests(session, restart).transform([&] { return std::move(watch); });
 }
@@ -216,7 +219,10 @@ Result<void> restart_and_watch(cli::Session& session, const Restart& restart, Du
                    if (const Rollout* rollout =
                            notes.rollout_of(object_id(cib::top_resource(cib::find_resource(document, id))));
                        rollout != nullptr && (stage != kAsked || rollout->state != Rollout::State::kHalted))
-                     return judge_rollout(*rollout, tell);
+                     return is_idle && rollout->state == Rollout::State::kPaused
+                                ? std::optional<Result<void>>(
+                                      fail(Errc::kConflict, "{}", cli::progress_of(*rollout).text))
+                                : judge_rollout(*rollout, tell);
                  if (stage == kDone) return Result<void>();
                  // The document is read after the answer that the cluster is idle, and may show new work.
                  idle_looks = is_idle && (stage != kAsked || !restart.rolling) ? idle_looks + 1 : 0;
@@ -230,16 +236,19 @@ Result<void> restart_and_watch(cli::Session& session, const Restart& restart, Du
 
 Result<void> await_rollouts(cli::Session& session, const std::function<bool(const Rollout&)>& is_chosen,
                             Duration limit, const Tell& tell) {
-  return watch(session, limit,
-               [&](const cib::Document& document, bool is_idle) -> std::optional<Result<void>> {
-                 bool goes_on = !is_idle;
-                 for (const Rollout& rollout : cib::restarts::read(document).rollouts) {
-                   if (!is_chosen(rollout)) continue;
-                   if (auto halted = judge_rollout(rollout, tell)) return halted;
-                   goes_on |= rollout.state == Rollout::State::kGoesOn;
-                 }
-                 return goes_on ? std::nullopt : std::optional(Result<void>());
-               });
+  for (Duration waited{};; waited += kLookEvery) {
+    const auto document = session.document();
+    if (!document) return fail(document.error());
+    std::string open;
+    for (const Rollout& rollout : cib::restarts::read(*document).rollouts) {
+      if (!is_chosen(rollout)) continue;
+      if (auto halted = judge_rollout(rollout, tell)) return *halted;
+      if (rollout.state == Rollout::State::kGoesOn) open = cli::progress_of(rollout).text;
+    }
+    if (open.empty()) return {};
+    if (waited >= limit) return fail(Errc::kTimeout, "after {} s, {}", to_ms(limit) / 1000, open);
+    cli::sleep_for(kLookEvery);
+  }
 }
 
 }  // namespace systole::crm

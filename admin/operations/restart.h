@@ -48,7 +48,7 @@ using Tell = std::function<void(const std::string& awaited)>;  // Is called ever
 Result<void> restart_and_watch(cli::Session& session, const Restart& restart, Duration limit = Seconds(3600),
                                const Tell& tell = {});
 
-// Waits for the chosen rollouts to end or to pause. It fails if one has halted.
+// Waits for the chosen rollouts to end or to pause. It fails if one has halted, or after `limit`.
 Result<void> await_rollouts(cli::Session& session,
                             const std::function<bool(const cib::restarts::Rollout&)>& is_chosen,
                             Duration limit, const Tell& tell = {});

@@ -44,6 +44,7 @@ struct Rollout {
   std::int64_t since = 0;  // Unix seconds. Earlier failures say nothing about this version.
   Nodes excused = {};      // Their instances did not work at that time.
   Nodes tried = {};        // A start of this version has been planned there.
+  std::string turn = {};   // The node whose turn has begun last.
 
   // The scheduler only writes these.
   State state = State::kGoesOn;

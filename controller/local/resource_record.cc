@@ -90,20 +90,20 @@ wire::Action ResourceRecord::fitted(wire::Action action) const {
   return action;
 }
 
-wire::Action ResourceRecord::as_started(wire::Action monitor) const {
-  if (!differs(monitor)) return monitor;
-  take_definition(*started, monitor);
+wire::Action ResourceRecord::as_started(wire::Action asked) const {
+  if (!differs(asked)) return asked;
+  take_definition(*started, asked);
   const auto is_of_check = [](const auto& each) {
     return is_health_check_option(monitor_option_in(each.first));
   };
-  auto& meta = *monitor.mutable_meta();
+  auto& meta = *asked.mutable_meta();
   for (auto each = meta.begin(); each != meta.end();) each = is_of_check(*each) ? meta.erase(each) : ++each;
-  for (const auto& each : started->meta())
+  for (const auto& each : (monitor ? monitor : started)->meta())
     if (is_of_check(each)) meta.insert(each);
   // It differs from that of the configuration, also if the change is taken back, so the monitor is renewed
   // then.
-  monitor.set_digest(operation_digest(parameters(*started)));
-  return monitor;
+  asked.set_digest(operation_digest(parameters(*started)));
+  return asked;
 }
 
 void ResourceRecord::begin_change(const wire::Action& action) {
@@ -128,6 +128,7 @@ void ResourceRecord::note_result(const wire::Action& action, const Recorded& op,
 
 void ResourceRecord::forget_start() {
   started.reset();
+  monitor.reset();
   promoted = unseen = ran_at_crash = false;
 }
 

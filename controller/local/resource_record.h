@@ -44,6 +44,7 @@ struct ResourceRecord {
   bool doubtful = false;  // The last agent that ran did not say that the resource is inactive.
   // A probe with other parameters than those of `started`, with which it may run too. A stop uses both.
   SharedAction other_copy{};
+  SharedAction monitor{};  // The last recurring one with the parameters of `started`. It is not stored.
   // It has been unmanaged or in maintenance, so it may have been started by hand. Only a boot clears this.
   bool left_alone = false;
   // It was cleaned up while it ran and was left alone. The next probe tries the configured parameters first.
@@ -62,8 +63,8 @@ struct ResourceRecord {
   // `action` with the agent and the parameters of what runs, if it acts on that: a probe, a stop, a demotion,
   // or a migration away.
   wire::Action fitted(wire::Action action) const;
-  // The recurring monitor with the agent, the parameters and the health check of the start.
-  wire::Action as_started(wire::Action monitor) const;
+  // The recurring monitor with the agent, the parameters of the start, and the health check of `monitor`.
+  wire::Action as_started(wire::Action asked) const;
 
   // This action is the next one that changes the resource's state.
   void begin_change(const wire::Action& action);

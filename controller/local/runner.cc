@@ -245,6 +245,10 @@ void Runner::start_recurring(const wire::Action& action, const std::string& key)
     return record_late_start(action, key, device_calls_);
   }
   recurring_[action.resource()].insert(id);
+  records_.change(action.resource(), [&](ResourceRecord& record) {
+    if (task_of(action) == Task::kMonitor && record.has_parameters() && !record.differs(action))
+      record.monitor = shared_action(action);
+  });
   const int call_id =
       executor_.execute(to_operation(action, key), [this, action](const lrmd::OpResult& result) {
         // It was asked for when the resource was thought to be here, and came after that had been found

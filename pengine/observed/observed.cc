@@ -44,6 +44,7 @@ class Observer {
 
   Observed observe() && {
     find_histories();
+    observed_.restarts = cib::restarts::read(document_);
     for (const ResourceId id : config_.resources.ids())
       observed_.resources.push_back(initial_state(config_, id));
     for (const NodeId id : config_.nodes.ids())
@@ -224,7 +225,6 @@ const Streak* ResourceState::streak(NodeId node) const {
 Cluster observe(Configuration config, const cib::Document& document, const LeftOut& left_out) {
   Observed observed = Observer(config, document, left_out).observe();
   observed.announcements = read_announcements(document);
-  observed.restarts = cib::restarts::read(document);
   return {std::move(config), std::move(observed)};
 }
 

@@ -82,6 +82,7 @@ struct Activity {
   bool fails_ignored = false;  // The last result of a monitor is a failure, and has on-fail=ignore.
   bool fails_check = false;    // A monitor says that enough health checks have failed in a row.
   bool ended = false;          // See CheckState::ended.
+  bool missed_check = false;   // Its last health check has failed, if only once.
   std::int64_t since = 0;      // Unix seconds: when its start has ended, or a probe has found it.
 
   bool works() const { return !failure && !pending && !in_doubt && !fails_ignored && !fails_check && !ended; }

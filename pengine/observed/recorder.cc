@@ -50,6 +50,12 @@ void stop_all_instances(const Configuration& config, ResourceId like, FailureId 
   }
 }
 
+// Whether the other instances may run with other parameters, so that wrong ones say nothing about them.
+bool has_versions(const Configuration& config, const Observed& observed, ResourceId id) {
+  const ResourceId clone = config[id].clone;
+  return clone && (rolls_out(config, clone) || observed.restarts.rollout_of(config[clone].id) != nullptr);
+}
+
 // Nearly all histories are this: a probe that found nothing.
 bool is_idle(const std::vector<Entry>& entries) {
   return entries.size() == 1 && entries[0].probe() && entries[0].status == op_status::kDone &&
@@ -183,8 +189,10 @@ void Recorder::enter_failures(Visit& visit) {
       observed_.failures[id] = std::move(failure);
     if (visit.presence.unhealed == i) visit.unhealed = id;
     enter_streak(visit, incident, id);
-    if (incident.reach != Reach::kNowhere)
-      observed_.resources[owner].bans.push_back({incident.reach == Reach::kNode ? visit.node : NodeId(), id});
+    if (incident.reach != Reach::kNowhere) {
+      const bool everywhere = incident.reach == Reach::kCluster && !has_versions(config_, observed_, owner);
+      observed_.resources[owner].bans.push_back({everywhere ? NodeId() : visit.node, id});
+    }
     if (incident.policy == OnFail::kBlock || visit.presence.owes_recovery)
       kept_counts_.emplace(owner, visit.node);
   }
@@ -286,6 +294,9 @@ void Recorder::enter_activity(const Visit& visit) {
                     .fails_check = std::ranges::any_of(presence.recurring, [](const Entry* entry) {
                       return entry->xml.attribute(kFailedChecks).as_int() >= kChecksThatConfirm;
                     })};
+  activity.missed_check = std::ranges::any_of(presence.recurring, [](const Entry* entry) {
+    return entry->xml.attribute(kFailedChecks).as_int() > 0;
+  });
   activity.ended = std::ranges::any_of(
       presence.recurring, [](const Entry* entry) { return entry->xml.attribute(kProgramEnded).as_bool(); });
   if (activity.role == Role::kStarted && config_.promotable(visit.resource))

@@ -61,9 +61,16 @@ class RollingRestart {
     if (database_.primary != plan_.primary)
       return fail(Errc::kConflict, "the primary has moved to {} meanwhile", database_.primary);
     ports_.tell(fmt::format("Switching over from {}", plan_.primary));
-    return restart(plan_.primary).and_then([&] { return await_all(); }).transform([&] {
-      ports_.tell(fmt::format("{} is promoted, and every replica is in sync again", database_.primary));
-    });
+    return restart(plan_.primary)
+        .and_then([&] { return await_all(); })
+        .and_then([&]() -> Result<void> {
+          if (database_.primary != plan_.primary || plan_.returns) return {};
+          return fail(Errc::kConflict, "no replica has taken over, so {} was restarted as the primary",
+                      plan_.primary);
+        })
+        .transform([&] {
+          ports_.tell(fmt::format("{} is promoted, and every replica is in sync again", database_.primary));
+        });
   }
 
   // The cluster gives the role of a primary to a replica first.

@@ -52,9 +52,9 @@ class Restarts : public ClusterShellTest {
   static Words restart_of(const std::string& id, const std::string& node) {
     return {fmt::format("stop {} {}", id, node), fmt::format("start {} {}", id, node)};
   }
-  void start_fails_on(const Words& nodes) {
+  void start_fails_on(const Words& nodes, int code = 1) {
     failing_.clear();
-    for (const std::string& node : nodes) failing_.push_back({"shop", "start", node, 0, 1});
+    for (const std::string& node : nodes) failing_.push_back({"shop", "start", node, 0, code});
   }
   void crash(const std::string& node) {
     const auto running = cluster_.document.root().select_node(
@@ -201,6 +201,51 @@ TEST_F(Restarts, OnlyAWorkingNewInstanceLetsItGoOn) {
   forget("node1");
   EXPECT_THAT(wait(), ElementsAre("start shop node1"));
   EXPECT_EQ(wait(31), restart_of("shop", "node2"));
+}
+
+TEST_F(Restarts, AVersionThatIsNotConfiguredStopsNoOtherInstance) {
+  start_fails_on({"node1"}, 6);
+  deploy("2");
+  EXPECT_THAT(wait(), ElementsAre("stop shop node1", "start shop node1", "stop shop node1"));
+  EXPECT_THAT(health(), HasSubstr("has halted"));
+}
+
+TEST_F(Restarts, ACloneThatIsFollowedByAHaltedOneWaitsForIt) {
+  configure(
+      "primitive base Dummy params fake=1\nclone bases base meta rollout=true\n"
+      "order o Mandatory: bases shops");
+  crm("resource meta shops set interleave true");
+  wait();
+  wait(100);
+  start_fails_on({"node1", "node2", "node3"});
+  deploy("2");
+  deploy("2", "base");
+  EXPECT_THAT(wait(), Not(Contains(Not(HasSubstr("node1")))));
+  EXPECT_THAT(wait(100), IsEmpty());
+  EXPECT_THAT(health(), HasSubstr("bases has halted: it waits for the rollout of shops"));
+}
+
+TEST_F(Restarts, AChangeOfAnUnmanagedCloneLeavesItsMonitorsAlone) {
+  crm("resource unmanage shops");
+  deploy("2");
+  EXPECT_THAT(plan().graph.actions, IsEmpty());
+  wait();
+  EXPECT_THAT(health(), HasSubstr("note: the rollout of shops has paused"));
+  crm("resource manage shops");
+  EXPECT_EQ(wait(), restart_of("shop", "node1"));
+}
+
+TEST_F(Restarts, AnInstanceWhoseLastCheckHasFailedIsNotProven) {
+  deploy("2");
+  wait();
+  pugi::xml_node monitor = cluster_.document.root()
+                               .select_node("//node_state[@uname='node1']//*[@id='shop_monitor_10000']")
+                               .node();
+  monitor.append_attribute("failed-checks") = 1;
+  EXPECT_THAT(wait(100), IsEmpty());
+  monitor = cluster_.document.root().select_node("//*[@failed-checks]").node();
+  monitor.remove_attribute("failed-checks");
+  EXPECT_EQ(wait(), restart_of("shop", "node2"));
 }
 
 TEST_F(Restarts, AVersionThatCrashesLaterHaltsIt) {

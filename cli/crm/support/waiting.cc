@@ -89,10 +89,20 @@ Result<void> wait_for_rollouts(Shell& shell, const std::vector<cib::restarts::Ro
                     old.version == rollout.version;
            });
   };
-  if (std::ranges::none_of(cib::restarts::read(*document).rollouts, is_chosen)) return {};
   WaitReporter reporter(shell);
-  return await_rollouts(**shell.session(), is_chosen, limit + kLongestAdvisedTimeout,
-                        [&](const std::string& progress) { reporter.report(progress); });
+  const auto goes_on = [&](const cib::Document& now) {
+    return std::ranges::any_of(cib::restarts::read(now).rollouts, [&](const Rollout& rollout) {
+      return is_chosen(rollout) && rollout.state == Rollout::State::kGoesOn;
+    });
+  };
+  // A rollout pauses while a lost node is fenced, and goes on before the cluster is idle.
+  for (Result<bool> again = goes_on(*document);; again = (*shell.session())->document().transform(goes_on)) {
+    if (!again) return fail(again.error());
+    auto ended = await_rollouts(**shell.session(), is_chosen, Duration::max(),
+                                [&](const std::string& progress) { reporter.report(progress); });
+    if (!ended || !*again) return ended;
+    if (auto idle = wait_idle_and_report(shell, limit); !idle) return idle;
+  }
 }
 
 Result<void> wait_idle_and_report(Shell& shell, Seconds limit) {
