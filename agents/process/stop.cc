@@ -14,8 +14,9 @@ using Moment = SteadyClock::time_point;
 
 // After the last of its descendants, a keeper waits up to a second for its log.
 constexpr Duration kKeeperEnds = Milliseconds(1500);
-// Most workers end within this time. A list of the node's processes costs more than all the rest of a stop.
-constexpr Duration kBeforeListing = Milliseconds(100);
+// Most workers end within this time, also on a busy node. A list of the node's processes can cost more than
+// all the rest of a stop.
+constexpr Duration kBeforeListing = Milliseconds(500);
 constexpr Duration kOnlyHeldRemain = Milliseconds(200);
 
 class Stop {
@@ -66,7 +67,8 @@ class Stop {
       return;
     for (const int signal : {signal_, SIGCONT}) ::kill(-program.pid, signal);
     told_group_ = program.pid;
-    wait_until(std::min(kill_at_, SteadyClock::now() + kBeforeListing), [&] { return !is_kept(); });
+    const Moment now = SteadyClock::now();
+    wait_until(now + std::min<Duration>(kBeforeListing, (kill_at_ - now) / 2), [&] { return !is_kept(); });
   }
 
   // No process gets the signal twice, because many take a second one as the order to end at once.
