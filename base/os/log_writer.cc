@@ -227,7 +227,7 @@ LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
     states_.push_back(std::move(state));
   };
   if (!targets.file.empty()) add(std::make_shared<FileSink>(targets.file), State::Mode::kDirect);
-  if (!targets.journal.empty() && (targets.standard_error || targets.syslog)) {
+  if (targets.uses_journal()) {
     add(std::make_shared<JournalSink>(targets.journal), State::Mode::kQueue);
     states_.back()->takes_fields = true;
     return;
@@ -279,10 +279,13 @@ Logger::SubjectSink LogWriter::sink() const {
   return [states = states_](Level level, std::string_view subsystem, std::string_view message,
                             const LogSubject& subject) {
     const std::string text = fmt::format("[{}] {}: {}", subsystem, level_name(level), message);
+    const bool is_named = subject.resource.empty() || subject.resource == program_invocation_short_name;
+    const std::string named = is_named ? text : fmt::format("({}) {}", subject.resource, text);
     Line line("", to_spdlog(level), text);  // Once, so that all targets have the same time.
     for (const auto& state : states) {
       const std::string fields = state->takes_fields ? journal_fields(level, subsystem, subject) : "";
       line.logger_name = fields;
+      line.payload = state->takes_fields ? text : named;
       state->take(line);
     }
   };

@@ -20,6 +20,8 @@ struct LogTargets {
   bool syslog = false;  // Facility daemon.
   // The journal's socket. If set, the journal gets each line once, in place of standard error and syslog.
   std::string journal = journal_of_service();
+
+  bool uses_journal() const { return !journal.empty() && (standard_error || syslog); }
 };
 
 class LogWriter {
@@ -31,6 +33,8 @@ class LogWriter {
   LogWriter& operator=(const LogWriter&) = delete;
 
   // Lines look like Pacemaker's: "Nov 20 13:12:01.123 node1 systoled[712] [controller] notice: message".
+  // Outside the journal, which has a field for it, a line about a resource has "(RESOURCE) " before the
+  // subsystem, unless the program has that name. `crm resource logs` selects lines by that.
   Logger::SubjectSink sink() const;
   // Once, when the process may have threads. Until then lines are written at once to the file, and to
   // standard error unless that is blocked. They wait for the other targets. If this is never called, the

@@ -167,7 +167,8 @@ void Executor::State::conclude(const std::string& name, const ProcessResult& pro
     result.rc = rc;
   }
   result.queue_time = process.waited;
-  if (!job->cancelled) job->output.record(log, job->call(), masked, result, ports.clock->now());
+  if (!job->cancelled)
+    job->output.record(log.about(node, name), job->call(), masked, result, ports.clock->now());
   if (result.status == OpStatus::kDone && result.rc != ocf::kOk) result.obstacle = job->offer.subject;
   if (!job->check) return finish(name, std::move(result));
   after_agent(name, std::move(result));
