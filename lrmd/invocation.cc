@@ -115,7 +115,7 @@ Result<ProcessSpec> lsb_invocation(const Operation& op, const std::string& progr
 // Nor do units. systole-unit needs no environment.
 Result<ProcessSpec> unit_invocation(const Operation& op, const std::string& program) {
   const bool status = op.task == "monitor" || op.task == "status";
-  if (!status && op.task != "start" && op.task != "stop")
+  if (!status && op.task != "start" && op.task != "stop" && op.task != "reload")
     return fail(Errc::kUnsupported, "a systemd unit has no action \"{}\"", op.task);
   const char* check = notices_only_crashes(op)             ? "crashed"
                       : op.interval > Milliseconds::zero() ? "monitor"

@@ -2,6 +2,7 @@
 #include <systemd/sd-bus.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cerrno>
 #include <cstring>
@@ -152,7 +153,8 @@ class BusUnitManager : public UnitManager {
   }
 
   Result<std::uint32_t> enqueue(Verb verb, const std::string& unit, Ordering ordering) override {
-    const auto reply = call(of_manager(verb == Verb::kStart ? "StartUnit" : "StopUnit"), "ss", unit.c_str(),
+    constexpr std::array kMethods{"StartUnit", "StopUnit", "ReloadUnit"};
+    const auto reply = call(of_manager(kMethods.at(std::to_underlying(verb))), "ss", unit.c_str(),
                             ordering == Ordering::kObey ? "replace" : "ignore-dependencies");
     if (!reply) return fail(reply.error());
     const char* object = "";

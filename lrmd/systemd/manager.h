@@ -39,7 +39,7 @@ struct QueuedJob {
 
 class UnitManager {
  public:
-  enum class Verb { kStart, kStop };
+  enum class Verb { kStart, kStop, kReload };
   enum class Ordering { kObey, kIgnore };
   struct Changes {
     std::set<std::string> objects;

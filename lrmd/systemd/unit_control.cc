@@ -105,6 +105,21 @@ UnitOutcome UnitControl::stop() {
   return {};
 }
 
+UnitOutcome UnitControl::reload() {
+  auto state = await([](const UnitState& s) { return s.job == 0; });
+  if (state && state->up()) state = run_job(Verb::kReload, [](const UnitState& s) { return s.job == 0; });
+  if (!state) return from_error(state.error());
+  if (!state->up())
+    return {ocf::kNotRunning, fmt::format("{} is not running: {}", state->id, why_down(*state))};
+  const std::string result = manager_.job_result(job_);
+  if (result == "done") return {};
+  if (result.empty())
+    return {ocf::kGenericError, fmt::format("systemd has not told whether {} was reloaded", state->id)};
+  return {ocf::kGenericError,
+          fmt::format("the reload job of {0} has the result \"{1}\"; see \"journalctl -u {0}\"", state->id,
+                      result)};
+}
+
 UnitOutcome UnitControl::probe() {
   const auto state =
       await([](const UnitState& s) { return s.up() || awaits_restart(s) || (s.down() && !is_coming_up(s)); });

@@ -1,4 +1,4 @@
-// UnitControl: start, stop and monitor of one systemd unit, with OCF results.
+// UnitControl: start, stop, reload and monitor of one systemd unit, with OCF results.
 //
 // A result is taken from the unit's state once its job has ended, never from a signal alone, so that a
 // daemon-reload or a lost connection in mid-operation changes nothing. The caller enforces the timeout.
@@ -31,6 +31,8 @@ class UnitControl {
 
   UnitOutcome start();
   UnitOutcome stop();
+  // A unit stays active after a failed reload, so here the result of the job counts too.
+  UnitOutcome reload();
   // One-time check: waits for a unit that starts or stops. "Not installed" for a missing or masked unit.
   UnitOutcome probe();
   // Recurring check: waits for a start or restart, but a unit that stops has failed.

@@ -36,7 +36,8 @@ class ScriptedManager : public UnitManager {
   std::string property(const UnitState&, const std::string& name) override { return properties[name]; }
   Result<std::size_t> processes(const std::string&) override { return time < processes_end ? 1 : 0; }
   Result<std::uint32_t> enqueue(Verb verb, const std::string&, Ordering ordering) override {
-    calls.push_back(fmt::format("{}{}", verb == Verb::kStart ? "start" : "stop",
+    calls.push_back(fmt::format("{}{}",
+                                std::array{"start", "stop", "reload unit"}.at(std::to_underlying(verb)),
                                 ordering == Ordering::kIgnore ? " unordered" : ""));
     if (refusal) return fail(*std::exchange(refusal, std::nullopt));
     if (ordering == Ordering::kObey) advance();
@@ -92,6 +93,19 @@ TEST_F(UnitControlTest, AStartAwaitsItsJobAcrossALostConnection) {
             ocf::kOk);
   EXPECT_EQ(systemd.states.size(), 1U);
   EXPECT_THAT(systemd.calls, ElementsAre("start", "start"));
+}
+
+TEST_F(UnitControlTest, AReloadSucceedsOnlyIfItsJobIsDoneAndTheUnitStillRuns) {
+  const UnitState reloading = unit_in("reloading", "reload");
+  EXPECT_THAT(through({active, reloading, active}).reload().reason, HasSubstr("has not told"));
+  systemd.result = "failed";
+  EXPECT_THAT(through({active, reloading, active}).reload().reason, HasSubstr("\"failed\""));
+  systemd.result = "done";
+  EXPECT_EQ(through({active, reloading, failed}).reload().rc, ocf::kNotRunning);
+  systemd.calls.clear();
+  EXPECT_EQ(through({inactive}).reload().rc, ocf::kNotRunning);
+  EXPECT_EQ(through({active, reloading, active}).reload().rc, ocf::kOk);
+  EXPECT_THAT(systemd.calls, ElementsAre("reload unit"));
 }
 
 TEST_F(UnitControlTest, TheAdviceIsTheUnitsOwnTimeoutAndHalfAMinute) {

@@ -15,7 +15,7 @@ namespace systole::lrmd {
 namespace {
 
 constexpr const char* kUsage =
-    "Usage: systole-unit start|stop|probe|monitor|crashed|validate-all UNIT TIMEOUT_MS [--managed]\n"
+    "Usage: systole-unit start|stop|reload|probe|monitor|crashed|validate-all UNIT TIMEOUT_MS [--managed]\n"
     "       systole-unit watch UNIT...\n"
     "This program is run by systoled. To operate a resource by hand, use crm_resource --force-start.\n";
 
@@ -29,6 +29,7 @@ int usage() {
 UnitOutcome perform(UnitControl& control, const std::string& action) {
   if (action == "start") return control.start();
   if (action == "stop") return control.stop();
+  if (action == "reload") return control.reload();
   if (action == "probe") return control.probe();
   if (action == "monitor") return control.monitor();
   if (action == "crashed") return control.check_for_crash();
