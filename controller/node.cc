@@ -595,6 +595,12 @@ Result<void> Node::declare_failed(const std::string& resource, const std::string
                                        reason.empty() ? "Declared failed with crm_resource --fail" : reason);
 }
 
+void Node::reload_resource(const std::string& resource, std::function<void(const Result<void>&)> done) {
+  if (!state_->replica.synced())
+    return done(fail(Errc::kUnavailable, "the cluster is just forming: try again"));
+  state_->runner.reload(resource, local_now(), std::move(done));
+}
+
 void Node::recheck() {
   wire::Message message;
   message.mutable_recheck();

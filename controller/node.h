@@ -128,6 +128,8 @@ class Node {
   }
   // Runner::declare_failed().
   Result<void> declare_failed(const std::string& resource, const std::string& reason);
+  // Runner::reload().
+  void reload_resource(const std::string& resource, std::function<void(const Result<void>&)> done);
   // corosync.conf is read again on all members, or a new cluster key taken, while the ring runs:
   // ring_changes.h.
   void reload_ring(RingChanges::Done done);

@@ -3,8 +3,8 @@
 compile_apart(agent_environment.cc remote/keyed_dialer.cc remote/remote_failures.cc)
 component(daemon_parts
   SOURCES admission.cc agent_environment.cc config_reader.cc director_reader.cc folders.cc heap_trimmer.cc host.cc
-          identity.cc last_word.cc privileges.cc node_device.cc node_services.cc service_notifier.cc
-          startup.cc worker_scheduler.cc
+          identity.cc last_word.cc privileges.cc node_device.cc node_services.cc resource_log.cc
+          service_notifier.cc startup.cc worker_scheduler.cc
   TESTS agent_environment_test.cc config_reader_test.cc director_reader_test.cc folders_test.cc host_test.cc identity_test.cc
         last_word_test.cc privileges_test.cc service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
   DIRECTORIES alerts archive invariants nodes remote watchdog

@@ -65,6 +65,7 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   alerts_.emplace(ports_, log_.named("alerts"), node, environment);
   cluster_check_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
   host_check_.emplace(*ports_.timers, *as_root_.processes, paths_, node.name(), environment);
+  resource_log_.emplace(as_root_, node, environment);
   host_reports_.emplace(ports_, log_.named("health"), node,
                         std::bind_front(&HealthCommand::check, &*host_check_));
   health_alerts_.emplace(ports_, log_.named("alerts"), node, *alerts_,
@@ -111,6 +112,7 @@ controller::Service::Host NodeServices::for_api() {
       .directors = std::bind_front(&DirectorReader::read, &directors_),
       .test_alert = std::bind_front(&NodeServices::test_alert, this),
       .host_health = std::bind_front(&controller::health::HostReports::answer, &*host_reports_),
+      .resource_log = std::bind_front(&ResourceLog::read, &*resource_log_),
       .change_secret = std::bind_front(&controller::secrets::Exchange::change, &*secrets_)};
 }
 

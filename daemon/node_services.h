@@ -16,6 +16,7 @@
 #include "daemon/archive/exporter.h"
 #include "daemon/archive/record_file.h"
 #include "daemon/director_reader.h"
+#include "daemon/resource_log.h"
 #include "ipc/peer.h"
 #include "lrmd/watch/passing_failures.h"
 
@@ -50,6 +51,7 @@ class NodeServices {
   controller::Node* node_ = nullptr;
   std::optional<controller::Alerts> alerts_;
   std::optional<HealthCommand> cluster_check_, host_check_;
+  std::optional<ResourceLog> resource_log_;
   std::optional<controller::health::HostReports> host_reports_;
   std::optional<controller::health::HealthAlerts> health_alerts_;
   std::unique_ptr<RecordFile> record_file_;  // Null until the recorder opens it.

@@ -21,6 +21,7 @@
 #include "daemon/identity.h"
 #include "daemon/invariants/invariant_watch.h"
 #include "daemon/privileges.h"
+#include "daemon/resource_log.h"
 #include "daemon/watchdog/linux_watchdog.h"
 #include "ipc/server.h"
 #include "lrmd/agent_traces.h"
@@ -34,9 +35,7 @@ static_assert(std::string_view(lrmd::kAgentFeatureSet) == controller::kNodeFeatu
 
 Result<std::unique_ptr<LogWriter>> open_log(const Paths& paths, const Setup& setup,
                                             const Identity& identity) {
-  const membership::ClusterConfig& config = setup.config;
-  LogTargets targets{config.log_file, config.log_to_stderr, config.log_to_syslog};
-  if (!paths.log.empty()) targets = {paths.log};
+  const LogTargets targets = daemon_log_targets(setup.config, paths);
   const std::string& file = targets.file;
   try {
     auto writer = std::make_unique<LogWriter>(targets, setup.name);

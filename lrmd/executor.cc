@@ -35,7 +35,7 @@ int Executor::execute(Operation operation, Report report) {
   State& s = *state_;
   auto job = std::make_shared<Job>();
   job->call_id = ++s.last_call;
-  job->recurring = operation.interval > Milliseconds::zero();
+  job->recurring = operation.interval > Milliseconds::zero() && !operation.once;
   job->op = std::move(operation);
   job->op.agent = resolve_class(job->op.agent, s.paths, *s.ports.files);
   job->report = std::move(report);
@@ -154,6 +154,14 @@ bool Executor::awaits_check(const std::string& resource) const {
   return job && !job->recurring && job->check && job->check->step() != HealthCheck::Step::kAgent;
 }
 
+std::optional<Operation> Executor::monitor_of(const std::string& resource) const {
+  const auto found = state_->resources.find(resource);
+  if (found == state_->resources.end()) return std::nullopt;
+  for (const auto& [key, job] : found->second.recurring)
+    if (job->op.task == "monitor") return job->op;
+  return std::nullopt;
+}
+
 void Executor::metadata(const AgentId& agent, std::function<void(Result<std::string>)> done) {
   state_->metadata.get(agent, std::move(done));
 }
@@ -257,8 +265,9 @@ void Executor::State::deliver(const JobPtr& job, OpResult result) {
   job->last_failed_checks = result.failed_checks;
   job->last_check = result.check;
   if (result.status == OpStatus::kTimedOut) {
-    log.warning("{} of {}: {} (machine starved for {} ms of it)", job->op.task, job->op.resource,
-                result.exit_reason, to_ms(result.starved));
+    log.about(node, job->op.resource)
+        .warning("{} of {}: {} (machine starved for {} ms of it)", job->op.task, job->op.resource,
+                 result.exit_reason, to_ms(result.starved));
   }
   if (!news || !job->report) return;
   result.advice = job->advice;
@@ -285,7 +294,7 @@ void Executor::State::schedule_again(const std::string& name, const JobPtr& job)
 }
 
 void Executor::State::monitor_now(const std::string& name, const JobPtr& job, const std::string& news) {
-  log.info("{}; checking {} now", news, name);
+  log.about(node, name).info("{}; checking {} now", news, name);
   job->alarmed = true;
   // A run that is queued sees it. One that is under way may not, and so it is repeated at once.
   if (job->timer == 0) return;

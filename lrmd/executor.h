@@ -21,6 +21,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -70,6 +71,7 @@ struct Operation {
   std::uint64_t activation = 0;  // Fencing token of this activation; OCF_RESKEY_CRM_meta_activation. 0: none.
   std::string replica_node{};    // Of a bundle's container: the guest node that it is to become.
   std::function<void()> on_check_awaited{};  // Of a start: its agent has succeeded, and its check begins.
+  bool once = false;  // With an interval: it runs as a recurring monitor does, but only one time.
 };
 
 struct OpResult {
@@ -139,6 +141,8 @@ class Executor {
   Duration busy(const std::string& resource) const;
   // Whether all that is left to do for the resource is a start that waits for its health check.
   bool awaits_check(const std::string& resource) const;
+  // The resource's recurring monitor with the shortest interval.
+  std::optional<Operation> monitor_of(const std::string& resource) const;
 
   // The agent's own XML, cached by the program's change time. kNotFound; kTimeout after 30 s; kParse.
   void metadata(const AgentId& agent, std::function<void(Result<std::string>)> done);

@@ -50,7 +50,7 @@ LAYERS = {
     "balancer": "config checks ipvs director",
     "admin": "language edit session state changes findings checks operations",
     "cli": "tool fencing agent pacemaker corosync crm",
-    "cli/crm": "support bootstrap commands fencing takeover import availability lvs planned status levels",
+    "cli/crm": "support bootstrap commands fencing takeover import availability lvs planned resource status levels",
     "web": "http access api history metrics console server",
     "sim": "world ring cluster faults fencing checks predictions health past sbd",
 }

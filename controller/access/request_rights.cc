@@ -34,6 +34,23 @@ std::set<std::string> readable_resources(const cib::acl::Rights& rights, const c
   return ids;
 }
 
+// The resource, the parameters that it inherits, and the templates, sets and values to which those refer.
+std::vector<pugi::xml_node> definition_of(const cib::Document& document, pugi::xml_node resource) {
+  std::vector<pugi::xml_node> parts{resource};
+  for (pugi::xml_node outer = resource.parent(); cib::is_resource(outer); outer = outer.parent())
+    for (const pugi::xml_node set : outer.children("instance_attributes")) parts.push_back(set);
+  for (std::size_t i = 0; i < parts.size(); ++i)
+    for (const pugi::xpath_node& reference : parts[i].select_nodes(".//@template | .//@id-ref")) {
+      const std::string_view id = reference.attribute().value();
+      const pugi::xml_node part =
+          document.root().child("configuration").find_node([&](pugi::xml_node element) {
+            return id == element.attribute("id").value();
+          });
+      if (!std::ranges::contains(parts, part)) parts.push_back(part);
+    }
+  return parts;
+}
+
 class RequestRules {
  public:
   explicit RequestRules(const AccessContext& context)
@@ -74,6 +91,12 @@ class RequestRules {
         return reads_past("see the health of other hosts");
       case ipc::Request::kHealthCheck:
         return tries_check(request.health_check().resource());
+      case ipc::Request::kResourceReload:
+        return need(may_stop(request.resource_reload().resource()),
+                    "reload " + request.resource_reload().resource(),
+                    "write access to its meta attribute target-role");
+      case ipc::Request::kResourceLog:
+        return reads_log(request.resource_log().resource());
       default:
         return unclassified();
     }
@@ -118,6 +141,38 @@ class RequestRules {
     const pugi::xml_node resource = configured_resource(document_, id);
     return need(resource && rights_.may_write_all(resource), "try a health check of " + id,
                 "write access to it");
+  }
+
+  // The target-role of the resource, or of one that holds it, may have yet to be made.
+  bool may_stop(const std::string& id) const {
+    const cib::Document copy = document_.clone();
+    std::vector<pugi::xml_node> roles;
+    for (pugi::xml_node each = cib::find_resource(copy, id); cib::is_resource(each); each = each.parent()) {
+      pugi::xml_node role = each.select_node("meta_attributes/nvpair[@name='target-role']").node();
+      if (!role) {
+        pugi::xml_node set = each.child("meta_attributes");
+        role = (set ? set : each.append_child("meta_attributes")).append_child("nvpair");
+        role.append_attribute("name") = "target-role";
+      }
+      roles.push_back(role);
+    }
+    const cib::acl::Rights rights(context_.permissions, copy);
+    return std::ranges::any_of(roles, [&](pugi::xml_node role) { return rights.of(role).write; });
+  }
+
+  // A program may print any of its parameters. Whoever may change the resource could make it print a stashed
+  // one.
+  Result<void> reads_log(const std::string& id) const {
+    const pugi::xml_node resource = cib::find_resource(document_, id);
+    const std::vector<pugi::xml_node> parts = definition_of(document_, resource);
+    const auto is_readable = [this](pugi::xml_node part) { return rights_.may_read_all(part); };
+    const auto has_stashed = [](pugi::xml_node part) {
+      return !part.select_node("descendant-or-self::nvpair[@value='lrm://']").node().empty();
+    };
+    if (!std::ranges::all_of(parts, is_readable))
+      return need(false, "read the log of " + id, "read access to it and to all its parameters");
+    return need(std::ranges::none_of(parts, has_stashed) || rights_.may_write_all(resource),
+                "read the log of " + id, "write access to it, because it has a stashed secret");
   }
 
   Result<void> administers(std::string_view action) const {
@@ -322,6 +377,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kDirector:
     case ipc::Request::kHostHealth:
     case ipc::Request::kHostReports:
+    case ipc::Request::kResourceLog:
       return true;
     default:
       return false;

@@ -216,6 +216,10 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return reply(host.host_reports());
     case Request::kHealthCheck:
       return try_health_check(request, reply);
+    case Request::kResourceReload:
+      return reload_resource(request, user, reply);
+    case Request::kResourceLog:
+      return resource_log(request, reply);
     case Request::BODY_NOT_SET:
       break;
   }

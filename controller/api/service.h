@@ -18,6 +18,7 @@ class Request;  // ipc/systole.pb.h
 class Response;
 class InputRequest;
 class DirectorRequest;
+class ResourceLogRequest;
 class SecretRequest;
 class TestAlertRequest;
 class Availability;
@@ -43,6 +44,8 @@ class Service {
     std::function<void(const ipc::DirectorRequest&, std::function<void(const ipc::Response&)>)> directors;
     std::function<void(const ipc::TestAlertRequest&, std::function<void(const ipc::Response&)>)> test_alert;
     std::function<void(std::function<void(const ipc::Response&)>)> host_health;
+    std::function<void(const ipc::ResourceLogRequest&, std::function<void(const ipc::Response&)>)>
+        resource_log;
     // Sets or deletes this node's copy.
     std::function<void(const ipc::SecretRequest&, std::function<void(const Result<void>&)>)> change_secret;
   };

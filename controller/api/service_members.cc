@@ -82,6 +82,13 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
   if (request.has_test_alert() && host.test_alert) return host.test_alert(request.test_alert(), respond);
   if (request.has_health_check()) return run_health_check(request.health_check(), respond);
   if (request.has_host_health() && host.host_health) return host.host_health(respond);
+  if (request.has_resource_log() && host.resource_log)
+    return host.resource_log(request.resource_log(), respond);
+  if (request.has_resource_reload()) {
+    if (request.resource_reload().node() != node.name()) return respond({});
+    return node.reload_resource(request.resource_reload().resource(),
+                                [respond](const Result<void>& outcome) { respond(response_of(outcome)); });
+  }
   if (request.control().kind() == ipc::ControlRequest::CHECK_REMOTE_KEYS ||
       request.control().kind() == ipc::ControlRequest::RENEW_CONNECTIONS)
     return share_remote_keys(request.control(), respond);

@@ -175,6 +175,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void host_health(const Request& request, const Reply& reply);
   void try_health_check(const Request& request, const Reply& reply);
   void run_health_check(const ipc::HealthCheckRequest& body, const MemberPoll::Respond& respond);
+  void reload_resource(const Request& request, const std::string& user, const Reply& reply);
+  void resource_log(const Request& request, const Reply& reply);
   void remote_request(const RemoteAddress& from, const std::string& bytes, const RemoteAnswer& answer);
   void remote_query(const ipc::CibRequest& body, const Reply& reply);
   void remote_attribute(const RemoteCall& call, ipc::AttributeRequest body);

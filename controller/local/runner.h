@@ -74,6 +74,10 @@ class Runner {
   // Records a failure that no operation has found, so that the DC recovers the resource. kNotFound: it does
   // not run here. kConflict: its state is just being changed.
   Result<void> declare_failed(const std::string& resource, const std::string& reason);
+  // Has the agent reload a resource that runs here, and then runs its monitor and its health check. History
+  // keeps nothing of that, so a failure causes no recovery. Only on a member. `done` may be called at once,
+  // and is never called if the resource is forgotten meanwhile.
+  void reload(const std::string& resource, LocalTime now, std::function<void(const Result<void>&)> done);
   // Runs the recurring monitors of a fencing device or connection at once. False: it has none.
   bool monitor_now(const std::string& resource);
   // The way to the CIB was cut. Results that wait are dropped, for history() has them. Recurring operations
@@ -138,6 +142,8 @@ class Runner {
     bool reported = false;
     std::int64_t changed = 0;
   };
+  struct Reload;  // runner_reload.cc
+  using ReloadPtr = std::shared_ptr<Reload>;
   using OpId = std::tuple<std::string, std::string, std::uint32_t>;  // Resource, task, interval.
 
   static OpId id_of(const wire::Action& a) { return {a.resource(), a.task(), a.interval_ms()}; }
@@ -169,6 +175,9 @@ class Runner {
               std::optional<Failure> failure = {});
   std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
   void report_interrupted(const std::string& resource, bool in_crash_loop = false);
+  Result<void> is_undisturbed(const Reload& reload) const;
+  void call_reload(const ReloadPtr& reload, Milliseconds advised);
+  void check_reloaded(const ReloadPtr& reload);
 
   Ports ports_;
   Logger log_;

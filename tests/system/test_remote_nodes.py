@@ -39,6 +39,10 @@ def ordinary_work(suite, site):
             done = cluster.crm("n1", "resource", "secret", resource, "set", "password", "x", check=False)
             expect(done.returncode != 0 and f"{resource} runs on r1" in done.stderr, done.stderr)
         expect("lrm://" not in site.shell("n1", "cibadmin -Q"), "the CIB names a secret")
+    with suite.step("a reload there is refused, and the node is named as missing from a resource's log"):
+        done = cluster.crm("n1", "resource", "reload", "dbs", check=False)
+        expect(done.returncode == 1 and "runs on the remote or guest node r1" in done.stderr and not done.stdout, done)
+        expect("r1 could not be asked: it is a remote" in (done := cluster.crm("n1", "resource", "logs", "app")).stderr, done)
     with suite.step("a service that fails there is counted and restarted, and a cleanup forgets that"):
         before = site.starts()
         site.shell("r1", "kill $(cat /run/app.pid)")

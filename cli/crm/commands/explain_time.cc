@@ -148,6 +148,20 @@ Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime 
               text);
 }
 
+std::string usual_time(std::string time) {
+  if (time.starts_with('-')) return time.substr(1) + " ago";
+  if (time == "today") return "00:00";
+  if (time == "yesterday") return "yesterday 00:00";
+  if (time.find('/') == 4) std::ranges::replace(time, '/', '-');
+  const std::string day = time.substr(0, time.find_first_of(" T"));
+  if (const auto parts = split(day, "-"); parts.size() == 3)
+    return fmt::format("{}-{:0>2}-{:0>2}{}", parts[0], parts[1], parts[2], time.substr(day.size()));
+  const auto digits = time.find_first_not_of("0123456789");
+  const std::string suffix = digits == std::string::npos ? "" : lower_case(time.substr(digits));
+  if (digits == 0 || digits > 2 || (suffix != "am" && suffix != "pm")) return time;
+  return fmt::format("{:02}:00", leading_number<int>(time) % 12 + (suffix == "pm" ? 12 : 0));
+}
+
 Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now) {
   const auto option = std::ranges::find_if(
       words, [](const std::string& word) { return word == "--at" || word.starts_with("--at="); });

@@ -19,6 +19,9 @@ enum class TimeEdge : unsigned char { kEnd, kBegin };
 Result<WallTime> parse_past_time(std::string_view text, WallTime now,
                                  LocalTime (*zone)(WallTime) = local_time, TimeEdge edge = TimeEdge::kEnd);
 
+// crmsh's "2pm" and "2007/9/5 12:30", and journalctl's "-2h" and "today", in the forms of parse_past_time().
+std::string usual_time(std::string time);
+
 // Takes "--at TIME" out of `words`; the time may be several words. Nothing if it is not there.
 Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now);
 

@@ -26,21 +26,6 @@
 namespace systole::crm {
 namespace {
 
-// crmsh's "2pm" and "2007/9/5 12:30", and journalctl's "-2h" and "today", in the forms of parse_past_time().
-std::string usual_time(std::string time) {
-  if (time.starts_with('-')) return time.substr(1) + " ago";
-  if (time == "today") return "00:00";
-  if (time == "yesterday") return "yesterday 00:00";
-  if (time.find('/') == 4) std::ranges::replace(time, '/', '-');
-  const std::string day = time.substr(0, time.find_first_of(" T"));
-  if (const auto parts = split(day, "-"); parts.size() == 3)
-    return fmt::format("{}-{:0>2}-{:0>2}{}", parts[0], parts[1], parts[2], time.substr(day.size()));
-  const auto digits = time.find_first_not_of("0123456789");
-  const std::string suffix = digits == std::string::npos ? "" : lower_case(time.substr(digits));
-  if (digits == 0 || digits > 2 || (suffix != "am" && suffix != "pm")) return time;
-  return fmt::format("{:02}:00", leading_number<int>(time) % 12 + (suffix == "pm" ? 12 : 0));
-}
-
 Result<ReportRequest> parse_report(const Invocation& call) {
   // -s, -D and -v ask for what is always so: secrets removed, no editor, progress.
   const auto parsed = command_options(call, {{"-f", 'f', kWithValue, "TIME"},

@@ -15,6 +15,8 @@
 #include "cli/crm/commands/operations.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/planned/rolling_restart.h"
+#include "cli/crm/resource/resource_logs.h"
+#include "cli/crm/resource/resource_reload.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
 #include "cli/crm/status/locate.h"
@@ -301,6 +303,27 @@ constexpr Command kCommands[] = {
      .help = "The JSON also says of each instance whether it works.\n\n  locate WebIP --output-as=json",
      .run = run_locate,
      .args = {Arg::kResource}},
+    {.name = "logs",
+     .usage = "<rsc> [-n <count>] [--since <time>] [--until <time>] [--output-as=text|json]",
+     .brief = "its log lines from all nodes",
+     .help =
+         "Shows the cluster's lines about it and the output of its agent, program or unit, in the order of "
+         "time. It shows the last 100 lines, or with -n up to 2000, and names the nodes that it could not "
+         "ask.\n\n"
+         "  logs app\n  logs app -n 500 --since \"2h ago\"",
+     .run = run_resource_logs,
+     .args = {Arg::kResource, Arg::kNone},
+     .minor = true},
+    {.name = "reload",
+     .usage = "<rsc> [<node>]",
+     .brief = "make it read its files again, and check it",
+     .help =
+         "Sends a Process its reload_signal, or reloads a unit, an init script or an agent that has the "
+         "action reload. Then it runs the monitor and the health check. A clone reloads one instance at a "
+         "time, and stops at the first failure. A failed reload causes no recovery.\n\n"
+         "  reload proxy-clone\n  reload proxy node2",
+     .run = run_resource_reload,
+     .args = {Arg::kResource, Arg::kNode, Arg::kNone}},
     {.name = "manage",
      .usage = "<rsc>...",
      .brief = "let the cluster manage it again",
