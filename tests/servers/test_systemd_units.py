@@ -22,7 +22,8 @@ GATE = "/bin/sh -c 'until rm /run/gate 2>/dev/null; do sleep 0.3; done'"
 FILES = {
     "systole.service": f"[Service]\nType=notify\nExecStart=/opt/bin/systoled\nKillMode=process\nTimeoutSec=infinity\n"
                        f"Environment=SYSTOLE_LOG={SHARE}/systole.log\n",
-    "web.service": f"[Unit]\nDescription=The web shop\n{SLEEPER}Restart=always\n",
+    "web.service": f"[Unit]\nDescription=The web shop\n{SLEEPER}Restart=always\n"
+                   "ExecReload=/bin/sh -c 'echo reading the files; test ! -e /run/typo'\n",
     "worker@.service": SLEEPER,
     "gated.service": f"{SLEEPER}ExecStartPre={GATE}\nExecStop={GATE}\nTimeoutSec=infinity\n",
     "broken.service": "[Service]\nType=exec\nExecStart=/no/such/program\n",
@@ -167,6 +168,31 @@ def survives_reloads(suite, guest):
         expect(not guest.view().failures, guest.shell("crm_mon -1").stdout)
 
 
+def reloads_and_logs(suite, guest):
+    with suite.step("crm resource reload reloads a unit, and fails if the unit cannot reload or its reload fails"):
+        guest.shell("crm resource reload web")
+        for command, reason in (("touch /run/typo; crm resource reload web", 'has the result "failed"'),
+                                ("rm /run/typo; crm resource reload worker", "not applicable")):
+            done = guest.shell(command, check=False)
+            expect(done.returncode == 1 and reason in done.stdout, done.stdout)
+        expect(not guest.view().failures and guest.show("web", "ActiveState") == "active", guest.shell("crm_mon -1").stdout)
+    with suite.step("crm resource logs joins the unit's lines in the journal with the cluster's in its file"):
+        said = guest.shell("journalctl --sync; crm resource logs web").stdout
+        expect(re.search("asked to reload web.*: reading the files.*was reloaded", said, re.S) and "worker" not in said, said)
+    with suite.step("so it does if the daemon logs to the journal"):
+        restart = f"systemctl daemon-reload; systemctl restart systole; crm cluster wait_for_startup {PATIENCE}s"
+        drop_in = "/etc/systemd/system/systole.service.d"
+        guest.shell(f"mkdir {drop_in}; printf '[Service]\\nEnvironment=\\n' >{drop_in}/journal.conf; {restart}")
+        guest.idle()
+        said = guest.shell("since=$(date +%s); crm resource reload web >/dev/null; journalctl --sync\n"
+                           "crm resource logs web --since @$since").stdout
+        expect(re.search("asked to reload web.*: reading the files.*was reloaded", said, re.S), said)
+        expect(said.count("reading the files") == 1 and "WARNING" not in said, said)
+        expect((last := guest.shell("crm resource logs web -n 2 --since -1h").stdout).splitlines() == said.splitlines()[-2:], last)
+        guest.shell(f"rm -r {drop_in}; {restart}")
+        guest.idle()
+
+
 def reports_bad_units(suite, guest):
     with suite.step("missing and masked units are not installed, and a failed start says why"):
         guest.load("primitive missing systemd:missing", "primitive hidden systemd:hidden", "primitive broken systemd:broken")
@@ -231,6 +257,7 @@ def units(suite):
         with suite.step("a guest boots with systemd"):
             guest.boot()
         starts_every_kind(suite, guest)
+        reloads_and_logs(suite, guest)
         notices_death(suite, guest, "of SIGKILL")
         survives_reloads(suite, guest)
         notices_death(suite, guest, "after a daemon-reexec")
