@@ -13,6 +13,7 @@ namespace systole::daemon {
 namespace {
 
 constexpr Seconds kLongestLogReading{20};
+constexpr long kMostLogReaders = 4;
 
 // The options of `systole resource-log` that select a resource and those in it.
 void select_resource(const cib::Document& document, pugi::xml_node resource, const Paths& paths, Files& files,
@@ -64,6 +65,8 @@ void ResourceLog::read(const ipc::ResourceLogRequest& request,
   const cib::Document& document = node_.cib().document();
   const pugi::xml_node resource = cib::find_resource(document, request.resource());
   if (!resource) return done(log_error("it does not know the resource"));
+  if (readers_.use_count() > kMostLogReaders)
+    return done(log_error("too many commands read its log just now"));
   ProcessSpec spec;
   spec.argv = {node_.paths().tools + "/systole", "resource-log", fmt::format("--lines={}", request.lines()),
                fmt::format("--since={}", request.since_ms()), fmt::format("--until={}", request.until_ms())};
@@ -74,17 +77,18 @@ void ResourceLog::read(const ipc::ResourceLogRequest& request,
   spec.output_limit = 1 << 20;
   spec.urgent = true;  // Its timeout runs from now.
   const auto limit = std::make_shared<Timer>(*ports_.timers);
-  const auto id = ports_.processes->start(std::move(spec), [limit, done](const ProcessResult& result) {
-    limit->cancel();
-    ipc::Response response;
-    if (result.end == ProcessResult::End::kExited && result.code == 0 &&
-        response.ParseFromString(result.output))
-      return done(response);
-    const bool timed_out = result.end == ProcessResult::End::kKilledByUs;
-    done(log_error(
-        "the reader of its log " +
-        controller::how_it_failed(result, timed_out ? std::optional(kLongestLogReading) : std::nullopt)));
-  });
+  const auto id =
+      ports_.processes->start(std::move(spec), [limit, done, reader = readers_](const ProcessResult& result) {
+        limit->cancel();
+        ipc::Response response;
+        if (result.end == ProcessResult::End::kExited && result.code == 0 &&
+            response.ParseFromString(result.output))
+          return done(response);
+        const bool timed_out = result.end == ProcessResult::End::kKilledByUs;
+        done(log_error(
+            "the reader of its log " +
+            controller::how_it_failed(result, timed_out ? std::optional(kLongestLogReading) : std::nullopt)));
+      });
   limit->start(kLongestLogReading, [processes = ports_.processes, id] { processes->kill(id, SIGKILL); });
 }
 

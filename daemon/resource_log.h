@@ -2,6 +2,7 @@
 // needs root and may take long.
 #pragma once
 
+#include <memory>
 #include "base/os/log_writer.h"
 #include "controller/alerts/alert_queue.h"
 #include "controller/node.h"
@@ -28,6 +29,7 @@ class ResourceLog {
   controller::Node& node_;
   controller::AlertQueue::Environment environment_;
   std::optional<std::string> file_;  // The daemon's log, which is chosen at its start.
+  std::shared_ptr<bool> readers_ = std::make_shared<bool>();  // Each reader that runs holds a copy.
 };
 
 }  // namespace systole::daemon

@@ -93,7 +93,7 @@ class RequestRules {
       case ipc::Request::kHealthCheck:
         return tries_check(request.health_check().resource());
       case ipc::Request::kResourceReload:
-        return need(may_stop(request.resource_reload().resource()),
+        return need(may_stop(document_, context_.permissions, request.resource_reload().resource()),
                     "reload " + request.resource_reload().resource(),
                     "write access to its meta attribute target-role");
       case ipc::Request::kResourceLog:
@@ -142,23 +142,6 @@ class RequestRules {
     const pugi::xml_node resource = configured_resource(document_, id);
     return need(resource && rights_.may_write_all(resource), "try a health check of " + id,
                 "write access to it");
-  }
-
-  // The target-role of the resource, or of one that holds it, may have yet to be made.
-  bool may_stop(const std::string& id) const {
-    const cib::Document copy = document_.clone();
-    std::vector<pugi::xml_node> roles;
-    for (pugi::xml_node each = cib::find_resource(copy, id); cib::is_resource(each); each = each.parent()) {
-      pugi::xml_node role = each.select_node("meta_attributes/nvpair[@name='target-role']").node();
-      if (!role) {
-        pugi::xml_node set = each.child("meta_attributes");
-        role = (set ? set : each.append_child("meta_attributes")).append_child("nvpair");
-        role.append_attribute("name") = "target-role";
-      }
-      roles.push_back(role);
-    }
-    const cib::acl::Rights rights(context_.permissions, copy);
-    return std::ranges::any_of(roles, [&](pugi::xml_node role) { return rights.of(role).write; });
   }
 
   // A program may print any of its parameters. Whoever may change the resource could make it print a stashed

@@ -1,4 +1,4 @@
-// Who may restart a resource: whoever may stop it. Pure.
+// Who may restart or reload a resource: whoever may stop it. Pure.
 #pragma once
 
 #include <string>
