@@ -134,7 +134,7 @@ TEST_F(ChangesTest, AMoveOfAPromotedInstanceSaysWhyItIsNotPromotedThere) {
   crm("configure\nprimitive db Dummy\nclone dbs db meta promotable=true\n"
       "location lead dbs role=Promoted 5: node1\nlocation never dbs role=Promoted -inf: node3\n");
   settle();
-  EXPECT_THAT(crm("resource move dbs node3"),
+  EXPECT_THAT(crm("resource move dbs node3", 1),
               ContainsRegex("will not be promoted on node3: .*never forbids"));
 }
 

@@ -171,15 +171,15 @@ TEST_F(Bundles, AMoveThatWouldDoNothingIsRefused) {
   EXPECT_THAT(shown(), HasSubstr("cli-prefer-plain plain role=Started inf: node1"));
 }
 
-TEST_F(Bundles, ADemotedBundleSaysSoAndAMoveOfItsPrimaryWarns) {
+TEST_F(Bundles, ADemotedBundleSaysSoAndAMoveOfItsPrimaryIsRefused) {
   act({{"action", "demote"}, {"resource", "box"}});
   settle();
   EXPECT_EQ(places("box"), "node1 unpromoted, node2 unpromoted");
   EXPECT_EQ(row("box")["demoted"], true);
-  EXPECT_THAT(settled("resource move box box-1"), HasSubstr("db will not be promoted on box-1"));
+  EXPECT_THAT(refused("resource move box box-1"), HasSubstr("db will not be promoted on box-1"));
   act({{"action", "promote"}, {"resource", "box"}});
   settle();
-  EXPECT_EQ(places("box"), "node1 unpromoted, node2 promoted");
+  EXPECT_EQ(places("box"), "node1 promoted, node2 unpromoted");
 }
 
 TEST_F(Bundles, AGuestIsFencedOnlyByADeviceThatCanDoIt) {

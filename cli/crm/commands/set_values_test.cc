@@ -225,11 +225,13 @@ TEST_F(SetValues, TheRightToOneAttributeIsEnoughToMarkIt) {
 
 TEST_F(SetValues, PacemakersToolsMarkOnlyTheMoveOfAPrimary) {
   crm("configure\nprimitive s Dummy\nclone ss s meta promotable=true\n");
+  settle();
   for (const char* line :
        {"crm_resource -r a -M -N node2", "crm_resource -r dbs -B -N node2",
         "crm_resource -r db --meta -p target-role -v Stopped", "crm_attribute -n maintenance-mode -v true"})
     ok(line);
   EXPECT_THAT(cluster_.document.serialize(), Not(HasSubstr("systole-mark")));
+  ok("crm_attribute -n maintenance-mode -D");
   ok("crm_resource -r ss -M -N node2 --promoted");
   EXPECT_THAT(cluster_.document.serialize(), HasSubstr("systole-mark"));
 }
