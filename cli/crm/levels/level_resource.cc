@@ -211,7 +211,9 @@ constexpr Command kCommands[] = {
          "keeps the resource\n"
          "off the node where it runs now. It stays until `clear`, or for the lifetime (PT1H, 30min, 2h).\n"
          "It is refused if the resource would stop and its start would wait for a fencing, unless you give "
-         "--may-stop.\n\n"
+         "--may-stop.\n"
+         "A move of a primary, or of what is colocated with one, is refused unless the replica there can be "
+         "promoted now.\n\n"
          "  move WebIP node2\n  clear WebIP",
      .run = run_move,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "admin/findings/holdups.h"
+#include "cib/reading/nodes.h"
 #include "cli/crm/testing/cluster_test_support.h"
 #include "pengine/analysis/simulate.h"
 
