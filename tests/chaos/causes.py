@@ -7,10 +7,11 @@ from chores import ROLLS, Chore, Ending
 from contact import LEAVING, STAYING_OUT
 from deeds import all_undone
 from health import Health
+from orders import IN_TURNS, orders
 from patience import IN_FLIGHT, SHAKING, broken
-from plan import ACTION_TIMEOUT, BY_COMMAND, KILLS, MONITOR_TIMEOUT, Command, Fault
-from records import ADDRESS, DB, RESOURCES, STORE, Record, What
-from spans import deadline
+from plan import ACTION_TIMEOUT, BY_COMMAND, KILLS, MONITOR_TIMEOUT, SILENCES, Command, Fault
+from records import ADDRESS, CACHE, DB, RESOURCES, STORE, Record, What
+from spans import Span, deadline
 from truth import Truth
 
 # Seconds after the end of a cause in which its stop may still come.
@@ -40,6 +41,7 @@ class Cause:
     resources: tuple[str, ...] = RESOURCES
     only_demotion: bool = False
     once: bool = False  # It pays for one stop and one demotion of each resource on each node.
+    command: Command | None = None  # If the cause is a restart or a rollout.
 
     def covers(self, each: Interruption) -> bool:
         return (self.begin <= each.time <= self.expiry and each.since <= self.end and each.node in (self.nodes or (each.node,))
@@ -66,7 +68,9 @@ def interruptions(nodes: list[str], records: list[Record]) -> Iterator[Interrupt
 class Causes:
     def __init__(self, health: Health) -> None:
         self.health, self.contact, self.records = health, health.contact, health.records
-        self.every = [*self._of_nodes(), *self._of_quorum(), *self._of_failures(), *self._of_commands(), *self._of_chores()]
+        self.orders = orders(self.records)
+        self.every = [*self._of_nodes(), *self._of_quorum(), *self._of_failures(), *self._of_commands(), *self._of_chores(),
+                      *self._of_restarts()]
 
     def _expiry(self, end: float, seconds: float) -> float:
         return deadline(end, seconds, self.health.obstacles)
@@ -116,9 +120,28 @@ class Causes:
                 yield self._of_parameter(asked, next((each.time for each in same if each.what is What.SETTLED), math.inf))
                 continue
             end = self._undone(asked, same)
+            if command is Command.BAD_VERSION:  # Going back is no cause, because it restarts no instance that works.
+                yield Cause(asked.time, end, self._expiry(end, ORDERED), (), (CACHE,), command=command)
+                continue
             resources = RESOURCES if command is Command.STANDBY else GROUP if asked.detail == DB else (asked.detail,)
             only_demotion = command is Command.BAN and asked.detail == STORE
             yield Cause(asked.time, end, self._expiry(end, ORDERED), nodes, resources, only_demotion)
+
+    def _of_restarts(self) -> Iterator[Cause]:
+        """A killed command may have left its request with a node that is silent.
+
+        A request restarts a copy once. A rolling one also waits for absent members. A new parameter is owed to the older copies
+        for however long its rollout is held up, and a merge can take it back.
+        """
+        absences, obstacles = self.contact.absences, self.health.obstacles
+        silences = [Span(blow.begin, blow.end + IN_FLIGHT) for blow in self.contact.blows if blow.fault in SILENCES]
+        for order in self.orders:
+            apart = [span.end for span in absences if span.meets(order.begin, order.end)]
+            end = max([order.end + IN_FLIGHT, *apart, *(span.end for span in silences if span.meets(order.begin, order.end))])
+            changes = order.command is Command.ROLLOUT
+            expiry = math.inf if changes else deadline(end, OWED, obstacles + absences * (order.command in IN_TURNS))
+            yield Cause(order.begin, end, expiry, order.nodes, GROUP if order.resource == DB else (order.resource,),
+                        once=not (changes and apart), command=order.command)
 
     def _of_chores(self) -> Iterator[Cause]:
         """A chore may stop what it names, and what it has announced. A roll empties each node once, unless it loses a node."""
@@ -164,12 +187,15 @@ class Causes:
         end = max([ended + IN_FLIGHT, *apart])
         return Cause(asked.time, end, self._expiry(end, OWED), (), (asked.detail,), once=not apart)
 
-    def needless(self, found: list[Interruption]) -> Iterator[Interruption]:
+    def explained(self, found: list[Interruption]) -> Iterator[tuple[Interruption, list[Cause]]]:
+        """Each with the causes that it can have had."""
         spent: set[tuple[int, str, str, bool]] = set()
         for each in found:
             place = (each.node, each.resource, each.demotion)
             fitting = [cause for cause in self.every if cause.covers(each) and (id(cause), *place) not in spent]
-            if not fitting:
-                yield each
-            elif all(cause.once for cause in fitting):
+            yield each, fitting
+            if fitting and all(cause.once for cause in fitting):
                 spent.add((id(min(fitting, key=lambda cause: cause.end)), *place))
+
+    def needless(self, found: list[Interruption]) -> Iterator[Interruption]:
+        return (each for each, fitting in self.explained(found) if not fitting)

@@ -1,4 +1,4 @@
-"""The administrator of a round. The commands are Pacemaker's low-level tools, which both products have."""
+"""The administrator of a round. The commands are Pacemaker's low-level tools, which both products have, except for restarts."""
 import dataclasses
 import itertools
 import subprocess
@@ -10,16 +10,19 @@ from collections.abc import Callable, Sequence
 from configuration import TOPS
 from lab.client import LabError
 from machines import Machines
-from plan import Command, Step
+from orders import Exit
+from plan import WATCHING, Command, Step
 from products import HERE
 from records import APP, CACHE, DRAWN, STORE, What
 
 PATIENCE = 20  # Seconds after which the administrator gives a command up.
+WATCHING_PATIENCE = 60  # The same for one that waits for a restart or a rollout.
+STATUS = ("cibadmin", "--query", "--scope", "status")
 QUERY = ("cibadmin", "--query", "--scope", "configuration")
 HEALTH = ("crm", "cluster", "health", "--output-as=json", "--skip=failover")
 ROLL_STATUS = ("crm", "cluster", "roll", "--status", "--output-as=json")
 # The beginnings of the commands that only read. The records leave them out.
-QUESTIONS = (QUERY, HEALTH, ROLL_STATUS, ("crm_mon",), ("crm", "explain"), ("crm", "whatif"), ("crm", "availability"),
+QUESTIONS = (QUERY, STATUS, HEALTH, ROLL_STATUS, ("crm_mon",), ("crm", "explain"), ("crm", "whatif"), ("crm", "availability"),
              (f"{HERE}/scrape",))
 
 
@@ -37,7 +40,7 @@ class Answer:
 
 @dataclasses.dataclass(frozen=True)
 class Setting:
-    """A standby, a ban or a stop. It keeps a service down on purpose until it is undone."""
+    """A standby, a ban, a stop or a bad version. It keeps a service down until it is undone."""
     command: Command
     node: str = "-"
     resource: str = ""
@@ -47,6 +50,9 @@ class Setting:
         if self.command is Command.STANDBY:
             return ["crm_attribute", "--node", self.node, "--lifetime", "forever", "--name", "standby", "--update",
                     "on" if wanted else "off"]
+        if self.command is Command.BAD_VERSION:
+            words = ["--set-parameter", "broken", "--parameter-value", "true"] if wanted else ["--delete-parameter", "broken"]
+            return ["crm_resource", "--resource", self.resource, *words]
         if self.command is Command.BAN:
             words = ["--ban", *["--promoted"] * (self.resource == STORE)] if wanted else ["--clear"]
             return ["crm_resource", "--resource", TOPS[self.resource], *words, "--node", self.node]
@@ -62,7 +68,16 @@ def leftovers(configuration: str) -> list[Setting]:
             + [Setting(Command.BAN, ban.attrib["node"], services[ban.attrib["rsc"]])
                for ban in root.iterfind(".//rsc_location[@score='-INFINITY']") if not ban.attrib["id"].startswith(DRAWN)]
             + [Setting(Command.STOP, "-", services.get(top.attrib["id"], top.attrib["id"])) for top in root.iterfind("resources/*")
-               if top.find(".//nvpair[@name='target-role']") is not None])
+               if top.find(".//nvpair[@name='target-role']") is not None]
+            + [Setting(Command.BAD_VERSION, "-", CACHE) for _ in root.iterfind(".//nvpair[@name='broken']")])
+
+
+def restart_notes(status: str) -> list[str]:
+    """The requests and the rollouts in the status section."""
+    root = ET.fromstring(status)
+    return ([f"a request to restart {each.get('instance')} on {each.get('node')}" for each in root.iter("restart_request")]
+            + [f"a rollout of {each.get('clone')} in the state {each.get('state')}: {each.get('reason')}"
+               for each in root.iter("rollout")])
 
 
 class Administrator:
@@ -71,14 +86,17 @@ class Administrator:
     def __init__(self, machines: Machines) -> None:
         self.machines, self.numbers = machines, itertools.count(1)
         self.children: list[subprocess.Popen[bytes]] = []
+        self.watching: set[int] = set()  # The numbers of the commands that still wait for a restart or a rollout.
 
     def obey(self, step: Step, node: str) -> None:
         if step.act is Command.CHANGE:
             self._change(step.number)
         elif step.act is Command.RECONFIGURE:
             self.reconfigure(step.resource, step.number)
-        elif step.act in (Command.STANDBY, Command.BAN, Command.STOP):
-            setting = Setting(step.act, "-" if step.act is Command.STOP else node,
+        elif step.act in WATCHING:
+            self.restart(step, node if step.act is Command.RESTART_ON else "-")
+        elif step.act in (Command.STANDBY, Command.BAN, Command.STOP, Command.BAD_VERSION):
+            setting = Setting(step.act, node if step.act in (Command.STANDBY, Command.BAN) else "-",
                               "" if step.act is Command.STANDBY else step.resource)
             self.impose(setting, step.number)
             self.machines.after(step.seconds, lambda: self.insist(setting, step.number))
@@ -100,6 +118,21 @@ class Administrator:
         name, value = ("environment", f"GENERATION={number}") if resource == APP else ("generation", str(number))
         self.run(["crm_resource", "--resource", resource, "--set-parameter", name, "--parameter-value", value], via,
                  lambda _: note("-", What.SETTLED, Command.RECONFIGURE.value, resource))
+
+    def restart(self, step: Step, node: str = "-") -> None:
+        """The step's number also chooses between the shell and crm_resource."""
+        def record(answer: Answer) -> None:
+            self.watching.remove(number)
+            ending = Exit.SUCCESS if answer.succeeded else Exit.FAILURE if (answer.status or 0) > 0 else Exit.KILLED
+            note(node, What.RETURNED, step.act.value, f"{number} {ending.value}")
+        note, number, top = self.machines.journal.note, next(self.numbers), TOPS[step.resource]
+        shell, tool = ["crm", "resource", "restart", top], ["crm_resource", "--restart", "--resource", top]
+        argv = {Command.RESTART: shell if step.number < 30 else tool, Command.RESTART_ON: [*tool, "--node", node],
+                Command.ROLLING: [*shell, "--rolling"],
+                Command.ROLLOUT: ["crm", "-w", "resource", "param", step.resource, "set", "generation", str(number)]}[step.act]
+        self.watching.add(number)
+        note(node, What.REQUESTED, step.act.value, f"{number} {step.resource}")
+        self.run(argv, step.number, record, step.seconds or WATCHING_PATIENCE)
 
     def undo(self, setting: Setting, node: str) -> None:
         """Waits for the answer."""
@@ -123,12 +156,13 @@ class Administrator:
                 self.machines.after(1, lambda: self.insist(setting, via + 1, tries - 1))
         self.run(setting.argv(False), via, then)
 
-    def run(self, argv: Sequence[str], via: int = 0, then: Callable[[Answer], object] = lambda _: None) -> None:
+    def run(self, argv: Sequence[str], via: int = 0, then: Callable[[Answer], object] = lambda _: None,
+            seconds: float = PATIENCE) -> None:
         """On one of the members that seem to be up, which `via` chooses. It may be one without quorum."""
         machines = self.machines
         usable = [node for node in machines.shape.members if machines.truth.awake(node) and node in machines.running]
         if usable:
-            self.run_on(usable[via % len(usable)], argv, then)
+            self.run_on(usable[via % len(usable)], argv, then, seconds)
         else:
             then(Answer("-", None))
 

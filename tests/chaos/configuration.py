@@ -1,5 +1,5 @@
 """The cluster's configuration for a plan. It is the same XML for both products."""
-from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, Plan
+from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, ROLLOUT_WAIT, Plan
 from records import ADDRESS, APP, CACHE, DB, DRAWN, FOREIGN, STORE
 from services import Agent, Design, Form, Service, Unit
 
@@ -35,6 +35,13 @@ def _app(plan: Plan) -> str:
     if not plan.app:
         return ""
     return _primitive(APP, "ocf:systole:Process", {"command": "/run/lab/chaos/app", "arguments": plan.app.linger}, _monitor())
+
+
+def _rollouts(plan: Plan) -> str:
+    if not plan.restarts:
+        return ""
+    meta = {"rollout": str(plan.restarts.in_turns).lower(), "rollout-wait": f"{ROLLOUT_WAIT}s"}
+    return _pairs("meta_attributes", TOPS[CACHE], meta)
 
 
 def _drawn_service(service: Service, unit: Unit) -> str:
@@ -77,8 +84,8 @@ def resources(plan: Plan, device: dict[str, object]) -> str:
     return (_primitive("fencing", "stonith:fence_chaos", switch) + remote
             + f'<group id="{TOPS[DB]}">{address}{db}</group>'
             + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
-            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>' + _app(plan)
-            + "".join(map(_drawn_unit, plan.design.units)))
+            + f'<clone id="{TOPS[CACHE]}">{_rollouts(plan)}{_service(CACHE, 0.2, 0.2, interval=interval[CACHE])}</clone>'
+            + _app(plan) + "".join(map(_drawn_unit, plan.design.units)))
 
 
 def health_alert(agent: str) -> str:

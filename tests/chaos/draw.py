@@ -3,8 +3,8 @@ import dataclasses
 import random
 from collections.abc import Callable
 
-from plan import (BOOT, BRIEF, HALF_TIME, MIXED, OF_SERVICES, SECONDS, SICKNESSES, SILENCES, Anchor, App, Command, Fault, Plan,
-                  Step, Target, Trigger, tolerated)
+from plan import (BOOT, BRIEF, HALF_TIME, MIXED, OF_SERVICES, SECONDS, SICKNESSES, SILENCES, USUAL_COMMANDS, Anchor, App,
+                  Command, Fault, Plan, Step, Target, Trigger, tolerated)
 from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
@@ -122,7 +122,7 @@ def mixed_steps(dice: Dice) -> list[Step]:
     weights = [2 if kind.startswith("in-") or kind == Fault.FULL_DISK.value else 1 for kind in kinds]
     steps = [step for kind in dice.random.choices(kinds, weights, k=dice.random.randint(3, 6))
              for step in KINDS[kind](dice, dice.seconds(0, LAST_EPISODE))]
-    for command in dice.random.choices(list(Command), k=dice.random.randint(2, 5)) + [Command.CHANGE] * 6:
+    for command in dice.random.choices(USUAL_COMMANDS, k=dice.random.randint(2, 5)) + [Command.CHANGE] * 6:
         resource = dice.random.choice([DB, STORE]) if command not in (Command.STANDBY, Command.CHANGE) else ""
         steps.append(dice.step(dice.seconds(0, SECONDS - 2), command, dice.target(), resource))
     return steps

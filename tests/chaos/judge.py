@@ -17,6 +17,7 @@ from health import Health
 from known_faults import KNOWN_FAULTS
 from plan import ACTION_TIMEOUT, KILLS, MONITOR_INTERVAL, TOKEN, Fault
 from records import ADDRESS, APP, CACHE, DB, STORE, Record, What
+from restarts import Review
 from services import Design
 from shapes import Shape
 from spans import blows, deadline
@@ -50,6 +51,9 @@ class Offence(enum.Enum):
     WRONG_DOWNTIME = "wrong down time"
     BROKEN_PREDICTION = "broken prediction"
     SPREAD_FAILURE = "failure spread"
+    LEFT_REQUEST = "request left"
+    HASTY_ROLLOUT = "hasty rollout"
+    WRONG_EXIT = "wrong exit status"
 
 
 # These fail a round even if the machine stalled.
@@ -312,6 +316,15 @@ def broken_promises(evidence: Evidence) -> Iterator[Violation]:
         yield from (Violation(offence, *each) for each in check(contact))
 
 
+def wrong_restarts(evidence: Evidence) -> Iterator[Violation]:
+    if any(record.what is What.REQUESTED for record in evidence.records):
+        review = Review(Causes(Health(Contact(evidence.shape, evidence.records))))
+        for offence, check in ((Offence.LEFT_DOWN, review.left_stopped), (Offence.LEFT_DOWN, review.not_started),
+                               (Offence.LEFT_REQUEST, review.leftovers), (Offence.HASTY_ROLLOUT, review.hasty_turns),
+                               (Offence.HASTY_ROLLOUT, review.spread_versions), (Offence.WRONG_EXIT, review.wrong_exits)):
+            yield from (Violation(offence, *each) for each in check())
+
+
 def drawn_services(evidence: Evidence) -> Iterator[Violation]:
     """What these checks judge is written down at once, so a round that has broken off has it too."""
     for offence, check in ((Offence.TWO_COPIES, agreement.two_copies), (Offence.TWO_PRIMARIES, agreement.two_primaries),
@@ -365,7 +378,7 @@ def fencings(evidence: Evidence) -> int:
 
 
 CHECKS = (doubles, stray_processes, left_down, *map(in_each_era, (wrong_fencings, needless_stops, stuck_daemons)), crashes,
-          lost_changes, lies, sick_members, broken_promises, troubled_past, drawn_services)
+          lost_changes, lies, sick_members, broken_promises, wrong_restarts, troubled_past, drawn_services)
 # What a round that has broken off can still prove.
 UNFINISHED_CHECKS = (doubles, stray_processes, crashes, troubled_past, drawn_services)
 

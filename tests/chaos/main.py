@@ -14,14 +14,15 @@ from campaign import Campaign, Result
 from draw import KINDS, draw, fits, with_app
 from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for
 from draw_past import EVENTS, draw_with_past, first_shapes
+from draw_restarts import TOGETHER, about_restarts, with_restarts
 from draw_services import DRAWN_SHAPES, TRIAL_NAMES, acts_for, draw_with_services
 from draw_sickness import STORIES, draw_with_sickness, shapes_for
 from judge import Outcome
 from lab import campaigns
 from lab.paths import TESTS
 from lab.products import PEER, SYSTOLE, Manager
-from plan import BRIEF, BROKEN_STOPS, MIXED, Plan
-from products import has_process_agent, lacks
+from plan import BRIEF, BROKEN_STOPS, MIXED, WATCHING, Plan
+from products import has_process_agent, has_rollouts, lacks
 from shapes import SHAPES
 
 ROUNDS = 20
@@ -47,9 +48,10 @@ def parse() -> argparse.Namespace:
         help=f"draw an administrator's chores for every round, some beside faults; or only this story: {', '.join(CHORE_STORIES)}")
     add("--drawn", nargs="?", const=ANY, choices=[ANY, *TRIAL_NAMES], metavar="FAULT",
         help=f"draw services too, and judge the views and what-if at three faults; or only at this one: {', '.join(TRIAL_NAMES)}")
-    add("--mutant", choices=[*MUTANTS, *BROKEN_STOPS], metavar="M",
+    add("--restarts", action="store_true", help="draw restarts, rollouts and bad versions for every round, beside few faults")
+    add("--mutant", choices=[*MUTANTS, *BROKEN_STOPS, TOGETHER], metavar="M",
         help=f"a mistake that the judge must notice: a broken stop of the program ({', '.join(BROKEN_STOPS)}), "
-             f"or with --chores a roll without a safeguard ({', '.join(MUTANTS)})")
+             f"with --chores a roll without a safeguard ({', '.join(MUTANTS)}), or with --restarts no rollouts ({TOGETHER})")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)
@@ -77,6 +79,12 @@ def parse() -> argparse.Namespace:
         arguments.error(f"--drawn needs one of the shapes {', '.join(DRAWN_SHAPES)}, and an isolation needs three votes")
     if options.drawn and not has_process_agent():
         arguments.error("--drawn needs the agent ocf:systole:Process")
+    if options.restarts and (options.past or options.sick or options.chores or options.drawn or options.peer or options.kind):
+        arguments.error("--restarts cannot be combined with --past, --sick, --chores, --drawn, --peer or --kind")
+    if options.restarts and not has_rollouts():
+        arguments.error("--restarts needs programs that have rollouts")
+    if options.mutant == TOGETHER and not options.restarts:
+        arguments.error(f"--mutant {TOGETHER} needs --restarts")
     if options.mutant in MUTANTS and not options.chores:
         arguments.error(f"--mutant {options.mutant} needs --chores")
     if options.mutant in BROKEN_STOPS and not runs_app(options):
@@ -94,12 +102,19 @@ def without_app(seed: int, options: argparse.Namespace) -> Plan:
         return draw_with_sickness(seed, SHAPES.get(options.shape), None if options.sick == ANY else options.sick)
     if options.past:
         return draw_with_past(seed, SHAPES.get(options.shape), options.kind, None if options.past == ANY else options.past)
-    return draw(seed, SHAPES.get(options.shape), options.kind)
+    return draw(seed, SHAPES.get(options.shape), MIXED if options.restarts else options.kind)
 
 
 def plan_of(seed: int, options: argparse.Namespace) -> Plan:
     plan = without_app(seed, options)
-    return with_app(plan, options.mutant if options.mutant in BROKEN_STOPS else "") if runs_app(options) else plan
+    plan = with_app(plan, options.mutant if options.mutant in BROKEN_STOPS else "") if runs_app(options) else plan
+    if options.restarts:
+        return about_restarts(plan, options.mutant)
+    return with_restarts(plan) if not options.peer and has_rollouts() else plan
+
+
+def without_extras(plan: Plan) -> Plan:
+    return dataclasses.replace(plan, app=None, restarts=None, steps=tuple(step for step in plan.steps if step.act not in WATCHING))
 
 
 def describe(result: Result, options: argparse.Namespace) -> list[str]:
@@ -121,7 +136,9 @@ def describe(result: Result, options: argparse.Namespace) -> list[str]:
             chosen += f" --chores {options.chores}"
         elif options.drawn:
             chosen += f" --drawn {options.drawn}"
-        elif dataclasses.replace(result.plan, app=None) != draw(result.plan.seed, SHAPES.get(options.shape)):
+        elif options.restarts:
+            chosen += " --restarts"
+        elif without_extras(result.plan) != draw(result.plan.seed, SHAPES.get(options.shape)):
             chosen += f" --kind {result.plan.kind}"
         chosen += f" --mutant {options.mutant}" * bool(options.mutant) + " --peer" * options.peer
         lines.append(f"replay: ./dev test chaos --seed {result.plan.seed}{chosen}")
@@ -173,6 +190,8 @@ def main(options: argparse.Namespace) -> int:
         PEER.fetch()
     elif not has_process_agent():
         print("These programs lack the agent ocf:systole:Process, so the rounds run without it.")
+    if not options.peer and not has_rollouts():
+        print("These programs lack rollouts, so the rounds have no restarts.")
     plans = [plan_of(seed, options) for seed in campaigns.seeds(options, ROUNDS)]
     skipped = [f"seed {plan.seed} ({plan.shape.name}) on {product.name}: {reason}"
                for plan in plans for product in products if (reason := lacks(product, plan.shape))]

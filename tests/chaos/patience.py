@@ -6,8 +6,8 @@ around that time. The times that the test's machine stood still count toward a f
 import dataclasses
 import math
 
-from plan import ACTION_TIMEOUT, KILLS, SEPARATIONS, TOKEN, Fault, tolerated
-from records import STORE, Record, What
+from plan import ACTION_TIMEOUT, KILLS, ROLLOUT_WAIT, SEPARATIONS, TOKEN, Command, Fault, tolerated
+from records import CACHE, STORE, Record, What
 from shapes import Shape
 from spans import POWERLESS, Blow, blows, first, stalled
 
@@ -63,7 +63,15 @@ def _stirs(record: Record) -> bool:
     if record.what is What.COMMANDED:
         return not {"--cleanup", "--refresh"}.isdisjoint(record.detail.split())
     return record.what in (What.BEGAN, What.SUCCEEDED, What.ASKED, What.SETTLED, What.ABANDONED, What.FENCED, What.CLEANED,
-                           What.UNDERTAKEN, What.FINISHED)
+                           What.UNDERTAKEN, What.FINISHED, What.REQUESTED, What.RETURNED)
+
+
+def _turn_is_due(time: float, records: list[Record]) -> bool:
+    """A rollout orders its next stop by a timer, which has whole seconds."""
+    began = next((each.time for each in records if each.what is What.REQUESTED
+                  and Command(each.subject) in (Command.ROLLOUT, Command.ROLLING)), math.inf)
+    return any((each.what, each.subject, each.detail) == (What.SUCCEEDED, CACHE, "start")
+               and began < each.time <= time <= each.time + ROLLOUT_WAIT + 1 + IN_FLIGHT for each in records)
 
 
 def _idle(blow: Blow, records: list[Record]) -> bool:
@@ -84,7 +92,7 @@ def _idle(blow: Blow, records: list[Record]) -> bool:
         if (failed := broken(each)) and each.time > blow.begin - ACTION_TIMEOUT - IN_FLIGHT and (
                 each.node == blow.node or failed == STORE):
             return False
-    return not any(node == blow.node or resource == STORE for node, resource in running)
+    return not any(node == blow.node or resource == STORE for node, resource in running) and not _turn_is_due(blow.begin, records)
 
 
 def _timed_out(hang: Blow, records: list[Record]) -> float:

@@ -17,6 +17,7 @@ SILENCE_LIMIT = 2.2 * TOKEN  # With the default `consensus`.
 MONITOR_INTERVAL = 3
 MONITOR_TIMEOUT = 8
 ACTION_TIMEOUT = 12
+ROLLOUT_WAIT = 2  # Seconds for which a new instance of the clone must work before the next one stops.
 GIVING_UP = 15  # Seconds after an action's timeout at which a daemon with a stuck executor ends.
 FAILOVER = 90  # Seconds in which the services must return while a fault is held.
 BOOT = 5  # From "power on" to the start of the daemons. Corosync must not be back sooner: docs/guide/providers.md.
@@ -88,10 +89,18 @@ class Command(enum.Enum):
     CLEANUP = "cleanup"
     REFRESH = "refresh"
     CHANGE = "change"  # One that is looked for at the end.
+    # Only draw_restarts.py draws the rest.
+    RESTART = "resource-restart"
+    RESTART_ON = "instance-restart"  # On one node.
+    ROLLING = "rolling-restart"
+    ROLLOUT = "rollout"  # A new parameter for the clone.
+    BAD_VERSION = "bad-version"  # A parameter with which the clone cannot start, until it is undone.
 
 
+WATCHING = (Command.RESTART, Command.RESTART_ON, Command.ROLLING, Command.ROLLOUT)  # They wait for the cluster, and may be killed.
+USUAL_COMMANDS = [command for command in Command if command not in (*WATCHING, Command.BAD_VERSION)]
 UNTARGETED = (Fault.SLOW_DEVICE, Fault.FAILING_DEVICE, Command.STOP, Command.RECONFIGURE, Command.CLEANUP, Command.REFRESH,
-              Command.CHANGE)
+              Command.CHANGE, Command.RESTART, Command.ROLLING, Command.ROLLOUT, Command.BAD_VERSION)
 
 
 class Anchor(enum.Enum):
@@ -125,7 +134,7 @@ class Step:
     at: float
     act: Fault | Command
     target: Target = Target()
-    seconds: float = 0  # Until it is undone.
+    seconds: float = 0  # Until it is undone, or until a command that watches gets SIGKILL.
     resource: str = ""
     action: str = ""
     number: int = 0  # Chooses the other end of a cut, the member that takes a command, or the pace of a fault.
@@ -134,7 +143,7 @@ class Step:
     def __str__(self) -> str:
         words = [f"{self.at:5.1f} s:", self.act.value, self.resource, self.action]
         words += [] if self.act in UNTARGETED else [f"on {self.target}"]
-        words += [f"for {self.seconds} s"] if self.seconds else []
+        words += [f"{'killed after' if self.act in WATCHING else 'for'} {self.seconds} s"] if self.seconds else []
         words += [f"once {self.trigger.subject or 'a fencing'} is {self.trigger.what.value}"] if self.trigger else []
         return " ".join(filter(None, words))
 
@@ -144,6 +153,12 @@ class App:
     """The program with workers that ocf:systole:Process runs."""
     linger: int  # Seconds for which its slow worker outlives SIGTERM.
     broken_stop: str = ""  # One of BROKEN_STOPS.
+
+
+@dataclasses.dataclass(frozen=True)
+class Restarts:
+    """The round has restarts, and a new parameter for the clone is a rollout."""
+    in_turns: bool = True  # A mutant switches the rollouts off, and the judge does not learn of it.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -165,6 +180,7 @@ class Plan:
     agenda: tuple[Task | Step, ...] = ()
     intervals: dict[str, float] = dataclasses.field(default_factory=dict)  # Of the monitors that do not have the usual one.
     app: App | None = None
+    restarts: Restarts | None = None
     design: Design = Design()  # The drawn services.
     trials: tuple[Step, ...] = ()  # Their faults. Each hits its resource or a node of that, `at` seconds after a rest.
 

@@ -1,7 +1,9 @@
 """What a round needs beyond the lab's products: their units, their equal chances, and the processes that a fault kills."""
 import contextlib
+import functools
 import os
 import shlex
+import subprocess
 from collections.abc import Iterator
 
 from lab import files
@@ -24,6 +26,13 @@ def lacks(product: Manager, shape: Shape) -> str:
 def has_process_agent() -> bool:
     """Releases up to 0.3.0 lack it."""
     return os.path.exists(f"{os.path.dirname(binaries())}/resource.d/systole/Process")
+
+
+@functools.cache
+def has_rollouts() -> bool:
+    """Releases up to 0.4.0 lack them, and their restarts end with the command."""
+    return "rollout-wait" in subprocess.run([f"{binaries()}/crm", "resource", "help", "restart"], stdin=subprocess.DEVNULL,
+                                            capture_output=True, text=True, check=False).stdout
 
 
 def device(product: Manager, shape: Shape) -> dict[str, object]:

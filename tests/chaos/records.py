@@ -53,6 +53,10 @@ class What(enum.Enum):
     ASKED = "asked"
     SETTLED = "settled"  # A standby, ban or stop has been undone, or the command that sets a parameter has ended.
     ABANDONED = "abandoned"  # The command that undoes a standby, ban or stop has failed, so that may still be in force.
+    # From the test, about a command that asks for a restart or a rollout, and watches it. The subject is its kind.
+    REQUESTED = "requested"  # The node is the one that it names. The detail is its number and its resource.
+    RETURNED = "returned"  # The detail is its number, and how it has ended.
+    LINGERED = "lingered"  # The detail is a request or a rollout that the node still had when its time was over.
     # From the watch on the test's machine, at the beginning of a stall. The subject is its length in seconds.
     STALLED = "stalled"
     # From the monitoring. The subject of an answer of health is the seconds that it took. The detail has "KIND:OBJECT" for each
@@ -98,7 +102,7 @@ STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMO
 OBSERVATIONS = (What.MONITORED, What.COMMANDED, What.ACKNOWLEDGED, What.PASSED, What.FAILED, What.UNANSWERED, What.WITHHELD,
                 What.ALERTED, What.WELL, What.ASKED, What.SETTLED, What.ABANDONED, What.STALLED, What.SET_ASIDE, What.RESUMED,
                 What.DISMISSED, What.COMMITTED, What.SHOWN, What.REFUSED, What.TOLD, What.PREDICTED, What.HELD,
-                What.RESTORED, What.VIEWED, What.RESTLESS)
+                What.RESTORED, What.VIEWED, What.RESTLESS, What.REQUESTED, What.RETURNED, What.LINGERED)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -6,7 +6,7 @@ import threading
 import time
 
 from caretaker import Caretaker
-from commands import QUERY, Administrator, leftovers
+from commands import QUERY, STATUS, Administrator, leftovers, restart_notes
 from configuration import SERVICE_ADDRESS, configuration, health_alert
 from faults import Faults
 from judge import Evidence, barred, unmanaged
@@ -18,14 +18,14 @@ from machines import Machines
 from memory import WHOLE
 from monitoring import Monitoring
 from past import Chronicle
-from plan import ACTION_TIMEOUT, FAILOVER, HALF_TIME, MIXED, SECONDS, SICKNESSES, Anchor, Fault, Plan, Step
+from plan import ACTION_TIMEOUT, FAILOVER, HALF_TIME, MIXED, ROLLOUT_WAIT, SECONDS, SICKNESSES, Anchor, Command, Fault, Plan, Step
 from products import HERE, device
 from records import ADDRESS, APP, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
 from trials import Trials
 
 SETUP_PATIENCE = 120
-PATIENCE = 60  # Seconds for each of the three stages of the recovery.
+PATIENCE = 60  # Seconds for each of the stages of the recovery.
 APP_ROLES = ("main", "plain", "escaped", "slow")
 QUIET = 3  # Seconds without an action after which a cluster seems to have done what it will.
 
@@ -166,6 +166,23 @@ class Round:
             self._undo_settings()
             self.machines.run_until(lambda: not self.truth.lacking(), 10)
 
+    def _await_restarts(self) -> None:
+        """Every instance runs, so no rollout has a reason to pause or to halt. The challenge would spend what is left."""
+        if not self.plan.restarts or self.truth.lacking():
+            return
+        end = time.time() + PATIENCE
+        self.machines.run_until(lambda: not self.administrator.watching, PATIENCE)
+        for node in self.plan.shape.members:
+            while (notes := self._restart_notes(node)) and time.time() < end:
+                self._pause(1)
+            for text in notes:
+                self.journal.note(node, What.LINGERED, "-", text)
+        self.machines.run_until(lambda: not self.truth.lacking(), PATIENCE)
+
+    def _restart_notes(self, node: str) -> list[str]:
+        answer = self.administrator.ask(STATUS, node)
+        return restart_notes(answer.output) if answer.succeeded else ["no answer about its status"]
+
     def _challenge(self) -> bool:
         """Services also run on under a cluster that is stuck. One that is not restarts the clone and the program when told to."""
         def done() -> bool:
@@ -175,16 +192,23 @@ class Round:
         self.journal.note("-", What.CHALLENGED)
         via = next(self.turns)
         for resource in (CACHE, APP) if self.plan.app else (CACHE,):
-            self.administrator.reconfigure(resource, via)
-        return self.machines.run_until(lambda: done() and self._quiet(), PATIENCE / 3 + ACTION_TIMEOUT * bool(self.plan.app))
+            if resource == CACHE and self.plan.restarts:
+                self.administrator.restart(Step(0, Command.ROLLOUT, resource=CACHE, number=via))
+            else:
+                self.administrator.reconfigure(resource, via)
+        turns = len(self.plan.shape.nodes) * (ROLLOUT_WAIT + QUIET) if self.plan.restarts else 0
+        return self.machines.run_until(lambda: done() and self._quiet(),
+                                       PATIENCE / 3 + ACTION_TIMEOUT * bool(self.plan.app) + turns)
 
     def recover(self) -> None:
         """A fencing can still come after all seemed well, so the stages may be repeated."""
         for _ in range(3):
             self._await_services()
             self._await_all_instances()
+            self._await_restarts()
             if self.truth.lacking() or self._challenge():
                 break
+        self._await_restarts()
         self.journal.note("-", What.CLOSED)
         self.machines.read()
 
@@ -226,8 +250,9 @@ class Round:
         records = [record for record in self.journal.so_far() if record.what is not What.MONITORED and record.subject != WHOLE]
         (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
         past = self.plan.past.lines() if self.plan.past else []
-        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda, *filter(None, [self.plan.app]),
-                 *self.plan.design.lines(), *(f"{step.act.value} {step.resource}" for step in self.plan.trials))
+        lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda,
+                 *filter(None, [self.plan.app, self.plan.restarts]), *self.plan.design.lines(),
+                 *(f"{step.act.value} {step.resource}" for step in self.plan.trials))
         (folder / "plan").write_text("".join(f"{line}\n" for line in lines))
         if self.trials.transcript:
             (folder / "views").write_text("\n".join(self.trials.transcript))

@@ -17,6 +17,7 @@ from chores import Chore, Task, Update
 from draw import KINDS, OF_OTHER_MODES, draw, with_app
 from draw_chores import CHORE_STORIES, draw_with_chores
 from draw_past import CALM, EVENTS, draw_with_past
+from draw_restarts import about_restarts, with_restarts
 from draw_sickness import STORIES, draw_with_sickness
 from events import Disk
 from faults import APP_VICTIMS, Faults
@@ -27,9 +28,10 @@ from lab.client import LabError
 from lab.harness import Suite, expect, main
 from lab.products import PEER, SYSTOLE
 from machines import Machines
-from main import confirmations, failures
+from main import confirmations, failures, without_extras
 from patience import losses
-from plan import BRIEF, FAILOVER, KILLS, MIXED, OF_COROSYNC, SECONDS, SICKNESSES, TOKEN, Command, Fault, Step
+from plan import (BRIEF, FAILOVER, KILLS, MIXED, OF_COROSYNC, SECONDS, SICKNESSES, TOKEN, USUAL_COMMANDS, WATCHING, Command,
+                  Fault, Step)
 from records import Record, What
 from shapes import SHAPES
 from stalls import StallWatch
@@ -868,13 +870,79 @@ def marks_and_confirmations(suite: Suite) -> None:
         ("it is refused while the node is off", True, f"1 n1 off; {without('refused')}")], "two")
 
 
+def order(command: str, resource: str, begin: float, end: float, ending: str = "killed", node: str = "-") -> str:
+    return f"{begin} {node} requested {command} {begin} {resource}; {end} {node} returned {command} {begin} {ending}"
+
+
+def renewed(node: str, at: float, resource: str = "cache", back: float = 1) -> str:
+    return (f"{at} {node} draining {resource}; {at + 0.2} {node} ended {resource}; {at + 0.4} {node} began {resource} start; "
+            f"{at + back} {node} serving {resource}; {at + back} {node} succeeded {resource} start")
+
+
+def costs(suite: Suite, sentence: str, wanted: Offence | None, *story: str) -> None:
+    with suite.step(f"{wanted.value if wanted else 'no violation'}: {sentence}"):
+        found = verdict("; ".join(story))
+        expect(found.offences == [wanted] * bool(wanted), found)
+
+
+def restarts(suite: Suite) -> None:
+    def on_n2(ending: str, end: float = 9) -> str:
+        return order("instance-restart", "cache", 5, end, ending, "n2")
+    killed, stopped = on_n2("killed", 5.2), "6 n2 draining cache; 6.2 n2 ended cache"
+    costs(suite, "a killed command's restart happens", None, killed, renewed("n2", 6))
+    costs(suite, "it does not happen", None, killed)
+    costs(suite, "it happens twice", Offence.NEEDLESS_STOP, on_n2("killed"), renewed("n2", 6), renewed("n2", 12))
+    costs(suite, "it happens on another node", Offence.NEEDLESS_STOP, killed, renewed("n3", 6))
+    costs(suite, "it happens much later", Offence.NEEDLESS_STOP, killed, renewed("n2", 75))
+    costs(suite, "the instance stays down", Offence.LEFT_DOWN, killed, stopped)
+    costs(suite, "it returns only by a cleanup", Offence.LEFT_DOWN, killed, stopped, "10 - cleaned; 11 n2 began cache start")
+    costs(suite, "it stays down in a standby", None, killed, stopped, "6.1 n2 asked standby; 50 n2 settled standby")
+    costs(suite, "the repair finds a stop that nobody has asked for", Offence.LEFT_DOWN, killed, "45 - settled stop cache")
+    costs(suite, "it finds one that was asked for", None, killed, "20 - asked stop cache; 45 - settled stop cache")
+    costs(suite, "a request outlives its time", Offence.LEFT_REQUEST, killed, "80 n1 lingered - a request to restart cache")
+    costs(suite, "the command succeeds after the restart", None, on_n2("success"), renewed("n2", 6))
+    costs(suite, "it succeeds before the restart", Offence.WRONG_EXIT, on_n2("success"), renewed("n2", 10))
+    costs(suite, "it fails for no reason", Offence.WRONG_EXIT, on_n2("failure"), renewed("n2", 6))
+    costs(suite, "it fails beside a stop", None, on_n2("failure"), "6 - asked stop cache; 8 - settled stop cache")
+
+
+def rollouts(suite: Suite) -> None:
+    hasty, change, first = Offence.HASTY_ROLLOUT, order("rollout", "cache", 5, 5.2), renewed("n1", 6)
+    for command in (change, order("rolling-restart", "cache", 5, 5.2)):
+        costs(suite, "the instances take turns", None, command, first, renewed("n2", 10), renewed("n3", 14))
+        costs(suite, "two are down at once", hasty, command, first, renewed("n2", 6.5))
+        costs(suite, "one stops before the last has worked for its time", hasty, command, first, renewed("n2", 8))
+    again = order("rollout", "cache", 6.1, 6.2)
+    costs(suite, "a second rollout does not wait for that time", None, change, again, first, renewed("n2", 8))
+    costs(suite, "it does not wait for the start", hasty, change, again, first, renewed("n2", 6.5))
+    costs(suite, "a plain restart stops them together", None, order("resource-restart", "cache", 5, 5.2), first, renewed("n2", 6))
+    slow = renewed("n1", 6, back=30)
+    costs(suite, "the last one's node has lost power", None, change, slow, "6.5 n1 off; 8 n1 on", renewed("n2", 20))
+    costs(suite, "another node has", hasty, change, slow, "6.5 n3 off; 8 n3 on", renewed("n2", 20))
+    bad = f"5 - asked bad-version cache; 20 - settled bad-version cache; {renewed('n1', 6, back=15)}; 6.5 n1 sabotaged cache start"
+    costs(suite, "a bad version reaches one instance", None, change, bad)
+    costs(suite, "it reaches two", hasty, order("resource-restart", "db", 1, 1.1), bad, renewed("n2", 12, back=9))
+    costs(suite, "going back restarts another", hasty, order("resource-restart", "db", 1, 1.1), bad, renewed("n2", 25))
+
+
+def restart_plans(suite: Suite) -> None:
+    with suite.step("restarts change nothing else in a seed's plan, and only mixed rounds have them"):
+        for plan in map(draw, range(100)):
+            extended = with_restarts(plan)
+            expect(without_extras(extended) == plan and (extended != plan) == (plan.kind == MIXED), extended)
+    with suite.step("each kind of restart is drawn both to be killed and to end by itself"):
+        steps = [step for seed in range(50) for step in about_restarts(with_app(draw(seed, kind=MIXED))).steps]
+        expect({(step.act, bool(step.seconds)) for step in steps}
+               >= {(Command.BAD_VERSION, True), *((act, killed) for act in WATCHING for killed in (False, True))}, steps)
+
+
 def plans(suite: Suite) -> None:
     with suite.step("a seed always gives the same plan, and any 100 seeds in a row have every kind of fault"):
         drawn = [draw(seed) for seed in range(1000, 1100)]
         expect(drawn == [draw(seed) for seed in range(1000, 1100)], "the plans differ")
         expect({plan.kind for plan in drawn} == {*KINDS, BRIEF, MIXED}, "a kind is missing")
         expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
-        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command} - {*OF_OTHER_MODES},
+        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *USUAL_COMMANDS} - {*OF_OTHER_MODES},
                "a fault or a command is missing")
         expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
     with suite.step("the faults of every sixth plan excuse nothing, except a crash on a remote node, and many outlast the token"):
@@ -915,4 +983,4 @@ def plans(suite: Suite) -> None:
 if __name__ == "__main__":
     main("chaos-judge", doubles, services, programs, failovers, fencings, patience, expiry, stops, daemons, changes, verdicts,
          alerts, configurations, notices, memberships, pasts, stalls, runs, nodes, figures, plans, sick_disks, sick_programs,
-         announcements, rolls, marks_and_confirmations, needs_programs=False)
+         announcements, rolls, marks_and_confirmations, restarts, rollouts, restart_plans, needs_programs=False)
