@@ -142,7 +142,7 @@ def main():
     alone = ["ring", "formation", "engine", "arbitrator"]  # Without a laboratory.
     names = [*measures.ALL, *alone]
     arguments = argparse.ArgumentParser(prog="./dev bench", description=__doc__.splitlines()[0],
-                                        epilog="These run alone and have their own --help: address balancer cli fencing "
+                                        epilog="These run alone and have their own --help: address balancer cli deploy fencing "
                                                "postgresql two-nodes web.")
     arguments.add_argument("names", nargs="*", metavar="NAME", help=" ".join(names))
     arguments.add_argument("--json", metavar="FILE", help="also write the figures to FILE")
