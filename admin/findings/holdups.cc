@@ -28,7 +28,7 @@ std::vector<Finding> holdup_findings(const cib::Document& document) {
                         holdup_name(holdup.kind)});
   for (const RestartProgress& each : restart_progress(document))
     findings.push_back({each.has_halted() ? Finding::Grade::kWrong : Finding::Grade::kNote, "restart",
-                        each.text, each.has_halted() ? each.remedy : "wait; crm status shows its progress",
+                        each.text, each.has_halted() ? each.remedy : "crm status shows its progress",
                         Finding::Kind::kRestart, each.resource});
   return findings;
 }

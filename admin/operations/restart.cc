@@ -1,5 +1,6 @@
 #include "admin/operations/restart.h"
 
+#include <set>
 #include "admin/operations/operations.h"
 #include "admin/session/host.h"
 #include "admin/state/running.h"
@@ -9,6 +10,7 @@
 #include "pengine/analysis/prediction/restart_requests.h"
 #include "pengine/analysis/replication_status.h"
 #include "report/status/cluster_view.h"
+#include "report/status/cluster_view_parts.h"
 #include "report/status/restart_words.h"
 
 namespace systole::crm {
@@ -17,6 +19,7 @@ namespace {
 using cib::restarts::Request, cib::restarts::Rollout;
 
 constexpr Seconds kLookEvery{1};
+constexpr std::size_t kMostFailedStarts = 3;  // Of a restart that may end on any node.
 // Many agents name a candidate only in a later monitor, and the cluster is idle until then.
 constexpr Seconds kLongestElection{120};
 
@@ -85,6 +88,18 @@ Result<void> watch(cli::Session& session, Duration limit, const Judge& judge) {
   }
   return fail(Errc::kTimeout, "the cluster is still busy after {} s, and goes on by itself",
               to_ms(limit) / 1000);
+}
+
+// Adds the failed starts of the restarted resources. Each has a key of its own.
+void note_failed_starts(const cib::Document& document, const Restart& restart, std::set<std::string>& keys) {
+  const auto status = pengine::cluster_status(document, local_time(cli::host_now()));
+  for (const cli::OperationView& op : cli::read_failures(document, status.failures)) {
+    if (op.task != "start" || (!restart.node.empty() && op.node != restart.node)) continue;
+    for (pugi::xml_node at = cib::find_resource(document, op.resource); cib::is_resource(at);
+         at = at.parent())
+      if (std::ranges::contains(restart.resources, object_id(at)))
+        keys.insert(fmt::format("{} {} {}", op.node, op.key, op.call));
+  }
 }
 
 std::optional<Result<void>> judge_rollout(const Rollout& rollout, const Tell& tell) {
@@ -208,6 +223,10 @@ Error RestartWatch::failure() const { return {Errc::kConflict, failure_}; }
 Result<void> restart_and_watch(cli::Session& session, const Restart& restart, Duration limit,
                                const Tell& tell) {
   using enum RestartWatch::Stage;
+  // A start that fails its check is tried again and again, so the cluster may never be idle.
+  std::set<std::string> failed_starts;
+  if (const auto before = session.document()) note_failed_starts(*before, restart, failed_starts);
+  const std::size_t too_many = failed_starts.size() + (restart.node.empty() ? kMostFailedStarts : 1);
   auto progress = RestartWatch::ask(session, restart, local_time(cli::host_now()));
   if (!progress) return fail(progress.error());
   int idle_looks = 0;
@@ -224,6 +243,8 @@ Result<void> restart_and_watch(cli::Session& session, const Restart& restart, Du
                                       fail(Errc::kConflict, "{}", cli::progress_of(*rollout).text))
                                 : judge_rollout(*rollout, tell);
                  if (stage == kDone) return Result<void>();
+                 note_failed_starts(document, restart, failed_starts);
+                 if (stage == kStopped && failed_starts.size() >= too_many) return fail(progress->failure());
                  // The document is read after the answer that the cluster is idle, and may show new work.
                  idle_looks = is_idle && (stage != kAsked || !restart.rolling) ? idle_looks + 1 : 0;
                  if (idle_looks > (stage == kUnpromoted ? kLongestElection / kLookEvery : 1) ||

@@ -201,11 +201,10 @@ bool Shell::carry_out(Change& change) {
 
 bool Shell::settle(bool always) {
   if ((!options_.wait && !always) || !live()) return true;
-  auto waited = wait_idle_and_report(*this, kSettleTimeout);
+  auto waited = known_failures_ ? wait_for_rollouts(*this, known_failures_->rollouts, named_, kSettleTimeout)
+                                : wait_idle_and_report(*this, kSettleTimeout);
   // A command that always waits judges itself whether the work that the DC has left undone matters.
   if (always && !waited && waited.error().code == Errc::kConflict) waited = {};
-  if (waited && known_failures_)
-    waited = wait_for_rollouts(*this, known_failures_->rollouts, named_, kSettleTimeout);
   // Other failures are only warnings: the cluster may have recovered, or they may have another cause.
   Words failed;
   if (known_failures_) {

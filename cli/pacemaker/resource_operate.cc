@@ -78,11 +78,31 @@ Duration limit(const ResourceCall& call) {
   return given && given->count() > 0 ? Duration(*given) : Duration(Seconds(3600));
 }
 
+// Beside a rollout that has halted, the cluster may never be idle.
+Result<void> wait_for_all(Session& session, Duration most) {
+  if (session.place() != Session::Place::kLive) return session.wait_idle(most);
+  const auto end = std::chrono::steady_clock::now() + most;
+  const auto left = [&] {
+    return std::max<Duration>(end - std::chrono::steady_clock::now(), Milliseconds(1));
+  };
+  for (;;) {
+    auto idle = session.wait_idle(std::min<Duration>(left(), Seconds(2)));
+    if (!idle && idle.error().code != Errc::kTimeout) return idle;
+    bool went_on = false;
+    const auto note = [&](const cib::restarts::Rollout& rollout) {
+      went_on |= rollout.state == cib::restarts::Rollout::State::kGoesOn;
+      return true;
+    };
+    if (auto ended = crm::await_rollouts(session, note, left()); !ended) return ended;
+    if (idle && !went_on) return idle;
+    if (std::chrono::steady_clock::now() >= end)
+      return fail(Errc::kTimeout, "no result within {} s; the operation may still complete",
+                  most / Seconds(1));
+  }
+}
+
 int wait(const ResourceCall& call) {
-  const auto idle = call.session.wait_idle(limit(call)).and_then([&]() -> Result<void> {
-    if (call.session.place() != Session::Place::kLive) return {};
-    return crm::await_rollouts(call.session, [](const auto&) { return true; }, limit(call));
-  });
+  const auto idle = wait_for_all(call.session, limit(call));
   return idle ? call.answer.finish() : call.answer.fail(idle.error());
 }
 

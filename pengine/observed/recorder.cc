@@ -303,7 +303,8 @@ void Recorder::enter_activity(const Visit& visit) {
     activity.role = Role::kUnpromoted;
   for (const Entry* entry : presence.definitive)
     activity.since =
-        std::max(activity.since, entry->time + entry->xml.attribute("exec-time").as_uint() / 1000);
+        std::max(activity.since,
+                 entry->time + (std::int64_t{entry->xml.attribute("exec-time").as_uint()} + 999) / 1000);
   if (visit.history.other_agent) activity.change = Change::kRestart;
   if (observed_[visit.node].online && !observed_[visit.node].unclean)
     for (const Entry* entry : presence.definitive)

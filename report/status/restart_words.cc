@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 
 #include "base/shell_quoted.h"
@@ -33,7 +34,9 @@ std::string remedy_of(const Rollout& rollout) {
       "see crm explain {0} and crm resource logs {0}. {1}, and run crm resource cleanup {0}", clone,
       rollout.asked > 0 ? "Put a working program back"
                         : "Go back with crm configure undo. Or mend the cause");
-  if (!rollout.waiting.empty() && rollout.renewed.empty())
+  // Only if the fault may be the node's, and never for the last instance that serves.
+  if (rollout.asked == 0 && rollout.waiting.size() > 1 && rollout.renewed.empty() &&
+      std::ranges::includes(rollout.excused, rollout.tried))
     remedy += fmt::format(". To try the new version on another node: crm_resource --restart -r {} -N {}",
                           clone, shell_quoted(*rollout.waiting.begin()));
   return remedy;

@@ -19,15 +19,18 @@ stop) while [ -e /run/lab/hold ]; do sleep 0.05; done; rm -f $state ;;
 monitor) [ -e $state ] || exit 7 ;;
 esac
 """
-# Its arguments are its version and its port. The version "bad" cannot start, and "late" ends after three seconds.
+# Its arguments are its version and its port. The version "bad" cannot start, "deaf" fails its check, and "late" ends after three seconds.
 SHOP = """#!/usr/bin/python3
-import os, socket, sys
+import os, socket, sys, time
 version, port = sys.argv[1:]
 with open("/run/lab/events", "a") as events:
     print(version, socket.gethostname(), file=events)
 if version == "bad" or os.path.exists("/run/lab/broken"):
     sys.exit(3)
 server = socket.create_server(("127.0.0.1", int(port)))
+if version == "deaf":
+    server.close()
+    time.sleep(600)
 if version == "late":
     import signal
     signal.alarm(3)
@@ -159,7 +162,7 @@ def restarts(suite):
 
 def shop(version, port=8001):
     return (f"""primitive shop ocf:systole:Process params command=/run/lab/shop arguments="{version} {port}" start_wait=1s """
-            f"meta health-check=tcp://127.0.0.1:{port} op monitor interval=1s op start timeout=20s")
+            f"meta health-check=tcp://127.0.0.1:{port} op monitor interval=1s op start timeout=6s")
 
 
 def rollouts(suite):
@@ -204,6 +207,11 @@ def rollouts(suite):
             site.said("crm -w configure undo")
             expect(len(nodes_of(events := site.take_events())) == 1 and events[-1].startswith("v2"), events)
             site.said("crm -w resource cleanup shops; crm cluster health")
+        with suite.step("the waits also fail for a version that fails its check, although it is tried again and again"):
+            expect("has halted" in (said := deploy("deaf", code=1)), said)
+            site.has("has halted", "crm_resource --wait", code=1)
+            site.said("crm -w configure undo; crm -w resource cleanup shops")
+            expect(len(nodes_of(events := site.take_events())) == 1 and events[-1].startswith("v2"), events)
         with suite.step("--rolling does the same for unchanged parameters, and ends at a failure"):
             site.said("crm resource restart shops --rolling")
             expect(sorted(events := site.take_events()) == ["v2 n1", "v2 n2", "v2 n3"], events)

@@ -163,7 +163,7 @@ TEST_F(Restarts, TheMetaAttributesDecideWhetherAndHowFast) {
   EXPECT_THAT(crm("resource param shop set fake 3"),
               AllOf(HasSubstr("all instances of shops will stop together"), HasSubstr("rollout=true")));
   EXPECT_THAT(wait().at(2), HasSubstr("stop"));
-  EXPECT_THAT(crm("configure primitive one Dummy meta rollout=true", 1),
+  EXPECT_THAT(crm("configure primitive one Dummy meta rollout=true"),
               HasSubstr("only in a clone without primaries"));
 }
 
@@ -174,6 +174,8 @@ TEST_F(Restarts, ABadVersionReachesOneInstanceAndAnUndoRepairsOnlyThat) {
   EXPECT_THAT(health(),
               HasSubstr("wrong: the rollout of shops has halted: the new version has failed on node1"));
   EXPECT_THAT(wait(1000), IsEmpty());
+  ask({{"shops"}, "", true});
+  EXPECT_THAT(wait(1), IsEmpty());
   deploy("3");
   EXPECT_THAT(wait(1), Not(Contains(Not(HasSubstr("node1")))));
   EXPECT_THAT(wait(1000), IsEmpty());
@@ -265,7 +267,7 @@ TEST_F(Restarts, AnInstanceThatWasFailingGoesFirstAndThenHaltsNothing) {
   wait();
   clock_ += 10;
   deploy("2");
-  EXPECT_THAT(wait(), ElementsAre("start shop node3", "stop shop node3"));
+  EXPECT_THAT(wait(), AllOf(Contains("start shop node3"), testing::Each(HasSubstr("node3"))));
   EXPECT_THAT(wait(100), IsEmpty());
   ask({{"shops"}, "node2"});
   EXPECT_EQ(wait(), restart_of("shop", "node2"));

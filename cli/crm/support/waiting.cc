@@ -62,6 +62,21 @@ bool has_action_in_time(cli::Session& session, WallTime now) {
          });
 }
 
+Result<void> wait_idle_unless(Shell& shell, Seconds limit, const std::function<bool()>& has_other_wait) {
+  constexpr Seconds kReportEvery{2};
+  WaitReporter reporter(shell);
+  for (const auto end = std::chrono::steady_clock::now() + limit;; reporter.report()) {
+    auto idle = (*shell.session())->wait_idle(kReportEvery);
+    if (idle || idle.error().code != Errc::kTimeout) return idle;
+    if (has_other_wait()) return {};
+    if (const auto now = std::chrono::steady_clock::now();
+        now >= end + kLongestAdvisedTimeout ||
+        (now >= end && !has_action_in_time(**shell.session(), shell.context().now())))
+      return fail(Errc::kTimeout, "no result within {} s; the operation may still complete",
+                  (now - end + limit) / Seconds(1));
+  }
+}
+
 }  // namespace
 
 void WaitReporter::report(const std::string& rollout) {
@@ -75,47 +90,36 @@ void WaitReporter::report(const std::string& rollout) {
   shell_.context().console->err(text + "\n");
 }
 
+Result<void> wait_idle_and_report(Shell& shell, Seconds limit) {
+  return wait_idle_unless(shell, limit, [] { return false; });
+}
+
 Result<void> wait_for_rollouts(Shell& shell, const std::vector<cib::restarts::Rollout>& before,
                                const std::set<std::string>& named, Seconds limit) {
   using cib::restarts::Rollout;
-  const auto document = (*shell.session())->document();
-  if (!document) return fail(document.error());
   std::set<std::string> clones;
-  for (const std::string& word : named)
-    clones.emplace(cib::top_resource(cib::find_resource(*document, word)).attribute("id").value());
   const auto is_chosen = [&](const Rollout& rollout) {
     return clones.contains(rollout.clone) || std::ranges::none_of(before, [&](const Rollout& old) {
              return old.clone == rollout.clone && old.since == rollout.since &&
                     old.version == rollout.version;
            });
   };
-  WaitReporter reporter(shell);
-  const auto goes_on = [&](const cib::Document& now) {
-    return std::ranges::any_of(cib::restarts::read(now).rollouts, [&](const Rollout& rollout) {
-      return is_chosen(rollout) && rollout.state == Rollout::State::kGoesOn;
+  const auto has_rollout = [&] {
+    const auto document = (*shell.session())->document();
+    if (!document) return false;
+    for (const std::string& word : named)
+      clones.emplace(cib::top_resource(cib::find_resource(*document, word)).attribute("id").value());
+    return std::ranges::any_of(cib::restarts::read(*document).rollouts, [&](const Rollout& rollout) {
+      return is_chosen(rollout) && rollout.state != Rollout::State::kPaused;
     });
   };
-  // A rollout pauses while a lost node is fenced, and goes on before the cluster is idle.
-  for (Result<bool> again = goes_on(*document);; again = (*shell.session())->document().transform(goes_on)) {
-    if (!again) return fail(again.error());
-    auto ended = await_rollouts(**shell.session(), is_chosen, Duration::max(),
-                                [&](const std::string& progress) { reporter.report(progress); });
-    if (!ended || !*again) return ended;
-    if (auto idle = wait_idle_and_report(shell, limit); !idle) return idle;
-  }
-}
-
-Result<void> wait_idle_and_report(Shell& shell, Seconds limit) {
-  constexpr Seconds kReportEvery{2};
-  WaitReporter reporter(shell);
-  for (const auto end = std::chrono::steady_clock::now() + limit;; reporter.report()) {
-    auto idle = (*shell.session())->wait_idle(kReportEvery);
-    if (idle || idle.error().code != Errc::kTimeout) return idle;
-    if (const auto now = std::chrono::steady_clock::now();
-        now >= end + kLongestAdvisedTimeout ||
-        (now >= end && !has_action_in_time(**shell.session(), shell.context().now())))
-      return fail(Errc::kTimeout, "no result within {} s; the operation may still complete",
-                  (now - end + limit) / Seconds(1));
+  // A version that fails its check is tried again and again, so the cluster may never be idle.
+  for (WaitReporter reporter(shell);;) {
+    if (auto idle = wait_idle_unless(shell, limit, has_rollout); !idle || !has_rollout()) return idle;
+    if (auto ended = await_rollouts(**shell.session(), is_chosen, Duration::max(),
+                                    [&](const std::string& progress) { reporter.report(progress); });
+        !ended)
+      return ended;
   }
 }
 

@@ -24,7 +24,8 @@ class WaitReporter {
 // timeout.
 Result<void> wait_idle_and_report(Shell& shell, Seconds limit);
 
-// Waits for the rollouts that are not among those `before`, or whose clone or a part of it is `named`.
+// The same, and it also waits for the rollouts that are not among those `before`, or whose clone or a part of
+// it is `named`.
 Result<void> wait_for_rollouts(Shell& shell, const std::vector<cib::restarts::Rollout>& before,
                                const std::set<std::string>& named, Seconds limit);
 
