@@ -197,6 +197,7 @@ class Plan:
         if "chaos" in parts:
             self.add("chaos", [Job("chaos", campaign, results.of_script),
                                Job("chaos-sick", [*campaign, "--sick"], results.of_script),
+                               Job("chaos-restarts", [*campaign, "--restarts"], results.of_script),
                                Job("chaos-chores", [*campaign, "--chores"], results.of_script),
                                Job("chaos-drawn", [*campaign, "--drawn"], results.of_script),
                                Job("chaos-past", [*campaign, "--past"], results.of_script)], self.programs(), at_once=1)

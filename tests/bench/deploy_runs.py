@@ -27,7 +27,6 @@ HEALTH = "http://127.0.0.1:8080/health"
 AGENTS = {SYSTOLE: (f"ocf:systole:Process params command=/run/lab/shop arguments={FIRST} meta health-check={HEALTH}", "arguments"),
           PEER: (f"ocf:heartbeat:anything params binfile=/run/lab/shop cmdline_options={FIRST} "
                  f'monitor_hook="curl -fsS -m 5 --retry 2 --retry-connrefused {HEALTH}"', "cmdline_options")}
-packages.SETS.setdefault("haproxy", (["haproxy"], ("lib",)))
 
 
 @dataclasses.dataclass(frozen=True)

@@ -17,6 +17,7 @@ SETS = {
     # With another release's Python, fence agents need its pycurl.
     "crmsh": (["crmsh", "python3-pycurl"], ("gawk", "python3", "libcurl")),
     "ansible": (["ansible-core"], ()),  # It runs with the Python modules that this host's own Ansible has brought.
+    "haproxy": (["haproxy"], ("lib",)),
     "pcs": (["pcs"], ("python3-",)),
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
     "pacemaker-remote": (["pacemaker-remote"], ("lib",)),
