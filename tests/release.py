@@ -26,13 +26,13 @@ PARTS = [part for part in run.DEFAULT + run.NAMED if part not in [*OUTSIDE, "dea
 UNDIVIDED = {"unit": Lane.ALONE, "asan-core": Lane.ALONE, "tsan": Lane.ALONE, "unit-long": Lane.BACKGROUND, "sim": Lane.BACKGROUND}
 READ_ALL = ("layout", "fmt", "lint")
 READ_SUITE = ("conformance", "unit", "asan-core", "tsan")
-DRAW_SEEDS = ("chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "postgresql", "postgresql-administrator",
-              "keepalived")
+DRAW_SEEDS = ("chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "chaos-restarts", "postgresql",
+              "postgresql-administrator", "keepalived")
 # Guests see this machine's root, which another job's apt would change under them. They also share build/packages and a kernel.
 HAS_GUESTS = r"(^|/)(vmlab|debian-root)$|qemu-system"
 # These parts and jobs share packages, measure times, or run several labs themselves.
-ALONE = ("portable-*", "chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "postgresql", "postgresql-administrator",
-         "postgresql-stale-unrecorded", "postgresql-old-record-trusted", "postgresql-archive-forgotten",
+ALONE = ("portable-*", "chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "chaos-restarts", "postgresql",
+         "postgresql-administrator", "postgresql-stale-unrecorded", "postgresql-old-record-trusted", "postgresql-archive-forgotten",
          "postgresql-identity-in-data", "fencing-test_patience", "fencing-test_two_node_bench", "clients-test_remote_load",
          "keepalived", "keepalived-no-*")
 # These jobs compute more than they wait, so each takes a whole core of the shared lane.

@@ -23,13 +23,10 @@ pugi::xml_node add(pugi::xml_node element,
   return element;
 }
 
-}  // namespace
-
-bool may_stop(const cib::Document& document, const cib::acl::Permissions& permissions,
-              const std::string& resource) {
+bool may_set_role(const cib::Document& document, const cib::acl::Permissions& permissions,
+                  const std::string& resource) {
   const cib::Document changed = document.clone();
   pugi::xml_node element = cib::find_resource(changed, resource);
-  if (!element) return false;
   if (pugi::xml_node role = element.select_node("meta_attributes/nvpair[@name='target-role']").node()) {
     const bool is_stopped = std::string_view(role.attribute("value").value()) == "Stopped";
     role.attribute("value") = is_stopped ? "Started" : "Stopped";
@@ -43,6 +40,16 @@ bool may_stop(const cib::Document& document, const cib::acl::Permissions& permis
                                    {"name", "target-role"},
                                    {"value", "Stopped"}});
   return may_make(document, permissions, changed);
+}
+
+}  // namespace
+
+bool may_stop(const cib::Document& document, const cib::acl::Permissions& permissions,
+              const std::string& resource) {
+  for (pugi::xml_node each = cib::find_resource(document, resource); cib::is_resource(each);
+       each = each.parent())
+    if (may_set_role(document, permissions, each.attribute("id").value())) return true;
+  return false;
 }
 
 bool may_ban(const cib::Document& document, const cib::acl::Permissions& permissions,

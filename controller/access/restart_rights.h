@@ -7,7 +7,7 @@
 
 namespace systole::controller {
 
-// Whether the user may set the resource's target-role to Stopped.
+// Whether the user may set the target-role of the resource, or of one that holds it, to Stopped.
 bool may_stop(const cib::Document& document, const cib::acl::Permissions& permissions,
               const std::string& resource);
 // Whether the user may ban the resource from the node, which stops one instance of a clone.

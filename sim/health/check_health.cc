@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "cib/reading/resources.h"
+#include "cib/reading/restarts.h"
 #include "sim/checks/check_sickness.h"
 #include "sim/checks/liveness.h"
 
@@ -349,6 +350,20 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
       });
     case Kind::kDeviceFailed:  // It stays until a cleanup.
       return devices_timed_out_;
+    case Kind::kMoveConstraint: {  // The simulated administrator moves as pcs does, also to a node without a
+                                   // replica.
+      const pugi::xml_node move = machines[0]
+                                      ->node->cib()
+                                      .document()
+                                      .section("constraints")
+                                      .find_child_by_attribute("id", finding.object.c_str());
+      return move && std::ranges::any_of(bench_.workload.services, [&](const Workload::Service& service) {
+               return service.promoted > 0 &&
+                      !bench_.real().active(move.attribute("node").value(), service.id);
+             });
+    }
+    case Kind::kRestart:  // A rollout stays halted until a person acts.
+      return cib::restarts::read(machines[0]->node->cib().document()).rollout_of(finding.object) != nullptr;
     case Kind::kBlocked:
     case Kind::kDroppedChange:
     case Kind::kFencingFailed:

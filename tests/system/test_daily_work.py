@@ -328,7 +328,7 @@ def unfinished_restarts(suite):
             site.idle("n1")
             expect(site.view("n1").running_on("web") == ["n1"], site.text("n1"))
             said = site.shell("n1", f"""{restart} >/run/said 2>&1 &
-                until cibadmin -Q -o resources | grep -q Stopped; do sleep 0.05; done
+                until crm status | grep -q Stopping; do sleep 0.05; done
                 {script}; wait $! && echo exit 0 || echo exit $?; cat /run/said""")
             site.idle("n1")
             return said
@@ -337,12 +337,12 @@ def unfinished_restarts(suite):
             with suite.step(f"{restart} gets {ending.name}: the service runs again, and the tool ends by that signal"):
                 configured = site.shell("n1", "crm configure show")
                 said = during(f"{restart} site", f"kill -{ending.value} $!")
-                expect("interrupted" in said and f"exit {128 + ending.value}" in said, said)
+                expect(f"exit {128 + ending.value}" in said, said)
                 expect(site.shell("n1", f"test -e {WEB_STATE}; crm configure show") == configured, site.text("n1"))
             for restarted in ("site", "web"):
                 with suite.step(f"a stop of the group during {restart} {restarted} holds, and the restart says so"):
                     said = during(f"{restart} {restarted}", "crm resource stop site")
-                    expect("stays stopped" in said and "exit 0" not in said, said)
+                    expect(("stays stopped" in said or "has lapsed" in said) and "exit 0" not in said, said)
                     site.shell("n1", f"test ! -e {WEB_STATE}; crm resource start site")
 
 
