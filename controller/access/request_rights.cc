@@ -264,6 +264,7 @@ class RequestRules {
   }
 
   Result<void> restart(const ipc::ControlRequest& body) const {
+    if (body.resources().empty()) return need(false, "restart", "the name of a resource");
     for (const std::string& id : body.resources())
       if (!may_stop(document_, context_.permissions, id) &&
           (body.node().empty() || !may_ban(document_, context_.permissions, id, body.node())))

@@ -162,8 +162,8 @@ def restricted_view(suite):
                 expect(answer.status == 200 and not wrong, answer.text)
             steps = bob.act({"action": "restart", "resource": "app"})["transition"]
             own = [(step["action"], step["from"] or step["to"]) for step in steps if step["resource"] == "app"]
-            expect(own[0] == ("Stop", node), steps)
-            console.cluster.wait_running("app", next(step["to"] for step in steps if step["action"] == "Start"))
+            expect(own == [("Restart", node)], steps)
+            console.cluster.wait_running("app", node)
 
 
 def documented_operator(suite):

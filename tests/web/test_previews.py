@@ -41,7 +41,7 @@ def members(suite):
         with suite.step("stop, start, restart, demote and promote, with their steps in order"):
             judge.check(on("stop", "shop"), "Stop app", "Stop fs")
             judge.check(on("start", "shop"), "Start fs", "Start app")
-            judge.check(on("restart", "shop"), "Stop app", "Stop fs", "Start fs", "Start app")
+            judge.check(on("restart", "shop"), "Restart fs", "Restart app")
             judge.check(on("demote", "db"), "Stop app", "Stop fs", "Demote pg")
             judge.check(on("promote", "db"), "Promote pg", "Start fs", "Start app")
         with suite.step("a promotable clone that starts has a primary only if its agent says so"):
@@ -56,7 +56,7 @@ def members(suite):
             flag(lab, "pg", "score").unlink()
             cluster.load("n1", "location lead db role=Promoted 100: n3")
             cluster.wait_running("app", "n3", seconds=PATIENCE)
-            judge.check(on("restart", "db"), "Stop pg", "Promote pg", "Start app")
+            judge.check(on("restart", "db"), "Restart pg", "Restart app")
         with suite.step("move, ban, clear, standby and online"):
             judge.check(on("move", "shop", node="n2"), "Move fs", "Move app")
             judge.check(on("clear", "shop"), "Move fs")

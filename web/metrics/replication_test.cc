@@ -58,6 +58,7 @@ TEST_F(ReplicationShown, InTheOverviewAndTheMetrics) {
 }
 
 TEST_F(ReplicationShown, ThePreviewOfARestartDoubtsThePrimary) {
+  cluster_.name_releases();
   EXPECT_THAT(preview({{"action", "restart"}, {"resource", "db-clone"}})["assumptions"].dump(),
               testing::HasSubstr("the agent of db chooses the primary anew"));
 }
