@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/changes/patch.h"
+#include "admin/language/words.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"

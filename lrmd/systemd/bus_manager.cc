@@ -154,7 +154,7 @@ class BusUnitManager : public UnitManager {
 
   Result<std::uint32_t> enqueue(Verb verb, const std::string& unit, Ordering ordering) override {
     constexpr std::array kMethods{"StartUnit", "StopUnit", "ReloadUnit"};
-    const auto reply = call(of_manager(kMethods.at(std::to_underlying(verb))), "ss", unit.c_str(),
+    const auto reply = call(of_manager(kMethods.at(static_cast<std::size_t>(verb))), "ss", unit.c_str(),
                             ordering == Ordering::kObey ? "replace" : "ignore-dependencies");
     if (!reply) return fail(reply.error());
     const char* object = "";

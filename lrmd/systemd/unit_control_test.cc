@@ -37,7 +37,7 @@ class ScriptedManager : public UnitManager {
   Result<std::size_t> processes(const std::string&) override { return time < processes_end ? 1 : 0; }
   Result<std::uint32_t> enqueue(Verb verb, const std::string&, Ordering ordering) override {
     calls.push_back(fmt::format("{}{}",
-                                std::array{"start", "stop", "reload unit"}.at(std::to_underlying(verb)),
+                                std::array{"start", "stop", "reload unit"}.at(static_cast<std::size_t>(verb)),
                                 ordering == Ordering::kIgnore ? " unordered" : ""));
     if (refusal) return fail(*std::exchange(refusal, std::nullopt));
     if (ordering == Ordering::kObey) advance();

@@ -19,7 +19,8 @@ stop) while [ -e /run/lab/hold ]; do sleep 0.05; done; rm -f $state ;;
 monitor) [ -e $state ] || exit 7 ;;
 esac
 """
-# Its arguments are its version and its port. The version "bad" cannot start, "deaf" fails its check, and "late" ends after three seconds.
+# Its arguments are its version and its port.
+# The version "bad" cannot start, "deaf" fails its check, and "late" ends after three seconds.
 SHOP = """#!/usr/bin/python3
 import os, socket, sys, time
 version, port = sys.argv[1:]
