@@ -9,6 +9,7 @@
 #include "admin/changes/primaries.h"
 #include "admin/changes/step_order.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/restarts.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/prediction/marks.h"
@@ -50,13 +51,48 @@ void name_stop_settings(std::vector<ForecastStep>& steps, const cib::Document& a
   }
 }
 
+// A rollout restarts its other instances in later plans.
+void add_later_turns(const cib::restarts::Notes& notes, std::vector<ForecastStep>& steps) {
+  for (const cib::restarts::Rollout& rollout : notes.rollouts) {
+    const bool goes_on = rollout.state == cib::restarts::Rollout::State::kGoesOn;
+    const std::string reason =
+        goes_on ? "in its turn of the rollout" : "the rollout waits: " + rollout.reason;
+    for (const std::string& node : rollout.waiting)
+      steps.push_back({{.resource = rollout.clone,
+                        .action = "Restart",
+                        .text = fmt::format("{:<10} {}  ( {} )  {}{}", "Restart", rollout.clone, node, reason,
+                                            goes_on ? "" : " (blocked)"),
+                        .from = node,
+                        .to = node,
+                        .role = "Started",
+                        .next_role = "Started",
+                        .fence_action = "",
+                        .reason = reason,
+                        .blocked = !goes_on}});
+  }
+}
+
+// New parameters clear the failures of the old ones. What that lets start is in the plan after it.
+std::pair<pengine::Plan, cib::restarts::Notes> telling_plan(const cib::Document& document,
+                                                            const pengine::Options& options) {
+  pengine::Plan plan = pengine::admitted_plan(document, options).plan;
+  cib::restarts::Notes notes = cib::restarts::read(document).after(plan.written_notes, plan.erased_notes);
+  if (plan.decisions.empty() &&
+      std::ranges::contains(plan.graph.actions, "clear_failcount", &pengine::Action::task)) {
+    plan = pengine::admitted_plan(pengine::simulate(document, plan, *options.now).after, options).plan;
+    notes = notes.after(plan.written_notes, plan.erased_notes);
+  }
+  return {std::move(plan), std::move(notes)};
+}
+
 // The scheduler takes every fencing to succeed. This marks what would wait for one that cannot.
 std::vector<ForecastStep> feasible_steps(const cib::Document& document, const pengine::Options& options) {
-  pengine::Plan plan = pengine::admitted_plan(document, options).plan;
+  auto [plan, notes] = telling_plan(document, options);
   sort_by_turn(plan);
   std::vector<ForecastStep> steps;
   steps.reserve(plan.decisions.size());
   for (pengine::Decision& decision : plan.decisions) steps.push_back({std::move(decision)});
+  add_later_turns(notes, steps);
   pengine::SimulatedFaults faults{.go_on = true};
   for (const std::string& node : plan.fence)
     if (!pengine::FencingPaths(document, *options.now).possible(node, {})) faults.unfenceable.insert(node);

@@ -201,9 +201,7 @@ constexpr Option kResourceOptions[] = {
     {"rollout", kBoolean, "",
      "Whether a change restarts the instances of a clone one at a time; by default true with a health check "
      "or a Process"},
-    {"rollout-wait", kDuration, "",
-     "How long a new instance must work before a rollout stops the next; by default 30s, or two intervals of "
-     "a slower monitor"},
+    {"rollout-wait", kDuration, "30s", "How long a new instance must work before a rollout stops the next"},
     {"target-role", kChoiceAnyCase, "Started", "The role that the cluster keeps it in",
      "Started Stopped Promoted Unpromoted Master Slave default"},
 

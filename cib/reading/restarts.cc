@@ -91,6 +91,15 @@ Notes read(const Document& document) {
   return notes;
 }
 
+Notes Notes::after(const std::vector<std::string>& written, const std::vector<std::string>& erased) const {
+  Document document = Document::empty();
+  for (const Request& request : requests) put(document, request.xml());
+  for (const Rollout& rollout : rollouts) put(document, rollout.xml());
+  for (const std::string& id : erased) erase(document, id);
+  for (const std::string& note : written) put(document, note);
+  return read(document);
+}
+
 void put(Document& document, const std::string& xml) {
   pugi::xml_document note;
   note.load_string(xml.c_str());

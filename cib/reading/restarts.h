@@ -62,6 +62,8 @@ struct Notes {
 
   bool empty() const { return requests.empty() && rollouts.empty(); }
   const Rollout* rollout_of(std::string_view clone) const;  // Null: it has none.
+  // These notes when a plan has been stored: it erases ids, and then writes elements.
+  Notes after(const std::vector<std::string>& written, const std::vector<std::string>& erased) const;
 };
 Notes read(const Document& document);
 

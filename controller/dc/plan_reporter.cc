@@ -50,9 +50,7 @@ void store_restart_notes(const pengine::Plan& plan, const cib::Document& documen
     effects.submit(erase_notes(restarts::path_of(id)), kSubject, true);
   if (plan.written_notes.empty()) return;
   effects.submit(merge_notes(plan.written_notes), kSubject, true);
-  cib::Document written = cib::Document::empty();
-  for (const std::string& note : plan.written_notes) restarts::put(written, note);
-  for (const restarts::Rollout& rollout : restarts::read(written).rollouts)
+  for (const restarts::Rollout& rollout : restarts::Notes().after(plan.written_notes, {}).rollouts)
     if (rollout.state == restarts::Rollout::State::kHalted)
       log.about("", rollout.clone).warning("The rollout of {} has halted: {}", rollout.clone, rollout.reason);
 }

@@ -147,6 +147,11 @@ void add_monitor_options(const Configuration& config, const Call& call, Attribut
       variables[action_variable(name)] = value == "lrm://" ? kStoredCheckPassword : value;
 }
 
+Milliseconds configured_start_delay(const Configuration& config, const Call& call) {
+  const Operation* op = find_operation(config.definition(call.resource), call.name, call.interval);
+  return Milliseconds(parse_interval_ms(configured_options(config, call, op).get("start-delay"), 0));
+}
+
 bool has_default_timeout(const Configuration& config, const Call& call) {
   const Operation* op = find_operation(config.definition(call.resource), call.name, call.interval);
   return configured_options(config, call, op).get("timeout").empty();

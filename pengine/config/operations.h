@@ -37,6 +37,7 @@ Milliseconds call_timeout(const Configuration& config, const Call& call);  // Th
 void add_monitor_options(const Configuration& config, const Call& call, AttributeMap& variables);
 
 const Operation* most_frequent_monitor(const Definition& definition);  // Null: none is configured.
+Milliseconds configured_start_delay(const Configuration& config, const Call& call);
 bool has_default_timeout(const Configuration& config, const Call& call);
 // Whether the resource's start is complete only when its health check has passed.
 bool has_checked_start(const Configuration& config, ResourceId resource);

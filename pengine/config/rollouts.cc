@@ -42,17 +42,14 @@ bool rolls_out(const Configuration& config, ResourceId clone) {
 }
 
 Seconds rollout_wait(const Configuration& config, ResourceId clone) {
-  if (const std::string_view given = option_of(config, clone, "rollout-wait"); !given.empty())
-    return std::clamp(
-        std::chrono::ceil<Seconds>(Milliseconds(parse_interval_ms(given, Milliseconds(kUsualWait).count()))),
-        Seconds(0), kLongestWait);
-  // Only a monitor can tell that an instance has ceased to work, unless a program has crashed.
-  Seconds wait = kUsualWait;
+  Milliseconds wait(
+      parse_interval_ms(option_of(config, clone, "rollout-wait"), Milliseconds(kUsualWait).count()));
+  if (wait <= Milliseconds(0)) return Seconds(0);
+  // The wait ends with a run of the monitor, which may fail before its start-delay has passed.
   for (const ResourceId id : members_of(config, clone))
-    if (const Operation* monitor = most_frequent_monitor(config.definition(id));
-        monitor != nullptr && (has_check(config.definition(id)) || !is_process(config.definition(id))))
-      wait = std::max(wait, std::chrono::ceil<Seconds>(kChecksThatConfirm * monitor->interval));
-  return std::min(wait, kLongestWait);
+    if (const Operation* monitor = most_frequent_monitor(config.definition(id)))
+      wait = std::max(wait, configured_start_delay(config, {id, {}, monitor->name, monitor->interval}));
+  return std::min(std::chrono::ceil<Seconds>(wait), kLongestWait);
 }
 
 }  // namespace systole::pengine::engine

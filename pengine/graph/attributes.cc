@@ -97,6 +97,14 @@ void add_migration(const Configuration& config, const Step& step, AttributeMap& 
   if (leaving && !config[step.resource].connects) out["CRM_meta_record_pending"] = "true";
 }
 
+// The wait of a rollout lasts for at least the start-delay. A monitor with interval-origin keeps its own
+// times.
+bool has_served_delay(const Stages& stages, const Call& call) {
+  return stages.placement.renewals.checked.contains(call.resource) &&
+         !stages.transition.in_graph(stages.transition.of[call.resource].start) &&
+         configured_start_delay(stages.cluster.config, call) > Milliseconds(0);
+}
+
 // Before its probe, it is not known whether an instance is an old one.
 bool is_as_started(const Stages& stages, const Step& step) {
   const Renewals& renewals = stages.placement.renewals;
@@ -123,6 +131,7 @@ AttributeMap resource_attributes(const Stages& stages, const Step& step, const N
       if (step.expects == Role::kStopped || step.expects == Role::kPromoted)
         out["CRM_meta_op_target_rc"] =
             std::to_string(step.expects == Role::kStopped ? kNotRunningCode : kPromotedCode);
+      if (has_served_delay(stages, call)) out.erase("CRM_meta_start_delay");
       if (is_as_started(stages, step)) out[cib::restarts::kAsStarted] = "true";
       break;
     case Verb::kStart:

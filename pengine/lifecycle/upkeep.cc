@@ -1,6 +1,7 @@
 // Reloads, recurring operations and the clearing of records: they follow from what becomes of an instance.
 #include <algorithm>
 
+#include "pengine/config/operations.h"
 #include "pengine/lifecycle/parts.h"
 
 namespace systole::pengine::engine {
@@ -53,7 +54,7 @@ class UpkeepPlanner {
       if (op.role == Role::kStopped)
         watch_stopped(op);
       else if (node_)
-        watch_active(op, role, renewed);
+        watch_active(op, role, renewed || is_checked_by(op));
     }
   }
 
@@ -69,6 +70,11 @@ class UpkeepPlanner {
         !agenda_.in_graph(lifecycles_.of[connection].start))
       return false;
     return is_reachable(cluster_, placement_, lifecycles_, node);
+  }
+
+  bool is_checked_by(const Operation& op) const {
+    return placement_.renewals.checked.contains(id_) &&
+           &op == most_frequent_monitor(cluster_.config.definition(id_));
   }
 
   // Recurring operations end with the connection to their node.

@@ -98,6 +98,7 @@ struct Recurring {
   bool pending = false;  // It has not given its first result.
   bool changed = false;  // Its parameters or timeout are different now.
   bool removed = false;  // No enabled <op> has this name and interval any more.
+  std::int64_t time = 0;  // Unix seconds: when the run began that gave its last reported result.
 };
 
 // A failure that keeps the resource from a node: an exit code that a retry cannot cure.

@@ -319,7 +319,7 @@ void Recorder::enter_recurring(const Visit& visit) {
     const bool removed = !op || !op->enabled;
     observed_.resources[visit.resource].recurring.push_back(
         {visit.node, std::string(entry->operation), entry->interval, entry->call, entry->pending(),
-         !removed && change(visit, *entry) != Change::kNone, removed});
+         !removed && change(visit, *entry) != Change::kNone, removed, entry->time});
   }
 }
 

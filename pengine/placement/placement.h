@@ -101,6 +101,8 @@ struct Renewals {
   std::set<ResourceId> waiting;  // Primitives that go on as they were started, unless they are also in `now`.
   std::set<ResourceId> in_turns;  // Clones and bundles with a request or a rollout.
   std::set<ResourceId> rollouts;  // Clones.
+  std::set<ResourceId>
+      checked;  // Primitives whose most frequent monitor begins anew, so that it runs at once.
 
   bool waits(ResourceId id) const { return waiting.contains(id) && !now.contains(id); }
 };

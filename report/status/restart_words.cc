@@ -24,7 +24,8 @@ std::string state_text(const Rollout& rollout) {
     text += ". The new version runs on " + listed(rollout.renewed);
   if (rollout.waiting.empty()) return text;
   text += ". The old version still runs on " + listed(rollout.waiting);
-  if (rollout.state != Rollout::State::kGoesOn) text += ", and an instance that fails there gets the new one";
+  if (rollout.state != Rollout::State::kGoesOn)
+    text += ", and an instance that fails or restarts there gets the new one";
   return text;
 }
 

@@ -357,9 +357,8 @@ bool HealthTruth::is_true_at_rest(const cli::Finding& finding) const {
                                       .document()
                                       .section("constraints")
                                       .find_child_by_attribute("id", finding.object.c_str());
-      return move && std::ranges::any_of(bench_.workload.services, [&](const Workload::Service& service) {
-               return service.promoted > 0 &&
-                      !bench_.real().active(move.attribute("node").value(), service.id);
+      return move && std::ranges::any_of(bench_.workload.services, [&](const Workload::Service& each) {
+               return each.promoted > 0 && !bench_.real().active(move.attribute("node").value(), each.id);
              });
     }
     case Kind::kRestart:  // A rollout stays halted until a person acts.

@@ -20,7 +20,7 @@ monitor) [ -e $state ] || exit 7 ;;
 esac
 """
 # Its arguments are its version and its port.
-# The version "bad" cannot start, "deaf" fails its check, and "late" ends after three seconds.
+# The version "bad" cannot start, "deaf" fails its check, "late" ends after three seconds, and "mute" stops listening after two.
 SHOP = """#!/usr/bin/python3
 import os, socket, sys, time
 version, port = sys.argv[1:]
@@ -29,7 +29,8 @@ with open("/run/lab/events", "a") as events:
 if version == "bad" or os.path.exists("/run/lab/broken"):
     sys.exit(3)
 server = socket.create_server(("127.0.0.1", int(port)))
-if version == "deaf":
+if version in ("deaf", "mute"):
+    time.sleep(2 if version == "mute" else 0)
     server.close()
     time.sleep(600)
 if version == "late":
@@ -211,6 +212,13 @@ def rollouts(suite):
         with suite.step("the waits also fail for a version that fails its check, although it is tried again and again"):
             expect("has halted" in (said := deploy("deaf", code=1)), said)
             site.has("has halted", "crm_resource --wait", code=1)
+            site.said("crm -w configure undo; crm -w resource cleanup shops")
+            expect(len(nodes_of(events := site.take_events())) == 1 and events[-1].startswith("v2"), events)
+        with suite.step("a version that ceases to answer between two runs of its monitor reaches one instance"):
+            files.write(lab.shared("shop.crm"), shop("mute").replace("interval=1s", "interval=1h") + "\n", 0o644)
+            site.said("crm configure load update /run/lab/shop.crm")
+            site.until(lambda: "failed-checks" in site.said("cibadmin -Q"), "the check at the end of the wait")
+            time.sleep(3)
             site.said("crm -w configure undo; crm -w resource cleanup shops")
             expect(len(nodes_of(events := site.take_events())) == 1 and events[-1].startswith("v2"), events)
         with suite.step("--rolling does the same for unchanged parameters, and ends at a failure"):

@@ -1,6 +1,6 @@
 #include "admin/operations/disruption/side_effects.h"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -10,6 +10,7 @@
 #include "admin/state/service_states.h"
 #include "cib/document/member_release.h"
 #include "cib/reading/resources.h"
+#include "cib/reading/restarts.h"
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/service_review.h"
 #include "pengine/analysis/vrrp/attributes.h"
@@ -40,6 +41,7 @@ class Comparison {
     });
     effects_.needs_fencing = !first.plan.fence.empty();
     if (upheaval_ == Upheaval::kChange) add_whole_restarts(first);
+    add_overtaken_rollouts(first.plan);
     if (upheaval_ == Upheaval::kChange && is_harmless(first.plan)) return std::move(effects_);
     if (upheaval_ != Upheaval::kChange) take_activity_from_before();
     const pengine::Situation with = settled(after_), without = settled(before_);
@@ -91,6 +93,34 @@ class Comparison {
                could_roll ? ". With the meta attribute rollout=true, they restart one at a time" : "")),
            .kind = Finding::Kind::kRestart,
            .object = clone.id});
+    }
+  }
+
+  // An instance can be started only as it is configured. One that restarts with something else therefore gets
+  // the version that has halted its rollout.
+  void add_overtaken_rollouts(const pengine::Plan& plan) {
+    using cib::restarts::Rollout;
+    const cib::restarts::Notes notes = cib::restarts::read(before_),
+                               then = notes.after(plan.written_notes, plan.erased_notes);
+    for (const Rollout& rollout : notes.rollouts) {
+      const Rollout* later = then.rollout_of(rollout.clone);
+      if (rollout.state != Rollout::State::kHalted || later == nullptr || later->version != rollout.version)
+        continue;
+      Rollout::Nodes nodes;
+      for (const pengine::Decision& step : plan.decisions)
+        if (step.action == "Restart" && !step.blocked && rollout.waiting.contains(step.from) &&
+            cib::top_resource(cib::find_resource(after_, cib::without_instance(step.resource))) ==
+                cib::find_resource(after_, rollout.clone))
+          nodes.insert(step.from);
+      if (nodes.empty()) continue;
+      // The way out of a halt that may be a node's fault is to restart one instance, while another serves.
+      effects_.restarts.push_back(
+          {.grade = nodes == rollout.waiting ? Finding::Grade::kWrong : Finding::Grade::kNote,
+           .area = "resource",
+           .text = printable(fmt::format("{} will restart on {} with the version that has halted its rollout",
+                                         rollout.clone, fmt::join(nodes, ", "))),
+           .kind = Finding::Kind::kRestart,
+           .object = rollout.clone});
     }
   }
 

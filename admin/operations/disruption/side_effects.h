@@ -11,7 +11,7 @@ namespace systole::cli {
 
 struct SideEffects {
   Findings outages = {};   // Of the kinds kNotRunning, kNoPrimary and kWritesWait.
-  Findings restarts = {};  // Of clones whose instances all stop for their new parameters.
+  Findings restarts = {};  // Of clones whose instances get new parameters outside a rollout.
   std::set<std::string> fenced = {};
   bool loses_quorum = false;     // For the members that are left, if there are any.
   bool stops_something = false;  // Even if that starts again elsewhere.

@@ -7,6 +7,7 @@
 #include "admin/state/past_input.h"
 #include "admin/state/votes.h"
 #include "cib/document/saved.h"
+#include "cib/reading/resources.h"
 #include "cli/crm/commands/explain_time.h"
 #include "cli/tool/output.h"
 #include "report/cause_text.h"
@@ -14,6 +15,7 @@
 #include "report/explain_text.h"
 #include "report/explain_tree.h"
 #include "report/status/fencing_words.h"
+#include "report/status/restart_words.h"
 
 namespace systole::crm {
 
@@ -74,6 +76,24 @@ std::string explain_pending(const std::vector<cli::FenceEvent>& fencing, pugi::x
     cli::set(element, "action", event.action);
     cli::set_wait(element, event);
     cli::set(element, "reason", cli::progress_text(event));
+  }
+  return text;
+}
+
+// A plan has only the present turn of a rollout. `resource` may be empty. Adds the same to `tree`.
+std::string explain_restarts(const cib::Document& document, const std::string& resource,
+                             pugi::xml_node tree) {
+  const auto top_of = [&](const std::string& id) {
+    return cib::top_resource(cib::find_resource(document, cib::without_instance(id)));
+  };
+  std::string text;
+  for (const cli::RestartProgress& each : cli::restart_progress(document)) {
+    if (!resource.empty() && top_of(resource) != top_of(each.resource)) continue;
+    text += fmt::format("Restarts: {}.\n", each.text);
+    const pugi::xml_node element = cli::add(tree, "restart");
+    cli::set(element, "resource", each.resource);
+    cli::set(element, "text", each.text);
+    cli::set(element, "halted", each.has_halted());
   }
   return text;
 }
@@ -149,6 +169,7 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
     report::explanation_tree(*explanation, tree);
     text = report::explanation_text(*explanation);
   }
+  text.insert(0, explain_restarts(document, words.empty() ? "" : words[0], tree.first_child()));
   if (!info || !info->partial_view)
     text.insert(
         0, explain_unfenced(document, now, fencing, info.value_or(cli::ClusterInfo()), tree.first_child()));

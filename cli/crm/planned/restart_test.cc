@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "admin/changes/forecast.h"
 #include "admin/findings/holdups.h"
 #include "cib/reading/nodes.h"
 #include "cli/crm/testing/cluster_test_support.h"
@@ -249,6 +250,51 @@ TEST_F(Restarts, AnInstanceWhoseLastCheckHasFailedIsNotProven) {
   monitor = cluster_.document.root().select_node("//*[@failed-checks]").node();
   monitor.remove_attribute("failed-checks");
   EXPECT_EQ(wait(), restart_of("shop", "node2"));
+}
+
+TEST_F(Restarts, TheWaitEndsWithARunOfTheMonitor) {
+  crm("configure\ndelete shops\ncommit force\n");
+  wait();
+  configure(
+      "primitive app Dummy params fake=1 op monitor interval=1h start-delay=40s\nclone apps app meta "
+      "rollout=true");
+  wait();
+  clock_ += 100;
+  deploy("2", "app");
+  EXPECT_EQ(wait(), restart_of("app", "node1"));
+  EXPECT_THAT(wait(40), IsEmpty());
+  ++clock_;
+  const pengine::Plan check = plan();
+  ASSERT_EQ(check.graph.actions.size(), 1U);
+  EXPECT_EQ(check.graph.actions[0].task + " " + check.graph.actions[0].node, "monitor node1");
+  EXPECT_THAT(check.graph.to_xml(1), Not(HasSubstr("start_delay")));
+  failing_.push_back({"app", "monitor", "node1", 3'600'000, 1});
+  EXPECT_THAT(wait(), AllOf(Not(IsEmpty()), testing::Each(HasSubstr("node1"))));
+  EXPECT_THAT(health(), HasSubstr("has halted"));
+}
+
+TEST_F(Restarts, PreviewsAndExplanationsShowARollout) {
+  const auto preview = [&](const std::string& version) {
+    cib::Document after = cluster_.document.clone();
+    after.root().select_node("//nvpair[@name='fake']").node().attribute("value") = version.c_str();
+    return preview_text(cluster_.document, after, WallTime(Seconds(clock_)));
+  };
+  EXPECT_THAT(preview("2"), HasSubstr("shops  ( node3 )  in its turn of the rollout"));
+  start_fails_on({"node1"});
+  deploy("2");
+  wait();
+  EXPECT_THAT(crm("explain shop"), HasSubstr("the rollout of shops has halted"));
+  EXPECT_THAT(preview("1"), AllOf(testing::ContainsRegex("Start +shop.*node1"), Not(HasSubstr("node2"))));
+}
+
+TEST_F(Restarts, ARestartThatWouldSpreadAHaltedVersionIsNamed) {
+  configure("primitive base Dummy params fake=1\norder o Mandatory: base shops");
+  wait();
+  start_fails_on({"node1"});
+  deploy("2");
+  wait();
+  EXPECT_THAT(crm("resource param base set fake 2"),
+              HasSubstr("shops will restart on node2, node3 with the version that has halted its rollout"));
 }
 
 TEST_F(Restarts, AVersionThatCrashesLaterHaltsIt) {
