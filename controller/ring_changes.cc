@@ -8,6 +8,18 @@
 
 namespace systole::controller {
 using membership::RingChange;
+namespace {
+
+// The cluster goes on by the former file, but a daemon that starts reads the one on its disk.
+RingChanges::Outcome refused_reload(const Error& error) {
+  return fail(
+      error.code,
+      "{}. Unless a reload succeeds, put the former corosync.conf back on all nodes before any of them "
+      "restarts",
+      error.message);
+}
+
+}  // namespace
 
 RingChanges::RingChanges(membership::Membership& membership, Random& random, Logger log, NodeId self,
                          RingHost host, std::function<void(const membership::ClusterConfig&)> made)
@@ -32,9 +44,11 @@ void RingChanges::reload(Done done) {
   if (!possible()) return done(fail(Errc::kUnsupported, "this node cannot change its ring while it runs"));
   host_.load([this, alive = alive_.watch(), done = std::move(done)](Result<RingHost::Loaded> loaded) {
     if (!alive) return;
-    if (!loaded) return done(fail(loaded.error()));
+    if (!loaded) return done(refused_reload(loaded.error()));
     propose(RingChange::Kind::kConfiguration, std::move(loaded->digest), std::move(loaded->config.warnings),
-            [this, done](const Outcome& outcome) { outcome ? take_new_key(*outcome, done) : done(outcome); });
+            [this, done](const Outcome& outcome) {
+              outcome ? take_new_key(*outcome, done) : done(refused_reload(outcome.error()));
+            });
   });
 }
 

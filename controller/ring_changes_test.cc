@@ -62,7 +62,7 @@ TEST(RingChanges, ARefusedOneTakesNothingFromTheOneUnderWay) {
   const RingChange ours{RingChange::Kind::kConfiguration, 10, NodeId{1}, digest};
   changes.prepare(theirs);
   changes.changed(ours, fail(Errc::kUnavailable, "another is under way"));
-  EXPECT_EQ(answer, "another is under way");
+  EXPECT_TRUE(answer.starts_with("another is under way. Unless a reload succeeds, put the former")) << answer;
   changes.changed(theirs, {});
   EXPECT_EQ(made, std::vector{Milliseconds(7000)});
   EXPECT_EQ(configured, made);

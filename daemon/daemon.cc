@@ -210,6 +210,12 @@ Result<void> Daemon::start_ring() {
     auto record = membership::DeviceRecord::load(*files_, paths_.state, setup_.self, setup_.config, log);
     if (!record) return fail(record.error());
     parts.device_record = std::move(*record);
+    parts.voter_file = membership::VoterFile::load(
+        *files_, paths_.state, setup_.config,
+        {files_->status(paths_.journal()).has_value(), files_->status(paths_.cib + "/cib.xml").has_value()},
+        log);
+  } else {
+    membership::VoterFile::remove(*files_, paths_.state);
   }
   auto ring = setup_.config.provider == membership::Provider::kCorosync
                   ? membership::RingThread::create(

@@ -10,6 +10,7 @@
 #include "daemon/host.h"
 #include "membership/crypto/key.h"
 #include "membership/node/device_record.h"
+#include "membership/node/voter_file.h"
 #include "membership/totem/life.h"
 
 namespace systole::daemon {
@@ -73,6 +74,7 @@ Result<void> check_stored_formats(Files& files, const Paths& paths, NodeId self)
   if (auto journal = cib::check_journal_format(paths.journal()); !journal) return journal;
   if (auto ring = membership::RingState::check_format(files, paths.state, self); !ring) return ring;
   if (auto device = membership::DeviceRecord::check_format(files, paths.state, self); !device) return device;
+  if (auto voters = membership::VoterFile::check_format(files, paths.state); !voters) return voters;
   return controller::check_started_format(files, paths.started());
 }
 

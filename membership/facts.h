@@ -10,6 +10,7 @@
 
 #include "base/ids.h"
 #include "membership/quorum/electorate.h"
+#include "membership/quorum/voters.h"
 
 namespace systole::membership {
 
@@ -29,6 +30,7 @@ struct QuorumFacts {
   Electorates electorates;
   VotesChange votes_changed;       // The last one that it knows of; expected_votes are counted since.
   std::uint32_t listed_votes = 0;  // Those of the nodelist then; 0: not told.
+  VoterFacts voters{};
   bool operator==(const QuorumFacts&) const = default;
 };
 
@@ -36,6 +38,7 @@ struct ViewFacts {
   QuorumFacts all;                // As below: who knows best counts.
   std::vector<NodeId> left_well;  // Said goodbye since the members' last views, ascending.
   bool votes_hold = false;        // all.expected_votes do, whatever a member has expected.
+  ViewVoters voters{};
 
   // seen_all: one that has seen all is enough (its word is as good as having been there).
   void add(const QuorumFacts& one) {
@@ -45,6 +48,7 @@ struct ViewFacts {
     all.overtaken = std::max(all.overtaken, one.overtaken);
     all.last_quorate = std::max(all.last_quorate, one.last_quorate);
     all.electorates.add(one.electorates);
+    voters.add(one.voters, one.quorate);
   }
 
  private:

@@ -26,6 +26,9 @@ inline constexpr Levels kLevels{5, 6};
 
 // What members do only if all of them can. The value is the level that introduced it. A feature is removed
 // from here when kLevels.oldest has it.
-enum class Feature : std::uint8_t {};
+enum class Feature : std::uint8_t {
+  kRememberedVoters = 6,  // membership/quorum/voters.h
+  kOwedPower = 6,         // stonith/requests/owed_power.h
+};
 
 }  // namespace systole::membership

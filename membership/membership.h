@@ -200,6 +200,8 @@ struct RingStatus {
   // Why this node gets no vote of its quorum device, though its view may have it by others. Empty: all is
   // well, or there is no device.
   std::string device_problem;
+  // The view has no quorum for want of these nodes, which voted when the cluster last had it.
+  std::vector<std::string> missed_voters;
   std::uint64_t config_version = 0;  // Of the corosync.conf that this node runs with.
   // A node that runs with another one. If the version is the same, it lists other nodes.
   struct OtherConf {

@@ -9,6 +9,8 @@
 namespace systole::membership {
 namespace {
 
+constexpr std::size_t kMaxVoterName = 255;
+
 void put_type(Writer& w, FrameType type) { w.u8(static_cast<std::uint8_t>(type)); }
 
 Reader open(ByteView frame, FrameType type, bool& right) {
@@ -138,6 +140,29 @@ CommitMember get_member(Reader& r) {
   return m;
 }
 
+// It follows all that the previous release reads of a commit.
+void put_voters(Writer& w, const VoterFacts& facts) {
+  w.u32(facts.listed).u32(facts.name);
+  w.u16(static_cast<std::uint16_t>(facts.remembered ? facts.remembered->nodes.size() : 0));
+  if (!facts.remembered) return;
+  for (const Voters::Node& node : facts.remembered->nodes)
+    w.node(node.id).u32(node.votes).text(std::string_view(node.name).substr(0, kMaxVoterName));
+  w.u32(facts.remembered->device_votes).ring(facts.remembered->view).u32(facts.remembered->change);
+}
+
+VoterFacts get_voters(Reader& r) {
+  VoterFacts facts{r.u32(), r.u32(), {}};
+  Voters voters;
+  voters.nodes.resize(r.count(kMaxNodes, 12));
+  if (voters.nodes.empty()) return facts;
+  for (Voters::Node& node : voters.nodes) node = {r.node(), r.u32(), r.text(kMaxVoterName)};
+  voters.device_votes = r.u32();
+  voters.view = r.ring();
+  voters.change = r.u32();
+  facts.remembered = std::move(voters);
+  return facts;
+}
+
 void put_packet(Writer& w, RingId ring, const Packet& packet) {
   w.ring(ring);
   w.u64(packet.seq);
@@ -176,6 +201,15 @@ void CommitInfo::share_electorates() {
   Electorates all;
   for (CommitMember& member : members) all.add(std::exchange(member.quorum.electorates, {}));
   members.front().quorum.electorates = std::move(all);
+}
+
+void CommitInfo::share_voters() {
+  ViewVoters all;
+  const CommitMember* counts = nullptr;
+  for (const CommitMember& member : members)
+    if (all.add(member.quorum.voters, member.quorum.quorate)) counts = &member;
+  for (CommitMember& member : members)
+    if (&member != counts) member.quorum.voters.remembered.reset();
 }
 
 void CommitInfo::share_obligations() {
@@ -275,6 +309,7 @@ void encode(Bytes& out, const CommitReply& reply) {
   put_type(w, FrameType::kCommitReply);
   w.ring(reply.ring);
   put_member(w, reply.member);
+  put_voters(w, reply.member.quorum.voters);
 }
 
 void encode(Bytes& out, const CommitInfo& info) {
@@ -283,6 +318,7 @@ void encode(Bytes& out, const CommitInfo& info) {
   w.ring(info.ring);
   w.u16(static_cast<std::uint16_t>(info.members.size()));
   for (const CommitMember& m : info.members) put_member(w, m);
+  for (const CommitMember& m : info.members) put_voters(w, m.quorum.voters);
 }
 
 void encode(Bytes& out, const Want& want) {
@@ -425,6 +461,7 @@ std::optional<CommitReply> decode_commit_reply(ByteView frame) {
   CommitReply c;
   c.ring = r.ring();
   c.member = get_member(r);
+  if (!r.done()) c.member.quorum.voters = get_voters(r);
   return known_part(r, right, std::move(c));
 }
 
@@ -435,6 +472,8 @@ std::optional<CommitInfo> decode_commit_info(ByteView frame) {
   c.ring = r.ring();
   const std::size_t count = r.count(kMaxNodes, 65);
   for (std::size_t i = 0; i < count && r.ok(); ++i) c.members.push_back(get_member(r));
+  if (!r.done())
+    for (CommitMember& m : c.members) m.quorum.voters = get_voters(r);
   return known_part(r, right, std::move(c));
 }
 

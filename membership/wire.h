@@ -155,6 +155,7 @@ struct CommitInfo {
   // What the members know of electorates, said once for all of them: a copy of each member's would make the
   // frame too large to be sent.
   void share_electorates();
+  void share_voters();  // Likewise: only the record that counts stays.
   // Likewise what members of one old ring owe: all that counts is what they owe together.
   void share_obligations();
 };

@@ -121,6 +121,7 @@ class MembershipChecks : Checklist {
   void check_ring();
   void add_rolled_absence(const ClusterInfo::Node& node);
   void check_nodes();
+  void add_missed_voters(std::vector<std::string> absent, bool may_be_off);
   void check_quorum();
   void check_confs();
   // Corosync counts no votes for a device whose client is not running.
@@ -264,7 +265,8 @@ void MembershipChecks::check_nodes() {
             fmt::format("{} {}, and was fenced ({}) at {}", name, absence(node), printable(done->action),
                         ctime_text(done->completed)),
             done->action == "reboot" && !done->confirmed()
-                ? "wait until it has booted; if it does not join by itself, run there: crm cluster start"
+                ? "wait until it has booted, or switch it on if it stays off; if it does not join by itself, "
+                  "run there: crm cluster start"
                 : "repair it, and switch it on; crm fencing history gives the cause");
     } else if (!node.member) {
       wrong(absent, fmt::format("{} {}", name, absence(node)),
@@ -324,6 +326,24 @@ void MembershipChecks::check_device() {
   }
 }
 
+// `absent`: the nodes of corosync.conf that are not members.
+void MembershipChecks::add_missed_voters(std::vector<std::string> absent, bool may_be_off) {
+  wrong({kNoQuorum},
+        printable(
+            fmt::format("this partition has no quorum: corosync.conf lists other nodes or votes than when "
+                        "the cluster last had it, and a majority of those is needed too. It lacks {}",
+                        fmt::join(info_.missed_voters, ", "))),
+        "if the file is outdated, copy the right one to this node, and run: crm cluster restart. Otherwise "
+        "start the missing nodes");
+  if (!may_be_off) return;
+  for (const std::string& name : info_.missed_voters)
+    if (!std::ranges::contains(absent, name)) absent.push_back(name);
+  findings_.back().remedy += fmt::format(
+      "; if you have verified that they are off and will stay off: {} (it asks their power switches first)",
+      printable(pengine::start_without(absent)));
+  findings_.back().fixes = {{.kind = Fix::Kind::kStartWithout, .nodes = std::move(absent)}};
+}
+
 void MembershipChecks::check_quorum() {
   if (info_.engine && info_.engine->settings.empty()) return;  // Only Corosync knows, and it is not running.
   begin("quorum");
@@ -334,7 +354,9 @@ void MembershipChecks::check_quorum() {
   std::vector<std::string> absent;
   for (const auto& node : info_.nodes)
     if (!node.member) absent.push_back(plain_name(node.id));
-  if (!info_.quorate) {
+  if (!info_.missed_voters.empty()) {
+    add_missed_voters(std::move(absent), may_be_off && !hears_unlisted(info_));
+  } else if (!info_.quorate) {
     wrong({kNoQuorum},
           info_.waiting_for_all
               ? fmt::format("there is none yet: wait_for_all waits until all {} nodes have been seen",

@@ -100,6 +100,7 @@ ClusterInfo plain_info(const ipc::Status& s) {
   info.device_master_wins = s.device_master_wins();
   info.device_is_disk = s.device_is_disk();
   info.device_problem = s.device_problem();
+  info.missed_voters.assign_range(s.missed_voters());
   info.config_version = s.config_version();
   info.other_confs.insert(s.other_confs().begin(), s.other_confs().end());
   info.votes = s.votes();

@@ -17,6 +17,12 @@ void complete_quorum(pengine::Quorum& quorum, const ClusterInfo& info) {
     (node.member ? quorum.present : quorum.absent).push_back(node.name);
 }
 
+bool hears_unlisted(const ClusterInfo& info) {
+  return std::ranges::any_of(info.refused, [](const auto& each) {
+    return each.reason == "unlisted" || each.reason == "unknown-peer";
+  });
+}
+
 const ClusterInfo::Refused* refused_frames(const ClusterInfo& info, const ClusterInfo::Node& node) {
   constexpr std::string_view kHarmless[] = {"crossed", "has-twin", "reflected", "replay"};
   const auto latest = std::ranges::find_if(info.refused, [&](const auto& each) {

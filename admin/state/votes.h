@@ -9,6 +9,9 @@ namespace systole::cli {
 
 void complete_quorum(pengine::Quorum& quorum, const ClusterInfo& info);
 
+// Whether a host that this node's corosync.conf lacks has just sent to it. Needs `info` with the ring.
+bool hears_unlisted(const ClusterInfo& info);
+
 // These are about a node that is not a member, and need `info` with the ring.
 // Why this node takes no frames of it; null if none were refused that it needs.
 const ClusterInfo::Refused* refused_frames(const ClusterInfo& info, const ClusterInfo::Node& node);

@@ -93,6 +93,7 @@ void add_ring(ipc::Status& out, const membership::RingStatus& ring) {
     member.set_device_casts(said != ring.device.end() && said->second.casts);
   }
   out.set_device_problem(ring.device_problem);
+  for (const std::string& name : ring.missed_voters) out.add_missed_voters(name);
   out.set_config_version(ring.config_version);
   for (const auto& other : ring.other_confs)
     (*out.mutable_other_confs())[raw(other.node)] = other.config_version;

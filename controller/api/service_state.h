@@ -17,7 +17,7 @@
 #include "controller/fencing/member_poll.h"
 #include "controller/fencing/wiring_watch.h"
 #include "ipc/systole.pb.h"
-#include "pengine/rights/refusals.h"
+#include "pengine/observed/refusals.h"
 #include "pengine/rights/write_rights.h"
 
 namespace systole::controller {

@@ -125,6 +125,14 @@ void add_readings(Check::Device& device, const std::string& target, const Member
   }
 }
 
+// The cluster nodes that a check is about. One that corosync.conf lacks is checked if it is named.
+std::vector<membership::ConfiguredNode> checked_nodes(Node& node, const std::string& only) {
+  if (only.empty()) return node.config().nodes;
+  if (const auto* configured = node.config().find(only)) return {*configured};
+  if (remote_nodes(node).contains(only) || !node.fencer().registry().nodes.contains(only)) return {};
+  return {{NodeId{}, only, {}}};
+}
+
 // The levels that any node can run, in order.
 stonith::Plan levels_of_all(Node& node, const std::string& target, const std::string& action) {
   stonith::Plan all;
@@ -312,10 +320,8 @@ void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& reque
   const Milliseconds limit = request.timeout_ms() > 0 ? Milliseconds(request.timeout_ms()) : kDefaultLimit;
   const std::string action = configured_fence_action(node);
   const auto survey = std::make_shared<DeviceSurvey>(node, clock, respond);
-  for (const auto& target : node.config().nodes) {
-    if (request.target().empty() || request.target() == target.name)
-      survey->add(target.name, node.fencer().plan(target.name, action), limit, only);
-  }
+  for (const auto& target : checked_nodes(node, request.target()))
+    survey->add(target.name, node.fencer().plan(target.name, action), limit, only);
   for (const auto& [name, connected] : remote_nodes(node))
     if (request.target().empty() || request.target() == name)
       survey->add(name, node.fencer().plan(name, action), limit, only);
@@ -331,13 +337,13 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
   check.set_usual_detection_ms(check_ms(std::chrono::ceil<Milliseconds>(ring.silence_limit)));
   for (const MemberPoll::Answer& answer : answers) *check.add_members() = answer.summary;
   const std::vector<NodeLife>& members = node.view().members;
-  for (const auto& configured : node.config().nodes) {
-    if (!only.empty() && only != configured.name) continue;
+  for (const auto& configured : checked_nodes(node, only)) {
     Check::Target& target = *check.add_targets();
     target.set_node(configured.name);
     const auto member = std::ranges::find(members, configured.id, &NodeLife::node);
     target.set_member(member != members.end());
     add_levels(node, target, check.action(), answers);
+    if (configured.id == NodeId{}) continue;
     add_watchdog(node, target, target.member() ? *member : NodeLife{configured.id, {}}, check.action());
     add_forecast(node, target, configured);
     target.set_fencing_ms(check_ms(longest_by_devices(node, configured, check.action())) +

@@ -223,10 +223,11 @@ Result<void> may_change_device(const ClusterConfig& now, const ClusterConfig& ne
     return fail(Errc::kInvalidConfig,
                 "the quorum device and the nodes cannot change in one reload: change one after the other");
   if (from.name == to.name && from.votes != to.votes)
-    return fail(Errc::kInvalidConfig,
-                "the arbitrator's votes cannot change from {} to {} in one reload. Put the old corosync.conf "
-                "back before any node restarts. Then remove the arbitrator, and add it with the new votes",
-                from.votes, to.votes);
+    return fail(
+        Errc::kInvalidConfig,
+        "the arbitrator's votes cannot change from {} to {} in one reload. Remove the arbitrator, and "
+        "then add it with the new votes",
+        from.votes, to.votes);
   if (next.quorum.allow_downscale)
     return fail(
         Errc::kInvalidConfig,

@@ -74,7 +74,7 @@ TEST(CountedDevice, ReloadsThatCouldSplitTheClusterOrCostItsQuorumAreRefused) {
   EXPECT_THAT(problem(arbitrated(1, 0), arbitrated(1, 1)), HasSubstr("Add a second node first"));
   EXPECT_THAT(problem(arbitrated(2, 0), arbitrated(3, 1)), HasSubstr("one after the other"));
   EXPECT_THAT(problem(arbitrated(2, 1), arbitrated(3, 2)), HasSubstr("write  votes: 1"));
-  EXPECT_THAT(problem(arbitrated(4, 1), arbitrated(4, 3)), HasSubstr("remove the arbitrator"));
+  EXPECT_THAT(problem(arbitrated(4, 1), arbitrated(4, 3)), HasSubstr("Remove the arbitrator"));
   ClusterConfig disk = arbitrated(2, 1), stale = arbitrated(2, 1);
   disk.quorum.device.model = DeviceOptions::Model::kDisk;
   stale.quorum.expected_votes = 2;

@@ -175,6 +175,7 @@ void Reconfiguration::make_change() {
     return conclude(fail(Errc::kInvalidArgument, "another node answered in this node's name"));
   links_.apply(*change_->links);
   context_.host.apply(*change_->config);
+  context_.judge.note_reload();
   if (change_->is_step) {
     propose_next_step();
   } else {

@@ -1,5 +1,6 @@
 #include "membership/node/ring_node.h"
 
+#include <fmt/ranges.h>
 #include "base/mutation.h"
 
 namespace systole::membership {
@@ -50,13 +51,15 @@ RingNode::RingNode(Parts parts)
                  after_step();
                }),
       judge_(parts_.config, parts_.state.quorum(),
-             parts_.device_record ? std::optional(parts_.device_record->found()) : std::nullopt),
+             parts_.device_record ? std::optional(parts_.device_record->found()) : std::nullopt,
+             parts_.voter_file ? VoterMemory(self_.node, parts_.voter_file->found()) : VoterMemory()),
       ring_(ring_parameters(parts_.config), self_, parts_.state.ring_sequence(), *this,
             parts_.log.named("totem"), parts_.state.levels()),
       context_{*this, self_, parts_.ports, parts_.log, parts_.config, ring_, judge_, quorum_},
       elections_(context_, parts_.state, parts_.aside),
       device_(context_),
-      agreement_(context_, parts_.device_record, parts_.aside) {
+      agreement_(context_, parts_.device_record, parts_.aside),
+      voter_keeper_(parts_.voter_file, parts_.config, *parts_.ports.timers, parts_.aside, parts_.log) {
   tell_facts();
 }
 
@@ -168,6 +171,8 @@ void RingNode::post_step(std::function<void()> task) {
 
 void RingNode::tell_facts() {
   ring_.set_facts(judge_.facts());
+  voter_keeper_.keep(judge_.voters());
+  tell_of_missed_voters();
   // With two_node, a node that is kept out has quorum too, and may run the same services.
   ring_.set_quorate(quorum_.quorate && !quorum_.two_node);
 }
@@ -218,6 +223,7 @@ void RingNode::leave() {
   parts_.ports.timers->cancel(std::exchange(timer_, 0));
   device_.stop();
   agreement_.stop();
+  voter_keeper_.stop();
   elections_.stop();
   changes_->stop();
 }
@@ -414,6 +420,20 @@ void RingNode::tell_of_nodelist() {
       counted, own);
 }
 
+void RingNode::tell_of_missed_voters() {
+  const std::vector<std::string>& missed = judge_.missed_voters();
+  if (std::exchange(told_missed_, missed) == missed || missed.empty()) return;
+  std::set<std::string> absent(std::from_range, missed);
+  for (const ConfiguredNode& node : parts_.config.nodes)
+    if (!node.name.empty() && !std::ranges::contains(judge_.view().members, node.id, &NodeLife::node))
+      absent.insert(node.name);
+  parts_.log.warning(
+      "corosync.conf lists other nodes or votes than when the cluster last had quorum, so quorum also needs "
+      "a majority of those. It lacks {}. If the file is outdated, copy the right one here and restart the "
+      "cluster on this node. If the missing nodes are off and stay off, run: crm cluster start-without {}",
+      fmt::join(missed, ", "), fmt::join(absent, " "));
+}
+
 void RingNode::internal_message(NodeId sender, ByteView message) {
   if (device_.take_message(sender, message) || elections_.take_message(sender, message)) return;
   if (agreement_.take_message(sender, message)) return withhold_device_vote();
@@ -483,6 +503,7 @@ RingStatus RingNode::status() const {
   s.quorum = quorum_;
   s.device = judge_.device();
   s.device_problem = agreement_.problem();
+  s.missed_voters = judge_.missed_voters();
   s.counters = ring_.counters();
   s.token_rotation = ring_.rotation();
   s.worst_delay = worst_delay_;

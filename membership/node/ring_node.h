@@ -14,6 +14,7 @@
 #include "membership/node/device_vote.h"
 #include "membership/node/elections.h"
 #include "membership/node/reconfiguration.h"
+#include "membership/node/voter_file.h"
 #include "membership/quorum/quorum.h"
 #include "membership/totem/life.h"
 #include "membership/totem/silence_watch.h"
@@ -35,6 +36,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
     Lines* lines = nullptr;  // Null: there are none, and members knock.
     Reserve::Aside aside;    // Where the disk is written to; empty: on the ring's loop, which waits.
     std::optional<DeviceRecord> device_record = {};  // Without it, the device of `config` counts.
+    std::optional<VoterFile> voter_file = {};        // Without it, this node remembers no voters.
   };
   // Binds the node's links. Errors: kInvalidConfig when the node is not in the nodelist or has no address;
   // kIo when an address cannot be bound.
@@ -114,6 +116,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   void hand_over(const News& news);
   void install(const Delivered::Installed& installed);
   void tell_of_nodelist();
+  void tell_of_missed_voters();
   void internal_message(NodeId sender, ByteView message);
   void note_quorum();
 
@@ -136,6 +139,8 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   Elections elections_;
   DeviceVote device_;
   DeviceAgreement agreement_;
+  VoterKeeper voter_keeper_;
+  std::vector<std::string> told_missed_;    // QuorumJudge::missed_voters(), as the log has them.
   std::optional<Reconfiguration> changes_;  // As soon as there are links.
   Handler handler_;
   bool running_ = false;

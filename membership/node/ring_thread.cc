@@ -189,6 +189,7 @@ Result<std::unique_ptr<RingThread>> RingThread::create(Parts parts) {
       {}, parts.log, parts.config, parts.state, std::move(parts.key), std::move(parts.next_key)};
   ring.ports.random = random.get();
   ring.device_record = parts.device_record;
+  ring.voter_file = parts.voter_file;
   std::unique_ptr<Lines> lines;
   auto disk = std::make_unique<DiskThread>();
   auto thread = create(std::move(parts), [&](AsioRuntime& runtime) -> Result<std::unique_ptr<Membership>> {

@@ -12,6 +12,7 @@
 #include "base/os/asio_runtime.h"
 #include "base/os/loop_watch.h"
 #include "membership/node/ring_node.h"
+#include "membership/node/voter_file.h"
 
 namespace systole::membership {
 
@@ -31,6 +32,7 @@ class RingThread : public Membership {
     std::function<void(const std::string& why)> give_up;
     Duration patience = LoopWatch::kGiveUpAfter;  // With a thread that shall end: then `give_up`.
     std::optional<DeviceRecord> device_record = {};  // As RingNode's.
+    std::optional<VoterFile> voter_file = {};        // As RingNode's.
   };
   // Binds the links and starts the thread; frames are ignored until start(). Errors: as RingNode::create.
   static Result<std::unique_ptr<RingThread>> create(Parts parts);

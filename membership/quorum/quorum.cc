@@ -21,8 +21,8 @@ unsigned moved(unsigned votes, unsigned from, unsigned to) {
 }  // namespace
 
 QuorumJudge::QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory,
-                         const std::optional<CountedDevice>& counted)
-    : counted_(counted.value_or(device_of(config))) {
+                         const std::optional<CountedDevice>& counted, VoterMemory voters)
+    : counted_(counted.value_or(device_of(config))), voters_(std::move(voters)) {
   set_config(config);
   const QuorumOptions& q = config_.quorum;
   if (q.expected_votes_tracking || q.allow_downscale) {
@@ -41,6 +41,7 @@ QuorumJudge::QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory
 
 void QuorumJudge::set_config(const ClusterConfig& config) {
   file_ = config;
+  voters_.configure(config);
   const CountedDevice configured = device_of(config);
   count_by(configured.name == counted_.name ? configured : counted_);
 }
@@ -209,6 +210,7 @@ Quorum QuorumJudge::judge(const View& view, const ViewFacts& facts) {
   accepted_.clear();
   seen_all_ |= facts.all.seen_all;
   learn_votes(facts);
+  voters_.enter(view.id, members(), view.speaks(Feature::kRememberedVoters) ? &facts.voters : nullptr);
   left_well_.insert(facts.left_well.begin(), facts.left_well.end());
   for (const NodeLife& life : view.members) left_well_.erase(life.node);
   last_quorate_ = std::max(last_quorate_, facts.all.last_quorate);
@@ -256,7 +258,17 @@ Quorum QuorumJudge::again() {
     q.quorate = true;
     q.waiting_for_all = false;
   }
+  missed_voters_.clear();
+  if (auto lack = voters_.shortfall(q.device_casts, q.votes)) {
+    q.quorate = q.by_tie_breaker = false;
+    q.expected_votes = std::max(q.expected_votes, lack->expected);
+    q.threshold = std::max(q.threshold, lack->threshold);
+    missed_voters_ = std::move(lack->absent);
+  }
   quorate_ = q.quorate;
+  // Beside the previous release, only the sum of the votes shows that the members' files differ.
+  if (quorate_ && (view_.speaks(Feature::kRememberedVoters) || own_votes_ == listed_votes_))
+    voters_.note_quorum();
   if (quorate_) note_rival();
   q.overtaken = overtaken_;
   if (quorate_) last_quorate_ = view_.id;
@@ -296,6 +308,7 @@ Result<void> QuorumJudge::set_expected_votes(unsigned votes) {
   if (votes == 0) return fail(Errc::kInvalidArgument, "expected votes must be 1 or more");
   expected_votes_ = votes;
   listed_votes_ = own_votes_;
+  voters_.forget();
   if (electorates_.last().view.sequence != 0) {
     electorates_.seated = {view_.id, ++round_, tie_breaker_of(config_.quorum, members()), {}};
     electorates_.proposed.clear();
@@ -387,8 +400,8 @@ bool QuorumJudge::accept(NodeId member, std::uint32_t round) {
 }
 
 QuorumFacts QuorumJudge::facts() const {
-  return {seen_all_,  quorate_,     expected_votes_, last_quorate_,
-          overtaken_, electorates_, votes_changed_,  listed_votes_};
+  return {seen_all_,    quorate_,       expected_votes_, last_quorate_,  overtaken_,
+          electorates_, votes_changed_, listed_votes_,   voters_.facts()};
 }
 
 QuorumMemory QuorumJudge::memory() const {

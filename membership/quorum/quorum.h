@@ -37,11 +37,13 @@ class QuorumJudge {
  public:
   // Without `counted`, the device of `config` counts.
   explicit QuorumJudge(const ClusterConfig& config, const QuorumMemory& memory = {},
-                       const std::optional<CountedDevice>& counted = {});
+                       const std::optional<CountedDevice>& counted = {}, VoterMemory voters = {});
 
   // From now on; again() has the effect. What was learned of quorum, or set at run time, stays: expected
   // votes change by those that are added or removed.
   void set_config(const ClusterConfig& config);
+  // After set_config(), if all members have reloaded that file. again() has the effect.
+  void note_reload() { voters_.note_reload(quorate_); }
   // set_config() does not change which quorum device counts; this does. again() has the effect.
   void count_by(const CountedDevice& device);
   const CountedDevice& counted_device() const { return counted_; }
@@ -91,6 +93,9 @@ class QuorumJudge {
 
   QuorumFacts facts() const;    // For the next view.
   QuorumMemory memory() const;  // For the next life.
+  const std::optional<Voters>& voters() const { return voters_.record(); }  // Likewise.
+  // The remembered nodes for want of which the view has no quorum.
+  const std::vector<std::string>& missed_voters() const { return missed_voters_; }
   const View& view() const { return view_; }
   bool quorate() const { return quorate_; }
   // All votes that are expected are here: the absent nodes have none that count.
@@ -146,6 +151,8 @@ class QuorumJudge {
   RingId known_quorate_;         // The same before this view.
   std::uint64_t overtaken_ = 0;  // As Quorum::overtaken.
   Electorates electorates_;
+  VoterMemory voters_;
+  std::vector<std::string> missed_voters_;
   std::set<NodeId> left_well_;                 // Electors that said goodbye.
   std::uint32_t round_ = 0;                    // This view's last election.
   std::set<NodeId> accepted_;                  // By whom its proposal is.

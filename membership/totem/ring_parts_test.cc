@@ -78,10 +78,15 @@ bool may_be_longer(FrameType type) {
 TEST(Wire, TruncatedOrLengthenedFramesAreRefused) {
   for (const Bytes& frame : one_of_each()) {
     if (frame_type(frame) == FrameType::kGoodbye || frame_type(frame) == FrameType::kAside) continue;
+    // A commit of the previous release ends before the voters, which take 10 bytes for each member here.
+    const std::size_t voters = frame_type(frame) == FrameType::kCommitReply  ? 10
+                               : frame_type(frame) == FrameType::kCommitInfo ? 20
+                                                                             : 0;
     for (std::size_t i = 0; i < frame.size(); ++i) {
       if (frame_type(frame) == FrameType::kData && i >= kDataOverhead - 8)
         break;  // Its payload has any length.
-      EXPECT_EQ(decoded(ByteView(frame).first(i)), 0) << static_cast<int>(frame[0]) << " at " << i;
+      EXPECT_EQ(decoded(ByteView(frame).first(i)), i == frame.size() - voters ? 1 : 0)
+          << static_cast<int>(frame[0]) << " at " << i;
     }
     Bytes longer = frame;
     longer.push_back(0);

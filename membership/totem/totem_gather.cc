@@ -496,6 +496,7 @@ void TotemRing::on_commit_reply(NodeLife from, const CommitReply& reply) {
     CommitInfo info{commit_->id, {}};
     for (const NodeLife& life : commit_->members) info.members.push_back(commit_->replies[life.node]);
     info.share_electorates();
+    info.share_voters();
     info.share_obligations();
     enter_recovery(info);
   } else if (Ring* ring = token_ring(); ring != nullptr && ring->id == reply.ring && ring->contains(from)) {

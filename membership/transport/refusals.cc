@@ -190,7 +190,8 @@ void Refusals::add_to(RingStatus& status) const {
   const Time now = clock_.now();
   std::multimap<Time, RingStatus::Refused, std::greater<>> latest_first;
   for (const auto& [what, trouble] : troubles_) {
-    const bool absent = trouble.node && std::ranges::count(members_, *trouble.node, &NodeLife::node) == 0;
+    const bool absent = trouble.node ? std::ranges::count(members_, *trouble.node, &NodeLife::node) == 0
+                                     : what.first == "unlisted" || what.first == "unknown-peer";
     if (now - trouble.last <= (absent ? kStillKeptOut : kForgotten))
       latest_first.emplace(trouble.first, RingStatus::Refused{what.second, what.first, trouble.frames});
   }

@@ -69,6 +69,9 @@ struct ClusterInfo {
   bool device_casts = false, device_master_wins = false;
   bool device_is_disk = false;  // Only one member holds a disk's vote; an arbitrator tells all members.
   std::string device_problem;   // Why this node gets no vote of it; empty: it does, or could.
+  // There is no quorum for want of these nodes, which voted when the cluster last had it. corosync.conf may
+  // lack them.
+  std::vector<std::string> missed_voters;
   std::string cluster_name, local_node, dc, dc_version;
   std::uint32_t local_id = 0;
   std::string state;       // Of the local controller: "S_IDLE"…

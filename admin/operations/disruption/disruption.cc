@@ -12,11 +12,11 @@
 #include "admin/operations/operations.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
-#include "base/shell_quoted.h"
 #include "cib/document/values.h"
 #include "cib/reading/roll.h"
 #include "cib/rules/properties.h"
 #include "ipc/systole.pb.h"
+#include "pengine/analysis/reasons.h"
 #include "pengine/analysis/verdict/left_services.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
@@ -171,9 +171,8 @@ class DisruptionCheck {
       add(HarmGrade::kWrong, fences ? HarmKind::kUnclean : HarmKind::kRanTwice, node.name,
           fmt::format("{} was stopped in maintenance and has left services running, so {}", node.name,
                       fences ? "it will be fenced because of this" : "they can be started a second time"),
-          fmt::format("start the cluster there first, or make sure that the node is off and run: "
-                      "stonith_admin --confirm {}",
-                      shell_quoted(node.name)));
+          fmt::format("start the cluster there first, or make sure that the node is off and run: {}",
+                      pengine::start_without({node.name})));
     }
   }
 
