@@ -27,6 +27,7 @@
 #include "lrmd/agent_traces.h"
 #include "lrmd/watchdog_settings.h"
 #include "membership/corosync/corosync_access.h"
+#include "stonith/watchdog/drivers.h"
 
 namespace systole::daemon {
 namespace {
@@ -114,7 +115,8 @@ int start(const std::string& helper_program, const std::string& user) {
   std::unique_ptr<LinuxWatchdog> watchdog;  // Its opener is a fork too.
   if (!settings.device.empty()) {
     watchdog = std::make_unique<LinuxWatchdog>(
-        settings.device, settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout), reset_files);
+        stonith::watchdog_path(settings.device),
+        settings.timeout.value_or(lrmd::WatchdogSettings::kDefaultTimeout), reset_files);
   }
   auto sbd = std::make_unique<SbdHost>(std::move(*sbd_settings), reset_files);  // So are its openers.
   auto violations = open_violations(process_environment());

@@ -36,7 +36,8 @@ Result<SbdSettings> sbd_settings(const Environment& environment) {
   const std::string mode = lower_case(value("SBD_STARTMODE"));
   SbdSettings settings{split(value(kOwnSbdDisks), "; \t"), true, value("SBD_WATCHDOG_DEV"), mode == "clean"};
   if (const auto fit = check_sbd_disks(settings.disks); !fit) return wrong(fit.error().message);
-  if (!settings.watchdog.starts_with('/') || settings.watchdog == "/dev/null")
+  if (settings.watchdog.empty() || (settings.watchdog.contains('/') && !settings.watchdog.starts_with('/')) ||
+      settings.watchdog == "/dev/null")
     return wrong("SBD_WATCHDOG_DEV names no watchdog, and only that makes a fencing certain");
   if (!mode.empty() && mode != "always" && mode != "clean")
     return wrong("SBD_STARTMODE is neither always nor clean");

@@ -29,8 +29,8 @@ WatchdogSettings watchdog_settings(const Environment& environment) {
   } else if (device.empty() || device == "/dev/null") {
     settings.missing =
         "SBD_WATCHDOG_DEV names no device; set it in " SYSTOLE_ENVIRONMENT_FILE " and restart the daemon";
-  } else if (!device.starts_with('/')) {
-    settings.missing = fmt::format("SBD_WATCHDOG_DEV={} is not an absolute path", device);
+  } else if (!device.starts_with('/') && device.contains('/')) {
+    settings.missing = fmt::format("SBD_WATCHDOG_DEV={} is not an absolute path, nor a driver", device);
   } else if (!timeout.empty() && !settings.timeout) {
     settings.missing = fmt::format("SBD_WATCHDOG_TIMEOUT={} is not a number of seconds from {} to {}",
                                    timeout, kShortestWatchdogTimeout, kLongestWatchdogTimeout);

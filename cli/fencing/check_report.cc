@@ -96,7 +96,9 @@ class CheckJudge {
       if (asked_.contains(each.object))
         note(each.text,
              "the failure is cleaned up in a moment on each member that reads the device well above");
-    for (const Finding& each : shared_machine_findings(*paths_))
+    Findings wiring = shared_machine_findings(*paths_);
+    append(wiring, several_feed_findings(*paths_));
+    for (const Finding& each : wiring)
       if (std::ranges::any_of(each.fixes, [this](const Fix& fix) { return asked_.contains(fix.object); }))
         wrong(each.text, each.remedy);
   }

@@ -154,6 +154,18 @@ bool FenceHistory::clean(const std::string& target) {
   return !keys.empty();
 }
 
+bool FenceHistory::note_proof(WallTime completed, const std::string& node, const std::string& device) {
+  const auto is_meant = [&](const ipc::FenceOutcome::Miswired& each) {
+    return each.node() == node && each.device() == device;
+  };
+  std::vector<Key> keys;
+  for (const auto& [key, event] : events_)
+    if (WallTime(Duration(key.completed)) < completed && std::ranges::any_of(event.miswired(), is_meant))
+      keys.push_back(key);
+  for (const Key& key : keys) remove(key);
+  return !keys.empty();
+}
+
 bool FenceHistory::is_removed(const Key& key) const {
   return removed_.contains(key) || (removed_.size() >= kMostRemoved && key < *removed_.begin());
 }

@@ -20,10 +20,12 @@ class FenceHistory {
  public:
   static constexpr std::size_t kMostEvents = 500, kMostRemoved = 2000, kMostRewired = 200;
 
-  // These three return whether anything changed.
+  // These four return whether anything changed.
   bool add(WallTime completed, const ipc::FenceOutcome& event);
   bool withdraw(WallTime completed, const ipc::FenceOutcome& event);        // Also if it is added later.
   bool clean(const std::string& target);                                    // Empty: all.
+  // A test has shown that the device works. Removes the earlier events that keep it from the node.
+  bool note_proof(WallTime completed, const std::string& node, const std::string& device);
   std::vector<ipc::FenceOutcome> events() const;                            // Newest first.
   bool survived(WallTime completed, const ipc::FenceOutcome& event) const;  // As far as it is known here.
   std::set<std::pair<std::string, std::string>> miswired() const;           // Node and device, of all events.

@@ -34,6 +34,8 @@ ipc::FenceOutcome to_event(const stonith::Outcome& outcome) {
   event.set_completed_ms(to_ms(outcome.completed.time_since_epoch()));
   event.set_called_off(outcome.called_off);
   event.set_withdrawn(outcome.withdrawn);
+  if (std::ranges::contains(outcome.attempts, stonith::kExpiryStep, &stonith::Attempt::step))
+    add_miswired(event, outcome.request.target, std::string(stonith::kWatchdogDevice));
   // The last ones, so that ten events always fit into one message.
   constexpr std::size_t kMostAttempts = 16, kLongestReason = 500;
   const std::size_t skipped = outcome.attempts.size() - std::min(outcome.attempts.size(), kMostAttempts);
@@ -122,6 +124,10 @@ void HistoryKeeper::refresh() {
   bool changed = false;
   const std::vector<stonith::Outcome> outcomes = node_.fencer().history();
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
+    const stonith::Request& request = outcomes[i].request;
+    if (outcomes[i].succeeded && outcomes[i].device == stonith::kWatchdogDevice &&
+        request.cause.kind == FenceCause::Kind::kTest)
+      changed |= history_.note_proof(outcomes[i].completed, request.target, outcomes[i].device);
     const stonith::Outcome* success = crossed_success(outcomes, i, 2 * longest_detection(node_.config()));
     // A node that survived is rightly fenced again, and that may fail.
     if (success == nullptr || survived(*success))

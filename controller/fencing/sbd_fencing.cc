@@ -18,6 +18,8 @@ namespace {
 using stonith::sbd::Guard, stonith::sbd::Message;
 
 constexpr const char* kSbdPidFile = "/run/sbd.pid";
+// A permanent node attribute. The report says the same, but a clean stop and a cold start erase that.
+constexpr const char* kSlotsUnread = "sbd-slots-unread";
 
 // Whether an administrator may have started a service on `node` by hand, of which there is no record.
 bool is_any_service_left_alone(const cib::Document& document, LocalTime now, const std::string& node) {
@@ -47,7 +49,7 @@ bool has_recorded_services(Files& files, const Paths& paths) {
 
 SbdFencing::SbdFencing(Parts parts)
     : parts_(std::move(parts)),
-      waiter_(*parts_.ports.clock, [](const NodeLife&) {}) {  // await_reset() orders.
+      waiter_(*parts_.ports.clock, [](const stonith::ResetWaiter::Target&) {}) {  // await_reset() orders.
   if (parts_.local.guard == nullptr) return;
   has_run_services_ = parts_.local.guard->found_services();
   parts_.local.guard->on_last_chance([this, alive = alive_.watch()] {
@@ -220,10 +222,16 @@ void SbdFencing::publish_report() {
   }
   const cib::Document& document = parts_.replica->document();
   const std::string wanted = now ? cib::fencing::sbd_report_text(*now) : "";
-  if (attribute_value(document, parts_.name, cib::fencing::kSbdAttribute, false).value_or("") == wanted)
+  const std::string unread = now && now->reader == Report::Reader::kNobody ? "true" : "";
+  const bool is_reported =
+      attribute_value(document, parts_.name, cib::fencing::kSbdAttribute, false).value_or("") == wanted;
+  if (is_reported &&
+      (!quorum_.quorate || attribute_value(document, parts_.name, kSlotsUnread, true).value_or("") == unread))
     return;
-  auto op =
-      attribute_op(document, *parts_.config, parts_.name, cib::fencing::kSbdAttribute, wanted, false, true);
+  auto op = is_reported
+                ? attribute_op(document, *parts_.config, parts_.name, kSlotsUnread, unread, true, false)
+                : attribute_op(document, *parts_.config, parts_.name, cib::fencing::kSbdAttribute, wanted,
+                               false, true);
   if (!op) return;
   writing_ = true;
   op->when = parts_.ports.clock->wall();
@@ -255,7 +263,9 @@ Result<void> SbdFencing::check_order(const Order& order, const std::optional<Rep
     return fail(Errc::kCancelled, "this node has been fenced itself");
   if (order.target.size() > stonith::sbd::kLongestName)
     return fail(Errc::kInvalidArgument, "the name {} is too long for a slot", order.target);
-  if (of_target && of_target->reader == Report::Reader::kNobody)
+  if (of_target ? of_target->reader == Report::Reader::kNobody
+                : !order.target.empty() &&
+                      attribute_value(parts_.replica->document(), order.target, kSlotsUnread, true))
     return fail(Errc::kUnavailable, "neither its daemon nor sbd reads the slots of {}", order.target);
   if (fences && raw(life_of(order.target).incarnation) == 0 && !is_conclusive(*parts_.config, quorum_))
     return fail(Errc::kNoQuorum,

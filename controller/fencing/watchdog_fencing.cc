@@ -25,7 +25,9 @@ constexpr Seconds kTimeToArm{10};
 WatchdogFencing::WatchdogFencing(Parts parts)
     : parts_(std::move(parts)),
       feeder_(*parts_.ports.clock, parts_.log, parts_.local.device, parts_.self.incarnation),
-      waiter_(*parts_.ports.clock, [this](const NodeLife& target) { send(wire::Watchdog::RESET, target); }) {
+      waiter_(*parts_.ports.clock, [this](const stonith::ResetWaiter::Target& target) {
+        send(wire::Watchdog::RESET, target.life, target.is_test);
+      }) {
   parts_.bus->receive_told(Channel::kController, [this](NodeId sender, ByteView bytes) {
     wire::Message message;
     if (message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) &&
@@ -39,12 +41,11 @@ WatchdogFencing::~WatchdogFencing() {
   parts_.ports.timers->cancel(timer_);
 }
 
-void WatchdogFencing::configure() {
+void WatchdogFencing::configure(const stonith::Registry& registry) {
   const cib::Document& document = parts_.replica->document();
   asked_ = cib::fencing::asks_for_watchdog(document, parts_.local_now());
   if (!asked_) return;
-  const auto nodes = watchdog_nodes(document);
-  listed_ = !nodes || nodes->contains(parts_.name);
+  listed_ = may_use_watchdog(registry, parts_.name);
   tick_later();
 }
 
@@ -61,6 +62,7 @@ void WatchdogFencing::on_view(const membership::View& view, const membership::Qu
   std::set<NodeId> configured;
   for (const auto& node : parts_.config->nodes) configured.insert(node.id);
   contact_.set_configured(std::move(configured));
+  tester_.reset();
   contact_.on_view(view.members);
   waiter_.on_view(view.members);
   on_quorum(quorum);
@@ -74,10 +76,15 @@ void WatchdogFencing::on_quorum(const membership::Quorum& quorum) {
 }
 
 void WatchdogFencing::on_message(NodeId sender, const wire::Watchdog& message) {
-  if (NodeLife{NodeId{message.node()}, Incarnation{message.incarnation()}} != parts_.self) return;
+  const NodeLife life{NodeId{message.node()}, Incarnation{message.incarnation()}};
+  if (message.kind() == wire::Watchdog::SURVIVED && life.node == sender) waiter_.on_survival(life);
+  if (life != parts_.self) return;
   if (message.kind() == wire::Watchdog::PROBE && sender == parts_.self.node)
     on_probe(Time(Milliseconds(message.sent_ms())));
-  if (message.kind() == wire::Watchdog::RESET && feeder_.reset_node())
+  if (message.kind() != wire::Watchdog::RESET) return;
+  if (message.test())
+    tester_ = sender;
+  else if (feeder_.reset_node())
     parts_.log.critical("Node {} is fencing this node: the watchdog is no longer fed", raw(sender));
 }
 
@@ -85,12 +92,15 @@ void WatchdogFencing::on_probe(Time sent) {
   if (!contact_.proves()) return;
   feeder_.on_contact(sent);
   feeder_.step();
+  if (tester_ && feeder_.begin_test())
+    parts_.log.critical("Node {} is testing the watchdog, which is no longer fed",
+                        raw(*std::exchange(tester_, {})));
   waiter_.on_contact(sent);
   waiter_.step();
 }
 
-void WatchdogFencing::send(wire::Watchdog::Kind kind, const NodeLife& life) {
-  send_watchdog_message(*parts_.bus, kind, life, parts_.ports.clock->now());
+void WatchdogFencing::send(wire::Watchdog::Kind kind, const NodeLife& life, bool test) {
+  send_watchdog_message(*parts_.bus, kind, life, parts_.ports.clock->now(), false, test);
 }
 
 void WatchdogFencing::leave(bool active) {
@@ -117,6 +127,10 @@ void WatchdogFencing::tick_later() {
 void WatchdogFencing::tick() {
   if (joined()) read_terms();
   feeder_.step();
+  if (feeder_.failed_test()) {
+    tester_.reset();
+    send(wire::Watchdog::SURVIVED, parts_.self);
+  }
   waiter_.step();
   publish_report();
   publish_have_watchdog();
@@ -221,10 +235,16 @@ Result<stonith::ResetWaiter::Target> WatchdogFencing::target_of(const stonith::R
   if (!configured) return unreliable(configured.error().message);
   if (!excludes_others(quorum_)) return unreliable("this partition has no quorum");
   if (!parts_.replica->synced()) return unreliable("the CIB is being synchronized");
+  const bool is_test = request.cause.kind == FenceCause::Kind::kTest;
+  if (!is_test && parts_.has_failed(request.target))
+    return unreliable("it was seen not to reset the node (see crm cluster health)");
   const auto promise = promise_of(request);
   if (!promise) return unreliable(promise.error().message);
-  return stonith::ResetWaiter::Target{request.target, known_life(parts_.replica->document(), request.target),
-                                      std::max(*configured, promise->reset_within())};
+  return stonith::ResetWaiter::Target{request.target,
+                                      known_life(parts_.replica->document(), request.target),
+                                      std::max(*configured, promise->reset_within()),
+                                      {},
+                                      is_test};
 }
 
 Result<Milliseconds> WatchdogFencing::time_needed(const stonith::Request& request) const {

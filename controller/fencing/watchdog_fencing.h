@@ -39,13 +39,15 @@ class WatchdogFencing final : public stonith::Fallback {
     Bus* bus = nullptr;
     cib::Replica* replica = nullptr;
     std::function<LocalTime()> local_now;
+    std::function<bool(const std::string& node)> has_failed;  // Its watchdog was seen not to expire.
   };
   explicit WatchdogFencing(Parts parts);
   ~WatchdogFencing() override;
   WatchdogFencing(const WatchdogFencing&) = delete;
   WatchdogFencing& operator=(const WatchdogFencing&) = delete;
 
-  void configure();  // When the CIB is synced, and after each change of its configuration.
+  void configure(const stonith::Registry&
+                     registry);  // When the CIB is synced, and after each change of its configuration.
   void on_transitional(const membership::View& surviving);
   void on_view(const membership::View& view, const membership::Quorum& quorum);
   void on_quorum(const membership::Quorum& quorum);
@@ -72,7 +74,7 @@ class WatchdogFencing final : public stonith::Fallback {
   void publish_report();
   void publish_have_watchdog();
   void submit(cib::Op op);
-  void send(wire::Watchdog::Kind kind, const NodeLife& life);
+  void send(wire::Watchdog::Kind kind, const NodeLife& life, bool test = false);
   bool joined() const;
   Milliseconds pause() const;
   Result<Milliseconds> timeout() const;
@@ -90,6 +92,7 @@ class WatchdogFencing final : public stonith::Fallback {
   bool asked_ = false;    // stonith-watchdog-timeout is set.
   bool listed_ = true;    // No fence_watchdog resource leaves this node out.
   std::string unwanted_;  // Why the watchdog is asked for and not used here.
+  std::optional<NodeId> tester_;  // Who has asked for a test, which begins with the next probe.
   bool writing_ = false, left_ = false;
   Timers::Id timer_ = 0;
   Lifetime alive_;

@@ -1,10 +1,7 @@
 #include "controller/fencing/watchdog_policy.h"
 
 #include <algorithm>
-#include <sstream>
 
-#include "base/text.h"
-#include "cib/document/configuration_index.h"
 #include "cib/fencing/watchdog_timeout.h"
 #include "controller/records/properties.h"
 #include "membership/config/ambiguous_quorum.h"
@@ -19,13 +16,6 @@ const char* why_properties_rule_out_watchdog(const cib::ClusterProperties& prope
   if (properties.text("no-quorum-policy") == "ignore")
     return "with no-quorum-policy=ignore a node without quorum has to keep running";
   return nullptr;
-}
-
-std::string first_value(cib::ConfigurationIndex& index, pugi::xml_node primitive, const char* sets,
-                        const char* name) {
-  for (const auto& pair : index.pairs(primitive, sets))
-    if (pair.name == name) return std::string(pair.value);
-  return {};
 }
 
 }  // namespace
@@ -46,22 +36,14 @@ Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime n
               "stonith-watchdog-timeout is negative and SBD_WATCHDOG_TIMEOUT is not set");
 }
 
-std::optional<std::set<std::string>> watchdog_nodes(const cib::Document& document) {
-  std::optional<std::set<std::string>> nodes;
-  cib::ConfigurationIndex index(document.section("configuration"));
-  const std::string query = fmt::format(".//primitive[@type='{}']", stonith::kWatchdogAgent);
-  for (const pugi::xpath_node& found : document.section("resources").select_nodes(query.c_str())) {
-    if (!nodes) nodes.emplace();
-    if (equal_ignoring_case(first_value(index, found.node(), "meta_attributes", "target-role"), "Stopped"))
-      continue;
-    std::string list = first_value(index, found.node(), "instance_attributes", "pcmk_host_list");
-    if (list.empty()) return std::nullopt;
-    std::ranges::replace_if(
-        list, [](char c) { return c == ',' || c == ';'; }, ' ');
-    std::istringstream words(list);
-    for (std::string name; words >> name;) nodes->insert(name);
-  }
-  return nodes;
+bool may_use_watchdog(const cib::fencing::Registry& registry, const std::string& node) {
+  const auto is_watchdog = [](const auto& each) { return each.second.type == stonith::kWatchdogAgent; };
+  const auto allows = [&](const auto& each) {
+    return is_watchdog(each) && (!each.second.lists_hosts() || each.second.names_host(node));
+  };
+  return std::ranges::any_of(registry.devices, allows) ||
+         (std::ranges::none_of(registry.devices, is_watchdog) &&
+          std::ranges::none_of(registry.stopped, is_watchdog));
 }
 
 }  // namespace systole::controller

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 
 #include "base/local_time.h"
 #include "base/result.h"
 #include "cib/document.h"
+#include "cib/fencing/registry.h"
 #include "membership/config/config.h"
 
 namespace systole::controller {
@@ -19,7 +19,7 @@ Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime n
                                       const membership::ClusterConfig& config,
                                       std::optional<Seconds> local_timeout);
 
-// The nodes to which fence_watchdog resources limit it. Nothing: there is no limit.
-std::optional<std::set<std::string>> watchdog_nodes(const cib::Document& document);
+// Whether no fence_watchdog resource is configured, or one that is not stopped has the node or no host list.
+bool may_use_watchdog(const cib::fencing::Registry& registry, const std::string& node);
 
 }  // namespace systole::controller

@@ -5,13 +5,16 @@
 namespace systole::controller {
 namespace {
 
-TEST(WatchdogNodes, TheHostListMayBeInASharedSet) {
+TEST(WatchdogNodes, TheHostListMayComeFromATemplateAndASharedSet) {
   const auto document = cib::Document::parse(
       R"(<cib><configuration><resources><primitive id="ipmi" class="stonith" type="fence_ipmilan">)"
       R"(<instance_attributes id="hosts"><nvpair id="list" name="pcmk_host_list" value="n1,n2"/>)"
-      R"(</instance_attributes></primitive><primitive id="watchdog" class="stonith" type="fence_watchdog">)"
-      R"(<instance_attributes id-ref="hosts"/></primitive></resources></configuration><status/></cib>)");
-  EXPECT_EQ(watchdog_nodes(document.value()), (std::set<std::string>{"n1", "n2"}));
+      R"(</instance_attributes></primitive><template id="t" class="stonith" type="fence_watchdog">)"
+      R"(<instance_attributes id-ref="hosts"/></template><primitive id="watchdog" template="t"/>)"
+      R"(</resources></configuration><status/></cib>)");
+  const auto registry = cib::fencing::parse_registry(document.value().root());
+  EXPECT_TRUE(may_use_watchdog(registry, "n2"));
+  EXPECT_FALSE(may_use_watchdog(registry, "n3"));
 }
 
 }  // namespace

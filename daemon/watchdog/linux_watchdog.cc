@@ -87,8 +87,8 @@ bool LinuxWatchdog::drop_pretimeout() {
   return pretimeout() == Seconds();
 }
 
-void LinuxWatchdog::feed() {
-  opener_.timer().restart(std::chrono::steady_clock::now(), drivers_timeout_);
+void LinuxWatchdog::feed_for_test(Milliseconds delay) {
+  opener_.timer().restart(std::chrono::steady_clock::now() + delay, drivers_timeout_);
   ioctl_(device_.get(), WDIOC_KEEPALIVE, nullptr);
 }
 

@@ -24,7 +24,8 @@ class LinuxWatchdog final : public stonith::WatchdogDevice {
 
   Result<stonith::WatchdogTimes> arm() override;
   bool drop_pretimeout() override;
-  void feed() override;
+  void feed() override { feed_for_test({}); }
+  void feed_for_test(Milliseconds delay) override;
   Result<void> disarm() override;
   void ask_for(Seconds timeout) { timeout_ = timeout; }  // At the next arm().
   void end_host(Ending how) { opener_.end_host(how); }

@@ -7,6 +7,7 @@
 
 #include "qdevice/disk/disk_opener.h"
 #include "stonith/sbd/block_device.h"
+#include "stonith/watchdog/drivers.h"
 
 namespace systole::daemon {
 namespace {
@@ -120,7 +121,7 @@ class SbdHost::ThreadedDisk final : public stonith::sbd::Disk {
 
 SbdHost::SbdHost(lrmd::SbdSettings settings, const ResetFiles& files) : settings_(std::move(settings)) {
   if (settings_.read_by_daemon)
-    watchdog_ = std::make_unique<LinuxWatchdog>(settings_.watchdog, Seconds(), files);
+    watchdog_ = std::make_unique<LinuxWatchdog>(stonith::watchdog_path(settings_.watchdog), Seconds(), files);
   for (const std::string& path : settings_.disks) disks_.push_back(std::make_unique<ThreadedDisk>(path));
 }
 

@@ -20,7 +20,7 @@ TEST(WatchdogSettings, ThereIsADeviceOnlyIfOneIsNamedAndSbdHasNoDisk) {
   const std::vector<std::pair<lrmd::Environment, const char*>> refused{
       {{}, "names no device"},
       {{{"SBD_WATCHDOG_DEV", "/dev/null"}}, "names no device"},
-      {{{"SBD_WATCHDOG_DEV", "dog"}}, "absolute"},
+      {{{"SBD_WATCHDOG_DEV", "dev/dog"}}, "absolute"},
       {{device, {"SBD_DEVICE", "/dev/sdb"}}, "belongs to sbd"},
       {{device, {"SYSTOLE_SBD_DEVICE", "/dev/sdb"}}, "guards this node's slots"},
       {{device, {"SBD_WATCHDOG_TIMEOUT", "5x"}}, "SBD_WATCHDOG_TIMEOUT=5x"},

@@ -167,6 +167,17 @@ TEST_F(SharedDiskFencing, AMessageOnAMinorityOfTheDisksFencesNobody) {
   EXPECT_TRUE(second.succeeded) << "one disk that hangs delays nothing: " << second.reason;
 }
 
+TEST_F(SharedDiskFencing, TheMessageOfACancelledFencingResetsNobodyWhenTheDiskReturns) {
+  form(3, 1);
+  site_->disks().set_paths(holder_, Path::kFails);
+  write_order(0, holder_);
+  site_->run_for(Seconds(60));
+  site_->disks().set_paths(holder_, Path::kWorks);
+  site_->run_for(Seconds(60));
+  EXPECT_EQ(site_->resets, Names());
+  EXPECT_EQ(report(holder_).disks.at(0).state, cib::fencing::SbdDisk::State::kGood);
+}
+
 class SharedDiskNodes : public SharedDiskFencing, public testing::WithParamInterface<unsigned> {};
 INSTANTIATE_TEST_SUITE_P(Count, SharedDiskNodes, testing::Values(2U, 3U));
 

@@ -68,7 +68,10 @@ void Guard::on_contact(Time sent) {
 void Guard::on_sight(std::size_t disk, Time began, const Sight& sight) {
   if (phase_ == Phase::kDoomed || phase_ == Phase::kEnded || wipes(disk, sight)) return;
   Standing& standing = standings_[disk];
-  if (is_order(sight.mail.message)) return obey(sight.mail);
+  if (is_order(sight.mail.message)) {
+    if (!wipes_as_member(disk, sight)) obey(sight.mail);
+    return;
+  }
   if (std::exchange(standing.mail, sight.mail) != sight.mail && sight.mail.message == Message::kTest)
     parts_.log.notice("Received the message test from {} on SBD disk {}",
                       lrmd::printable(sight.mail.sender, kLongestName), slots_.path(disk));
@@ -99,6 +102,26 @@ bool Guard::wipes(std::size_t disk, const Sight& sight) {
   slots_.write(disk, sight.header.mail_at(*sight.slot), encode_mail(sight.header, {}), [this, disk] {
     if (phase_ != Phase::kWaiting) standings_[disk].trust = Trust::kWipedLate;
   });
+  return true;
+}
+
+// Clears an order that was written while this node could not read the disk. That fencing was cancelled,
+// because probes return, and a member's fencer also sends its order through the ring. A new order may be
+// overwritten, so the disk renews no lease until a probe has returned that was sent msgwait later.
+bool Guard::wipes_as_member(std::size_t disk, const Sight& sight) {
+  Standing& standing = standings_[disk];
+  const Time now = parts_.ports.clock->now();
+  if (phase_ != Phase::kGuarding || !sight.slot || !contact_ || now - *contact_ > 2 * kProbeInterval)
+    return false;
+  if (!standing.read_at || now - *standing.read_at < sight.header.msgwait) return false;
+  if (std::exchange(standing.mail, sight.mail) != sight.mail)
+    parts_.log.warning(
+        "Clearing the message {} from {} on SBD disk {}, because that fencing has been cancelled",
+        message_name(sight.mail.message), lrmd::printable(sight.mail.sender, kLongestName),
+        slots_.path(disk));
+  standing.wiped_at = Time::max();
+  slots_.write(disk, sight.header.mail_at(*sight.slot), encode_mail(sight.header, {}),
+               [this, disk] { standings_[disk].wiped_at = parts_.ports.clock->now(); });
   return true;
 }
 
@@ -148,7 +171,9 @@ bool Guard::disks_give_lease(Milliseconds hardware) const {
   if (!timeouts) return false;
   const Time oldest = parts_.ports.clock->now() - lease_time(timeouts->msgwait, hardware);
   const auto fresh = [&](std::size_t disk) {
-    return standings_[disk].read_at.value_or(Time::min()) >= oldest;
+    const Standing& standing = standings_[disk];
+    return standing.read_at.value_or(Time::min()) >= oldest &&
+           (!standing.wiped_at || (contact_ && *contact_ - timeouts->msgwait >= *standing.wiped_at));
   };
   return is_majority(count(fresh), standings_.size());
 }

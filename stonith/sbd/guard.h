@@ -73,11 +73,13 @@ class Guard {
     std::optional<Time> clear_since{};  // In probation: the end of the first such read.
     bool released = false;              // While retiring: no fencer finds the slot, and it has no order.
     Mail mail{};                        // As last logged.
+    std::optional<Time> wiped_at{};     // By wipes_as_member(). Time::max() while it writes.
   };
 
   void tick();
   void on_sight(std::size_t disk, Time began, const Sight& sight);
   bool wipes(std::size_t disk, const Sight& sight);
+  bool wipes_as_member(std::size_t disk, const Sight& sight);
   void raise_trust(std::size_t disk, const Sight& sight);
   void set_name(std::size_t disk, const Sight& sight);
   std::size_t count(const std::function<bool(std::size_t)>& wanted) const;  // Of the disks that count.

@@ -23,6 +23,8 @@ class WatchdogDevice {
   virtual Result<WatchdogTimes> arm() = 0;
   virtual bool drop_pretimeout() = 0;  // It is also a feeding. False: the driver keeps it.
   virtual void feed() = 0;
+  // A feeding after which the daemon's own reset, which backs the watchdog up, comes so much later.
+  virtual void feed_for_test(Milliseconds /*delay*/) { feed(); }
   // Error: the driver cannot be stopped (nowayout), and the timer still has to be fed.
   virtual Result<void> disarm() = 0;
 };

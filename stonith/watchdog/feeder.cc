@@ -7,6 +7,10 @@ namespace systole::stonith {
 namespace {
 
 constexpr Seconds kArmAgainAfter{5};
+// After its timeout, until a watchdog has failed its test.
+constexpr Seconds kTestTolerance{1};
+// The daemon's own reset stays within the promise, whose notice time is longer than this.
+constexpr Seconds kBackupDelay{2};
 
 double in_seconds(Milliseconds time) { return std::chrono::duration<double>(time).count(); }
 
@@ -24,7 +28,11 @@ void Feeder::set_published(bool published) {
 }
 
 void Feeder::step() {
-  if (doomed_) return;
+  if (doomed_ || (test_ends_ && clock_.now() < *test_ends_)) return;
+  if (std::exchange(test_ends_, std::nullopt)) {
+    failed_test_ = true;
+    log_.error("The watchdog has not reset this node in a test; feeding it again");
+  }
   if (!terms_) problem_.clear();
   if (!terms_ || refused_limit_ != terms_->limit) refused_limit_.reset();
   if (terms_ && !armed()) arm();
@@ -100,6 +108,15 @@ void Feeder::disarm() {
 bool Feeder::reset_node() {
   doomed_ = armed();
   return doomed_;
+}
+
+bool Feeder::begin_test() {
+  if (!armed() || doomed_ || starving_ || test_ends_ || !contact_ ||
+      clock_.now() - *contact_ > 2 * kProbeInterval)
+    return false;
+  device_->feed_for_test(kBackupDelay);
+  test_ends_ = clock_.now() + hardware_->timeout + kTestTolerance;
+  return true;
 }
 
 void Feeder::leave(bool harmless) {

@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/log.h"
 #include "base/ports.h"
@@ -35,6 +36,10 @@ class Feeder {
   void step();
   // The watchdog is never fed or disarmed again. False: it is not armed.
   bool reset_node();
+  // The watchdog is not fed for longer than its timeout, and the daemon does not reset the node in its place.
+  // If the node still runs then, feeding goes on, and failed_test() is true once. False: it is not being fed.
+  bool begin_test();
+  bool failed_test() { return std::exchange(failed_test_, false); }
   // The daemon ends. `harmless`: no resource is active here, or nobody counts on the promise any more.
   void leave(bool harmless);
 
@@ -57,11 +62,11 @@ class Feeder {
   std::optional<WatchdogTimes> hardware_;  // While armed.
   std::optional<Promise> promise_;
   std::optional<Milliseconds> binding_;  // The shortest `notice` that another node may believe.
-  std::optional<Time> contact_, published_since_;
+  std::optional<Time> contact_, published_since_, test_ends_;
   std::optional<Milliseconds> refused_limit_;  // The hardware's timeout was too long for it.
   Time next_attempt_{};
   std::string problem_;
-  bool starving_ = false, doomed_ = false, unstoppable_ = false;
+  bool starving_ = false, doomed_ = false, unstoppable_ = false, failed_test_ = false;
 };
 
 }  // namespace systole::stonith

@@ -35,14 +35,22 @@ void ResetWaiter::await(Target target, Milliseconds pause, Done done) {
 std::optional<Result<void>> ResetWaiter::verdict(const Job& job) const {
   const std::string& name = job.target.name;
   const bool present = is_member(job.target.life.node);
+  const auto still_runs = [&] {
+    return fail(Errc::kConflict, "{} was ordered to let its watchdog expire and still runs", name);
+  };
+  if (job.survived) return still_runs();
   if (job.lost && present) return fail(Errc::kCancelled, "{} has rejoined the cluster", name);
   if (!quorate_since_)
     return fail(Errc::kNoQuorum, "without quorum the watchdog of {} cannot be relied on", name);
   const Time begin = std::max(*quorate_since_, job.target.not_before);
   if (!present && contact_ && *contact_ >= begin + job.target.wait) return Result<void>();
   if (clock_.now() < job.deadline) return std::nullopt;
-  if (present) return fail(Errc::kTimeout, "{} was ordered to let its watchdog expire and still runs", name);
+  if (present) return still_runs();
   return fail(Errc::kTimeout, "the membership kept changing during the wait for the watchdog of {}", name);
+}
+
+void ResetWaiter::on_survival(const NodeLife& life) {
+  for (Job& job : jobs_) job.survived |= job.target.life == life && job.target.is_test;
 }
 
 void ResetWaiter::step() {
@@ -53,7 +61,7 @@ void ResetWaiter::step() {
       job = jobs_.erase(job);
       continue;
     }
-    if (!job->lost && !std::exchange(job->ordered, true)) order_reset_(job->target.life);
+    if (!job->lost && !std::exchange(job->ordered, true)) order_reset_(job->target);
     ++job;
   }
   for (auto& [done, result] : ended) done(std::move(result));

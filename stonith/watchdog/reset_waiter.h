@@ -23,10 +23,11 @@ class ResetWaiter {
     NodeLife life;
     Milliseconds wait{};  // At least its promise's reset_within().
     Time not_before{};    // The wait begins no earlier.
+    bool is_test = false;
   };
   using Done = std::function<void(Result<void>)>;
   // `order_reset` sends the order to a member.
-  ResetWaiter(const Clock& clock, std::function<void(const NodeLife&)> order_reset)
+  ResetWaiter(const Clock& clock, std::function<void(const Target&)> order_reset)
       : clock_(clock), order_reset_(std::move(order_reset)) {}
 
   void on_view(const std::vector<NodeLife>& members);
@@ -36,8 +37,9 @@ class ResetWaiter {
   // `pause`: ring_pause(). A member's watchdog has to expire and its loss to be noticed before the wait
   // begins.
   Milliseconds time_needed(const Target& target, Milliseconds pause) const;
-  // `done` is called from step().
+  // `done` is called from step(). Its error is kConflict if the target was seen to outlive its watchdog.
   void await(Target target, Milliseconds pause, Done done);
+  void on_survival(const NodeLife& life);  // It says so itself, after a test.
   void step();
   bool idle() const { return jobs_.empty(); }
 
@@ -46,13 +48,13 @@ class ResetWaiter {
     Target target;
     Time deadline;
     Done done;
-    bool lost = false, ordered = false;
+    bool lost = false, ordered = false, survived = false;
   };
   bool is_member(NodeId node) const;
   std::optional<Result<void>> verdict(const Job& job) const;
 
   const Clock& clock_;
-  std::function<void(const NodeLife&)> order_reset_;
+  std::function<void(const Target&)> order_reset_;
   std::vector<NodeLife> members_;
   std::optional<Time> quorate_since_;  // In this view.
   std::optional<Time> contact_;

@@ -43,6 +43,26 @@ struct DogHost : Clock, WatchdogDevice {
   bool nowayout = false, keeps_pretimeout = false;
 };
 
+TEST(WatchdogTest, FeedingGoesOnIfTheNodeOutlivesIt) {
+  DogHost host;
+  Feeder feeder{host, {}, &host, Incarnation{1}};
+  feeder.set_terms(Feeder::Terms{Seconds(10), Seconds(8)});
+  const auto run = [&](Duration span) {
+    for (const Time end = host.time + span; host.time < end; feeder.step())
+      feeder.on_contact(host.time += kProbeInterval);
+  };
+  EXPECT_FALSE(feeder.begin_test());
+  run(Seconds(2));
+  ASSERT_TRUE(feeder.begin_test());
+  run(Milliseconds(5500));
+  EXPECT_TRUE(host.was_reset());
+  EXPECT_FALSE(feeder.failed_test());
+  host.expires.reset();
+  run(Seconds(1));
+  EXPECT_TRUE(feeder.failed_test());
+  EXPECT_GT(host.expires, host.time);
+}
+
 struct FedNode {
   explicit FedNode(Milliseconds pause = Seconds(8)) { feeder.set_terms(Feeder::Terms{Seconds(10), pause}); }
   void run(Duration span, bool contact, bool published = true) {
@@ -195,7 +215,7 @@ struct WatchdogWaiter : testing::Test {
   }
   DogHost host;
   int orders = 0;
-  ResetWaiter waiter{host, [this](const NodeLife&) { ++orders; }};
+  ResetWaiter waiter{host, [this](const ResetWaiter::Target&) { ++orders; }};
   std::optional<Result<void>> result;
 };
 
@@ -229,7 +249,7 @@ TEST_F(WatchdogWaiter, AMemberThatIgnoresTheOrderIsNotFenced) {
   ask();
   run(Seconds(60));
   EXPECT_EQ(orders, 1);
-  EXPECT_EQ(result.value().error().code, Errc::kTimeout);
+  EXPECT_EQ(result.value().error().code, Errc::kConflict);
 }
 
 }  // namespace

@@ -130,6 +130,32 @@ def useless_watchdog(suite):
                 expect(lab.own_resets("n3") == earlier + 1, "something else has reset n3")
 
 
+def proof(suite):
+    def fire(name):
+        return lab.shell("n1", f"crm -F fencing check --fire {name} --level watchdog 2>&1", check=False)
+
+    with guests(suite, 3) as lab:
+        with suite.step("a watchdog that resets nothing fails its test, and its node keeps the service"):
+            lab.shell("n3", USELESS_SOFTDOG)
+            for name in lab.names:
+                lab.start_daemon(name)
+            configure(lab, "property stonith-watchdog-timeout=-1", "location on-n3 ticker 1000: n3")
+            lab.wait_armed(3)
+            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n3"], "the service runs on n3")
+            expect((done := fire("n3")).returncode != 0, done.stdout)
+            lab.expect_no_reset()
+            expect(lab.holder() == "n3", "the service has moved")
+        with suite.step("it is not relied on until a person says so"):
+            lab.wait_output("n2", "crm cluster health", lambda text: "the watchdog of n3 has not reset it" in text, "health")
+            expect(lab.shell("n2", "stonith_admin --reboot n3", check=False).returncode != 0, "n3 counts as fenced")
+            lab.expect_no_reset()
+            lab.shell("n1", "crm fencing cleanup n3")
+            lab.wait_output("n2", "crm cluster health", lambda text: "has not reset it" not in text, "the end of the finding")
+        with suite.step("a watchdog that works passes, without the daemon's own reset"):
+            expect((done := fire("n2")).returncode == 0, done.stdout)
+            expect(not lab.is_on("n2") and lab.own_resets("n2") == 0, "the watchdog has not reset n2")
+
+
 def pretimeout(suite):
     """The ring's timers and n1's timeout are those of crmsh's default profile."""
     with guests(suite, 3, timers="token: 5000\n consensus: 6000") as lab:
@@ -203,4 +229,4 @@ def shared_disk(suite):
 
 
 if __name__ == "__main__":
-    main("watchdog", watchdog, useless_watchdog, pretimeout, emulated_hardware, shared_disk)
+    main("watchdog", watchdog, useless_watchdog, proof, pretimeout, emulated_hardware, shared_disk)

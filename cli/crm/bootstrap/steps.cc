@@ -1,8 +1,11 @@
 #include "cli/crm/bootstrap/steps.h"
 
 #include <fmt/chrono.h>
+#include <map>
 
 #include "admin/session/environment_files.h"
+#include "base/paths.h"
+#include "base/text.h"
 #include "cli/crm/bootstrap/corosync_steps.h"
 #include "lrmd/sbd_settings.h"
 #include "membership/crypto/key.h"
@@ -231,11 +234,39 @@ Result<void> start_together(Operation& op, const std::vector<Machine*>& machines
   return {};
 }
 
+namespace {
+
+std::string text_on(Machine& machine, const std::string& path) {
+  return machine.host->read(path).value_or(FileContent()).value_or("");
+}
+
+// Linux ends a process only when the disk requests of all its threads have returned.
+Result<void> await_end(Operation& op, Machine& machine, std::uint32_t pid) {
+  const auto has_ended = [&]() -> Result<bool> {
+    const std::string status = text_on(machine, fmt::format("/proc/{}/status", pid));
+    return !status.starts_with("Name:\tsystoled\n") ||
+           (status.contains("State:\tZ") && status.contains("Threads:\t1\n"));
+  };
+  if (*has_ended()) return {};
+  return op.wait_for(fmt::format("the daemon on {} to end", machine.name()), Seconds(30), has_ended)
+      .transform_error([](Error error) {
+        error.message +=
+            ". It has left the cluster, but may be waiting for a disk that hangs, and no other can start";
+        return error;
+      });
+}
+
+}  // namespace
+
 Result<void> stop_together(Operation& op, const std::vector<Machine*>& machines) {
+  std::map<Machine*, std::uint32_t> pids;
+  for (Machine* machine : machines)
+    pids[machine] = leading_number<std::uint32_t>(text_on(*machine, Paths().run + "/systoled.pid"));
   if (auto asked = request_all(op, machines, ServiceAction::kStop); !asked) return asked;
   for (Machine* machine : machines) {
     auto stopped = op.wait_for(fmt::format("{} to stop its resources and leave", machine->name()), kStopLimit,
                                [&] { return is_up(*machine).transform([](bool up) { return !up; }); });
+    if (stopped && pids[machine] != 0) stopped = await_end(op, *machine, pids[machine]);
     if (!stopped) return stopped;
   }
   return {};

@@ -5,6 +5,7 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/node_names.h"
 #include "base/text.h"
+#include "cib/fencing/registry.h"
 #include "cli/crm/consent.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/support/command_options.h"
@@ -20,6 +21,7 @@ struct FencingArguments {
   bool json = false, fire = false;
   Milliseconds timeout{20000};
   std::optional<unsigned> level;  // With which --fire begins.
+  bool watchdog = false;          // --fire leaves the devices out.
 };
 
 Result<FencingArguments> fencing_arguments(const Invocation& call,
@@ -37,14 +39,17 @@ Result<FencingArguments> fencing_arguments(const Invocation& call,
   const std::string node = parsed->operands.empty() || parsed->operands[0] == "*" ? "" : parsed->operands[0];
   if (parsed->has("fire") && node.empty()) return fail(usage_error(call, "--fire needs a node"));
   const auto level = number_from<unsigned>(parsed->value("level", ""));
-  if (parsed->has("level") && (!level || !parsed->has("fire")))
-    return fail(usage_error(call, "--level takes the number of a fencing level, and needs --fire"));
-  return FencingArguments{node, wants_json(*parsed), parsed->has("fire"), *timeout, level};
+  const bool watchdog = parsed->value("level", "") == cib::fencing::kWatchdogDevice;
+  if (parsed->has("level") && ((!level && !watchdog) || !parsed->has("fire")))
+    return fail(usage_error(
+        call, "--level takes the number of a fencing level or the word watchdog, and needs --fire"));
+  return FencingArguments{node, wants_json(*parsed), parsed->has("fire"), *timeout, level, watchdog};
 }
 
 Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& session,
                                                     const ipc::FenceCheck& check,
-                                                    std::optional<unsigned> level) {
+                                                    const FencingArguments& arguments) {
+  const std::optional<unsigned> level = arguments.level;
   const std::string& node = check.targets(0).node();
   if (check.targets(0).remote())
     return fail(Errc::kUnsupported,
@@ -53,8 +58,13 @@ Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& 
     return fail(Errc::kUnavailable, "{} is not a member, so nobody would see whether it goes down", node);
   if (session.local_node() == node)
     return fail(Errc::kInvalidArgument, "This is {}: run the test on another node, which can watch it", node);
-  const auto first_level = level ? cli::level_devices(check.targets(0), *level) : std::string();
+  const auto first_level = level ? cli::level_devices(check.targets(0), *level)
+                                 : std::string(arguments.watchdog ? cib::fencing::kWatchdogDevice : "");
   if (!first_level) return fail(first_level.error());
+  if (arguments.watchdog && check.targets(0).watchdog_ms() == 0 &&
+      check.targets(0).watchdog_problem().empty())
+    return fail(Errc::kUnsupported,
+                "The cluster does not fence {} by its watchdog alone, so that cannot be tested", node);
   const std::string question = fmt::format(
       "Really {} {}? Its resources will fail over, and with swapped outlets another node loses power, "
       "possibly this one",
@@ -64,7 +74,10 @@ Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& 
     return fail(Errc::kDenied,
                 "{} was not fenced: this test really cuts its power. To consent, run `crm -F fencing check "
                 "--fire {}{}`",
-                node, node, level ? fmt::format(" --level {}", *level) : "");
+                node, node,
+                level                ? fmt::format(" --level {}", *level)
+                : arguments.watchdog ? " --level watchdog"
+                                     : "");
   // After the question, which may have taken a while.
   const auto rests = session.document().and_then([&](const cib::Document& document) {
     return cli::check_membership_rests(
@@ -97,9 +110,11 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
     shell.context().console->err("Outlets were not compared with other nodes'. For that, name no node.\n");
   if (arguments->fire) {
     shell.context().console->flush();
-    const auto fired = fire_with_consent(shell, **session, *check, arguments->level);
+    const auto fired = fire_with_consent(shell, **session, *check, *arguments);
     if (!fired) return shell.error(fired.error());
     if (!arguments->json) shell.out(cli::health_text(*fired));
+    // The test has replaced what was known of the watchdog before it.
+    if (arguments->watchdog) findings.clear();
     findings.insert(findings.end(), fired->begin(), fired->end());
   }
   if (arguments->json) shell.out(cli::check_json(*check, findings));
@@ -130,13 +145,13 @@ bool run_fencing_cleanup(Shell& shell, const Invocation& call) {
 
 constexpr Command kFencingCommands[] = {
     {.name = "check",
-     .usage = "[[--fire [--level <number>]] <node>] [--timeout <seconds>] [--output-as=text|json]",
+     .usage = "[[--fire [--level <number>|watchdog]] <node>] [--timeout <seconds>] [--output-as=text|json]",
      .brief = "which devices can fence each node, and from where",
      .help = "Every member asks every device for the power state of its nodes, for at most 20 s each. "
              "Nothing is\n"
              "switched, unless --fire is given: then the node is really fenced, to see that it and no other "
              "goes down.\n"
-             "With --level, that test begins with the level of this number.\n"
+             "With --level, that test begins with the level of this number, or uses only the watchdog.\n"
              "  check\n  check --fire node2\n  check --fire node2 --level 2",
      .run = run_fencing_check,
      .args = {Arg::kNode}},
@@ -151,7 +166,7 @@ constexpr Command kFencingCommands[] = {
      .usage = "[<node>]",
      .brief = "remove events from the history, on all nodes",
      .help = "Removes the events of one node, or all. It does not mark a node as fenced.\nDevices that these "
-             "events showed to be miswired are used again.",
+             "events showed to be miswired are used again, and so is a watchdog that has not reset its node.",
      .run = run_fencing_cleanup,
      .args = {Arg::kNode}},
 };

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "stonith/sbd/block_device.h"
 #include "stonith/sbd/layout.h"
+#include "stonith/watchdog/drivers.h"
 
 namespace systole::crm::bootstrap {
 namespace {
@@ -90,21 +91,6 @@ Result<T> about_disk(const std::string& path, Result<T> result) {
   return result;
 }
 
-// Source: the kernel's Documentation/ABI/testing/sysfs-class-watchdog. softdog has no hardware device.
-std::string watchdog_of_driver(const std::string& driver) {
-  namespace fs = std::filesystem;
-  std::error_code error;
-  for (const fs::directory_entry& entry : fs::directory_iterator("/sys/class/watchdog", error)) {
-    const bool has_hardware = fs::exists(entry.path() / "device", error);
-    const bool matches =
-        has_hardware ? fs::read_symlink(entry.path() / "device/driver/module", error).filename() == driver
-                     : driver == "softdog";
-    if (matches) return "/dev/" + entry.path().filename().string();
-  }
-  // This driver does not register in that class.
-  return driver == "ipmi_watchdog" ? "/dev/watchdog" : "";
-}
-
 }  // namespace
 
 Result<SbdDiskState> examine_sbd_disk(const std::string& path) {
@@ -126,7 +112,7 @@ Result<std::string> find_watchdog(const std::string& device_or_driver) {
     if (loaded->code != 0)
       return fail(Errc::kNotFound, "cannot load the driver {}: {}", device_or_driver,
                   trimmed(loaded->errors));
-    device = watchdog_of_driver(device_or_driver);
+    device = stonith::watchdog_of_driver(device_or_driver);
     if (device.empty()) return fail(Errc::kNotFound, "the driver {} has found no watchdog", device_or_driver);
   }
   std::error_code error;

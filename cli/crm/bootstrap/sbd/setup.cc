@@ -39,9 +39,12 @@ Milliseconds pause_of(const ConfFile& conf, std::size_t nodes) {
 }
 
 // The watchdog outlasts a pause of the host that the token is meant to outlast.
-sbd::Timeouts timeouts_for(const ConfFile& conf, std::size_t nodes) {
+sbd::Timeouts timeouts_for(Machine& machine, const ConfFile& conf, std::size_t nodes) {
   const membership::TotemOptions& totem = conf.config().totem;
-  const Seconds least = lrmd::WatchdogSettings::kDefaultTimeout;
+  // Some drivers, such as diag288_wdt, take no timeout as short as the default.
+  const Seconds usual = lrmd::WatchdogSettings::kDefaultTimeout;
+  const Seconds least =
+      std::max(usual, lrmd::watchdog_settings(environment_of(machine)).timeout.value_or(usual));
   const Seconds watchdog =
       totem.token_is_default ? least : std::max(least, std::chrono::ceil<Seconds>(totem.token));
   return {watchdog, sbd::msgwait_for(watchdog, pause_of(conf, std::max(nodes, kLeastPlannedNodes)))};
@@ -100,7 +103,7 @@ Result<bool> write_settings(Operation& op, Machine& machine, const SbdChoice& ch
     if (auto kept = install_file(op, machine, kWatchdogDriverFile, watchdog + "\n", 0644); !kept)
       return fail(kept.error());
   }
-  std::map<std::string, std::string> variables{{kWatchdogVariable, *device}};
+  std::map<std::string, std::string> variables{{kWatchdogVariable, watchdog}};
   if (!timeout.empty()) variables[kTimeoutVariable] = timeout;
   if (!choice.disks.empty()) variables[lrmd::kOwnSbdDisks] = fmt::format("{}", fmt::join(choice.disks, ";"));
   const auto text = machine.host->read(SYSTOLE_ENVIRONMENT_FILE);
@@ -178,7 +181,7 @@ Result<void> prepare_disks(Operation& op, Machine& machine, const ConfFile& conf
     }
     states.push_back(std::move(*state));
   }
-  const sbd::Timeouts timeouts = timeouts_for(conf, nodes);
+  const sbd::Timeouts timeouts = timeouts_for(machine, conf, nodes);
   for (std::size_t i = 0; i < disks.size(); ++i) {
     if (states[i].content == Content::kSbd) {
       op.info(fmt::format("{} is an SBD disk already; keeping its slots", disks[i]));

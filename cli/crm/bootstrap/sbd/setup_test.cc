@@ -34,7 +34,7 @@ TEST_F(BootstrapSbd, InitFormatsTheDisksAndJoinCopiesTheSettings) {
   site.machines["n1"].files[SYSTOLE_ENVIRONMENT_FILE] =
       "#SBD_WATCHDOG_DEV=/x\nSBD_WATCHDOG_DEV=/old\nPROXY=1\n";
   ASSERT_EQ(site.run("n1", {"init", "-y", "-s", "/dev/a;/dev/b", "-w", "softdog", "-N", "n2"}), "");
-  const std::string lines = "SBD_WATCHDOG_DEV=\"/dev/watchdog1\"\nSYSTOLE_SBD_DEVICE=\"/dev/a;/dev/b\"\n";
+  const std::string lines = "SBD_WATCHDOG_DEV=\"softdog\"\nSYSTOLE_SBD_DEVICE=\"/dev/a;/dev/b\"\n";
   EXPECT_EQ(settings("n1"), "#SBD_WATCHDOG_DEV=/x\nPROXY=1\n" + lines);
   EXPECT_EQ(settings("n2"), lines);
   EXPECT_EQ(site.machines["n2"].files["/etc/modules-load.d/systole-watchdog.conf"], "softdog\n");
