@@ -18,6 +18,15 @@ namespace systole::controller {
 namespace {
 
 constexpr const char* kFencingTimesRecord = "fencing-times";
+constexpr const char* kOwedPowerRecord = "owed-power";
+
+std::function<void(std::string)> keeper_of(const Node::Parts& parts, const Logger& log, const char* record) {
+  return [journal = parts.journal, log, record](std::string text) {
+    journal->store({{record, std::move(text)}}, [log, record](const Result<void>& stored) {
+      if (!stored) log.warning("The record {} was not stored: {}", record, stored.error().message);
+    });
+  };
+}
 
 // With two_node, both nodes together have a majority, but each keeps quorum when they lose each other.
 bool has_sole_quorum(const membership::Quorum& quorum) { return excludes_others(quorum) && !quorum.two_node; }
@@ -97,17 +106,12 @@ Node::State::State(Parts p)
                 const auto* own = parts.config.find(parts.self.node);
                 return own != nullptr && parts.lacks_carrier && parts.lacks_carrier(own->addresses);
               },
-              [this](std::string times) {
-                parts.journal->store(
-                    {{kFencingTimesRecord, std::move(times)}}, [log = log](const Result<void>& stored) {
-                      if (!stored)
-                        log.warning("The fencing times were not stored: {}", stored.error().message);
-                    });
-              },
+              keeper_of(parts, log, kFencingTimesRecord),
               [this](const stonith::Request& request) {
                 for (const auto& observer : fence_order_observers) observer(request);
               },
-              [this](const stonith::Request& request) { early_query.on_switched_off(request.life); }}),
+              [this](const stonith::Request& request) { early_query.on_switched_off(request.life); },
+              keeper_of(parts, log, kOwedPowerRecord)}),
       runner(parts.ports, log, parts.paths.started(), name, executor, runner_effects()),
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),
@@ -123,7 +127,10 @@ Node::State::State(Parts p)
               [this](const std::string& target) { return fencer.withdraw(target); },
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
       watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
-                parts.membership, &bus, &replica, [this] { return parts.local_now(); }}),
+                parts.membership, &bus, &replica, [this] { return parts.local_now(); },
+                [this](const std::string& node) {
+                  return fencer.is_miswired(node, std::string(stonith::kWatchdogDevice));
+                }}),
       sbd({parts.ports, parts.log.named("sbd"), parts.self, name, parts.sbd, &parts.config, parts.membership,
            &bus, &replica, &runner, [this] { return parts.local_now(); }, [this] { shutdown.leave(); }}),
       start_state({parts.ports, log, parts.paths, parts.config, name, parts.settings.start_state, replica,
@@ -304,7 +311,7 @@ void Node::State::leave_for_older_daemon() {
 
 void Node::State::configure_parts() {
   fencer.configure(replica.document());
-  watchdog.configure();
+  watchdog.configure(fencer.registry());
   sbd.configure(fencer.registry());
   sick.configure();
   crashes.note_running(time_to_be_fenced());
@@ -431,6 +438,7 @@ Result<void> Node::start() {
   s.forget_old_delays(0);
   s.sick.start();
   s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));
+  s.fencer.restore_owed(s.replica.loaded_record(kOwedPowerRecord));
   s.fencer.configure(s.replica.document());
   s.sbd.configure(s.fencer.registry());
   membership::Membership::Handler handler;

@@ -1,6 +1,6 @@
 compile_apart(devices/agent_test.cc)
 # What the tools need to format an SBD disk and to choose its timeouts.
-set(sbd_disk_sources sbd/block_device.cc sbd/layout.cc sbd/timing.cc watchdog/promise.cc)
+set(sbd_disk_sources sbd/block_device.cc sbd/layout.cc sbd/timing.cc watchdog/drivers.cc watchdog/promise.cc)
 component(stonith_disk SOURCES ${sbd_disk_sources} USES base)
 
 component(stonith

@@ -22,10 +22,16 @@ Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::s
       roster(context, devices.registry()),
       orders(context),
       race(context, roster, devices, times, effects.lacks_carrier),
-      returns(context, roster, orders, devices,
-              [this](Outcome failure) { context.send(Ended{origin.next_id(), std::move(failure)}); }),
+      owed(context, roster, devices,
+           {[this](const Debt& debt) { returns.resume(debt); },
+            [this](const RequestId& debt) { return returns.is_at_work(debt); }, effects.store_owed}),
+      returns(context, roster, orders, devices, owed,
+              {[this](Outcome failure) { context.send(Ended{origin.next_id(), std::move(failure)}); },
+               [this] { return origin.next_id(); }}),
       executions(context, roster, devices, returns),
-      origin({context, roster, orders, executions, devices, history, race}) {}
+      origin({context, roster, orders, executions, devices, history, race}) {
+  devices.runner().tell_logins([this](Login login) { context.send(std::move(login)); });
+}
 
 Fencer::State::~State() {
   alive.end();
@@ -51,6 +57,8 @@ void Fencer::restore(std::string_view record) {
   s.context.log.error("{}. This node takes the fencing times of the other members", loaded.error().message);
 }
 
+void Fencer::restore_owed(std::string_view record) { state_->owed.restore(record); }
+
 void Fencer::configure(const cib::Document& document) { state_->devices.configure(document); }
 
 void Fencer::set_nodes(std::set<NodeId> configured) { state_->roster.set_nodes(std::move(configured)); }
@@ -72,6 +80,7 @@ void Fencer::on_stalled(bool stalled) {
 
 void Fencer::on_left() {
   state_->returns.on_left();
+  state_->owed.on_left();
   on_quorum(false);
 }
 
@@ -83,6 +92,9 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   State& s = *state_;
   const std::vector<NodeLife> before = s.roster.view().members;
   s.roster.set_view(view, names, slept);
+  // The members that this node joins may just have tried to fence it, and it has seen none of that.
+  if (s.roster.nodes() > 2 && view.members.size() >= 2 * std::max(before.size(), 1UZ))
+    s.origin.saw_cut(s.context.name);
   for (const auto& [id, entry] : s.orders.entries()) {
     if (!cuts(entry.request.action)) continue;
     s.origin.saw_cut(entry.request.target);
@@ -94,6 +106,7 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   s.race.on_view(before.size() > 1);
   s.orders.clear();
   s.returns.on_view();
+  s.owed.on_view();
   const std::set<RequestId> spared = s.executions.on_view();
   const auto stayed = [&](const NodeLife& member) { return std::ranges::count(before, member) != 0; };
   if (!std::ranges::all_of(view.members, stayed)) {

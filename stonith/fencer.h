@@ -77,6 +77,9 @@ struct Attempt {
   bool operator==(const Attempt&) const = default;
 };
 
+// Attempt::step of a watchdog that was seen not to reset its node.
+inline constexpr std::string_view kExpiryStep = "expiry";
+
 struct Outcome {
   Request request;
   bool succeeded = false;
@@ -153,6 +156,7 @@ class Fencer {
     // This node has switched the target off or rebooted it. The outcome must still pass the ring, which waits
     // for the target if that was a member. May be empty.
     std::function<void(const Request&)> switched_off{};
+    std::function<void(std::string)> store_owed{};  // As `store`, for restore_owed().
   };
   Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects);
   ~Fencer();
@@ -160,6 +164,7 @@ class Fencer {
   // Agents inherit what `source` returns when they start, as the executor's do. Default: nothing.
   void inherit(std::function<lrmd::Environment()> source);
   void restore(std::string_view record);  // What Effects::store was last given, before the first view.
+  void restore_owed(std::string_view record);  // Likewise, of Effects::store_owed.
   // Devices and levels from the document; called after each configuration change.
   void configure(const cib::Document& document);
   // These are in corosync.conf. Until it is told, those of the CIB count, which may be more: nodes that

@@ -46,6 +46,12 @@ void Fencer::State::on(NodeId, const Waiting& waiting) {
   if (waiting.wait == Wait::kWatchdog && effects.ordered) effects.ordered(waiting.request);
 }
 
+void Fencer::State::on(NodeId sender, const Login& login) {
+  const auto device = devices.registry().devices.find(login.device);
+  if (sender != context.self.node && device != devices.registry().devices.end())
+    devices.runner().note_foreign_login(device->second, login, roster.name_of(sender));
+}
+
 void Fencer::State::on(NodeId, const Timings& timings) {
   if (times.merge(timings.entries) && effects.store) effects.store(times.text());
 }

@@ -28,6 +28,8 @@ struct Fencer::State {
   void on(NodeId, const Background& background) { history.note(background); }
   void on(NodeId sender, const Waiting& waiting);
   void on(NodeId sender, const Timings& timings);
+  void on(NodeId sender, const Debts& debts) { owed.on_message(sender, debts); }
+  void on(NodeId sender, const Login& login);
   void on(NodeId, const Unknown&) {}
   using Over = std::function<bool(const RequestId&, const Request&, bool merged)>;
   void finish(const RequestId& ender, const Outcome& outcome, const Over& over);
@@ -41,6 +43,7 @@ struct Fencer::State {
   DeviceTimes times;
   OpenOrders orders;
   Race race;
+  OwedPower owed;
   PowerReturns returns;
   Executions executions;
   Origin origin;

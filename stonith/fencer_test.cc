@@ -274,9 +274,9 @@ TEST(Fencer, AnAnswerAfterTheTimeoutNeverCounts) {
 }
 
 TEST(Fencer, AFailingActionIsTriedAgainAsOftenAsConfigured) {
-  TestCluster c(2, device("pdu", {{"pcmk_off_retries", "3"}}));
+  TestCluster c(3, device("pdu", {{"pcmk_off_retries", "3"}}));
   c.plant.devices["pdu"].fails = 3;
-  c.view({1});
+  c.view({1, 3});
   c.fence(1, c.request("n2"));
   c.time.run(Seconds(10));
   ASSERT_EQ(c.answers.size(), 1U);

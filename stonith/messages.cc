@@ -91,7 +91,15 @@ Ended ended(Reader& r) {
 // Extension: a message that every version reads without complaint, so that it needs no protocol level. It has
 // the form of an Order for no view, with its kind as the attempt and its bytes as the earlier failures.
 // Release 0.3.0 still sends the kind 2, which nobody reads.
-enum Extension : std::uint32_t { kNoExtension, kDetails, kWaiting = 3, kTimings, kBackground };
+enum Extension : std::uint32_t {
+  kNoExtension,
+  kDetails,
+  kWaiting = 3,
+  kTimings,
+  kBackground,
+  kDebts,
+  kLogin
+};
 constexpr std::size_t kMostExtension = 60 * kMostText;
 
 Order extension(Extension kind, const Bytes& payload) {
@@ -159,6 +167,29 @@ Background background(Reader& r) {
           r.done() ? std::string() : text(r)};
 }
 
+Bytes debt_bytes(const Debt& debt) {
+  Writer w;
+  put(w, debt.id);
+  for (const std::string* name : {&debt.target, &debt.device, &debt.origin}) w.text(beginning(*name, 255));
+  w.life(debt.life);
+  for (const Milliseconds time : {debt.timeout, debt.age}) w.i64(std::min(time.count(), kMostMilliseconds));
+  return w.u8(debt.only_feed ? 1 : 0).u8(static_cast<std::uint8_t>(debt.state)).take();
+}
+
+Debts debts(Reader& r) {
+  Debts out{r.ring(), {}, {}};
+  for (std::size_t n = r.count32(kMostDebts); n > 0 && r.ok(); --n) {
+    std::string target = text(r);
+    out.kept_off.emplace_back(std::move(target), span(r));
+  }
+  while (r.ok() && !r.done()) {
+    out.debts.push_back({request_id(r), text(r), text(r), text(r), r.life(), span(r), span(r), r.boolean(),
+                         static_cast<Debt::State>(r.u8())});
+    if (out.debts.back().state > Debt::State::kClaimed) r.refuse();
+  }
+  return out;
+}
+
 Message order_or_extension(Reader& outer) {
   Order read = order(outer);
   if (read.view != RingId{} || !read.request.action.empty()) return read;
@@ -170,6 +201,8 @@ Message order_or_extension(Reader& outer) {
   if (read.attempt == kWaiting) message = waiting(r);
   if (read.attempt == kTimings) message = timings(r);
   if (read.attempt == kBackground) message = background(r);
+  if (read.attempt == kDebts) message = debts(r);
+  if (read.attempt == kLogin) message = Login{text(r), text(r), r.u64(), r.boolean(), text(r)};
   if (!r.ok()) outer.refuse();
   return message;
 }
@@ -215,6 +248,27 @@ struct Encoder {
     payload.u8(m.withdrawn ? 1 : 0);
     if (!m.first_level.empty()) put(payload, m.first_level);
     (*this)(extension(kBackground, payload.take()));
+  }
+  // The decisions come first, because a debt that is left out only stays unpaid.
+  void operator()(const Debts& m) const {
+    Bytes payload;
+    Writer out(payload);
+    const std::size_t count = std::min(m.kept_off.size(), kMostDebts);
+    out.ring(m.view).u32(static_cast<std::uint32_t>(count));
+    for (const auto& [target, age] : std::span(m.kept_off).first(count))
+      out.text(beginning(target, 200)).i64(std::min(age.count(), kMostMilliseconds));
+    for (const Debt& debt : m.debts)
+      if (const Bytes bytes = debt_bytes(debt); payload.size() + bytes.size() <= kMostExtension)
+        out.bytes(bytes);
+    (*this)(extension(kDebts, payload));
+  }
+  void operator()(const Login& m) const {
+    Writer payload;
+    put(payload, m.device);
+    put(payload, m.place);
+    payload.u64(m.parameters).u8(m.refused ? 1 : 0);
+    put(payload, m.words);
+    (*this)(extension(kLogin, payload.take()));
   }
   void operator()(const Unknown&) const { (*this)(extension(kNoExtension, {})); }
   void operator()(const Order& m) const {

@@ -90,15 +90,42 @@ struct Background {
   std::string first_level{};  // Request::first_level
   bool operator==(const Background&) const = default;
 };
+// A device has switched a node off for a reboot, and is to switch it on again.
+struct Debt {
+  // The last two say that it is open, and that the sender pays it, or would if no other member does.
+  enum class State : std::uint8_t { kClosed, kOpen, kAtWork, kClaimed };
+  RequestId id;  // Its own.
+  std::string target{}, device{};
+  std::string origin{};  // Request::origin
+  NodeLife life{};       // Request::life
+  Milliseconds timeout{0}, age{0};
+  bool only_feed = false;  // The node cannot run while the device is off.
+  State state = State::kOpen;
+};
+// See requests/owed_power.h. Older versions ignore it.
+struct Debts {
+  RingId view;
+  std::vector<Debt> debts;
+  std::vector<std::pair<std::string, Milliseconds>> kept_off;  // A node, and how long ago that was decided.
+};
+// A device has refused the sender's login, or has accepted it after a refusal. Older versions ignore it.
+struct Login {
+  std::string device;
+  std::string place;             // The node, if the device stands for a BMC for each.
+  std::uint64_t parameters = 0;  // A digest.
+  bool refused = false;
+  std::string words{};
+};
 // An extension of a newer version.
 struct Unknown {};
 using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, Waiting, Timings,
-                             Background, Unknown>;
+                             Background, Debts, Login, Unknown>;
 
 constexpr std::size_t kMostAttempts = 32;  // Of one outcome.
 
 constexpr std::size_t kMostHistory = 500;
 constexpr std::size_t kMostTimings = 100;
+constexpr std::size_t kMostDebts = 256;
 
 // The request that a message is about. Null for the kinds that have none, or several.
 struct Subject {

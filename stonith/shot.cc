@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "base/mutation.h"
+#include "stonith/power/switches.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {
@@ -242,14 +243,17 @@ void Shot::succeed() {
   give_back();
 }
 
+bool Shot::is_only_feed(const std::string& device) const {
+  return std::ranges::none_of(levels_, [&](const Level& level) {
+    return level.devices.size() > 1 && std::ranges::contains(level.devices, device);
+  });
+}
+
 // The node is off, and everybody knows, or it was not to be. Now power again, for a reboot.
 void Shot::give_back(const std::function<void()>& done) {
   const auto left = std::make_shared<std::size_t>(to_give_back_.size());
   for (const std::string& id : std::exchange(to_give_back_, {})) {
-    const bool only_feed = std::ranges::none_of(levels_, [&](const Level& level) {
-      return level.devices.size() > 1 && std::ranges::count(level.devices, id) != 0;
-    });
-    world_.give_back(registry_.devices.at(id), only_feed, [left, done] {
+    world_.give_back(registry_.devices.at(id), is_only_feed(id), [left, done] {
       if (--*left == 0 && done) done();
     });
   }
@@ -346,7 +350,8 @@ void Shot::run(const Device& device, DeviceRunner::Done done) {
       [self = shared_from_this(), done = std::move(done)](const DeviceRunner::Answer& answer) {
         self->running_ = 0;
         if (self->phase_ != Phase::kOver) done(answer);
-      });
+      },
+      world_.turns);
 }
 
 void Shot::act(const Device& device, unsigned tries_left, Next next) {
@@ -359,19 +364,25 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
   orders_ = device_ + 1 == levels_[level_].devices.size() ? Orders::kWholeLevel : Orders::kSome;
   measured_from_ = world_.ports.clock->now() + step_of(device).agent_delay;
   // From now on it may be off, whatever becomes of the agent.
-  if (step_ == "off" && step_of(device).powers_on) to_give_back_.insert(device.id);
+  if (step_ == "off" && step_of(device).powers_on && to_give_back_.insert(device.id).second)
+    world_.owe(device, is_only_feed(device.id));
   run(device, [this, &device, tries_left, next](const DeviceRunner::Answer& answer) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     unclear_.erase(device.id);
     if (!exited) unclear_.insert(device.id);
-    const bool repeats =
-        tries_left > 0 && worth_repeating(device, answer, measured_from_, has_own_retries(device));
+    const Time now = world_.ports.clock->now(), again = world_.turns.next(now + kRetryPause);
+    const bool waits_for_turn = again > now + kRetryPause;
+    const bool next_level_is_sooner =
+        waits_for_turn && level_ + 1 < levels_.size() && !has_own_retries(device);
+    const bool repeats = tries_left > 0 && !next_level_is_sooner &&
+                         again + (waits_for_turn ? kLeastPluginTime : Milliseconds(0)) < step_end_ &&
+                         worth_repeating(device, answer, measured_from_, has_own_retries(device));
     measure();
     if (!answer.succeeded()) {
       took_.reset();
       if (exited) to_give_back_.erase(device.id);
-      if (!repeats) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(device, answer)));
-      return after(kRetryPause, [this, &device, tries_left, next] { act(device, tries_left - 1, next); });
+      if (!repeats) return report_refusal(device, answer, next);
+      return after(again - now, [this, &device, tries_left, next] { act(device, tries_left - 1, next); });
     }
     // A node that can still report its own reboot has not been rebooted.
     if (step_ == "reboot" && request_.target == world_.self) {
@@ -384,6 +395,22 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     begin_step("status", step.status_timeout);
     read_back(device, kReadBacks, next);
   });
+}
+
+// When no level is left, a person is about to be asked whether the node is off. The device may know better.
+void Shot::report_refusal(const Device& device, const DeviceRunner::Answer& answer, Next next) {
+  const std::string why = fmt::format("{} {}{}", step_, answer.words, advice(device, answer));
+  if (!cuts_power() || level_ + 1 < levels_.size() || answer.kind != DeviceRunner::Answer::Kind::kExited ||
+      answer.login_refused || !reads_power(device, world_.runner->known_facts(device)))
+    return next(false, why);
+  running_ = world_.runner->query(
+      device, "status", request_.target, kReadingAfterRefusal,
+      [self = shared_from_this(), why, next = std::move(next)](const DeviceRunner::Answer& reading) {
+        self->running_ = 0;
+        if (self->phase_ == Phase::kOver) return;
+        next(false,
+             reading.succeeded() ? fmt::format("{}; it reads {} as on", why, self->request_.target) : why);
+      });
 }
 
 // A device that has stopped answering with its host would use up its timeout, or ipmitool's half minute.

@@ -39,10 +39,12 @@ class Shot : public std::enable_shared_from_this<Shot> {
     // Whether others decide by now, who may be cutting this power themselves.
     std::function<bool()> outvoted;
     std::function<void(const std::string& device, Milliseconds)> delayed;  // A delay begins.
+    std::function<void(const Device&, bool only_feed)> owe;                // PowerReturns::promise().
     // PowerReturns::begin(). It may be called after the result.
     std::function<void(const Device&, bool only_feed, std::function<void()> tried)> give_back;
     bool device_delays = true;  // False: those of the first level have passed already, the agents' own too.
     Milliseconds patience = kPatience;  // With a device that has fallen silent, if another level follows.
+    FenceTurns turns{};                 // When an order may be repeated.
   };
   Shot(World world, Registry registry, Lists lists, Request request, std::function<void(Result)> done);
 
@@ -66,6 +68,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
   static constexpr Seconds kSilence{5};       // An agent that fails after so long has probably had no answer.
   // Our own plugins use up nearly all their time themselves. Another call needs more than they leave.
   static constexpr Milliseconds kLeastPluginTime{1500};
+  static constexpr Seconds kReadingAfterRefusal{3};
   static constexpr int kReadBacks = 3;
 
  private:
@@ -93,6 +96,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void level_failed(const std::string& device, const std::string& why);
   void succeed();
   void fail();
+  bool is_only_feed(const std::string& device) const;
   bool may_give_back();
   void leave_unclear();
   void finish(Result result);
@@ -104,6 +108,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void ask_for_host(const Device& device, unsigned tries_left, Next next);
   void wait_delay(const Device& device, Next next);
   void act(const Device& device, unsigned tries_left, Next next);
+  void report_refusal(const Device& device, const DeviceRunner::Answer& answer, Next next);
   void read_back(const Device& device, int checks_left, Next next);
   void begin_step(const std::string& action, Milliseconds timeout);
   void run(const Device& device, DeviceRunner::Done done);

@@ -5,24 +5,27 @@
  * seconds from the moment at which the first of the nodes notices the loss. The other notices it up to a second later;
  * that second includes the time that a prompt request takes.
  * One node may stand still across the loss, either may ask late or lack a carrier, and one may have given an order
- * while both were members. A device acts up to 4 s after its order, and nobody can take an order back.
+ * while both were members. If neither stands still, the devices may refuse each node's first orders.
+ * A device acts up to 4 s after its order, and nobody can take an order back.
  *
  * Each rule can be left out, and the check must then find a violation (tests/models.py):
  *   NO_LEAD      the second node does not wait
  *   NO_YIELD     a first node that stood still goes at once
  *   NO_STARTS    a node that asks late goes at once, and not at its next start
  *   NO_EXPOSURE  a node does not wait for an order that the other gave while both were members
+ *   ANY_REPEAT   a refused order is repeated at any time, and not at the node's next start
  */
 #define HEAD_START 5
 #define PERIOD (2 * HEAD_START)
 #define DEVICE 4
 #define NEVER 99
-#define END 60
+#define END 70
 
 bool power[2];
 byte noticed[2]; /* When its view without the other came. */
 byte orders[2];  /* When it gives its order, if it has power then. */
 byte acts[2];    /* When its order cuts the other's power. */
+byte refusals[2]; /* How many more of its orders the device refuses. */
 byte now, n, pause, late, earliest, time;
 byte sleeper, early; /* Who stood still, and who has an order under way; 2: neither. */
 bool unplugged;
@@ -81,7 +84,14 @@ active proctype world() {
   :: early < 2 -> select (time : 0 .. DEVICE); acts[early] = time; orders[early] = NEVER
   :: else
   fi;
-  d_step { sleeper = 0; early = 0; time = 0; noticed[0] = 0; noticed[1] = 0 }
+  for (n : 0 .. 1) {
+    if
+    :: sleeper == 2 -> select (time : 0 .. 2); refusals[n] = time
+    :: else
+    fi
+  }
+  time = 0;
+  d_step { sleeper = 0; early = 0; noticed[0] = 0; noticed[1] = 0 }
   for (now : 0 .. END) {
     /* What acts in this second does so before the orders of this second are given. */
     d_step {
@@ -90,7 +100,14 @@ active proctype world() {
     }
     for (n : 0 .. 1) {
       if
-      :: power[n] && orders[n] == now -> select (time : 1 .. DEVICE); acts[n] = now + time; time = 0
+      :: power[n] && orders[n] == now && refusals[n] > 0 ->
+        refusals[n]--;
+#ifdef ANY_REPEAT
+        select (time : 1 .. PERIOD); orders[n] = now + time; time = 0
+#else
+        orders[n] = now + PERIOD
+#endif
+      :: power[n] && orders[n] == now && refusals[n] == 0 -> select (time : 1 .. DEVICE); acts[n] = now + time; time = 0
       :: else
       fi
     }

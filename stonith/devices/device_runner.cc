@@ -1,5 +1,6 @@
 #include "stonith/devices/device_runner.h"
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -8,8 +9,10 @@
 #include <utility>
 
 #include "base/fence_plugin.h"
+#include "base/text.h"
 #include "cib/fencing/watchdog_metadata.h"
 #include "lrmd/invocation.h"
+#include "lrmd/sbd_settings.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {
@@ -50,6 +53,20 @@ std::string login_place(const Device& device, const std::string& target) {
   return device.parameters.contains("port_as_ip") ? target : "";
 }
 
+// fence_sbd takes its disks from sbd's settings only while the program sbd runs.
+Device with_sbd_disks(Device device, const lrmd::Environment& environment) {
+  if (const auto disks = environment.find(lrmd::kOwnSbdDisks);
+      device.type == "fence_sbd" && disks != environment.end() && !disks->second.empty())
+    device.parameters.try_emplace("devices", fmt::to_string(fmt::join(split(disks->second, "; \t"), ",")));
+  return device;
+}
+
+std::uint64_t parameters_digest(const Device& device) {
+  std::string all;
+  for (const auto& [name, value] : device.parameters) all += fmt::format("{}={}\n", name, value);
+  return std::hash<std::string>()(all);
+}
+
 }  // namespace
 
 DeviceRunner::DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name)
@@ -71,9 +88,9 @@ DeviceRunner::~DeviceRunner() {
 }
 
 DeviceRunner::Id DeviceRunner::run(const Device& device, const std::string& action, const std::string& target,
-                                   Milliseconds timeout, Done done) {
+                                   Milliseconds timeout, Done done, const FenceTurns& turns) {
   const Rank rank = action == "monitor" || action == "list" ? Rank::kCheck : Rank::kAction;
-  return submit(rank, device, action, target, timeout, std::move(done));
+  return submit(rank, device, action, target, timeout, std::move(done), false, turns);
 }
 
 DeviceRunner::Id DeviceRunner::query(const Device& device, const std::string& action,
@@ -89,7 +106,7 @@ DeviceRunner::Id DeviceRunner::restore(const Device& device, const std::string& 
 
 DeviceRunner::Id DeviceRunner::submit(Rank rank, const Device& device, const std::string& action,
                                       const std::string& target, Milliseconds timeout, Done done,
-                                      bool by_person) {
+                                      bool by_person, const FenceTurns& turns) {
   auto job = std::make_shared<Job>();
   job->id = ++last_;
   job->device = device;
@@ -99,6 +116,7 @@ DeviceRunner::Id DeviceRunner::submit(Rank rank, const Device& device, const std
   job->timeout = timeout;
   job->rank = rank;
   job->by_person = by_person;
+  job->turns = turns;
   jobs_[job->id] = job;
   give_time(job, rank == Rank::kQuery ? timeout : timeout + kTurnMost);
   enqueue(lanes_[device.id], job);
@@ -193,7 +211,8 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
   if (!job->device.type.starts_with("fence_"))
     program = find_program(job->device.type, paths_, *ports_.files);
   if (!program) return answer_later(job, {Answer::Kind::kFailed, 0, "", program.error().message});
-  auto spec = device_spec(job->device, known_facts(job->device), job->action, job->target, paths_, *program);
+  auto spec = device_spec(with_sbd_disks(job->device, inherited_()), known_facts(job->device), job->action,
+                          job->target, paths_, *program);
   if (!spec) return answer_later(job, {Answer::Kind::kFailed, 0, "", spec.error().message});
   job->set_aside = false;
   if (job->rank != Rank::kQuery)
@@ -206,6 +225,10 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
     const Milliseconds time =
         job->rank == Rank::kRestore ? std::min<Milliseconds>(job->timeout, kRestoreTry) : job->timeout;
     call.environment.emplace_back(kFenceTimeVariable, std::to_string(time.count()));
+    if (job->turns.period > Duration::zero())
+      call.environment.emplace_back(
+          kFenceTurnsVariable,
+          fmt::format("{} {}", to_ms(job->turns.into_period(job->started)), to_ms(job->turns.period)));
   }
   job->process = agents_.start_device(job->device.id, std::move(call),
                                       [this, alive = alive_.watch(), job](ProcessResult result) {
@@ -287,14 +310,28 @@ void DeviceRunner::note_login(const Job& job, const Answer& answer) {
     refusal.at = ports_.clock->now();
     refusal.words = answer.words;
     ++(job.rank == Rank::kRestore ? refusal.restores : refusal.others);
+    // A BMC that restarts with its host may refuse the logins for the "on" of a reboot.
+    if (job.rank != Rank::kRestore)
+      tell_login_({job.device.id, place, parameters_digest(job.device), true, answer.words});
   } else if (answer.kind == Answer::Kind::kExited && (answer.code == 0 || answer.code == kStatusOff)) {
-    if (const auto found = refusals_.find(job.device.id); found != refusals_.end())
-      found->second.erase(place);
+    if (const auto found = refusals_.find(job.device.id);
+        found != refusals_.end() && found->second.erase(place) > 0)
+      tell_login_({job.device.id, place, parameters_digest(job.device), false});
     if (!is_power_plugin(job.device.type)) return;
     Acceptance& last = acceptances_[job.device.id][place];
     if (last.parameters != job.device.parameters) last = {job.device.parameters};
     last.by_check = last.by_check || job.rank == Rank::kCheck;
   }
+}
+
+void DeviceRunner::note_foreign_login(const Device& device, const Login& login, const std::string& member) {
+  if (login.parameters != parameters_digest(device)) return;
+  if (!login.refused) return (void)refusals_[device.id].erase(login.place);
+  Refusal& refusal = refusals_[device.id][login.place];
+  if (refusal.parameters != device.parameters) refusal = {device.parameters, {}, {}};
+  refusal.at = ports_.clock->now();
+  refusal.words = fmt::format("was made by {}, and {}", member, login.words);
+  if (refusal.others == 0) refusal.others = 1;
 }
 
 void DeviceRunner::note_pace(const Job& job, bool answered) {

@@ -7,7 +7,7 @@
 // reported a refused login, only a fencing and a person's question reach that device for kLoginPause, unless
 // its parameters change. All else gets the refusal as its answer. But a BMC that restarts may refuse the
 // right password. So the first pause is short if the same parameters have worked, and restore() has a few
-// more logins.
+// more logins. The members tell each other of refusals, because the device counts the logins of all.
 #pragma once
 
 #include <deque>
@@ -16,6 +16,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/fence_plugin.h"
 #include "base/lifetime.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -23,6 +24,7 @@
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
 #include "stonith/devices/agent.h"
+#include "stonith/messages.h"
 #include "stonith/sbd/ports.h"
 
 namespace systole::stonith {
@@ -54,7 +56,7 @@ class DeviceRunner {
 
   // `done` is called once, not from inside; never after cancel().
   Id run(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
-         Done done);
+         Done done, const FenceTurns& turns = {});
   // The same for a question that must be answered soon: `timeout` includes the time it waits.
   Id query(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
            Done done, bool by_person = false);
@@ -73,6 +75,10 @@ class DeviceRunner {
   // Whether the device has left a question for the power state unanswered for much longer than its last
   // answer took. It says so only once, until the device has answered again.
   bool take_silence(const std::string& device);
+
+  void tell_logins(std::function<void(Login)> tell) { tell_login_ = std::move(tell); }
+  // It counts only if this node has the same parameters for the device.
+  void note_foreign_login(const Device& device, const Login& login, const std::string& member);
 
   // As Fencer has them.
   void allow_login(const std::string& device) { refusals_.erase(device); }
@@ -95,6 +101,7 @@ class DeviceRunner {
     Timers::Id timer = 0, kill_timer = 0;
     Milliseconds timeout{};
     Time started{};
+    FenceTurns turns{};
   };
   struct Pace {
     Duration answered{},
@@ -117,7 +124,7 @@ class DeviceRunner {
   };
 
   Id submit(Rank rank, const Device& device, const std::string& action, const std::string& target,
-            Milliseconds timeout, Done done, bool by_person = false);
+            Milliseconds timeout, Done done, bool by_person = false, const FenceTurns& turns = {});
   static void enqueue(Lane& lane, const JobPtr& job);
   void give_time(const JobPtr& job, Milliseconds time);
   void end_agent(const JobPtr& job);
@@ -140,6 +147,7 @@ class DeviceRunner {
   std::string node_name_;
   lrmd::SecretProcesses agents_;
   sbd::Sender* sbd_ = nullptr;
+  std::function<void(Login)> tell_login_ = [](const Login&) {};
   std::function<lrmd::Environment()> inherited_ = [] { return lrmd::Environment(); };
   // By AgentProgram::plugin: a cache holds one answer for each program, and the adapter has many.
   std::map<std::string, lrmd::MetadataCache> metadata_;

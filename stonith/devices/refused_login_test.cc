@@ -66,6 +66,17 @@ TEST_F(RefusedLogin, ChecksAndQueriesLogInOnceAnHour) {
   EXPECT_EQ(logins(), 2U);
 }
 
+TEST_F(RefusedLogin, ItHoldsBackTheOtherMembersToo) {
+  configure("wrong");
+  EXPECT_FALSE(starts());
+  std::string why;
+  cluster_.nodes[2]->fencer->device_operation("bmc", "start", Seconds(20),
+                                              [&](int, const std::string& words) { why = words; });
+  cluster_.time.run(Seconds(21));
+  EXPECT_THAT(why, testing::HasSubstr("was made by n1"));
+  EXPECT_EQ(logins(), 1U);
+}
+
 TEST_F(RefusedLogin, OnlyTheFirstPauseIsShortForAPasswordThatHasWorked) {
   configure("right");
   EXPECT_TRUE(starts());

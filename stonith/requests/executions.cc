@@ -72,12 +72,16 @@ Shot::World Executions::world_of(Key key, const Terms& terms, Wait wait) {
       [this, key] { return roster_.objection(running_.at(key).request, running_.at(key).grounds); },
       [this, key] { return roster_.outvoted(running_.at(key).request, running_.at(key).grounds); },
       [this, key, wait](const std::string& device, Milliseconds time) { announce(key, wait, device, time); },
+      [this, key](const Device& device, bool only_feed) {
+        returns_.promise(running_.at(key).request, device, only_feed);
+      },
       [this, request = running_.at(key).request](const Device& device, bool only_feed,
                                                  std::function<void()> tried) {
         returns_.begin(request, device, only_feed, std::move(tried));
       },
       !terms.served_device_delays,
-      terms.patience};
+      terms.patience,
+      terms.turns};
 }
 
 void Executions::announce(Key key, Wait wait, const std::string& device, Milliseconds time) const {
@@ -98,6 +102,7 @@ void Executions::executed(Key key, const Shot::Result& result) {
   auto found = running_.extract(key);
   if (!found) return;
   const Execution& execution = found.mapped();
+  returns_.release(execution.request);
   if (!result.attempts.empty()) {
     Details news;
     for (const auto& [id, attempt] : execution.answers) news.entries.push_back({id, result.attempts});
@@ -184,6 +189,7 @@ void Executions::abandon(const RequestId& id, bool succeeded) {
     } else {
       execution.shot->stop();
     }
+    returns_.release(execution.request);
     it = running_.erase(it);
   }
 }

@@ -18,6 +18,7 @@ class Executions {
     bool served_device_delays = false;  // Start::served_device_delays
     bool by_administrator = false;
     Milliseconds patience = kPatience;  // Start::patience
+    FenceTurns turns{};                 // Start::turns
   };
 
   Executions(const Context& context, const Roster& roster, DevicePool& devices, PowerReturns& returns)

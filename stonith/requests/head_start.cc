@@ -26,11 +26,11 @@ Place place_in_race(const Delays& mine, const Delays& theirs, bool lower_id, Mil
       std::tuple(mine.least(), mine.most(), !lower_id) < std::tuple(theirs.least(), theirs.most(), lower_id);
   const Delays& first = place.first ? mine : theirs;
   const Delays& second = place.first ? theirs : mine;
-  const Milliseconds least = second.least() - first.least(), most = second.most() - first.least();
+  const Milliseconds most = second.most() - first.least();
   place.by_delays = most > Milliseconds::zero();
-  place.lead = place.by_delays ? std::clamp(head_start, least, most) : head_start;
+  place.lead = place.by_delays ? most : head_start;
   place.start = first.least() + (place.first ? Milliseconds::zero() : place.lead);
-  place.head_start = head_start;
+  place.head_start = std::max(head_start, second.spread);
   return place;
 }
 

@@ -43,8 +43,8 @@ struct Place {
 };
 
 // The node with the shorter delays goes first; if they are equal, the lower node id. Where pcmk_delay_max
-// leaves a choice, the first takes the least and the second the head start, as far as the limit allows: two
-// random draws could be too close.
+// leaves a choice, the first takes the least and the second the most: two random draws could be too close,
+// and the limit says how slow the device may be.
 Place place_in_race(const Delays& mine, const Delays& theirs, bool lower_id, Milliseconds head_start);
 
 // The first of this node's starts at or after `earliest`.

@@ -135,6 +135,7 @@ void Origin::issue(Key key) {
   const bool fresh = raw(p.executor.node) == 0;
   if (cuts(p.request.action) && (fresh || !p.let_go) && held(key)) return;
   if (fresh) {
+    if (p.request.first_level == kWatchdogDevice) return devices_failed(key, "only the watchdog is tested");
     const auto chosen = choose(p);
     if (!chosen && !p.failures.empty())
       return devices_failed(key, fmt::format("{}", fmt::join(p.failures, "; ")));
@@ -170,7 +171,7 @@ Executions::Terms Origin::on_order(const RequestId& id, bool merged) {
     p.ordered = true;
     p.merged |= merged;
     const Start start = p.start.value_or(Start{});
-    return {p.grounds, start.served_device_delays, p.request.by_administrator, start.patience};
+    return {p.grounds, start.served_device_delays, p.request.by_administrator, start.patience, start.turns};
   }
   return {};
 }
@@ -266,9 +267,14 @@ void Origin::devices_failed(Key key, const std::string& why) {
   announce(p, Wait::kWatchdog, parts_.context.now() + *time);
   fallback_->fence(p.request, [this, guard = alive_.watch(), key, why](const Result<void>& result) {
     if (!guard || !pending_.contains(key)) return;
-    if (!result) return give_up(key, why + "; " + result.error().message);
     const Pending& waiting = pending_.at(key);
     const Context& context = parts_.context;
+    if (!result && result.error().code == Errc::kConflict) {
+      const Attempt failure{0, std::string(kWatchdogDevice), waiting.request.target, std::string(kExpiryStep),
+                            result.error().message};
+      context.send(Details{{{waiting.id, {failure}}}});
+    }
+    if (!result) return give_up(key, why + "; " + result.error().message);
     if (const std::string objected = parts_.roster.objection(waiting.request, waiting.grounds);
         !objected.empty())
       return give_up(key, objected);

@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view kMayHaveMissedAnOrder =
     "it is not repeated, because other nodes may decide by now";
+constexpr std::string_view kTooLate = "it is not sent any more, because ten minutes have passed";
 
 }  // namespace
 
@@ -19,19 +20,39 @@ bool hears_every_order(const Standing& standing) {
 }
 
 PowerReturns::PowerReturns(const Context& context, const Roster& roster, const OpenOrders& orders,
-                           DevicePool& devices, std::function<void(Outcome)> failed)
-    : context_(context), roster_(roster), orders_(orders), devices_(devices), failed_(std::move(failed)) {}
+                           DevicePool& devices, OwedPower& owed, Effects effects)
+    : context_(context),
+      roster_(roster),
+      orders_(orders),
+      devices_(devices),
+      owed_(owed),
+      effects_(std::move(effects)) {}
 
 PowerReturns::~PowerReturns() {
   alive_.end();
   for (const auto& [key, each] : returns_) context_.ports.timers->cancel(each.timer);
 }
 
+void PowerReturns::promise(const Request& request, const Device& device, bool only_feed) {
+  const RequestId id = effects_.next_id();
+  promises_[id] = request.target;
+  owed_.incur({id, request.target, device.id, request.origin, request.life, request.timeout, {}, only_feed});
+}
+
+void PowerReturns::release(const Request& request) {
+  if (request.action != "reboot") return;
+  std::erase_if(promises_, [&](const auto& each) {
+    if (each.second == request.target) owed_.close(each.first);
+    return each.second == request.target;
+  });
+}
+
 void PowerReturns::begin(const Request& request, const Device& device, bool only_feed,
                          std::function<void()> tried) {
   const Key key{request.target, device.id};
   end(key);
-  Return& added = returns_[key] = {.request = request,
+  Return& added = returns_[key] = {.debt = effects_.next_id(),
+                                   .request = request,
                                    .device = device,
                                    .only_feed = only_feed,
                                    .tried = std::move(tried),
@@ -40,7 +61,39 @@ void PowerReturns::begin(const Request& request, const Device& device, bool only
                                    .began_wall = context_.ports.clock->wall()};
   added.may_repeat = hears_every_order(standing(added));
   if (is_ordered(request.target, "off")) return keep_off(request.target);
+  owed_.incur(
+      {added.debt, request.target, device.id, request.origin, request.life, request.timeout, {}, only_feed});
   switch_on(key);
+}
+
+void PowerReturns::resume(const Debt& debt) {
+  const Key key{debt.target, debt.device};
+  if (returns_.contains(key)) return;
+  Return& added = returns_[key] = {.debt = debt.id,
+                                   .request = {.target = debt.target,
+                                               .life = debt.life,
+                                               .action = "reboot",
+                                               .timeout = debt.timeout,
+                                               .origin = debt.origin},
+                                   .device = {},
+                                   .only_feed = debt.only_feed,
+                                   .tried = {},
+                                   .members = roster_.view().members,
+                                   .began = context_.now(),
+                                   .latest = context_.now() + OwedPower::kResumeFor - debt.age,
+                                   .began_wall = context_.ports.clock->wall() - debt.age,
+                                   .problem = "the daemon that had switched it off has left"};
+  if (debt.age >= OwedPower::kResumeFor) return give_up(key, kTooLate);
+  if (is_ordered(debt.target, "off")) return keep_off(debt.target);
+  added.may_repeat = hears_every_order(standing(added));
+  context_.log.about(debt.target)
+      .notice("Switching {} on again with device {}, because {}", debt.target, debt.device, added.problem);
+  wait(key, Phase::kYielding, Duration::zero());
+}
+
+bool PowerReturns::is_at_work(const RequestId& debt) const {
+  return promises_.contains(debt) ||
+         std::ranges::any_of(returns_, [&](const auto& each) { return each.second.debt == debt; });
 }
 
 std::vector<PowerReturns::Key> PowerReturns::keys_of(const std::string& target) const {
@@ -123,6 +176,7 @@ void PowerReturns::repeat(const Key& key) {
   Return& each = returns_.at(key);
   each.timer = 0;
   if (!may_go_on(each)) return give_up(key, kMayHaveMissedAnOrder);
+  if (context_.now() > each.latest) return give_up(key, kTooLate);
   devices_.evaluate_rules();
   const auto current = devices_.registry().devices.find(key.second);
   if (current == devices_.registry().devices.end()) return give_up(key, "the device was stopped or deleted");
@@ -144,6 +198,8 @@ void PowerReturns::on_order(const Request& request) {
 }
 
 void PowerReturns::keep_off(const std::string& target, WallTime decided) {
+  const WallTime now = context_.ports.clock->wall();
+  owed_.keep_off(target, now - std::min(decided, now));
   for (const Key& key : keys_of(target)) {
     if (returns_.at(key).began_wall > decided) continue;
     context_.log.about(target).notice("Device {} does not switch {} on again: that node is to stay off",
@@ -190,8 +246,8 @@ void PowerReturns::give_up(const Key& key, std::string_view why) {
                   context_.name,
                   lrmd::printable(fmt::format("{}; {}", each.problem, why), 1000),
                   context_.ports.clock->wall()};
-  end(key);
-  failed_(std::move(outcome));
+  end(key, why != kMayHaveMissedAnOrder);
+  effects_.failed(std::move(outcome));
 }
 
 void PowerReturns::break_off(Return& each) {
@@ -203,8 +259,11 @@ void PowerReturns::break_off(Return& each) {
   });
 }
 
-void PowerReturns::end(const Key& key) {
-  if (auto ended = returns_.extract(key)) break_off(ended.mapped());
+void PowerReturns::end(const Key& key, bool closes) {
+  auto ended = returns_.extract(key);
+  if (!ended) return;
+  break_off(ended.mapped());
+  if (closes) owed_.close(ended.mapped().debt);
 }
 
 Result<void> PowerReturns::check_invariants() const {

@@ -3,7 +3,8 @@
 //
 // An "on" must not undo a later "off". So it is broken off, and ends, as soon as any member asks to switch
 // that node off or a person confirms that it is off. It is broken off for a later reboot too, and goes on
-// when that has ended. It is not repeated once this node could have missed such a request.
+// when that has ended. It is not repeated once this node could have missed such a request. Another member
+// may then resume it (owed_power.h).
 #pragma once
 
 #include <map>
@@ -11,6 +12,7 @@
 #include "base/lifetime.h"
 #include "stonith/requests/device_pool.h"
 #include "stonith/requests/open_orders.h"
+#include "stonith/requests/owed_power.h"
 #include "stonith/requests/roster.h"
 
 namespace systole::stonith {
@@ -32,16 +34,25 @@ class PowerReturns {
   // After a new view or a standstill of this host, until the membership and the open orders are known again.
   static constexpr Seconds kSettle{3};
 
-  // `failed` gets the outcome of a return that is given up: a failed "on" that names its device.
+  struct Effects {
+    // Gets the outcome of a return that is given up: a failed "on" that names its device.
+    std::function<void(Outcome)> failed;
+    std::function<RequestId()> next_id;
+  };
   PowerReturns(const Context& context, const Roster& roster, const OpenOrders& orders, DevicePool& devices,
-               std::function<void(Outcome)> failed);
+               OwedPower& owed, Effects effects);
   ~PowerReturns();
   PowerReturns(const PowerReturns&) = delete;
   PowerReturns& operator=(const PowerReturns&) = delete;
 
+  // An "off" for a reboot is about to be sent. If this daemon ends before release(), others send the "on".
+  void promise(const Request& request, const Device& device, bool only_feed);
+  void release(const Request& request);
   // `only_feed`: the node cannot run while `device` is off. `tried` is called once, on a later turn, when the
   // first "on" has ended or is not wanted any more.
   void begin(const Request& request, const Device& device, bool only_feed, std::function<void()> tried);
+  void resume(const Debt& debt);
+  bool is_at_work(const RequestId& debt) const;
 
   void on_order(const Request& request);  // Of any member, for any executor.
   // The node is to stay off, by a decision at that time. It does not concern a reboot that came after it.
@@ -60,12 +71,14 @@ class PowerReturns {
     kYielding,   // Until no order for the target is open.
   };
   struct Return {
+    RequestId debt;
     Request request;
     Device device;
     bool only_feed = false;
     std::function<void()> tried;
     std::vector<NodeLife> members;  // When it began.
     Time began;
+    Time latest = Time::max();  // No repetition begins after it.
     WallTime began_wall;
     Phase phase = Phase::kFirstTry;
     bool may_repeat = true;  // Once false, it stays so: an order may have been missed.
@@ -85,14 +98,16 @@ class PowerReturns {
   void repeat(const Key& key);
   void break_off(Return& each);
   void give_up(const Key& key, std::string_view why);
-  void end(const Key& key);
+  void end(const Key& key, bool closes = true);  // `closes`: nobody is to resume it.
 
   const Context& context_;
   const Roster& roster_;
   const OpenOrders& orders_;
   DevicePool& devices_;
-  std::function<void(Outcome)> failed_;
+  OwedPower& owed_;
+  Effects effects_;
   std::map<Key, Return> returns_;
+  std::map<RequestId, std::string> promises_;  // With the target of each.
   bool left_ = false;
   Lifetime alive_;
 };

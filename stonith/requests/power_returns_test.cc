@@ -70,6 +70,99 @@ TEST_F(PowerReturn, AfterTwoMinutesEveryMemberHearsOfTheFailure) {
   EXPECT_TRUE(is_off("n3"));
 }
 
+class ResumedPower : public PowerReturn {
+ protected:
+  void restart(unsigned id, std::uint64_t incarnation = 2) {
+    cluster_->nodes[id]->processes->dead = true;
+    gone_.push_back(std::move(cluster_->nodes[id]));
+    gone_.back()->fencer.reset();
+    cluster_->boot(id, incarnation);
+  }
+  void meet(const std::vector<unsigned>& ids, bool quorate) {
+    for (const unsigned id : ids) fencer(id).on_quorum(quorate, cluster_->nodes.size() > 2);
+    cluster_->view(ids);
+    pass(Seconds(1));
+  }
+  std::vector<std::unique_ptr<TestCluster::Node>> gone_;
+};
+
+TEST_F(ResumedPower, OneOtherMemberSendsTheOn) {
+  start(5);
+  reboot(5, Seconds(10));
+  restart(1);
+  cluster_->plant.calls.clear();
+  pass(Seconds(10));
+  meet({2, 3, 4}, true);
+  pass(Seconds(600));
+  EXPECT_THAT(cluster_->plant.calls, ElementsAre("n2 bmc on n5"));
+  EXPECT_THAT(failures(2), IsEmpty());
+}
+
+TEST_F(ResumedPower, OneOfTwoNodesSendsItAfterItsRestartWithoutQuorum) {
+  start(2);
+  reboot(2, Seconds(2));
+  restart(1);
+  meet({1}, false);
+  pass(Seconds(5));
+  EXPECT_FALSE(is_off("n2"));
+  cluster_->plant.off.insert("bmc n2");
+  restart(1, 3);
+  meet({1}, false);
+  pass(Seconds(700));
+  EXPECT_TRUE(is_off("n2")) << "a debt is paid once";
+}
+
+TEST_F(ResumedPower, ItIsOwedFromTheMomentOfTheOff) {
+  start(2);
+  cluster_->view({1});
+  bmc().late = Seconds(5);
+  cluster_->fence(1, cluster_->request("n2", "reboot"));
+  pass(Seconds(1));
+  restart(1);
+  cluster_->plant.off.insert("bmc n2");
+  meet({1}, false);
+  pass(Seconds(30));
+  EXPECT_FALSE(is_off("n2"));
+}
+
+TEST_F(ResumedPower, ItWaitsForThoseWhoMayKnowOfALaterDecision) {
+  start(3);
+  reboot(3, Seconds(2));
+  restart(1);
+  meet({1}, false);
+  pass(Seconds(60));
+  meet({2}, false);
+  fencer(2).confirm("n3", "root");
+  pass(Seconds(1));
+  restart(2);
+  meet({1, 2}, true);
+  pass(Seconds(700));
+  EXPECT_TRUE(is_off("n3"));
+  EXPECT_THAT(failures(), IsEmpty());
+}
+
+TEST_F(ResumedPower, AfterTenMinutesItIsOnlyReported) {
+  start(3);
+  reboot(3, Seconds(2));
+  restart(1);
+  meet({2}, false);
+  pass(Seconds(610));
+  EXPECT_THAT(failures(2), ElementsAre(HasSubstr("ten minutes have passed")));
+  meet({1, 2}, true);
+  pass(Seconds(60));
+  EXPECT_TRUE(is_off("n3"));
+}
+
+TEST_F(ResumedPower, NotBesideAMemberOfThePreviousRelease) {
+  start(3);
+  reboot(3, Seconds(2));
+  restart(1);
+  cluster_->level = membership::kLevels.oldest;
+  meet({1, 2}, true);
+  pass(Seconds(700));
+  EXPECT_TRUE(is_off("n3"));
+}
+
 TEST_F(PowerReturn, ConfiguredRetriesLimitIt) {
   start(3, {{"pcmk_on_retries", "1"}});
   reboot(3, Seconds(60));

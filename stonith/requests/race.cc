@@ -146,9 +146,9 @@ bool Race::yields(const Request& request, const Place& place, const Delays& dela
   if (stood_still_) return true;
   // If a firewall has closed the port for this node only, the other grants no grace, and is that much ahead.
   const bool restart = request.grace.kind == Grace::Kind::kRestart && grace > Duration::zero();
-  if (restart && place.lead < grace + place.head_start) return true;
-  // A node without a cable is of no use to the clients, but it does not wait longer than its delays allow.
-  const bool delays_allow = !place.by_delays || place.start + place.period() <= delays.most();
+  if (restart && place.lead < grace + head_start(request.target, context_.name)) return true;
+  // A node without a cable is of no use to the clients. But a fixed delay says which node is to survive.
+  const bool delays_allow = !place.by_delays || delays.spread >= 2 * kLeastHeadStart;
   return delays_allow && lacks_carrier_ && lacks_carrier_();
 }
 
@@ -167,11 +167,13 @@ Start Race::start_by_head_start(const Request& request, Time now, Time ready, bo
   const Time usual = *began_ + place.start;
   const auto patience =
       std::chrono::ceil<Milliseconds>(next_start(place, place.start + kPatience) - place.start);
-  const auto at = [patience](Time time, Wait wait) { return Start{time, wait, true, true, patience}; };
+  const auto at = [&](Time time, Wait wait) {
+    return Start{time, wait, true, true, patience, false, {usual, place.period()}};
+  };
   const Wait plain = place.waits_for_delays() ? Wait::kConfiguredDelay : Wait::kHeadStart;
   const Time configured = ready + (place.by_delays ? place.start : delays.least());
-  // The other node has had its chance. Only the configured delays pass again.
-  if (attempted_ && !missed) return at(std::max(usual, configured), plain);
+  // The other node may be repeating its order too, so a further attempt has a start of this node's own.
+  if (attempted_ && !missed) return at(*began_ + next_start(place, ready + delays.least() - *began_), plain);
 
   Time earliest = ready;
   if (place.first && yields(request, place, delays, ready - now))
@@ -181,7 +183,8 @@ Start Race::start_by_head_start(const Request& request, Time now, Time ready, bo
   const Time next = *began_ + next_start(place, earliest - *began_);
   const bool undisturbed = place.by_delays && earliest == ready && !missed;
   // A request that is merely late has its configured delays, and its next start only if they allow that.
-  const bool allowed = next >= ready + delays.least() && next <= ready + delays.most();
+  const bool allowed = next >= ready + delays.least() &&
+                       (delays.spread > Milliseconds::zero() || next <= ready + delays.most());
   if (undisturbed) return at(allowed ? next : configured, plain);
   if (exposed) return at(next, Wait::kEarlierOrder);
   return at(next, next == usual ? plain : Wait::kHeadStart);

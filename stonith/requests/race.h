@@ -19,6 +19,7 @@ struct Start {
   bool served_device_delays = false;  // So have those of the first level's devices.
   Milliseconds patience = kPatience;
   bool waives_grace = false;  // The request's grace is no part of the wait.
+  FenceTurns turns{};         // When an order may be repeated.
 };
 
 class Race {

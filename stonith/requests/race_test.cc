@@ -40,7 +40,7 @@ TEST(HeadStart, ConfiguredDelaysDecideWithNothingAddedAndOtherwiseTheSecondWaits
                {device("pdu", {{"pcmk_delay_base", "n1:10s"}}), 0, 0, 0, 10000},
                {device("pdu", {{"pcmk_delay_base", "n2:2s"}}), 0, 0, 2000, 0},
                {device("pdu", {{"pcmk_delay_base", "3s"}}), 0, 0, 3000, 8000},
-               {device("pdu", {{"pcmk_delay_max", "15s"}}), 0, 0, 0, 5000},
+               {device("pdu", {{"pcmk_delay_max", "15s"}}), 0, 0, 0, 15000},
                {device("pdu", {{"pcmk_delay_max", "3s"}}), 0, 0, 0, 3000},
                {agents, 0, 0, 3000, 0},
                {device("pdu", {}), 15, 0, 15000, 0},
@@ -84,11 +84,14 @@ TEST(HeadStart, IsNotMultipliedByATopologyOrAFailedAttempt) {
                 R"(<fencing-level id="l2" target-pattern="n.*" index="2" devices="a,b"/>)");
   for (const char* id : {"bmc", "a"}) c.plant.devices[id].fails = 3;
   EXPECT_EQ(ms_after_loss(c, 2), 5000);
-  c.time.run(Seconds(3));
-  ASSERT_EQ(c.answers.size(), 1U);
-  ASSERT_FALSE(c.answers[0].succeeded);
+  c.time.run(Seconds(1));
+  EXPECT_EQ(c.plant.calls, (Orders{"n2 bmc off n1", "n2 bmc off n1", "n2 a off n1"}))
+      << "the next level waits for no start";
+  EXPECT_EQ(ms_to_order(c), 8900);
+  c.time.run(Seconds(12));
+  ASSERT_FALSE(c.answers.at(0).succeeded);
   c.fence(2, c.request("n1"));
-  EXPECT_EQ(ms_to_order(c), 0);
+  EXPECT_EQ(ms_to_order(c), 8000) << "n2's starts are after 5, 15, 25 and 35 s";
 }
 
 TEST(Forecasts, NameAMemberAsTheExecutorIfOneCan) {
@@ -192,7 +195,7 @@ TEST(HeadStart, TheFirstNodeLetsTheSecondGoAheadIfItIsLateOrUnplugged) {
   TestCluster drawn(2, device("pdu", {{"pcmk_delay_max", "15s"}})),
       fixed(2, device("pdu", {{"pcmk_delay_base", "n1:5s"}}));
   drawn.unplugged = fixed.unplugged = {1};
-  EXPECT_EQ(ms_after_loss(drawn, 1), 10000);
+  EXPECT_EQ(ms_after_loss(drawn, 1), 30000);
   EXPECT_EQ(ms_after_loss(fixed, 1), 0);
 
   TestCluster both(2, device("pdu", {}));  // A direct cable was pulled.
@@ -212,7 +215,7 @@ TEST(HeadStart, TheFirstNodeLetsTheSecondGoAheadIfItIsLateOrUnplugged) {
 
 TEST(HeadStart, ALateRequestKeepsToItsStartsAsFarAsTheDelaysAllow) {
   for (const auto& [delay, value, node, wait] :
-       {std::tuple("pcmk_delay_max", "15s", 1U, 7000), std::tuple("pcmk_delay_max", "15s", 2U, 2000),
+       {std::tuple("pcmk_delay_max", "15s", 1U, 27000), std::tuple("pcmk_delay_max", "15s", 2U, 12000),
         std::tuple("pcmk_delay_base", "n1:10s", 1U, 0), std::tuple("pcmk_delay_base", "n1:10s", 2U, 10000)}) {
     TestCluster c(2, device("pdu", {{delay, value}}));
     c.view({node});
@@ -296,7 +299,7 @@ TEST(Fencing, ReportsTheAgentsErrorAndNotAWarningBeforeIt) {
   c.plant.devices["bmc"] = {.fails = 9,
                             .complaint = "agent:5: DeprecationWarning\n12:00 ERROR: Connection timed out\n"};
   ms_after_loss(c, 1);
-  c.time.run(Seconds(5));
+  c.time.run(Seconds(25));
   EXPECT_NE(c.answers.at(0).reason.find("ended with 1: ERROR: Connection timed out"), std::string::npos)
       << c.answers[0].reason;
 }
@@ -309,9 +312,10 @@ TEST(Fencing, ASilentDeviceIsRetriedOnlyIfThatIsConfiguredOrNoLevelFollows) {
                {device("bmc", {{"pcmk_off_retries", "1"}}) + device("pdu", {}), 2},
                {device("bmc", {}), 3}};
   for (const auto& [devices, tries] : cases) {
-    TestCluster c(2, devices);
+    TestCluster c(3, devices);
     c.plant.devices["bmc"] = {.time = Seconds(6), .fails = 9};
-    ms_after_loss(c, 1);
+    c.view({1, 3});
+    c.fence(1, c.request("n2"));
     c.time.run(Seconds(30));
     EXPECT_EQ(static_cast<std::size_t>(std::ranges::count(c.plant.calls, "n1 bmc off n2")), tries) << devices;
   }

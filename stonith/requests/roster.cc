@@ -63,10 +63,14 @@ NodeLife Roster::completed(const std::string& target, NodeLife life) const {
   return raw(life.incarnation) == 0 && seen && seen->node == life.node ? *seen : life;
 }
 
+bool Roster::is_configured(const std::string& node) const {
+  const NodeId id = id_of(node);
+  return configured_.empty() ? raw(id) != 0 : configured_.contains(id);
+}
+
 bool Roster::faces(const std::string& target) const {
-  const NodeId id = id_of(target);
-  const bool is_configured = configured_.empty() ? raw(id) != 0 : configured_.contains(id);
-  return nodes() == 2 && view_.members.size() == 1 && is_configured && id != context_.self.node;
+  return nodes() == 2 && view_.members.size() == 1 && is_configured(target) &&
+         id_of(target) != context_.self.node;
 }
 
 Grounds Roster::grounds(const Request& request) const {

@@ -41,6 +41,7 @@ class Roster {
   NodeId id_of(const std::string& node) const;
   std::optional<NodeLife> last_life(const std::string& node) const;
   NodeLife completed(const std::string& target, NodeLife life) const;
+  bool is_configured(const std::string& node) const;  // In corosync.conf.
   bool faces(const std::string& target) const;  // This node is alone, and `target` is the other of two.
 
   Grounds grounds(const Request& request) const;

@@ -296,11 +296,13 @@ class TestCluster {
     effects.outcome = [raw_node](const Outcome& o) { raw_node->outcomes.push_back(o); };
     effects.lacks_carrier = [this, id] { return unplugged.contains(id); };
     effects.store = [this, id](std::string record) { stored[id] = std::move(record); };
+    effects.store_owed = [this, id](std::string record) { owed[id] = std::move(record); };
     const Logger log([raw_node](systole::Level, std::string_view,
                                 std::string_view line) { raw_node->log.emplace_back(line); },
                      "stonith", systole::Level::kNotice);
     node->fencer = std::make_unique<Fencer>(ports, log, Paths{}, node->life, node->name, std::move(effects));
     node->fencer->restore(stored[id]);
+    node->fencer->restore_owed(owed[id]);
     node->fencer->configure(*document);
     nodes[id] = std::move(node);
   }
@@ -310,6 +312,7 @@ class TestCluster {
     members_ = ids;
     membership::View v;
     v.id = {generation_, NodeId{ids.front()}};
+    v.level = level;
     std::vector<std::string> names;
     for (const unsigned id : ids) {
       v.members.push_back(nodes[id]->life);
@@ -358,7 +361,8 @@ class TestCluster {
   std::vector<Outcome> answers;
   std::vector<std::pair<unsigned, Bytes>> delivered;  // All messages, with who sent them.
   std::set<unsigned> unplugged;                       // Nodes without a carrier.
-  std::map<unsigned, std::string> stored;             // By node; it outlasts boot().
+  std::map<unsigned, std::string> stored, owed;       // By node; it outlasts boot().
+  std::uint8_t level = membership::kLevels.newest;
   bool refuse_messages = false;
   bool carry_messages_over = false;  // What was sent in a view and not delivered comes in the next.
 

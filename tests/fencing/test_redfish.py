@@ -154,6 +154,11 @@ def passing_refusals(suite):
             refuses(b, path, code, 0.5)
             got = b.call("action=off", 0)
             expect(not b.bmc.power.on and (basic or got.count("GET basic") == 2), f"{got}")
+    with suite.step("in the race of two nodes, a refused off is repeated only at the node's next start"), bench() as b:
+        refuses(b, SYSTEM + RESET, 503, 1)
+        began = time.monotonic()
+        b.call("action=off", 0, SYSTOLE_FENCE_TIME_MS="60000", SYSTOLE_FENCE_TURNS_MS="0 4000")
+        expect(len(b.resets()) == 2 and time.monotonic() - began >= 4, f"{b.resets()}")
     with suite.step("on is repeated while the BMC settles"), bench(settle=1.5) as b:
         b.call("action=reboot", 0, "Rebooted")
     with suite.step("the wait ends with the fencer's time, or with a shorter power_timeout, and names the refusal"), bench() as b:

@@ -88,12 +88,11 @@ def configured_delays(suite):
         pair.hang()
         expect_fenced(pair, "n1")
         expect_waits(pair, "n2", (CONFIGURED, 10))
-    with case(suite, "pcmk_delay_max, n1 hangs: n2 waits once, and within that limit", "n1",
+    with case(suite, "pcmk_delay_max, n1 hangs: n2 waits for all of it", "n1",
               Fencing(n1="pcmk_delay_max=15s", n2="pcmk_delay_max=15s")) as pair:
         pair.hang()
         expect_fenced(pair, "n1")
-        found = waits(pair, "n2")
-        expect(len(found) == 1 and found[0][0] == CONFIGURED and found[0][1] <= 15, f"n2 waited for {found}")
+        expect_waits(pair, "n2", (CONFIGURED, 15))
     with case(suite, "priority-fencing-delay, n2 runs the service and hangs: n1 waits for that delay alone", "n2",
               Fencing(properties="priority-fencing-delay=15s")) as pair:
         pair.hang()

@@ -37,6 +37,14 @@ std::optional<Milliseconds> fencers_time() {
   return time ? std::optional(Milliseconds(*time)) : std::nullopt;
 }
 
+FenceTurns fencers_turns() {
+  const char* text = std::getenv(kFenceTurnsVariable);
+  const auto words = split<std::string_view>(text == nullptr ? "" : text);
+  if (words.size() != 2) return {};
+  return {monotonic_now() - Milliseconds(leading_number<std::uint32_t>(words[0])),
+          Milliseconds(leading_number<std::uint32_t>(words[1]))};
+}
+
 std::string seconds_text(Duration time) {
   return fmt::format("{:g} s", static_cast<double>(to_ms(time)) / 1000);
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agents/fence/protocol/options.h"
+#include "base/fence_plugin.h"
 
 namespace systole::fence {
 
@@ -15,6 +16,7 @@ inline Time monotonic_now() { return std::chrono::steady_clock::now(); }
 Milliseconds timeout_option(const Options& options, const std::string& name);
 // The time that Systole's fencer has given this call. Nothing if another program has started the plugin.
 std::optional<Milliseconds> fencers_time();
+FenceTurns fencers_turns();  // When this call may repeat an order.
 // "2.5 s"
 std::string seconds_text(Duration time);
 

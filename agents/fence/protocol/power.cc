@@ -30,7 +30,7 @@ Result<void> PowerDevice::pause(Duration time) {
 }
 
 PowerSwitch::PowerSwitch(PowerDevice& device, const Options& options, Trace& trace)
-    : device_(device), options_(options), trace_(trace) {
+    : device_(device), options_(options), trace_(trace), turns_(fencers_turns()) {
   if (const auto time = fencers_time())
     latest_ = monotonic_now() + *time - std::min(kTimeToReport, *time / 10);
 }
@@ -55,7 +55,9 @@ Result<void> PowerSwitch::persist(const std::function<Result<void>()>& step) {
     auto done = step();
     if (done || !may_pass(done.error()) || monotonic_now() >= end) return done;
     trace_.note(done.error().message);
-    const Duration time = std::min<Duration>(pause, end - monotonic_now());
+    const Time next = turns_.next(std::min(monotonic_now() + pause, end));
+    if (next > end) return done;
+    const Duration time = next - monotonic_now();
     if (auto waited = pause_before_command(time); !waited) return waited;
   }
 }
@@ -139,6 +141,11 @@ Result<void> PowerSwitch::await(bool on, Result<void> sent) {
     const Duration time = std::min<Duration>(pause, end - now);
     if (auto waited = sent ? device_.pause(time) : pause_before_command(time); !waited) return waited;
     if (under_way || now < last_sent + repeat_after || now + time >= end) continue;
+    // A reading can take longer than a turn's leeway, so the last second before the turn is only waited for.
+    const Time turn = turns_.next(monotonic_now());
+    if (turn >= end || turn - monotonic_now() > kFirstRepeat) continue;
+    if (auto waited = pause_before_command(std::max(turn - monotonic_now(), Duration::zero())); !waited)
+      return waited;
     // The refused command may have been carried out, so the readings go on whatever becomes of this one.
     if (auto again = device_.command(on); again || may_pass(again.error())) sent = std::move(again);
     last_sent = monotonic_now();

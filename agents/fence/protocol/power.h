@@ -82,6 +82,7 @@ class PowerSwitch {
   PowerDevice& device_;
   const Options& options_;
   Trace& trace_;
+  FenceTurns turns_;
   std::optional<Time> latest_;  // Shortly before the fencer ends this call.
   StandstillWatch watch_;
 };

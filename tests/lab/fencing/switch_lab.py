@@ -9,6 +9,7 @@ PASSWORD = "0pen s3same"
 # /run/lab/wire.DEVICE.OUTLET names the node on an outlet, if that is not the node of the same name. An empty file is an
 # outlet with nothing on it. /run/lab/dead.DEVICE, or dead.DEVICE.NODE for one caller, makes the device unreachable.
 # With single.DEVICE it has only one session, which lasts half a second, and with off-only.DEVICE it refuses "on".
+# With read-only.DEVICE it refuses every order.
 SWITCH = f"""#!/bin/sh
 while IFS='=' read -r key value; do
     case $key in action) action=$value ;; port) port=$value ;; name) name=$value ;; password) password=$value ;; esac
@@ -30,6 +31,7 @@ if [ -e "/run/lab/single.$name" ]; then
     rmdir "/run/lab/session.$name"
 fi
 if [ "$action" = on ] && [ -e "/run/lab/off-only.$name" ]; then echo "not now" >&2; exit 1; fi
+if [ "$action" != status ] && [ -e "/run/lab/read-only.$name" ]; then echo "not allowed" >&2; exit 1; fi
 wire=/run/lab/wire.$name.$port
 [ -e "$wire" ] || exec /run/lab/power "$action" "$port"
 [ ! -s "$wire" ] || exec /run/lab/power "$action" "$(cat "$wire")"
