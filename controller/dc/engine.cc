@@ -345,6 +345,8 @@ void Engine::on_change(const cib::Change& change) {
     write_view(rewrites_history(change.patch) ? members() : std::vector<NodeId>());
   if (!change.status || client == clients::kPending || client == clients::kNotes) return;
   if (client == clients::kResult) return on_results(*change.op);
+  // Now, because the node may be back before the transition has ended.
+  if (client == clients::kFencing) stop_failures_.revise(false, ports_.clock->wall());
   if (client == clients::kFencing && runner_.fences(change.op->xml))
     return;  // Planned: the transition goes on.
   // Agents change them within their notifications: a promotion that waits for these would never begin.

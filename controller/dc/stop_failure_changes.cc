@@ -5,12 +5,16 @@
 #include <algorithm>
 
 #include "base/mutation.h"
+#include "cib/document/member_release.h"
 #include "cib/document/path.h"
+#include "cib/fencing/levels.h"
 #include "controller/records/attributes.h"
 #include "controller/records/configured.h"
+#include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
+#include "pengine/analysis/watchdogs.h"
 
 namespace systole::controller {
 namespace {
@@ -91,6 +95,54 @@ Stage stage_of(const cib::Document& document, const FailedStop& failure, const S
   return runs || !fails_to_stop_elsewhere(document, failure) ? Stage::kExcluded : Stage::kFenced;
 }
 
+// Whether a DC will see the node's fencing succeed. None does if the node can only fence itself, or if it is
+// a guest. A DC of the previous release knows no record that awaits a fencing.
+bool fencing_is_witnessed(const cib::Document& document, const std::string& target) {
+  if (is_guest(document, target) ||
+      !cib::all_members_speak(document.section("status"), cib::kLevelOfRelease05))
+    return false;
+  const cib::fencing::Registry registry = cib::fencing::parse_registry(document.root());
+  const auto can_fence = [&](const std::string& executor) {
+    cib::fencing::Obstacles unused;
+    return cib::fencing::can_fence(registry, {}, target, executor, {}, unused);
+  };
+  const pugi::xml_node own = node_state(document, target);
+  const bool needs_no_device = pengine::has_armed_watchdog(own) || !can_fence(target);
+  return !document.section("status")
+              .find_child([&](pugi::xml_node state) {
+                return state != own && std::string_view(state.attribute("join").value()) == "member" &&
+                       (needs_no_device || can_fence(state.attribute("uname").value()));
+              })
+              .empty();
+}
+
+// A fencing erases the incarnation, and a clean shutdown does not.
+bool was_fenced(pugi::xml_node state) {
+  return is_fenced_remote(state) || (std::string_view(state.attribute("expected").value()) == "down" &&
+                                     state.attribute("incarnation").empty());
+}
+
+// The node was not seen to be fenced, and has restarted or was cleaned up.
+bool has_outlived(const cib::Document& document, const StopFailureRecord& record) {
+  const pugi::xml_node state = node_state(document, record.failure.node);
+  return record.awaits_fencing() && is_present(state) &&
+         !std::ranges::contains(pengine::failed_stops(state), record.failure);
+}
+
+// A fencing erases the failed stop, and one that a person orders follows no plan before which it could be
+// recorded.
+std::vector<StopFailureRecord> records_of_blocked(const cib::Document& document,
+                                                  const std::vector<StopFailureRecord>& records) {
+  std::vector<StopFailureRecord> added;
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    for (const FailedStop& failure : pengine::failed_stops(state))
+      if (pengine::own_record(records, failure.node, failure.resource) == nullptr &&
+          pengine::forbidding_record(records, failure) && !node_entry(document, failure.node).empty() &&
+          fencing_is_witnessed(document, failure.node))
+        added.push_back({failure, Stage::kBlocked});
+  return added;
+}
+
 bool is_obsolete(const cib::Document& document, const ConfiguredResources& configured,
                  const FailedStop& failure, bool between_transitions) {
   const pugi::xml_node history = history_on(node_state(document, failure.node), failure.resource);
@@ -156,8 +208,12 @@ std::optional<cib::Op> record_failed_stops(const cib::Document& document,
     if (node_entry(document, target).empty()) continue;
     for (const FailedStop& failure : pengine::failed_stops(node_state(document, target))) {
       const StopFailureRecord* earlier = pengine::own_record(all, failure.node, failure.resource);
-      if ((earlier != nullptr && earlier->failure == failure) || pengine::forbidding_record(all, failure))
+      if ((earlier != nullptr && earlier->failure == failure && earlier->stage != Stage::kBlocked) ||
+          pengine::forbidding_record(all, failure))
         continue;
+      // A node that is back before its fencing has ended may have been reset by it, and would be for ever.
+      const bool ordered_before = earlier != nullptr && earlier->stage == Stage::kOrdered;
+      if (earlier != nullptr && earlier->awaits_fencing()) earlier = nullptr;
       Stage stage = stage_of(document, failure, earlier);
       // That an exclusion is older than the failure is what has the node switched off. A guest is switched
       // on by the cluster itself, so only a record keeps it off.
@@ -165,6 +221,8 @@ std::optional<cib::Op> record_failed_stops(const cib::Document& document,
         if (!is_guest(document, target) || mutation("guest-never-left-off")) continue;
         stage = Stage::kOff;
       }
+      if (stage == Stage::kFenced && !ordered_before && fencing_is_witnessed(document, target))
+        stage = Stage::kOrdered;
       added.push_back({failure, stage});
       all.push_back(added.back());
     }
@@ -178,17 +236,21 @@ std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document
   if (records.empty()) return {};
   const ConfiguredResources configured(document.section("resources"));
   std::vector<StopFailureRecord> obsolete;
-  std::vector<StopFailureRecord> recovered;
+  std::vector<StopFailureRecord> fenced, revised = records_of_blocked(document, records);
   for (const StopFailureRecord& record : records) {
-    if (is_obsolete(document, configured, record.failure, between_transitions) &&
-        !pengine::guards_a_companion(document, now, record))
+    if (record.awaits_fencing() && was_fenced(node_state(document, record.failure.node)))
+      fenced.push_back({record.failure, Stage::kFenced});
+    else if ((record.stage == Stage::kBlocked && has_outlived(document, record)) ||
+             (is_obsolete(document, configured, record.failure, between_transitions) &&
+              !pengine::guards_a_companion(document, now, record)))
       obsolete.push_back(record);
-    else if (between_transitions && record.stage == Stage::kFenced &&
+    else if (between_transitions && (record.stage == Stage::kFenced || has_outlived(document, record)) &&
              runs_on_a_present_node(document, record.failure.resource))
-      recovered.push_back({record.failure, Stage::kRecovered});
+      revised.push_back({record.failure, Stage::kRecovered});
   }
+  if (!fenced.empty()) return write_records(document, fenced);
   if (!obsolete.empty()) return delete_records(document, obsolete);
-  return write_records(document, recovered);
+  return write_records(document, revised);
 }
 
 }  // namespace systole::controller

@@ -21,10 +21,12 @@ inline constexpr const char* kStopFailureClient = "crmd-stop-failure";  // cib::
 std::optional<cib::Op> record_failed_stops(const cib::Document& document,
                                            const std::vector<std::string>& targets);
 
-// Deletes the records of resources that have since stopped or started successfully on the record's node, and
-// of resources that no longer exist. Failing that, marks those that run on another node as recovered. A start
-// counts only if nothing has failed after it, and only `between_transitions`, when its first monitor has run.
-// A record stays while it keeps a companion off the node. Nothing if all records are up to date.
+// Marks the records of nodes that have been fenced, and deletes those of nodes that have come back without
+// that. Records the failed stops that are blocked. Deletes the records of resources that have since stopped
+// or started successfully on the record's node, and of resources that no longer exist. Failing that, marks
+// those that run on another node as recovered. A start counts only if nothing has failed after it, and only
+// `between_transitions`, when its first monitor has run. A record stays while it keeps a companion off the
+// node. Nothing if all records are up to date.
 std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions,
                                                    LocalTime now);
 

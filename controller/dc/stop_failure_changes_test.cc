@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cib/document/member_release.h"
 #include "controller/records/digest.h"
 #include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
@@ -132,6 +133,58 @@ TEST_F(StopFailures, TheSecondFailureOnANodeBlocksAndDoesNotExpire) {
   ASSERT_EQ(blocked().size(), 1U);
   EXPECT_THAT(blocked()[0].cause, HasSubstr("failed to stop again after n2 was chosen for fencing"));
   EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
+}
+
+class WitnessedFencings : public StopFailures {
+ protected:
+  void SetUp() override {
+    StopFailures::SetUp();
+    state(3).append_attribute(cib::kReleaseAttribute) = "0.5.0";
+    state(3).append_attribute(cib::kLevelAttribute) = cib::kLevelOfRelease05;
+  }
+  void succeeds(int node) {
+    boot(node);
+    state(node).remove_attribute("incarnation");
+    state(node).attribute("expected") = "down";
+    revise(false);
+    boot(node);
+  }
+};
+
+TEST_F(WitnessedFencings, OneThatHasFailedDoesNotCount) {
+  fence_for_failed_stop(2);
+  revise();
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  succeeds(2);
+  revise();
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), IsEmpty());
+}
+
+TEST_F(WitnessedFencings, ANodeThatIsAlwaysBackBeforeTheResultIsResetOnlyTwice) {
+  for (int round = 0; round < 2; ++round) {
+    fence_for_failed_stop(2);
+    revise();
+  }
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), IsEmpty());
+}
+
+TEST_F(WitnessedFencings, OneThatAPersonOrdersForABlockedResourceCounts) {
+  ran(2, "stop", 1);
+  ASSERT_THAT(fenced(), ElementsAre("n2"));
+  succeeds(2);
+  ran(1, "stop", 1);
+  revise(false);
+  EXPECT_THAT(fenced(), IsEmpty());
+  succeeds(1);
+  ran(3, "start", 0);
+  revise();
+  idle_since_boot_ = true;
+  ran(2, "monitor", 7);
+  ran(1, "monitor", 1);
+  EXPECT_THAT(actions(), IsEmpty());
 }
 
 TEST_F(StopFailures, NorDoesItsFailCountExpire) {

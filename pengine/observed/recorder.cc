@@ -93,7 +93,7 @@ std::optional<StopFailureRecord::Stage> Recorder::earlier_fencing(NodeId node, c
   if (stop_records_.empty()) return {};
   const FailedStop now = as_failed_stop(node, history);
   const StopFailureRecord* record = own_record(stop_records_, now.node, now.resource);
-  if (record == nullptr || record->failure == now) return {};
+  if (record == nullptr || record->failure == now || record->awaits_fencing()) return {};
   return record->stage;
 }
 

@@ -11,7 +11,8 @@ namespace systole::pengine {
 namespace {
 
 constexpr std::string_view kRecordPrefix = "stop-failure-";
-constexpr std::array<std::string_view, 4> kStageNames{"fenced", "recovered", "excluded", "off"};
+constexpr std::array<std::string_view, 6> kStageNames{"blocked",   "ordered",  "fenced",
+                                                      "recovered", "excluded", "off"};
 using Stage = StopFailureRecord::Stage;
 
 std::optional<StopFailureRecord> parse_record(pugi::xml_node node, pugi::xml_node pair) {
@@ -77,13 +78,16 @@ std::optional<StopFailureRecord> forbidding_record(const std::vector<StopFailure
                                                    const FailedStop& failure) {
   if (mutation("no-stop-failure-limit")) return {};
   if (const StopFailureRecord* own = own_record(records, failure.node, failure.resource)) {
-    if (own->failure == failure) return {};  // The fencing that it records is still to be done.
-    if (own->stage == Stage::kFenced || mutation("broken-node-blocks")) return *own;
+    // The fencing that it records is still to be done.
+    if (own->failure == failure && own->stage != Stage::kBlocked) return {};
+    if (own->stage == Stage::kFenced || (!own->awaits_fencing() && mutation("broken-node-blocks")))
+      return *own;
   }
   for (const StopFailureRecord& record : records) {
     const FailedStop& earlier = record.failure;
-    const bool same_fencing = earlier.node == failure.node && earlier.incarnation == failure.incarnation;
-    if (record.stage == Stage::kFenced && !same_fencing &&
+    const bool same_fencing = earlier.node == failure.node &&
+                              (earlier.incarnation == failure.incarnation || record.awaits_fencing());
+    if ((record.stage == Stage::kFenced || record.stage == Stage::kOrdered) && !same_fencing &&
         cib::without_instance(earlier.resource) == cib::without_instance(failure.resource))
       return record;
   }

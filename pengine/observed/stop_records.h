@@ -27,6 +27,8 @@ struct FailedStop {
 struct StopFailureRecord {
   // What is known about the cause.
   enum class Stage : std::uint8_t {
+    kBlocked,    // The node has not been fenced, and another record forbids that. A person may fence it.
+    kOrdered,    // The node is to be fenced, and that has yet to succeed.
     kFenced,     // Nothing: it may be in the agent or the configuration.
     kRecovered,  // The resource has run on another node since, so the fault is this node's.
     kExcluded,   // The fault is this node's and has outlasted a reboot. The resource is kept off the node.
@@ -35,8 +37,9 @@ struct StopFailureRecord {
   FailedStop failure;
   Stage stage = Stage::kFenced;
 
+  bool awaits_fencing() const { return stage < Stage::kFenced; }
   std::string attribute_name() const;   // "stop-failure-web"
-  std::string attribute_value() const;  // "fenced:INCARNATION", "recovered:…", "excluded:…" or "off:…"
+  std::string attribute_value() const;  // "fenced:INCARNATION", and so on
 };
 
 // The records in the nodes section. An attribute whose value has none of these forms is not a record.
