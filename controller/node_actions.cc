@@ -103,6 +103,9 @@ Connection::Parts Node::State::connection_parts() {
     replica.submit(std::move(op), std::move(done));
   };
   made.cut_off = [this] { return silent_members > 0 && silent_members + 1 == view.members.size(); };
+  // Corosync does not say which members are silent.
+  if (parts.config.provider == membership::Provider::kCorosync)
+    made.unnoticed_cut = [this] { return Duration(parts.membership->status().patience); };
   made.when_all_know = [this](std::function<void()> then) {
     wire::Message message;
     message.set_barrier(next_id++);

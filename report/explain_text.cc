@@ -486,6 +486,10 @@ std::string reason_text(const Reason& r) {
           r.other);
     case Cause::kRestart:
       return "it is to be restarted there, and another instance can take the role";
+    case Cause::kOutdated:
+      return "its agent was not allowed to write a value, and may choose the primary by an outdated one; see "
+             "crm "
+             "cluster health";
     case Cause::kSick:
       return "the node is sick, and a healthy one can take it";
     case Cause::kNoGain:

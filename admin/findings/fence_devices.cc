@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <array>
+#include <ranges>
 
 #include "base/shell_quoted.h"
 #include "base/text.h"
@@ -21,6 +22,16 @@ bool is_bmc_agent(std::string_view type) {
                                                       "fence_ilo",  "fence_imm",     "fence_amt"};
   return type != "fence_ilo_moonshot" &&
          std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return type.starts_with(prefix); });
+}
+
+bool is_pdu_agent(std::string_view type) {
+  constexpr std::array<std::string_view, 15> kPrefixes{
+      "pdu",           "apcmaster",        "baytech",
+      "wti_",          "external/rackpdu", "external/ippower",
+      "fence_apc",     "fence_cyberpower", "fence_eaton",
+      "fence_emerson", "fence_ipdu",       "fence_netio",
+      "fence_raritan", "fence_tripplite",  "fence_wti"};
+  return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return type.starts_with(prefix); });
 }
 
 std::string device_parameter(const cib::fencing::Device& device, std::initializer_list<const char*> names) {
@@ -131,6 +142,33 @@ Findings early_query_findings(const pengine::FencingPaths& paths) {
              fmt::format("pcmk_early_query has no effect for {}, whose state is not a node's power", id)),
          printable(fmt::format("crm resource param {} delete pcmk_early_query", shell_quoted(id))),
          Finding::Kind::kBadOption, id});
+  }
+  return findings;
+}
+
+Findings several_feed_findings(const pengine::FencingPaths& paths) {
+  const cib::fencing::Registry& registry = paths.registry();
+  Findings findings;
+  for (const auto& [node, number] : registry.nodes) {
+    if (!registry.topology_of(node).empty()) continue;
+    std::map<std::vector<std::string>, std::string> feeds;  // With the device of each.
+    for (const auto& [id, device] : registry.devices) {
+      if (!is_pdu_agent(device.type) || !device.names_host(node)) continue;
+      const std::vector<std::string> outlet = switched_machine(device, node);
+      feeds.try_emplace(outlet.empty() ? std::vector{id} : outlet, id);
+    }
+    if (feeds.size() < 2) continue;
+    const auto devices = std::views::values(feeds);
+    findings.push_back(
+        {Finding::Grade::kWrong, "fencing",
+         printable(
+             fmt::format("{} each switch an outlet of {}, and no topology says whether all must be off: the "
+                         "node counts as fenced when one is, and may run on from another",
+                         fmt::join(devices, " and "), node)),
+         printable(fmt::format(
+             "if each feeds it, add to fencing_topology: {0}: {1}. If one is enough, add: {0}: {2}", node,
+             fmt::join(devices, ","), fmt::join(devices, " "))),
+         Finding::Kind::kMiswired, node});
   }
   return findings;
 }

@@ -17,5 +17,7 @@ Findings unchecked_device_findings(const pengine::FencingPaths& paths);
 Findings early_query_findings(const pengine::FencingPaths& paths);
 // Devices for different nodes that would switch the same machine.
 Findings shared_machine_findings(const pengine::FencingPaths& paths);
+// Nodes with outlets on several PDUs and no topology. Any one of them then counts as a fencing.
+Findings several_feed_findings(const pengine::FencingPaths& paths);
 
 }  // namespace systole::cli

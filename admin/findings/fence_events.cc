@@ -6,6 +6,8 @@
 
 #include "base/shell_quoted.h"
 #include "base/unix_time.h"
+#include "cib/fencing/registry.h"
+#include "pengine/analysis/reasons.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
 #include "report/status/fencing_words.h"
@@ -29,8 +31,9 @@ std::string unfenced_remedy(const std::string& target, const FenceEvent* next) {
   if (next != nullptr && next->wait != FenceWait::kNone)
     return "another attempt is pending: wait for its result";
   return fmt::format(
-      "{}repair its device or, if you have verified that it is off: stonith_admin --confirm {}",
-      next != nullptr ? "another attempt is under way; if that fails too, " : "", shell_quoted(target));
+      "{}repair its device or, if you have verified that it is off: {} (it asks the power switch first)",
+      next != nullptr ? "another attempt is under way; if that fails too, " : "",
+      pengine::start_without({target}));
 }
 
 // `may_run`: nobody is to confirm that the target is off.
@@ -181,6 +184,18 @@ const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const s
 }
 
 Finding miswiring_finding(const FenceEvent& event) {
+  if (event.miswired.size() == 1 && event.miswired[0].device == cib::fencing::kWatchdogDevice)
+    return {Finding::Grade::kWrong,
+            "fencing",
+            printable(fmt::format(
+                "the watchdog of {} has not reset it, so the cluster does not rely on that watchdog",
+                event.target)),
+            printable(fmt::format(
+                "repair it or name another in SBD_WATCHDOG_DEV, then prove it with: crm fencing check "
+                "--fire {0} --level watchdog. To trust it without a test: crm fencing cleanup {0}",
+                shell_quoted(event.target))),
+            Finding::Kind::kMiswired,
+            event.target};
   std::vector<std::string> unused;
   unused.reserve(event.miswired.size());
   for (const FenceEvent::Miswired& each : event.miswired) unused.push_back(each.device + " for " + each.node);
@@ -240,9 +255,9 @@ Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& 
   finding.remedy = "wait for the result of its fencing";
   // While a fencing waits, as for a watchdog or a delay, the node may well be running.
   if (next != nullptr && next->wait != FenceWait::kNone) return finding;
-  finding.remedy =
-      fmt::format("{} or, if you have verified that it is off: stonith_admin --confirm {}",
-                  next == nullptr ? "repair its fencing" : finding.remedy, shell_quoted(printable(node)));
+  finding.remedy = fmt::format(
+      "{} or, if you have verified that it is off: {} (it asks the power switch first)",
+      next == nullptr ? "repair its fencing" : finding.remedy, printable(pengine::start_without({node})));
   finding.fixes = {{Fix::Kind::kConfirmOff, "", node}};
   return finding;
 }

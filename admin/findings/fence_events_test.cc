@@ -93,9 +93,9 @@ TEST(FenceEventsTest, HealthNeverAdvisesToConfirmAMember) {
 
   event.withdrawn = false;
   EXPECT_EQ(history_findings({event}, info).at(0).grade, Finding::Grade::kWrong);
-  EXPECT_EQ(history_findings({event}, info).at(0).remedy.find("--confirm"), std::string::npos);
+  EXPECT_EQ(history_findings({event}, info).at(0).remedy.find("start-without"), std::string::npos);
   info.nodes[0].member = false;
-  EXPECT_NE(history_findings({event}, info).at(0).remedy.find("--confirm"), std::string::npos);
+  EXPECT_NE(history_findings({event}, info).at(0).remedy.find("start-without"), std::string::npos);
 }
 
 FenceEvent waiting_for_head_start() {

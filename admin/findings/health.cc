@@ -166,9 +166,9 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
           "configure one: crm ra list stonith; crm configure primitive ... stonith:...",
           {{Fix::Kind::kAddDevice}});
   else
-    for (Findings& found : std::array{unfenceable_node_findings(*in_.document, now),
-                                      device_failure_findings(paths, *in_.document),
-                                      shared_machine_findings(paths), unchecked_device_findings(paths)})
+    for (Findings& found : std::array{
+             unfenceable_node_findings(*in_.document, now), device_failure_findings(paths, *in_.document),
+             shared_machine_findings(paths), several_feed_findings(paths), unchecked_device_findings(paths)})
       for (Finding& each : found) add(std::move(each));
   std::vector<std::string> members;
   for (const ClusterInfo::Node& node : info_.nodes)

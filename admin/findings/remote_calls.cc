@@ -1,14 +1,15 @@
 #include "admin/findings/remote_calls.h"
 
 #include "cib/document/author.h"
-#include "pengine/rights/refusals.h"
+#include "pengine/observed/refusals.h"
 #include "pengine/rights/write_rights.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
 namespace {
 
-Finding refusal_finding(const pengine::Refusal& refusal, bool allowed_now, WallTime now) {
+Finding refusal_finding(const pengine::Refusal& refusal, bool allowed_now, bool bars_promotion,
+                        WallTime now) {
   const bool of_resource = cib::names_resource(refusal.agent);
   const std::string cleanup =
       fmt::format("crm_resource --cleanup{} -N {}", of_resource ? " -r " + refusal.agent : "", refusal.node);
@@ -23,6 +24,7 @@ Finding refusal_finding(const pengine::Refusal& refusal, bool allowed_now, WallT
       .since = refusal.since};
   finding.text += allowed_now ? "that is allowed now, but the value has not been set since"
                               : "the node " + refusal.reason;
+  if (bars_promotion) finding.text += ". Until a cleanup, no other instance is promoted if the primary fails";
   if (refusal.agent.empty()) {
     finding.remedy = "run the command on a member; this note ends after an hour";
   } else if (allowed_now) {
@@ -33,7 +35,8 @@ Finding refusal_finding(const pengine::Refusal& refusal, bool allowed_now, WallT
         "restart the instances that do not replicate, and run: {}",
         refusal.value->description(), cleanup);
   } else {
-    if (now - refusal.last < pengine::Refusal::kFaultFor) finding.grade = Finding::Grade::kWrong;
+    if (bars_promotion || now - refusal.last < pengine::Refusal::kFaultFor)
+      finding.grade = Finding::Grade::kWrong;
     finding.remedy = "check that the service works without the call, or run it on members; then: " + cleanup;
   }
   finding.text = printable(finding.text);
@@ -53,7 +56,8 @@ Findings refusal_findings(const cib::Document& document, WallTime now) {
       continue;  // It was deleted.
     const bool allowed_now =
         refusal.by_rights && rights->check(document, {refusal.node, refusal.host}, *refusal.value);
-    findings.push_back(refusal_finding(refusal, allowed_now, now));
+    findings.push_back(refusal_finding(refusal, allowed_now,
+                                       refusal.by_rights && rights->is_promotable(refusal.agent), now));
   }
   return findings;
 }

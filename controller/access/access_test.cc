@@ -19,6 +19,8 @@ constexpr const char* kAcls = R"(<acls>
   <acl_target id="reader"><role id="read"/></acl_target>
   <acl_target id="operator"><role id="read"/><role id="operate"/></acl_target>
   <acl_group id="admins"><role id="write"/></acl_group>
+  <acl_target id="confirmer"><role id="confirm"/></acl_target>
+  <acl_role id="confirm"><acl_permission id="p7" kind="write" xpath="/cib/status"/></acl_role>
   <acl_role id="read"><acl_permission id="p1" kind="read" xpath="/cib"/></acl_role>
   <acl_role id="write"><acl_permission id="p2" kind="write" xpath="/cib"/></acl_role>
   <acl_role id="operate"><acl_permission id="p3" kind="write" xpath="//primitive[@id='r']"/>
@@ -95,6 +97,16 @@ class Access : public ClusterTest {
   std::unique_ptr<Service> service;
   std::vector<Response> answers, events;
 };
+
+TEST_F(Access, WhoMayConfirmANodeMayAskItsSwitchAndLearnsNothingOfTheDevice) {
+  Request request;
+  request.mutable_fence()->set_kind(ipc::FenceRequest::CHECK);
+  request.mutable_fence()->set_target("n3");
+  ASSERT_THAT(ask("root", request).fence_check().SerializeAsString(), HasSubstr("fencing"));
+  const Response answer = ask("confirmer", request);
+  EXPECT_THAT(answer.fence_check().SerializeAsString(), HasSubstr("device 1"));
+  EXPECT_THAT(answer.fence_check().SerializeAsString(), Not(HasSubstr("fencing")));
+}
 
 TEST_F(Access, AReaderCanChangeNothingByAnyRequest) {
   std::vector<Request> changes = {cib_request(ipc::CibRequest::DELETE, R"(<primitive id="r"/>)"),

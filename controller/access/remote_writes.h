@@ -9,7 +9,7 @@
 #include <string>
 
 #include "cib/ops/ops.h"
-#include "pengine/rights/value.h"
+#include "pengine/observed/named_value.h"
 
 namespace systole::ipc {
 class AttributeRequest;  // ipc/systole.pb.h

@@ -222,8 +222,7 @@ class RequestRules {
         return {};
       case ipc::FenceRequest::CHECK:
         // Whoever may confirm that a node is off must be able to ask its devices first.
-        if (!body.target().empty() && controls(body.target()) && rights_.may_always_read(document_.root()))
-          return {};
+        if (!body.target().empty() && controls(body.target())) return {};
         [[fallthrough]];
       case ipc::FenceRequest::QUERY:
         return administers("query fencing devices");  // Their answers may quote any parameter.
@@ -314,6 +313,29 @@ void hide_fence_causes(const AccessContext& context, ipc::Response& response) {
     if (event.has_cause()) hide_resource(readable, *event.mutable_cause());
 }
 
+// Only what each device reads is left. Its messages may quote any parameter.
+void hide_devices(const AccessContext& context, ipc::FenceCheck& check) {
+  const cib::acl::Rights rights(context.permissions, context.document);
+  if (rights.may_always_read(context.document.root())) return;
+  for (auto* targets : {check.mutable_targets(), check.mutable_remote_targets()}) {
+    for (ipc::FenceCheck::Target& target : *targets) {
+      target.clear_conflicts();
+      target.clear_watchdog_problem();
+      int number = 0;
+      for (ipc::FenceCheck::Level& level : *target.mutable_levels()) {
+        for (ipc::FenceCheck::Device& device : *level.mutable_devices()) {
+          ++number;
+          if (!rights.of(configured_resource(context.document, device.id())).read)
+            device.set_id(fmt::format("device {}", number));
+          device.clear_agent();
+          device.clear_outlet();
+          for (ipc::FenceCheck::Reading& reading : *device.mutable_readings()) reading.clear_message();
+        }
+      }
+    }
+  }
+}
+
 void hide_availability(const AccessContext& context, ipc::Availability& answer) {
   const cib::acl::Rights rights(context.permissions, context.document);
   if (rights.may_always_read(context.document.root())) return;
@@ -392,6 +414,7 @@ void hide_unreadable(const AccessContext& context, const ipc::Request& request, 
         cib::acl::has_partial_view(context.permissions, context.document));
   }
   if (response.has_availability()) return hide_availability(context, *response.mutable_availability());
+  if (response.has_fence_check()) return hide_devices(context, *response.mutable_fence_check());
   if (!response.fencing().empty()) return hide_fence_causes(context, response);
   const bool lists_devices = request.has_fence() && request.fence().kind() == ipc::FenceRequest::DEVICES;
   if (!lists_devices && response.journal().empty() && response.status().warnings().empty() &&

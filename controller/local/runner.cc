@@ -128,8 +128,8 @@ void Runner::break_off_unless_lowering(const std::string& resource) {
 void Runner::withdraw(const std::string& resource, const std::string& task) {
   const auto found = in_flight_.find({resource, task, 0});
   if (found == in_flight_.end()) return;
-  // The stop ends the attempt to connect, and that is no failure.
-  found->second->dropped = is_connection(found->second->action);
+  // The stop ends the attempt to connect or to reach a device, and that is no failure.
+  found->second->dropped = is_built_in(found->second->action);
   if (!found->second->dropped && !executor_.withdraw(resource, found->second->call_id)) return;
   log_.info("Dropping {} of {}: it has not begun and is no longer needed", task, resource);
   in_flight_.erase(found);

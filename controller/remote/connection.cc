@@ -74,8 +74,11 @@ void Connection::tick() {
   if (silent_ticks_ > 0 && parts_.cut_off && parts_.cut_off())
     extra_patience_ = std::min<Duration>(extra_patience_ + 2 * kTick, kMostExtraPatience);
   if (up() && mutation("remote-silence-unnoticed")) silent_ticks_ = 0;
-  if (kTick * silent_ticks_++ >=
-      (greeting ? kTick * kAttemptTicks : std::max<Duration>(patience_, 2 * kTick) + extra_patience_))
+  const Duration least =
+      silent_ticks_ > 1 && parts_.unnoticed_cut ? parts_.unnoticed_cut() + 2 * kTick : Duration();
+  if (kTick * silent_ticks_++ >= (greeting
+                                      ? kTick * kAttemptTicks
+                                      : std::max<Duration>({patience_, 2 * kTick, least}) + extra_patience_))
     return broke(fmt::format("it has not answered for {} s", silent_ticks_ - 1));
   if (greeting) return;
   if (power_) power_->set_silent(silent_ticks_ > 1);

@@ -36,6 +36,8 @@ class Connection {
     std::function<void(const Recorded&)> finished;
     std::function<bool()> cut_off;  // Whether this member hears none of the others. Empty: never.
     RemoteRequests request;
+    // How long this member can be cut off without knowing it, and yet stay a member. Empty: it always knows.
+    std::function<Duration()> unnoticed_cut;
     std::string member;                  // This one's name.
     stonith::EarlyQuery::Effects power;  // Empty: a silent node's devices are not asked.
     // Of a connection that was up. They come on a turn of their own.

@@ -181,6 +181,16 @@ TEST_F(RemoteConnection, TheTimeInWhichTheMemberIsCutOffIsNotHeldAgainstTheNode)
   EXPECT_THAT(losses, ElementsAre(HasSubstr("not answered")));
 }
 
+TEST_F(RemoteConnection, NorIsACutThatTheMemberCannotNotice) {
+  member.unnoticed_cut = [] { return Seconds(12); };
+  first_->set_patience(Seconds(5));
+  cut = true;
+  loop.run_for(Seconds(12));
+  EXPECT_THAT(losses, IsEmpty());
+  loop.run_for(Seconds(5));
+  EXPECT_THAT(losses, ElementsAre(HasSubstr("not answered")));
+}
+
 TEST_F(RemoteConnection, SilenceEndsItEarlyOnlyIfADeviceThatReadOnNowReadsOff) {
   using Power = stonith::EarlyQuery::Reading::Power;
   Power reads = Power::kOn;
@@ -263,6 +273,16 @@ TEST_F(RemoteConnection, ARestartedDaemonReportsWhatItsPredecessorStarted) {
   loop.run_for(Milliseconds(500));
   EXPECT_TRUE(first_->up());
   EXPECT_EQ(entry("last_0"), "monitor 0");
+}
+
+TEST_F(RemoteConnection, AfterACrashAServiceThatItsProbeDoesNotFindCountsAsFailed) {
+  perform("start");
+  first_.reset();
+  restart();
+  agent_exit = 3;
+  first_ = connect(11);
+  loop.run_for(Milliseconds(500));
+  EXPECT_THAT(cib::to_xml(state()), HasSubstr("it was running when the daemon crashed"));
 }
 
 TEST_F(RemoteConnection, ACleanupWithoutAConnectionHolds) {

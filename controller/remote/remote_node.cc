@@ -10,7 +10,15 @@ namespace systole::controller {
 
 static_assert(Runner::kTogether <= limits::kUpdates);
 
-RemoteNode::RemoteNode(Parts parts) : parts_(std::move(parts)), life_(parts_.ports.random->next()) {}
+RemoteNode::RemoteNode(Parts parts) : parts_(std::move(parts)), life_(parts_.ports.random->next()) {
+  // It never has to stay away, because the loss of its connection is what gets a remote node fenced.
+  (void)crashes_.note_start(parts_.ports.clock->now());
+  crashes_.note_running({});
+  parts_.stopped = [this, stopped = std::move(parts_.stopped)] {
+    crashes_.note_orderly_end();
+    stopped();
+  };
+}
 
 RemoteNode::~RemoteNode() {
   for (const auto& [id, caller] : callers_) parts_.ports.timers->cancel(caller.deadline);
@@ -181,6 +189,7 @@ void RemoteNode::become(const std::string& name) {
   };
   runner_ = std::make_unique<Runner>(parts_.ports, parts_.log, parts_.paths.started(), name_, *executor_,
                                      std::move(effects));
+  if (crashes_.follows_crash()) runner_->note_crash(crashes_.loop_ends(*parts_.ports.clock).has_value());
   runner_->look_for_leftovers();
   probing_ = true;
 }

@@ -8,6 +8,7 @@
 
 #include "base/paths.h"
 #include "base/timer.h"
+#include "controller/local/crash_record.h"
 #include "controller/local/runner.h"
 #include "controller/remote.pb.h"
 #include "controller/remote/link.h"
@@ -94,6 +95,7 @@ class RemoteNode {
 
   Parts parts_;
   const std::uint64_t life_;
+  CrashRecord crashes_{*parts_.ports.files, parts_.paths, parts_.log};
   // Until the first orders, which a member sends only after it has stored this.
   lrmd::StartState start_state_ = parts_.start_state;
   std::string name_;  // Empty until the first member has said it; so are the next two.

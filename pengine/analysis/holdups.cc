@@ -27,7 +27,8 @@ constexpr std::array<HoldupWords, 5> kHoldupWords{{
      "Find out why the actions are planned: crm explain RESOURCE. The DC resumes at the next change or "
      "failure"},
     {"fencing-abandoned", "The DC has given up fencing because stonith-max-attempts is reached. Not fenced",
-     "Repair the fencing device, or switch the node off and run: stonith_admin --confirm NODE. The DC tries "
+     "Repair the fencing device, or switch the node off and run: crm cluster start-without NODE. The DC "
+     "tries "
      "again at the next change"},
     {"other", "The DC has left work undone", "The DC's log has the details"},
 }};

@@ -33,6 +33,7 @@ const char* cause_name(Cause cause) {
                                            "failing",
                                            "lagging",
                                            "restart",
+                                           "outdated-value",
                                            "sick"};
   static_assert(std::size(kNames) == static_cast<std::size_t>(Cause::kSick) + 1);
   return kNames[static_cast<std::size_t>(cause)];

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "cib/document/member_release.h"
+#include "cib/fencing/watchdog_timeout.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
@@ -30,6 +31,10 @@ bool all_nodes_notice_crashes(pugi::xml_node status) {
 void check_fencing(Reading& reading) {
   const Policy& policy = reading.config.policy;
   if (!policy.fencing.enabled || policy.fencing.has_device) return;
+  if (cib::fencing::signed_watchdog_timeout(cib::ClusterProperties(reading.cib, reading.config.now)) !=
+      Milliseconds::zero())
+    return reading.error(
+        "No resource can start until a node has armed its watchdog; see: crm cluster health");
   reading.error("No resource can start: fencing is enabled, but no fencing device is configured");
   reading.error(
       "Add a fencing device or a watchdog; stonith-enabled=false is safe only if the nodes share no data");

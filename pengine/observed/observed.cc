@@ -10,6 +10,7 @@
 #include "pengine/observed/consequences.h"
 #include "pengine/observed/membership.h"
 #include "pengine/observed/recorder.h"
+#include "pengine/observed/refusals.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -57,11 +58,25 @@ class Observer {
       for (const NodeId node : sequence_)
         for (const History& history : histories_[node]) recorder.record_lock(node, history);
     share_among_instances(config_, observed_);
+    note_refused_writes();
     conclude();
     return std::move(observed_);
   }
 
  private:
+  void note_refused_writes() {
+    for (const NodeId node : config_.nodes.ids()) {
+      if (config_[node].kind == Node::Kind::kCluster) continue;
+      for (const Refusal& refusal : refusals_in(states_[node])) {
+        if (!refusal.by_rights || refusal.has_expired(config_.now)) continue;
+        for (const ResourceId id : config_.resources.ids())
+          if (config_[id].is_primitive() && config_.definition(id).id == refusal.agent)
+            observed_.resources[id].has_outdated_value = true;
+        recheck_at(config_, epoch_seconds(refusal.last + Refusal::kShownFor), observed_.recheck_by);
+      }
+    }
+  }
+
   // Removed connections add nodes, whose histories may have been passed by then.
   void find_histories() {
     std::vector<pugi::xml_node> unread;

@@ -158,6 +158,7 @@ struct ResourceState {
   NodeSet probing;      // Nodes where a probe is under way. Shared likewise.
   bool managed = true;  // False also in maintenance (its own, its node's, the cluster's) and when blocked.
   bool maintenance = false;
+  bool has_outdated_value = false;  // Its agent was not allowed to write one from a remote node.
   Block block = Block::kNone;
   bool failed = false, failure_ignored = false;
   Recovery recovery = Recovery::kNone;

@@ -34,6 +34,7 @@ enum class Cause : std::uint8_t {
   kFailing,       // `other` has failed there `count` times in a row, the last time with `failure`.
   kLagging,       // It must be with the clone `other`, which works elsewhere and cannot be counted on there.
   kRestart,       // Its primary there is to be restarted, and another instance can have the role.
+  kOutdated,      // Its agent chooses the primary by a value that it was not allowed to write.
   kSick,          // The node is sick, and a healthy one can take it.
 };
 

@@ -167,6 +167,8 @@ class Election {
       const ResourceState& state = board_.cluster().observed[id];
       if (config_.settings(id).target_role == Role::kUnpromoted)
         credit(candidate, {.kind = Term::Kind::kStopped, .id = "target-role"}, -kInfinity);
+      if (state.has_outdated_value && !candidate.promoted_now)
+        credit(candidate, {.kind = Term::Kind::kOutdated}, -kInfinity);
       if (state.ceiling == Role::kUnpromoted)
         credit(candidate, {.kind = Term::Kind::kFailure, .failure = state.failure}, -kInfinity);
     });

@@ -4,7 +4,7 @@
 #include "cib/document/configuration_index.h"
 #include "cib/document/fail_counts.h"
 #include "cib/reading/resources.h"
-#include "pengine/rights/refusals.h"
+#include "pengine/observed/refusals.h"
 
 namespace systole::pengine {
 namespace {

@@ -42,6 +42,10 @@ class WriteRights {
   Result<void> check(const cib::Document& document, const Writer& writer, const NamedValue& value,
                      bool deletes = false) const;
   bool may_run(std::string_view primitive, const std::string& node) const;
+  bool is_promotable(std::string_view primitive) const {
+    const auto found = primitives_.find(primitive);
+    return found != primitives_.end() && found->second.promotable;
+  }
   bool is_remote(const std::string& node) const { return remotes_.contains(node); }
   const NameOwners& names() const { return names_; }
   // Of the agents that are known to share their state; one for each resource and node.

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "pengine/rights/refusals.h"
+#include "pengine/observed/refusals.h"
 
 namespace systole::pengine::rights_test {
 namespace {

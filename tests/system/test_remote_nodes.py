@@ -207,6 +207,24 @@ def out_of_reach(suite):
             site.cluster.wait_running("app", *lab.names, seconds=PATIENCE, asking="n1")
 
 
+def died_unseen(suite):
+    with suite.laboratory(3, token=3000, remotes=1) as lab:
+        site = Site(lab)
+        site.start_remote("r1")
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2 n3 r1"), "primitive r1 ocf:pacemaker:remote",
+                          "primitive app ocf:trial:Service op monitor interval=1h on-fail=stop", "location home app 1000: r1",
+                          "primitive user ocf:pacemaker:Dummy", "order after Mandatory: app user", "location through r1 100: n3",
+                          "location near user 100: n3", "location not-far user -inf: r1", "property stonith-action=off")
+        with suite.step("what follows a service that has died unseen is not started after the reconnection"):
+            expect(site.settled("app", "r1") == "n3", site.cluster.text("n1"))
+            site.shell("r1", "kill $(cat /run/app.pid)")
+            lab.kill("n3")
+            site.cluster.wait("n1", lambda view: view.failures, PATIENCE, "the failed monitor")
+            site.cluster.idle("n1")
+            expect(not any(re.search(r"start of user", lab.log(n)) for n in ("n1", "n2")), lab.log("n1"))
+            expect(re.search(r"start of user", lab.log("n3")), lab.log("n3"))
+
+
 def lost_with_its_holder(suite):
     with suite.laboratory(3, token=3000, remotes=1) as lab:
         site = Site(lab)
@@ -261,6 +279,9 @@ def shared_state(suite, site):
         for member in lab.names:
             text = findings(member).get(("refused-call", "wrong"), "")
             expect(all(part in text for part in ("on r1", "agent of db", "crm_attribute to set the attribute app-ready")), text)
+        expect("no other instance is promoted" in text, text)
+        said = cluster.crm("n1", "whatif", *(f"{node} standby" for node in promoted(cluster.view("n1"))), "--output-as=json").stdout
+        expect(not any(service.get("promoted-after") for service in json.loads(said)["service"]), said)
         site.shell("n1", "crm_resource --cleanup -N r1")
         wait_for(lambda: not findings(), PATIENCE, "the end of the findings")
     with suite.step("remote-rights=own narrows the node, with a warning, and health passes once the refused value is set"):
@@ -365,4 +386,4 @@ def guest_node(suite):
 
 
 if __name__ == "__main__":
-    main("remote", remote_node, agents_rights, guest_node, unreachable, out_of_reach, lost_with_its_holder)
+    main("remote", remote_node, agents_rights, guest_node, unreachable, out_of_reach, died_unseen, lost_with_its_holder)

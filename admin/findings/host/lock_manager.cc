@@ -150,11 +150,11 @@ Findings lock_manager_findings(const LockManager& manager, const ClusterInfo& in
     const std::string blocked = fmt::format("all locks in {} are blocked", fmt::join(names, ", "));
     const Words nodes = awaited_nodes(manager.status.value_or(""), info);
     if (cause == "fencing")
-      wrong(
-          "fencing",
-          fmt::format("{}: DLM waits for the fencing of {}", blocked,
-                      nodes.empty() ? "a node" : fmt::format("{}", fmt::join(nodes, ", "))),
-          "see stonith_admin --history '*'; if you have switched the node off: stonith_admin --confirm NODE");
+      wrong("fencing",
+            fmt::format("{}: DLM waits for the fencing of {}", blocked,
+                        nodes.empty() ? "a node" : fmt::format("{}", fmt::join(nodes, ", "))),
+            "see stonith_admin --history '*'; if you have switched the node off: crm cluster start-without "
+            "NODE");
     else if (cause == "quorum")
       wrong("quorum", blocked + ": DLM waits for quorum", "bring the missing nodes back");
     else

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/shell_quoted.h"
+#include "pengine/analysis/reasons.h"
 
 namespace systole::pengine {
 
@@ -23,8 +23,8 @@ std::string left_services_text(const std::string& node) {
   return fmt::format(
       "the node has left resources running, which were not managed when it was stopped. Start the cluster "
       "there "
-      "again. Or make sure that the node is off, then run: stonith_admin --confirm {}",
-      shell_quoted(node));
+      "again. Or make sure that the node is off, then run: {}",
+      start_without({node}));
 }
 
 }  // namespace systole::pengine

@@ -1,4 +1,4 @@
-#include "pengine/rights/refusals.h"
+#include "pengine/observed/refusals.h"
 
 #include <algorithm>
 #include <array>

@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "cib/document.h"
-#include "pengine/rights/value.h"
+#include "pengine/observed/named_value.h"
 
 namespace systole::pengine {
 
