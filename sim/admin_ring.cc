@@ -1,4 +1,5 @@
 // What administrators change of the ring while it runs: the cluster's key, and corosync.conf.
+#include "base/paths.h"
 #include "membership/crypto/seal.h"
 #include "sim/faults/faults.h"
 
@@ -57,6 +58,32 @@ void Injector::finish_adding() {
     (void)m->ring_files->copy_conf(conf_);
     m->node->shutdown();
   }
+}
+
+// A restored /etc has the file with which the node was first set up, and which lists only itself.
+void Injector::start_with_old_file(Machine& m, SeededRandom& random) {
+  const std::string record = Paths().state + "/quorum-voters";
+  if (!m.member() || !m.quorum.quorate || conf_.nodes < 2 || m.levels != membership::kLevels ||
+      !m.host->files().status(record) ||
+      !m.ring_files->copy_conf(
+          {.token = conf_.token, .version = 1, .nodes = raw(m.id), .skipped = raw(m.id) - 1}))
+    return;
+  if (random.chance(0.5)) {
+    m.node->shutdown();
+  } else {
+    cluster_.crash_host(m);
+    cluster_.boot_after(m, Seconds(8));
+  }
+  world_.after(random.between(Seconds(20), Seconds(90)), [this, &m] { replace_old_file(m); });
+}
+
+// As health advises.
+void Injector::replace_old_file(Machine& m) {
+  if (m.ring_files->config().nodes.size() == 1 && (!m.host->up() || !m.ring_files->copy_conf(conf_)))
+    return (void)world_.after(Seconds(5), [this, &m] { replace_old_file(m); });
+  cluster_.disturb();
+  world_.trace("an administrator has copied the right corosync.conf to " + m.name);
+  if (m.alive() && m.node->config().nodes.size() == 1) m.node->shutdown();
 }
 
 // The new file is copied to all hosts that are up, or somebody forgets one. A node that reads an older one

@@ -71,7 +71,8 @@ TEST_F(TwoNodesOneResource, TheRecordOutlivesTheFencedDcAndEndsWithASuccessfulSt
     ASSERT_EQ(fenced_.size(), round);
     EXPECT_EQ(fenced_.back(), where[0]);
     EXPECT_EQ(blocked(), 1U);
-    EXPECT_EQ(pengine::stop_failure_records(document()).size(), 1U);
+    EXPECT_EQ(pengine::stop_failure_records(document()).size(), 2U)
+        << "one for the fencing, one for the block";
 
     cluster_.real().broken_agents.clear();
     const std::string other = where[0] == "n1" ? "n2" : "n1";

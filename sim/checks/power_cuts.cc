@@ -1,4 +1,4 @@
-// S19 and S20: which hosts really lose power to fencing devices.
+// S19 and S20: which hosts really lose power to fencing devices. L20: a reboot gives it back.
 #include <algorithm>
 
 #include "controller/bus.h"
@@ -20,9 +20,15 @@ class PowerCuts : public Checker {
       ordered_[order->request.target] = bench_.world().now();
   }
 
+  void on_fencing(Cluster::Machine&, const stonith::Outcome& outcome) override {
+    if (outcome.succeeded && outcome.request.action == "reboot" && off_by_.contains(outcome.request.target))
+      rebooted_.try_emplace(outcome.request.target, bench_.world().now());
+  }
+
   void happened(const ClusterWorld::Event& event) override {
     using EventKind = ClusterWorld::Event::Kind;
     limits_.happened(event);
+    if (event.kind == EventKind::kPowerOn) check_return(event);
     if (event.kind == EventKind::kPowerOn) off_by_.erase(event.node);
     if (event.kind != EventKind::kPowerOff || !is_node(event.by)) return;
     off_by_[event.node] = event.by;
@@ -42,6 +48,15 @@ class PowerCuts : public Checker {
                                                   cut.by, cut.node));
   }
 
+  // Other scenarios have faults after which a node may stay off.
+  void check_return(const ClusterWorld::Event& on) {
+    const auto rebooted = rebooted_.extract(on.node);
+    if (rebooted && bench_.workload.scenario == "fencer-dies" && !is_node(on.by) &&
+        bench_.world().now() - rebooted.mapped() > Seconds(100))
+      bench_.violated("L20 owed power",
+                      fmt::format("{} was rebooted, and stayed off until {} acted", on.node, on.by));
+  }
+
   void check_survivor(const ClusterWorld::Event& cut) {
     const auto other = off_by_.find(cut.by);
     if (bench_.workload.nodes != 2 || other == off_by_.end() || other->second != cut.node) return;
@@ -54,6 +69,7 @@ class PowerCuts : public Checker {
   static constexpr Seconds kOrderLasts{640};
   std::map<std::string, Time> ordered_;        // By target, the last order to cut its power.
   std::map<std::string, std::string> off_by_;  // By host without power, the node that cut it.
+  std::map<std::string, Time> rebooted_;       // Since when, by host that is still off.
   RaceLimits limits_{bench_};
 };
 

@@ -384,7 +384,10 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
        .next_key = std::move(keys.next),
        .aside = [host = m.host](auto work,
                                 auto then) { host->write_aside(std::move(work), std::move(then)); },
-       .device_record = std::move(record)});
+       .device_record = std::move(record),
+       .voter_file = membership::VoterFile::load(
+           *ports.files, Paths().state, config,
+           {.exported = ports.files->status(Paths().cib + "/cib.xml").has_value()}, log)});
   check(ring.has_value(), ring ? "" : ring.error().message.c_str());
   m.ring = std::make_unique<WatchedRing>(world_, *m.host, std::move(*ring), watch(m));
   make_watch(m, log);

@@ -32,7 +32,8 @@ std::string conf_text(const membership::ClusterConfig& shape, const RingFiles::C
   if (!shape.totem.cluster_uuid.empty())
     text.insert(text.rfind('}'), fmt::format("  cluster_uuid: {}\n", shape.totem.cluster_uuid));
   text += "nodelist {\n";
-  for (const membership::ConfiguredNode& node : std::span(shape.nodes).first(conf.nodes)) {
+  for (const membership::ConfiguredNode& node :
+       std::span(shape.nodes).first(conf.nodes).subspan(conf.skipped)) {
     text += fmt::format("  node {{\n    nodeid: {}\n    name: {}\n", raw(node.id), node.name);
     for (std::size_t link = 0; link < node.addresses.size(); ++link)
       text += fmt::format("    ring{}_addr: {}\n", link, node.addresses[link]);

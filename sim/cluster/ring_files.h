@@ -22,6 +22,7 @@ class RingFiles {
     std::uint64_t version = 0;
     std::size_t nodes = 0;  // The first ones are listed.
     Device device = Device::kFirst;
+    std::size_t skipped = 0;  // So many of those are left out, from the beginning.
   };
   // By an administrator. Errors: kIo, the disk is full.
   Result<void> copy_conf(const Conf& conf);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.h"
 #include "sim/faults/faults.h"
 
 namespace systole::sim {
@@ -159,6 +160,10 @@ constexpr FaultKind kKinds[] = {
     {"admin-options", 2, "stickiness, batch limits and other options change", &Injector::admin_options},
     {"rotate-key", 3, "an administrator has the cluster's key changed while the ring runs",
      &Injector::rotate_key},
+    {"old-file", 0, "a node restarts with a corosync.conf that lists only itself",
+     &Injector::start_with_old_file},
+    {"fencer-dies", 0, "a host hangs, and the member that reboots it dies at some moment of that",
+     &Injector::fencer_dies},
     {"add-node", 0, "an administrator adds a node to the running cluster", &Injector::add_node},
     {"reload-timers", 3, "corosync.conf with another token timeout is read by the running ring",
      &Injector::reload_timers},
@@ -230,6 +235,20 @@ void draw_quorum(SeededRandom& random, membership::QuorumOptions& q) {
   q.wait_for_all = q.last_man_standing || random.chance(0.3);
   q.auto_tie_breaker = !q.last_man_standing || random.chance(0.5);
   if (random.chance(0.5)) q.tie_breaker = membership::QuorumOptions::TieBreaker::kHighest;
+}
+
+// What one node's file or memory alone would decide. Release 0.4.0 remembers no voters, nor does a disk that
+// lies.
+void draw_lost_memories(SeededRandom& random, Workload& w) {
+  const auto forgets = [](const Fault& fault) {
+    return is_one_of(fault.kind, "disk-lies change-version upgrade-next add-node");
+  };
+  const bool old_file = random.chance(0.15), fencer_dies = random.chance(0.15);
+  if (w.nodes < 2 || w.nodes > 8) return;
+  if (old_file && std::ranges::none_of(w.faults, forgets))
+    w.faults.push_back({"old-file", random.between({}, w.faults_end), random.next()});
+  if (fencer_dies) w.faults.push_back({"fencer-dies", random.between({}, w.faults_end), random.next()});
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
 // `nodes`: of them the last one is new. One with attributes would have to be given them.
@@ -347,6 +366,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   if (services.chance(0.5) && w.nodes <= 8) draw_service_faults(services, w);
   SeededRandom deployments(seed ^ 0x6465706c6f79ULL);
   if (deployments.chance(0.5) && w.nodes <= 8) draw_deployments(deployments, w);
+  SeededRandom memories(seed ^ 0x6d656d6f7279ULL);
+  draw_lost_memories(memories, w);
   w.nodes = nodes;
   if (w.device_votes > 0) w.device_votes = votes_of(w.device, nodes);
   w.fault_parts = w.faults.size();

@@ -159,6 +159,8 @@ class Injector : public Cluster::Observer {
   void reload_timers(Cluster::Machine&, SeededRandom&);
   void change_arbitrator(Cluster::Machine&, SeededRandom&);
   void add_node(Cluster::Machine&, SeededRandom&);
+  void start_with_old_file(Cluster::Machine&, SeededRandom&);
+  void fencer_dies(Cluster::Machine&, SeededRandom&);
 
  private:
   void on_message(Cluster::Machine&, NodeId sender, ByteView message) override;
@@ -193,6 +195,7 @@ class Injector : public Cluster::Observer {
   std::string add_broken(Cluster::Machine& m, const std::string& agent);  // Returns the resource's id.
   void sicken_disk(Cluster::Machine& m, const DiskFaults& faults);
   void clean_up_blocked();
+  void replace_old_file(Cluster::Machine& m);
   void readmit(Cluster::Machine& dc);
   std::vector<std::string> to_clean_up(const Cluster::Machine& dc) const;
   // One of the workload's stacks, and a node on which its top runs, or else `otherwise`. Null: there is none.

@@ -104,6 +104,17 @@ constexpr Scenario kScenarios[] = {
        for (int i = 0; i < 6; ++i)
          add(w, random, random.chance(0.7) ? "die-young" : "crash-at", kUp + Milliseconds(3000 * i));
      }},
+    {{"old-file", "a node restarts with a corosync.conf that lists only itself: it has no quorum"},
+     2,
+     5,
+     [](SeededRandom& random, Workload& w) {
+       for (int i = 0; i < 2; ++i) add(w, random, "old-file", kUp + Seconds(150 * i));
+       w.faults_end += Seconds(90);
+     }},
+    {{"fencer-dies", "the member that reboots a node dies meanwhile: the node gets its power back"},
+     2,
+     5,
+     [](SeededRandom& random, Workload& w) { add_judged(w, random, "fencer-dies"); }},
     {{"death-match", "two nodes lose sight of each other: one survives, whatever the timing"},
      2,
      2,

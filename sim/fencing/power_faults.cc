@@ -19,6 +19,26 @@ void Injector::power_off(Cluster::Machine& m, SeededRandom& random) {
   });
 }
 
+// The member dies between the order and a moment after the "on" would have been sent.
+void Injector::fencer_dies(Cluster::Machine& m, SeededRandom& random) {
+  if (!m.alive() || cluster_.machines().size() < 2) return;
+  const Duration after = random.between({}, Milliseconds(700)),
+                 away = random.between(Milliseconds(50), Seconds(20));
+  const bool whole_host = random.chance(0.3);
+  next_reading_ = [this, after, away, whole_host](const std::string& target, const std::string& by) {
+    world_.after(after, [this, target, by, away, whole_host] {
+      Cluster::Machine& fencer = cluster_.machine(by);
+      if (!fencer.alive()) return;
+      world_.trace(fmt::format("FAULT {} dies while it reboots {}", by, target));
+      cluster_.disturb();
+      whole_host ? cluster_.crash_host(fencer) : cluster_.crash_daemon(fencer);
+      cluster_.boot_after(fencer, away + (whole_host ? Seconds(8) : Seconds(0)));
+    });
+  };
+  cluster_.crash_daemon(m);
+  cluster_.boot_after(m, Seconds(90));
+}
+
 void Injector::fencing_slow(Cluster::Machine&, SeededRandom& random) {
   const Duration delay = random.between(Milliseconds(500), random.chance(0.6) ? Seconds(6) : kSlowestSwitch);
   for (const char* device : {"fence_sim", "fence_sim2"}) cluster_.real().devices[device].acts_after = delay;
