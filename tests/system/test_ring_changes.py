@@ -298,7 +298,8 @@ def longer_nodelist(suite):
                     lab.cut(node, other)
             wait_for(lambda: cluster.views("n3")[-1].members == new, 20, "n3 n4 n5 in one view")
             wait_for(lambda: cluster.views("n1")[-1].members == ["n1", "n2"], 20, "n1 n2 in the other")
-            expect(cluster.views("n3")[-1].quorate and not cluster.views("n1")[-1].quorate, lab.log("n1")[-2000:])
+            expect(not cluster.views("n3")[-1].quorate and not cluster.views("n1")[-1].quorate, lab.log("n1")[-2000:])
+            expect("start-without n1 n2" in lab.log("n3"), lab.log("n3")[-2000:])
     return None
 
 
