@@ -15,6 +15,7 @@
 #include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
 #include "pengine/analysis/watchdogs.h"
+#include "controller/records/remote_states.h"
 
 namespace systole::controller {
 namespace {
