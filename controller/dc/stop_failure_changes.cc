@@ -12,10 +12,10 @@
 #include "controller/records/configured.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "controller/records/remote_states.h"
 #include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
 #include "pengine/analysis/watchdogs.h"
-#include "controller/records/remote_states.h"
 
 namespace systole::controller {
 namespace {

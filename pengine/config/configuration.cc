@@ -33,7 +33,7 @@ void check_fencing(Reading& reading) {
   if (!policy.fencing.enabled || policy.fencing.has_device) return;
   if (cib::fencing::signed_watchdog_timeout(cib::ClusterProperties(reading.cib, reading.config.now)) !=
       Milliseconds::zero())
-    return reading.error(
+    return reading.warning(
         "No resource can start until a node has armed its watchdog; see: crm cluster health");
   reading.error("No resource can start: fencing is enabled, but no fencing device is configured");
   reading.error(
