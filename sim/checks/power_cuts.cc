@@ -10,19 +10,19 @@ namespace {
 
 class PowerCuts : public Checker {
  public:
-  using Checker::Checker;
+  explicit PowerCuts(Bench& bench) : Checker(bench) {
+    // One of two nodes has only its own journal's record of what it owes.
+    if (bench.workload.scenario == "fencer-dies")
+      for (const auto& m : bench.cluster.machines()) m->disk.records.emplace();
+  }
 
   void on_send(Cluster::Machine&, ByteView bytes) override {
     if (bytes.empty() || bytes[0] != static_cast<std::uint8_t>(controller::Channel::kFencer)) return;
     const auto message = stonith::decode(bytes.subspan(1));
     const auto* order = message ? std::get_if<stonith::Order>(&*message) : nullptr;
-    if (order != nullptr && order->request.action != "on")
-      ordered_[order->request.target] = bench_.world().now();
-  }
-
-  void on_fencing(Cluster::Machine&, const stonith::Outcome& outcome) override {
-    if (outcome.succeeded && outcome.request.action == "reboot" && off_by_.contains(outcome.request.target))
-      rebooted_.try_emplace(outcome.request.target, bench_.world().now());
+    if (order == nullptr || order->request.action == "on") return;
+    ordered_[order->request.target] = bench_.world().now();
+    reboots_[order->request.target] = order->request.action == "reboot";
   }
 
   void happened(const ClusterWorld::Event& event) override {
@@ -32,6 +32,7 @@ class PowerCuts : public Checker {
     if (event.kind == EventKind::kPowerOn) off_by_.erase(event.node);
     if (event.kind != EventKind::kPowerOff || !is_node(event.by)) return;
     off_by_[event.node] = event.by;
+    if (reboots_[event.node]) rebooted_.try_emplace(event.node, bench_.world().now());
     check_target(event);
     if (event.by != event.node) check_survivor(event);
   }
@@ -69,6 +70,7 @@ class PowerCuts : public Checker {
   static constexpr Seconds kOrderLasts{640};
   std::map<std::string, Time> ordered_;        // By target, the last order to cut its power.
   std::map<std::string, std::string> off_by_;  // By host without power, the node that cut it.
+  std::map<std::string, bool> reboots_;        // Whether the last order for each host was a reboot.
   std::map<std::string, Time> rebooted_;       // Since when, by host that is still off.
   RaceLimits limits_{bench_};
 };

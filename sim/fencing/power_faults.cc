@@ -22,7 +22,7 @@ void Injector::power_off(Cluster::Machine& m, SeededRandom& random) {
 // The member dies between the order and a moment after the "on" would have been sent.
 void Injector::fencer_dies(Cluster::Machine& m, SeededRandom& random) {
   if (!m.alive() || cluster_.machines().size() < 2) return;
-  const Duration after = random.between({}, Milliseconds(700)),
+  const Duration after = random.between({}, Milliseconds(random.chance(0.7) ? 150 : 700)),
                  away = random.between(Milliseconds(50), Seconds(20));
   const bool whole_host = random.chance(0.3);
   next_reading_ = [this, after, away, whole_host](const std::string& target, const std::string& by) {

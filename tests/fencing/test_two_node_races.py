@@ -140,14 +140,14 @@ def earlier_trouble(suite):
         pair.hang()
         expect_fenced(pair, "n2")
         expect_waits(pair, "n1")
-    with case(suite, "n2 hangs, and its BMC is silent at first: n1 tries again without a wait for n2", "n2") as pair:
+    with case(suite, "n2 hangs, and its BMC is silent at first: n1 tries again at its own next start", "n2") as pair:
         pair.power.silence_bmc("n2")
         pair.hang()
         pair.cluster.wait("n1", lambda view: view.root.find(".//fence_event[@status='failed']") is not None, PATIENCE,
                           "a failed fencing")
         pair.power.silence_bmc("n2", False)
         expect_fenced(pair, "n2")
-        expect_waits(pair, "n1")
+        expect(all(kind == HEAD_START and seconds <= 10 for kind, seconds in waits(pair, "n1")), waits(pair, "n1"))
 
 
 def topology(suite):
