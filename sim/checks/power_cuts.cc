@@ -49,10 +49,12 @@ class PowerCuts : public Checker {
                                                   cut.by, cut.node));
   }
 
-  // Other scenarios have faults after which a node may stay off.
+  // Other scenarios have faults after which a node may stay off. So it may when the members that could know
+  // of a later order have fenced themselves.
   void check_return(const ClusterWorld::Event& on) {
     const auto rebooted = rebooted_.extract(on.node);
     if (rebooted && bench_.workload.scenario == "fencer-dies" && !is_node(on.by) &&
+        bench_.workload.no_quorum_policy != "suicide" &&
         bench_.world().now() - rebooted.mapped() > Seconds(100))
       bench_.violated("L20 owed power",
                       fmt::format("{} was rebooted, and stayed off until {} acted", on.node, on.by));
