@@ -92,8 +92,8 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   State& s = *state_;
   const std::vector<NodeLife> before = s.roster.view().members;
   s.roster.set_view(view, names, slept);
-  // The members that this node joins may just have tried to fence it, and it has seen none of that.
-  if (s.roster.nodes() > 2 && view.members.size() >= 2 * std::max(before.size(), 1UZ))
+  // The minority that this node joins may just have tried to fence it, and it has seen none of that.
+  if (2 * view.members.size() <= s.roster.nodes() && view.members.size() >= 2 * std::max(before.size(), 1UZ))
     s.origin.saw_cut(s.context.name);
   for (const auto& [id, entry] : s.orders.entries()) {
     if (!cuts(entry.request.action)) continue;
