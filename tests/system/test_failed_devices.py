@@ -29,12 +29,13 @@ def slow_bmc(suite):
             return
         site, bmcs = SwitchLab(lab), RedfishLab(lab, "--done", "500", "--lag", "2", "--settle", "6")
         site.wait_online(*lab.names, seconds=PATIENCE)
-        with suite.step("a wrong password causes two logins in the whole cluster, and the right one is used at once"):
+        with suite.step("a wrong password causes at most two logins from each member, and the right one is used at once"):
             site.load("n1", *bmcs.configuration("ssl_ca_file=/run/lab/bmc.pem off_time=0"))
             site.idle("n1")
             site.crm("n1", "resource", "param", "bmc-n3", "set", "password", "wrong")
             await_health(site, "device bmc-n3 has failed on n1, n2, n3")
-            expect(bmcs.failed_logins("n3") == 2, f"{bmcs.requests('n3', 0)}")
+            # A member that has heard of the refusal does not try. But they may ask at the same moment.
+            expect(bmcs.failed_logins("n3") in (2, 4, 6), f"{bmcs.requests('n3', 0)}")
             site.crm("n1", "resource", "param", "bmc-n3", "set", "password", "secret")
             site.idle("n1")
             expect(site.view("n1").running_on("bmc-n3") and "has failed" not in health(site), health(site))
