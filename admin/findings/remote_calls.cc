@@ -24,7 +24,7 @@ Finding refusal_finding(const pengine::Refusal& refusal, bool allowed_now, bool 
       .since = refusal.since};
   finding.text += allowed_now ? "that is allowed now, but the value has not been set since"
                               : "the node " + refusal.reason;
-  if (bars_promotion) finding.text += ". Until a cleanup, no other instance is promoted if the primary fails";
+  if (bars_promotion) finding.text += ". While this finding lasts, no other instance is promoted";
   if (refusal.agent.empty()) {
     finding.remedy = "run the command on a member; this note ends after an hour";
   } else if (allowed_now) {
