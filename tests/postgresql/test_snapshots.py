@@ -101,11 +101,13 @@ def restored_replica(suite):
             agent = " ".join(str(pid) for pid, argv in site.processes("n2").items() if argv[0].endswith("PostgreSQL"))
             site.run("n2", "sh", "-c", f"kill -KILL {agent}")
             pair.shell("n2", f"{pair.ctl} stop; rm -r {data}; mv {data}.backup {data}; {pair.ctl} start")
-            pair.maintenance("off", "n2")
+            pair.shell("n2", "crm resource maintenance db-clone off")  # With -w, it would fail for the refused promotion.
             pair.wait_report("n2", "gone-back")
             pair.expect_no_primary()
         with suite.step("nor after a restart of the resource, nor by a promotion that is forced"):
-            pair.shell("n2", "crm -w resource stop db-clone; crm -w resource start db-clone")
+            pair.shell("n2", "crm -w resource stop db-clone")
+            started = pair.lab.exec("n2", "crm", "-w", "resource", "start", "db-clone", timeout=180)
+            expect(started.returncode == 1 and "db-clone does not work" in started.stderr, started.stdout + started.stderr)
             pair.wait_report("n2", "gone-back")
             forced = pair.lab.exec("n2", "crm_resource", "--force", "-r", "db", "--force-promote")
             expect(forced.returncode != 0 and "db-clone" not in forced.stderr, forced.stdout + forced.stderr)
