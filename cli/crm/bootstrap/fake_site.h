@@ -396,6 +396,9 @@ class FakeHost final : public Host {
   }
   Result<void> enlist(const std::string&) override { return fail(Errc::kUnsupported, "no rolls"); }
   Result<void> cut_off(unsigned) override { return fail(Errc::kUnsupported, "no drills"); }
+  Result<std::vector<TreeEntry>> list(const std::string&) override { return fail(Errc::kUnsupported, "no"); }
+  Result<TreeEntry> fetch(const TreeEntry&) override { return fail(Errc::kUnsupported, "no"); }
+  Result<void> place(const TreeEntry&) override { return fail(Errc::kUnsupported, "no"); }
   Result<void> kill_service(const std::string&) override { return fail(Errc::kUnsupported, "no drills"); }
   Result<void> renew_replica_keys(const std::string& key_path, const std::string& node) override {
     const std::string& key = machine_.files[key_path];

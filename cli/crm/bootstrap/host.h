@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/crm/support/file_tree.h"
 
 namespace systole::crm::bootstrap {
 
@@ -133,6 +134,9 @@ class Host {
   virtual Result<FileContent> read(const std::string& path) = 0;
   // Replaces the file atomically, or removes it.
   virtual Result<void> write(const std::string& path, const FileContent& content, unsigned mode) = 0;
+  virtual Result<std::vector<TreeEntry>> list(const std::string& path) = 0;  // As list_tree().
+  virtual Result<TreeEntry> fetch(const TreeEntry& listed) = 0;              // As read_entry().
+  virtual Result<void> place(const TreeEntry& entry) = 0;                    // As place_entry().
   // The daemon's state directory, while it is stopped. Saving renames each file to saved-TAG.NAME and returns
   // whether there was one; restoring renames them back; discarding deletes the files that are not saved.
   virtual Result<bool> save_state(const std::string& tag) = 0;

@@ -92,6 +92,9 @@ class LocalHost final : public Host {
   Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {
     return named(content ? write_with_mode(path, *content, mode) : cli::remove_file(path));
   }
+  Result<std::vector<TreeEntry>> list(const std::string& path) override { return named(list_tree(path)); }
+  Result<TreeEntry> fetch(const TreeEntry& listed) override { return named(read_entry(listed)); }
+  Result<void> place(const TreeEntry& entry) override { return named(place_entry(entry)); }
   Result<bool> save_state(const std::string& tag) override {
     return named(
         require_stopped().and_then([&] { return save_export(context_.paths.cib, tag); }).and_then([&] {

@@ -32,6 +32,11 @@ class RemoteHost final : public Host {
   Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {
     return call<void>("write", path, content, mode);
   }
+  Result<std::vector<TreeEntry>> list(const std::string& path) override {
+    return call<std::vector<TreeEntry>>("list", path);
+  }
+  Result<TreeEntry> fetch(const TreeEntry& listed) override { return call<TreeEntry>("fetch", listed); }
+  Result<void> place(const TreeEntry& entry) override { return call<void>("place", entry); }
   Result<bool> save_state(const std::string& tag) override { return call<bool>("save_state", tag); }
   Result<void> restore_state(const std::string& tag) override { return call<void>("restore_state", tag); }
   Result<void> discard_state() override { return call<void>("discard_state"); }
@@ -166,6 +171,9 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "received_probes") return run_method(host, &Host::received_probes, in);
   if (method == "read") return run_method(host, &Host::read, in);
   if (method == "write") return run_method(host, &Host::write, in);
+  if (method == "list") return run_method(host, &Host::list, in);
+  if (method == "fetch") return run_method(host, &Host::fetch, in);
+  if (method == "place") return run_method(host, &Host::place, in);
   if (method == "save_state") return run_method(host, &Host::save_state, in);
   if (method == "restore_state") return run_method(host, &Host::restore_state, in);
   if (method == "discard_state") return run_method(host, &Host::discard_state, in);

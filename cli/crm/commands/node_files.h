@@ -1,4 +1,5 @@
-// One file on several nodes, over ssh as root: `cluster copy` and `diff`, `corosync push`, `pull` and `diff`.
+// A file or directory on several nodes, over ssh as root: `cluster copy` and `diff`, and `corosync push`,
+// `pull` and `diff`.
 #pragma once
 
 #include "cli/crm/bootstrap/host.h"
@@ -11,7 +12,8 @@ Result<std::unique_ptr<bootstrap::Host>> host_of_node(Shell& shell, const std::s
 
 // Without `nodes`: all others of corosync.conf. False: said why.
 bool copy_to_nodes(Shell& shell, const std::string& file, const Words& nodes);
-// `words`: nodes, and --checksum. One node is compared with this one, several with the first.
+// `words`: nodes, and --checksum. One node is compared with this one, several with the first. False: they
+// differ, or one could not be read.
 bool compare_on_nodes(Shell& shell, const std::string& file, Words words);
 Result<std::string> read_from_node(Shell& shell, const std::string& file, const std::string& node);
 

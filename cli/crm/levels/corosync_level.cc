@@ -233,7 +233,7 @@ constexpr Command kCorosyncCommands[] = {
      .usage = "[--checksum] [<node>...]",
      .brief = "compare the nodes' files",
      .help = "Over ssh as root. One node is compared with this one, several with the first. Checksums are "
-             "SHA-256.",
+             "SHA-256.\nExit code 1 if the content, mode, owner or group differs.",
      .run = run_conf_diff,
      .args = {Arg::kNode}},
     {.name = "reload",

@@ -414,17 +414,19 @@ constexpr Command kCommands[] = {
              "  --all  send from every node, not only from this one",
      .run = run_test_alert},
     {.name = "copy",
-     .usage = "FILE [NODE...]",
-     .brief = "copy a file to the other nodes",
-     .help = "Over ssh as root, to the same path, with its mode; at most 1 MiB.",
+     .usage = "PATH [NODE...]",
+     .brief = "copy a file or directory to the other nodes",
+     .help = "Over ssh as root, to the same path, with mode, owner and group. Nothing is deleted.\n"
+             "A named link is copied by its content, and links inside a directory stay links.\n"
+             "The limits are 1 MiB for a file, and 64 MiB and 10000 entries for a directory.",
      .run = run_cluster_copy,
      .args = {Arg::kFile, Arg::kNode},
      .minor = true},
     {.name = "diff",
-     .usage = "FILE [--checksum] [NODE...]",
-     .brief = "compare a file between nodes",
-     .help = "Over ssh as root. One node is compared with this one, several with the first. Checksums are "
-             "SHA-256.",
+     .usage = "PATH [--checksum] [NODE...]",
+     .brief = "compare a file or directory between nodes",
+     .help = "Compares content, links, mode, owner and group, over ssh as root. Exit code 1 if they differ.\n"
+             "One node is compared with this one, several with the first. Checksums are SHA-256.",
      .run = run_cluster_diff,
      .args = {Arg::kFile, Arg::kNode},
      .minor = true},
