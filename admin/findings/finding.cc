@@ -79,6 +79,10 @@ const char* Finding::kind_name() const {
                                      "bad-update",
                                      "start-held",
                                      "power-on",
+                                     "not-ready",
+                                     "file-differs",
+                                     "empties-replicas",
+                                     "no-route",
                                      "unknown",
                                      "busy"};
   static_assert(kNames.size() == static_cast<std::size_t>(Kind::kBusy) + 1);

@@ -119,6 +119,10 @@ struct Finding {
     kBadUpdate,
     kStartHeld,
     kPowerOn,
+    kNotReady,
+    kFileDiffers,
+    kEmptiesReplicas,
+    kNoRoute,
     kUnknown,
     kBusy
   };

@@ -18,6 +18,7 @@ class Request;  // ipc/systole.pb.h
 class Response;
 class InputRequest;
 class DirectorRequest;
+class ExamineRequest;
 class ResourceLogRequest;
 class SecretRequest;
 class TestAlertRequest;
@@ -46,6 +47,7 @@ class Service {
     std::function<void(std::function<void(const ipc::Response&)>)> host_health;
     std::function<void(const ipc::ResourceLogRequest&, std::function<void(const ipc::Response&)>)>
         resource_log;
+    std::function<void(const ipc::ExamineRequest&, std::function<void(const ipc::Response&)>)> examine;
     // Sets or deletes this node's copy.
     std::function<void(const ipc::SecretRequest&, std::function<void(const Result<void>&)>)> change_secret;
   };

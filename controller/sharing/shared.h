@@ -15,7 +15,8 @@ enum class Shared : std::uint8_t {
   kFenceTest,
   kHealthAlerts,
   kSecrets,
-  kHostReport
+  kHostReport,
+  kExamination
 };
 
 // `body` after the byte of its kind.
