@@ -22,8 +22,8 @@ SETS = {
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
     "pacemaker-remote": (["pacemaker-remote"], ("lib",)),
     # Installed, it would make a database and start its server on this host.
-    "galera": (["mariadb-server", "mariadb-server-core", "mariadb-client", "mariadb-client-core", "galera-4", "rsync", "lsof"],
-               ("lib",)),
+    "galera": (["mariadb-server", "mariadb-server-core", "mariadb-client", "mariadb-client-core", "galera-4", "rsync", "lsof",
+                "mariadb-backup", "bc"], ("lib",)),
     **{f"postgresql-{version}": ([f"postgresql-{version}", f"postgresql-client-{version}"], ("lib",)) for version in (15, 17)},
     "pgbackrest": (["pgbackrest"], ("lib",)),
     "paf": (["resource-agents-paf"], ()),  # Installed, it would bring Pacemaker.

@@ -94,7 +94,8 @@ READERS = {"docs/guide/*": ["tests/system/test_guides.py"],
            "docs/reference/*": ["tests/system/test_reference_pages.py"],
            "docs/reference/options.md": ["tests/run.py unit"],
            "docs/reference/corosync-conf.md": ["tests/run.py unit"],
-           "docs/tutorials/*": ["tests/tutorials/test_tutorials.py", "tests/roll/test_servers.py"],
+           "docs/tutorials/*": ["tests/tutorials/test_tutorials.py", "tests/roll/test_servers.py",
+                                "tests/replicas/test_recipes.py"],
            "docs/models/*": ["tests/models.py"]}
 CHECK_PACKAGED_PAGES = ["tests/system/test_installation.py", "tests/servers/test_real_servers.py --scenario packages"]
 RUNNER = "tests/run.py"  # As a job it runs unit suites, which read the data of other tests.
