@@ -7,6 +7,7 @@
 #include "admin/session/cib_server.h"
 #include "cli/crm/main.h"
 #include "cli/crm/resource/log_reader.h"
+#include "cli/crm/standby/examine_tool.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -18,11 +19,13 @@ namespace {
 constexpr ToolEntry kOfShell[] = {
     {"crm", crm::run_crm, "the shell of the cluster"},
     {"crm_report", crm::run_crm_report, "an archive of logs and state from all nodes"}};
-// Only the daemon runs it, so it is not listed.
-constexpr ToolEntry kLogReader{"resource-log", crm::run_log_reader, ""};
+// Only the daemon runs these, so they are not listed.
+constexpr ToolEntry kOfDaemon[] = {{"resource-log", crm::run_log_reader, ""},
+                                   {"examine", crm::standby::run_examine_tool, ""}};
 
 const ToolEntry* find_program(std::string_view name) {
-  if (name == kLogReader.name) return &kLogReader;
+  for (const ToolEntry& tool : kOfDaemon)
+    if (name == tool.name) return &tool;
   for (const ToolEntry& tool : kOfShell)
     if (name == tool.name) return &tool;
   return find_tool(name);

@@ -66,6 +66,7 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   cluster_check_.emplace(*ports_.timers, as_daemon_, paths_, node.name(), environment);
   host_check_.emplace(*ports_.timers, *as_root_.processes, paths_, node.name(), environment);
   resource_log_.emplace(as_root_, node, environment);
+  examiner_.emplace(as_root_, log_.named("standby"), node, environment);
   host_reports_.emplace(ports_, log_.named("health"), node,
                         std::bind_front(&HealthCommand::check, &*host_check_));
   health_alerts_.emplace(ports_, log_.named("alerts"), node, *alerts_,
@@ -113,6 +114,11 @@ controller::Service::Host NodeServices::for_api() {
       .test_alert = std::bind_front(&NodeServices::test_alert, this),
       .host_health = std::bind_front(&controller::health::HostReports::answer, &*host_reports_),
       .resource_log = std::bind_front(&ResourceLog::read, &*resource_log_),
+      .examine = std::bind_front(&controller::standby::Examiner::examine, &*examiner_),
+      .examination =
+          [this](ipc::Memory& memory) {
+            examiner_->board().recall(memory, controller::standby::Board::Detail::kAll);
+          },
       .change_secret = std::bind_front(&controller::secrets::Exchange::change, &*secrets_)};
 }
 
@@ -128,6 +134,7 @@ std::map<std::string, std::string> NodeServices::warnings() {
 
 void NodeServices::recall(ipc::Status& status) const {
   recorder_->recall(*status.mutable_memory());
+  examiner_->board().recall(*status.mutable_memory(), controller::standby::Board::Detail::kProblems);
   for (ipc::Status::Member& member : *status.mutable_nodes())
     member.set_lacks_two_node(host_reports_->lacks_two_node(NodeId{member.id()}));
 }
@@ -172,6 +179,7 @@ void NodeServices::finish(std::function<void()> done) {
   recorder_->finish();
   health_alerts_->finish();
   host_reports_->finish();
+  examiner_->finish();
   exporter_->finish([this, done = std::move(done)] { alerts_->drain(done); });
 }
 

@@ -1,6 +1,6 @@
 // NodeServices: what the daemon runs beside its Node and the simulator does not: alerts, saved scheduler
-// inputs, cib.xml, the availability record, the exchange of secrets and the end of passing failures. They
-// observe the node. Only the exchange holds it up, briefly, when it joins.
+// inputs, cib.xml, the availability record, the exchange of secrets, the examination of standbys and the end
+// of passing failures. They observe the node. Only the exchange holds it up, briefly, when it joins.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,7 @@
 #include "controller/availability/recorder.h"
 #include "controller/health/host_reports.h"
 #include "controller/secrets/exchange.h"
+#include "controller/standby/examiner.h"
 #include "daemon/alerts/health_command.h"
 #include "daemon/alerts/unprivileged_processes.h"
 #include "daemon/archive/archiver.h"
@@ -52,6 +53,7 @@ class NodeServices {
   std::optional<controller::Alerts> alerts_;
   std::optional<HealthCommand> cluster_check_, host_check_;
   std::optional<ResourceLog> resource_log_;
+  std::optional<controller::standby::Examiner> examiner_;
   std::optional<controller::health::HostReports> host_reports_;
   std::optional<controller::health::HealthAlerts> health_alerts_;
   std::unique_ptr<RecordFile> record_file_;  // Null until the recorder opens it.

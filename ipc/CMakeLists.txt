@@ -1,4 +1,5 @@
 protocol(ipc_messages FILE systole.proto)
+protocol(examination_messages FILE examination.proto)
 component(ipc
   SOURCES client.cc confined_root.cc framing.cc peer.cc server.cc
   TESTS framing_test.cc ipc_test.cc

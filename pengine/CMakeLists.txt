@@ -9,7 +9,7 @@ component(pengine
   SOURCES schedule.cc
   TESTS bad_input_test.cc colocation_loops_test.cc incidents_test.cc migration_test.cc options_test.cc pengine_test.cc properties_test.cc
         roles_test.cc timing_test.cc
-  DIRECTORIES analysis analysis/prediction analysis/verdict analysis/vrrp rights
+  DIRECTORIES analysis analysis/prediction analysis/standby analysis/verdict analysis/vrrp rights
   USES pengine_graph $<TARGET_NAME_IF_EXISTS:pengine_replan>)
 
 fuzzer(schedule_fuzz SOURCES schedule_fuzz.cc USES report)

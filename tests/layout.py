@@ -46,11 +46,11 @@ LAYERS = {
     "lrmd": "execd secrets systemd watch executor",
     "stonith": "watchdog sbd devices power requests",
     "qdevice": "votes qnetd net disk",
-    "controller": "records attributes sickness inputs local remote dc alerts sharing fencing secrets availability health access api",
+    "controller": "records attributes sickness inputs local remote dc alerts sharing fencing secrets availability health standby access api",
     "balancer": "config checks ipvs director",
     "admin": "language edit session state changes findings checks operations",
     "cli": "tool fencing agent pacemaker corosync crm",
-    "cli/crm": "support bootstrap commands fencing takeover import availability lvs planned resource status levels",
+    "cli/crm": "support bootstrap commands fencing takeover import availability lvs planned resource standby status levels",
     "web": "http access api history metrics console server",
     "sim": "world ring cluster faults fencing checks predictions health past sbd",
 }

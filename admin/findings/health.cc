@@ -38,6 +38,7 @@
 #include "admin/findings/ports/vrrp_network.h"
 #include "admin/findings/remote_calls.h"
 #include "admin/findings/services.h"
+#include "admin/findings/standby/standbys.h"
 #include "admin/findings/vrrp/faults.h"
 #include "admin/findings/vrrp/outdated_import.h"
 #include "admin/findings/weak_spots.h"
@@ -116,6 +117,11 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   check_services(status);
   append(findings_, outdated_import_findings(document));
   append(findings_, agent_findings(document, local_time(in_.now)));
+  for (Finding& each : standby_findings(document, local_time(in_.now), info_))
+    if (each.grade == Grade::kWrong || each.kind != kNotReady ||
+        !has_finding(findings_, kMissingAgent, each.object))
+      findings_.push_back(std::move(each));
+  append(findings_, server_copy_findings(document, local_time(in_.now), info_.memory));
   append(findings_, check_result_findings(document, status, local_time(in_.now)));
   append(findings_, unmonitored_findings(status));
   append(findings_, intervention_findings(document, status));

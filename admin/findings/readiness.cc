@@ -2,10 +2,12 @@
 
 #include "admin/findings/causes/causes.h"
 #include "admin/findings/host/drbd.h"
+#include "admin/findings/standby/examination.h"
 #include "admin/findings/vrrp/faults.h"
 #include "cib/reading/resources.h"
 #include "pengine/analysis/replication_status.h"
 #include "pengine/analysis/service_review.h"
+#include "pengine/analysis/standby/arrivals.h"
 #include "report/format/output.h"
 #include "report/status/replication_words.h"
 
@@ -21,7 +23,8 @@ bool Tolerance::lets_stop(const cib::Document& document, const std::string& reso
 void Tolerance::drop_accepted(const cib::Document& document, Findings& findings) const {
   using enum Finding::Kind;
   // These say that a service is or would be down, and nothing about its data or about other services.
-  constexpr std::array kOutages{kNotRunning, kNoPrimary, kWritesWait, kNotSurvived, kNoTakeover, kUnmanaged};
+  constexpr std::array kOutages{kNotRunning, kNoPrimary, kWritesWait, kNotSurvived,
+                                kNoTakeover, kUnmanaged, kNotReady};
   std::erase_if(findings, [&](const Finding& each) {
     return std::ranges::count(ignored, each.kind) > 0 ||
            (std::ranges::count(kOutages, each.kind) > 0 && lets_stop(document, each.object));
@@ -58,6 +61,7 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
 
 Result<Readiness> gather_readiness(const Context& context, Session& session, const Tolerance& tolerance) {
   const auto idle = session.wait_idle(Seconds(1));
+  refresh_examination(session);
   auto info = session.info(true);
   if (!info) return fail(info.error());
   auto document = session.document();
@@ -65,6 +69,12 @@ Result<Readiness> gather_readiness(const Context& context, Session& session, con
   Findings objections =
       objections_of(gather_health(context, session, *info, *document, {.shared = false, .most_work = 0}),
                     *document, local_time(context.now()));
+  for (const pengine::ServerCopy& copy : info->memory.copies)
+    if (copy.lacks_changes() && !has_finding(objections, Finding::Kind::kReplication, copy.resource))
+      objections.push_back(
+          {Finding::Grade::kWrong, "resource",
+           printable(fmt::format("{} on {} {}", copy.resource, copy.node, pengine::lack_text(copy))),
+           "crm status shows its state", Finding::Kind::kReplication, copy.resource});
   append(objections, drbd_findings());
   tolerance.drop_accepted(*document, objections);
   if (!idle)

@@ -51,15 +51,17 @@ Finding lone_primary_finding(const pengine::LonePrimary& lone) {
   }
   for (const std::string& node : lone.failed_on) causes.push_back("failures keep it off " + node);
   for (const std::string& node : lone.unhealthy) causes.push_back("its health check fails on " + node);
+  if (lone.needed_replicas > 1)
+    causes.push_back(
+        fmt::format("its agent chooses a primary only if {} replicas run", lone.needed_replicas));
   if (causes.empty()) causes.emplace_back("no replica runs");
   const std::string id = shell_quoted(lone.id);
   const std::string remedy =
       lone.excused && lone.until > 0 ? "wait: it counts as wrong after " + ctime_text(lone.until)
       : lacks_score
           ? fmt::format(
-                "an agent gives a promotion score only to a replica with current data: check the "
-                "replication, and give the replica a new copy if it cannot catch up; see crm_mon -1A "
-                "and journalctl SYSTOLE_RESOURCE={}",
+                "a score does not tell the state of the data, which is unknown: check the replication with "
+                "the service's own tools; see crm_mon -1A and journalctl SYSTOLE_RESOURCE={}",
                 id)
           : fmt::format("crm explain {} gives the reasons for each node", id);
   return {.grade = lone.excused ? Finding::Grade::kNote : Finding::Grade::kWrong,

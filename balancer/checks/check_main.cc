@@ -3,12 +3,16 @@
 //
 //   systole-check PATIENCE    repeats a check that fails, for up to so many milliseconds
 //   systole-check validate    only says whether the check can be run on this host
+//   systole-check mysql-replication, systole-check redis-replication
+//                             asks the server that the variables SOCKET, LOGIN and PASSWORD describe
 #include <unistd.h>
 
 #include <span>
 
 #include "balancer/checks/checker.h"
+#include "balancer/checks/replication.h"
 #include "balancer/checks/resource_run.h"
+#include "base/features.h"
 #include "base/os/process/user.h"
 #include "base/text.h"
 #include "base/version_option.h"
@@ -36,8 +40,24 @@ void give_up_root() {
   if (::geteuid() == 0) std::ignore = become_user({kNobody, kNobody, std::vector<gid_t>()});
 }
 
+// It stays root, as the agent's own client does: the socket may be private, and a login may go by the user.
+CheckEnd ask_replication(std::string_view word) {
+  const auto variable = [](const char* name) {
+    return std::getenv(name) != nullptr ? std::getenv(name) : "";
+  };
+  const checks::LocalServer server{variable("SOCKET"), variable("LOGIN"), variable("PASSWORD")};
+  const auto answer = [&]() -> Result<std::string> {
+    if (word.starts_with("redis")) return checks::redis_replication(server);
+    if constexpr (features::kMysql.built) return checks::mysql_replication(server);
+    return features::left_out(features::kMysql);
+  }();
+  return answer ? CheckEnd{CheckExit::kPassed, *answer}
+                : CheckEnd{CheckExit::kFailed, answer.error().message};
+}
+
 CheckEnd run(std::span<char*> words) {
   const std::string_view word = words.size() == 1 ? words[0] : "";
+  if (is_one_of(word, "mysql-replication redis-replication")) return ask_replication(word);
   const auto patience = number_from<std::uint16_t>(word);
   if (!patience && word != "validate")
     return {CheckExit::kCannotRun, "systole-check is run by the cluster for a resource with health-check"};

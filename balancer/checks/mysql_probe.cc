@@ -2,6 +2,7 @@
 #include <mysql.h>
 #include <sys/epoll.h>
 
+#include "balancer/checks/replication.h"
 #include "balancer/checks/socket.h"
 #include "base/os/shared_library.h"
 #include "base/text.h"
@@ -19,12 +20,16 @@ struct Libmariadb : SharedLibrary {
   SYSTOLE_FUNCTION(mysql_close);
   SYSTOLE_FUNCTION(mysql_errno);
   SYSTOLE_FUNCTION(mysql_error);
+  SYSTOLE_FUNCTION(mysql_fetch_field);
+  SYSTOLE_FUNCTION(mysql_fetch_row);
   SYSTOLE_FUNCTION(mysql_fetch_row_cont);
   SYSTOLE_FUNCTION(mysql_fetch_row_start);
   SYSTOLE_FUNCTION(mysql_free_result);
   SYSTOLE_FUNCTION(mysql_get_socket);
   SYSTOLE_FUNCTION(mysql_init);
   SYSTOLE_FUNCTION(mysql_options);
+  SYSTOLE_FUNCTION(mysql_query);
+  SYSTOLE_FUNCTION(mysql_real_connect);
   SYSTOLE_FUNCTION(mysql_real_connect_cont);
   SYSTOLE_FUNCTION(mysql_real_connect_start);
   SYSTOLE_FUNCTION(mysql_real_query_cont);
@@ -79,6 +84,17 @@ Impairment mysql_impairment(unsigned error, std::string_view message) {
   }
 }
 
+void restrict_client(MYSQL* connection) {
+  const unsigned no = 0;
+  const std::size_t max_packet = kMaxReplyBytes;
+  // Otherwise the server could ask for this host's files.
+  libmariadb().mysql_options(connection, MYSQL_OPT_LOCAL_INFILE, &no);
+  libmariadb().mysql_options(connection, MYSQL_OPT_MAX_ALLOWED_PACKET, &max_packet);
+  // Other plugins may prompt on the terminal or block. Connector/C has this option since version 3.3.
+  libmariadb().mysql_options(connection, MARIADB_OPT_RESTRICTED_AUTH,
+                             "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519");
+}
+
 class MysqlProbe final : public Probe {
  public:
   using Probe::Probe;
@@ -100,14 +116,7 @@ class MysqlProbe final : public Probe {
     connection_ = libmariadb().mysql_init(nullptr);
     if (connection_ == nullptr || libmariadb().mysql_options(connection_, MYSQL_OPT_NONBLOCK, nullptr) != 0)
       return finish(system_failure(ENOMEM));
-    const unsigned no = 0;
-    const std::size_t max_packet = kMaxReplyBytes;
-    libmariadb().mysql_options(connection_, MYSQL_OPT_LOCAL_INFILE,
-                               &no);  // Or the server could ask for the director's files.
-    libmariadb().mysql_options(connection_, MYSQL_OPT_MAX_ALLOWED_PACKET, &max_packet);
-    // Other plugins may prompt on the terminal or block. Connector/C has this option since version 3.3.
-    libmariadb().mysql_options(connection_, MARIADB_OPT_RESTRICTED_AUTH,
-                               "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519");
+    restrict_client(connection_);
     waiting_ = libmariadb().mysql_real_connect_start(
         &connected_, connection_, check_.address.c_str(), check_.login.c_str(), check_.password.c_str(),
         check_.database.empty() ? nullptr : check_.database.c_str(), check_.port, nullptr, 0);
@@ -172,6 +181,32 @@ class MysqlProbe final : public Probe {
 }  // namespace
 
 Result<void> load_mysql_library() { return libmariadb().loaded(); }
+
+Result<std::string> mysql_replication(const LocalServer& server) {
+  const Libmariadb& library = libmariadb();
+  if (const auto loaded = library.loaded(); !loaded) return fail(loaded.error());
+  const std::unique_ptr<MYSQL, decltype(library.mysql_close)> owner(library.mysql_init(nullptr),
+                                                                    library.mysql_close);
+  MYSQL* connection = owner.get();
+  if (connection == nullptr) return fail(Errc::kIo, "There is no memory for a connection");
+  restrict_client(connection);
+  if (library.mysql_real_connect(connection, nullptr, server.login.c_str(), server.password.c_str(), nullptr,
+                                 0, server.socket.c_str(), 0) != nullptr)
+    library.mysql_query(connection, "SHOW SLAVE STATUS");
+  MYSQL_RES* rows = library.mysql_errno(connection) == 0 ? library.mysql_use_result(connection) : nullptr;
+  MYSQL_ROW row = rows != nullptr ? library.mysql_fetch_row(rows) : nullptr;
+  std::string text;
+  for (const MYSQL_FIELD* field = nullptr;
+       row != nullptr && (field = library.mysql_fetch_field(rows)) != nullptr; ++row)
+    if (*row != nullptr && is_one_of(field->name,
+                                     "Slave_IO_Running Slave_SQL_Running Last_IO_Errno Last_SQL_Errno "
+                                     "Seconds_Behind_Master"))
+      text += fmt::format("{}:{}\n", field->name, *row);
+  const std::string error = library.mysql_error(connection);
+  if (rows != nullptr) library.mysql_free_result(rows);
+  if (!error.empty()) return fail(Errc::kIo, "{}", error);
+  return text;
+}
 
 ProbePtr mysql_probe(Context& context, const Check& check) {
   return std::make_unique<MysqlProbe>(context, check);

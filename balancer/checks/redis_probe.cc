@@ -1,4 +1,11 @@
 // Redis: PING must be answered, after AUTH if there is a password.
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstring>
+
+#include "balancer/checks/replication.h"
 #include "balancer/checks/socket.h"
 #include "base/text.h"
 
@@ -43,6 +50,28 @@ class RedisProbe final : public LineProbe {
 };
 
 }  // namespace
+
+Result<std::string> redis_replication(const LocalServer& server) {
+  const std::string login =
+      server.password.empty() ? "" : fmt::format("AUTH {}\r\n", redis_word(server.password));
+  const std::string request = login + "INFO replication\r\nQUIT\r\n";
+  sockaddr_un address{.sun_family = AF_UNIX};
+  if (server.socket.copy(address.sun_path, sizeof address.sun_path - 1) < server.socket.size())
+    return fail(Errc::kInvalidArgument, "The path {} is too long for a socket", server.socket);
+  const Fd socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+      ::send(socket.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0)
+    return fail(Errc::kIo, "Cannot reach {}: {}", server.socket, std::strerror(errno));
+  std::string reply;
+  std::array<char, 4096> buffer{};
+  for (ssize_t size = 0;
+       reply.size() < kMaxReplyBytes && (size = ::read(socket.get(), buffer.data(), buffer.size())) > 0;)
+    reply.append(buffer.data(), static_cast<std::size_t>(size));
+  if (reply.contains("\nrole:")) return reply;
+  for (const std::string_view line : split<std::string_view>(reply, "\r\n"))
+    if (line.starts_with('-')) return fail(Errc::kIo, "{}", line.substr(1));
+  return fail(Errc::kIo, "The server closed the connection");
+}
 
 ProbePtr redis_probe(Context& context, const Check& check) {
   return std::make_unique<RedisProbe>(context, check);

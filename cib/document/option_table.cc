@@ -41,6 +41,8 @@ constexpr Option kClusterOptions[] = {
      "without quorum waits before it acts as DC"},
     {"enable-acl", kBoolean, "false", "Whether ACLs restrict users other than root and hacluster"},
     {"enable-startup-probes", kBoolean, "true", "Whether resources are probed on a node that joins"},
+    {"examine-standbys", kBoolean, "true",
+     "Whether each node is examined for the services that it could take over"},
     aliased(
         {"fence-reaction", kChoice, "stop",
          "What a node does on learning of its own fencing: stop its resources and leave, or reboot at once",
@@ -151,6 +153,9 @@ constexpr Option kResourceOptions[] = {
     {"container-attribute-target", kText, "", "host: a bundle's instances use the attributes of their host"},
     {"critical", kBoolean, "true",
      "Whether the resource that it is colocated with moves, so that this one can keep running"},
+    {"examine-files", kText, "",
+     "Further files and directories that its standbys must have alike; a path after ! is left out instead"},
+    {"examine-standbys", kBoolean, "true", "Whether the nodes that could take it over are examined"},
     {"failure-timeout", kDuration, "0", "Time after which failures are forgotten; 0: never", "default"},
     {"globally-unique", kBoolean, "",
      "Whether the instances of a clone differ; by default true if clone-node-max is above 1"},

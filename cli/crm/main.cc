@@ -19,6 +19,7 @@ constexpr std::string_view kUsage =
     "  -w, --wait          wait until the cluster has done what a change leads to\n"
     "      --may-fence     go on although a node that is away would be fenced\n"
     "      --may-run-twice go on although a service could be started a second time\n"
+    "      --may-lose-data go on although a copy that does not replicate would be promoted\n"
     "  -o, --opt NAME=VALUE  set an option for this run; `crm options show` lists them\n"
     "  -D, --display TYPE  plain, color or color-always\n"
     "  -R, --regression-tests, -X FILE: accepted\n"
@@ -75,6 +76,8 @@ Parsed parse_options(const std::vector<std::string>& args, Options& options) {
       options.may_fence = true;
     else if (is("--may-run-twice", "--may-run-twice"))
       options.may_run_twice = true;
+    else if (is("--may-lose-data", "--may-lose-data"))
+      options.may_lose_data = true;
     else if (is("-w", "--wait"))
       options.wait = true;
     else if (is("-d", "--debug"))

@@ -25,7 +25,8 @@ namespace systole::crm {
 
 struct Options {
   bool force = false, wait = false, debug = false;
-  bool may_fence = false, may_run_twice = false;  // Each lifts one kind of refusal. `force` lifts neither.
+  // Each lifts one kind of refusal. `force` lifts none.
+  bool may_fence = false, may_run_twice = false, may_lose_data = false;
   bool colour = true;  // On a terminal only.
   bool sort = true;    // Objects in `show` by kind and id.
   bool colour_always = false;

@@ -100,6 +100,7 @@ Manual crm_resource_manual() {
          {"clear", 'U', T::kNothing, "", "Undo --move and --ban", "un-move"},
          {"lifetime", 'u', T::kValue, "DURATION", "Only for this long, for example PT1H"},
          {"may-stop", 0, T::kNothing, "", "With --move: even if its start has to wait for a fencing"},
+         {"may-lose-data", 0, T::kNothing, "", "Even if a copy that does not replicate is promoted"},
          {"promoted", 0, T::kNothing, "", "Of the promoted role only", "master"},
          {"expired", 'e', T::kNothing, "", "With --clear: only what has expired"}}},
        {"Operate",

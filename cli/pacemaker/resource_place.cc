@@ -27,20 +27,28 @@ int clear(const ResourceCall& call, cib::Document document, const std::string& i
   return call.answer.finish();
 }
 
-// A move is refused while its start would have to wait for a fencing. At other times, this tool predicts
-// only the move of a primary.
-Result<void> check_move(crm::Workspace& workspace, const cib::Document& live, const std::string& whole,
+// A move is refused while its start would have to wait for a fencing, or if it would promote a copy that
+// does not replicate. At other times, this tool predicts only the move of a primary.
+Result<void> check_move(const ResourceCall& call, bool moves, crm::Workspace& workspace,
+                        const cib::Document& live, const std::string& whole,
                         const std::vector<crm::Operation>& requests) {
-  if (!workspace.live() || crm::unfenced_nodes(live).empty() ||
-      workspace.cluster_info().value_or(ClusterInfo()).partial_view)
-    return {};
+  const bool may_be_held = moves && !call.parsed.has("may-stop") && !crm::unfenced_nodes(live).empty();
+  const bool may_lose_data = !call.parsed.has("may-lose-data") && cib::is_clone(find_resource(live, whole));
+  if (!workspace.live() || (!may_be_held && !may_lose_data)) return {};
+  const ClusterInfo info = workspace.cluster_info().value_or(ClusterInfo());
+  if (info.partial_view || (!may_be_held && info.memory.copies.empty())) return {};
   crm::Change change{crm::WorkingCopy::of(live.clone())};
   for (const crm::Operation& request : requests)
     if (auto added = std::visit([&](const auto& each) { return crm::add(workspace, each, change); }, request);
         !added)
       return added;
-  const auto refusal = crm::assess(workspace, live, {.changed = &change.copy.mine, .moved = {whole}}).refusal;
-  if (!refusal) return {};
+  const crm::Assessment assessment =
+      crm::assess(workspace, live, {.changed = &change.copy.mine, .moved = {whole}});
+  if (const Finding* loss = assessment.first(Finding::Kind::kReplication); loss != nullptr && may_lose_data)
+    return fail(Errc::kConflict, "{}. Nothing was moved. To move it all the same, add --may-lose-data",
+                loss->text);
+  const auto& refusal = assessment.refusal;
+  if (!refusal || !may_be_held) return {};
   return fail(Errc::kConflict, "{}. Nothing was moved. To move it all the same, add --may-stop",
               refusal->text);
 }
@@ -81,11 +89,10 @@ int move_or_ban(const ResourceCall& call, cib::Document document, bool moves) {
   if (bans && (moves || call.node.empty())) ban.node = *present;
   if (bans) requests.emplace_back(ban);
   crm::Workspace workspace(call.context, &call.session);
-  if (moves && !call.parsed.has("may-stop"))
-    if (const auto possible =
-            check_move(workspace, document, crm::object_id(crm::moved_whole(resource)), requests);
-        !possible)
-      return call.answer.fail(exit_status::kError, possible.error().message);
+  if (const auto possible =
+          check_move(call, moves, workspace, document, crm::object_id(crm::moved_whole(resource)), requests);
+      !possible)
+    return call.answer.fail(exit_status::kError, possible.error().message);
   const auto change = crm::commit_unreviewed(workspace, std::move(document), requests);
   if (!change) return call.answer.fail(change.error());
   tell_removed(call, change->copy);

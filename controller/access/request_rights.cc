@@ -90,6 +90,8 @@ class RequestRules {
       case ipc::Request::kHostHealth:
       case ipc::Request::kHostReports:
         return reads_past("see the health of other hosts");
+      case ipc::Request::kExamine:
+        return reads_past("examine the standbys");
       case ipc::Request::kHealthCheck:
         return tries_check(request.health_check().resource());
       case ipc::Request::kResourceReload:
@@ -395,6 +397,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kHostHealth:
     case ipc::Request::kHostReports:
     case ipc::Request::kResourceLog:
+    case ipc::Request::kExamine:
       return true;
     default:
       return false;

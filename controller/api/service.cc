@@ -220,6 +220,9 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return reload_resource(request, user, reply);
     case Request::kResourceLog:
       return resource_log(request, reply);
+    case Request::kExamine:
+      if (!host.examination) break;
+      return examine(request, reply);
     case Request::BODY_NOT_SET:
       break;
   }

@@ -19,6 +19,7 @@ class Response;
 class InputRequest;
 class DirectorRequest;
 class ExamineRequest;
+class Memory;
 class ResourceLogRequest;
 class SecretRequest;
 class TestAlertRequest;
@@ -47,7 +48,10 @@ class Service {
     std::function<void(std::function<void(const ipc::Response&)>)> host_health;
     std::function<void(const ipc::ResourceLogRequest&, std::function<void(const ipc::Response&)>)>
         resource_log;
-    std::function<void(const ipc::ExamineRequest&, std::function<void(const ipc::Response&)>)> examine;
+    std::function<void(const ipc::ExamineRequest&, Duration timeout,
+                       std::function<void(const ipc::Response&)>)>
+        examine;
+    std::function<void(ipc::Memory&)> examination;  // Adds all results of all members.
     // Sets or deletes this node's copy.
     std::function<void(const ipc::SecretRequest&, std::function<void(const Result<void>&)>)> change_secret;
   };

@@ -82,6 +82,8 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
   if (request.has_test_alert() && host.test_alert) return host.test_alert(request.test_alert(), respond);
   if (request.has_health_check()) return run_health_check(request.health_check(), respond);
   if (request.has_host_health() && host.host_health) return host.host_health(respond);
+  if (request.has_examine() && host.examine)
+    return host.examine(request.examine(), Milliseconds(request.timeout_ms()), respond);
   if (request.has_resource_log() && host.resource_log)
     return host.resource_log(request.resource_log(), respond);
   if (request.has_resource_reload()) {
@@ -163,6 +165,19 @@ void Service::State::host_health(const Request& request, const Reply& reply) {
       for (const ipc::HostFinding& finding : answer.response.host_findings())
         (*response.add_host_findings() = finding).set_node(answer.summary.node());
     }
+    reply(std::move(response));
+  });
+}
+
+// Each member's results are in the ring before its answer.
+void Service::State::examine(Request request, const Reply& reply) {
+  const Duration timeout = reply.timeout() * 9 / 10;
+  request.set_timeout_ms(static_cast<std::uint32_t>(to_ms(timeout)));
+  poll.ask(request, timeout, [this, reply](const Result<MemberPoll::Answers>& answers) {
+    if (!answers) return reply(fail(answers.error()));
+    Response response;
+    for (const MemberPoll::Answer& answer : *answers) *response.add_answers() = answer.summary;
+    host.examination(*response.mutable_status()->mutable_memory());
     reply(std::move(response));
   });
 }

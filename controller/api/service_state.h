@@ -174,6 +174,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void directors(const ipc::DirectorRequest& body, const Reply& reply);
   void test_alert(const Request& request, const Reply& reply);
   void host_health(const Request& request, const Reply& reply);
+  void examine(Request request, const Reply& reply);
   void try_health_check(const Request& request, const Reply& reply);
   void run_health_check(const ipc::HealthCheckRequest& body, const MemberPoll::Respond& respond);
   void reload_resource(const Request& request, const std::string& user, const Reply& reply);

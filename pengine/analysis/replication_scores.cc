@@ -9,8 +9,8 @@
 #include "cib/reading/resources.h"
 #include "cib/reading/sickness.h"
 #include "cib/rules/properties.h"
+#include "pengine/analysis/prediction/paper_values.h"
 #include "pengine/analysis/replication_status.h"
-#include "pengine/xml.h"
 
 namespace systole::pengine {
 namespace {
@@ -141,36 +141,14 @@ class PaperAgent {
            (copy.report && !copy.report->bad_parameter.empty());
   }
 
-  static pugi::xml_node pair_in(pugi::xml_node owner, const std::string& name) {
-    return owner.find_node([&](pugi::xml_node pair) { return name == pair.attribute("name").value(); });
-  }
-  // `id` is for the set, if one has to be made.
-  static void put_pair(pugi::xml_node owner, const char* kind, const std::string& id, const std::string& name,
-                       const std::string& value) {
-    pugi::xml_node pair = pair_in(owner, name);
-    if (!pair)
-      pair = element(element(owner, kind, {{"id", id}}), "nvpair", {{"id", id + "-value"}, {"name", name}});
-    set(pair, "value", value);
-  }
-
-  std::string score_name() const { return "master-" + database_.id; }
   bool has_score(const DatabaseCopy& copy) const {
-    const pugi::xml_node pair =
-        pair_in(cib::node_state(document_, copy.node).child("transient_attributes"), score_name());
-    return copy.runs && cib::parse_score(pair.attribute("value").value(), -1) >= 0;
+    return copy.runs && paper_score(document_, database_.id, copy.node).value_or(-1) >= 0;
   }
   void set_score(const std::string& node, int score) {
-    const pugi::xml_node state = cib::node_state(document_, node);
-    pugi::xml_node attributes = state.child("transient_attributes");
-    if (!attributes)
-      attributes = element(state, "transient_attributes", {{"id", state.attribute("id").value()}});
-    put_pair(attributes, "instance_attributes", fmt::format("what-if-{}-{}", node, score_name()),
-             score_name(), score_text(score));
+    set_paper_score(document_, database_.id, node, score);
   }
   void store_record() {
-    const std::string name = cib::replication::record_property(database_.id);
-    put_pair(document_.section("crm_config"), "cluster_property_set", "what-if-" + name, name,
-             record_.text());
+    set_paper_property(document_, cib::replication::record_property(database_.id), record_.text());
   }
 
   cib::Document& document_;

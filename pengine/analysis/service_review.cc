@@ -9,6 +9,7 @@
 #include "pengine/analysis/deadlines.h"
 #include "pengine/analysis/gather_reasons.h"
 #include "pengine/analysis/operation_times.h"
+#include "pengine/analysis/standby/mariadb.h"
 #include "pengine/analysis/verdict/slow_actions.h"
 
 namespace systole::pengine {
@@ -477,9 +478,19 @@ class Reviewer {
     LonePrimary lone{definition(service).id, group_of(service), config_[primary.node].name};
     std::int64_t changed = settled_at(service, primary.node);
     bool broken = false;
+    // Such an agent gives no replica a score beforehand.
+    const bool scores_later =
+        is_mariadb_agent(definition(service).agent.provider, definition(service).agent.type);
+    if (const int voters = mariadb_voters(config_.arrangement(config_[id].clone).max);
+        scores_later && std::ssize(service.working) - 1 < voters)
+      lone.needed_replicas = voters;
     for (const Served::Place& place : service.working) {
       if (place.instance == primary.instance || !stays(place) || !observed_[place.instance].managed) continue;
       const Claim claim = claim_of(place.instance);
+      if (scores_later && claim.ban.empty()) {
+        if (lone.needed_replicas == 0) return;
+        continue;
+      }
       if (claim.total >= 0) return;
       const bool unset = claim.agent == -1 && !promotion_attribute(cluster_, place.instance, place.node);
       lone.replicas.push_back(

@@ -66,6 +66,7 @@ struct LonePrimary {
   std::vector<Replica> replicas = {};       // Those that work.
   std::vector<std::string> failed_on = {};  // Usable nodes that failures keep it off.
   std::vector<std::string> unhealthy = {};  // Nodes on which the replica's health check fails.
+  int needed_replicas = 0;                  // Its agent chooses no primary among fewer; 0: it has enough.
   bool excused = false;                     // Nothing is broken, or `until` has not passed.
   std::int64_t until = 0;
 };

@@ -14,6 +14,8 @@
 #include "pengine/analysis/prediction/lookup.h"
 #include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/replication_scores.h"
+#include "pengine/analysis/standby/arrivals.h"
+#include "pengine/analysis/standby/mariadb.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/observed/history.h"
@@ -188,6 +190,7 @@ std::vector<InjectedOp> failing_operations(const Situation& s, LocalTime now, co
     for (const DeviceFailure& failure : FencingPaths(s.document, now).failures())
       failing.push_back({failure.device, "start", failure.node, 0, 1});
   add_failing_instances(s.document, failing);
+  failing.append_range(unready_starts(present.memory));
   for (const auto& [id, known] : present.memory.down)
     for (const NamedAction& failure : known.failures)
       if (failure.task != kCheckTask) failing.push_back({id, failure.task, failure.node, 0, 1});
@@ -262,6 +265,8 @@ void carry_out_plans(Situation& s, LocalTime now, const Present& present, int mo
   const Votes& votes = present;
   const std::vector<InjectedOp> failing = failing_operations(s, now, present);
   const std::set<std::string> followed = follow_replication(s, {}, now, votes);
+  const std::vector<std::string> mariadbs = replicated_mariadbs(s.document, present.memory);
+  follow_mariadb(s, mariadbs, {}, now, present.memory);
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
     options.pauses = end_vain_tries(s.document, failing, now);
     AdmittedPlan admitted = admitted_plan(s.document, options);
@@ -291,6 +296,7 @@ void carry_out_plans(Situation& s, LocalTime now, const Present& present, int mo
     for (const std::string& node : by_itself) inject_node(s.document, node, false, false);
     follow_departures(s, members, votes);
     if (!followed.empty()) follow_replication(s, done.steps, now, votes);
+    follow_mariadb(s, mariadbs, done.steps, now, present.memory);
   }
   s.settled = false;
 }
@@ -626,6 +632,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   out.rounds = s.rounds;
   out.settled = s.settled;
   out.end = std::make_shared<const cib::Document>(std::move(s.document));
+  explain_arrivals(present.memory, out);
   return out;
 }
 

@@ -14,7 +14,8 @@ using Json = nlohmann::ordered_json;
 bool is_count(std::string_view name) {
   static constexpr std::array<std::string_view, 7> kNames = {
       "number", "disabled", "blocked", "resources_running", "fail-count", "rc", "exitcode"};
-  static constexpr std::array<std::string_view, 5> kUnits = {"_count", "_us", "_ms", "_bytes", "_packets"};
+  static constexpr std::array<std::string_view, 6> kUnits = {"_count", "_seconds", "_us",
+                                                             "_ms",    "_bytes",   "_packets"};
   return std::ranges::count(kNames, name) > 0 || name.starts_with("nodes_running") ||
          std::ranges::any_of(kUnits, [&](std::string_view unit) { return name.ends_with(unit); });
 }

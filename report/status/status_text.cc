@@ -10,6 +10,7 @@
 #include "report/status/resource_tree.h"
 #include "report/status/restart_words.h"
 #include "report/status/roll_words.h"
+#include "report/status/server_copies.h"
 #include "report/status/status_words.h"
 #include "report/status/vrrp_words.h"
 
@@ -244,7 +245,15 @@ class Text {
 
   void replication() {
     const pengine::ReplicatedDatabases databases = shown_databases(data_);
-    if (!databases.empty()) heading("Replication");
+    const ServerCopies servers = shown_server_copies(data_);
+    if (!databases.empty() || !servers.empty()) heading("Replication");
+    for (const auto& [id, copies] : servers) {
+      item(printable(id + ": as its servers tell"));
+      for (const pengine::ServerCopy& copy : copies) {
+        const std::string line = printable(fmt::format("{}: {}", copy.node, copy_summary(copy)));
+        item(copy.lacks_changes() ? coloured(line, kYellow) : line, 2);
+      }
+    }
     for (const pengine::ReplicatedDatabase& database : databases) {
       const auto mode = database.mode();
       const std::string line =

@@ -11,6 +11,7 @@
 #include "report/status/replication_words.h"
 #include "report/status/resource_tree.h"
 #include "report/status/restart_words.h"
+#include "report/status/server_copies.h"
 #include "report/status/status_words.h"
 #include "report/status/vrrp_words.h"
 
@@ -174,6 +175,7 @@ class Tree {
     if (o_.format != StatusFormat::kJson) return;
     for (const pengine::ReplicatedDatabase& database : shown_databases(data_))
       add_replication(root_, database);
+    for (const auto& database : shown_server_copies(data_)) add_server_replication(root_, database);
   }
   void vrrp() {
     if (o_.format != StatusFormat::kJson) return;

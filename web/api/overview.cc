@@ -22,6 +22,7 @@
 #include "report/status/replication_words.h"
 #include "report/status/ring_view.h"
 #include "report/status/roll_words.h"
+#include "report/status/server_copies.h"
 #include "web/api/findings.h"
 #include "web/api/mask.h"
 #include "web/api/resource_rows.h"
@@ -212,6 +213,18 @@ Json replication_json(const pengine::ReplicatedDatabases& databases, Mask& mask)
   return list;
 }
 
+// The daemon tells these only to a user who may read the whole CIB.
+Json server_replication_json(const pengine::Memory& memory, Mask& mask) {
+  Json list = Json::array();
+  for (const auto& database : cli::server_copies(memory)) {
+    pugi::xml_document tree;
+    cli::add_server_replication(tree, database);
+    list.push_back(Json::parse(cli::json_text(tree.first_child())));
+    for (Json& copy : list.back()["copies"]) copy["reason"] = mask.text(copy["reason"].get<std::string>());
+  }
+  return list;
+}
+
 std::vector<crm::DirectorResource> all_directors(const cib::Document& document) {
   return crm::director_resources(crm::Configuration(document.root()), {})
       .value_or(std::vector<crm::DirectorResource>{});
@@ -344,6 +357,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
   json["resources"] = resource_rows(status, masked, findings);
   add_unknown_states(sight, json);
   json["replication"] = replication_json(visible_databases(sight, local_time(now)), mask);
+  json["server_replication"] = server_replication_json(sight.info().memory, mask);
   json["failures"] = failures_json(sight.readable(), status, mask);
   json["fencing"] = fencing_json(input.fencing, mask);
   json["links"] = cli::check_ring_is_current(sight.info()) ? links_json(sight.info()) : Json::array();

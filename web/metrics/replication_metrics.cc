@@ -1,5 +1,7 @@
 #include "web/metrics/replication_metrics.h"
 
+#include "report/status/server_copies.h"
+
 namespace systole::web {
 namespace {
 
@@ -60,6 +62,21 @@ void collect_replication(Exposition& out, const pengine::ReplicatedDatabases& da
     failover.add_flag({{"resource", database.id}}, database.failover == pengine::Failover::kPossible);
   }
   collect_copies(out, databases);
+}
+
+void collect_server_copies(Exposition& out, const pengine::Memory& memory) {
+  Metric& info =
+      out.gauge("systole_server_copy_info",
+                "Always 1; the labels hold what a MariaDB, MySQL or Redis server says of its replication.");
+  Metric& seconds =
+      out.gauge("systole_server_copy_lag_seconds", "How far a MariaDB or MySQL replica is behind.");
+  Metric& bytes = out.gauge("systole_server_copy_lag_bytes", "How far a Redis replica is behind.");
+  for (const pengine::ServerCopy& copy : memory.copies) {
+    const Metric::Labels labels{{"node", copy.node}, {"resource", copy.resource}};
+    info.add({{"node", copy.node}, {"resource", copy.resource}, {"state", cli::state_name(copy.state)}}, 1);
+    if (copy.lag_seconds) seconds.add(labels, static_cast<double>(*copy.lag_seconds));
+    if (copy.lag_bytes) bytes.add(labels, static_cast<double>(*copy.lag_bytes));
+  }
 }
 
 }  // namespace systole::web

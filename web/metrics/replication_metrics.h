@@ -7,5 +7,6 @@
 namespace systole::web {
 
 void collect_replication(Exposition& out, const pengine::ReplicatedDatabases& databases);
+void collect_server_copies(Exposition& out, const pengine::Memory& memory);
 
 }  // namespace systole::web

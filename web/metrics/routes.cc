@@ -56,6 +56,7 @@ Response get_metrics(const cli::Context& context, const Connect& connect, const 
                   read.shown(pengine::cluster_status(read.whole(), local_time(context.now()))),
                   roles == "promoted" ? RoleNames::kPromoted : RoleNames::kMaster);
       collect_replication(out, visible_databases(read, local_time(context.now())));
+      collect_server_copies(out, read.info().memory);
     });
   });
   scrape.run("fencing", [&](Exposition& out) {

@@ -6,7 +6,9 @@
 
 #include "admin/findings/host/sick_nodes.h"
 #include "admin/findings/planned_work.h"
+#include "admin/findings/standby/standbys.h"
 #include "admin/operations/disruption/expectation.h"
+#include "admin/operations/disruption/fresh_standbys.h"
 #include "admin/operations/disruption/power_readings.h"
 #include "admin/operations/disruption/side_effects.h"
 #include "admin/operations/operations.h"
@@ -140,10 +142,27 @@ class DisruptionCheck {
     return present;
   }
 
-  void check_effects() {
+  // The first prediction tells where services go. Those nodes are examined, unless the matter is urgent.
+  cli::SideEffects predict() {
     using enum cli::Upheaval;
     const cli::Upheaval upheaval = !absent_.empty() ? kAbsence : restarts() ? kRestart : kChange;
+    forget_redefined(info_.memory, live_, after_);
     cli::SideEffects effects = cli::side_effects(live_, after_, local_time(now_), present(), upheaval);
+    if (effects.arrivals.empty() || absent_ != leaving_ || !orders_of<ConfirmOff>(disruption_).empty())
+      return effects;
+    const pengine::Memory earlier = info_.memory;
+    for (const auto& failure : examine_for(session_, effects.arrivals, info_.memory))
+      result_.findings.push_back(unknown_finding("The readiness of " + failure.node, failure.why));
+    forget_redefined(info_.memory, live_, after_);
+    return predicts_otherwise(earlier, info_.memory)
+               ? cli::side_effects(live_, after_, local_time(now_), present(), upheaval)
+               : effects;
+  }
+
+  void check_effects() {
+    cli::SideEffects effects = predict();
+    result_.findings.append_range(
+        cli::arrival_findings(live_, local_time(now_), effects.arrivals, info_.memory));
     stops_something_ = effects.stops_something;
     waits_for_fencing_ = effects.needs_fencing;
     const std::string cause = effects.loses_quorum ? add_lost_quorum() : "";

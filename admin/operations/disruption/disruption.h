@@ -40,6 +40,8 @@ struct Assessment {
   // note is only told. These kinds have a meaning of their own:
   //   kNotSurvived, kNoTakeover, kWritesWait  The service would stop, have no primary, or take no writes.
   //   kStartHeld  A resource that is moved or restarted would stop, and its start could not run.
+  //   kNotReady, kFileDiffers  A service would start on a node that lacks something, or has other files.
+  //   kReplication  A primary would be replaced by a copy that lacks its data.
   //   kNoQuorum   The nodes that stay would lose quorum.
   //   kUnclean    The node would be fenced, or waits for its fencing already.
   //   kPowerOn    A device says that a node which is to be confirmed as off is on.

@@ -42,9 +42,13 @@ class Comparison {
     effects_.needs_fencing = !first.plan.fence.empty();
     if (upheaval_ == Upheaval::kChange) add_whole_restarts(first);
     add_overtaken_rollouts(first.plan);
-    if (upheaval_ == Upheaval::kChange && is_harmless(first.plan)) return std::move(effects_);
+    if (upheaval_ == Upheaval::kChange && is_harmless(first.plan)) {
+      add_arrivals(pengine::arrivals_of(first.plan), {});
+      return std::move(effects_);
+    }
     if (upheaval_ != Upheaval::kChange) take_activity_from_before();
     const pengine::Situation with = settled(after_), without = settled(before_);
+    add_arrivals(pengine::arrivals_of(with.steps), pengine::arrivals_of(without.steps));
     add_held_outages(first.plan.fence, with, without);
     add_outages(with.document, without.document);
     add_waiting_writes(with.document, without.document);
@@ -135,8 +139,19 @@ class Comparison {
              state.active && (step.action == "Stop" || step.action == "Demote" || step.blocked);
     };
     const auto lacks_primary = [&](const auto& each) { return asks_in_vain(each.second, plan, each.first); };
+    const auto fails = [arrivals = pengine::arrivals_of(plan)](const pengine::Drift& drift) {
+      return drift.kind == pengine::Drift::Kind::kNotReady && arrivals.contains({drift.resource, drift.node});
+    };
     return plan.fence.empty() && std::ranges::none_of(plan.decisions, takes_down) &&
-           std::ranges::none_of(states_, lacks_primary);
+           std::ranges::none_of(states_, lacks_primary) &&
+           std::ranges::none_of(present_.memory.drifts, fails);
+  }
+
+  void add_arrivals(const pengine::Arrivals& arrivals, const pengine::Arrivals& anyway) {
+    for (const pengine::Arrival& arrival : arrivals)
+      if (const auto state = states_.find(arrival.resource);
+          state != states_.end() && state->second.active && !anyway.contains(arrival))
+        effects_.arrivals.insert(arrival);
   }
 
   // In the second CIB, what was stopped or ran on a lost node is no longer active.

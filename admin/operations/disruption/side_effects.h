@@ -5,7 +5,7 @@
 #include <string>
 
 #include "admin/findings/finding.h"
-#include "pengine/analysis/whatif.h"
+#include "pengine/analysis/standby/arrivals.h"
 
 namespace systole::cli {
 
@@ -13,9 +13,10 @@ struct SideEffects {
   Findings outages = {};   // Of the kinds kNotRunning, kNoPrimary and kWritesWait.
   Findings restarts = {};  // Of clones whose instances get new parameters outside a rollout.
   std::set<std::string> fenced = {};
-  bool loses_quorum = false;     // For the members that are left, if there are any.
-  bool stops_something = false;  // Even if that starts again elsewhere.
-  bool needs_fencing = false;    // The first transition has one, whether or not the change causes it.
+  pengine::Arrivals arrivals = {};  // Of services that are active already.
+  bool loses_quorum = false;        // For the members that are left, if there are any.
+  bool stops_something = false;     // Even if that starts again elsewhere.
+  bool needs_fencing = false;       // The first transition has one, whether or not the change causes it.
 };
 
 // How the cluster gets from the one CIB to the other. That decides the wording.

@@ -1,36 +1,22 @@
 #include "cli/crm/commands/whatif.h"
 
-#include <atomic>
 #include <mutex>
 #include <thread>
 
 #include "admin/changes/forecast.h"
+#include "admin/findings/standby/examination.h"
 #include "admin/state/votes.h"
 #include "cli/crm/commands/explain.h"
+#include "cli/crm/support/side_by_side.h"
 #include "report/whatif_text.h"
 
 namespace systole::crm {
 namespace {
 
-// Jobs of a survey, on all processors.
-void on_all_processors(std::size_t n, const std::function<void(std::size_t)>& job) {
-  const std::size_t workers = std::min<std::size_t>(n, std::max(1U, std::thread::hardware_concurrency()));
-  if (workers < 2) {
-    for (std::size_t i = 0; i < n; ++i) job(i);
-    return;
-  }
-  std::atomic<std::size_t> next{0};
-  std::vector<std::thread> threads;
-  for (std::size_t w = 0; w < workers; ++w)
-    threads.emplace_back([&] {
-      for (std::size_t i = next++; i < n; i = next++) job(i);
-    });
-  for (std::thread& thread : threads) thread.join();
-}
-
 // What the running cluster knows besides the CIB, where there is one.
 pengine::Present present_of(Shell& shell, const DocumentChoice& choice) {
   if (!choice.file.empty() || !shell.live()) return {};
+  cli::refresh_examination(**shell.session());
   const auto info = (*shell.session())->info(true);
   return info ? cli::present_of(*info) : pengine::Present();
 }
@@ -58,7 +44,7 @@ bool run_survey(Shell& shell, const DocumentChoice& choice, const cib::Document&
   pengine::SurveyOptions options;
   options.doubles = doubles;
   options.present = present_of(shell, choice);
-  options.parallel = on_all_processors;
+  options.parallel = std::bind_front(run_side_by_side, std::thread::hardware_concurrency());
   std::mutex mutex;
   const bool talk = shell.context().console->terminal();
   std::size_t shown = 0;

@@ -145,6 +145,7 @@ void ask_as(Shell& shell, Shell& other) {
   other.last_command = shell.last_command;
   other.typed = shell.can_ask() && !shell.options().force;
   other.options().may_fence = shell.options().may_fence;
+  other.options().may_lose_data = shell.options().may_lose_data;
   other.options().may_run_twice = shell.options().may_run_twice;
 }
 

@@ -1,6 +1,7 @@
 // The cluster level: setting up nodes, their daemons, and how the membership is.
 #include "admin/findings/finding_json.h"
 #include "admin/findings/health.h"
+#include "admin/findings/standby/examination.h"
 #include "admin/session/host.h"
 #include "base/text.h"
 #include "cli/crm/bootstrap/commands.h"
@@ -12,6 +13,7 @@
 #include "cli/crm/consent.h"
 #include "cli/crm/planned/planned.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/standby/examine_command.h"
 #include "cli/crm/support/command_options.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -158,6 +160,7 @@ bool run_health(Shell& shell, const Invocation& call) {
           "--ignore: '{}' is not a kind of finding; --output-as=json shows the kinds", cli::printable(name)));
   auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
+  if (checks.cluster && checks.most_work > 0) cli::refresh_examination(**session);
   auto info = (*session)->info(true);
   if (!info) {
     if (info.error().code != Errc::kUnavailable) return shell.error(info.error());
@@ -399,13 +402,21 @@ constexpr Command kCommands[] = {
          "Checks the ring, nodes, quorum, links, rejected frames, fencing, resources, single failures, "
          "and the clock, disk,\ncorosync.conf and key of each member's host.\nExit code 1 if something is "
          "wrong; notes do not count.\n\n"
-         "  --skip=failover  do not try single failures\n"
+         "  --skip=failover  do not try single failures, and take the standbys as they were last examined\n"
          "  --skip=secrets   do not compare the members' secrets, nor the keys of remote nodes\n"
          "  --skip=others    leave out what the other members have found on their hosts\n"
          "  --skip=host      the same, and do not check this host's disk, files and programs, nor secrets\n"
          "  --skip=cluster   do not check resources, fencing and the configuration\n"
          "  --ignore=KIND    findings of this kind, such as fencing-disabled, are only notes",
      .run = run_health},
+    {.name = "examine",
+     .usage = "[--output-as=text|json] [RESOURCE...]",
+     .brief = "whether the other nodes could take the services over",
+     .help = "Each node looks for the agents, users, programs and files of the services that it could take "
+             "over,\n"
+             "and runs validate-all. Configuration files are compared with those where the service runs.\n"
+             "Exit code 1 if a node is not ready.",
+     .run = standby::run_examine},
     {.name = "test-alert",
      .usage = "[--all] [ALERT]",
      .brief = "send a test alert",

@@ -13,6 +13,7 @@ export interface Overview {
   nodes: ClusterNode[];
   resources: Resource[];
   replication: Database[];
+  server_replication: ServerDatabase[];
   failures: Failure[];
   fencing: FencingEvent[];
   links: Link[];
@@ -107,6 +108,11 @@ export interface Resource {
   maintenance?: boolean;
   orphaned?: boolean;
   moved?: boolean;
+}
+
+export interface ServerDatabase {
+  resource: string;
+  copies: { node: string; state: string; reason: string; lag_seconds?: number; lag_bytes?: number }[];
 }
 
 export interface Database {

@@ -7,12 +7,12 @@ import { type IconName, icon } from "./icons";
 export type Tone = "good" | "warn" | "bad" | "info" | "idle";
 
 const LOOKS: [Tone, IconName, string][] = [
-  ["good", "check", "started online up succeeded unpromoted streaming"],
+  ["good", "check", "started online up succeeded unpromoted streaming replicating"],
   ["good", "star", "promoted primary"],
   ["idle", "stop", "stopped cancelled ended"],
   ["info", "clock", "pending starting stopping migrating promoting demoting shutdown"],
   ["info", "clock", "recovering connecting rewinding copying"],
-  ["warn", "half", "partial degraded"],
+  ["warn", "half", "partial degraded not-replicating"],
   ["warn", "pause", "standby drained waiting"],
   ["warn", "wrench", "maintenance"],
   ["bad", "cross", "failed offline down no-primary"],

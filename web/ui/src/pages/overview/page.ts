@@ -61,7 +61,7 @@ export class OverviewPage implements Page {
     patch(
       this.below,
       failuresPanel(overview.failures),
-      replicationPanel(overview.replication),
+      replicationPanel(overview.replication, overview.server_replication),
       poolsPanel(overview.lvs),
       h("div", { class: "columns" }, fencingPanel(overview), linksPanel(overview)),
     );

@@ -1,6 +1,6 @@
 // The copies of each replicated database, and whether a failover is possible.
 
-import type { Database, DatabaseCopy } from "../../api/overview";
+import type { Database, DatabaseCopy, ServerDatabase } from "../../api/overview";
 import { resourceLink } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
 import { bytes, capitalize } from "../../format";
@@ -64,6 +64,25 @@ function database(each: Database): HTMLElement {
   );
 }
 
-export function replicationPanel(databases: Database[]): Child {
-  return databases.length > 0 && panel("Replication", undefined, databases.map(database));
+/** MariaDB, MySQL or Redis, as its servers describe it. */
+function servers({ resource, copies }: ServerDatabase): HTMLElement {
+  return h(
+    "div",
+    { class: "group", "data-key": resource },
+    h("header", {}, h("h3", {}, resourceLink(resource))),
+    table(copies, ({ node }) => node, [
+      { title: "Node", cell: ({ node }) => node },
+      { title: "State", kind: "wide", cell: (copy) => [stateBadge(copy.state), detail(capitalize(copy.reason))] },
+      {
+        title: "Lag",
+        kind: "number",
+        cell: ({ lag_seconds, lag_bytes }) => (lag_seconds === undefined ? lag(lag_bytes) : `${lag_seconds} s`),
+      },
+    ]),
+  );
+}
+
+export function replicationPanel(databases: Database[], others: ServerDatabase[]): Child {
+  const groups = [...databases.map(database), ...others.map(servers)];
+  return groups.length > 0 && panel("Replication", undefined, groups);
 }

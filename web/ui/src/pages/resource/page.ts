@@ -95,7 +95,10 @@ export class ResourcePage implements Page {
       this.summary,
       pageHeading(resource.id, resource.description, actionBar(resource, overview)),
       facts(resource, members, overview),
-      replicationPanel(overview.replication.filter((database) => ids.has(database.resource))),
+      replicationPanel(
+        overview.replication.filter((database) => ids.has(database.resource)),
+        overview.server_replication.filter((database) => ids.has(database.resource)),
+      ),
       failuresPanel(overview.failures.filter((failure) => ids.has(failure.resource))),
     );
     if (!resource.orphaned) for (const loader of this.loaders) loader.follow(overview.version);

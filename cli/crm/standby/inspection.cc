@@ -1,0 +1,221 @@
+#include "cli/crm/standby/inspection.h"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "admin/session/local_agents.h"
+#include "base/os/asio_runtime.h"
+#include "base/sha256.h"
+#include "base/text.h"
+#include "cli/crm/support/file_tree.h"
+#include "lrmd/systemd/unit_files.h"
+#include "report/format/output.h"
+
+namespace systole::crm::standby {
+namespace {
+
+using ipc::exam::Need;
+
+constexpr std::size_t kMostCompared = 500;  // Entries of one directory.
+
+std::int64_t written_ms(const struct stat& status) {
+  return status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000;
+}
+
+// `path` has no links. It need not exist.
+std::string mount_point_of(std::filesystem::path path) {
+  struct stat status = {}, above = {};
+  while ((::stat(path.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) && path.has_relative_path())
+    path = path.parent_path();
+  while (path.has_relative_path() && ::stat(path.parent_path().c_str(), &above) == 0 &&
+         above.st_dev == status.st_dev)
+    path = path.parent_path();
+  return path;
+}
+
+std::string command_path(const std::string& command) {
+  for (const char* directory :
+       {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"})
+    if (std::string path = fmt::format("{}/{}", directory, command); cli::is_executable(path)) return path;
+  return "";
+}
+
+class Inspection {
+ public:
+  Inspection(const Surroundings& around, const cli::AgentCall& resource, ipc::exam::Report& report)
+      : around_(around),
+        resource_(resource),
+        report_(report),
+        choice_(FileChoice::from(resource.meta.get("examine-files"))) {}
+
+  bool run(const Agent* agent) {
+    std::vector<Named> all = named_by_parameters(resource_.parameters, agent);
+    all.append_range(add_agent());
+    for (const std::string& path : choice_.added)
+      all.push_back({.name = path, .key = "added " + path, .source = Named::Source::kAdded});
+    for (const std::string& word : choice_.mistakes)
+      doubt(fmt::format("examine-files has {}, which is no absolute path", word));
+    for (const Named& named : all) add(named);
+    return uses_storage_;
+  }
+
+ private:
+  void doubt(const std::string& text) { report_.add_doubts(cli::printable(text)); }
+
+  Need& new_need(Need::Kind kind, const std::string& key, const std::string& name) {
+    Need& need = *report_.add_needs();
+    need.set_key(cli::printable(key));
+    need.set_kind(kind);
+    need.set_name(cli::printable(name));
+    return need;
+  }
+
+  // Returns what a unit names.
+  std::vector<Named> add_agent() {
+    const Paths& paths = around_.paths;
+    const bool is_unit = cli::local_class(paths, resource_.agent_class, resource_.type) == "systemd";
+    const std::string unit = lrmd::unit_name(resource_.type);
+    Need& need = new_need(is_unit ? Need::UNIT : Need::AGENT, "agent ", is_unit ? unit : resource_.name());
+    const auto file =
+        is_unit ? lrmd::find_unit_file(unit, *posix_files())
+                : cli::local_agent_program(paths, resource_.agent_class, resource_.provider, resource_.type);
+    need.set_mount("/");
+    if (!file) return {};
+    look_at(*file, {}, need);
+    need.set_weight(Need::REQUIRED);
+    if (!is_unit) {
+      need.set_mount("/");
+      return {};
+    }
+    if (is_provided(cli::resolved_path(*file))) need.set_weight(Need::LEFT_OUT);
+    if (cli::resolved_path(*file) != "/dev/null")
+      return named_by_unit(cli::read_file(*file, 1 << 20).value_or(""));
+    need.set_found(Need::MASKED);
+    need.set_mount("/");
+    return {};
+  }
+
+  void add(const Named& named) {
+    using enum Named::Kind;
+    if (named.kind == kPath && choice_.exempts(named.name)) return;
+    Need& need = new_need(named.kind == kUser    ? Need::USER
+                          : named.kind == kGroup ? Need::GROUP
+                                                 : Need::PATH,
+                          named.key, named.name);
+    if (named.kind == kPath) return look_at(named.name, named, need);
+    const bool exists = named.kind == kUser    ? find_user(named.name).has_value()
+                        : named.kind == kGroup ? find_group(named.name).has_value()
+                                               : !command_path(named.name).empty();
+    if (!exists) return;
+    need.set_found(named.kind == kCommand ? Need::PROGRAM : Need::PRESENT);
+    need.set_weight(named.source == Named::Source::kDefault ? Need::OPTIONAL : Need::REQUIRED);
+  }
+
+  bool is_provided(const std::string& path) const {
+    return std::ranges::any_of(around_.provided,
+                               [&](const std::string& each) { return is_below(path, each); });
+  }
+
+  // The clock of file times is coarse, and the daemon learns of a start's end a little later.
+  bool is_generated(const struct stat& status) const {
+    constexpr std::int64_t kSlackMs = 50;
+    return std::ranges::any_of(around_.task.starts(), [time = written_ms(status)](const auto& start) {
+      return start.second.begin_ms() - kSlackMs <= time && time <= start.second.end_ms();
+    });
+  }
+
+  // After a restart of the daemon alone, the time of the start is unknown.
+  bool may_be_its_own(const struct stat& status) const {
+    const auto start = around_.task.starts().find(report_.resource());
+    return (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISSOCK(status.st_mode) ||
+            S_ISFIFO(status.st_mode)) &&
+           (start == around_.task.starts().end() || written_ms(status) >= start->second.begin_ms());
+  }
+
+  void look_at(const std::string& path, const Named& named, Need& need) {
+    const bool is_added = named.source == Named::Source::kAdded;
+    const Nature nature = is_added ? Nature::kSettings : nature_of(path, named.label);
+    std::error_code error;
+    // Storage that hangs must not hold the examination up, so the path is first taken as it is written.
+    const std::string resolved =
+        is_provided(path) ? path : std::filesystem::weakly_canonical(path, error).string();
+    if (is_provided(resolved)) {
+      uses_storage_ = true;
+      need.set_found(Need::UNREADABLE);
+      return;
+    }
+    need.set_mount(cli::printable(mount_point_of(error ? path : resolved)));
+    need.set_packaged(is_packaged(path));
+    struct stat status = {};
+    if (::stat(path.c_str(), &status) != 0) {
+      if (errno != ENOENT && errno != ENOTDIR) need.set_found(Need::UNREADABLE);
+      if (is_added && report_.runs())
+        doubt(fmt::format("examine-files has {}, which is missing where it runs", path));
+      return;
+    }
+    const bool is_program = S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0 && names_program(named);
+    need.set_found(S_ISDIR(status.st_mode) ? Need::DIRECTORY : is_program ? Need::PROGRAM : Need::PRESENT);
+    if (nature == Nature::kVolatile || (nature == Nature::kData && !is_program)) return;
+    need.set_weight(weight_of(named, nature, is_program, status));
+    const bool compares = S_ISDIR(status.st_mode) ? nature == Nature::kSettings : S_ISREG(status.st_mode);
+    if (compares && !report_.cloned() && (is_added || !need.packaged())) add_entries(path, need);
+  }
+
+  Need::Weight weight_of(const Named& named, Nature nature, bool is_program,
+                         const struct stat& status) const {
+    if (named.source == Named::Source::kAdded) return Need::REQUIRED;
+    if (named.source == Named::Source::kDefault)
+      return is_program || (nature == Nature::kSettings && !is_generated(status)) ? Need::OPTIONAL
+                                                                                  : Need::LEFT_OUT;
+    if (is_program || nature == Nature::kWorkplace) return Need::REQUIRED;
+    if (nature == Nature::kSettings) return is_generated(status) ? Need::DOUBTFUL : Need::REQUIRED;
+    return may_be_its_own(status) ? Need::DOUBTFUL : Need::REQUIRED;
+  }
+
+  void add_entries(const std::string& path, Need& need) {
+    const auto tree = list_tree(path);
+    if (!tree) return doubt(tree.error().message);
+    if (tree->size() > kMostCompared)
+      return doubt(fmt::format("{} has more than {} entries, and was not compared", path, kMostCompared));
+    for (const TreeEntry& listed : *tree) {
+      const bool is_inside = listed.role == TreeEntry::Role::kInside;
+      if (is_inside &&
+          (choice_.exempts(listed.path) || is_leftover(listed.path) || is_provided(listed.path) ||
+           nature_of(listed.path.substr(listed.path.rfind('/'))) == Nature::kVolatile ||
+           listed.kind == TreeEntry::Kind::kSpecial))
+        continue;
+      Need::Entry& entry = *need.add_entries();
+      entry.set_path(cli::printable(listed.path));
+      entry.set_owner(cli::printable(listed.owner + ":" + listed.group));
+      entry.set_mode(listed.mode);
+      if (listed.kind == TreeEntry::Kind::kDirectory) continue;
+      struct stat status = {};
+      entry.set_generated(::stat(listed.path.c_str(), &status) == 0 && is_generated(status));
+      add_sum(listed, entry);
+    }
+  }
+
+  void add_sum(const TreeEntry& listed, Need::Entry& entry) {
+    constexpr std::size_t kSumDigits = 24;
+    if (!around_.task.with_sums()) return doubt("no content is compared, because Corosync does not encrypt");
+    const auto read = listed.kind == TreeEntry::Kind::kFile ? read_entry(listed) : listed;
+    if (!read) return doubt(read.error().message);
+    entry.set_sum(sha256_hex(read->content).substr(0, kSumDigits));
+  }
+
+  const Surroundings& around_;
+  const cli::AgentCall& resource_;
+  ipc::exam::Report& report_;
+  FileChoice choice_;
+  bool uses_storage_ = false;
+};
+
+}  // namespace
+
+bool inspect(const Surroundings& around, const cli::AgentCall& resource, const Agent* agent,
+             ipc::exam::Report& report) {
+  return Inspection(around, resource, report).run(agent);
+}
+
+}  // namespace systole::crm::standby

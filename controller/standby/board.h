@@ -1,0 +1,37 @@
+// Board: what the members have shared of their examinations and their database servers. Pure.
+#pragma once
+
+#include <optional>
+
+#include "controller/standby/comparison.h"
+
+namespace systole::controller::standby {
+
+class Board {
+ public:
+  void take(const std::string& node, const ipc::exam::Results& results, std::int64_t now);  // Unix seconds.
+  void forget(const std::string& node);
+
+  enum class Detail { kProblems, kAll };  // kAll: also what was not examined.
+  void recall(ipc::Memory& memory, Detail detail) const;
+  const Drifts& drifts() const;
+
+ private:
+  struct Server {
+    ipc::exam::Server told;
+    std::int64_t since = 0;  // It has been in its state.
+  };
+  struct Member {
+    Reports reports;
+    std::int64_t examined = 0;  // 0: it has no results.
+    std::map<std::string, Server> servers;
+  };
+
+  void recall_servers(ipc::Memory& memory) const;
+  std::optional<std::int64_t> bytes_behind(const ipc::exam::Server& replica) const;
+
+  std::map<std::string, Member> members_;
+  mutable std::optional<Drifts> drifts_;  // Nothing: a report has changed.
+};
+
+}  // namespace systole::controller::standby

@@ -1,0 +1,78 @@
+#include "controller/standby/board.h"
+
+#include <gmock/gmock.h>
+
+namespace systole::controller::standby {
+namespace {
+
+using ipc::exam::Need;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+// The resource "app" runs on n1, and both nodes have its file /etc/app.conf.
+class StandbyBoard : public ::testing::Test {
+ protected:
+  StandbyBoard() {
+    active_.set_resource("app");
+    Need& need = *active_.add_needs();
+    need.set_name("/etc/app.conf");
+    need.set_found(Need::PRESENT);
+    need.set_weight(Need::REQUIRED);
+    need.set_mount("/");
+    need.add_entries()->set_path(need.name());
+    need.mutable_entries(0)->set_sum("1");
+    standby_ = active_;
+    active_.set_runs(true);
+    active_.add_standbys("n2");
+  }
+
+  std::vector<std::string> problems() {
+    for (const auto& [node, report] : {std::pair("n1", &active_), std::pair("n2", &standby_)}) {
+      ipc::exam::Results results;
+      *results.add_reports() = *report;
+      board_.take(node, results, 1);
+    }
+    return told();
+  }
+  std::vector<std::string> told() {
+    ipc::Memory memory;
+    board_.recall(memory, Board::Detail::kProblems);
+    std::vector<std::string> all;
+    for (const auto& drift : memory.drifts()) all.push_back(drift.problem());
+    return all;
+  }
+
+  Board board_;
+  ipc::exam::Report active_, standby_;
+};
+
+TEST_F(StandbyBoard, AFileOnAnotherMountMayBeProvidedByAnEarlierResource) {
+  standby_.mutable_needs(0)->set_found(Need::MISSING);
+  active_.mutable_needs(0)->set_mount("/etc");
+  EXPECT_THAT(problems(), ElementsAre("/etc/app.conf is missing"));
+  standby_.set_missing("pool");
+  EXPECT_THAT(problems(), IsEmpty());
+}
+
+TEST_F(StandbyBoard, NoContentIsComparedInACloneOrWithoutASum) {
+  standby_.mutable_needs(0)->mutable_entries(0)->set_sum("2");
+  EXPECT_THAT(problems(), ElementsAre("/etc/app.conf has another content than on n1"));
+  active_.set_cloned(true);
+  EXPECT_THAT(problems(), IsEmpty());
+  active_.set_cloned(false);
+  active_.mutable_needs(0)->mutable_entries(0)->clear_sum();
+  EXPECT_THAT(problems(), IsEmpty());
+}
+
+TEST_F(StandbyBoard, AVerdictNeedsBothNodesAndOneDefinition) {
+  standby_.mutable_needs(0)->set_found(Need::MISSING);
+  standby_.set_definition("new");
+  EXPECT_THAT(problems(), IsEmpty());
+  active_.set_definition("new");
+  EXPECT_EQ(problems().size(), 1U);
+  board_.forget("n1");
+  EXPECT_THAT(told(), IsEmpty());
+}
+
+}  // namespace
+}  // namespace systole::controller::standby

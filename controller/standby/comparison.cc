@@ -1,0 +1,193 @@
+#include "controller/standby/comparison.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/shell_quoted.h"
+
+namespace systole::controller::standby {
+namespace {
+
+using ipc::exam::Need;
+using ipc::exam::Report;
+using ipc::exam::Validation;
+using Drift = ipc::Memory::Drift;
+
+// One resource on one standby.
+class Pair {
+ public:
+  Pair(const std::string& active, const Report& model, const std::string& node, Drifts& drifts)
+      : active_(active), model_(model), node_(node), drifts_(drifts) {}
+
+  void compare(const Report* found) {
+    if (found == nullptr || found->runs() || found->definition() != model_.definition())
+      return unexamined("", "it has not reported on this resource");
+    std::set<std::string> doubts(model_.doubts().begin(), model_.doubts().end());
+    doubts.insert(found->doubts().begin(), found->doubts().end());
+    for (const std::string& doubt : doubts) unexamined("", doubt);
+    for (const Need& need : model_.needs())
+      if (const auto own = std::ranges::find(found->needs(), need.key(), &Need::key);
+          own != found->needs().end() && need.weight() != Need::LEFT_OUT)
+        compare(need, *own, found->missing());
+    if (!lacks_something_) compare_validations(*found);
+  }
+
+ private:
+  void add(Drift::Kind kind, const std::string& object, const std::string& problem,
+           const std::string& remedy) {
+    if (!told_.insert(problem).second) return;
+    Drift& drift = drifts_.emplace_back();
+    drift.set_resource(model_.resource());
+    drift.set_node(node_);
+    drift.set_kind(kind);
+    drift.set_object(object);
+    drift.set_problem(problem);
+    drift.set_remedy(remedy);
+    lacks_something_ |= kind == Drift::NOT_READY;
+  }
+  void unexamined(const std::string& object, const std::string& why) {
+    add(Drift::UNEXAMINED, object, why, "");
+  }
+  std::string copy_command(const std::string& path) const {
+    return fmt::format("on {}, run: crm cluster copy {} {}", active_, shell_quoted(path),
+                       shell_quoted(node_));
+  }
+
+  // `missing` is an earlier resource that the standby does not run.
+  void compare(const Need& model, const Need& own, const std::string& missing) {
+    const std::string& name = own.name();
+    if (!missing.empty() && (model.mount() != own.mount() || name.starts_with("/dev/")))
+      return unexamined(name, fmt::format("{} may be provided by {}", name, missing));
+    if (own.found() == Need::UNREADABLE) return unexamined(name, name + " could not be looked at");
+    if (own.found() == Need::MISSING) return add_missing(model, own);
+    if (model.weight() == Need::DOUBTFUL) return;
+    if (own.found() == Need::MASKED)
+      return add(Drift::NOT_READY, name, fmt::format("the unit {} is masked", name),
+                 fmt::format("on {}, run: systemctl unmask {}", node_, shell_quoted(name)));
+    const Drift::Kind kind = model.weight() == Need::REQUIRED ? Drift::NOT_READY : Drift::DIFFERS;
+    if ((model.found() == Need::DIRECTORY) != (own.found() == Need::DIRECTORY))
+      return add(kind, name,
+                 fmt::format("{} is {} directory", name, own.found() == Need::DIRECTORY ? "a" : "no"),
+                 fmt::format("make it what it is on {}", active_));
+    if (model.found() == Need::PROGRAM && own.found() != Need::PROGRAM)
+      return add(kind, name, name + " is not executable", copy_command(model.name()));
+    if (!model_.cloned() && model.name() == name) compare_entries(model, own);
+  }
+
+  void add_missing(const Need& model, const Need& own) {
+    const std::string& name = own.name();
+    if (model.weight() == Need::DOUBTFUL)
+      return unexamined(name, name + " is missing, but the service may create it");
+    const auto lacks = [&](const char* what, const std::string& remedy) {
+      add(model.weight() == Need::REQUIRED ? Drift::NOT_READY : Drift::DIFFERS, name,
+          fmt::format("{}{} is missing", what, name), remedy);
+    };
+    const std::string install = "install it on " + node_, create = "create it on " + node_;
+    switch (model.kind()) {
+      case Need::AGENT:
+        return lacks("the agent ", install);
+      case Need::UNIT:
+        return lacks("the unit ", install);
+      case Need::USER:
+        return lacks("the user ", create);
+      case Need::GROUP:
+        return lacks("the group ", create);
+      default:
+        break;
+    }
+    if (model.packaged() || !name.starts_with('/'))
+      return lacks(name.starts_with('/') ? "" : "the program ", install);
+    if (name.starts_with("/dev/")) return lacks("the device ", "connect it to " + node_);
+    if (model.mount() != own.mount())
+      return lacks("", fmt::format("mount {} on {}, as it is on {}", model.mount(), node_, active_));
+    lacks("", model.name() == name ? copy_command(name) : create);
+  }
+
+  void compare_entries(const Need& model, const Need& own) {
+    constexpr int kMostNamed = 5;
+    if (model.entries().empty() || own.entries().empty()) return;
+    std::map<std::string, std::pair<const Need::Entry*, const Need::Entry*>> paths;
+    for (const Need::Entry& entry : model.entries()) paths[entry.path()].first = &entry;
+    for (const Need::Entry& entry : own.entries()) paths[entry.path()].second = &entry;
+    int count = 0;
+    for (const auto& [path, entries] : paths) {
+      // A unit or a program may be in another directory on each node.
+      if (model.found() != Need::DIRECTORY && paths.size() > 1) return;
+      const std::string problem = difference(path, entries.first, entries.second);
+      if (problem.empty() || ++count > kMostNamed) continue;
+      add(Drift::DIFFERS, path, problem,
+          fmt::format("{}. If it is meant to differ, add !{} to the meta attribute examine-files",
+                      entries.first != nullptr ? copy_command(path) : "delete it on " + node_, path));
+    }
+    if (count > kMostNamed)
+      add(Drift::DIFFERS, own.name(),
+          fmt::format("{} more files in {} differ", count - kMostNamed, own.name()),
+          fmt::format("on {}, run: crm cluster diff {} {}", active_, shell_quoted(own.name()),
+                      shell_quoted(node_)));
+  }
+
+  std::string difference(const std::string& path, const Need::Entry* model, const Need::Entry* own) const {
+    if ((model != nullptr && model->generated()) || (own != nullptr && own->generated())) return "";
+    if (own == nullptr) return path + " is missing";
+    if (model == nullptr) return fmt::format("{} exists, and does not on {}", path, active_);
+    if (!model->sum().empty() && !own->sum().empty() && model->sum() != own->sum())
+      return fmt::format("{} has another content than on {}", path, active_);
+    if (model->owner() != own->owner())
+      return fmt::format("{} belongs to {}, and on {} to {}", path, own->owner(), active_, model->owner());
+    if (model->mode() != own->mode())
+      return fmt::format("{} has the mode {:04o}, and on {} {:04o}", path, own->mode(), active_,
+                         model->mode());
+    return "";
+  }
+
+  void compare_validations(const Report& own) {
+    if (!own.validates()) return;
+    if (!own.has_validation()) return unexamined("", "validate-all has not been run yet");
+    if (own.validation().outcome() == Validation::PASSED) return;
+    if (own.validation().outcome() != Validation::FAILED)
+      return unexamined("", "validate-all gave no result: " + own.validation().reason());
+    if (!model_.has_validation() || model_.validation().outcome() != Validation::PASSED)
+      return unexamined("", fmt::format("validate-all fails, but has not passed on {} either", active_));
+    add(Drift::NOT_READY, "", "validate-all fails: " + own.validation().reason(),
+        fmt::format("on {}, see what this says: crm_resource --validate -r {}", node_,
+                    shell_quoted(model_.resource())));
+  }
+
+  const std::string& active_;
+  const Report& model_;
+  const std::string& node_;
+  Drifts& drifts_;
+  std::set<std::string> told_;  // Several parameters may name one file.
+  bool lacks_something_ = false;
+};
+
+}  // namespace
+
+Drifts compare(const std::map<std::string, const Reports*>& members) {
+  Drifts drifts;
+  std::set<std::string_view> compared;
+  const auto report_of = [&](const std::string& node, const std::string& resource) -> const Report* {
+    const auto member = members.find(node);
+    if (member == members.end()) return nullptr;
+    const auto found = member->second->find(resource);
+    return found == member->second->end() ? nullptr : &found->second;
+  };
+  for (const auto& [active, reports] : members)
+    for (const auto& [resource, model] : *reports)
+      if (model.runs() && compared.insert(resource).second)
+        for (const std::string& node : model.standbys())
+          Pair(active, model, node, drifts).compare(report_of(node, resource));
+  for (const auto& [node, reports] : members)
+    for (const auto& [resource, report] : *reports)
+      if (!compared.contains(resource)) {
+        Drift& drift = drifts.emplace_back();
+        drift.set_resource(resource);
+        drift.set_node(node);
+        drift.set_problem("the node where it runs has not reported on it");
+      }
+  return drifts;
+}
+
+}  // namespace systole::controller::standby
