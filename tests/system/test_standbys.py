@@ -11,13 +11,13 @@ from lab.roll.bed import ADDRESS, bed
 # It ends at once without its configuration, and makes its own files.
 PROGRAM = """#!/bin/sh
 grep -q good "$2" || exit 1
-mkdir -p "$6"; echo $$ >"$4"; uname -n >/srv/app/made.txt
+mkdir -p "$6"; echo $$ >"$4"; uname -n >/srv/shop/made.txt
 exec sleep 1000
 """
-ARGUMENTS = "-f /srv/app/app.cfg --pidfile /srv/app/app.pid --data /srv/app/rows /srv/app/made.txt"
-APP = (f'primitive app ocf:systole:Process params command=/srv/app/run arguments="{ARGUMENTS}" user=shop '
-       "directory=/srv/app start_wait=300ms op monitor interval=5s")
-INSTALL = "echo shop:x:4001:4001::/:/bin/false >>/etc/passwd; echo good >/srv/app/app.cfg; chown 4001 /srv/app"
+ARGUMENTS = "-f /srv/shop/app.cfg --pidfile /srv/shop/app.pid --data /srv/shop/rows /srv/shop/made.txt"
+APP = (f'primitive app ocf:systole:Process params command=/srv/shop/run arguments="{ARGUMENTS}" user=shop '
+       "directory=/srv/shop start_wait=300ms op monitor interval=5s")
+INSTALL = "echo shop:x:4001:4001::/:/bin/false >>/etc/passwd; echo good >/srv/shop/app.cfg; chown 4001 /srv/shop"
 AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE
 case $1 in
@@ -51,10 +51,11 @@ def files(suite, site):
         says("n1", "crm cluster health --ignore=poor-link,slow-token,disk-full || true", "nothing was found missing on n2, n3")
     with suite.step("each missing thing makes the node not ready, and its return ends that at once"):
         for harm, cure, said in (
-                ("mv /srv/app/app.cfg /srv/away", "mv /srv/away /srv/app/app.cfg", "/srv/app/app.cfg is missing"),
-                ("mv /srv/app/run /srv/away", "mv /srv/away /srv/app/run", "/srv/app/run is missing"),
-                ("chmod -x /srv/app/run", "chmod +x /srv/app/run", "/srv/app/run is not executable"),
-                ("sed -i s/^shop:/other:/ /etc/passwd", "sed -i s/^other:/shop:/ /etc/passwd", "the user shop is missing")):
+                ("mv /srv/shop/app.cfg /srv/away", "mv /srv/away /srv/shop/app.cfg", "/srv/shop/app.cfg is missing"),
+                ("mv /srv/shop/run /srv/away", "mv /srv/away /srv/shop/run", "/srv/shop/run is missing"),
+                ("chmod -x /srv/shop/run", "chmod +x /srv/shop/run", "/srv/shop/run is not executable"),
+                ("cp /etc/passwd /srv; grep -v ^shop: /srv/passwd >/etc/passwd", "cat /srv/passwd >/etc/passwd",
+                 "the user shop is missing")):
             says("n2", harm)
             expect(("note", "not-ready", f"n2 is not ready for app: {said}") in health(site, "n3"), f"{health(site)}")
             says("n2", cure)
@@ -63,12 +64,12 @@ def files(suite, site):
         for harm, said in (("echo good hunter2 >", "has another content than on n1"),
                            ("chown shop", "belongs to shop:root, and on n1 to root:root"),
                            ("chmod 600", "has the mode 0600, and on n1 0644")):
-            says("n2", f"{harm} /srv/app/app.cfg")
-            expect(health(site) == [("note", "file-differs", f"app may work differently on n2: /srv/app/app.cfg {said}")],
+            says("n2", f"{harm} /srv/shop/app.cfg")
+            expect(health(site) == [("note", "file-differs", f"app may work differently on n2: /srv/shop/app.cfg {said}")],
                    f"health has {health(site)}")
-            says("n1", "crm whatif n1 dies", f"app works on n2, although /srv/app/app.cfg {said}", "runs again")
-            expect("hunter2" not in says("n1", "crm cluster examine", "crm cluster copy /srv/app/app.cfg n2"), "it is shown")
-            says("n1", "crm cluster copy /srv/app/app.cfg n2")
+            says("n1", "crm whatif n1 dies", f"app works on n2, although /srv/shop/app.cfg {said}", "runs again")
+            expect("hunter2" not in says("n1", "crm cluster examine", "copy '/srv/shop/app.cfg' n2"), "it is shown")
+            says("n1", "crm cluster copy /srv/shop/app.cfg n2")
     with suite.step("examine-files adds a directory, and exempts a part of it"):
         says("n1", "mkdir /srv/conf.d; cd /srv/conf.d; echo 1 >a.conf; echo 1 >local-1.conf; crm cluster copy /srv/conf.d")
         says("n1", "cd /srv/conf.d; echo 2 | tee local-1.conf b.conf a.conf~; "
@@ -82,23 +83,23 @@ def files(suite, site):
 def predictions(suite, site):
     says = site.says
     with suite.step("what-if and a move know that the start will fail, and that the service then goes on to a ready node"):
-        says("n2", "mv /srv/app/app.cfg /srv/away")
+        says("n2", "mv /srv/shop/app.cfg /srv/away")
         says("n1", "crm whatif n1 dies", "app cannot start on n2", "n1 -> n3", "runs again")
         says("n1", "crm cluster roll --check --ignore=poor-link,slow-token,disk-full", "app will fail to start on n2", code=1)
     with suite.step("health fails when no node is ready, and the daemon finds that unasked"):
-        says("n3", "mv /srv/app/run /srv/away; crm resource meta app set priority 1")
+        says("n3", "mv /srv/shop/run /srv/away; crm resource meta app set priority 1")
         wait_for(lambda: [grade for grade, _, _ in health(site, "n2", "--skip=failover")] == ["wrong"] * 2, 40, "two findings", 1)
-        says("n1", "crm whatif n1 dies", "do not survive")
+        says("n1", "crm whatif n1 dies", "does not survive")
     with suite.step("the property switches it off"):
         says("n1", "crm configure property examine-standbys=false")
         expect(health(site) == [], f"health has {health(site)}")
         says("n1", "crm cluster examine", "switched off", code=1)
         says("n1", "crm configure property examine-standbys=true")
     with suite.step("a standby is warned of what has broken a moment ago, and the prediction comes true"):
-        says("n3", "mv /srv/away /srv/app/run")
+        says("n3", "mv /srv/away /srv/shop/run")
         expect(verdicts(site, "app")["app", "n3"] == "partly examined", f"{verdicts(site)}")
-        says("n3", "mv /srv/app/run /srv/away")
-        says("n1", "crm node standby n1", "app will fail to start on n3: /srv/app/run is missing", "app will be stopped")
+        says("n3", "mv /srv/shop/run /srv/away")
+        says("n1", "crm node standby n1", "app will fail to start on n3: /srv/shop/run is missing", "app will be stopped")
         site.wait("n1", lambda view: len(view.failures) == 2, 60, "two failed starts")
         says("n1", "crm node online n1")
         site.wait_running("app", "n1", seconds=60)
@@ -108,7 +109,7 @@ def predictions(suite, site):
 def validation(suite, site):
     says = site.says
     for node in site.lab.names:
-        site.lab.write(node, "/usr/lib/ocf/resource.d/lab/Picky", AGENT, 0o755)
+        site.lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/lab/Picky", input=AGENT, check=True)
     site.load("n1", "primitive picky ocf:lab:Picky", "location picky-home picky 100: n1", "location witness picky -inf: n3",
               "primitive disk ocf:heartbeat:Filesystem params device=none fstype=tmpfs directory=/srv/disk",
               "primitive user ocf:lab:Picky params config=/srv/disk/app.conf", "group stored disk user",
@@ -137,7 +138,8 @@ def validation(suite, site):
 def standbys(suite):
     with bed(suite, 3) as site:
         for node in site.lab.names:
-            site.lab.write(node, "/srv/app/run", PROGRAM, 0o755)
+            site.says(node, "mkdir /srv/shop")
+            site.lab.write(node, "/srv/shop/run", PROGRAM, 0o755)
             site.says(node, INSTALL)
         site.load("n1", FENCING.format(nodes="n1 n2 n3"), APP, "group front address app",
                   f"primitive address ocf:systole:IPaddr2 params ip={ADDRESS} cidr_netmask=24",
