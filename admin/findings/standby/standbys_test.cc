@@ -24,11 +24,17 @@ class Standbys : public Verdicts {
     return all;
   }
   void lacks(const std::string& resource, const std::string& node) {
-    input_.info.memory.drifts.push_back({resource, node, pengine::Drift::Kind::kNotReady, "/a", "/a is missing", "copy it"});
+    input_.info.memory.drifts.push_back(
+        {resource, node, pengine::Drift::Kind::kNotReady, "/a", "/a is missing", "copy it"});
   }
   void breaks(const std::string& node) {
-    input_.info.memory.copies.push_back(
-        {"maria", node, pengine::ServerCopy::State::kBroken, "it has no source", {}, {}, epoch_seconds(input_.now)});
+    input_.info.memory.copies.push_back({"maria",
+                                         node,
+                                         pengine::ServerCopy::State::kBroken,
+                                         "it has no source",
+                                         {},
+                                         {},
+                                         epoch_seconds(input_.now)});
   }
   pengine::WhatIf after(const std::string& event) {
     return pengine::what_if(document_, input_.now, {event}, {{}, input_.info.memory}).value();
@@ -39,7 +45,8 @@ class Standbys : public Verdicts {
   }
   void run_mariadb() {
     configure(
-        "primitive maria ocf:heartbeat:mariadb params node_list='n1 n2 n3' op monitor interval=10s role=Promoted "
+        "primitive maria ocf:heartbeat:mariadb params node_list='n1 n2 n3' op monitor interval=10s "
+        "role=Promoted "
         "op monitor interval=11s\nclone db maria meta promotable=true\nproperty maria_REPL_INFO=n1");
     pengine::set_paper_score(document_, "maria", "n1", 100);
     run("");
@@ -48,7 +55,8 @@ class Standbys : public Verdicts {
 
 TEST_F(Standbys, BansReachAServiceThroughItsGroupAndItsColocations) {
   run("primitive fs Dummy\nprimitive app Dummy\ngroup g fs app\nprimitive ip Dummy\ncolocation c inf: ip g\n"
-      "location home g 10: n1\nlocation witness fs -inf: n3\nprimitive far Dummy\nlocation there far inf: n2\n"
+      "location home g 10: n1\nlocation witness fs -inf: n3\nprimitive far Dummy\nlocation there far inf: "
+      "n2\n"
       "order o Mandatory: far ip");
   EXPECT_THAT(standbys_of("fs"), ElementsAre("n2"));
   EXPECT_THAT(standbys_of("app"), ElementsAre("n2 without fs"));
@@ -68,7 +76,8 @@ TEST_F(Standbys, HealthFailsOnlyIfNoNodeIsReadyForTheWholeGroup) {
   expect_wrong({});
   lacks("app", "n3");
   expect_wrong({"not-ready app", "not-ready fs"});
-  EXPECT_THAT(after("n1 dies").dead_ends, Contains(HasSubstr("fs cannot start on n2, which is not ready: /a is missing")));
+  EXPECT_THAT(after("n1 dies").dead_ends,
+              Contains(HasSubstr("fs cannot start on n2, which is not ready: /a is missing")));
   run("node n2 attributes standby=on\nnode n3 attributes standby=on");
   EXPECT_THAT(text(), Not(HasSubstr("not ready")));
 }
@@ -97,7 +106,8 @@ TEST_F(Standbys, AReplicaThatHasStoppedIsAvoidedOrCostsData) {
 
 TEST_F(Standbys, TheDataOfAnotherAgentIsUnknown) {
   run_database();
-  EXPECT_THAT(after("n1 dies").assumptions, Contains(HasSubstr("pg on n2 has the data; its state is unknown")));
+  EXPECT_THAT(after("n1 dies").assumptions,
+              Contains(HasSubstr("pg on n2 has the data; its state is unknown")));
 }
 
 }  // namespace

@@ -50,7 +50,7 @@ class Comparison {
     const pengine::Situation with = settled(after_), without = settled(before_);
     add_arrivals(pengine::arrivals_of(with.steps), pengine::arrivals_of(without.steps));
     add_held_outages(first.plan.fence, with, without);
-    add_outages(with.document, without.document);
+    add_outages(with, without.document);
     add_waiting_writes(with.document, without.document);
     for (const auto* nodes : {&with.fenced, &with.unfenced})
       for (const std::string& node : *nodes)
@@ -220,10 +220,25 @@ class Comparison {
     }
   }
 
-  void add_outages(const cib::Document& with, const cib::Document& without) {
-    const pengine::ServiceReview review = pengine::review_services(with, now_);
+  // "the start of web is expected to fail on n2". Empty if the failures are not those of the prediction.
+  static std::string predicted_failures(const pengine::Outage& outage, const pengine::Reasons& reasons,
+                                        const pengine::Arrivals& tried) {
+    const std::string& id =
+        outage.state == pengine::Outage::State::kFailed ? outage.action.resource : outage.id;
+    std::set<std::string> nodes;
+    for (const pengine::FailedOperation& failure : reasons.failures)
+      if (failure.resource == id && failure.operation == "start" && tried.contains({id, failure.node}))
+        nodes.insert(failure.node);
+    return nodes.empty()
+               ? ""
+               : fmt::format("the start of {} is expected to fail on {}", id, fmt::join(nodes, ", "));
+  }
+
+  void add_outages(const pengine::Situation& with, const cib::Document& without) {
+    const pengine::ServiceReview review = pengine::review_services(with.document, now_);
     if (review.outages.empty()) return;
     ServiceStates unchanged = states_in(without);
+    const pengine::Arrivals tried = pengine::arrivals_of(with.steps);
     for (pengine::Outage outage : review.outages) {
       const ServiceState &is = states_[outage.id], &was = unchanged[outage.id];
       const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
@@ -233,6 +248,9 @@ class Comparison {
       outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
       effects_.outages.push_back(outage_finding(outage, review.reasons, what_happens(outage.of_primary),
                                                 effects_.outages.size() < kMostDetailedOutages));
+      if (const std::string why = predicted_failures(outage, review.reasons, tried); !why.empty())
+        effects_.outages.back().text =
+            printable(fmt::format("{} {}: {}", outage.id, what_happens(outage.of_primary), why));
     }
   }
 

@@ -67,10 +67,13 @@ class Examination {
         add_server(takeover, primitive->second);
       if (examines) add_report(takeover, primitive->second);
     }
-    const auto began = Stopwatch::now();
-    run_side_by_side(task_.urgent() ? kValidationsAtOnce : 1, due_.size(),
-                     [this](std::size_t i) { validate(due_[i]); });
-    results_.set_validating_ms(static_cast<std::uint32_t>((Stopwatch::now() - began) / Milliseconds(1)));
+    std::atomic<std::uint32_t> spent = 0;
+    run_side_by_side(task_.urgent() ? kValidationsAtOnce : 1, due_.size(), [&](std::size_t i) {
+      const auto began = Stopwatch::now();
+      validate(due_[i]);
+      spent += static_cast<std::uint32_t>((Stopwatch::now() - began) / Milliseconds(1));
+    });
+    results_.set_validating_ms(spent);
     results_.set_more(
         std::ranges::any_of(due_, [](const Due& each) { return !each.report->has_validation(); }));
     return std::move(results_);

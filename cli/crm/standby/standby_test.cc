@@ -15,14 +15,17 @@ std::vector<std::string> names_in(const std::vector<Named>& all) {
 }
 
 TEST(NamedThings, AmongArguments) {
-  EXPECT_THAT(names_in(named_by_parameters({{"arguments", "-f /a.cfg --log=/b -c/c -v /d:/e '/f g' http://h/i x/y"}}, nullptr)),
+  EXPECT_THAT(names_in(named_by_parameters(
+                  {{"arguments", "-f /a.cfg --log=/b -c/c -v /d:/e '/f g' http://h/i x/y"}}, nullptr)),
               ElementsAre("/a.cfg -f", "/b --log=", "/c -c", "/d -v", "/f g argument", "/f argument"));
-  EXPECT_THAT(names_in(named_by_parameters({{"command", "haproxy"}, {"password", "lrm://"}, {"user", "www"}}, nullptr)),
+  EXPECT_THAT(names_in(named_by_parameters({{"command", "haproxy"}, {"password", "lrm://"}, {"user", "www"}},
+                                           nullptr)),
               ElementsAre("haproxy command", "www user"));
 }
 
 TEST(NamedThings, InAUnit) {
-  const std::string unit = "[Service]\nUser=app\nEnvironmentFile=-/etc/default/app\nExecStart=/opt/app/run -c /etc/app.ini\n";
+  const std::string unit =
+      "[Service]\nUser=app\nEnvironmentFile=-/etc/default/app\nExecStart=/opt/app/run -c /etc/app.ini\n";
   EXPECT_THAT(names_in(named_by_unit(unit)), ElementsAre("app", "/opt/app/run command", "/etc/app.ini -c"));
   EXPECT_THAT(names_in(named_by_unit("User=app\nDynamicUser=yes\n")), ElementsAre());
 }
@@ -54,19 +57,28 @@ ipc::exam::Server replica_saying(ServerKind kind, std::string_view answer) {
 TEST(ServerAnswers, OfMysql) {
   using enum ServerKind;
   EXPECT_EQ(replica_saying(kMysql, "\n").detail(), "it has no source");
-  EXPECT_EQ(replica_saying(kMysql, "Slave_IO_Running:Yes\nSlave_SQL_Running:No\nLast_SQL_Errno:1062\n").detail(),
-            "its SQL thread has stopped, after error 1062");
-  EXPECT_EQ(replica_saying(kMysql, "Slave_IO_Running:Connecting\nSlave_SQL_Running:Yes\n").state(), ipc::exam::Server::BROKEN);
-  EXPECT_EQ(replica_saying(kMysql, "Slave_IO_Running:Yes\nSlave_SQL_Running:Yes\nSeconds_Behind_Master:7\n").lag_seconds(), 7);
+  EXPECT_EQ(
+      replica_saying(kMysql, "Slave_IO_Running:Yes\nSlave_SQL_Running:No\nLast_SQL_Errno:1062\n").detail(),
+      "its SQL thread has stopped, after error 1062");
+  EXPECT_EQ(replica_saying(kMysql, "Slave_IO_Running:Connecting\nSlave_SQL_Running:Yes\n").state(),
+            ipc::exam::Server::BROKEN);
+  EXPECT_EQ(replica_saying(kMysql, "Slave_IO_Running:Yes\nSlave_SQL_Running:Yes\nSeconds_Behind_Master:7\n")
+                .lag_seconds(),
+            7);
 }
 
 TEST(ServerAnswers, OfRedis) {
   using enum ServerKind;
-  EXPECT_EQ(replica_saying(kRedis, "role:slave\r\nmaster_link_status:down\r\n").state(), ipc::exam::Server::BROKEN);
-  EXPECT_EQ(replica_saying(kRedis, "role:slave\r\nmaster_link_status:down\r\nmaster_sync_in_progress:1\r\n").state(),
+  EXPECT_EQ(replica_saying(kRedis, "role:slave\r\nmaster_link_status:down\r\n").state(),
+            ipc::exam::Server::BROKEN);
+  EXPECT_EQ(replica_saying(kRedis, "role:slave\r\nmaster_link_status:down\r\nmaster_sync_in_progress:1\r\n")
+                .state(),
             ipc::exam::Server::SYNCING);
   ipc::exam::Server primary;
-  read_primary(kRedis, "role:master\r\nslave0:ip=fd00::2,port=6379,state=online,offset=90,lag=0\r\nmaster_repl_offset:100\r\n", primary);
+  read_primary(
+      kRedis,
+      "role:master\r\nslave0:ip=fd00::2,port=6379,state=online,offset=90,lag=0\r\nmaster_repl_offset:100\r\n",
+      primary);
   EXPECT_EQ(primary.behind().at("fd00::2"), 10);
 }
 
