@@ -72,15 +72,19 @@ def _wrong_states(reading: Reading, design: Design, truth: Truth) -> Iterator[st
             yield f"says that {name} is {'up, but it does not answer' if shown['up'] else 'not up, but it answers'}"
 
 
-def false_views(shape: Shape, design: Design, records: list[Record]) -> Lies:
+def is_fair(records: list[Record], look: Record) -> bool:
     """A look is passed over if the machine stood still for so long that the cluster may not have had its rest."""
+    return stalled(records, look.time - 2 * REST, look.time) <= DELAY
+
+
+def false_views(shape: Shape, design: Design, records: list[Record]) -> Lies:
     on_purpose = False
     for record, truth in replay(shape, records):
         if record.what in (What.ASKED, What.SETTLED) and record.subject == Command.STOP.value:
             on_purpose = record.what is What.ASKED
         elif record.what is What.RESTLESS:
             yield record.time, "the cluster did not come to rest, so its views could not be compared"
-        elif record.what is What.VIEWED and stalled(records, record.time - 2 * REST, record.time) <= DELAY:
+        elif record.what is What.VIEWED and is_fair(records, record):
             if (reading := json.loads(record.detail)) is None:
                 found = iter(["gave no answer"])
             elif record.subject in (STATUS, EXPLAIN, BEFORE):

@@ -26,7 +26,7 @@ class Result:
 
     def title(self) -> str:
         past = [event.kind for event in self.plan.past.events] if self.plan.past else []
-        faults = [step.act.value for step in self.plan.trials] or [self.plan.kind]
+        faults = [step.act.value + " with a lack" * bool(step.lack) for step in self.plan.trials] or [self.plan.kind]
         return f"seed {self.plan.seed} ({', '.join([*past, self.plan.shape.name, *faults])}) on {self.product.name}"
 
     def document(self) -> dict[str, object]:

@@ -1,7 +1,7 @@
 """The cluster's configuration for a plan. It is the same XML for both products."""
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, MONITOR_TIMEOUT, ROLLOUT_WAIT, Plan
 from records import ADDRESS, APP, CACHE, DB, DRAWN, FOREIGN, STORE
-from services import Agent, Design, Form, Service, Unit
+from services import Agent, Design, Form, Need, Service, Unit
 
 SERVICE_ADDRESS = "10.77.0.100"
 TOPS = {DB: "group", STORE: "stores", CACHE: "caches", APP: APP}  # What commands name.
@@ -49,6 +49,9 @@ def _drawn_service(service: Service, unit: Unit) -> str:
     parameters: dict[Agent, dict[str, object]] = {
         Agent.ADDRESS: {"ip": service.address}, Agent.SCRIPT: {**times},
         Agent.PROCESS: {"command": "/run/lab/chaos/responder", "arguments": " ".join(map(str, [service.name, *times.values()]))}}
+    if service.has_files:
+        parameters[Agent.PROCESS] = {"command": service.path(Need.PROGRAM), "directory": service.path(Need.DIRECTORY),
+                                     "arguments": f"{parameters[Agent.PROCESS]['arguments']} {service.path(Need.FILE)}"}
     meta = dict(unit.meta) if unit.name == service.name else {}
     if service.check:
         meta |= {"health-check": f"http://127.0.0.1:{service.port}/", "health-check-timeout": f"{service.check.timeout}s",
@@ -96,7 +99,7 @@ def health_alert(agent: str) -> str:
 def configuration(plan: Plan, properties: dict[str, str], device: dict[str, object], alerts: str) -> str:
     """`properties` and `device` are what a product needs to be the other's equal. Services stay where a fault has put them."""
     # A device that fails is tried until the repair, and a node waits as long for a DC as the lab's Pacemaker does.
-    common = {"stonith-max-attempts": 100, "dc-deadtime": "5s"}
+    common = {"stonith-max-attempts": 100, "dc-deadtime": "5s"} | ({} if plan.examines else {"examine-standbys": "false"})
     return ("<configuration><crm_config>" + _pairs("cluster_property_set", "chaos", common | properties) + "</crm_config>"
             + f"<resources>{resources(plan, device)}</resources><constraints>"
             + f'<rsc_location id="group-home" rsc="{TOPS[DB]}" node="{plan.group_home}" score="50"/>'

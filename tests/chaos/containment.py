@@ -4,7 +4,7 @@ Each check yields the time and the text of what is wrong. What a service can do 
 """
 import collections
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from agreement import replay
 from plan import OF_CHECKS, Fault
@@ -56,15 +56,25 @@ def is_bound_to_role(design: Design, name: str) -> bool:
                for tie in design.constraints)
 
 
+def bans(design: Design, units: set[object]) -> set[object]:
+    """The nodes from which one of the units is banned."""
+    return {tie.attributes["node"] for tie in design.constraints
+            if tie.tag == "rsc_location" and tie.attributes["rsc"] in units and tie.attributes["score"] == "-INFINITY"}
+
+
+def allowed(design: Design, name: str, nodes: Iterable[str]) -> set[str]:
+    """Those of the nodes from which neither the service is banned, nor anything that it must follow."""
+    return set(nodes) - bans(design, _reached(design, name, lambda tie, units: _binds(tie) and _ends(tie)[0] in units))
+
+
 def refuges(design: Design, truth: Truth, name: str, broken: str) -> set[str]:
     """The nodes on which the service can surely serve without the broken one. `truth` is that before the fault."""
     if design.unit_of(name).form is not Form.SINGLE:
         return truth.answering(name) - {broken}
     if is_bound_to_role(design, name):
         return set()
-    together, nodes = companions(design, name), set(truth.nodes) - {broken}
-    nodes -= {tie.attributes["node"] for tie in design.constraints
-              if tie.tag == "rsc_location" and tie.attributes["rsc"] in together and tie.attributes["score"] == "-INFINITY"}
+    together = companions(design, name)
+    nodes = set(truth.nodes) - {broken, *truth.lacks.get(name, ())} - bans(design, together)
     for unit in design.units:
         if unit.name in together and unit.form is not Form.SINGLE:
             nodes &= truth.answering(unit.members[-1].name)

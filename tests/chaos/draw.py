@@ -9,7 +9,7 @@ from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
 LAST_EPISODE = SECONDS - 8
-OF_OTHER_MODES = (*SICKNESSES, *OF_SERVICES, Fault.VOTELESS)
+OF_OTHER_MODES = (*SICKNESSES, *OF_SERVICES, Fault.VOTELESS, Fault.UNREADY)
 HOLDERS = {DB: Target(Anchor.GROUP), STORE: Target(Anchor.PRIMARY)}
 # What strikes inside an action, with its weight.
 BLOWS = {Fault.CRASH: 5, Fault.EXECUTOR: 2, Fault.CONTROLLER: 1, Fault.POWER: 1, Fault.HANG: 1, Fault.ISOLATION: 1,

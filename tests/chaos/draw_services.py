@@ -6,12 +6,13 @@ Every configuration can run all its services in a whole cluster.
 import dataclasses
 import random
 from collections.abc import Callable, Iterator
+from typing import Any
 
-from containment import is_bound_to_role
+from containment import allowed, bans, companions, is_bound_to_role
 from draw import draw
 from plan import BRIEF, OF_CHECKS, Command, Fault, Plan, Step
 from records import DRAWN
-from services import Agent, Attributes, Check, Constraint, Design, Form, Service, Unit
+from services import Agent, Attributes, Check, Constraint, Design, Form, Lack, Need, Service, Unit
 from shapes import SHAPES, Shape
 
 KIND = "drawn"
@@ -23,6 +24,9 @@ CRASHING_INTERVAL = 10
 # A check fails for the slowest monitor's failure and a start that times out. On one host, the longest pause and a start follow.
 LEAST_SECONDS: dict[Fault | Command, int] = {Fault.CRASHING_PROGRAM: CRASHING, Fault.BACKEND_FAILS_CHECK: 70,
                                              Fault.HOST_FAILS_CHECK: 110}
+SENDING = (Fault.POWER, Fault.HANG, Fault.ISOLATION, Fault.RESTART, Command.STANDBY, Fault.BROKEN_HOST)  # A service must move.
+LACKING = 0.75  # The share of these faults that meet an unready standby, if their service can have one.
+UNEXAMINED = "unexamined"  # The mutant that sets examine-standbys=false.
 NAMES = {Agent.PROCESS: "program", Agent.SCRIPT: "server", Agent.ADDRESS: "address"}
 
 
@@ -111,7 +115,7 @@ TRIALS: dict[Fault | Command, Callable[[Service], bool]] = {
     **dict.fromkeys((Fault.SERVICE, Fault.POWER, Fault.HANG, Fault.ISOLATION, Fault.RESTART, Command.STANDBY, Command.STOP),
                     lambda _: True),
 }
-TRIAL_NAMES = [act.value for act in TRIALS]
+TRIAL_NAMES = [act.value for act in (*TRIALS, Fault.UNREADY)]
 
 
 def can_spread(drawn: Design, act: Fault | Command, name: str) -> bool:
@@ -122,20 +126,38 @@ def can_spread(drawn: Design, act: Fault | Command, name: str) -> bool:
         (tie.attributes.get("first"), tie.attributes.get("kind")) == (own.name, "Mandatory") for tie in drawn.constraints)
 
 
-def with_interval(drawn: Design, name: str, interval: int) -> Design:
+def can_lack(drawn: Design, shape: Shape, name: str) -> bool:
+    """Whether it is a program with a standby. The guide leaves open whether a ban makes a node no standby by way of a role."""
+    if drawn.services[name].agent is not Agent.PROCESS or (is_bound_to_role(drawn, name) and bans(drawn, companions(drawn, name))):
+        return False
+    return len(allowed(drawn, name, shape.nodes)) > int(str(drawn.unit_of(name).meta.get("clone-max", 1)))
+
+
+def with_lacks(plan: Plan, share: float) -> Plan:
+    """They have their own dice, so the rest of a seed's plan is the same with and without them."""
+    dice, drawn, trials = random.Random(f"lacks {plan.seed}"), plan.design, []
+    for step, need in zip(plan.trials, dice.sample(list(Need), len(plan.trials)), strict=True):
+        is_hit = step.act in SENDING and can_lack(drawn, plan.shape, step.resource) and dice.random() < share
+        trials.append(dataclasses.replace(step, lack=Lack(need, everywhere=dice.random() < 0.5)) if is_hit else step)
+        drawn = changed(drawn, step.resource, has_files=True) if is_hit else drawn
+    return dataclasses.replace(plan, design=drawn, trials=tuple(trials))
+
+
+def changed(drawn: Design, name: str, **fields: Any) -> Design:
     def members(own: Unit) -> tuple[Service, ...]:
-        return tuple(dataclasses.replace(each, interval=interval) if each.name == name else each for each in own.members)
+        return tuple(dataclasses.replace(each, **fields) if each.name == name else each for each in own.members)
     return dataclasses.replace(drawn, units=tuple(dataclasses.replace(own, members=members(own)) for own in drawn.units))
 
 
 def acts_for(shape: Shape, only: str | None = None) -> list[Fault | Command]:
     """Nobody can predict which of two nodes without an arbitrator wins after an isolation."""
-    return [act for act in TRIALS if shape.name in DRAWN_SHAPES and only in (None, act.value)
-            and not (act is Fault.ISOLATION and shape.two_node)]
+    acts = SENDING if only == Fault.UNREADY.value else [act for act in TRIALS if only in (None, act.value)]
+    return [act for act in acts if shape.name in DRAWN_SHAPES and not (act is Fault.ISOLATION and shape.two_node)]
 
 
 def draw_with_services(seed: int, shape: Shape | None = None, only: str | None = None) -> Plan:
-    """`only` makes that fault the only one. Otherwise the faults take turns as the first."""
+    """`only` makes that fault the only one, or puts an unready standby before each. Otherwise the faults take turns as first."""
+    is_unready = only == Fault.UNREADY.value
     shape = shape or random.Random(f"shape {seed}").choice([each for each in SHAPES.values() if acts_for(each, only)])
     dice, acts = Dice(seed, shape), acts_for(shape, only)
     first = acts.pop(seed % len(acts))
@@ -144,7 +166,8 @@ def draw_with_services(seed: int, shape: Shape | None = None, only: str | None =
 
     def victims(act: Fault | Command) -> list[str]:
         return [name for name, each in drawn.services.items()
-                if TRIALS[act](each) and (act not in entangled or can_spread(drawn, act, name))]
+                if TRIALS[act](each) and (act not in entangled or can_spread(drawn, act, name))
+                and (not is_unready or can_lack(drawn, shape, name))]
     drawn = design(dice)
     while not all(map(victims, chosen)):
         drawn = design(dice)
@@ -154,6 +177,7 @@ def draw_with_services(seed: int, shape: Shape | None = None, only: str | None =
     # A rest always ends at the same point between two monitors, so each fault waits a little.
     trials = tuple(dataclasses.replace(step, at=round(dice.uniform(0, 4), 1)) for step in trials)
     for step in (each for each in trials if each.act is Fault.CRASHING_PROGRAM):
-        drawn = with_interval(drawn, step.resource, CRASHING_INTERVAL)
-    return dataclasses.replace(draw(seed, shape, BRIEF), kind=only or KIND, recovery=1, drain=1, promotion=1, latency=0.1,
+        drawn = changed(drawn, step.resource, interval=CRASHING_INTERVAL)
+    plan = dataclasses.replace(draw(seed, shape, BRIEF), kind=only or KIND, recovery=1, drain=1, promotion=1, latency=0.1,
                                steps=(), design=drawn, trials=trials)
+    return with_lacks(plan, 1 if is_unready else 0 if only else LACKING)

@@ -14,7 +14,7 @@ from machines import Machines
 from plan import FAILOVER, OF_BACKENDS, OF_CHECKS, TOKEN, Fault, Plan, Step, tolerated
 from products import victims
 from records import APP, DB, What
-from services import Agent
+from services import Agent, Need, Service
 
 Mend = Callable[[], object]
 HELD = (Fault.POWER, Fault.HANG, Fault.CRASH_LOOP, Fault.DEAD_COROSYNC)  # The other nodes must take the services over.
@@ -54,6 +54,13 @@ class Faults:
         """The fault lasts until mend_all()."""
         if mend := self._inflict(step, node):
             self.open.append(mend)
+
+    def take_away(self, service: Service, need: Need, node: str) -> None:
+        """The node lacks it until mend_all()."""
+        path = self.lab.disk(node, service.path(need))
+        os.rename(path, hidden := f"{path}.away")
+        self.open.append(self._lasting(Step(0, Fault.UNREADY), node, lambda: os.rename(hidden, path),
+                                       f"{service.name} {service.path(need)}"))
 
     def strike(self, step: Step, node: str) -> None:
         # In a whole cluster without other faults, the remaining nodes have quorum and a working device.

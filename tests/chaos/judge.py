@@ -10,6 +10,7 @@ import downtime
 import memory
 import promises
 import sickness
+import standbys
 import truthfulness
 from causes import Causes, interruptions
 from contact import LEAVING, Contact
@@ -331,6 +332,7 @@ def drawn_services(evidence: Evidence) -> Iterator[Violation]:
                            (Offence.LEFT_DOWN, agreement.left_down), (Offence.FALSE_VIEW, agreement.false_views),
                            (Offence.FALSE_VERDICT, agreement.unreported_hangs), (Offence.WRONG_DOWNTIME, downtime.wrong_downtimes),
                            (Offence.BROKEN_PREDICTION, agreement.broken_predictions), (Offence.LEFT_DOWN, containment.stranded),
+                           (Offence.BROKEN_PREDICTION, standbys.wrong_outcomes), (Offence.FALSE_VIEW, standbys.false_readiness),
                            (Offence.SPREAD_FAILURE, containment.demoted_primaries),
                            (Offence.SPREAD_FAILURE, containment.repeated_stops)):
         yield from (Violation(offence, *each) for each in check(evidence.shape, evidence.design, evidence.records))

@@ -15,7 +15,7 @@ from draw import KINDS, draw, fits, with_app
 from draw_chores import CHORE_STORIES, MUTANTS, draw_with_chores, stories_for
 from draw_past import EVENTS, draw_with_past, first_shapes
 from draw_restarts import TOGETHER, about_restarts, with_restarts
-from draw_services import DRAWN_SHAPES, TRIAL_NAMES, acts_for, draw_with_services
+from draw_services import DRAWN_SHAPES, TRIAL_NAMES, UNEXAMINED, acts_for, draw_with_services
 from draw_sickness import STORIES, draw_with_sickness, shapes_for
 from judge import Outcome
 from lab import campaigns
@@ -49,9 +49,10 @@ def parse() -> argparse.Namespace:
     add("--drawn", nargs="?", const=ANY, choices=[ANY, *TRIAL_NAMES], metavar="FAULT",
         help=f"draw services too, and judge the views and what-if at three faults; or only at this one: {', '.join(TRIAL_NAMES)}")
     add("--restarts", action="store_true", help="draw restarts, rollouts and bad versions for every round, beside few faults")
-    add("--mutant", choices=[*MUTANTS, *BROKEN_STOPS, TOGETHER], metavar="M",
+    add("--mutant", choices=[*MUTANTS, *BROKEN_STOPS, TOGETHER, UNEXAMINED], metavar="M",
         help=f"a mistake that the judge must notice: a broken stop of the program ({', '.join(BROKEN_STOPS)}), "
-             f"with --chores a roll without a safeguard ({', '.join(MUTANTS)}), or with --restarts no rollouts ({TOGETHER})")
+             f"with --chores a roll without a safeguard ({', '.join(MUTANTS)}), with --restarts no rollouts ({TOGETHER}), "
+             f"or with --drawn no examination of standbys ({UNEXAMINED})")
     add("--peer", action="store_true", help="run the same seeds on Debian's Pacemaker, and compare")
     add("--json", type=argparse.FileType("w"), metavar="FILE", help="also write the results to FILE")
     options = campaigns.parse(arguments)
@@ -73,8 +74,10 @@ def parse() -> argparse.Namespace:
         arguments.error("--chores cannot be combined with --past, --sick, --peer or --kind")
     if options.chores and not stories_for(SHAPES.get(options.shape), None if options.chores == ANY else options.chores):
         arguments.error("these chores do not fit the shape")
-    if options.drawn and (options.past or options.sick or options.chores or options.peer or options.kind or options.mutant):
-        arguments.error("--drawn cannot be combined with --past, --sick, --chores, --peer, --kind or --mutant")
+    if options.drawn and (options.past or options.sick or options.chores or options.peer or options.kind):
+        arguments.error("--drawn cannot be combined with --past, --sick, --chores, --peer or --kind")
+    if options.mutant and bool(options.drawn) != (options.mutant == UNEXAMINED):
+        arguments.error(f"--mutant {UNEXAMINED} needs --drawn, which takes no other mutant")
     if options.drawn and options.shape and not acts_for(SHAPES[options.shape], None if options.drawn == ANY else options.drawn):
         arguments.error(f"--drawn needs one of the shapes {', '.join(DRAWN_SHAPES)}, and an isolation needs three votes")
     if options.drawn and not has_process_agent():
@@ -94,7 +97,8 @@ def parse() -> argparse.Namespace:
 
 def without_app(seed: int, options: argparse.Namespace) -> Plan:
     if options.drawn:
-        return draw_with_services(seed, SHAPES.get(options.shape), None if options.drawn == ANY else options.drawn)
+        plan = draw_with_services(seed, SHAPES.get(options.shape), None if options.drawn == ANY else options.drawn)
+        return dataclasses.replace(plan, examines=options.mutant != UNEXAMINED)
     if options.chores:
         return draw_with_chores(seed, SHAPES.get(options.shape), None if options.chores == ANY else options.chores,
                                 options.mutant if options.mutant in MUTANTS else None)

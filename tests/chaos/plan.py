@@ -5,7 +5,7 @@ import enum
 from chores import Task
 from events import Past
 from records import What
-from services import Design
+from services import Design, Lack
 from shapes import Shape
 
 SECONDS = 40  # From the beginning of a round to its repair.
@@ -65,6 +65,7 @@ class Fault(enum.Enum):
     BROKEN_BACKEND = "broken-backend"  # The same on all nodes.
     HOST_FAILS_CHECK = "host-fails-check"  # On one node, the server lives and answers every request with an error.
     BACKEND_FAILS_CHECK = "backend-fails-check"  # The same on all nodes.
+    UNREADY = "unready-standby"  # A node lacks something that a service needs. It comes before the fault of a step with a Lack.
 
 
 SILENCES = (Fault.HANG, Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY)
@@ -139,6 +140,7 @@ class Step:
     action: str = ""
     number: int = 0  # Chooses the other end of a cut, the member that takes a command, or the pace of a fault.
     trigger: Trigger | None = None
+    lack: Lack | None = None  # Of the standbys of a drawn service.
 
     def __str__(self) -> str:
         words = [f"{self.at:5.1f} s:", self.act.value, self.resource, self.action]
@@ -183,6 +185,7 @@ class Plan:
     restarts: Restarts | None = None
     design: Design = Design()  # The drawn services.
     trials: tuple[Step, ...] = ()  # Their faults. Each hits its resource or a node of that, `at` seconds after a rest.
+    examines: bool = True  # A mutant switches the examination of standbys off, and the judge does not learn of it.
 
     def has(self, faults: tuple[Fault, ...]) -> bool:
         return any(step.act in faults for step in self.steps)

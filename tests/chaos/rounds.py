@@ -66,6 +66,7 @@ class Round:
             self.chronicle.prepare()
         if self.plan.app and self.plan.app.broken_stop:
             files.write(str(self.machines.folder / "broken-stop"), self.plan.app.broken_stop)
+        self.trials.install()
         self.truth.has_app = bool(self.plan.app)
         shape, end = self.machines.shape, time.time() + SETUP_PATIENCE
         while True:
@@ -252,7 +253,7 @@ class Round:
         past = self.plan.past.lines() if self.plan.past else []
         lines = (self.plan.shape.name, *past, *self.plan.steps, *self.plan.agenda,
                  *filter(None, [self.plan.app, self.plan.restarts]), *self.plan.design.lines(),
-                 *(f"{step.act.value} {step.resource}" for step in self.plan.trials))
+                 *(f"{step.act.value} {step.resource} {step.lack or ''}".rstrip() for step in self.plan.trials))
         (folder / "plan").write_text("".join(f"{line}\n" for line in lines))
         if self.trials.transcript:
             (folder / "views").write_text("\n".join(self.trials.transcript))

@@ -18,6 +18,22 @@ class Form(enum.Enum):
     PROMOTABLE = "promotable"
 
 
+class Need(enum.Enum):
+    """What a `Process` with files of its own must find on a node. The value is its name there."""
+    PROGRAM = "responder"
+    DIRECTORY = "work"
+    FILE = "settings.conf"  # It is among the arguments.
+
+
+@dataclasses.dataclass(frozen=True)
+class Lack:
+    need: Need
+    everywhere: bool  # On all nodes that do not run the service, or else on the one to which it would go.
+
+    def __str__(self) -> str:
+        return f"while {'all other nodes lack' if self.everywhere else 'one node lacks'} its {self.need.name.lower()}"
+
+
 @dataclasses.dataclass(frozen=True)
 class Check:
     timeout: int
@@ -34,6 +50,10 @@ class Service:
     check: Check | None = None
     recovery: int = 0  # Seconds from its start until it answers.
     drain: int = 0  # Seconds from SIGTERM until it ends.
+    has_files: bool = False  # Each node has its own copy of every Need.
+
+    def path(self, need: Need) -> str:
+        return f"/srv/{self.name}/{need.value}"
 
     @property
     def port(self) -> int:

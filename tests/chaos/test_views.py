@@ -9,13 +9,13 @@ import views
 from agreement import REST
 from configuration import configuration
 from draw import KINDS
-from draw_services import DRAWN_SHAPES, TRIALS, draw_with_services
+from draw_services import DRAWN_SHAPES, SENDING, TRIALS, draw_with_services
 from judge import Evidence, Offence, Verdict, judge
 from known_faults import KNOWN_FAULTS
 from lab.harness import Suite, expect, main
 from plan import OF_SERVICES, Fault
 from records import Record
-from services import Agent, Check, Constraint, Design, Form, Service, Unit
+from services import Agent, Check, Constraint, Design, Form, Need, Service, Unit
 from shapes import SHAPES
 
 PROGRAM, WEB, SCRIPT, CLONE, STORE = NAMES = [f"drawn-{name}" for name in ("program", "web", "script", "clone", "store")]
@@ -28,15 +28,16 @@ WHOLE = [*(f"-9 n1 serving {name}" for name in NAMES), f"-9 n2 serving {CLONE}",
          f"-8 n1 primary {STORE}", "0 - opened"]
 
 
-def verdict(*story: str, ties: tuple[Constraint, ...] = ()) -> Verdict:
+def verdict(*story: str, ties: tuple[Constraint, ...] = (), shape: str = "two") -> Verdict:
     """All services run on n1, and the clones on n2 too."""
     records = sorted(map(Record.parse, [*WHOLE, *story]), key=lambda record: record.time)
-    return judge(Evidence(SHAPES["two"], records, {}, None, 0, dataclasses.replace(DESIGN, constraints=ties)), finished=False)
+    return judge(Evidence(SHAPES[shape], records, {}, None, 0, dataclasses.replace(DESIGN, constraints=ties)), finished=False)
 
 
-def check(suite: Suite, title: str, offence: Offence | None, *story: str, ties: tuple[Constraint, ...] = ()) -> None:
+def check(suite: Suite, title: str, offence: Offence | None, *story: str, ties: tuple[Constraint, ...] = (),
+          shape: str = "two") -> None:
     with suite.step(f"{title}: {offence.value if offence else 'no violation'}"):
-        found = verdict(*story, ties=ties)
+        found = verdict(*story, ties=ties, shape=shape)
         expect(found.offences == ([offence] if offence else []) and not found.expected, found)
 
 
@@ -68,7 +69,7 @@ def places(suite: Suite) -> None:
 
 def findings(suite: Suite) -> None:
     def health(*found: str) -> str:
-        return seen(views.FINDINGS, {"findings": [each.split() for each in found]})
+        return seen(views.FINDINGS, {"findings": [each.split() for each in found], "standbys": []})
     false, dead = Offence.FALSE_VIEW, f"10 n1 ended {PROGRAM}"
     check(suite, "health names a dead program", None, dead, health(f"wrong not-running {PROGRAM}"))
     check(suite, "health fails only for something else", false, dead, health("wrong node-absent n2"))
@@ -161,6 +162,50 @@ def broken_hosts(suite: Suite) -> None:
     check(suite, "the other instance is stopped too", down, *broken(CLONE, f"20 n2 ended {CLONE}"))
 
 
+def unready_standbys(suite: Suite) -> None:
+    """These have a third node."""
+    def judged(title: str, offence: Offence | None, *story: str, ties: tuple[Constraint, ...] = ()) -> None:
+        check(suite, title, offence, *(f"-9 {node} serving cache" for node in ("n1", "n2", "n3")), *story, ties=ties, shape="three")
+
+    def lack(*nodes: str, name: str = WEB) -> list[str]:
+        return [f"4 {node} struck unready-standby {name} /srv/file" for node in nodes]
+
+    def health(grade: str = "", *nodes: str, name: str = WEB, kind: str = "not-ready") -> str:
+        found = [[grade, kind, name, f"{node} lacks /srv/file"] for node in nodes]
+        return seen(views.FINDINGS, {"findings": [], "standbys": found})
+
+    def ban(name: str) -> Constraint:
+        return Constraint("rsc_location", {"rsc": name, "node": "n3", "score": "-INFINITY"})
+
+    def loss(promised: object, *story: str) -> tuple[str, ...]:
+        return f"5 n2 predicted power-loss {json.dumps(promised)}", "10 n1 off", *story, "50 n1 held power-loss"
+    false, broken, moved = Offence.FALSE_VIEW, Offence.BROKEN_PREDICTION, f"20 n3 serving {WEB}"
+    judged("health notes one unready standby of two", None, *lack("n2"), health("note", "n2"))
+    judged("it fails for that", false, *lack("n2"), health("wrong", "n2"))
+    judged("it is silent", false, *lack("n2"), health())
+    judged("it names the other node", false, *lack("n2"), health("note", "n3"))
+    judged("it fails for two of two", None, *lack("n2", "n3"), health("wrong", "n2", "n3"))
+    judged("it only notes them", false, *lack("n2", "n3"), health("note", "n2", "n3"))
+    judged("it fails while the ready one is off", None, *lack("n2"), "9 n3 off", health("wrong", "n2"))
+    judged("it fails if the ready one is banned", None, *lack("n2"), health("wrong", "n2"), ties=(ban(WEB),))
+    for title, offence, own, other in (("follows", None, WEB, SCRIPT), ("is followed by", false, SCRIPT, WEB)):
+        judged(f"it fails for a service that {title} a banned one", offence, *lack("n2"), health("wrong", "n2"),
+               ties=(ban(SCRIPT), Constraint("rsc_colocation", {"rsc": own, "with-rsc": other, "score": "INFINITY"})))
+    judged("it names a banned node", false, *lack("n3"), health("note", "n3"), ties=(ban(WEB),))
+    judged("it notes the only standby of two instances", None, *lack("n3", name=CLONE), health("note", "n3", name=CLONE))
+    judged("it names a node that was mended", false, *lack("n2"), f"9 n2 mended unready-standby {WEB} /srv/file",
+           health("note", "n2"))
+    judged("it finds a difference between equal nodes", false, health("note", "n2", kind="file-differs"))
+    judged("what-if sends the service to the ready node", None, *lack("n2"), *loss(on(WEB, "n3"), moved))
+    judged("it sends it to the unready one", broken, *lack("n2"), *loss(on(WEB, "n2"), moved))
+    judged("it gives it up, although it survives", broken, *lack("n2"), *loss(on(WEB, ""), moved))
+    judged("it gives it up rightly", None, *lack("n2", "n3"), *loss(on(WEB, "")))
+    judged("it leaves it out", broken, *lack("n2", "n3"), *loss({}))
+    host = (f"5 n1 struck broken-host {WEB}", f"6 n1 ended {WEB}", "80 n1 held broken-host")
+    judged("a service on a broken host has no ready node", None, *lack("n2", "n3"), *host)
+    judged("it has one, and stays down", Offence.LEFT_DOWN, *lack("n2"), *host)
+
+
 def bystanders(suite: Suite) -> None:
     def during(fault: str, name: str, *story: str, node: str = "n2") -> tuple[str, ...]:
         return f"5 {node} struck {fault} {name}", *story, f"80 {node} mended {fault} {name}"
@@ -222,7 +267,7 @@ def plans(suite: Suite) -> None:
     texts = [configuration(plan, {}, {}, "") for plan in drawn]
     with suite.step("a seed always gives the same plan, and the other modes draw none of the new faults"):
         expect(drawn[:40] == [draw_with_services(seed) for seed in range(40)], "the plans differ")
-        expect(not {fault.value for fault in OF_SERVICES} & KINDS.keys(), "they do")
+        expect(not {fault.value for fault in (*OF_SERVICES, Fault.UNREADY)} & KINDS.keys(), "they do")
     with suite.step("the seed of the default part still suspends a lone program, whose third failed check is far too late"):
         plan = draw_with_services(4, only=Fault.HUNG_SERVER.value)
         name, = (step.resource for step in plan.trials)
@@ -238,6 +283,12 @@ def plans(suite: Suite) -> None:
         crashing = [plan.design.services[step.resource] for plan in drawn for step in plan.trials
                     if step.act is Fault.CRASHING_PROGRAM]
         expect(all(each.interval > 2 * REST for each in crashing) and any(each.check for each in crashing), crashing)
+    with suite.step("each lack is drawn before each fault that moves a service, and the services with a lack have files"):
+        unready = [draw_with_services(seed, only=Fault.UNREADY.value) for seed in range(100)]
+        lacks = {(step.act, step.lack.need, step.lack.everywhere) for plan in unready for step in plan.trials}
+        expect(len(lacks) == len(SENDING) * len(Need) * 2, lacks)
+        hit = [plan.design.services[step.resource] for plan in drawn for step in plan.trials if step.lack]
+        expect(len(hit) >= 20 and all(each.has_files for each in hit), hit)
     with suite.step("the configurations have each feature, and no id twice"):
         roots = list(map(ET.fromstring, texts))
         for path in ("clone/group", "group/primitive[@type='IPaddr2']", "clone/primitive[@type='Process']",
@@ -250,5 +301,5 @@ def plans(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("chaos-views", places, findings, downtimes, predictions, broken_hosts, bystanders, safety, outputs, plans,
-         needs_programs=False)
+    main("chaos-views", places, findings, downtimes, predictions, broken_hosts, unready_standbys, bystanders, safety, outputs,
+         plans, needs_programs=False)

@@ -1,6 +1,8 @@
 """Plays the faults of a round with drawn services. Each is predicted, held until the cluster is at rest, and then repaired."""
 import itertools
 import json
+import os
+import shutil
 import time
 from collections.abc import Callable
 
@@ -9,11 +11,12 @@ from agreement import REST, lost, unserved
 from commands import Administrator, Answer, Setting
 from containment import OF_HOSTS, is_bound_to_role, refuges
 from faults import Faults
+from lab import files
 from lab.client import LabError
 from machines import Machines
 from plan import FAILOVER, OF_BACKENDS, OF_SERVICES, Command, Fault, Plan, Step
 from records import What
-from services import Agent, Design, Form
+from services import Agent, Design, Form, Lack, Need
 from views import Reading, View, every_view, prediction
 
 LOSSES = (Fault.POWER, Fault.HANG, Fault.ISOLATION)
@@ -50,6 +53,15 @@ class Trials:
         self.truth, self.journal = machines.truth, machines.journal
         self.turns = itertools.count()
         self.transcript: list[str] = []  # The views' whole outputs, for whoever looks for a cause.
+
+    def install(self) -> None:
+        """Gives each node the files of the services that have their own."""
+        for service, node in itertools.product(self.design.services.values(), self.truth.nodes):
+            if service.has_files:
+                paths = {need: self.machines.lab.disk(node, service.path(need)) for need in Need}
+                os.makedirs(paths[Need.DIRECTORY])
+                shutil.copy(self.machines.folder / "responder", paths[Need.PROGRAM])
+                files.write(paths[Need.FILE], f"{service.name}\n")
 
     def play(self) -> None:
         """It ends after a repair that has not brought all services back."""
@@ -107,6 +119,16 @@ class Trials:
         self.journal.note(answer.node, What.PREDICTED, step.act.value, json.dumps(promised))
         return promised or {}
 
+    def _deprive(self, name: str, lack: Lack, said: str) -> None:
+        """What-if only helps to aim here. If it sends the service to no other node, the first of them is taken."""
+        others = [node for node in self.truth.nodes if node not in self.truth.hosts(name)]
+        if not lack.everywhere:
+            (view, answer), = self._ask([prediction(self.design, said)])
+            goals = (view.read(answer.output) or {}).get(name, {}).get("on", [])
+            others = ([node for node in others if node in goals] or others)[:1]
+        for node in others:
+            self.faults.take_away(self.design.services[name], lack.need, node)
+
     def _handled(self, step: Step, node: str) -> Callable[[], bool]:
         """Tells whether the cluster has acted on the fault that is about to strike. Until then, a rest is only its ignorance.
 
@@ -134,7 +156,12 @@ class Trials:
         stopped = step.resource if unit.form is Form.SINGLE else unit.name
         settings: dict[Fault | Command, Setting] = {Command.STANDBY: Setting(Command.STANDBY, node),
                                                     Command.STOP: Setting(Command.STOP, "-", stopped)}
-        promised = self._predict(step, event(self.design, step, node, stopped))
+        said = event(self.design, step, node, stopped)
+        if step.lack:
+            self._deprive(step.resource, step.lack, said)
+        promised = self._predict(step, said)  # At once, so that what-if cannot rely on the next regular examination.
+        if step.lack:
+            self._look(since)
         must_move = step.act in OF_HOSTS and bool(refuges(self.design, self.truth, step.resource, node))
         handled = self._handled(step, node)
         self.machines.slow_boots.add(node)
@@ -151,7 +178,7 @@ class Trials:
         self.machines.slow_boots.discard(node)
         if setting:
             self.administrator.insist(setting, step.number)
-        elif step.act in FAILURES:
+        if step.act in FAILURES or step.lack:
             if returns_by_itself(self.design, step):
                 self._await_whole()  # The judge wants all services back here. The cleanup is only for the next fault.
             self.administrator.ask(["crm_resource", "--cleanup", "--resource", unit.name], via=step.number)

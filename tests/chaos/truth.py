@@ -24,6 +24,7 @@ class Truth:
         self.off: set[str] = set()
         self.frozen: set[str] = set()
         self.isolations: collections.Counter[str] = collections.Counter()
+        self.lacks: dict[str, dict[str, str]] = {}  # The path that is missing, by drawn service and node.
 
     def apply(self, record: Record) -> None:
         node, what = record.node, record.what
@@ -38,6 +39,12 @@ class Truth:
             self.off.discard(node)
         elif what in (What.STRUCK, What.MENDED) and record.subject == Fault.ISOLATION.value:
             self.isolations[node] += 1 if what is What.STRUCK else -1
+        elif what in (What.STRUCK, What.MENDED) and record.subject == Fault.UNREADY.value:
+            name, path = record.detail.split()
+            if what is What.STRUCK:
+                self.lacks.setdefault(name, {})[node] = path
+            else:
+                self.lacks.pop(name, None)  # All nodes are mended at once.
         elif node in self.off:
             pass  # The switch records its order a moment before the node is dead.
         elif what is What.FROZEN:

@@ -14,6 +14,8 @@ from services import Design
 Reading = dict[str, Any]  # It goes into a record as JSON.
 JSON = "--output-as=json"
 STATUS, EXPLAIN, BEFORE, FINDINGS, RECORD, METRICS = "status", "explain", "what-if", "health", "availability", "metrics"
+NOT_READY = "not-ready"
+OF_STANDBYS = (NOT_READY, "file-differs")  # Kinds of findings.
 WORKING_ROLES = ("Started", "Unpromoted", "Promoted")
 
 
@@ -64,8 +66,11 @@ def of_whatif(output: str, names: Iterable[str], when: str) -> Reading:
 
 
 def of_health(output: str) -> Reading:
-    return {"findings": [[each["grade"], each["kind"], each["object"]] for each in json.loads(output)["findings"]
-                         if each["grade"] == "wrong" or (each["grade"] == "note" and each["area"] == "resource")]}
+    """The findings about standbys are kept apart, so that none of them counts as the report of an outage."""
+    found = [[each["grade"], each["kind"], each["object"], each["text"]] for each in json.loads(output)["findings"]
+             if each["grade"] == "wrong" or (each["grade"] == "note" and each["area"] == "resource")]
+    return {"findings": [each[:3] for each in found if each[1] not in OF_STANDBYS],
+            "standbys": [each for each in found if each[1] in OF_STANDBYS]}
 
 
 def of_availability(output: str, names: Iterable[str], origin: float) -> Reading:
