@@ -9,6 +9,7 @@ import os
 import re
 import shlex
 
+from lab.examination import EXAMINE, expect_no_finding
 from lab.guests.installation import build_packages, files_of, follow_readme, needs_root, page, scratch_directory
 from lab.guests.servers import NETWORK, PATIENCE, run, servers
 from lab.harness import expect, main, wait_for
@@ -87,6 +88,8 @@ def readme_web_server(suite):
             wait_for(lambda: page(lab) == holder, PATIENCE, f"the page of {holder}", every=0.5)
             expect(lab.unit(survivor, "nginx", "ActiveState") == "inactive", f"nginx is not stopped on {survivor}")
             expect(not view.failures and not lab.power_requests(), f"failed: {view.failures}; fenced: {lab.power_requests()}")
+        with suite.step("the examination of standbys finds nothing"):
+            expect_no_finding(lab.shell("n1", EXAMINE, check=False), "address", "nginx")
         with suite.step("the holder is cut off and fenced by IPMI, and only then the other node serves the page"):
             lab.vmlab("cut", holder)
             wait_for(lambda: page(lab) == survivor, PATIENCE, f"the page of {survivor}", every=0.2)

@@ -13,6 +13,7 @@ import tempfile
 import textwrap
 import time
 
+from lab.examination import EXAMINE, expect_no_finding
 from lab.guests.servers import NETWORK, PATIENCE, run
 from lab.guests.watchdog import SHARE, Guests
 from lab.harness import binaries, expect, main, wait_for
@@ -128,6 +129,7 @@ def begins_on_one_node(suite, lab):
         lab.shell("n1", "crm configure load update - <<'END'\n" + "\n".join(lines) + f"\nEND\n{command}")
         holder, = lab.wait_view("n1", lambda view: view.running_on("nightly"), "the timer runs").running_on("nightly")
         lab.wait_runs(holder)
+        expect_no_finding(lab.shell("n1", EXAMINE, check=False), "nightly")
         return holder
 
 

@@ -2,6 +2,7 @@
 """docs/guide/shared-storage.md on three virtual servers: a lost node's locks are given away when it is fenced, and no sooner."""
 import time
 
+from lab.examination import EXAMINE, expect_no_finding
 from lab.guests.servers import servers
 from lab.harness import expect, main
 from storage_lab import DISK, PREPARE, SLOW, block_with, configure, everywhere, fence_devices, packages, switched_off, until
@@ -30,6 +31,7 @@ def follow_guide(suite, lab):
         expect(lab.output("n1", f"xargs <{FILE}") == "n1 n2 n3", "the nodes see different files")
         expect(not view.failures and not lab.power_requests(), f"failed: {view.failures}; fenced: {lab.power_requests()}")
         lab.shell("n1", "systole crm cluster health | grep '^ok  *dlm'")
+        expect_no_finding(lab.shell("n1", f"systole {EXAMINE}", check=False))
 
 
 def lock_holder_is_lost(suite):

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """docs/guide/virtual-machines.md with libvirt and QEMU, without KVM, on two nodes in namespaces."""
+from lab.examination import EXAMINE, expect_no_finding
 from lab.guests.servers import PATIENCE
 from lab.harness import Cluster, expect, main, wait_for
 from storage_lab import LIBVIRTD, block_with, install_libvirt
@@ -47,6 +48,9 @@ def a_guest_moves(suite):
             cluster.load("n1", f"property stonith-enabled=false\nrsc_defaults resource-stickiness=100\n{resource}")
             wait_for(lambda: peek("n1", TICKS) > 0, PATIENCE, "the guest counting on n1", 1)
             booted = peek("n1", BOOTED)
+        with suite.step("the examination of standbys finds nothing"):
+            cluster.idle("n1")
+            expect_no_finding(shell("n1", EXAMINE, False), "vm")
         with suite.step("a move keeps it running"):
             shell("n1", block_with(GUIDE, "resource move"))
             expect_moved("n1", "n2")

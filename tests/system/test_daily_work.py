@@ -10,6 +10,7 @@ import signal
 import threading
 import time
 
+from lab.examination import EXAMINE, expect_no_finding
 from lab.harness import FENCING, Cluster, expect, main, wait_for
 from lab.paths import ROOT
 from lab.postgresql import site as postgresql
@@ -222,6 +223,7 @@ def three_nodes(suite):
         site = GuidedCluster(lab)
         with suite.step("three nodes run web"):
             site.configure()
+            expect_no_finding(lab.exec("n1", *EXAMINE.split()), "web")
         for part in (move, maintain, patch, restore, cold_starts):
             part(suite, site)
 

@@ -4,6 +4,7 @@ import os
 import pathlib
 
 from lab import write_judge as judge
+from lab.examination import EXAMINE, expect_no_finding
 from lab.harness import Suite, expect, main, wait_for
 from lab.leases import writers_held
 from lab.postgresql import archiving
@@ -30,6 +31,9 @@ def failover_and_return(suite: Suite) -> None:
             site.configure()
             expect(site.wait_ready() == "n1", "n2 is the primary")
             await_writes("n1")
+        with suite.step("the examination of standbys finds nothing"):
+            site.cluster.idle("n1")
+            expect_no_finding(site.lab.exec("n1", *EXAMINE.split()), "db-address")
         with suite.step("other users cannot read the agent's log"):
             for node in site.lab.names:
                 mode = site.lab.exec(node, "stat", "-c", "%a", f"{site.installation.data}.log", check=True).stdout

@@ -26,13 +26,16 @@ open("/run/written", "w")
 
 def first_cluster(suite):
     with fenced_cluster(suite, "nginx") as reader:
-        reader.follow("first-cluster", first="Add resources")
+        reader.follow("first-cluster", first="Add resources", last="Tie resources together")
+        reader.examine("address", "nginx")
+        reader.follow("first-cluster", first="Lose a node")
         reader.check_the_end("first-cluster", fenced="n1")
 
 
 def nfs_on_drbd(suite):
     with fenced_cluster(suite, "drbd-utils", "nfs-kernel-server", guests=3) as reader:
         reader.follow("nfs-on-drbd", last="Mount it")
+        reader.examine("fs", "nfsd", "export", "nfs-address")
         reader.lab.shell("n3", f"systemd-run --unit=holder /usr/bin/python3 -c {shlex.quote(LOCK_HOLDER)}")
         wait_for(lambda: reader.lab.succeeds("n3", "test -e /run/locked"), LONG, "the client's lock", every=1)
         # Notes whether clients could still reach the server when its unit began to stop.
@@ -69,7 +72,9 @@ def postgresql(suite):
         return
     with fenced_cluster(suite, "postgresql-15") as reader:
         reader.lab.on_each(reader.lab.names, NEW_POSTGRESQL)
-        reader.follow("postgresql", last="Lose the primary")
+        reader.follow("postgresql", last="Use it")
+        reader.examine("db-address")
+        reader.follow("postgresql", first="Lose the primary", last="Lose the primary")
         switch_over(suite, reader)
         reader.check_the_end("postgresql", fenced="n1")
 
@@ -77,7 +82,9 @@ def postgresql(suite):
 def mariadb_on_drbd(suite):
     with fenced_cluster(suite, "drbd-utils", "mariadb-server") as reader:
         reader.follow("nfs-on-drbd", last="Mirror the disk")
-        reader.follow("mariadb-on-drbd")
+        reader.follow("mariadb-on-drbd", last="Use it")
+        reader.examine("fs", "mariadb", "db-address")
+        reader.follow("mariadb-on-drbd", first="Move the server")
         reader.check_the_end("mariadb-on-drbd", fenced="n2")
 
 

@@ -2,6 +2,7 @@
 import concurrent.futures
 import contextlib
 
+from lab.examination import EXAMINE, expect_no_finding
 from lab.harness import expect, wait_for
 from lab.paths import TESTBEDS
 from lab.stores import Psql
@@ -70,9 +71,14 @@ class Reader:
                         self.lab.on_each(["n1", "n2"], "sync --file-system /")
                     list(pool.map(self.carry_out, command.hosts, [command] * len(command.hosts)))
 
-    def check_the_end(self, page, fenced):
-        with self.suite.step(f"only {fenced} was fenced, and the installed example is what the page has built"):
+    def examine(self, *resources):
+        with self.suite.step("the examination of standbys finds nothing"):
             self.type("n2", "crm_resource --wait", check=True)
+            expect_no_finding(self.lab.shell("n2", EXAMINE, check=False, timeout=LONG), *resources)
+
+    def check_the_end(self, page, fenced):
+        self.examine()
+        with self.suite.step(f"only {fenced} was fenced, and the installed example is what the page has built"):
             expect({node for node, _ in self.lab.power_requests()} == {fenced}, self.lab.power_requests())
             name = f"/usr/share/doc/systole/examples/{page}.crm"
             example = self.type("n2", f"dpkg-deb --fsys-tarfile {PACKAGE} | tar -xO .{name} | grep -v '^#'", check=True)
