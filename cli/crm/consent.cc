@@ -49,7 +49,11 @@ bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& as
           "Nothing is changed while {} is away. To go on all the same, run crm {} ...",
           cli::printable(join(assessment.abandoned, " and ")), fences ? "--may-fence" : "--may-run-twice"));
   }
-  if (!keeps_data(shell, assessment)) return false;
+  // A fencing is an emergency, and a primary that hangs makes its replicas look broken.
+  const bool is_emergency = std::ranges::any_of(disruption.orders, [](const Order& order) {
+    return std::holds_alternative<Fence>(order) || std::holds_alternative<ConfirmOff>(order);
+  });
+  if (!is_emergency && !keeps_data(shell, assessment)) return false;
   if (!assessment.refusal) return true;
   const std::string text = assessment.refusal->sentence();
   if (assessment.refusal->kind == cli::Finding::Kind::kPowerOn)
@@ -68,7 +72,7 @@ bool consents_on_nodes(Shell& shell, const Disruption& disruption, NodeConsent h
   context.choice = {.user = context.choice.user};
   Shell cluster(context);
   const Assessment assessment = warn_of(cluster, disruption);
-  if (how.asks && !keeps_data(shell, assessment)) return false;
+  if (!keeps_data(shell, assessment)) return false;
   bool harms = assessment.has_harm();
   // This node's daemon knows neither of these if it is stopped or cut off.
   if (how.costs_quorum && !cli::has_finding(assessment.findings, cli::Finding::Kind::kNoQuorum, "")) {

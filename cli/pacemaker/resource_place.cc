@@ -33,7 +33,7 @@ Result<void> check_move(const ResourceCall& call, bool moves, crm::Workspace& wo
                         const cib::Document& live, const std::string& whole,
                         const std::vector<crm::Operation>& requests) {
   const bool may_be_held = moves && !call.parsed.has("may-stop") && !crm::unfenced_nodes(live).empty();
-  const bool may_lose_data = !call.parsed.has("may-lose-data") && cib::is_clone(find_resource(live, whole));
+  const bool may_lose_data = !call.parsed.has("may-lose-data");
   if (!workspace.live() || (!may_be_held && !may_lose_data)) return {};
   const ClusterInfo info = workspace.cluster_info().value_or(ClusterInfo());
   if (info.partial_view || (!may_be_held && info.memory.copies.empty())) return {};

@@ -13,7 +13,7 @@ void Board::take(const std::string& node, const ipc::exam::Results& results, std
   if (results.examined()) member.examined = now;
   for (const std::string& resource : results.gone()) member.reports.erase(resource);
   for (const ipc::exam::Report& report : results.reports()) member.reports[report.resource()] = report;
-  if (results.anew() || !results.gone().empty() || !results.reports().empty()) drifts_.reset();
+  if (results.anew() || !results.gone().empty() || !results.reports().empty()) comparison_.reset();
   const auto before = std::exchange(member.servers, {});
   for (const ipc::exam::Server& told : results.servers()) {
     const auto known = before.find(told.resource());
@@ -24,14 +24,14 @@ void Board::take(const std::string& node, const ipc::exam::Results& results, std
 
 void Board::forget(const std::string& node) {
   members_.erase(node);
-  drifts_.reset();
+  comparison_.reset();
 }
 
-const Drifts& Board::drifts() const {
-  if (drifts_) return *drifts_;
+const Comparison& Board::comparison() const {
+  if (comparison_) return *comparison_;
   std::map<std::string, const Reports*> reports;
   for (const auto& [node, member] : members_) reports.emplace(node, &member.reports);
-  return drifts_.emplace(compare(reports));
+  return comparison_.emplace(compare(reports));
 }
 
 void Board::recall(ipc::Memory& memory, Detail detail) const {
@@ -43,8 +43,8 @@ void Board::recall(ipc::Memory& memory, Detail detail) const {
     ipc::Memory::Examined& examined = *memory.add_examined();
     examined.set_node(node);
     examined.set_time(member.examined);
-    examined.set_resources(static_cast<std::uint32_t>(
-        std::ranges::count(member.reports | std::views::values, false, &ipc::exam::Report::runs)));
+    if (const auto count = comparison().compared.find(node); count != comparison().compared.end())
+      examined.set_resources(count->second);
   }
   recall_servers(memory);
 }

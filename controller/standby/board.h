@@ -14,7 +14,7 @@ class Board {
 
   enum class Detail { kProblems, kAll };  // kAll: also what was not examined.
   void recall(ipc::Memory& memory, Detail detail) const;
-  const Drifts& drifts() const;
+  const Drifts& drifts() const { return comparison().drifts; }
 
  private:
   struct Server {
@@ -27,11 +27,12 @@ class Board {
     std::map<std::string, Server> servers;
   };
 
+  const Comparison& comparison() const;
   void recall_servers(ipc::Memory& memory) const;
   std::optional<std::int64_t> bytes_behind(const ipc::exam::Server& replica) const;
 
   std::map<std::string, Member> members_;
-  mutable std::optional<Drifts> drifts_;  // Nothing: a report has changed.
+  mutable std::optional<Comparison> comparison_;  // Nothing: a report has changed.
 };
 
 }  // namespace systole::controller::standby

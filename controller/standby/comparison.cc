@@ -21,9 +21,12 @@ class Pair {
   Pair(const std::string& active, const Report& model, const std::string& node, Drifts& drifts)
       : active_(active), model_(model), node_(node), drifts_(drifts) {}
 
-  void compare(const Report* found) {
-    if (found == nullptr || found->runs() || found->definition() != model_.definition())
-      return unexamined("", "it has not reported on this resource");
+  // Returns whether the standby has reported on the same resource.
+  bool compare(const Report* found) {
+    if (found == nullptr || found->runs() || found->definition() != model_.definition()) {
+      unexamined("", "it has not reported on this resource");
+      return false;
+    }
     std::set<std::string> doubts(model_.doubts().begin(), model_.doubts().end());
     doubts.insert(found->doubts().begin(), found->doubts().end());
     for (const std::string& doubt : doubts) unexamined("", doubt);
@@ -32,6 +35,7 @@ class Pair {
           own != found->needs().end() && need.weight() != Need::LEFT_OUT)
         compare(need, *own, found->missing());
     if (!lacks_something_) compare_validations(*found);
+    return true;
   }
 
  private:
@@ -73,6 +77,11 @@ class Pair {
                  fmt::format("make it what it is on {}", active_));
     if (model.found() == Need::PROGRAM && own.found() != Need::PROGRAM)
       return add(kind, name, name + " is not executable", copy_command(model.name()));
+    if (model.kind() == Need::UNIT && model.packaged() != own.packaged())
+      return add(
+          Drift::DIFFERS, name,
+          fmt::format("the package's unit {} is replaced only on {}", name, own.packaged() ? active_ : node_),
+          fmt::format("compare what this prints on both nodes: systemctl cat {}", shell_quoted(name)));
     if (!model_.cloned() && model.name() == name) compare_entries(model, own);
   }
 
@@ -116,6 +125,10 @@ class Pair {
       // A unit or a program may be in another directory on each node.
       if (model.found() != Need::DIRECTORY && paths.size() > 1) return;
       const std::string problem = difference(path, entries.first, entries.second);
+      if (!problem.empty() && (is_generated(entries.first) || is_generated(entries.second))) {
+        unexamined(path, path + " differs, but was written during a start");
+        continue;
+      }
       if (problem.empty() || ++count > kMostNamed) continue;
       add(Drift::DIFFERS, path, problem,
           fmt::format("{}. If it is meant to differ, add !{} to the meta attribute examine-files",
@@ -128,8 +141,9 @@ class Pair {
                       shell_quoted(node_)));
   }
 
+  static bool is_generated(const Need::Entry* entry) { return entry != nullptr && entry->generated(); }
+
   std::string difference(const std::string& path, const Need::Entry* model, const Need::Entry* own) const {
-    if ((model != nullptr && model->generated()) || (own != nullptr && own->generated())) return "";
     if (own == nullptr) return path + " is missing";
     if (model == nullptr) return fmt::format("{} exists, and does not on {}", path, active_);
     if (!model->sum().empty() && !own->sum().empty() && model->sum() != own->sum())
@@ -165,8 +179,9 @@ class Pair {
 
 }  // namespace
 
-Drifts compare(const std::map<std::string, const Reports*>& members) {
-  Drifts drifts;
+Comparison compare(const std::map<std::string, const Reports*>& members) {
+  Comparison result;
+  Drifts& drifts = result.drifts;
   std::set<std::string_view> compared;
   const auto report_of = [&](const std::string& node, const std::string& resource) -> const Report* {
     const auto member = members.find(node);
@@ -178,7 +193,7 @@ Drifts compare(const std::map<std::string, const Reports*>& members) {
     for (const auto& [resource, model] : *reports)
       if (model.runs() && compared.insert(resource).second)
         for (const std::string& node : model.standbys())
-          Pair(active, model, node, drifts).compare(report_of(node, resource));
+          if (Pair(active, model, node, drifts).compare(report_of(node, resource))) ++result.compared[node];
   for (const auto& [node, reports] : members)
     for (const auto& [resource, report] : *reports)
       if (!compared.contains(resource)) {
@@ -187,7 +202,7 @@ Drifts compare(const std::map<std::string, const Reports*>& members) {
         drift.set_node(node);
         drift.set_problem("the node where it runs has not reported on it");
       }
-  return drifts;
+  return result;
 }
 
 }  // namespace systole::controller::standby

@@ -13,7 +13,11 @@ namespace systole::controller::standby {
 using Reports = std::map<std::string, ipc::exam::Report>;  // Of one node, by resource.
 using Drifts = std::vector<ipc::Memory::Drift>;
 
+struct Comparison {
+  Drifts drifts;
+  std::map<std::string, unsigned> compared;  // By standby: the number of resources.
+};
 // The keys are the names of nodes.
-Drifts compare(const std::map<std::string, const Reports*>& members);
+Comparison compare(const std::map<std::string, const Reports*>& members);
 
 }  // namespace systole::controller::standby

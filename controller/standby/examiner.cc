@@ -2,6 +2,7 @@
 
 #include <csignal>
 #include <ranges>
+#include <set>
 
 #include "cib/reading/resources.h"
 #include "controller/records/results.h"
@@ -44,9 +45,10 @@ Examiner::Examiner(Ports ports, Logger log, Node& node, AlertQueue::Environment 
   node.on_operation([this](const Recorded& op) {
     if (op.node != node_.name() || op.task != "start" || op.rc != 0) return;
     const std::int64_t now = to_ms(ports_.clock->wall().time_since_epoch());
-    ipc::exam::Task::Start& start = starts_[cib::configured_id(op.resource)];
-    start.set_begin_ms(now - op.exec_ms);
-    start.set_end_ms(now);
+    ipc::exam::Task::Starts& starts = starts_[cib::configured_id(op.resource)];
+    starts.mutable_last()->set_begin_ms(now - op.exec_ms);
+    starts.mutable_last()->set_end_ms(now);
+    if (!starts.has_first()) *starts.mutable_first() = starts.last();
   });
 }
 
@@ -89,7 +91,7 @@ void Examiner::run_in_background() {
   changed_since_.reset();
   if (!node_.cib().synced()) return on_change();
   in_background_ = true;
-  run(task(kBackgroundBudget, {}), kBackgroundBudget + kBeyondBudget,
+  run(task(kBackgroundBudget, false), kBackgroundBudget + kBeyondBudget,
       [this, began = ports_.clock->now()](const Result<ipc::exam::Results>& results) {
         in_background_ = false;
         if (finished_) return;
@@ -139,8 +141,9 @@ void Examiner::ask_servers_later() {
 void Examiner::examine(const ipc::ExamineRequest& request, Duration timeout, const Respond& respond) {
   if (urgent_runs_ == kMostUrgentRuns)
     return respond(refusal_of({Errc::kUnavailable, "too many commands examine it just now"}));
-  ipc::exam::Task wanted = task(timeout * 3 / 4, {request.resources().begin(), request.resources().end()});
-  wanted.set_urgent(true);
+  ipc::exam::Task wanted = task(timeout * 3 / 4, true);
+  *wanted.mutable_first() = request.resources();
+  for (const std::string& resource : request.resources()) wanted.mutable_validated()->erase(resource);
   ++urgent_runs_;
   run(std::move(wanted), timeout + kBeyondBudget, [this, respond](const Result<ipc::exam::Results>& results) {
     --urgent_runs_;
@@ -149,21 +152,29 @@ void Examiner::examine(const ipc::ExamineRequest& request, Duration timeout, con
   });
 }
 
-ipc::exam::Task Examiner::task(Duration budget, const std::set<std::string>& again) const {
+ipc::exam::Task Examiner::task(Duration budget, bool urgent) const {
   ipc::exam::Task wanted;
   wanted.set_node(node_.name());
+  wanted.set_urgent(urgent);
   wanted.set_budget_ms(static_cast<std::uint32_t>(to_ms(budget)));
   wanted.mutable_starts()->insert(starts_.begin(), starts_.end());
-  const Duration period =
-      std::max<Duration>(kValidationPeriod, kRestPerWork * std::ssize(validations_) * validating_each_);
-  for (const auto& [resource, last] : validations_)
-    if (!again.contains(resource) && ports_.clock->now() < last.at + period)
-      (*wanted.mutable_validated())[resource] = last.signature;
   // A finding should end soon after its cause.
+  std::set<std::string_view> failed;
   for (const ipc::Memory::Drift& drift : board_.drifts())
     if (drift.kind() == ipc::Memory::Drift::NOT_READY && drift.node() == node_.name() &&
         drift.object().empty())
-      wanted.mutable_validated()->erase(drift.resource());
+      failed.insert(drift.resource());
+  Duration all{}, of_failed{};
+  for (const auto& [resource, last] : validations_) {
+    all += last.took;
+    if (failed.contains(resource)) of_failed += last.took;
+  }
+  const Duration period = std::clamp<Duration>(kRestPerWork * all, kValidationPeriod, kLongestPeriod);
+  const Duration retry =
+      urgent ? Duration() : std::clamp<Duration>(kRestPerWork * of_failed, kFilesPeriod / 2, period);
+  for (const auto& [resource, last] : validations_)
+    if (ports_.clock->now() < last.at + (failed.contains(resource) ? retry : period))
+      (*wanted.mutable_validated())[resource] = last.signature;
   return wanted;
 }
 
@@ -214,7 +225,8 @@ void Examiner::take(const ipc::exam::Results& results, std::uint64_t serial, boo
     serial_of_reports_ = serial;
     reports_.clear();
   }
-  std::int64_t validated = 0;
+  for (const std::string& resource : results.deleted()) starts_.erase(resource);
+  const auto validated = std::ranges::count_if(results.reports(), &ipc::exam::Report::has_validation);
   for (const ipc::exam::Report& report : results.reports()) {
     if (is_newest) (reports_[report.resource()] = report).clear_validation();
     const auto present = reports_.find(report.resource());
@@ -222,10 +234,9 @@ void Examiner::take(const ipc::exam::Results& results, std::uint64_t serial, boo
         present->second.signature() != report.signature())
       continue;
     validations_.insert_or_assign(report.resource(),
-                                  Validated{report.signature(), report.validation(), ports_.clock->now()});
-    ++validated;
+                                  Validated{report.signature(), report.validation(), ports_.clock->now(),
+                                            Milliseconds(results.validating_ms()) / validated});
   }
-  if (validated > 0) validating_each_ = Milliseconds(results.validating_ms()) / validated;
   std::erase_if(validations_, [&](const auto& each) {
     const auto report = reports_.find(each.first);
     return report == reports_.end() || report->second.signature() != each.second.signature;

@@ -22,12 +22,13 @@ AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE
 case $1 in
 meta-data) echo '<resource-agent name="Picky"><parameters><parameter name="config"><content type="string"/></parameter>
+  <parameter name="key" private="1"><content type="string"/></parameter>
   </parameters><actions><action name="start"/><action name="validate-all"/></actions></resource-agent>' ;;
-start) touch $state ;;
+start) touch $state; [ -e "$OCF_RESKEY_config" ] || uname -n >"$OCF_RESKEY_config" ;;
 stop) rm -f $state ;;
 monitor) [ -e $state ] || exit 7 ;;
 validate-all) echo $OCF_RESOURCE_INSTANCE >>/srv/validated
-  [ ! -e /srv/unlicensed ] || { echo "ocf-exit-reason:the licence has ended" >&2; echo "line 1: hunter2" >&2; exit 5; } ;;
+  [ ! -e /srv/unlicensed ] || { printf 'ocf-exit-reason:the licence %s has ended\\nline 1: hunter2\\n' "$OCF_RESKEY_key" >&2; exit 5; } ;;
 esac
 """
 
@@ -99,7 +100,8 @@ def predictions(suite, site):
         says("n3", "mv /srv/away /srv/shop/run")
         expect(verdicts(site, "app")["app", "n3"] == "partly examined", f"{verdicts(site)}")
         says("n3", "mv /srv/shop/run /srv/away")
-        says("n1", "crm node standby n1", "app will fail to start on n3: /srv/shop/run is missing", "app will be stopped")
+        says("n1", "crm node standby n1", "app will fail to start on n3: /srv/shop/run is missing",
+             "app will be stopped by this change: the start of app is expected to fail on n2, n3")
         site.wait("n1", lambda view: len(view.failures) == 2, 60, "two failed starts")
         says("n1", "crm node online n1")
         site.wait_running("app", "n1", seconds=60)
@@ -110,7 +112,8 @@ def validation(suite, site):
     says = site.says
     for node in site.lab.names:
         site.lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/lab/Picky", input=AGENT, check=True)
-    site.load("n1", "primitive picky ocf:lab:Picky", "location picky-home picky 100: n1", "location witness picky -inf: n3",
+    site.load("n1", "primitive picky ocf:lab:Picky params key=hunter2 config=/srv/identity",
+              "location picky-home picky 100: n1", "location witness picky -inf: n3",
               "primitive disk ocf:heartbeat:Filesystem params device=none fstype=tmpfs directory=/srv/disk",
               "primitive user ocf:lab:Picky params config=/srv/disk/app.conf", "group stored disk user",
               "colocation together inf: stored picky")
@@ -119,12 +122,15 @@ def validation(suite, site):
         says("n1", "echo good >/srv/disk/app.conf")
         site.idle("n1")
         found = verdicts(site, "picky", "stored")
-        expect(found["picky", "n2"] == "ready" and found["user", "n2"] == "partly examined" and len(found) == 3, f"{found}")
+        expect(found["picky", "n2"] == "partly examined" and found["user", "n2"] == "partly examined" and len(found) == 3, f"{found}")
         expect("user" not in says("n2", "cat /srv/validated"), "it was validated without its storage")
         says("n3", "test ! -e /srv/validated")
+    with suite.step("a file that the agent has made at its first start stays its own"):
+        says("n1", "crm resource restart picky")
+        says("n1", "crm cluster examine picky", "/srv/identity is missing, but the service may create it")
     with suite.step("a failed validation counts only if it passes where the service runs"):
         says("n2", "touch /srv/unlicensed")
-        said = says("n1", "crm cluster examine picky", "validate-all fails: the licence has ended", code=1)
+        said = says("n1", "crm cluster examine picky", "validate-all fails: the licence ", "has ended", code=1)
         expect("hunter2" not in said, "the agent's output is shown")
         says("n1", "touch /srv/unlicensed; crm cluster examine picky", "has not passed on n1 either")
     with suite.step("a resource in maintenance is not validated, and neither is one that has not changed"):

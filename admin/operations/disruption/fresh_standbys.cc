@@ -38,11 +38,16 @@ std::vector<cli::Examination::Failure> examine_for(cli::Session& session, const 
   const auto resources =
       arrivals | std::views::transform(&pengine::Arrival::resource) | std::ranges::to<std::vector>();
   auto examination = cli::examine(session, resources, Seconds(3));
-  if (!examination) return {};
+  if (!examination &&
+      (examination.error().code == Errc::kDenied || examination.error().code == Errc::kUnsupported))
+    return {};
+  if (!examination) return {{"the other nodes", examination.error().message}};
   memory.drifts = std::move(examination->memory.drifts);
   memory.copies = std::move(examination->memory.copies);
+  // A member with release 0.4.0 has never been examined.
   std::erase_if(examination->failures, [&](const cli::Examination::Failure& failure) {
-    return !failure.timed_out || !std::ranges::contains(arrivals, failure.node, &pengine::Arrival::node);
+    return (!failure.timed_out && !examination->memory.examined.contains(failure.node)) ||
+           !std::ranges::contains(arrivals, failure.node, &pengine::Arrival::node);
   });
   return std::move(examination->failures);
 }

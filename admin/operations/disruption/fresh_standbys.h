@@ -10,7 +10,7 @@ namespace systole::crm {
 void forget_redefined(pengine::Memory& memory, const cib::Document& before, const cib::Document& after);
 
 // Has the members examine themselves for those that arrive, and puts the results into `memory`. Returns the
-// nodes with arrivals that have not answered in time.
+// nodes with arrivals that could not be examined.
 std::vector<cli::Examination::Failure> examine_for(cli::Session& session, const pengine::Arrivals& arrivals,
                                                    pengine::Memory& memory);
 

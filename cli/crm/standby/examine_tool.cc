@@ -1,10 +1,12 @@
 #include "cli/crm/standby/examine_tool.h"
 
 #include <sys/resource.h>
+#include <set>
 
 #include "admin/session/workspace.h"
 #include "base/ocf.h"
 #include "base/os/addresses.h"
+#include "base/secrets.h"
 #include "base/sha256.h"
 #include "base/text.h"
 #include "cib/document/values.h"
@@ -34,11 +36,17 @@ std::string definition_text(const cli::AgentCall& call) {
   return text;
 }
 
-std::string without_secrets(std::string text, const cli::AgentCall& call) {
-  for (const std::string& secret : call.secrets)
-    for (std::size_t at = 0; !secret.empty() && (at = text.find(secret, at)) != text.npos; at += 3)
-      text.replace(at, secret.size(), "***");
+// `agent` may be null.
+std::string safe_text(std::string text, const cli::AgentCall& call, const Agent* agent) {
+  text = without_values(std::move(text), {call.secrets.begin(), call.secrets.end()});
+  text = without_secrets(std::move(text), call.parameters,
+                         agent != nullptr ? agent->private_parameters() : SecretNames());
   return cli::printable(beginning(text, kLongestReason));
+}
+
+// With replication, the agent pgsql edits postgresql.conf when it validates.
+bool validates_harmlessly(const cli::AgentCall& call) {
+  return call.type != "pgsql" || call.parameters.get("rep_mode", "none") == "none";
 }
 
 class Examination {
@@ -60,13 +68,20 @@ class Examination {
   ipc::exam::Results run() && {
     const bool examines = !task_.only_servers() && resolver_.properties().flag("examine-standbys");
     if (examines) find_provided();
-    for (const pengine::Takeover& takeover : pengine::takeovers(document_, now_)) {
+    for (const auto& [id, starts] : task_.starts())
+      if (!primitives_.contains(id)) results_.add_deleted(id);
+    const std::vector<pengine::Takeover> takeovers = pengine::takeovers(document_, now_);
+    for (const pengine::Takeover& takeover : takeovers) around_.earlier[takeover.id] = takeover.earlier;
+    for (const pengine::Takeover& takeover : takeovers) {
       const auto primitive = primitives_.find(takeover.id);
       if (primitive == primitives_.end()) continue;
       if (takeover.promotable && std::ranges::contains(takeover.working, task_.node()))
         add_server(takeover, primitive->second);
       if (examines) add_report(takeover, primitive->second);
     }
+    const std::set<std::string> first(task_.first().begin(), task_.first().end());
+    std::ranges::stable_partition(due_,
+                                  [&](const Due& each) { return first.contains(each.report->resource()); });
     std::atomic<std::uint32_t> spent = 0;
     run_side_by_side(task_.urgent() ? kValidationsAtOnce : 1, due_.size(), [&](std::size_t i) {
       const auto began = Stopwatch::now();
@@ -83,6 +98,7 @@ class Examination {
   struct Due {
     Report* report;
     cli::AgentCall call;
+    const Agent* agent;
   };
 
   // With the references to secrets, and not their values.
@@ -120,7 +136,7 @@ class Examination {
     const auto call = cli::AgentCall::of(resolver_, primitive, task_.node(), around_.paths);
     if (!call) return server.set_detail(cli::printable(call.error().message));
     const auto answer = ask_server(around_.paths, *kind, *call, metadata(*call));
-    if (!answer) return server.set_detail(without_secrets(answer.error().message, *call));
+    if (!answer) return server.set_detail(safe_text(answer.error().message, *call, metadata(*call)));
     if (std::ranges::contains(takeover.primaries, task_.node())) return read_primary(*kind, *answer, server);
     read_replica(*kind, *answer, server);
     for (const HostAddress& own : host_addresses().value_or({}))
@@ -152,6 +168,8 @@ class Examination {
       runs ? report.add_standbys(standby.node) : report.set_missing(standby.missing);
     if (agent == nullptr || !std::ranges::contains(agent->actions, "validate-all", &AgentAction::name))
       return;
+    if (!validates_harmlessly(resource))
+      return report.add_doubts("validate-all is not run, because it changes files");
     const bool is_free = std::ranges::contains(standbys, "", &pengine::Takeover::Standby::missing);
     // A file system names its own mount point.
     if (is_free && (!uses_storage || resource.type == "Filesystem"))
@@ -170,7 +188,8 @@ class Examination {
     if (!call) return set_outcome(report, Validation::UNKNOWN, cli::printable(call.error().message));
     call->parameters["OCF_CHECK_LEVEL"] = "10";  // The agent is to look at the host, too.
     call->meta["on_node"] = task_.node();
-    due_.push_back({&report, std::move(*call)});
+    const Agent* agent = metadata(*call);
+    due_.push_back({&report, std::move(*call), agent});
   }
 
   static void set_outcome(Report& report, Validation::Outcome outcome, std::string reason) {
@@ -190,7 +209,7 @@ class Examination {
     if (end->code == 0) return set_outcome(*due.report, Validation::PASSED, "");
     const std::string reason = cli::exit_reason_of(*end);
     set_outcome(*due.report, end->signal != 0 ? Validation::UNKNOWN : Validation::FAILED,
-                reason.empty() ? ocf_text(end->code) : without_secrets(reason, due.call));
+                reason.empty() ? ocf_text(end->code) : safe_text(reason, due.call, due.agent));
   }
 
   Workspace& workspace_;

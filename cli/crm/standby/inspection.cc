@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <filesystem>
+#include <set>
 
 #include "admin/session/local_agents.h"
 #include "base/os/asio_runtime.h"
@@ -86,14 +87,24 @@ class Inspection {
     need.set_weight(Need::REQUIRED);
     if (!is_unit) {
       need.set_mount("/");
+      // People install their own agents beside those of packages.
+      if (need.packaged() && !report_.cloned() &&
+          !is_one_of(resource_.provider, "heartbeat pacemaker systole"))
+        add_entries(*file, need);
       return {};
     }
     if (is_provided(cli::resolved_path(*file))) need.set_weight(Need::LEFT_OUT);
-    if (cli::resolved_path(*file) != "/dev/null")
-      return named_by_unit(cli::read_file(*file, 1 << 20).value_or(""));
-    need.set_found(Need::MASKED);
-    need.set_mount("/");
-    return {};
+    if (cli::resolved_path(*file) == "/dev/null") {
+      need.set_found(Need::MASKED);
+      need.set_mount("/");
+      return {};
+    }
+    std::vector<Named> named = named_by_unit(cli::read_file(*file, 1 << 20).value_or(""));
+    named.push_back({.name = fmt::format("/etc/systemd/system/{}.d", unit),
+                     .key = "unit drop-ins",
+                     .label = "config",
+                     .source = Named::Source::kDefault});
+    return named;
   }
 
   void add(const Named& named) {
@@ -117,20 +128,41 @@ class Inspection {
                                [&](const std::string& each) { return is_below(path, each); });
   }
 
+  bool is_itself_or_earlier(const std::string& resource) const {
+    std::vector<std::string> open{report_.resource()};
+    std::set<std::string> seen;
+    while (!open.empty()) {
+      const std::string next = std::move(open.back());
+      open.pop_back();
+      if (next == resource) return true;
+      if (const auto found = around_.earlier.find(next);
+          found != around_.earlier.end() && seen.insert(next).second)
+        open.append_range(found->second);
+    }
+    return false;
+  }
+
   // The clock of file times is coarse, and the daemon learns of a start's end a little later.
   bool is_generated(const struct stat& status) const {
     constexpr std::int64_t kSlackMs = 50;
-    return std::ranges::any_of(around_.task.starts(), [time = written_ms(status)](const auto& start) {
-      return start.second.begin_ms() - kSlackMs <= time && time <= start.second.end_ms();
+    const auto holds = [time = written_ms(status)](const ipc::exam::Task::Span& span) {
+      return span.begin_ms() - kSlackMs <= time && time <= span.end_ms();
+    };
+    return std::ranges::any_of(around_.task.starts(), [&](const auto& each) {
+      return (holds(each.second.first()) || holds(each.second.last())) && is_itself_or_earlier(each.first);
     });
   }
 
   // After a restart of the daemon alone, the time of the start is unknown.
-  bool may_be_its_own(const struct stat& status) const {
-    const auto start = around_.task.starts().find(report_.resource());
-    return (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISSOCK(status.st_mode) ||
-            S_ISFIFO(status.st_mode)) &&
-           (start == around_.task.starts().end() || written_ms(status) >= start->second.begin_ms());
+  bool is_written_since_start(const struct stat& status) const {
+    const auto starts = around_.task.starts().find(report_.resource());
+    return starts == around_.task.starts().end() || written_ms(status) >= starts->second.first().begin_ms();
+  }
+
+  // A program that does not run as root cannot have made another user's file.
+  bool is_anothers(const struct stat& status) const {
+    const auto user = find_user(std::string(resource_.parameters.get("user")));
+    return resource_.name() == "ocf:systole:Process" && user && user->uid != 0 && user->uid != status.st_uid;
   }
 
   void look_at(const std::string& path, const Named& named, Need& need) {
@@ -168,9 +200,14 @@ class Inspection {
     if (named.source == Named::Source::kDefault)
       return is_program || (nature == Nature::kSettings && !is_generated(status)) ? Need::OPTIONAL
                                                                                   : Need::LEFT_OUT;
-    if (is_program || nature == Nature::kWorkplace) return Need::REQUIRED;
-    if (nature == Nature::kSettings) return is_generated(status) ? Need::DOUBTFUL : Need::REQUIRED;
-    return may_be_its_own(status) ? Need::DOUBTFUL : Need::REQUIRED;
+    if (is_program || nature == Nature::kWorkplace)
+      return is_program && is_generated(status) ? Need::DOUBTFUL : Need::REQUIRED;
+    if (S_ISBLK(status.st_mode) || S_ISCHR(status.st_mode))
+      return names_given_device(named) ? Need::REQUIRED : Need::DOUBTFUL;
+    if (is_generated(status)) return Need::DOUBTFUL;
+    if (nature == Nature::kSettings || is_anothers(status)) return Need::REQUIRED;
+    // The service may have made it before this daemon started.
+    return is_written_since_start(status) ? Need::DOUBTFUL : Need::OPTIONAL;
   }
 
   void add_entries(const std::string& path, Need& need) {

@@ -11,6 +11,7 @@ struct Surroundings {
   const Paths& paths;
   const ipc::exam::Task& task;
   std::vector<std::string> provided;  // The directories that the cluster mounts, and the links that it makes.
+  std::map<std::string, std::vector<std::string>> earlier = {};  // As in pengine::Takeover, by resource.
 };
 
 // Adds the needs and the doubts to `report`, whose resource, `runs` and `cloned` are set. Returns whether the

@@ -103,10 +103,11 @@ std::vector<Named> named_by_parameters(const cib::rules::AttributeMap& parameter
 
 std::vector<Named> named_by_unit(std::string_view unit_file) {
   std::vector<Named> all;
-  bool makes_user = false;
+  bool makes_user = false, makes_directories = false;
   for (std::string_view line : split<std::string_view>(unit_file, "\n")) {
     const std::string setting(trimmed(take_until(line, '='))), value(trimmed(line));
     makes_user |= setting == "DynamicUser";
+    makes_directories |= is_one_of(setting, "RuntimeDirectory StateDirectory CacheDirectory LogsDirectory");
     // With a minus sign in front, systemd does without it.
     if (value.starts_with('-')) continue;
     if (setting == "User" || setting == "Group")
@@ -118,7 +119,9 @@ std::vector<Named> named_by_unit(std::string_view unit_file) {
                                                        : "workdir"},
                 all);
   }
-  std::erase_if(all, [&](const Named& each) { return makes_user && each.kind != Named::Kind::kPath; });
+  std::erase_if(all, [&](const Named& each) {
+    return each.kind != Named::Kind::kPath ? makes_user : makes_directories && each.label == "workdir";
+  });
   for (Named& each : all) each.key = fmt::format("unit {} {}", std::to_underlying(each.kind), each.name);
   return all;
 }
@@ -144,12 +147,12 @@ bool FileChoice::exempts(const std::string& path) const {
 
 Nature nature_of(std::string_view path, std::string_view label) {
   const std::string_view file = last_part(path, '/'), extension = last_part(file, '.');
-  if (is_one_of(label, "directory workdir")) return Nature::kWorkplace;
   if (is_below_any(path,
                    "/run /var/run /var/lock /tmp /var/tmp /var/log /var/cache /var/spool /proc /sys /dev/shm "
                    "/dev/fd /dev/stdin /dev/stdout /dev/stderr") ||
       is_one_of(extension, "log pid sock socket lock state db sqlite sqlite3 rdb aof out err leases pyc"))
     return Nature::kVolatile;
+  if (is_one_of(label, "directory workdir")) return Nature::kWorkplace;
   if (is_one_of(extension,
                 "conf cfg cnf cf config ini yaml yml toml xml properties env pem crt cer key p12 jks "
                 "sh py pl rb php js lua jar war"))
@@ -167,6 +170,8 @@ bool names_program(const Named& named) {
   return is_packaged(named.name) || named.name.contains("bin/") ||
          mentions(named.label, "command cmd bin program exec script daemon httpd");
 }
+
+bool names_given_device(const Named& named) { return mentions(named.label, "device disk"); }
 
 bool is_packaged(std::string_view path) {
   return is_below_any(path, "/usr /bin /sbin /lib /lib64") && !is_below(path, "/usr/local");

@@ -41,9 +41,10 @@ enum class Nature {
   kUnknown
 };
 Nature nature_of(std::string_view path, std::string_view label = {});
-bool names_program(const Named& named);   // It is run, and not only read, if it is executable.
-bool is_packaged(std::string_view path);  // The distribution installs programs there.
-bool is_leftover(std::string_view path);  // An editor's or a package manager's copy.
+bool names_program(const Named& named);       // It is run, and not only read, if it is executable.
+bool names_given_device(const Named& named);  // The resource uses it, and does not make it as a RAID does.
+bool is_packaged(std::string_view path);      // The distribution installs programs there.
+bool is_leftover(std::string_view path);      // An editor's or a package manager's copy.
 bool is_below(std::string_view path, std::string_view directory);  // Also if they are the same.
 
 }  // namespace systole::crm::standby

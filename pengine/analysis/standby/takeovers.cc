@@ -155,6 +155,8 @@ class TakeoverReader {
                       .cloned = static_cast<bool>(resource.clone),
                       .promotable = config_.promotable(primitive.first),
                       .left_alone = primitive.left_alone};
+    for (const Earlier& each : primitive.earlier)
+      takeover.earlier.push_back(config_.definitions[each.definition].id);
     for (const NodeId node : config_.nodes.ids()) {
       const std::string& name = config_[node].name;
       if (primitive.working.contains(node)) takeover.working.push_back(name);

@@ -22,6 +22,7 @@ struct Takeover {
   bool cloned = false, promotable = false;
   bool left_alone = false;                      // It is unmanaged or in maintenance.
   std::vector<std::string> working, primaries;  // Nodes. The second are among the first.
+  std::vector<std::string> earlier;             // The primitives that start directly before it.
   std::vector<Standby> standbys;                // None unless it works somewhere.
 };
 
