@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <set>
 
+#include "base/ocf.h"
 #include "base/shell_quoted.h"
+#include "pengine/analysis/standby/drift_objects.h"
 
 namespace systole::controller::standby {
 namespace {
@@ -34,7 +36,8 @@ class Pair {
       if (const auto own = std::ranges::find(found->needs(), need.key(), &Need::key);
           own != found->needs().end() && need.weight() != Need::LEFT_OUT)
         compare(need, *own, found->missing());
-    if (!lacks_something_) compare_validations(*found);
+    if (!lacks_something_ || found->validation().exit_code() == ocf::kNotConfigured)
+      compare_validations(*found);
     return true;
   }
 
@@ -62,6 +65,8 @@ class Pair {
   // `missing` is an earlier resource that the standby does not run.
   void compare(const Need& model, const Need& own, const std::string& missing) {
     const std::string& name = own.name();
+    if (model.weight() == Need::OWN && (own.found() != Need::DIRECTORY || model.mount() != own.mount()))
+      return;
     if (!missing.empty() && (model.mount() != own.mount() || name.starts_with("/dev/")))
       return unexamined(name, fmt::format("{} may be provided by {}", name, missing));
     if (own.found() == Need::UNREADABLE) return unexamined(name, name + " could not be looked at");
@@ -76,7 +81,7 @@ class Pair {
                  fmt::format("{} is {} directory", name, own.found() == Need::DIRECTORY ? "a" : "no"),
                  fmt::format("make it what it is on {}", active_));
     if (model.found() == Need::PROGRAM && own.found() != Need::PROGRAM)
-      return add(kind, name, name + " is not executable", copy_command(model.name()));
+      return add(kind, name, name + " is not executable for its user", copy_command(model.name()));
     if (model.kind() == Need::UNIT && model.packaged() != own.packaged())
       return add(
           Drift::DIFFERS, name,
@@ -108,7 +113,7 @@ class Pair {
     }
     if (model.packaged() || !name.starts_with('/'))
       return lacks(name.starts_with('/') ? "" : "the program ", install);
-    if (name.starts_with("/dev/")) return lacks("the device ", "connect it to " + node_);
+    if (model.mount() == "/dev") return lacks("the device ", "connect it to " + node_);
     if (model.mount() != own.mount())
       return lacks("", fmt::format("mount {} on {}, as it is on {}", model.mount(), node_, active_));
     lacks("", model.name() == name ? copy_command(name) : create);
@@ -131,8 +136,10 @@ class Pair {
       }
       if (problem.empty() || ++count > kMostNamed) continue;
       add(Drift::DIFFERS, path, problem,
-          fmt::format("{}. If it is meant to differ, add !{} to the meta attribute examine-files",
-                      entries.first != nullptr ? copy_command(path) : "delete it on " + node_, path));
+          fmt::format("crm cluster diff {0} shows the difference, and crm cluster copy {0} sends the right "
+                      "version from "
+                      "its node. If it is meant to differ, add !{1} to the meta attribute examine-files",
+                      shell_quoted(path), path));
     }
     if (count > kMostNamed)
       add(Drift::DIFFERS, own.name(),
@@ -164,7 +171,10 @@ class Pair {
       return unexamined("", "validate-all gave no result: " + own.validation().reason());
     if (!model_.has_validation() || model_.validation().outcome() != Validation::PASSED)
       return unexamined("", fmt::format("validate-all fails, but has not passed on {} either", active_));
-    add(Drift::NOT_READY, "", "validate-all fails: " + own.validation().reason(),
+    const bool is_fatal = own.validation().exit_code() == ocf::kNotConfigured;
+    add(Drift::NOT_READY, std::string(is_fatal ? pengine::kRejectedParameters : pengine::kFailedValidation),
+        fmt::format("validate-all fails: {}{}", own.validation().reason(),
+                    is_fatal ? "; a start that fails like that stops the resource on all nodes" : ""),
         fmt::format("on {}, see what this says: crm_resource --validate -r {}", node_,
                     shell_quoted(model_.resource())));
   }

@@ -8,12 +8,14 @@
 #include "controller/records/results.h"
 #include "controller/secrets/exchange.h"
 #include "controller/sharing/shared.h"
+#include "pengine/analysis/standby/drift_objects.h"
 
 namespace systole::controller::standby {
 namespace {
 
 constexpr Seconds kBackgroundBudget{10};
 constexpr Seconds kBeyondBudget{60};  // For the last validation, and for a busy host.
+constexpr Duration kQuickValidations = Seconds(1), kFreshValidation = Seconds(30);
 constexpr int kMostUrgentRuns = 3;
 constexpr std::size_t kBytesPerMessage = 32 << 10;
 
@@ -162,14 +164,17 @@ ipc::exam::Task Examiner::task(Duration budget, bool urgent) const {
   std::set<std::string_view> failed;
   for (const ipc::Memory::Drift& drift : board_.drifts())
     if (drift.kind() == ipc::Memory::Drift::NOT_READY && drift.node() == node_.name() &&
-        drift.object().empty())
+        (drift.object() == pengine::kFailedValidation || drift.object() == pengine::kRejectedParameters))
       failed.insert(drift.resource());
   Duration all{}, of_failed{};
   for (const auto& [resource, last] : validations_) {
     all += last.took;
     if (failed.contains(resource)) of_failed += last.took;
   }
-  const Duration period = std::clamp<Duration>(kRestPerWork * all, kValidationPeriod, kLongestPeriod);
+  // A person who asks gets new validations too, if they are quick.
+  const Duration period = urgent && all < kQuickValidations
+                              ? kFreshValidation
+                              : std::clamp<Duration>(kRestPerWork * all, kValidationPeriod, kLongestPeriod);
   const Duration retry =
       urgent ? Duration() : std::clamp<Duration>(kRestPerWork * of_failed, kFilesPeriod / 2, period);
   for (const auto& [resource, last] : validations_)

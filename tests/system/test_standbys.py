@@ -9,15 +9,17 @@ from lab.harness import expect, main
 from lab.roll.bed import ADDRESS, bed
 
 # It ends at once without its configuration, and makes its own files.
-PROGRAM = """#!/bin/sh
+PROGRAM = """#!/srv/shell
 grep -q good "$2" || exit 1
 mkdir -p "$6"; echo $$ >"$4"; uname -n >/srv/shop/made.txt
 exec sleep 1000
 """
-ARGUMENTS = "-f /srv/shop/app.cfg --pidfile /srv/shop/app.pid --data /srv/shop/rows /srv/shop/made.txt"
+ARGUMENTS = "-f /srv/shop/app.cfg --pidfile /srv/shop/app.pid --data /srv/shop/rows /srv/shop/made.txt main.py /srv/logs/app.log"
 APP = (f'primitive app ocf:systole:Process params command=/srv/shop/run arguments="{ARGUMENTS}" user=shop '
        "directory=/srv/shop start_wait=300ms op monitor interval=5s")
-INSTALL = "echo shop:x:4001:4001::/:/bin/false >>/etc/passwd; echo good >/srv/shop/app.cfg; chown 4001 /srv/shop"
+INSTALL = """echo shop:x:4001:4001::/:/bin/false >>/etc/passwd; ln -s /bin/sh /srv/shell; install -d -o shop /srv/logs /srv/queue
+cd /srv/shop; chown shop .; touch main.py library.py /srv/shop.pem
+printf 'good\\ncertificate /srv/shop.pem\\ndir /srv/queue\\n' >app.cfg"""
 AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE
 case $1 in
@@ -54,11 +56,14 @@ def files(suite, site):
         for harm, cure, said in (
                 ("mv /srv/shop/app.cfg /srv/away", "mv /srv/away /srv/shop/app.cfg", "/srv/shop/app.cfg is missing"),
                 ("mv /srv/shop/run /srv/away", "mv /srv/away /srv/shop/run", "/srv/shop/run is missing"),
-                ("chmod -x /srv/shop/run", "chmod +x /srv/shop/run", "/srv/shop/run is not executable"),
+                ("chmod 744 /srv/shop/run", "chmod 755 /srv/shop/run", "/srv/shop/run is not executable for its user"),
+                ("mv /srv/shell /srv/away", "mv /srv/away /srv/shell", "/srv/shell is missing"),
+                ("mv /srv/shop/main.py /srv/away", "mv /srv/away /srv/shop/main.py", "/srv/shop/main.py is missing"),
+                ("mv /srv/logs /srv/away", "mv /srv/away /srv/logs", "/srv/logs is missing"),
                 ("cp /etc/passwd /srv; grep -v ^shop: /srv/passwd >/etc/passwd", "cat /srv/passwd >/etc/passwd",
                  "the user shop is missing")):
             says("n2", harm)
-            expect(("note", "not-ready", f"n2 is not ready for app: {said}") in health(site, "n3"), f"{health(site)}")
+            expect(("note", "not-ready", f"app has a standby that is not ready: on n2, {said}") in health(site, "n3"), f"{health(site)}")
             says("n2", cure)
             expect(health(site) == [], f"health has {health(site)}")
     with suite.step("another content, owner or mode is a note and a doubt, and shows nothing of the file"):
@@ -69,8 +74,14 @@ def files(suite, site):
             expect(health(site) == [("note", "file-differs", f"app may work differently on n2: /srv/shop/app.cfg {said}")],
                    f"health has {health(site)}")
             says("n1", "crm whatif n1 dies", f"app works on n2, although /srv/shop/app.cfg {said}", "runs again")
-            expect("hunter2" not in says("n1", "crm cluster examine", "copy '/srv/shop/app.cfg' n2"), "it is shown")
+            expect("hunter2" not in says("n1", "crm cluster examine", "diff '/srv/shop/app.cfg'"), "it is shown")
             says("n1", "crm cluster copy /srv/shop/app.cfg n2")
+    with suite.step("so are the code in its directory, and what its configuration mentions"):
+        says("n3", "echo 1 | tee /srv/shop/library.py /srv/shop.pem; chown root /srv/queue")
+        says("n1", "crm cluster examine app", "library.py has another content", "shop.pem has another content",
+             "/srv/queue belongs to root:root, and on n1 to shop:root")
+        says("n3", ": | tee /srv/shop/library.py /srv/shop.pem; chown shop /srv/queue")
+        says("n1", "crm cluster copy /srv/shop.pem n1", "name another one", code=1)
     with suite.step("examine-files adds a directory, and exempts a part of it"):
         says("n1", "mkdir /srv/conf.d; cd /srv/conf.d; echo 1 >a.conf; echo 1 >local-1.conf; crm cluster copy /srv/conf.d")
         says("n1", "cd /srv/conf.d; echo 2 | tee local-1.conf b.conf a.conf~; "

@@ -60,10 +60,12 @@ Findings drift_findings(const cib::Document& document, LocalTime now, const std:
         takeover.working.size() == 1 && std::ranges::all_of(usable, [&](const std::string& node) {
           return unready.contains({takeover.top, node});
         });
-    findings.push_back(
-        drift_finding(drift, takeover, has_no_standby,
-                      fmt::format("{} is not ready for {}{}: {}", drift.node, drift.resource,
-                                  has_no_standby ? ", and no other node is" : "", drift.problem)));
+    findings.push_back(drift_finding(drift, takeover, has_no_standby,
+                                     has_no_standby
+                                         ? fmt::format("{} has no online standby that is ready: on {}, {}",
+                                                       drift.resource, drift.node, drift.problem)
+                                         : fmt::format("{} has a standby that is not ready: on {}, {}",
+                                                       drift.resource, drift.node, drift.problem)));
   }
   return findings;
 }

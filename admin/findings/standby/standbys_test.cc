@@ -2,6 +2,7 @@
 
 #include "admin/testing/verdicts.h"
 #include "pengine/analysis/prediction/paper_values.h"
+#include "pengine/analysis/standby/drift_objects.h"
 #include "pengine/analysis/standby/takeovers.h"
 
 namespace systole::cli {
@@ -71,13 +72,18 @@ TEST_F(Standbys, AReplicaDoesNotProvideWhatItsPrimaryDoes) {
 }
 
 TEST_F(Standbys, HealthFailsOnlyIfNoNodeIsReadyForTheWholeGroup) {
-  run("primitive fs Dummy\nprimitive app Dummy\ngroup g fs app\nlocation home g 10: n1");
+  run("primitive fs Dummy\nprimitive app Dummy\ngroup g fs app\nlocation home g 10: n1\nlocation next g 5: "
+      "n2");
   lacks("fs", "n2");
   expect_wrong({});
   lacks("app", "n3");
   expect_wrong({"not-ready app", "not-ready fs"});
   EXPECT_THAT(after("n1 dies").dead_ends,
               Contains(HasSubstr("fs cannot start on n2, which is not ready: /a is missing")));
+  input_.info.memory.drifts = {
+      {"fs", "n2", pengine::Drift::Kind::kNotReady, std::string(pengine::kRejectedParameters)}};
+  EXPECT_EQ(after("n1 dies").services.at(1).fate, pengine::ServiceOutcome::Fate::kStops)
+      << "although n3 is ready";
   run("node n2 attributes standby=on\nnode n3 attributes standby=on");
   EXPECT_THAT(text(), Not(HasSubstr("not ready")));
 }

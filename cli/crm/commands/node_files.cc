@@ -154,6 +154,8 @@ Result<std::unique_ptr<bootstrap::Host>> host_of_node(Shell& shell, const std::s
 bool copy_to_nodes(Shell& shell, const std::string& file, const Words& nodes) {
   const auto hosts = cluster_hosts(shell, nodes);
   if (!hosts) return shell.error(hosts.error());
+  if (!nodes.empty() && std::ranges::all_of(*hosts, [](const auto& host) { return host.local; }))
+    return shell.error("this command copies from this node; name another one");
   auto tree = tree_on(*bootstrap::make_local_host(shell.context()), file);
   if (!tree) return shell.error(tree.error());
   if (tree->empty()) return shell.error(file + " does not exist");

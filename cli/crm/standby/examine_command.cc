@@ -91,7 +91,9 @@ std::vector<Row> rows_of(const cib::Document& document, LocalTime now, const std
 }
 
 std::string rows_text(const std::vector<Row>& rows) {
-  if (rows.empty()) return "No service that runs has a standby.\n";
+  if (rows.empty())
+    return "There is nothing to examine: that takes a service which runs, and a node which could take it "
+           "over.\n";
   std::string text;
   for (const Row& row : rows) {
     text += cli::printable(fmt::format("{} on {}: {}", row.resource, row.node, row.verdict())) + "\n";

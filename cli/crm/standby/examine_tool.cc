@@ -208,6 +208,7 @@ class Examination {
     if (!end) return set_outcome(*due.report, Validation::UNKNOWN, cli::printable(end.error().message));
     if (end->code == 0) return set_outcome(*due.report, Validation::PASSED, "");
     const std::string reason = cli::exit_reason_of(*end);
+    due.report->mutable_validation()->set_exit_code(end->code);
     set_outcome(*due.report, end->signal != 0 ? Validation::UNKNOWN : Validation::FAILED,
                 reason.empty() ? ocf_text(end->code) : safe_text(reason, due.call, due.agent));
   }

@@ -18,6 +18,7 @@ namespace {
 
 using ipc::exam::Need;
 
+constexpr const char* kOfParent = "parent directory";
 constexpr std::size_t kMostCompared = 500;  // Entries of one directory.
 
 std::int64_t written_ms(const struct stat& status) {
@@ -48,7 +49,13 @@ class Inspection {
       : around_(around),
         resource_(resource),
         report_(report),
-        choice_(FileChoice::from(resource.meta.get("examine-files"))) {}
+        choice_(FileChoice::from(resource.meta.get("examine-files"))) {
+    if (resource.name() != "ocf:systole:Process") return;
+    const auto user = find_user(std::string(resource.parameters.get("user")));
+    if (!user || user->uid == 0) return;
+    const gid_t group = find_group(std::string(resource.parameters.get("group"))).value_or(user->gid);
+    account_ = UserIds{user->uid, group, member_groups(*user, group)};
+  }
 
   bool run(const Agent* agent) {
     std::vector<Named> all = named_by_parameters(resource_.parameters, agent);
@@ -58,6 +65,7 @@ class Inspection {
     for (const std::string& word : choice_.mistakes)
       doubt(fmt::format("examine-files has {}, which is no absolute path", word));
     for (const Named& named : all) add(named);
+    for (const Named& named : std::exchange(implied_, {})) add(named);
     return uses_storage_;
   }
 
@@ -83,7 +91,9 @@ class Inspection {
                 : cli::local_agent_program(paths, resource_.agent_class, resource_.provider, resource_.type);
     need.set_mount("/");
     if (!file) return {};
-    look_at(*file, {}, need);
+    look_at(*file, {.source = Named::Source::kDefault}, need);
+    implied_.clear();
+    if (resource_.agent_class != "ocf" && !is_unit) add_mentioned(*file);
     need.set_weight(Need::REQUIRED);
     if (!is_unit) {
       need.set_mount("/");
@@ -159,15 +169,51 @@ class Inspection {
     return starts == around_.task.starts().end() || written_ms(status) >= starts->second.first().begin_ms();
   }
 
-  // A program that does not run as root cannot have made another user's file.
-  bool is_anothers(const struct stat& status) const {
-    const auto user = find_user(std::string(resource_.parameters.get("user")));
-    return resource_.name() == "ocf:systole:Process" && user && user->uid != 0 && user->uid != status.st_uid;
+  // `right` is S_IROTH, S_IWOTH or S_IXOTH. Only a Process is known to act as its user alone.
+  bool may(const struct stat& status, mode_t right) const {
+    if (!account_) return right != S_IXOTH || (status.st_mode & 0111) != 0;
+    const int shift = status.st_uid == account_->uid                            ? 6
+                      : std::ranges::contains(*account_->groups, status.st_gid) ? 3
+                                                                                : 0;
+    return (status.st_mode & (right << shift)) != 0;
+  }
+
+  bool could_create(const std::filesystem::path& path) const {
+    struct stat above = {};
+    return ::stat(path.parent_path().c_str(), &above) != 0 || may(above, S_IWOTH);
+  }
+
+  // The paths are a part of its content, so they need an encrypted ring.
+  void add_mentioned(const std::string& file) {
+    if (around_.task.with_sums())
+      implied_.append_range(mentioned_in(cli::read_file(file, 256 << 10).value_or("")));
+  }
+
+  void add_interpreter(const Named& program) {
+    const std::string script = cli::read_file(program.name, 1 << 20).value_or("");
+    if (!script.starts_with("#!")) return;
+    if (const auto words = split(std::string_view(script).substr(2, script.find('\n') - 2)); !words.empty())
+      implied_.push_back({.name = words[0],
+                          .key = "interpreter " + words[0],
+                          .label = "interpreter",
+                          .source = program.source});
+  }
+
+  // A program creates its log, and hardly ever the directory.
+  void add_parent(const Named& file) {
+    const std::filesystem::path parent = std::filesystem::path(file.name).parent_path();
+    if (account_ && file.source == Named::Source::kParameter && !could_create(parent) &&
+        !is_below(parent.string(), "/run") && !is_below(parent.string(), "/var/run"))
+      implied_.push_back({.name = parent, .key = "above " + file.key, .label = kOfParent});
   }
 
   void look_at(const std::string& path, const Named& named, Need& need) {
     const bool is_added = named.source == Named::Source::kAdded;
-    const Nature nature = is_added ? Nature::kSettings : nature_of(path, named.label);
+    const Nature nature = is_added                   ? Nature::kSettings
+                          : named.label == kOfParent ? Nature::kData
+                                                     : nature_of(path, named.label);
+    if ((nature == Nature::kVolatile || nature == Nature::kData) && named.label != kOfParent)
+      add_parent(named);
     std::error_code error;
     // Storage that hangs must not hold the examination up, so the path is first taken as it is written.
     const std::string resolved =
@@ -186,28 +232,62 @@ class Inspection {
         doubt(fmt::format("examine-files has {}, which is missing where it runs", path));
       return;
     }
-    const bool is_program = S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0 && names_program(named);
-    need.set_found(S_ISDIR(status.st_mode) ? Need::DIRECTORY : is_program ? Need::PROGRAM : Need::PRESENT);
-    if (nature == Nature::kVolatile || (nature == Nature::kData && !is_program)) return;
+    const bool is_file = S_ISREG(status.st_mode), is_directory = S_ISDIR(status.st_mode);
+    const bool is_program = is_file && may(status, S_IXOTH) && names_program(named);
+    need.set_found(is_directory ? Need::DIRECTORY : is_program ? Need::PROGRAM : Need::PRESENT);
+    if (nature == Nature::kVolatile) return;
     need.set_weight(weight_of(named, nature, is_program, status));
-    const bool compares = S_ISDIR(status.st_mode) ? nature == Nature::kSettings : S_ISREG(status.st_mode);
-    if (compares && !report_.cloned() && (is_added || !need.packaged())) add_entries(path, need);
+    const bool is_mentioned = named.source == Named::Source::kMentioned;
+    if (need.weight() == Need::LEFT_OUT && is_file && nature == Nature::kData) return;
+    if (need.packaged() && !is_added) return;
+    if (is_program && !is_mentioned) add_interpreter(named);
+    if (is_file && nature == Nature::kSettings && !is_mentioned && may_mention_paths(path))
+      add_mentioned(path);
+    if (report_.cloned()) return;
+    if (is_mentioned ? names_shared_settings(named)
+                     : is_file || (is_directory && nature == Nature::kSettings))
+      add_entries(path, need);
+    else if (is_directory)
+      add_directory(path, nature == Nature::kWorkplace && !is_mentioned && resource_.type != "exportfs",
+                    need);
   }
 
   Need::Weight weight_of(const Named& named, Nature nature, bool is_program,
                          const struct stat& status) const {
-    if (named.source == Named::Source::kAdded) return Need::REQUIRED;
-    if (named.source == Named::Source::kDefault)
-      return is_program || (nature == Nature::kSettings && !is_generated(status)) ? Need::OPTIONAL
+    using enum Named::Source;
+    const bool is_directory = S_ISDIR(status.st_mode);
+    if (named.source == kAdded) return Need::REQUIRED;
+    if (named.source == kMentioned && is_program && lower_case(named.label) == "daemon")
+      return Need::REQUIRED;
+    if (named.source != kParameter)
+      return (is_program || nature == Nature::kSettings) && !is_generated(status) ? Need::OPTIONAL
+             : is_directory                                                       ? Need::OWN
                                                                                   : Need::LEFT_OUT;
-    if (is_program || nature == Nature::kWorkplace)
-      return is_program && is_generated(status) ? Need::DOUBTFUL : Need::REQUIRED;
     if (S_ISBLK(status.st_mode) || S_ISCHR(status.st_mode))
       return names_given_device(named) ? Need::REQUIRED : Need::DOUBTFUL;
+    if (nature == Nature::kWorkplace) return Need::REQUIRED;
+    // A directory is written whenever something is made in it.
+    const bool is_given = !could_create(named.name) && (is_directory || !is_generated(status));
+    if (nature == Nature::kData && !is_program)
+      return !is_directory ? Need::LEFT_OUT : is_given ? Need::REQUIRED : Need::OWN;
+    if (is_given) return Need::REQUIRED;
     if (is_generated(status)) return Need::DOUBTFUL;
-    if (nature == Nature::kSettings || is_anothers(status)) return Need::REQUIRED;
+    if (is_program || nature == Nature::kSettings) return Need::REQUIRED;
     // The service may have made it before this daemon started.
     return is_written_since_start(status) ? Need::DOUBTFUL : Need::OPTIONAL;
+  }
+
+  // Of the directory itself only the owner counts.
+  void add_directory(const std::string& path, bool with_code, Need& need) {
+    const auto parents = list_parents(path + "/.");
+    if (!parents || parents->empty()) return;
+    Need::Entry& entry = *need.add_entries();
+    entry.set_path(cli::printable(path));
+    entry.set_owner(cli::printable(parents->back().owner + ":" + parents->back().group));
+    for (const std::string& name : with_code ? cli::list_folder(path) : std::vector<std::string>())
+      if (const std::string file = fmt::format("{}/{}", path, name);
+          is_code(file) && !choice_.exempts(file) && std::cmp_less(need.entries_size(), kMostCompared))
+        add_entries(file, need);
   }
 
   void add_entries(const std::string& path, Need& need) {
@@ -245,6 +325,8 @@ class Inspection {
   const cli::AgentCall& resource_;
   ipc::exam::Report& report_;
   FileChoice choice_;
+  std::optional<UserIds> account_;
+  std::vector<Named> implied_;  // By those that the resource names. What these imply is not followed.
   bool uses_storage_ = false;
 };
 

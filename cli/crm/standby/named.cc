@@ -94,10 +94,43 @@ std::vector<Named> named_by_parameters(const cib::rules::AttributeMap& parameter
   const std::string type = agent != nullptr ? lower_case(agent->type) : "";
   for (const auto& [name, value] : parameters)
     if (value != lrmd::kSecretReference) add_parameter(name, value, type, Named::Source::kParameter, all);
+  // A script is often named from the working directory.
+  if (const std::string_view directory = parameters.get("directory"), arguments = parameters.get("arguments");
+      directory.starts_with('/') && arguments != lrmd::kSecretReference)
+    for (const std::string& word : shell_words(arguments))
+      if (!word.starts_with('/') && !word.contains(' ') && nature_of("/" + word) == Nature::kSettings)
+        all.push_back(
+            {.name = fmt::format("{}/{}", directory, word), .key = "relative " + word, .label = "argument"});
   if (agent == nullptr) return all;
   for (const AgentParameter& parameter : agent->parameters)
     if (!parameters.contains(parameter.name))
       add_parameter(parameter.name, parameter.default_value, type, Named::Source::kDefault, all);
+  return all;
+}
+
+std::vector<Named> mentioned_in(std::string_view file) {
+  constexpr std::size_t kMostMentioned = 50;
+  std::vector<Named> all;
+  for (const std::string_view line : split<std::string_view>(file, "\n")) {
+    if (trimmed(line).starts_with(';')) continue;
+    std::string_view label;
+    for (std::string_view word : split<std::string_view>(line.substr(0, line.find('#')), " \t\r\"';=()")) {
+      if (!word.starts_with('/')) {
+        label = word;
+        continue;
+      }
+      // "conf.d/*.conf" stands for the directory.
+      if (const std::size_t wild = word.find_first_of("*$%{"); wild != word.npos)
+        word = word.substr(0, word.rfind('/', wild));
+      while (word.ends_with('/')) word.remove_suffix(1);
+      if (std::ranges::count(word, '/') > 1 && all.size() < kMostMentioned &&
+          !std::ranges::contains(all, word, &Named::name))
+        all.push_back({.name = std::string(word),
+                       .key = fmt::format("mentioned {}", word),
+                       .label = std::string(label),
+                       .source = Named::Source::kMentioned});
+    }
+  }
   return all;
 }
 
@@ -153,9 +186,9 @@ Nature nature_of(std::string_view path, std::string_view label) {
       is_one_of(extension, "log pid sock socket lock state db sqlite sqlite3 rdb aof out err leases pyc"))
     return Nature::kVolatile;
   if (is_one_of(label, "directory workdir")) return Nature::kWorkplace;
-  if (is_one_of(extension,
-                "conf cfg cnf cf config ini yaml yml toml xml properties env pem crt cer key p12 jks "
-                "sh py pl rb php js lua jar war"))
+  if (is_code(path) ||
+      is_one_of(extension,
+                "conf cfg cnf cf config ini yaml yml toml xml properties env pem crt cer key p12 jks"))
     return Nature::kSettings;
   if (path.starts_with("/dev/")) return Nature::kUnknown;
   constexpr std::string_view kOfData =
@@ -172,6 +205,18 @@ bool names_program(const Named& named) {
 }
 
 bool names_given_device(const Named& named) { return mentions(named.label, "device disk"); }
+
+bool names_shared_settings(const Named& named) {
+  return mentions(named.label, "include includedir cert crt certificate");
+}
+
+bool is_code(std::string_view path) {
+  return is_one_of(last_part(last_part(path, '/'), '.'), "sh py pl rb php js lua jar war");
+}
+
+bool may_mention_paths(std::string_view path) {
+  return !is_code(path) && !is_one_of(last_part(last_part(path, '/'), '.'), "pem crt cer key p12 jks env");
+}
 
 bool is_packaged(std::string_view path) {
   return is_below_any(path, "/usr /bin /sbin /lib /lib64") && !is_below(path, "/usr/local");

@@ -12,7 +12,12 @@ namespace systole::crm::standby {
 
 struct Named {
   enum class Kind { kPath, kCommand, kUser, kGroup };  // A command is searched in the usual directories.
-  enum class Source { kParameter, kDefault, kAdded };  // kAdded: by the meta attribute examine-files.
+  enum class Source {
+    kParameter,
+    kDefault,
+    kAdded,     // By the meta attribute examine-files.
+    kMentioned  // In a configuration file or an init script.
+  };
   Kind kind = Kind::kPath;
   std::string name;
   std::string key;    // As in ipc::exam::Need.
@@ -22,6 +27,7 @@ struct Named {
 
 // `agent` may be null. Secrets are not looked into.
 std::vector<Named> named_by_parameters(const cib::rules::AttributeMap& parameters, const Agent* agent);
+std::vector<Named> mentioned_in(std::string_view file);  // The absolute paths outside its comments.
 std::vector<Named> named_by_unit(std::string_view unit_file);
 
 // The meta attribute examine-files.
@@ -41,10 +47,13 @@ enum class Nature {
   kUnknown
 };
 Nature nature_of(std::string_view path, std::string_view label = {});
-bool names_program(const Named& named);       // It is run, and not only read, if it is executable.
-bool names_given_device(const Named& named);  // The resource uses it, and does not make it as a RAID does.
-bool is_packaged(std::string_view path);      // The distribution installs programs there.
-bool is_leftover(std::string_view path);      // An editor's or a package manager's copy.
+bool names_program(const Named& named);          // It is run, and not only read, if it is executable.
+bool names_given_device(const Named& named);     // The resource uses it, and does not make it as a RAID does.
+bool names_shared_settings(const Named& named);  // It is an included file or a certificate.
+bool is_code(std::string_view path);             // By its extension.
+bool may_mention_paths(std::string_view path);   // It is neither code nor a key.
+bool is_packaged(std::string_view path);         // The distribution installs programs there.
+bool is_leftover(std::string_view path);         // An editor's or a package manager's copy.
 bool is_below(std::string_view path, std::string_view directory);  // Also if they are the same.
 
 }  // namespace systole::crm::standby

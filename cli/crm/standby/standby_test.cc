@@ -23,6 +23,12 @@ TEST(NamedThings, AmongArguments) {
               ElementsAre("haproxy command", "www user"));
 }
 
+TEST(NamedThings, InAConfigurationFile) {
+  EXPECT_THAT(names_in(mentioned_in(
+                  "include /etc/a/*.conf; # /etc/old\nlocation /x {\nDAEMON=\"/opt/d\"\n; /etc/b\n")),
+              ElementsAre("/etc/a include", "/opt/d DAEMON"));
+}
+
 TEST(NamedThings, InAUnit) {
   const std::string unit =
       "[Service]\nUser=app\nEnvironmentFile=-/etc/default/app\nExecStart=/opt/app/run -c /etc/app.ini\n";

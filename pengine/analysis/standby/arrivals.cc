@@ -1,6 +1,8 @@
 #include "pengine/analysis/standby/arrivals.h"
 
+#include "base/ocf.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/standby/drift_objects.h"
 
 namespace systole::pengine {
 namespace {
@@ -58,7 +60,10 @@ std::vector<InjectedOp> unready_starts(const Memory& memory) {
   for (const Drift& drift : memory.drifts)
     if (drift.kind == Drift::Kind::kNotReady)
       for (const char* task : {"start", "migrate_from"})
-        failing.push_back({drift.resource, task, drift.node, 0, 1});
+        failing.push_back({drift.resource, task, drift.node, 0,
+                           drift.object == kRejectedParameters ? ocf::kNotConfigured : 1});
+  // The first one for a node counts.
+  std::ranges::stable_sort(failing, std::greater(), &InjectedOp::rc);
   return failing;
 }
 
