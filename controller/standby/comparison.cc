@@ -17,6 +17,11 @@ using ipc::exam::Report;
 using ipc::exam::Validation;
 using Drift = ipc::Memory::Drift;
 
+// A link that is missing on the standby may lead to the root file system on the other node.
+bool may_lack_mount(const Need& model, const Need& own) {
+  return model.mount() != "/" && model.mount() != own.mount();
+}
+
 // One resource on one standby.
 class Pair {
  public:
@@ -44,8 +49,9 @@ class Pair {
  private:
   void add(Drift::Kind kind, const std::string& object, const std::string& problem,
            const std::string& remedy) {
-    if (!told_.insert(problem).second) return;
-    Drift& drift = drifts_.emplace_back();
+    const auto [place, is_new] = told_.try_emplace(problem, drifts_.size());
+    Drift& drift = is_new ? drifts_.emplace_back() : drifts_[place->second];
+    if (!is_new && drift.kind() >= kind) return;
     drift.set_resource(model_.resource());
     drift.set_node(node_);
     drift.set_kind(kind);
@@ -67,7 +73,7 @@ class Pair {
     const std::string& name = own.name();
     if (model.weight() == Need::OWN && (own.found() != Need::DIRECTORY || model.mount() != own.mount()))
       return;
-    if (!missing.empty() && (model.mount() != own.mount() || name.starts_with("/dev/")))
+    if (!missing.empty() && (may_lack_mount(model, own) || model.mount() == "/dev"))
       return unexamined(name, fmt::format("{} may be provided by {}", name, missing));
     if (own.found() == Need::UNREADABLE) return unexamined(name, name + " could not be looked at");
     if (own.found() == Need::MISSING) return add_missing(model, own);
@@ -114,7 +120,7 @@ class Pair {
     if (model.packaged() || !name.starts_with('/'))
       return lacks(name.starts_with('/') ? "" : "the program ", install);
     if (model.mount() == "/dev") return lacks("the device ", "connect it to " + node_);
-    if (model.mount() != own.mount())
+    if (may_lack_mount(model, own))
       return lacks("", fmt::format("mount {} on {}, as it is on {}", model.mount(), node_, active_));
     lacks("", model.name() == name ? copy_command(name) : create);
   }
@@ -183,7 +189,7 @@ class Pair {
   const Report& model_;
   const std::string& node_;
   Drifts& drifts_;
-  std::set<std::string> told_;  // Several parameters may name one file.
+  std::map<std::string, std::size_t> told_;  // A file may be named several times. The gravest verdict counts.
   bool lacks_something_ = false;
 };
 

@@ -63,7 +63,8 @@ def files(suite, site):
                 ("cp /etc/passwd /srv; grep -v ^shop: /srv/passwd >/etc/passwd", "cat /srv/passwd >/etc/passwd",
                  "the user shop is missing")):
             says("n2", harm)
-            expect(("note", "not-ready", f"app has a standby that is not ready: on n2, {said}") in health(site, "n3"), f"{health(site)}")
+            expect(("note", "not-ready", f"app has a standby that is not ready: on n2, {said}") in health(site, "n3"),
+                   f"after {harm}: {site.lab.exec('n1', 'crm', 'cluster', 'examine').stdout}")
             says("n2", cure)
             expect(health(site) == [], f"health has {health(site)}")
     with suite.step("another content, owner or mode is a note and a doubt, and shows nothing of the file"):

@@ -223,7 +223,9 @@ class Inspection {
       need.set_found(Need::UNREADABLE);
       return;
     }
-    need.set_mount(cli::printable(mount_point_of(error ? path : resolved)));
+    // No resource mounts /usr, so of a link that leads there, only its own place counts.
+    const bool leads_to_package = is_packaged(resolved) && !is_packaged(path);
+    need.set_mount(cli::printable(mount_point_of(error || leads_to_package ? path : resolved)));
     need.set_packaged(is_packaged(path));
     struct stat status = {};
     if (::stat(path.c_str(), &status) != 0) {
