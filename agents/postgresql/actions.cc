@@ -4,7 +4,8 @@
 #include <sys/mman.h>
 #include <syslog.h>
 
-#include "agents/postgresql/archiver.h"
+#include "agents/postgresql/archive/archiver.h"
+#include "agents/postgresql/environment.h"
 #include "agents/postgresql/keeper.h"
 #include "agents/postgresql/sentry.h"
 #include "agents/postgresql/stopped.h"
@@ -173,9 +174,10 @@ class Action {
 
   // See Decision::lowers_limits. If time is short, the report shows a pending restart instead.
   Result<void> restart_without_options(const Layout& layout) const {
-    if (clock_now() > after(30)) return {};
+    const auto environment = read_environment(layout, instance_.parameters().environment);
+    if (!environment || clock_now() > after(30)) return {};
     return stop_postmaster(layout, timeout_ / 4)
-        .and_then([&] { return start_postmaster(layout, {}, after(70)); })
+        .and_then([&] { return start_postmaster(layout, {}, *environment, after(70)); })
         .transform([&] {
           while (!find_postmaster(layout).value_or(Postmaster{.ready = true}).ready &&
                  clock_now() < after(80))
@@ -234,13 +236,46 @@ class Action {
     });
   }
 
+  // Waits until each replica that could be promoted has written to its disk since the question was asked. One
+  // that cannot gives up its score when its disk counts as hanging. Returns false if the deadline comes
+  // first.
+  bool await_successors(std::uint64_t question, Time deadline) {
+    constexpr Seconds kAskedWithin{2}, kVerdictWithin = DiskFacts::kHangsAfter + Seconds(3);
+    for (; question != 0; link_.wait_for_change(Milliseconds(50))) {
+      const auto view = link_.read();
+      if (!view || !has_untested_successor(view->facts, question)) break;
+      const bool is_asked = view->pulse && view->pulse->question == question;  // The sentry may be dead.
+      if (clock_now() - Time(Milliseconds(question)) >= (is_asked ? kVerdictWithin : kAskedWithin)) break;
+      if (clock_now() >= deadline) return false;
+    }
+    return true;
+  }
+
+  // An agent cannot refuse a demotion. But the cluster promotes nobody until it has ended, so it lasts until
+  // the scores are true. The keeper ends before that wait, because it would dismiss what may be the only
+  // replica that can follow.
+  Result<void> step_down(const Layout& layout, const std::optional<Postmaster>& server) {
+    std::uint64_t question = 0;
+    if (server && server->ready && !instance_.failure()) {
+      question = static_cast<std::uint64_t>(to_ms(clock_now().time_since_epoch()));
+      if (!instance_.set_question(question)) question = 0;
+      instance_.wake(Process::kSentry);
+      checkpoint_now(layout, *server, timeout_ / 4);
+    }
+    auto stopped = end_keeper().and_then([&] {
+      const bool is_known = await_successors(question, after(40));
+      return shut_down(layout).transform([&] {
+        if (!is_known) await_successors(question, after(75));
+      });
+    });
+    (void)instance_.set_question(0);
+    return stopped;
+  }
+
   Result<void> demote(const Layout& layout) {
     const auto server = find_postmaster(layout);
     if (instance_.role() == Role::kReplica && (!server || is_replica(layout))) return {};
-    if (server && server->ready && !instance_.failure()) checkpoint_now(layout, *server, timeout_ / 4);
-    auto stopped = end_keeper().and_then([&] { return shut_down(layout); }).and_then([&] {
-      return instance_.set_role(Role::kReplica);
-    });
+    auto stopped = step_down(layout, server).and_then([&] { return instance_.set_role(Role::kReplica); });
     if (!stopped || is_hopeless()) return stopped;
     // It no longer takes writes, so the demotion has succeeded whether or not it later starts as a replica.
     Keeper keeper(instance_, layout);

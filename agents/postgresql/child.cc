@@ -20,9 +20,14 @@ namespace {
 [[noreturn]] void become(const Owner& owner, const Child::Call& call, pid_t agent, int input, int output) {
   using enum ChildSetup::Grouping;
   const bool server = !call.log.empty();
-  std::vector<std::string> environment = {"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + owner.home,
-                                          "USER=" + owner.name, server ? "LANG=C" : "LC_ALL=C"};
-  if (server) environment.emplace_back("PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj");
+  Variables variables = call.environment;
+  variables.insert({{"PATH", "/usr/local/bin:/usr/bin:/bin"}, {"HOME", owner.home}, {"USER", owner.name}});
+  if (server)
+    variables.insert({{"LANG", "C"}, {"PG_OOM_ADJUST_FILE", "/proc/self/oom_score_adj"}});
+  else
+    variables["LC_ALL"] = "C";  // The agent reads what a tool prints.
+  std::vector<std::string> environment;
+  for (const auto& [name, value] : variables) environment.push_back(fmt::format("{}={}", name, value));
   const AsRoot root;
   // When memory runs out, the kernel should end a session, and not the postmaster with all of them.
   auto ready = set_up_process({.grouping = call.own_group ? kOwnGroup : kInherited,
@@ -122,12 +127,12 @@ Result<std::vector<std::string>> Child::finish(Duration limit) {
   return fail(Errc::kIo, "{}", lines.empty() ? fmt::format("exit status {}", *code_) : last_words(lines));
 }
 
-Result<std::vector<std::string>> run_tool(const Owner& owner, std::vector<std::string> words,
-                                          Duration limit) {
-  return Child::start(owner, {std::move(words)}).and_then([&](const std::unique_ptr<Child>& child) {
-    child->end_input();
-    return child->finish(limit);
-  });
+Result<std::vector<std::string>> run_tool(const Owner& owner, std::vector<std::string> words, Duration limit,
+                                          const Variables& environment) {
+  const auto child = Child::start(owner, {.words = std::move(words), .environment = environment});
+  if (!child) return fail(child.error());
+  (*child)->end_input();
+  return (*child)->finish(limit);
 }
 
 std::string last_words(const std::vector<std::string>& lines) {

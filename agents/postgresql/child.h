@@ -9,6 +9,7 @@
 
 #include "agents/postgresql/disk.h"
 #include "agents/postgresql/owner.h"
+#include "agents/variables/variables.h"
 #include "base/os/fd.h"
 #include "base/os/pipes.h"
 #include "base/time.h"
@@ -25,7 +26,8 @@ class Child {
     // With a log, it is a server: it writes there, has a session of its own and outlives the agent.
     Path log = {};
     Path directory = "/";
-    bool own_group = false;  // It outlives the agent's process group, and is killed with its children.
+    bool own_group = false;      // It outlives the agent's process group, and is killed with its children.
+    Variables environment = {};  // A person's. See environment.h.
   };
   static Result<std::unique_ptr<Child>> start(const Owner& owner, const Call& call);
   // Runs a function in a copy of this process. What it returns is the child's only line.
@@ -57,7 +59,8 @@ class Child {
   std::optional<int> code_;
 };
 
-Result<std::vector<std::string>> run_tool(const Owner& owner, std::vector<std::string> words, Duration limit);
+Result<std::vector<std::string>> run_tool(const Owner& owner, std::vector<std::string> words, Duration limit,
+                                          const Variables& environment = {});
 // A program's last words, as one short line.
 std::string last_words(const std::vector<std::string>& lines);
 

@@ -19,6 +19,8 @@ namespace {
 constexpr Seconds kCallLimit{10};
 constexpr std::size_t kLargeCib = 64 << 10;
 
+std::string wal_link_attribute(const std::string& resource) { return resource + "-wal-link"; }  // Private.
+
 ipc::Request status_request() {
   ipc::Request request;
   request.mutable_status();
@@ -161,6 +163,7 @@ Result<ClusterView> ClusterLink::read() {
       pulse = sent->second;
     const bool down =
         std::string_view(cib::node_state(document, node.name()).attribute("expected").value()) == "down";
+    view.wal_links[node.name()] = transient_value(document, node.name(), wal_link_attribute(resource_));
     if (node.name() != self) {
       view.facts.peers[node.name()] = {node.member() ? std::optional(node.incarnation()) : std::nullopt,
                                        !node.member() && down, current,
@@ -210,6 +213,11 @@ Result<void> ClusterLink::publish(const Report& report) {
 Result<void> ClusterLink::set_pulse(const std::optional<Pulse>& pulse) {
   return set_attribute(cib::replication::pulse_attribute(resource_),
                        pulse ? std::optional(pulse->text()) : std::nullopt, true);
+}
+
+Result<void> ClusterLink::set_wal_link(const std::string& target) {
+  return set_attribute(wal_link_attribute(resource_), target.empty() ? std::nullopt : std::optional(target),
+                       true);
 }
 
 Result<void> ClusterLink::set_score(std::optional<int> score) {

@@ -20,6 +20,8 @@ struct ClusterView {
   std::optional<Report> published;     // By this node.
   std::string score;                   // Its promotion score; empty: it has none.
   std::optional<Pulse> pulse;          // This node's.
+  // By node, the target of a primary's pg_wal. It is empty if that is no link.
+  std::map<std::string, std::string> wal_links;
 
   std::size_t copies() const;  // The nodes that have the database, and at least two.
 };
@@ -36,6 +38,7 @@ class ClusterLink {
 
   Result<void> publish(const Report& report);
   Result<void> set_pulse(const std::optional<Pulse>& pulse);
+  Result<void> set_wal_link(const std::string& target);
   Result<void> set_score(std::optional<int> score);
   Result<void> unchoose(const std::string& node);
   Result<void> end_dismissal();

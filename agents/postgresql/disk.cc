@@ -1,9 +1,12 @@
 #include "agents/postgresql/disk.h"
 
 #include <fcntl.h>
+#include <mntent.h>
+#include <sys/stat.h>
 
 #include <array>
 #include <cstring>
+#include <memory>
 
 #include "base/os/asio_runtime.h"
 #include "base/os/fd.h"
@@ -54,6 +57,25 @@ bool is_full(const Path& path) {
 bool is_there(const Path& path) {
   std::error_code error;
   return exists(symlink_status(path, error));
+}
+
+Path link_target(const Path& link) {
+  std::error_code error;
+  return is_symlink(link, error) ? canonical(link, error) : Path();
+}
+
+// A directory of the same file system can be mounted too, which only the table of mounts tells on every
+// kernel.
+bool is_mount_point(const Path& path) {
+  struct stat own{}, parent{};
+  if (::stat(path.c_str(), &own) != 0 || ::stat(path.parent_path().c_str(), &parent) != 0) return false;
+  if (own.st_dev != parent.st_dev) return true;
+  std::error_code ignored;
+  const Path real = std::filesystem::canonical(path, ignored);
+  const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/proc/self/mounts", "re"), ::endmntent);
+  while (const mntent* mount = table ? ::getmntent(table.get()) : nullptr)
+    if (real == mount->mnt_dir) return true;
+  return false;
 }
 
 std::vector<std::string> names_in(const Path& directory) {

@@ -1,6 +1,7 @@
 #include "agents/postgresql/examiner.h"
 
 #include "agents/postgresql/config_files.h"
+#include "agents/postgresql/environment.h"
 #include "agents/postgresql/own_settings.h"
 #include "base/text.h"
 
@@ -103,7 +104,8 @@ std::optional<Checks> examine(const Layout& layout, const Postmaster& postmaster
 }  // namespace
 
 std::string Examiner::state_of_files() {
-  std::set<Path> files = {layout_.config, layout_.config.parent_path() / "pg_hba.conf"};
+  std::set<Path> files = {layout_.config, layout_.config.parent_path() / "pg_hba.conf",
+                          environment_file(layout_)};
   for (const auto& [name, file] :
        settings_named_in({layout_.config, layout_.auto_config()}).value_or(NamedSettings()))
     files.insert(file);

@@ -19,6 +19,7 @@ namespace {
 constexpr Seconds kBeginWithin{10};
 constexpr Seconds kStuckAfter{30};
 constexpr std::string_view kPrefix = "PostgreSQL-";
+constexpr int kWakeSignal = SIGWINCH;  // A process that does not wait for it ignores it.
 
 // By Process. The name is also that of its lock.
 constexpr std::array kProcessNames{"keeper", "sentry", "tester", "archiver"},
@@ -40,6 +41,13 @@ std::optional<Process> process_started_by(std::string_view argument) {
   for (std::size_t i = 0; i < kProcessArguments.size(); ++i)
     if (argument == kProcessArguments.at(i)) return static_cast<Process>(i);
   return std::nullopt;
+}
+
+bool rest_unless_woken(Duration time) {
+  const sigset_t signals = signal_set({kWakeSignal});
+  ::sigprocmask(SIG_BLOCK, &signals, nullptr);
+  const timespec limit{.tv_sec = to_ms(time) / 1000, .tv_nsec = to_ms(time) % 1000 * 1'000'000};
+  return ::sigtimedwait(&signals, nullptr, &limit) == kWakeSignal;
 }
 
 Instance::Instance()
@@ -90,6 +98,7 @@ Result<void> Instance::begin(const Layout& layout, Role role) {
                            layout.data.string(), layout.config.string(), layout.log.string()))
       .and_then([&] { return take_parameters(); })
       .and_then([&] { return write("closed-gaps", std::nullopt); })
+      .and_then([&] { return write("found-segments", std::nullopt); })
       .and_then([&] { return end_life(); })
       .and_then([&] { return set_role(role); });
 }
@@ -147,6 +156,21 @@ Result<void> Instance::add_closed_gap(std::uint32_t timeline) {
   return write("closed-gaps", fmt::format("{} {}", read("closed-gaps").value_or(""), timeline));
 }
 
+std::map<Position, Position> Instance::found_segments() const {
+  const auto words = split(read("found-segments").value_or(""));
+  const auto position = [&](std::size_t i) {
+    return Position{leading_number<std::uint32_t>(words[i]), leading_number<std::uint64_t>(words[i + 1])};
+  };
+  std::map<Position, Position> found;
+  for (std::size_t i = 0; i + 4 <= words.size(); i += 4) found[position(i)] = position(i + 2);
+  return found;
+}
+
+Result<void> Instance::add_found_segments(Position from, Position to) {
+  return write("found-segments", fmt::format("{}{} {} {} {}\n", read("found-segments").value_or(""),
+                                             from.timeline, from.lsn, to.timeline, to.lsn));
+}
+
 Parameters Instance::parameters() const {
   use_values(read("parameters").value_or(""));
   return read_parameters().value_or(Parameters());
@@ -154,7 +178,7 @@ Parameters Instance::parameters() const {
 
 Result<void> Instance::take_parameters() {
   if (const auto given = read_parameters(); !given) return write("bad-parameter", given.error().message);
-  return write("parameters", reloadable_values()).and_then([&] {
+  return write("parameters", changeable_values()).and_then([&] {
     return write("bad-parameter", std::nullopt);
   });
 }
@@ -177,6 +201,14 @@ std::optional<Life> Instance::attempt(std::uint64_t incarnation, std::uint64_t r
 Result<void> Instance::begin_attempt(Life life, std::uint64_t ring) {
   if (attempt(life.incarnation, ring)) return {};
   return write("attempt", fmt::format("{} {} {}", life.incarnation, ring, life.number));
+}
+
+std::uint64_t Instance::question() const {
+  return leading_number<std::uint64_t>(read("question").value_or(""));
+}
+
+Result<void> Instance::set_question(std::uint64_t question) {
+  return write("question", question != 0 ? std::optional(std::to_string(question)) : std::nullopt);
 }
 
 DiskFacts Instance::DiskTest::at(Time now) const {
@@ -277,6 +309,11 @@ Result<void> Instance::start(Process process) {
   if (::poll(&answer, 1, static_cast<int>(to_ms(kBeginWithin))) == 1 && runs(process)) return {};
   ::kill(child->pid, SIGKILL);
   return fail(Errc::kIo, "the agent's {} does not start", process_name(process));
+}
+
+void Instance::wake(Process process) const {
+  const AsRoot root;
+  if (const auto pid = pid_of(process)) ::kill(*pid, kWakeSignal);
 }
 
 void Instance::reap() {

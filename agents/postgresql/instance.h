@@ -11,9 +11,10 @@
 namespace systole::agents::postgresql {
 
 // These run beside PostgreSQL while the instance is active. The archiver runs while the archive has a gap to
-// close, and while there is a backlog, also after a stop.
+// close or segments to look for, and while there is a backlog, also after a stop.
 enum class Process : std::uint8_t { kKeeper, kSentry, kTester, kArchiver };
 std::optional<Process> process_started_by(std::string_view argument);
+bool rest_unless_woken(Duration time);  // Returns whether Instance::wake() has ended it.
 
 class Instance {
  public:
@@ -58,6 +59,8 @@ class Instance {
   Result<void> set_archive_error(const std::string& error) { return write("archive-error", error); }
   std::set<std::uint32_t> closed_gaps() const;  // See DataFacts::closed_gaps. A start forgets them.
   Result<void> add_closed_gap(std::uint32_t timeline);
+  std::map<Position, Position> found_segments() const;  // See DataFacts. A start forgets them too.
+  Result<void> add_found_segments(Position from, Position to);
 
   // An action holds this lock while it has ended the keeper. Nothing: another process has it.
   std::optional<Fd> lock_keeper(Duration patience) const;
@@ -66,6 +69,9 @@ class Instance {
   std::optional<Life> attempt(std::uint64_t incarnation, std::uint64_t ring) const;
   Result<void> begin_attempt(Life life, std::uint64_t ring);
   Result<void> end_attempt() { return write("attempt", std::nullopt); }
+
+  std::uint64_t question() const;  // See SentryFacts::question.
+  Result<void> set_question(std::uint64_t question);
 
   // The tester's notes.
   struct DiskTest {
@@ -88,6 +94,7 @@ class Instance {
   bool runs(Process process) const { return pid_of(process).has_value(); }
   bool is_stuck(Process process) const;
   Result<void> start(Process process);
+  void wake(Process process) const;
   void reap();  // The processes that this one has started, and that have ended.
   Result<void> end(Process process, Duration limit = Seconds(10));  // With the tools that it runs.
   // In that process. The first fails if there is another, or if the one that started it has ended.

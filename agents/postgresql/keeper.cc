@@ -4,8 +4,9 @@
 #include <sys/wait.h>
 #include <syslog.h>
 
-#include "agents/postgresql/archiver.h"
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/archiver.h"
+#include "agents/postgresql/archive/backlog.h"
+#include "agents/postgresql/environment.h"
 #include "base/os/private_log.h"
 #include "base/text.h"
 
@@ -138,6 +139,11 @@ Result<Situation> Keeper::gather() {
   blind_ = view.has_value();
   if (!view) return fail(view.error());
   view_ = std::move(*view);
+  // The sentry only polls, and a demotion waits for its answer.
+  for (const auto& [node, peer] : view_.facts.peers)
+    if (const std::uint64_t asked = peer.pulse.value_or(Pulse{}).question;
+        asked != 0 && std::exchange(question_, asked) != asked)
+      instance_.wake(Process::kSentry);
   parameters_ = instance_.parameters();
   const auto life = instance_.life(view_.incarnation);
   if (!life) return fail(life.error());
@@ -152,6 +158,7 @@ Result<Situation> Keeper::gather() {
   data_.facts.backlog = read_backlog(layout_);
   if (data_.facts.backlog.files > 0) data_.facts.backlog.error = instance_.archive_error();
   data_.facts.closed_gaps = instance_.closed_gaps();
+  data_.facts.found_segments = instance_.found_segments();
   memory_.failed |= instance_.failure().has_value();  // The sentry may have reported one.
   return Situation{parameters_.policy,
                    view_.facts,
@@ -210,6 +217,10 @@ Result<void> Keeper::tell(Report report, int score) {
     return view_.score == score_value(score) ? Result<void>() : link_.set_score(score);
   };
   const auto publish = [&]() -> Result<void> {
+    // First, because a replica may begin its copy as soon as it has the report.
+    if (const std::string wal = report.is_primary() ? link_target(layout_.data / "pg_wal") : Path();
+        wal != view_.wal_links[view_.facts.self])
+      if (auto told = link_.set_wal_link(wal); !told) return told;
     const bool is_news = !view_.published || without_figures(*view_.published) != without_figures(report);
     if (!is_news && (view_.published == report || clock_now() - published_at_ < kFiguresEvery)) return {};
     if (is_news) hurry_until_ = clock_now() + kHurryFor;
@@ -348,12 +359,13 @@ Result<void> Keeper::start_server(bool as_primary) {
           .and_then([&] { return steward_.settle(lasting_settings(layout_, parameters_)); })
           .and_then([&](const Settings&) { return reset_own_config(layout_); })
           .and_then([&] { return update_own_config(recycling()); })
-          .and_then([&](bool) {
+          .and_then([&](bool) { return read_environment(layout_, parameters_.environment); })
+          .and_then([&](const Variables& environment) {
             instance_.show_progress();
             return start_postmaster(
                 layout_,
                 as_primary ? std::vector<std::string>() : raising_options(layout_, data_.control.least),
-                clock_now() + kStartLimit);
+                environment, clock_now() + kStartLimit);
           });
   start_error_ = error_of(started);
   return instance_.set_resumes(false).and_then([&] { return started; });
@@ -391,11 +403,15 @@ void Keeper::repair(const Decision& decision, const Report& primary) {
     return peer != view_.facts.peers.end() && peer->second.report.value_or(Report{}).is_primary();
   };
   const Source source(layout_, primary, parameters_);
+  const auto copy = [&] {
+    const auto wal = place_for_wal(layout_, view_.wal_links[from]);
+    if (!wal) log("the copy keeps its WAL in the data directory: " + wal.error().message);
+    return source.copy(wal.value_or(Path()), progress);
+  };
   const auto work = [&] {
     keep_mark(true);
-    return shut_down().and_then([&] {
-      return rewinds ? source.rewind(server_.position, data_.control, progress) : source.copy(progress);
-    });
+    return shut_down().and_then(
+        [&] { return rewinds ? source.rewind(server_.position, data_.control, progress) : copy(); });
   };
   // A replica that cannot log in stays up.
   const Result<void> done = source.test_replication().and_then(work);
@@ -463,7 +479,8 @@ Result<Decision> Keeper::round() {
   if (own_process_) {
     keep_mark(false);
     test_connections(decision);
-    if (const auto kept = keep_archiver(instance_, layout_, decision.report); done && !kept) done = kept;
+    if (const auto kept = keep_archiver(instance_, layout_, view_.facts, decision.report); done && !kept)
+      done = kept;
   }
   if (!done) return fail(done.error());
   return decision;

@@ -66,7 +66,8 @@ class Keeper {
   Inspection data_;
   ServerFacts server_;
   std::optional<Report> told_;
-  std::uint64_t flushed_ = 0;  // See KeeperProgress.
+  std::uint64_t flushed_ = 0;   // See KeeperProgress.
+  std::uint64_t question_ = 0;  // The last that another node has asked.
   bool blind_ = false;
 
   // What `data_` was read for: the running postmaster, or else the time of the control file.

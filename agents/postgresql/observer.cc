@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/backlog.h"
 #include "base/text.h"
 
 namespace systole::agents::postgresql {

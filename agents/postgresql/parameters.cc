@@ -57,48 +57,53 @@ std::vector<AgentParameter> described_parameters() {
     made.reloadable = false;
     return made;
   };
-  return {one("replication", "sync", "sync, strict or async",
-              "With sync, commits wait for the replicas, and the primary goes on alone once it has recorded "
-              "that they may not be promoted. With strict, commits wait until there is a replica again. With "
-              "async, they do not wait, and a failover can lose up to max_lag."),
-          one("max_lag", "16MB", "How far an asynchronous replica may be behind",
-              "A replica that lacks more WAL than this is not promoted. Only with replication=async."),
-          one("replica_timeout", "5s", "How long commits wait for a replica",
-              "The primary goes on without a replica that confirms nothing for this long."),
-          one("disk_timeout", "60s", "How long the primary's disk may hang",
-              "After this time a replica that is in sync takes over, and the primary's node is fenced if "
-              "PostgreSQL cannot be stopped. The time counts only while that replica's own disk works. At "
-              "least 20s."),
-          one("wal_limit", "", "WAL that is kept for an absent replica",
-              "A size such as 20GB. A replica that needs more gets a new copy. Default: a tenth of the file "
-              "system."),
-          one("replication_user", "replicator", "Role with which replicas log in",
-              "It needs REPLICATION, and access to the database postgres. Its password belongs in the "
-              "owner's .pgpass."),
-          one("replication_hosts", "", "This node's addresses for the replicas",
-              "Separated by commas or blanks. Give each node its own with a rule. Default: its addresses in "
-              "corosync.conf."),
-          one("replication_sslmode", "", "How replicas use TLS",
-              "libpq's sslmode, such as verify-full. For that, the primary's certificate must name its "
-              "replication_hosts. Default: prefer."),
-          one("replication_sslrootcert", "", "Certificates of the authorities that replicas trust",
-              "A file that the owner can read. Default: .postgresql/root.crt in the owner's home."),
-          one("replication_sslcert", "", "Certificate with which this node logs in",
-              "Default: .postgresql/postgresql.crt in the owner's home."),
-          one("replication_sslkey", "", "Key of that certificate",
-              "Default: .postgresql/postgresql.key in the owner's home."),
-          fixed("data_directory", "", "Data directory",
-                "Default: that of the only PostgreSQL that is set up on the node, or of the one that the "
-                "resource has run there before."),
-          fixed("config_file", "", "postgresql.conf",
-                "Default: the one in /etc/postgresql on Debian, or else in the data directory."),
-          fixed("bin_directory", "", "Directory of PostgreSQL's programs",
-                "Default: those that belong to the data directory."),
-          fixed("log_file", "", "Where the server's output goes",
-                "Default: the usual file in /var/log/postgresql on Debian, or else the data directory's name "
-                "with .log added."),
-          fixed("user", "postgres", "Owner of the database",
-                "It must be able to log in as a superuser of the same name through the socket.")};
+  return {
+      one("replication", "sync", "sync, strict or async",
+          "With sync, commits wait for the replicas, and the primary goes on alone once it has recorded "
+          "that they may not be promoted. With strict, commits wait until there is a replica again. With "
+          "async, they do not wait, and a failover can lose up to max_lag."),
+      one("max_lag", "16MB", "How far an asynchronous replica may be behind",
+          "A replica that lacks more WAL than this is not promoted. Only with replication=async."),
+      one("replica_timeout", "5s", "How long commits wait for a replica",
+          "The primary goes on without a replica that confirms nothing for this long."),
+      one("disk_timeout", "60s", "How long the primary's disk may hang",
+          "After this time a replica that is in sync takes over, and the primary's node is fenced if "
+          "PostgreSQL cannot be stopped. The time counts only while that replica's own disk works. At "
+          "least 20s."),
+      one("wal_limit", "", "WAL that is kept for an absent replica",
+          "A size such as 20GB. A replica that needs more gets a new copy. Default: a tenth of the file "
+          "system."),
+      one("replication_user", "replicator", "Role with which replicas log in",
+          "It needs REPLICATION, and access to the database postgres. Its password belongs in the "
+          "owner's .pgpass."),
+      one("replication_hosts", "", "This node's addresses for the replicas",
+          "Separated by commas or blanks. Give each node its own with a rule. Default: its addresses in "
+          "corosync.conf."),
+      one("replication_sslmode", "", "How replicas use TLS",
+          "libpq's sslmode, such as verify-full. For that, the primary's certificate must name its "
+          "replication_hosts. Default: prefer."),
+      one("replication_sslrootcert", "", "Certificates of the authorities that replicas trust",
+          "A file that the owner can read. Default: .postgresql/root.crt in the owner's home."),
+      one("replication_sslcert", "", "Certificate with which this node logs in",
+          "Default: .postgresql/postgresql.crt in the owner's home."),
+      one("replication_sslkey", "", "Key of that certificate",
+          "Default: .postgresql/postgresql.key in the owner's home."),
+      fixed("data_directory", "", "Data directory",
+            "Default: that of the only PostgreSQL that is set up on the node, or of the one that the "
+            "resource has run there before."),
+      fixed("config_file", "", "postgresql.conf",
+            "Default: the one in /etc/postgresql on Debian, or else in the data directory."),
+      fixed("bin_directory", "", "Directory of PostgreSQL's programs",
+            "Default: those that belong to the data directory."),
+      fixed("log_file", "", "Where the server's output goes",
+            "Default: the usual file in /var/log/postgresql on Debian, or else the data directory's name "
+            "with .log added."),
+      fixed(
+          "environment", "", "Environment variables",
+          "A list of NAME=VALUE, quoted as in a shell, for the server and the commands of its archive. They "
+          "take precedence over those of Debian's file environment."),
+      fixed("user", "postgres", "Owner of the database",
+            "It must be able to log in as a superuser of the same name through the socket.")};
 }
 
 Result<Parameters> read_parameters() {
@@ -134,15 +139,18 @@ Result<Parameters> read_parameters() {
   const auto tls = tls_parameters();
   if (!tls) return fail(tls.error());
   read.tls = *tls;
+  const auto environment = given_variables();
+  if (!environment) return fail(environment.error());
+  read.environment = *environment;
   read.policy = {*named, *max_lag, *timeout, *disk_timeout};
   read.wal_limit = *wal_limit;
   return read;
 }
 
-std::string reloadable_values() {
+std::string changeable_values() {
   std::string text;
   for (const AgentParameter& each : described_parameters())
-    if (const std::string name(each.text.name); each.reloadable)
+    if (const std::string name(each.text.name); each.reloadable || name == "environment")
       text += fmt::format("{}={}\n", name, parameter(name.c_str()));
   return text;
 }

@@ -7,6 +7,7 @@
 
 #include "agents/agent.h"
 #include "agents/postgresql/decision/decision.h"
+#include "agents/variables/variables.h"
 
 namespace systole::agents::postgresql {
 
@@ -16,12 +17,13 @@ struct Parameters {
   std::vector<std::string> hosts;          // Empty: the node's addresses in corosync.conf.
   std::uint64_t wal_limit = 0;             // 0: a tenth of the file system.
   std::map<std::string, std::string> tls;  // By libpq's names.
+  Variables environment;
 };
 Result<Parameters> read_parameters();  // kInvalidArgument
 std::vector<AgentParameter> described_parameters();
 
-// The agent's processes outlive a reload, so they take these values from a file.
-std::string reloadable_values();
+// The agent's processes outlive a reload, and its archiver a restart, so they take these values from a file.
+std::string changeable_values();
 void use_values(std::string_view text);  // From now on, read_parameters() gives them.
 
 }  // namespace systole::agents::postgresql

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "agents/postgresql/archive/orphan.h"
 #include "agents/postgresql/config_files.h"
 #include "agents/postgresql/data_directory.h"
 #include "agents/postgresql/own_settings.h"
@@ -72,7 +73,13 @@ std::vector<pid_t> processes_titled(const Layout& layout, std::string_view word)
   return found;
 }
 
-Path orphan_note() { return Path(own_config()).replace_extension(".archiving"); }
+// The archiver's title ends in "archiving NAME".
+std::string file_in_title(pid_t archiver) {
+  const auto words = command_of(archiver, {" \0", 2});
+  const bool names_one =
+      words.size() > 2 && words[words.size() - 2] == "archiving" && wal_file(words.back(), 1);
+  return names_one ? words.back() : "";
+}
 
 // A shutdown would wait until all WAL is archived. After SIGTERM the archiver begins no further file. If its
 // command is slow, only the archiver is killed, so that the command leaves no partial file in the archive.
@@ -95,11 +102,8 @@ bool ends_in_order(const Layout& layout, pid_t pid, Duration patience) {
     if (!processes_titled(layout, "walsender").empty() ||
         !read_control(layout, layout.data).value_or(Control{}).clean)
       continue;
-    for (const pid_t archiver : processes_titled(layout, "archiver")) {
-      const AsRoot root;
-      (void)write_text(orphan_note(), std::to_string(archiver));  // Without it, a file is archived twice.
-      ::kill(archiver, SIGKILL);
-    }
+    for (const pid_t archiver : processes_titled(layout, "archiver"))
+      kill_archiver(layout, archiver, has_library ? "" : file_in_title(archiver));
   }
   return true;
 }
@@ -133,13 +137,16 @@ std::optional<Postmaster> find_postmaster(const Layout& layout) {
   return Postmaster{*pid, lines[3], lines[4], lines[7] == "ready", !lines[7].empty()};
 }
 
-Result<void> start_postmaster(const Layout& layout, const std::vector<std::string>& options, Time deadline) {
+Result<void> start_postmaster(const Layout& layout, const std::vector<std::string>& options,
+                              const Variables& environment, Time deadline) {
   if (auto ended = stop_postmaster(layout, {}); !ended) return ended;
   if (auto erased = erase(layout.data / "postmaster.pid"); !erased) return erased;
   if (!is_there("/run/postgresql")) make_socket_directory(layout);
   std::vector<std::string> words = layout.server(own_config());
   words.insert(words.end(), options.begin(), options.end());
-  const auto child = Child::start(layout.owner, {words, layout.log, layout.data});
+  const auto child =
+      Child::start(layout.owner,
+                   {.words = words, .log = layout.log, .directory = layout.data, .environment = environment});
   if (!child) return fail(child.error());
   while (!(*child)->exit_code()) {
     if (const auto found = find_postmaster(layout); found && (found->listening || clock_now() > deadline))
@@ -175,15 +182,6 @@ bool has_options(const Layout& layout, const Postmaster& postmaster) {
 bool has_own_config(const Postmaster& postmaster) {
   return std::ranges::count(command_of(postmaster.pid, {"\0", 1}), "config_file=" + own_config().string()) >
          0;
-}
-
-// Each process of the server leads a process group.
-bool archive_command_goes_on() {
-  const AsRoot root;
-  const auto group = leading_number<pid_t>(read_text(orphan_note()).value_or(""));
-  if (group > 1 && ::kill(-group, 0) == 0) return true;
-  (void)erase(orphan_note());
-  return false;
 }
 
 Result<void> promote_postmaster(const Layout& layout) {

@@ -24,14 +24,14 @@ struct Postmaster {
 // Nothing unless it runs. After a reboot, postmaster.pid may name any process.
 std::optional<Postmaster> find_postmaster(const Layout& layout);
 // Returns once it listens. The error has the end of its log.
-Result<void> start_postmaster(const Layout& layout, const std::vector<std::string>& options, Time deadline);
+Result<void> start_postmaster(const Layout& layout, const std::vector<std::string>& options,
+                              const Variables& environment, Time deadline);
 bool has_options(const Layout& layout, const Postmaster& postmaster);  // It was started with some.
 bool has_own_config(const Postmaster& postmaster);                     // The agent has started it.
 Result<void> promote_postmaster(const Layout& layout);                 // It does not wait.
 // In order until `patience` has passed, and then by force. Also ends what a killed postmaster has left. It
 // does not wait for the archiver.
 Result<void> stop_postmaster(const Layout& layout, Duration patience);
-bool archive_command_goes_on();  // One that PostgreSQL had begun before it was stopped.
 void reload(const Postmaster& postmaster);
 
 // What can be seen of a server that takes no connections yet.

@@ -7,8 +7,9 @@
 #include <algorithm>
 #include <cstring>
 
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/backlog.h"
 #include "agents/postgresql/child.h"
+#include "agents/postgresql/environment.h"
 #include "agents/postgresql/own_settings.h"
 #include "base/text.h"
 
@@ -64,8 +65,9 @@ bool read_progress(std::string_view line, std::uint64_t& done, std::uint64_t& to
   return true;
 }
 
-Result<void> run_long(const Owner& owner, std::vector<std::string> words, const Source::Progress& progress) {
-  const auto child = Child::start(owner, {std::move(words)});
+Result<void> run_long(const Owner& owner, std::vector<std::string> words, const Variables& environment,
+                      const Source::Progress& progress) {
+  const auto child = Child::start(owner, {.words = std::move(words), .environment = environment});
   if (!child) return fail(child.error());
   std::vector<std::string> said;
   std::uint64_t done = 0, total = 0;
@@ -114,11 +116,6 @@ Result<void> take_step(const std::vector<std::string>& step) {
   create_symlink(Path(step[1]), name, error);
   if (error) return fail(Errc::kIo, "cannot make the link {}: {}", name.string(), error.message());
   return sync_to_disk(name.parent_path());
-}
-
-Path link_target(const Path& link) {
-  std::error_code error;
-  return is_symlink(link, error) ? canonical(link, error) : Path();
 }
 
 // Whether the copy may put aside what a tablespace's directory has of this major version.
@@ -206,6 +203,7 @@ Result<void> exchange_for(const Layout& layout, const Path& fresh, const Path& w
   const Path kept = beside(layout.data, suffix);
   std::error_code error;
   remove(layout.data, error);  // Only if it is empty.
+  if (!wal.empty() && !is_there(layout.data)) remove(wal, error);
   Exchange exchange;
   if (is_there(layout.data)) exchange.move(layout.data, kept);
 
@@ -224,8 +222,10 @@ Result<void> exchange_for(const Layout& layout, const Path& fresh, const Path& w
     }
   }
   if (!wal.empty()) {
-    exchange.move(wal, beside(wal, suffix));
-    exchange.link(beside(wal, suffix), kept / "pg_wal");
+    if (is_there(wal)) {
+      exchange.move(wal, beside(wal, suffix));
+      exchange.link(beside(wal, suffix), kept / "pg_wal");
+    }
     exchange.move(beside(wal, kFresh), wal);
     exchange.link(wal, fresh / "pg_wal");
   }
@@ -234,6 +234,25 @@ Result<void> exchange_for(const Layout& layout, const Path& fresh, const Path& w
 }
 
 }  // namespace
+
+Result<Path> place_for_wal(const Layout& layout, const Path& primarys) {
+  const bool is_elsewhere =
+      primarys.is_absolute() && !primarys.string().starts_with(layout.data.string() + "/");
+  if (is_there(layout.data / "pg_wal") || !is_elsewhere) return link_target(layout.data / "pg_wal");
+  if (::eaccess(primarys.parent_path().c_str(), W_OK) != 0)
+    return fail(Errc::kDenied,
+                "the primary's pg_wal is a link to {}, but the database's owner cannot write to {} here",
+                primarys.string(), primarys.parent_path().string());
+  // A directory with files may belong to a data directory that a person has moved aside.
+  const auto is_free = [](const Path& path) {
+    std::error_code error;
+    return !is_there(path) ||
+           (is_directory(symlink_status(path, error)) && is_empty(path, error) && !is_mount_point(path));
+  };
+  Path place = primarys;
+  for (unsigned number = 2; !is_free(place); ++number) place = beside(primarys, fmt::format("-{}", number));
+  return place;
+}
 
 Result<void> finish_exchange(const Layout& layout) {
   const auto steps = read_text(Exchange::file(layout));
@@ -253,7 +272,9 @@ Source::Source(const Layout& layout, const Report& primary, const Parameters& pa
       connection_(fmt::format("host={} port={} user={} connect_timeout=2 keepalives_idle=5 "
                               "keepalives_interval=2 keepalives_count=5",
                               connection_value(fmt::to_string(fmt::join(primary.hosts, ","))), primary.port,
-                              connection_value(parameters.replication_user))) {
+                              connection_value(parameters.replication_user))),
+      // An error in the file is named by the next start.
+      environment_(read_environment(layout, parameters.environment).value_or(parameters.environment)) {
   for (const auto& [name, value] : parameters.tls)
     connection_ += fmt::format(" {}={}", name, connection_value(value));
 }
@@ -270,7 +291,7 @@ std::string Source::for_streaming(const std::string& name) const {
 Result<std::vector<std::string>> Source::ask(const char* database, const char* statement) const {
   return run_tool(layout_.owner,
                   {layout_.tool("psql"), "-XAtqw", "-d", connection_ + " " + database, "-c", statement},
-                  kLoginLimit);
+                  kLoginLimit, environment_);
 }
 
 Result<void> Source::test_replication() const {
@@ -293,8 +314,8 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
   std::vector<std::string> words = {
       layout_.tool("pg_rewind"),        "--target-pgdata",      layout_.data, "--source-server",
       connection_ + " dbname=postgres", "--no-ensure-shutdown", "--progress", "--dry-run"};
-  if (const auto tried =
-          run_long(layout_.owner, words, [&](std::uint64_t, std::uint64_t) { return progress(0, 0); });
+  if (const auto tried = run_long(layout_.owner, words, environment_,
+                                  [&](std::uint64_t, std::uint64_t) { return progress(0, 0); });
       !tried)
     return tried.error().code != Errc::kCancelled && test_replication()
                ? fail(Errc::kUnsupported, "{}", tried.error().message)
@@ -319,7 +340,7 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
     progress(done, total);
     return true;  // To give up would damage the directory, and the primary may still answer.
   };
-  return run_long(layout_.owner, words, goes_on)
+  return run_long(layout_.owner, words, environment_, goes_on)
       .and_then([&] { return erase_brought(layout_, places); })
       .and_then([&] { return copy_own_files(kept, layout_.data); })
       .and_then([&] { return put_back_common_wal(layout_); })
@@ -327,12 +348,12 @@ Result<void> Source::rewind(Position end, const Control& control, const Progress
       .and_then([&] { return unmark_rewinding(layout_); });
 }
 
-Result<void> Source::copy(const Progress& progress) const {
+Result<void> Source::copy(const Path& wal, const Progress& progress) const {
   // If a person has just emptied it, a power loss must not bring back a part, which would count as other
   // files.
   if (auto synced = sync_to_disk(is_there(layout_.data) ? layout_.data : layout_.data.parent_path()); !synced)
     return synced;
-  const Path fresh = beside(layout_.data, kFresh), wal = link_target(layout_.data / "pg_wal");
+  const Path fresh = beside(layout_.data, kFresh);
   std::vector<std::string> words = {
       layout_.tool("pg_basebackup"), "--pgdata",      fresh,           "--dbname",  connection_,
       "--checkpoint=fast",           "--no-password", "--no-manifest", "--progress"};
@@ -374,7 +395,7 @@ Result<void> Source::copy(const Progress& progress) const {
   };
   const Path own_files = unfinished_rewind(layout_).value_or(layout_.data);
   auto copied = clear()
-                    .and_then([&] { return run_long(layout_.owner, words, has_room); })
+                    .and_then([&] { return run_long(layout_.owner, words, environment_, has_room); })
                     .and_then([&] { return read_control(layout_, fresh); })
                     .and_then(is_ours)
                     .and_then([&] { return copy_own_files(own_files, fresh); })

@@ -24,8 +24,9 @@ class Sentry {
       const std::string error = done ? "" : done.error().message;
       if (std::exchange(last_error, error) != error && !error.empty()) log(error);
       // The primary's commits wait until a replica has answered its request to leave.
-      pause_for(instance_.disk().is_late() && instance_.role() == Instance::Role::kReplica ? kAlertPause
-                                                                                           : kCalmPause);
+      rest_unless_woken(instance_.disk().is_late() && instance_.role() == Instance::Role::kReplica
+                            ? kAlertPause
+                            : kCalmPause);
     }
   }
 
@@ -54,8 +55,12 @@ class Sentry {
         .disk = instance_.disk()};
     const bool in_trouble =
         situation.promoted && (situation.disk.is_late() || is_sick(situation.disk.state()));
-    const SentryDecision decision =
-        decide(situation, {instance_.progress(), in_trouble ? link_.successor() : Successor(), own}, memory_);
+    const std::uint64_t heard = memory_.heard;
+    const SentryDecision decision = decide(
+        situation,
+        {instance_.progress(), in_trouble ? link_.successor() : Successor(), own, instance_.question()},
+        memory_);
+    if (memory_.heard != heard && memory_.heard != 0) instance_.wake(Process::kTester);
     // The life ends before the pulse says so, and the cluster hears of a failure before the score falls.
     return (decision.end_life ? instance_.end_life() : Result<void>())
         .and_then([&] { return decision.failure ? resign(*decision.failure, *view) : Result<void>(); })

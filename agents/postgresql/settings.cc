@@ -2,14 +2,13 @@
 
 #include <fcntl.h>
 #include <glob.h>
-#include <mntent.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 
 #include "agents/postgresql/child.h"
 #include "agents/postgresql/config_files.h"
 #include "agents/postgresql/data_directory.h"
+#include "agents/postgresql/environment.h"
 #include "agents/postgresql/own_settings.h"
 #include "base/text.h"
 #include "cib/reading/resources.h"
@@ -115,20 +114,6 @@ Result<Layout> choose_layout(const Layout& given) {
     return fail(layout.config.empty() ? Errc::kNotFound : Errc::kInvalidConfig,
                 "no data directory of PostgreSQL was found; set the parameter data_directory");
   return layout;
-}
-
-// A directory of the same file system can be mounted too, which only the table of mounts tells on every
-// kernel.
-bool is_mount_point(const Path& path) {
-  struct stat own{}, parent{};
-  if (::stat(path.c_str(), &own) != 0 || ::stat(path.parent_path().c_str(), &parent) != 0) return false;
-  if (own.st_dev != parent.st_dev) return true;
-  std::error_code ignored;
-  const Path real = std::filesystem::canonical(path, ignored);
-  const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/proc/self/mounts", "re"), ::endmntent);
-  while (const mntent* mount = table ? ::getmntent(table.get()) : nullptr)
-    if (real == mount->mnt_dir) return true;
-  return false;
 }
 
 Result<void> check_replaceable(const Path& data) {
@@ -269,6 +254,7 @@ Result<void> check_installation(const Layout& layout, std::size_t nodes, Time de
     if (::eaccess(layout.tool(name).c_str(), X_OK) != 0)
       return fail(Errc::kNotFound, "{} is not installed", layout.tool(name));
   if (auto directory = check_directory(layout.data); !directory) return directory;
+  if (const auto environment = read_environment(layout); !environment) return fail(environment.error());
   if (const auto version = read_text(layout.data / "PG_VERSION");
       version && leading_number<unsigned>(*version) < kOldestVersion)
     return fail(Errc::kInvalidConfig, "{} is of PostgreSQL {}, and the agent needs {} or later",

@@ -1,7 +1,7 @@
 #include "agents/postgresql/stopped.h"
 
-#include "agents/postgresql/archiver.h"
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/archiver.h"
+#include "agents/postgresql/archive/backlog.h"
 #include "agents/postgresql/postmaster.h"
 
 namespace systole::agents::postgresql {

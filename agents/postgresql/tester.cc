@@ -30,7 +30,9 @@ void test_disk_of(const Path& directory, Instance::DiskTest& test) {
 }  // namespace
 
 void run_tester(Instance& instance, const Layout& layout) {
-  for (Instance::DiskTest noted; instance.role() != Instance::Role::kStopped; pause_for(Seconds(1))) {
+  bool is_asked = false;  // By the sentry, which waits for the result.
+  for (Instance::DiskTest noted; instance.role() != Instance::Role::kStopped;
+       is_asked = rest_unless_woken(Seconds(1))) {
     Instance::DiskTest found{.result = Disk::kWrites};
     noted.began = clock_now();
     const auto test = [&](const Path& directory) {
@@ -44,6 +46,7 @@ void run_tester(Instance& instance, const Layout& layout) {
     if (found.result == Disk::kWrites) found.proven = noted.began;
     noted = found;
     if (!instance.note(noted)) return;
+    if (is_asked) instance.wake(Process::kSentry);
   }
 }
 

@@ -7,7 +7,7 @@
 #include <cstring>
 #include <map>
 
-#include "balancer/config/values.h"
+#include "agents/variables/variables.h"
 #include "base/os/process/child.h"
 #include "base/text.h"
 #include "cib/document/values.h"
@@ -15,35 +15,7 @@
 namespace systole::agents::process {
 namespace {
 
-using Variables = std::map<std::string, std::string>;
-
 constexpr const char* kUsualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-Result<std::vector<std::string>> words_of(const char* name) {
-  try {
-    return balancer::command_words(parameter(name));
-  } catch (const balancer::Refusal&) {
-    return fail(Errc::kInvalidArgument, "the parameter {} lacks a closing quote", name);
-  }
-}
-
-// The value may be secret, so the message does not quote it.
-Result<Variables> given_variables() {
-  const auto words = words_of("environment");
-  if (!words) return fail(words.error());
-  Variables variables;
-  std::size_t number = 0;
-  for (const std::string& word : *words) {
-    ++number;
-    const std::size_t equals = word.find('=');
-    if (equals == 0 || equals == std::string::npos)
-      return fail(Errc::kInvalidArgument,
-                  "word {} of the parameter environment is not NAME=VALUE; quote a value that has blanks",
-                  number);
-    variables[word.substr(0, equals)] = word.substr(equals + 1);
-  }
-  return variables;
-}
 
 bool can_be_executed(const std::string& path) {
   struct stat file{};
@@ -116,7 +88,7 @@ Result<Program> read_settings() {
   auto allowance = read_allowance();
   if (!allowance) return fail(allowance.error());
   program.allowance = std::move(*allowance);
-  auto arguments = words_of("arguments");
+  auto arguments = parameter_words("arguments");
   if (!arguments) return fail(arguments.error());
   program.words = std::move(*arguments);
   program.words.insert(program.words.begin(), command);

@@ -4,9 +4,10 @@ import os
 import re
 
 from lab.harness import expect, main
-from lab.postgresql.archiver import FOLDER, Archiver
+from lab.postgresql.archiver import FOLDER, TOP, Archiver
 from lab.postgresql.archiving import FAIL, HANG, up
-from lab.postgresql.faults import Fault
+from lab.postgresql.faults import Fault, is_keeper
+from lab.postgresql.installation import LOGS
 
 
 def planned_changes(suite):
@@ -60,6 +61,24 @@ def planned_changes(suite):
             pair.wait_archived(owed)
             pair.expect_complete(primary)
             expect(not any(map(pair.kept, pair.site.nodes)) and "Failed" not in pair.site.state(), pair.state())
+
+
+def slow_last_command(suite):
+    """The command refuses a second time, and there is no restore_command."""
+    with up() as pair:
+        for node in pair.site.nodes:
+            pair.override(node, f"archive_command = 'sh {TOP}/gate && test ! -f {TOP}/wal/%f && cp %p {TOP}/wal/%f'")
+        pair.begin()
+        for node, outcome, ending in (("n1", "succeeds", "true"), ("n2", "fails", FAIL)):
+            with suite.step(f"a command that {outcome} only after the switchover leaves a complete archive, and health passes"):
+                pair.hinder(node, f"touch {TOP}/begun.{node}; {HANG}; {ending}")
+                owed = pair.fill_segments(node, 2)
+                pair.wait(lambda: os.path.exists(pair.lab.shared(f"{FOLDER}/begun.{node}")), "the command")
+                pair.switch_over(pair.other(node))
+                expect(not owed & pair.backups.archived(), "the command has not waited")
+                pair.backups.mend()
+                pair.wait_archived(owed)
+                pair.expect_complete(pair.other(node))
 
 
 def repairs(suite):
@@ -147,6 +166,84 @@ def holes(suite):
             pair.wait_finding(primary, "archive", "base backup", "db-dismiss-holes")
 
 
+def holes_that_are_none(suite):
+    with up() as pair:
+        site = pair.site
+        for node in site.nodes:
+            pair.set_in_file(node, f"restore_command = '{Archiver.PLAIN.restore_command(pair.data)}'", reload=False)
+        pair.begin()
+
+        def stop_keeper(node):
+            """The cluster hears no more of what that primary archives."""
+            pair.shell(node, f"kill -STOP {pair.process(node, is_keeper)}")
+
+        with suite.step("a lost primary had archived more than it had told, and the finding ends without that node"):
+            stop_keeper("n1")
+            pair.wait_archived(pair.fill_segments("n1", 3))
+            pair.write("n1")
+            site.power_off("n1")
+            pair.wait_primary("n2")
+            expect("n1:" in pair.shell("n2", f"grep promoting {LOGS}/keeper.log").split("debts=")[-1], "there was no debt")
+            pair.wait_report("n2", "state", "primary")
+            pair.expect_complete_alone("n2")
+            site.power_on("n1")
+            pair.wait_whole("n2")
+        with suite.step("of an emptied primary's segments, health names those from the first that is not whole in the archive"):
+            stop_keeper("n2")
+            segments = sorted(pair.fill_segments("n2", 4))
+            pair.write("n2")
+            pair.wait_archived(set(segments))
+            cut = f"{TOP}/wal/{segments[2]}"
+            pair.shell("n2", f"cp -p {cut} {TOP}/whole; truncate -s 8192 {cut}")
+            site.power_off("n2")
+            pair.faults.empty("n2")
+            pair.wait_primary("n1")
+            site.power_on("n2")
+            pair.wait_whole("n1")
+            pair.wait_finding("n1", f"has a hole: {segments[2]} to {segments[3]}")
+        with suite.step("when the archive has them all, health passes without a dismissal"):
+            pair.shell("n1", f"mv {TOP}/whole {cut}")
+            pair.expect_complete("n1")
+
+
+def without_archive_mode(suite):
+    with up() as pair:
+        def restart(mode):
+            for node in pair.site.nodes:
+                pair.override(node, f"archive_mode = {mode}")
+            pair.shell("n1", "crm -w resource restart db-clone")
+            pair.wait_whole("n1")
+
+        def dismiss():
+            pair.backup = pair.backups.take("n1")
+            pair.shell("n1", "crm node status-attr n1 set db-dismiss-holes true")
+            pair.expect_complete("n1")
+
+        pair.override("n2", "archive_mode = off")
+        pair.begin()
+        with suite.step("a primary without archive_mode leaves a hole, which health still names when the setting is corrected"):
+            pair.switch_over("n2")
+            gone = pair.fill_segments("n2", 3)
+            pair.write("n2")
+            pair.switch_over("n1")
+            restart("on")
+            pair.wait(lambda: "archive_mode on for" not in pair.findings("n1", "wrong"), "equal settings")
+            finding = pair.wait_finding("n1", "has a hole", "n2 (without archive_mode)", "db-dismiss-holes")
+            expect(re.findall("[0-9A-F]{24}", finding)[:2] == [min(gone), max(gone)], f"{sorted(gone)} are missing: {finding}")
+            expect(not gone & pair.backups.archived(), "the hole is none")
+            dismiss()
+        with suite.step("health passes while no node archives"):
+            timeline = pair.timeline("n1")
+            restart("off")
+            gone = pair.fill_segments("n1", 3)
+            pair.wait_healthy()
+        with suite.step("it names the hole when archiving goes on, although the timeline is the same"):
+            restart("on")
+            expect(pair.timeline("n1") == timeline, "the restart has begun a timeline")
+            pair.wait_finding("n1", "has a hole", f"{min(gone)} and later segments", "n1 (without archive_mode)")
+            dismiss()
+
+
 def with_pgbackrest(suite, asynchronous=False):
     with up(Archiver.PGBACKREST) as pair:
         if asynchronous:  # It needs a spool of its own, because each restore test empties the common one.
@@ -188,5 +285,6 @@ def without_root(suite):
 
 
 if __name__ == "__main__":
-    SCENARIOS = (planned_changes, repairs, holes, with_pgbackrest, with_asynchronous_pgbackrest)
+    SCENARIOS = (planned_changes, slow_last_command, repairs, holes, holes_that_are_none, without_archive_mode,
+                 with_pgbackrest, with_asynchronous_pgbackrest)
     main("postgresql-archive", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

@@ -346,6 +346,33 @@ def directories(suite):
             expect((rows := pair.rows_in("n1", whole)) == in_kept, f"it has {rows}")
 
 
+def first_copies_of_linked_wal(suite):
+    with Pair.up(DEBIAN) as pair:
+        def copy_anew(script):
+            pair.shell("n1", "crm -w node standby n2")
+            pair.as_owner("n2", script)
+            pair.shell("n1", "crm node online n2")
+            pair.wait_whole("n1")
+            return pair.shell("n2", f"readlink -f {pair.data}/pg_wal").strip()
+
+        link_wal(pair, "n1")
+        pair.as_owner("n2", f"mkdir -p {WAL}")
+        with suite.step("a first copy has its WAL where the primary has, and nothing is kept aside"):
+            pair.begin()
+            said = pair.shell("n2", f"readlink {pair.data}/pg_wal; find {HOME} -name '*.kept-*'")
+            expect(said.split() == [WAL], said)
+        with suite.step("the WAL of a data directory that was moved aside is left alone, and the copy's is on the same disk"):
+            in_former = list(pair.acknowledged)
+            expect((place := copy_anew(f"mv {pair.data} former")) == f"{WAL}-2", place)
+            expect((rows := pair.rows_in("n2", f"{HOME}/former")) == in_former, f"it has {rows}")
+        with suite.step("a node without that disk gets its copy all the same, and its log says where the WAL is"):
+            expect((place := copy_anew(f"rm -r {pair.data} disk")) == f"{pair.data}/pg_wal", place)
+            pair.shell("n2", f"grep 'keeps its WAL in the data directory.*{HOME}/disk here' {LOGS}/keeper.log")
+        with suite.step("a copy with a linked pg_wal can take over"):
+            expect((place := copy_anew(f"rm -r {pair.data}; mkdir disk")) == WAL, place)
+            pair.switch_over("n2")
+
+
 def interrupted_exchange(suite):
     """A mount on a directory keeps it from being renamed, and so holds the exchange at that step until the power loss."""
     with Pair.up(DEBIAN, losing_disks=512) as pair:
@@ -430,5 +457,5 @@ def without_root(suite):
 
 if __name__ == "__main__":
     SCENARIOS = (settings, slow_node, restored_backups, recent_backups, archive, running_servers, asynchronous, directories,
-                 interrupted_exchange, full_disks)
+                 first_copies_of_linked_wal, interrupted_exchange, full_disks)
     main("postgresql-hardships", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

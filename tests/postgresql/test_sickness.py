@@ -179,6 +179,46 @@ def hanging_replica(suite):
             expect(ward.await_whole() == "n1", ward.state())
 
 
+def switchover_to_hanging_disk(suite):
+    with new_ward() as ward:
+        def is_being_promoted(node):
+            return any(argv[1:] == ["promote"] for argv in ward.site.processes(node).values())
+
+        def order(node, command):
+            """It takes effect at once, but ends only when every member's disk has the change."""
+            ward.shell(node, f"{command} >/dev/null 2>&1 &")
+
+        ward.begin()
+        ward.await_whole()
+        with suite.step("a move to a replica whose disk has just begun to hang ends with the same primary, and nothing fails"):
+            timeline, started = ward.timeline("n1"), ward.site.postmasters()["n1"]
+            with ward.hanging("n2"):
+                order("n1", "crm resource move db-clone n2")
+                ward.wait(lambda: ward.site.query("n1", "select pg_postmaster_start_time()") not in (None, started), "its return")
+                ward.await_writes("n1")
+                expect(ward.timeline("n1") == timeline and not is_being_promoted("n2"), ward.state())
+                order("n1", "crm resource clear db-clone")
+                ward.wait(lambda: "cli-" not in ward.shell("n1", "cibadmin -Q -o constraints"), "the end of the move")
+            expect(ward.await_whole() == "n1" and not ward.fenced() and "Failed" not in ward.site.state(), ward.state())
+        with suite.step("after a standby of the primary, that replica is promoted only when its disk is back"):
+            with ward.hanging("n2"):
+                order("n1", "crm node standby n1")
+                ward.await_complaint("n1", "n2 has a disk that hangs")
+                ward.wait(lambda: ward.site.reports("n1")["n1"].get("state", "stopped") == "stopped", "the stop on n1")
+                ward.hold(lambda: not is_being_promoted("n2"), 3, "no promotion begins on n2")
+            ward.await_writes("n2")
+            ward.shell("n2", "crm node online n1")
+            expect(ward.await_whole() == "n2" and not ward.fenced() and "Failed" not in ward.site.state(), ward.state())
+        with suite.step("a short hang only delays a switchover"):
+            with ward.hanging("n1"):
+                order("n2", "crm resource move db-clone n1")
+                ward.wait(lambda: any(argv[1:] == ["demote"] for argv in ward.site.processes("n2").values()), "the demotion")
+                time.sleep(2)
+                expect(ward.value("n2", "select pg_is_in_recovery()") == "f", "the primary has not waited for that disk")
+            ward.await_writes("n1")
+            expect(ward.await_whole() == "n1", ward.state())
+
+
 def common_stall(suite):
     with new_ward() as ward:
         ward.begin()
@@ -310,6 +350,6 @@ def without_root(suite):
 
 if __name__ == "__main__":
     SCENARIOS = (failed_disks, failed_disks_with_arbitrator, failed_disks_of_three, hanging_primary, separate_disks,
-                 hanging_replica, common_stall, no_remedy, full_disk, unconfirmed_record, failed_promotion, idle_primary,
-                 old_reports)
+                 hanging_replica, switchover_to_hanging_disk, common_stall, no_remedy, full_disk, unconfirmed_record,
+                 failed_promotion, idle_primary, old_reports)
     main("postgresql-sickness", *(SCENARIOS if os.geteuid() == 0 else (without_root,)))

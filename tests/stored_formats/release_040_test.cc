@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "admin/operations/roll/roll_proof.h"
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/backlog.h"
 #include "agents/postgresql/repair.h"
 #include "agents/process/record.h"
 #include "balancer/ipvs/ledger.h"

@@ -12,6 +12,14 @@ namespace {
 // A hole stays among the record's debts under a key that is no node's name. So nothing that its node archives
 // later can pay it.
 constexpr std::string_view kHole = "hole of ";
+// So does the debt of a time without archive_mode, whose key is the node's name with this ending.
+constexpr std::string_view kWithoutArchive = " (without archive_mode)";
+// An empty debt under this key says that some primary has had archive_mode on. The agent of release 0.4.0
+// takes it for paid.
+constexpr const char* kArchiveInUse = "archive in use";
+
+bool archives(const ServerFacts& server) { return server.archived.timeline != 0; }
+std::uint64_t start_of_segment(std::uint64_t lsn, std::uint64_t size) { return lsn - (lsn % size); }
 
 void merge(const Record::Debt& debt, const std::string& key, Record& record) {
   Record::Debt& sum = record.debts.try_emplace(key, debt).first->second;
@@ -33,9 +41,28 @@ Payment payment_of(const Report* debtor, const Record::Debt& debt) {
 // Empty if there is none. The next timeline begins with a copy of the segment in which this one has ended.
 std::string segments_of(const Record::Debt& debt, const Forks& forks, std::uint64_t size) {
   const auto fork = std::ranges::find(forks, debt.timeline, &Position::timeline);
-  const std::uint64_t end = fork == forks.end() ? 0 : fork->lsn - (fork->lsn % size);
+  const std::uint64_t end = fork == forks.end() ? 0 : start_of_segment(fork->lsn, size);
   if (end <= debt.from.lsn) return "";
   return segment_name(debt.from, size) + " to " + segment_name({debt.timeline, end - size}, size);
+}
+
+// A restart with archive_mode begins no timeline, and the record does not say where that was.
+std::string segments_without_archive(const Record::Debt& debt, const ServerFacts& server,
+                                     std::uint64_t size) {
+  if (debt.timeline != server.position.timeline) return segments_of(debt, server.forks, size);
+  if (start_of_segment(server.position.lsn, size) <= debt.from.lsn) return "";
+  return segment_name(debt.from, size) + " and later segments";
+}
+
+// The first segment that a primary does not archive, which has just begun without archive_mode.
+Position first_without_archive(const Situation& at) {
+  const ServerFacts& server = at.server;
+  const std::uint64_t size = at.data.segment_size;
+  Position first{server.position.timeline, server.forks.empty() ? size : server.forks.back().lsn};
+  // It goes on with its timeline. The agent has put all before the shutdown's checkpoint into the backlog.
+  if (at.mark.archived.timeline == first.timeline)
+    first.lsn = server.starter == ServerFacts::Starter::kAgent ? server.redo : at.mark.archived.lsn;
+  return {first.timeline, start_of_segment(first.lsn, size)};
 }
 
 const Report* primary_of(const std::string& system, const ClusterFacts& cluster, const Report& own) {
@@ -58,15 +85,30 @@ void add_debt(const Mark& mark, Record& promotion) {
   merge({mark.archived, mark.position.timeline}, mark.author, promotion);
 }
 
+void note_archive_mode(const Situation& at, Record& next) {
+  if (archives(at.server)) next.debts.try_emplace(kArchiveInUse);
+  if (archives(at.server) || !next.debts.contains(kArchiveInUse)) return;
+  const std::string key = at.cluster.self + std::string(kWithoutArchive);
+  const std::uint32_t own = at.server.position.timeline;
+  if (const auto noted = next.debts.find(key); noted == next.debts.end() || noted->second.timeline != own)
+    merge({first_without_archive(at), own}, key, next);
+}
+
 void settle_debts(const Standing& standing, Record& next, Report& report) {
   const Situation& at = standing.at;
+  for (auto& [node, debt] : next.debts)
+    if (const auto found = at.data.found_segments.find(debt.from); found != at.data.found_segments.end())
+      debt.from = found->second;
   for (const auto& [node, debt] : std::map(next.debts)) {
+    const bool is_hole = node.starts_with(kHole), had_no_archive = node.ends_with(kWithoutArchive);
+    if (node == kArchiveInUse || (had_no_archive && !is_hole && !archives(at.server))) continue;
     const bool is_own = node == at.cluster.self;
     const Payment payment = is_own || at.cluster.peers.contains(node)
                                 ? payment_of(is_own ? &report : standing.report_of(node), debt)
                                 : Payment::kImpossible;
-    const std::string segments = segments_of(debt, at.server.forks, at.data.segment_size);
-    const bool is_hole = node.starts_with(kHole);
+    const std::string segments = had_no_archive
+                                     ? segments_without_archive(debt, at.server, at.data.segment_size)
+                                     : segments_of(debt, at.server.forks, at.data.segment_size);
     if (segments.empty() || payment == Payment::kPaid ||
         (at.cluster.holes_dismissed && payment != Payment::kUnderWay)) {
       next.debts.erase(node);
@@ -82,10 +124,29 @@ void settle_debts(const Standing& standing, Record& next, Report& report) {
   }
 }
 
+std::vector<Record::Debt> debts_to_look_for(const ClusterFacts& cluster, const Report& own) {
+  std::vector<Record::Debt> debts;
+  if (own.state != State::kPrimary || !own.record) return debts;
+  const auto has_backlog = [&](const std::string& node) {
+    const auto peer = cluster.peers.find(node);
+    return (peer == cluster.peers.end() ? own : peer->second.report.value_or(Report{})).backlog.files > 0;
+  };
+  for (const auto& [node, debt] : own.record->debts)
+    if (debt.timeline < own.position.timeline &&
+        (node.starts_with(kHole) || (own.owed.contains(node) && !has_backlog(node))))
+      debts.push_back(debt);
+  return debts;
+}
+
+Position segment_at(std::uint64_t lsn, const Forks& forks, std::uint32_t timeline, std::uint64_t size) {
+  const auto fork = std::ranges::find_if(forks, [&](Position end) { return lsn + size <= end.lsn; });
+  return {fork != forks.end() ? fork->timeline : timeline, lsn};
+}
+
 void settle_gaps(const Situation& at, Record& next, Report& report) {
   const ServerFacts& server = at.server;
   const std::uint32_t own = server.position.timeline;
-  if (server.archived.timeline == 0 || (own > 1 && server.forks.empty())) return;
+  if (!archives(server) || (own > 1 && server.forks.empty())) return;
   for (std::uint32_t timeline = std::max(next.histories, 1U) + 1; timeline < own; ++timeline)
     next.gaps.insert(timeline);
   next.histories = server.history_pending ? own - 1 : own;

@@ -12,8 +12,16 @@ struct Standing;
 
 // Notes in the record of a promotion what the last primary had not archived when this copy last heard of it.
 void add_debt(const Mark& mark, Record& promotion);
+// Once a database has been archived, what a primary writes without archive_mode is a debt. It is told only
+// when a primary archives again, because a person may have given up the archive.
+void note_archive_mode(const Situation& at, Record& next);
 // Removes from `next` the debts that are paid or dismissed, and tells the others in the report.
 void settle_debts(const Standing& standing, Record& next, Report& report);
+// A debt only says what the archive may lack. The agent's archiver looks there for the segments of these,
+// which nobody is archiving. `own` is this node's report.
+std::vector<Record::Debt> debts_to_look_for(const ClusterFacts& cluster, const Report& own);
+// The segment that a recovery to `timeline` reads from `lsn` on, where a segment begins.
+Position segment_at(std::uint64_t lsn, const Forks& forks, std::uint32_t timeline, std::uint64_t size);
 // A restore asks the archive for one history file after the other, and takes the last that it gets for the
 // newest timeline. This keeps in `next`, and in the report, the numbers at which it might stop too early.
 void settle_gaps(const Situation& at, Record& next, Report& report);

@@ -90,6 +90,8 @@ struct DataFacts {
   Wal wal = {};
   Backlog backlog = {};
   std::set<std::uint32_t> closed_gaps = {};  // The agent's archiver has seen to these of Record::gaps.
+  // It has found all segments in the archive from a Record::Debt's beginning up to the given one.
+  std::map<Position, Position> found_segments = {};
 };
 // A copy that cannot be read may still be the newest, so it is reported as that of this database.
 inline constexpr const char* kUnknownSystem = "unknown";
@@ -288,7 +290,8 @@ struct Successor {
 struct SentryFacts {
   KeeperProgress progress = {};
   Successor successor = {};
-  Report report = {};  // This node's last one.
+  Report report = {};          // This node's last one.
+  std::uint64_t question = 0;  // That of a demotion which is under way. See Pulse::question.
 };
 
 // A new sentry begins without it, which only makes its limits begin anew.
@@ -315,5 +318,7 @@ struct SentryDecision {
 };
 
 SentryDecision decide(const Situation& situation, const SentryFacts& facts, SentryMemory& memory);
+// Whether a replica that could be promoted has neither answered this question nor said that its disk is sick.
+bool has_untested_successor(const ClusterFacts& cluster, std::uint64_t question);
 
 }  // namespace systole::agents::postgresql

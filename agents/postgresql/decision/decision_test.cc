@@ -533,6 +533,21 @@ TEST_F(Watching, AReplicaAnswersOnlyAfterAWriteThatBeganAfterTheQuestion) {
   EXPECT_EQ(hang(1).pulse.answer, 7U);
 }
 
+TEST_F(Watching, ADemotionWaitsForEachPromotableReplicaUntilItAnswersOrIsSick) {
+  become_primary();
+  facts_.question = 7;
+  EXPECT_EQ(hang(1).pulse.question, 7U);
+  peer().promotable = false;
+  EXPECT_FALSE(has_untested_successor(at_.cluster, 7));
+  peer().promotable = true;
+  std::optional<Pulse>& pulse = at_.cluster.peers["n1"].pulse;
+  pulse = Pulse{.disk = Disk::kWrites, .answer = 6};
+  EXPECT_TRUE(has_untested_successor(at_.cluster, 7));
+  EXPECT_FALSE(has_untested_successor(at_.cluster, 6));
+  pulse = Pulse{.disk = Disk::kHangs};
+  EXPECT_FALSE(has_untested_successor(at_.cluster, 7));
+}
+
 TEST_F(Watching, AReplicaGivesUpItsPlaceOnlyWhenThePrimaryAsks) {
   const SentryDecision stays = hang(200);
   EXPECT_TRUE(stays.withdraw && !stays.end_life && !stays.failure);

@@ -61,6 +61,7 @@ class Leader {
       watch_commits();
       note_progress();
       decision_.skip_archiving = needless_files(server_, at_.data.segment_size);
+      note_archive_mode(at_, next_);
       settle_debts(standing_, next_, report_);
       settle_gaps(at_, next_, report_);
       decision_.end_dismissal =

@@ -100,9 +100,17 @@ SentryDecision decide(const Situation& situation, const SentryFacts& facts, Sent
     memory.question = static_cast<std::uint64_t>(to_ms(situation.now.time_since_epoch()));
   else if (standing.pulse_of(facts.successor.node).answer == memory.question)
     decision.failure = reason;
-  pulse.question = memory.question;
+  pulse.question = memory.question != 0 || !situation.promoted ? memory.question : facts.question;
   decision.withdraw = decision.failure || (!situation.promoted && (decision.end_life || is_sick(pulse.disk)));
   return decision;
+}
+
+bool has_untested_successor(const ClusterFacts& cluster, std::uint64_t question) {
+  return std::ranges::any_of(cluster.peers, [&](const auto& each) {
+    const ClusterFacts::Peer& peer = each.second;
+    return peer.report && peer.report->promotable && peer.pulse && peer.pulse->disk == Disk::kWrites &&
+           peer.pulse->answer != question;
+  });
 }
 
 }  // namespace systole::agents::postgresql

@@ -169,6 +169,66 @@ TEST_F(Owing, AWipedFormerPrimaryLeavesAHoleUntilItIsDismissed) {
   EXPECT_TRUE(decision.end_dismissal && decision.report.holes.empty());
 }
 
+TEST_F(Owing, WhatIsFoundInTheArchiveIsNoLongerOwed) {
+  peer().backlog.files = 1;
+  EXPECT_TRUE(debts_to_look_for(at_.cluster, after().report).empty());
+  lose_peer(true);
+  EXPECT_EQ(debts_to_look_for(at_.cluster, after().report), (std::vector<Record::Debt>{{{3, 256}, 3}}));
+  at_.data.found_segments[{3, 256}] = segment_at(512, at_.server.forks, 4, 256);
+  const Decision narrows = after();
+  EXPECT_EQ(narrows.report.owed.at("n1"), "000000030000000000000002 to 000000030000000000000002");
+  confirm(narrows);
+  EXPECT_EQ(segment_at(768, at_.server.forks, 4, 256), (Position{4, 768}));
+  at_.data.found_segments[{3, 512}] = {4, 768};
+  EXPECT_TRUE(is_forgotten());
+}
+
+// This node is the primary on timeline 3, which has begun at 500.
+class ArchiveMode : public Deciding {
+ protected:
+  using Holes = std::map<std::string, std::string>;
+  ArchiveMode() {
+    become_primary();
+    at_.data.segment_size = 256;
+    at_.server.forks = {{1, 100}, {2, 500}};
+  }
+  // The server has started at `from`, and writes up to `to`.
+  Holes run(bool archives, std::uint64_t from, std::uint64_t to) {
+    Holes holes;
+    for (const std::uint64_t lsn : {from, to}) {
+      at_.server.redo = at_.server.position.lsn = lsn;
+      at_.server.archived = archives ? Position{at_.server.position.timeline, lsn / 256 * 256} : Position{};
+      if (const Decision decision = after(); decision.write) confirm(decision);
+      const Decision settled = after();
+      EXPECT_FALSE(settled.write);
+      holes = settled.report.holes;
+    }
+    return holes;
+  }
+};
+
+TEST_F(ArchiveMode, TheTimeBeforeTheFirstArchivingIsNoHole) {
+  EXPECT_EQ(run(false, 900, 2000), Holes{});
+  EXPECT_EQ(run(true, 2000, 3000), Holes{});
+}
+
+TEST_F(ArchiveMode, APauseIsAHoleOnceArchivingGoesOnAndCannotBeDismissedBefore) {
+  run(true, 900, 1000);
+  at_.cluster.holes_dismissed = true;
+  EXPECT_EQ(run(false, 1030, 2000), Holes{});
+  at_.cluster.holes_dismissed = false;
+  EXPECT_EQ(run(true, 2000, 3000),
+            (Holes{{"n2 (without archive_mode)", "000000030000000000000004 and later segments"}}));
+  at_.cluster.holes_dismissed = true;
+  EXPECT_EQ(run(true, 3000, 3000), Holes{});
+}
+
+TEST_F(ArchiveMode, APauseWithinOneSegmentIsNoHole) {
+  run(true, 900, 1000);
+  run(false, 1030, 1100);
+  EXPECT_EQ(run(true, 1100, 3000), Holes{});
+}
+
 TEST_F(Deciding, AReplicaDropsADismissalThatWasMeantForThePrimary) {
   at_.cluster.holes_dismissed = true;
   EXPECT_TRUE(after().end_dismissal);

@@ -26,6 +26,10 @@ class Archiving(Pair):
         self.backups.flush(self.wait(self.site.primaries, "a primary")[0])
         files.write(self.lab.shared(f"{FOLDER}/gate"), f'if [ "$(uname -n)" = {node} ]; then {script}; fi\n')
 
+    def override(self, node, line):
+        """For the next start. What set_in_file() writes comes before the archive's settings."""
+        self.lab.exec(node, "sh", "-ec", f"cat >>{self.etc}/postgresql.conf", input=line + "\n", check=True)
+
     def begin_with_trap(self):
         """The agent gets a pg_ctl with which halt_promotion() works."""
         real = self.site.installation.bin

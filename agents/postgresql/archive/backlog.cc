@@ -1,4 +1,4 @@
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/backlog.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -28,21 +28,6 @@ Result<void> make_empty_file(const Path& path) {
   return fail(Errc::kIo, "cannot make {}: {}", path.string(), std::strerror(errno));
 }
 
-// It must be on the file system of the WAL, or its files would have to be copied.
-Result<void> make_backlog_directory(const Layout& layout) {
-  const Path directory = backlog_directory(layout);
-  if (is_there(statuses_in(directory))) return {};
-  std::error_code error;
-  const Path wal = layout.data / "pg_wal";
-  const Path real = is_symlink(wal, error) ? beside(canonical(wal, error), ".unarchived") : directory;
-  if (!error) create_directories(statuses_in(real), error);
-  if (!error) permissions(real, std::filesystem::perms::owner_all, error);
-  if (!error && real != directory && !is_there(directory)) create_symlink(real, directory, error);
-  if (!error) create_directories(statuses_in(directory), error);
-  if (error) return fail(Errc::kIo, "cannot make {}: {}", directory.string(), error.message());
-  return sync_to_disk(real.parent_path()).and_then([&] { return sync_to_disk(directory.parent_path()); });
-}
-
 Result<void> copy_whole(const Path& from, const Path& to) {
   const Path partial = to.parent_path() / "copying";
   auto copied = copy_to(from, partial).and_then([&] { return move_to(partial, to); });
@@ -57,6 +42,20 @@ Result<void> add_to_backlog(const Layout& layout, const std::string& name) {
 }
 
 }  // namespace
+
+Result<void> make_backlog_directory(const Layout& layout) {
+  const Path directory = backlog_directory(layout);
+  if (is_there(statuses_in(directory))) return {};
+  std::error_code error;
+  const Path wal = layout.data / "pg_wal";
+  const Path real = is_symlink(wal, error) ? beside(canonical(wal, error), ".unarchived") : directory;
+  if (!error) create_directories(statuses_in(real), error);
+  if (!error) permissions(real, std::filesystem::perms::owner_all, error);
+  if (!error && real != directory && !is_there(directory)) create_symlink(real, directory, error);
+  if (!error) create_directories(statuses_in(directory), error);
+  if (error) return fail(Errc::kIo, "cannot make {}: {}", directory.string(), error.message());
+  return sync_to_disk(real.parent_path()).and_then([&] { return sync_to_disk(directory.parent_path()); });
+}
 
 Result<void> mark_done(const Layout& layout, const std::vector<std::string>& names) {
   const Path statuses = statuses_in(layout.data / "pg_wal");

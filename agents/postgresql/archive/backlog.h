@@ -17,6 +17,8 @@ Backlog read_backlog(const Layout& layout);  // Without the error.
 // PostgreSQL takes these files of its pg_wal for archived from now on.
 Result<void> mark_done(const Layout& layout, const std::vector<std::string>& names);
 bool has_ready_files(const Layout& layout);  // PostgreSQL has noted files that are yet to be archived.
+// It must be on the file system of the WAL, or its files would have to be copied.
+Result<void> make_backlog_directory(const Layout& layout);
 // No server may be running. PostgreSQL takes the files for archived afterwards.
 Result<void> collect_backlog(const Layout& layout, const Inspection& data, const Mark& mark);
 // The backlog no longer has all of that timeline, because this node writes more of it, or a file is lost.

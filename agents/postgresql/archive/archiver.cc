@@ -1,13 +1,18 @@
-#include "agents/postgresql/archiver.h"
+#include "agents/postgresql/archive/archiver.h"
 
 #include <syslog.h>
 
 #include <algorithm>
 
-#include "agents/postgresql/backlog.h"
+#include "agents/postgresql/archive/backlog.h"
+#include "agents/postgresql/archive/orphan.h"
+#include "agents/postgresql/child.h"
 #include "agents/postgresql/cluster_link.h"
-#include "agents/postgresql/postmaster.h"
+#include "agents/postgresql/decision/standing.h"
+#include "agents/postgresql/decision/wal_reader.h"
+#include "agents/postgresql/environment.h"
 #include "agents/postgresql/stopped.h"
+#include "base/secrets.h"
 
 namespace systole::agents::postgresql {
 namespace {
@@ -42,22 +47,25 @@ class Archiver {
       : instance_(instance), layout_(layout), link_(instance.resource()) {}
 
   void run() {
-    const Time began = clock_now();
-    while (archive_command_goes_on() && clock_now() - began < kLongestAbsence) pause_for(Milliseconds(100));
     Duration pause = kFirstPause;
     // It stays a moment after its work, because a stop may just be reporting the backlog as it was.
     for (Time worked = clock_now();
          clock_now() - worked < kLinger && clock_now() - heard_ < kLongestAbsence;) {
-      const Result<void> done = pass();
+      const Result<void> done = waits_for_orphan() ? Result<void>() : pass();
       note(done ? "" : done.error().message);
-      const bool has_gaps = close_gaps();
-      if (has_gaps || !backlog_files(layout_).empty()) worked = clock_now() + pause;
+      const bool has_gaps = close_gaps(), has_debts = look_for_debts();
+      if (has_gaps || has_debts || !backlog_files(layout_).empty()) worked = clock_now() + pause;
       pause_for(done ? Milliseconds(200) : pause);
       pause = done ? kFirstPause : std::min<Duration>(2 * pause, kLongestPause);
     }
   }
 
  private:
+  bool waits_for_orphan() {
+    orphan_since_ = held_since(archive_command_goes_on(), orphan_since_, clock_now());
+    return orphan_since_ && clock_now() - *orphan_since_ < kLongestAbsence;
+  }
+
   // A file that fails does not hold up the later ones, unless they fail too.
   Result<void> pass() {
     constexpr unsigned kMostFailures = 3;
@@ -127,6 +135,43 @@ class Archiver {
     return send(*file);
   }
 
+  // Returns whether there were any.
+  bool look_for_debts() {
+    const auto view = link_.read();
+    if (!view) return false;
+    const Report own = view->published.value_or(Report{});
+    const std::vector<Record::Debt> debts = debts_to_look_for(view->facts, own);
+    if (debts.empty() || clock_now() < debts_due_) return !debts.empty();
+    const auto control = read_control(layout_, layout_.data);
+    bool has_found = false;
+    if (control && make_backlog_directory(layout_))
+      for (const Record::Debt& debt : debts)
+        if (!instance_.found_segments().contains(debt.from))  // Otherwise the keeper has yet to record that.
+          has_found |= look_for(debt, own.position.timeline, control->segment_size);
+    heard_ = clock_now();
+    debts_due_ = clock_now() + (has_found ? kFirstPause : kLongestPause);
+    return true;
+  }
+
+  // Up to the first segment that is missing, and no longer than the other work can wait.
+  bool look_for(const Record::Debt& debt, std::uint32_t timeline, std::uint64_t size) {
+    const Forks forks = forks_of(layout_, timeline);
+    const Position first = segment_at(debt.from.lsn, forks, timeline, size);
+    const auto is_whole = [&](const Path& fetched, Position segment) {
+      std::error_code error;  // A power loss can leave a part of a file in the archive.
+      return file_size(fetched, error) == size && address_of_page(read_part(fetched, 0, 64)) == segment.lsn;
+    };
+    Position next = first;
+    for (const Time until = clock_now() + kSlow; next.timeline <= debt.timeline && clock_now() < until;
+         next = segment_at(next.lsn + size, forks, timeline, size))
+      if (!fetch(segment_name(next, size), [&](const Path& fetched) { return is_whole(fetched, next); }))
+        break;
+    if (next == first) return false;
+    log(fmt::format("the archive has the segments from {} that come before {}", segment_name(first, size),
+                    segment_name(next, size)));
+    return instance_.add_found_segments(debt.from, next).has_value();
+  }
+
   Result<std::string> setting(const char* name) const {
     Layout present = layout_;
     if (!is_there(layout_.data)) present.data = layout_.config.parent_path();
@@ -135,6 +180,7 @@ class Archiver {
 
   Result<void> archive(const std::string& name, const Origin& origin) {
     const Path file = backlog_directory(layout_) / name;
+    if (is_archived_by_orphan(file)) return {};
     if (is_overwritten(file, origin.segment_size)) {
       (void)reopen_timeline(layout_, 1);  // So that the primary names the hole.
       return fail(Errc::kCorrupt, "{} has been overwritten; remove it, and take a new base backup", name);
@@ -175,11 +221,14 @@ class Archiver {
                            const std::string& name) {
     // As under PostgreSQL, it runs in the data directory, and gets a path from there.
     const Path directory = is_there(layout_.data) ? layout_.data : "/";
+    const auto environment = read_environment(layout_, instance_.parameters().environment);
+    if (!environment) return fail(environment.error());
     const auto child = Child::start(
         layout_.owner,
         {.words = {"/bin/sh", "-c", with_file(command, path.lexically_relative(directory), name)},
          .directory = directory,
-         .own_group = true});
+         .own_group = true,
+         .environment = *environment});
     if (!child) return fail(child.error());
     (*child)->end_input();
     std::vector<std::string> said;
@@ -196,6 +245,7 @@ class Archiver {
     while (auto line = (*child)->line({})) said.push_back(std::move(*line));
     const int code = (*child)->exit_code().value_or(0);
     if (code == 0) return {};
+    for (std::string& line : said) line = without_secrets(line, *environment);
     // Some tools end with a trace of their calls.
     const auto cause = std::ranges::find_if(said, [](const std::string& line) {
       return line.find("ERROR") != std::string::npos || line.find("ASSERT") != std::string::npos;
@@ -222,7 +272,8 @@ class Archiver {
   const Layout& layout_;
   ClusterLink link_;
   Time heard_ = clock_now();  // From the daemon.
-  Time gaps_due_{};
+  std::optional<Time> orphan_since_;
+  Time gaps_due_{}, debts_due_{};
   std::map<std::uint32_t, std::string> gap_outcomes_;  // What was last logged of each.
 };
 
@@ -230,10 +281,11 @@ class Archiver {
 
 void run_archiver(Instance& instance, const Layout& layout) { Archiver(instance, layout).run(); }
 
-Result<void> keep_archiver(Instance& instance, const Layout& layout, const Report& own) {
-  if ((backlog_files(layout).empty() && gaps_to_close(own).empty()) || instance.runs(Process::kArchiver))
-    return {};
-  return instance.start(Process::kArchiver);
+Result<void> keep_archiver(Instance& instance, const Layout& layout, const ClusterFacts& cluster,
+                           const Report& own) {
+  const bool has_work = !backlog_files(layout).empty() || !gaps_to_close(own).empty() ||
+                        !debts_to_look_for(cluster, own).empty();
+  return has_work && !instance.runs(Process::kArchiver) ? instance.start(Process::kArchiver) : Result<void>();
 }
 
 }  // namespace systole::agents::postgresql
