@@ -19,4 +19,4 @@ endforeach()
 configure_file(scripts/remote ${agents_dir}/pacemaker/remote COPYONLY)
 configure_file(shims/systemctl ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/shims/systemctl COPYONLY)
 
-subdirectories(alerts fence lvs postgresql process variables vrrp)
+subdirectories(alerts fence lvs postgresql process variables routing vrrp)

@@ -5,7 +5,7 @@ Without a name it runs the default parts, which compile the code once. docs/desi
   default parts   layout models sim unit conformance differential-few system remote browser readme chaos-few sbd-few
   CI adds         fmt lint
   further parts   unit-long servers fencing lvs clients migration storage corosync web replicas differential asan-core asan
-                  tsan deadlines mutants fuzz tutorials roll upgrade portable
+                  tsan deadlines mutants fuzz tutorials roll upgrade portable routed
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
@@ -34,7 +34,7 @@ DEFAULT = ["layout", "models", "sim", "unit", "conformance", "differential-few",
 LINT = ["fmt", "lint"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
 NAMED = [*LINT, "asan-core", "unit-long", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web",
-         "replicas", "differential", "tutorials", "roll", "chaos", "postgresql", "keepalived", "sbd", "upgrade", "portable",
+         "replicas", "differential", "routed", "tutorials", "roll", "chaos", "postgresql", "keepalived", "sbd", "upgrade", "portable",
          "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -255,7 +255,7 @@ def plan_parts(parts: list[str]) -> Plan:
         job = Job("build-previous", [sys.executable, "-m", "lab.previous_release"], results.of_build, 7200, {"PYTHONPATH": "tests"})
         plan.add(job.name, [job], plan.programs())
     for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "replicas",
-                 "roll", "upgrade"):
+                 "roll", "routed", "upgrade"):
         if part in parts:
             plan.real(part, scripts_in(part), "" if part == "system" else f"{part}-", CORES + 1 if part == "system" else 1)
     if "remote" in parts:

@@ -30,14 +30,17 @@ Note address_warning(pugi::xml_node object, std::string_view text) {
           fmt::format("{}: {}", object_id(object), text)};
 }
 
-// With NAT the real servers do not have the virtual address, so they can answer it.
+// With NAT the real servers do not have the virtual address, so they can answer it. The director itself
+// avoids an address that it is told, but not the addresses of a whole network.
 bool passes_unchanged(const balancer::VirtualService& service, const Address& address) {
   const auto has_address = [](const balancer::RealServer& server) {
     const balancer::Method method = server.destination.forwarding.method;
     return method == balancer::Method::kDirect || method == balancer::Method::kTunnel;
   };
-  const auto is_marked = [&](const balancer::MarkRule& rule) { return contains(rule.destination, address); };
-  return (service.id.endpoint.address == address || std::ranges::any_of(service.mark_rules, is_marked)) &&
+  const auto is_marked = [&](const balancer::MarkRule& rule) {
+    return rule.destination.prefix < address.bits() && contains(rule.destination, address);
+  };
+  return std::ranges::any_of(service.mark_rules, is_marked) &&
          std::ranges::any_of(service.servers, has_address);
 }
 
@@ -46,9 +49,7 @@ Notes sources_of_directors(const cib::Document& document, Resolver& resolver) {
   for (const pugi::xml_node primitive : primitives_of_type(document, resolver, "IPaddr2")) {
     const auto parameters = resolver.parameters(primitive, "");
     const auto address = balancer::parse_address(parameters.get("ip"));
-    // The agent of resource-agents has a label for the same purpose.
-    const bool has_label = attr(resolver.definition(primitive), "provider") != "systole" &&
-                           cib::is_true(parameters.get("lvs_ipv6_addrlabel"));
+    const bool has_label = cib::is_true(parameters.get("lvs_ipv6_addrlabel"));
     if (address && address->family == Family::kIpv6 && parameters.get("preferred_lft").empty() && !has_label)
       sources.emplace_back(primitive, *address);
   }

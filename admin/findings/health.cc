@@ -37,6 +37,7 @@
 #include "admin/findings/ports/ports.h"
 #include "admin/findings/ports/vrrp_network.h"
 #include "admin/findings/remote_calls.h"
+#include "admin/findings/routing/routed_addresses.h"
 #include "admin/findings/services.h"
 #include "admin/findings/standby/standbys.h"
 #include "admin/findings/vrrp/faults.h"
@@ -130,6 +131,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, crm::check_mistake_findings(document, local_time(in_.now)));
   append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
+  append(findings_, routed_address_findings(document, status));
   append(findings_, bad_silence_findings(document, local_time(in_.now)));
   append(findings_, silenced_alert_findings(document, local_time(in_.now)));
   append(findings_, refusal_findings(document, in_.now));

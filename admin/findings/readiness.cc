@@ -2,6 +2,7 @@
 
 #include "admin/findings/causes/causes.h"
 #include "admin/findings/host/drbd.h"
+#include "admin/findings/routing/routed_addresses.h"
 #include "admin/findings/standby/examination.h"
 #include "admin/findings/vrrp/faults.h"
 #include "cib/reading/resources.h"
@@ -56,6 +57,7 @@ Findings objections_of(Findings health, const cib::Document& document, LocalTime
                           printable(fmt::format("{} on {} {}", database.id, copy.node, activity_text(copy))),
                           "crm status shows its progress", kReplication, database.id});
   append(health, listening_objections(document, now));
+  append(health, unknown_session_objections(document, now));
   return health;
 }
 

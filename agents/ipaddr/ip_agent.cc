@@ -12,10 +12,13 @@
 #include "agents/ipaddr/announce.h"
 #include "agents/ipaddr/netlink.h"
 #include "agents/ipaddr/packet.h"
+#include "agents/ipaddr/proxy.h"
 #include "agents/ipaddr/refresh.h"
+#include "agents/ipaddr/routed.h"
 #include "agents/ipaddr/virtual_mac.h"
 #include "agents/ipaddr/watch.h"
 #include "agents/shared_address/share_filter.h"
+#include "balancer/ipvs/address_label.h"
 #include "base/os/run_program.h"
 
 namespace systole::agents {
@@ -24,6 +27,7 @@ namespace {
 constexpr unsigned kMostAnnouncements = 1000, kMostIntervalMs = 60000, kMostConflictCheckMs = 10000;
 constexpr unsigned kMostLifetimeS = 0xfffffffeU;
 constexpr unsigned kMostRefreshS = 86400, kMostConflictWatchS = 60;
+constexpr unsigned kMostWithdrawMs = 600'000, kMostSourceLabel = 0xfffffffeU;
 
 struct Settings {
   Wish wish;
@@ -36,6 +40,9 @@ struct Settings {
   bool check_link = true;
   RefreshOptions refresh;
   std::optional<VirtualMac> virtual_mac;
+  bool routed = false;
+  unsigned withdraw_ms = 0;
+  std::optional<std::uint32_t> source_label;  // Of lvs_ipv6_addrlabel.
 };
 
 Ocf code_of(const Error& error) {
@@ -84,6 +91,20 @@ Result<VirtualMac> virtual_mac_parameters() {
   return parse_virtual_mac(parameter("virtual_mac"), parameter("virtual_nic"), nic.substr(0, nic.find(':')));
 }
 
+unsigned clone_max() { return number_parameter("CRM_meta_clone_max", 1, UINT_MAX); }
+
+// Nobody else is on the link of a routed address, so there is nobody to ask or to tell.
+void make_routed(Settings& s) {
+  s.routed = true;
+  s.wish.nic = kRoutedLink;
+  s.wish.prefix = s.wish.ip.bits();
+  s.announce.count = s.refresh.count = s.conflict_check_ms = 0;
+  // For an address that moves, the wait would only delay its start on the next node.
+  const bool anycast = clone_max() > 1 && !boolean_parameter("unique_clone_address", false);
+  s.withdraw_ms = std::min(number_parameter("withdraw_time", anycast ? 1000 : 0, kMostWithdrawMs),
+                           number_parameter("CRM_meta_timeout", UINT_MAX, UINT_MAX) / 2);
+}
+
 // Fails only if the parameters name no address. Other bad values are left to check_parameters(), so that stop
 // and monitor still find an address that is set.
 Result<Settings> settings() {
@@ -108,10 +129,12 @@ Result<Settings> settings() {
   s.refresh = {number_parameter("arp_count_refresh", 0, kMostAnnouncements),
                number_parameter("arp_refresh_interval", 0, kMostRefreshS),
                number_parameter("CRM_meta_interval", 0, UINT_MAX), s.virtual_mac.has_value()};
+  if (address->v6() && boolean_parameter("lvs_ipv6_addrlabel", false))
+    s.source_label =
+        number_parameter("lvs_ipv6_addrlabel_value", balancer::kUnusedAddressLabel, kMostSourceLabel);
+  if (boolean_parameter("routed", false)) make_routed(s);
   return s;
 }
-
-unsigned clone_max() { return number_parameter("CRM_meta_clone_max", 1, UINT_MAX); }
 
 Result<SharedAddress> shared_address(const Address& address) {
   const auto hash = parse_share_hash(parameter("clusterip_hash"));
@@ -155,6 +178,27 @@ Result<void> check_refresh(std::string_view action, const RefreshOptions& option
   return check_number_parameter("arp_refresh_interval", kMostRefreshS);
 }
 
+Result<void> check_routed(const Settings& s) {
+  if (!s.routed) {
+    if (parameter("withdraw_time").empty()) return {};
+    return fail(Errc::kInvalidArgument, "the parameter withdraw_time needs routed=true");
+  }
+  for (const char* name : {"nic", "broadcast", "virtual_mac", "virtual_nic", "arp_refresh_interval"})
+    if (!parameter(name).empty())
+      return fail(Errc::kInvalidArgument,
+                  "the parameter {} cannot be used with routed=true: such an address is alone on {}", name,
+                  kRoutedLink);
+  if (parse_prefix(parameter("cidr_netmask"), s.wish.ip.v6()).value_or(s.wish.ip.bits()) != s.wish.ip.bits())
+    return fail(Errc::kInvalidArgument,
+                "the parameter cidr_netmask must be {} with routed=true, or be left out", s.wish.ip.bits());
+  if (s.wish.ip.link_local())
+    return fail(Errc::kInvalidArgument, "{} is link-local, and cannot be routed", to_string(s.wish.ip));
+  if (unique_instance() && clone_max() > 1 && !boolean_parameter("unique_clone_address", false))
+    return fail(Errc::kInvalidArgument,
+                "the routers divide the traffic of a routed address: its clone needs globally-unique=false");
+  return {};
+}
+
 // For start and validate-all.
 Result<void> check_parameters(std::string_view action, const Settings& s) {
   if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
@@ -164,17 +208,22 @@ Result<void> check_parameters(std::string_view action, const Settings& s) {
   for (const auto& [name, most] :
        {std::pair("arp_count", kMostAnnouncements), std::pair("ARP_REPEAT", kMostAnnouncements),
         std::pair("arp_interval", kMostIntervalMs), std::pair("ARP_INTERVAL_MS", kMostIntervalMs),
-        std::pair("conflict_check", kMostConflictCheckMs),
-        std::pair("conflict_watch", kMostConflictWatchS)}) {
+        std::pair("conflict_check", kMostConflictCheckMs), std::pair("conflict_watch", kMostConflictWatchS),
+        std::pair("withdraw_time", kMostWithdrawMs)}) {
     if (auto valid = check_number_parameter(name, most); !valid) return valid;
   }
   if (s.options.preferred_lft_s) {
     if (auto valid = check_number_parameter("preferred_lft", kMostLifetimeS); !valid) return valid;
   }
-  for (const char* name : {"arp_bg", "ARP_BACKGROUND", "check_link_status", "lvs_support", "nodad",
-                           "noprefixroute", "unique_clone_address"}) {
+  if (s.source_label) {
+    if (auto valid = check_number_parameter("lvs_ipv6_addrlabel_value", kMostSourceLabel); !valid)
+      return valid;
+  }
+  for (const char* name : {"routed", "lvs_ipv6_addrlabel", "arp_bg", "ARP_BACKGROUND", "check_link_status",
+                           "lvs_support", "nodad", "noprefixroute", "unique_clone_address"}) {
     if (auto valid = check_boolean_parameter(name); !valid) return valid;
   }
+  if (auto valid = check_routed(s); !valid) return valid;
   if (auto valid = check_refresh(action, s.refresh).and_then(check_virtual_mac); !valid) return valid;
   return check_clone(s.wish.ip);
 }
@@ -242,8 +291,11 @@ void put_back_on_loopback(Netlink& netlink, const Settings& s) {
 }
 
 Result<Placement> place_here(Netlink& netlink, const Settings& s) {
-  const auto links = netlink.links();
+  auto links = netlink.links();
   if (!links) return fail(links.error());
+  // A start creates it, so it is no obstacle if it is missing.
+  if (s.routed && !std::ranges::contains(*links, s.wish.nic, &Link::name))
+    links->push_back({.name = s.wish.nic, .up = true, .carrier = true});
   const auto routes = netlink.routes(s.wish.ip.v6());
   if (!routes) return fail(routes.error());
   return place(s.wish, *links, *routes);
@@ -283,12 +335,20 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
 }
 
 // Returns the socket that asked. Closing it takes about 10 ms, so keep it until the address is announced.
-Result<std::optional<PacketSocket>> refuse_conflict(const Settings& s, const Link& link) {
+Result<std::optional<PacketSocket>> refuse_conflict(Netlink& netlink, const Settings& s, const Link& link) {
   if (s.conflict_check_ms == 0 || !link.ethernet) return std::nullopt;
   auto socket = PacketSocket::open(link, s.wish.ip.v6());
   if (!socket) return fail(socket.error());
-  const auto other = find_other_holder(*socket, s.wish.ip, link, static_cast<int>(s.conflict_check_ms),
-                                       s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt);
+  const int wait_ms = static_cast<int>(s.conflict_check_ms);
+  const auto suspect = s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt;
+  std::set<Mac> proxies;
+  auto other = find_other_holder(*socket, s.wish.ip, link, wait_ms, suspect);
+  while (other && *other && *other != suspect && is_proxy(netlink, link, s.wish.ip, **other, wait_ms)) {
+    say(fmt::format("the gateway {} answers for {}, which is no conflict", to_string(**other),
+                    to_string(s.wish.ip)));
+    proxies.insert(**other);
+    other = find_other_holder(*socket, s.wish.ip, link, wait_ms, suspect, proxies);
+  }
   if (!other) return fail(other.error());
   if (!*other) return std::optional(std::move(*socket));
   offer_obstacle(s, *other);
@@ -312,7 +372,23 @@ Result<void> keep_virtual_mac(Netlink& netlink, const Settings& s, const Holding
   return claim_virtual_mac(netlink, *s.virtual_mac, s.wish.ip, true).transform([](const Link&) {});
 }
 
+// The entry is for this link alone, so it is not the one that a director keeps for the same address.
+Result<void> set_source_label(const Settings& s, const Link& link) {
+  if (!s.source_label) return {};
+  return balancer::write_address_label(s.wish.ip, s.source_label, link.index);
+}
+
+// A label that is left behind does no harm, but a failed stop would get the node fenced.
+void remove_source_label(Netlink& netlink, const Settings& s, const Holding& held) {
+  if (!s.source_label) return;
+  const int link = held.link ? held.link->index : place_here(netlink, s).value_or(Placement()).link.index;
+  if (link == 0) return;
+  if (const auto removed = balancer::write_address_label(s.wish.ip, std::nullopt, link); !removed)
+    say(removed.error().message);
+}
+
 Result<void> set_address(Netlink& netlink, const Settings& s, const Placement& placement) {
+  if (auto labelled = set_source_label(s, placement.link); !labelled) return labelled;
   auto added = netlink.add_address(s.wish.ip, placement, s.options);
   if (!added && added.error().code != Errc::kExists)
     return fail(added.error().code, "{} could not be set on {}: {}", to_string(s.wish.ip),
@@ -337,16 +413,18 @@ Result<void> set_virtual_address(Netlink& netlink, const Settings& s, const Virt
 }
 
 Result<void> start(Netlink& netlink, const Settings& s) {
+  if (auto provided = s.routed ? provide_routed_link(netlink) : Result<void>(); !provided) return provided;
   auto held = look(netlink, s);
   if (!held) return fail(held.error());
   if (held->entry) {
     if (auto kept = keep_virtual_mac(netlink, s, *held); !kept) return kept;
+    if (auto labelled = set_source_label(s, *held->link); !labelled) return labelled;
     return announce(s.wish.ip, *held->link, s.announce);
   }
   auto placement = place_for_start(netlink, s);
   if (!placement) return fail(placement.error());
   if (auto up = await_link(netlink, s, placement->link); !up) return up;
-  const auto clear = refuse_conflict(s, placement->link);
+  const auto clear = refuse_conflict(netlink, s, placement->link);
   if (!clear) return fail(clear.error());
   if (held->on_loopback) take_off_loopback(netlink, s, *held->on_loopback);
   if (s.virtual_mac) return set_virtual_address(netlink, s, *s.virtual_mac, *placement);
@@ -356,12 +434,19 @@ Result<void> start(Netlink& netlink, const Settings& s) {
 Result<void> stop(Netlink& netlink, const Settings& s) {
   const auto held = look(netlink, s);
   if (!held) return fail(held.error());
+  const bool lingers = held->entry && s.withdraw_ms > 0;
+  if (const auto kept = lingers ? hold_unannounced(netlink, s.wish.ip) : Result<void>(); !kept)
+    say(kept.error().message + ", so packets are lost until the routers have followed");
   for (const AddressEntry& entry : held->copies) {
     auto removed = netlink.delete_address(entry);
     if (!removed && removed.error().code != Errc::kNotFound)
       return fail(removed.error().code, "{} could not be removed from {}: {}", to_string(s.wish.ip),
                   held->link->name, removed.error().message);
   }
+  if (lingers) std::this_thread::sleep_for(std::chrono::milliseconds(s.withdraw_ms));
+  if (auto dropped = s.routed ? drop_unannounced(netlink, s.wish.ip) : Result<void>(); !dropped)
+    return dropped;
+  remove_source_label(netlink, s, *held);
   if (s.lvs_support) put_back_on_loopback(netlink, s);
   forget_refresh(s.wish.ip);
   if (!s.virtual_mac) return {};

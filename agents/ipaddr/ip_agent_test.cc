@@ -15,6 +15,7 @@
 
 #include "agents/ipaddr/netlink.h"
 #include "agents/ipaddr/packet.h"
+#include "balancer/ipvs/address_label.h"
 #include "places.h"
 
 namespace systole::agents {
@@ -240,11 +241,17 @@ TEST_F(IpAgent, NamesWhatIsWrongWithItsParameters) {
   for (const char* name :
        {"arp_count", "arp_interval", "arp_bg", "ARP_REPEAT", "ARP_INTERVAL_MS", "ARP_BACKGROUND", "broadcast",
         "check_link_status", "conflict_check", "conflict_watch", "lvs_support", "nodad", "noprefixroute",
-        "preferred_lft", "unique_clone_address"})
+        "preferred_lft", "routed", "unique_clone_address", "withdraw_time"})
     refused({{"ip", kAddress}, {name, "abc"}}, 6, name);
   refused({{"ip", kAddress}, {"arp_count", "1001"}}, 6, "from 0 to 1000");
   refused({{"ip", kAddress}, {"iflabel", "much-too-long-a-label"}}, 6, "iflabel");
   refused({{"ip", "fe80::77"}}, 6, "link-local");
+  refused({{"ip", "fe80::77"}, {"routed", "true"}}, 6, "link-local");
+  refused({{"ip", kAddress}, {"routed", "true"}, {"nic", "eth0"}}, 6, "nic cannot be used");
+  refused({{"ip", kAddress}, {"routed", "true"}, {"cidr_netmask", "24"}}, 6, "must be 32");
+  refused({{"ip", kAddress}, {"withdraw_time", "100"}}, 6, "needs routed=true");
+  refused({{"ip", "fd77::100"}, {"lvs_ipv6_addrlabel", "true"}, {"lvs_ipv6_addrlabel_value", "x"}}, 6,
+          "addrlabel_value");
   refused({{"ip", kAddress}, {"network_namespace", "a/b"}}, 6, "network namespace");
   refused({{"ip", kAddress}, {"network_namespace", "nosuch"}}, 5, "network_namespace");
   refused({{"ip", kAddress}, {"network_namespace", ".."}}, 5, "network_namespace");
@@ -291,6 +298,62 @@ TEST_F(IpAgent, GivesEachInstanceOfAUniqueCloneItsOwnAddress) {
     EXPECT_FALSE(entry(third));
     EXPECT_TRUE(entry(first));
   }
+}
+
+TEST_F(IpAgent, PutsARoutedAddressOnAnInterfaceOfItsOwnAndServesItWhileItIsWithdrawn) {
+  for (const char* address : {"10.99.0.1", "fd99::1"}) {
+    environment_ = {{"ip", address}, {"routed", "true"}, {"CRM_meta_clone_max", "2"}};
+    EXPECT_EQ(run("validate-all").code, 0);
+    EXPECT_EQ(run("monitor").code, 7);
+    EXPECT_EQ(run("stop").code, 0);
+    ASSERT_EQ(run("start").code, 0);
+    EXPECT_EQ(run("monitor").code, 0);
+    EXPECT_EQ(entry(address).value().link, link("routed0").index);
+    EXPECT_EQ(entry(address).value().prefix, parse_address(address)->bits());
+    std::atomic<bool> stopped = false;
+    bool withdrawn = false;
+    std::thread observer([&] {
+      for (; !stopped; std::this_thread::sleep_for(std::chrono::milliseconds(20)))
+        if (const auto now = entry(address)) withdrawn |= now->link == link("withdrawn0").index;
+    });
+    const Ran ran = run("stop");
+    stopped = true;
+    observer.join();
+    EXPECT_EQ(ran.code, 0);
+    EXPECT_GE(ran.took.count(), 1000);
+    EXPECT_TRUE(withdrawn);
+    EXPECT_FALSE(entry(address));
+  }
+  shell("ip addr add fd99::1/127 dev withdrawn0 nodad");  // By a stop that was interrupted.
+  EXPECT_EQ(run("stop").code, 0);
+  EXPECT_FALSE(entry("fd99::1"));
+  shell("ip link delete routed0; ip link delete withdrawn0");
+}
+
+TEST_F(IpAgent, ALabelOfTheAgentOrOfADirectorKeepsAnIpv6AddressFromBeingTheSource) {
+  const auto is_source = [] { return shell("ip route get fd77::101 | grep -q 'src fd77::100 '"); };
+  const Address address = parse_address("fd77::100").value();
+  environment_["ip"] = "fd77::100";
+  ASSERT_EQ(run("start").code, 0);
+  EXPECT_TRUE(is_source());
+  EXPECT_EQ(balancer::read_address_label(address).value(), std::nullopt);
+  ASSERT_TRUE(balancer::write_address_label(address, 99));
+  EXPECT_FALSE(is_source());
+  ASSERT_EQ(run("stop").code, 0);
+
+  environment_.insert({{"lvs_ipv6_addrlabel", "true"}, {"lvs_ipv6_addrlabel_value", "77"}});
+  ASSERT_EQ(run("start").code, 0);
+  EXPECT_TRUE(shell("ip addrlabel | grep -q 'fd77::100/128 dev eth0 label 77'"));
+  ASSERT_EQ(run("stop").code, 0);
+  EXPECT_FALSE(shell("ip addrlabel | grep -q 'label 77'"));
+  EXPECT_EQ(balancer::read_address_label(address).value(), 99U) << "the director has lost its label";
+  ASSERT_TRUE(balancer::write_address_label(address, std::nullopt));
+  ASSERT_TRUE(balancer::write_address_label(address, std::nullopt));
+  EXPECT_FALSE(shell("ip addrlabel | grep -q fd77::100"));
+
+  ASSERT_EQ(run("start").code, 0);
+  EXPECT_FALSE(is_source());
+  ASSERT_EQ(run("stop").code, 0);
 }
 
 // A director's real servers have it on their loopback.

@@ -19,9 +19,17 @@ constexpr Parameter kParameters[] = {
      "IPv4 broadcast address. By default, or with +, it is computed from the prefix; - sets none."},
     {"iflabel", "string", "", "Interface label",
      "Label of an IPv4 address, shown after the interface's name."},
+    {"routed", "boolean", "false", "Address that a routing daemon announces",
+     "The address is set alone, without a network, on the dummy interface routed0, which the agent creates. "
+     "It is neither checked for conflicts nor announced to neighbours."},
+    {"withdraw_time", "integer", "", "Milliseconds that a withdrawn address is still served",
+     "A stop takes a routed address off routed0, and accepts its packets for this long while the routers "
+     "follow, but for at most half of the stop's timeout. Default: 1000 in a clone whose instances have the "
+     "same address, and otherwise 0."},
     {"conflict_check", "integer", "20", "Duration of the address conflict check, in milliseconds",
      "Before setting the address, wait this long for another host to claim it; if one does, the start fails "
-     "and names that host. 0 skips the check."},
+     "and names that host. The answer of a gateway does not count, unless that is a member. 0 skips the "
+     "check."},
     {"conflict_watch", "integer", "0", "Time to watch a conflict closely, in seconds",
      "After a start that failed because another host has the address, the node asks that host every 2 s, and "
      "clears the failure when it no longer answers. For this long (at most 60), it asks five times a "
@@ -60,8 +68,11 @@ constexpr Parameter kParameters[] = {
      "The address may sit on the loopback interface while it is not served here; it is taken off there at "
      "start and "
      "put back at stop."},
-    {"lvs_ipv6_addrlabel", "boolean", "false", "Accepted for compatibility", "Has no effect."},
-    {"lvs_ipv6_addrlabel_value", "integer", "99", "Accepted for compatibility", "Has no effect."},
+    {"lvs_ipv6_addrlabel", "boolean", "false", "Keep an IPv6 address from being a source",
+     "While the address is set, it has a label of its own in the kernel's policy table (ip addrlabel), so "
+     "that outgoing connections prefer the node's other addresses. It does nothing for an IPv4 address."},
+    {"lvs_ipv6_addrlabel_value", "integer", "99", "The label of lvs_ipv6_addrlabel",
+     "No network in the policy table should have it."},
     {"flush_routes", "boolean", "false", "Accepted for compatibility",
      "Has no effect: the kernel forgets routes with an address that is removed."},
     {"mac", "string", "", "Multicast MAC address of a shared address",

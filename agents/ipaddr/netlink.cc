@@ -12,6 +12,7 @@
 #include <netlink/attr.h>
 #include <netlink/msg.h>
 #include <netlink/netlink.h>
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <functional>
@@ -93,6 +94,33 @@ std::optional<Route> read_route(const nlmsghdr* message, const rtmsg* info) {
     if (nla_type(a) == RTA_GATEWAY || nla_type(a) == RTA_VIA) route.on_link = false;
   });
   return route;
+}
+
+// `first` and `size` are the attributes of a route, or of one of its next hops.
+void add_gateway(const nlattr* first, int size, bool v6, std::vector<Address>& gateways) {
+  if (const nlattr* gateway = nla_find(first, size, RTA_GATEWAY)) gateways.push_back(address_of(gateway, v6));
+  if (const nlattr* other = nla_find(first, size, RTA_VIA)) {
+    const auto* via = static_cast<const std::uint8_t*>(nla_data(other));  // The family, and the address.
+    gateways.push_back(address_from(v6 ? Family::kIpv4 : Family::kIpv6, via + sizeof(sa_family_t)));
+  }
+}
+
+std::vector<Address> read_gateways(const nlmsghdr* message, const rtmsg* info, int link) {
+  std::vector<Address> gateways;
+  const bool v6 = info->rtm_family == AF_INET6;
+  attributes(message, info, [&](const nlattr* a) {
+    if (nla_type(a) == RTA_OIF && static_cast<int>(nla_get_u32(a)) == link)
+      add_gateway(nlmsg_attrdata(message, sizeof *info), nlmsg_attrlen(message, sizeof *info), v6, gateways);
+    if (nla_type(a) != RTA_MULTIPATH) return;
+    constexpr int kHop = sizeof(rtnexthop);
+    for (int at = 0; at + kHop <= nla_len(a);) {
+      const auto* hop = reinterpret_cast<const rtnexthop*>(static_cast<const char*>(nla_data(a)) + at);
+      if (hop->rtnh_ifindex == link)
+        add_gateway(reinterpret_cast<const nlattr*>(hop + 1), hop->rtnh_len - kHop, v6, gateways);
+      at += std::max<int>(hop->rtnh_len, kHop);
+    }
+  });
+  return gateways;
 }
 
 // One request and its answers.
@@ -204,6 +232,20 @@ Result<std::vector<Route>> Netlink::routes(bool v6) {
   return dump<Route>(socket_.get(), RTM_GETROUTE, rtmsg{.rtm_family = family_of(v6)}, read_route);
 }
 
+Result<std::set<Address>> Netlink::gateways(int link) {
+  std::set<Address> all;
+  for (const bool v6 : {false, true}) {
+    const auto read = [&](const nlmsghdr* message, const rtmsg* info) {
+      // A kernel without this family answers with the routes of the other.
+      if (info->rtm_family == family_of(v6)) all.insert_range(read_gateways(message, info, link));
+      return std::optional<Address>();
+    };
+    const auto dumped = dump<Address>(socket_.get(), RTM_GETROUTE, rtmsg{.rtm_family = family_of(v6)}, read);
+    if (!dumped) return fail(dumped.error());
+  }
+  return all;
+}
+
 Result<void> Netlink::add_address(const Address& address, const Placement& placement,
                                   const AddressOptions& options) {
   Exchange message(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL,
@@ -238,6 +280,13 @@ Result<void> Netlink::set_up(int link) {
   return message.run(socket_.get(), "setting the interface up");
 }
 
+Result<void> Netlink::add_link(const std::string& name, const std::string& kind) {
+  Exchange message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, ifinfomsg{});
+  message.attribute(IFLA_IFNAME, name.c_str(), name.size() + 1);
+  message.nested(IFLA_LINKINFO, [&] { message.attribute(IFLA_INFO_KIND, kind.c_str(), kind.size() + 1); });
+  return message.run(socket_.get(), "adding the interface");
+}
+
 Result<void> Netlink::add_macvlan(const std::string& name, int parent, const Mac& mac) {
   Exchange message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, ifinfomsg{});
   message.attribute(IFLA_IFNAME, name.c_str(), name.size() + 1);
@@ -254,6 +303,14 @@ Result<void> Netlink::add_macvlan(const std::string& name, int parent, const Mac
 
 Result<void> Netlink::delete_link(int link) {
   return Exchange(RTM_DELLINK, 0, ifinfomsg{.ifi_index = link}).run(socket_.get(), "removing the interface");
+}
+
+Result<Link> link_named(Netlink& netlink, const std::string& name) {
+  const auto links = netlink.links();
+  if (!links) return fail(links.error());
+  const auto found = std::ranges::find(*links, name, &Link::name);
+  if (found == links->end()) return fail(Errc::kNotFound, "there is no network interface {}", name);
+  return *found;
 }
 
 }  // namespace systole::agents

@@ -84,7 +84,8 @@ Result<void> ask_for_holder(PacketSocket& socket, const Address& address, const 
 }
 
 Result<std::optional<Mac>> find_other_holder(PacketSocket& socket, const Address& address, const Link& link,
-                                             int wait_ms, const std::optional<Mac>& suspect) {
+                                             int wait_ms, const std::optional<Mac>& suspect,
+                                             const std::set<Mac>& proxies) {
   using Clock = std::chrono::steady_clock;
   if (auto sent = ask_for_holder(socket, address, link, suspect); !sent) return fail(sent.error());
   const auto deadline = Clock::now() + std::chrono::milliseconds(wait_ms);
@@ -92,7 +93,8 @@ Result<std::optional<Mac>> find_other_holder(PacketSocket& socket, const Address
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();
     if (left <= 0) return std::optional<Mac>{};
     if (const auto frame = socket.receive(static_cast<int>(left)))
-      if (const auto other = claimed_by_other(*frame, address, link.mac)) return other;
+      if (const auto other = claimed_by_other(*frame, address, link.mac); other && !proxies.contains(*other))
+        return other;
   }
 }
 

@@ -1,6 +1,8 @@
 // PacketSocket: raw frames on one link (packet(7)).
 #pragma once
 
+#include <set>
+
 #include "agents/ipaddr/address_plan.h"
 #include "agents/ipaddr/frames.h"
 
@@ -29,7 +31,9 @@ Result<void> ask_for_holder(PacketSocket& socket, const Address& address, const 
 
 // Asks for `wait_ms` whether another host on the link has the address. Its hardware address if one answers.
 // `suspect` is also asked directly: a macvlan gets broadcasts from a queue, which is late on a busy host.
+// The answers of `proxies` do not count.
 Result<std::optional<Mac>> find_other_holder(PacketSocket& socket, const Address& address, const Link& link,
-                                             int wait_ms, const std::optional<Mac>& suspect = {});
+                                             int wait_ms, const std::optional<Mac>& suspect = {},
+                                             const std::set<Mac>& proxies = {});
 
 }  // namespace systole::agents

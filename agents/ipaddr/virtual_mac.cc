@@ -36,14 +36,6 @@ Result<void> set_sysctls(int family, const std::string& link, const std::vector<
   return {};
 }
 
-Result<Link> link_named(Netlink& netlink, const std::string& name) {
-  const auto links = netlink.links();
-  if (!links) return fail(links.error());
-  const auto found = std::ranges::find(*links, name, &Link::name);
-  if (found == links->end()) return fail(Errc::kNotFound, "there is no network interface {}", name);
-  return *found;
-}
-
 // kNotFound also if the name is that of another interface. Such a one is never changed.
 Result<Link> find_macvlan(Netlink& netlink, const VirtualMac& wanted, bool any_mac = false) {
   auto parent = link_named(netlink, wanted.parent);

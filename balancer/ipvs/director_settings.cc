@@ -4,6 +4,9 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "balancer/ipvs/address_label.h"
+#include "base/text.h"
+
 namespace systole::balancer {
 namespace {
 
@@ -83,6 +86,8 @@ std::vector<Setting> DirectorSettings::needed(const std::string& owner, const Co
     settings.push_back({"sync-daemon master", sync_text(*config.sync)});
   if (const std::string chains = needed_chains(config); !chains.empty())
     settings.push_back({"nftables-table systole-lvs-" + safe_name(owner), chains});
+  for (const Address& address : shunned_sources(config))
+    settings.push_back({"address-label " + to_string(address), std::to_string(kUnusedAddressLabel)});
   for (const VirtualService& service : config.services) settings.push_back({service_key(service.id), kOwned});
   return settings;
 }
@@ -98,6 +103,10 @@ Result<std::string> DirectorSettings::read(const std::string& key) {
         .transform([](const std::optional<ConnectionSync>& sync) {
           return sync ? sync_text(*sync) : std::string();
         });
+  if (setting.kind == "address-label")
+    return machine_.read_label(parse_ip(setting.name).value_or(Address{})).transform([](const auto& label) {
+      return label ? std::to_string(*label) : std::string();
+    });
   return std::string();  // Services and nftables tables are removed when they are released.
 }
 
@@ -119,6 +128,9 @@ Result<void> DirectorSettings::write(const Setting& setting) {
     return machine_.write_sysctl(key.name, setting.value).transform_error(as_unsupported);
   if (key.kind == "sync-daemon") return write_sync(role_named(key.name), setting.value);
   if (key.kind == "nftables-table") return write_rules(key.name, setting.value);
+  if (key.kind == "address-label")
+    return machine_.write_label(parse_ip(key.name).value_or(Address{}),
+                                number_from<std::uint32_t>(setting.value));
   if (key.kind == "service") return table_.remove_service(service_from_text(key.name));
   Timeouts timeouts;
   std::istringstream(setting.value) >> timeout_named(timeouts, key.name);

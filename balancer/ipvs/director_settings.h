@@ -1,5 +1,5 @@
 // A director's settings as the ledger sees them: sysctls, timeouts, sync daemons, an nftables table,
-// services.
+// labels of addresses, services.
 #pragma once
 
 #include "balancer/ipvs/ledger.h"

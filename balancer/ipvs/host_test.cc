@@ -29,6 +29,7 @@ class FakeMachine : public Machine {
                                              {"net/ipv4/vs/expire_nodest_conn", "0"},
                                              {"net/ipv4/vs/sync_refresh_period", "0"},
                                              {"net/ipv4/vs/sync_threshold", "3 50"}};
+  std::map<std::string, std::uint32_t> labels;
   bool has_nft = true, nft_prints = true;
   std::string rules;  // The last script that nft ran.
 
@@ -43,6 +44,14 @@ class FakeMachine : public Machine {
     return {};
   }
   std::vector<std::string> list_sysctls(const std::string& /*directory*/) override { return {"eth0.7"}; }
+  Result<std::optional<std::uint32_t>> read_label(const Address& address) override {
+    return labels.contains(to_string(address)) ? std::optional(labels[to_string(address)]) : std::nullopt;
+  }
+  Result<void> write_label(const Address& address, std::optional<std::uint32_t> label) override {
+    labels.erase(to_string(address));
+    if (label) labels[to_string(address)] = *label;
+    return {};
+  }
   Result<std::string> run(const std::vector<std::string>& words, const std::string& input) override {
     if (!has_nft) return fail(Errc::kUnsupported, "The program nft is not installed");
     if (words[1] == "-f") rules = input;
@@ -106,6 +115,30 @@ TEST_F(HostTest, SharedSettingsHoldUntilTheLastOwnerStopsInAnyOrder) {
     ASSERT_EQ(machine_.sysctls[kForward], running.empty() ? "0" : "1");
     ASSERT_EQ(machine_.sysctls == original_, running.empty());
   }
+}
+
+TEST_F(HostTest, AnIpv6AddressThatRealServersHaveIsNoSourceUntilItsLastDirectorStops) {
+  using Labels = std::map<std::string, std::uint32_t>;
+  const auto config = [](const char* address, std::uint16_t port, Method method) {
+    Config made = one_service(port, method);
+    made.services[0].id.endpoint.address = *parse_address(address);
+    return made;
+  };
+  machine_.sysctls["net/ipv6/conf/all/forwarding"] = "0";
+  machine_.labels = {{"fd77::2", 42}};
+  ASSERT_TRUE(host("direct").apply(config("fd77::1", 80, Method::kDirect)));
+  ASSERT_TRUE(host("again").apply(config("fd77::1", 443, Method::kDirect)));
+  ASSERT_TRUE(host("tunnel").apply(config("fd77::2", 80, Method::kTunnel)));
+  ASSERT_TRUE(host("nat").apply(config("fd77::3", 80, Method::kNat)));
+  ASSERT_TRUE(host("old").apply(config("10.0.0.1", 80, Method::kDirect)));
+  EXPECT_EQ(machine_.labels, (Labels{{"fd77::1", 99}, {"fd77::2", 99}}));
+  machine_.labels.erase("fd77::1");
+  ASSERT_TRUE(host("direct").repair());
+  ASSERT_TRUE(host("direct").undo());
+  ASSERT_TRUE(host("tunnel").undo());
+  EXPECT_EQ(machine_.labels, (Labels{{"fd77::1", 99}, {"fd77::2", 42}}));
+  ASSERT_TRUE(host("again").undo());
+  EXPECT_EQ(machine_.labels, (Labels{{"fd77::2", 42}}));
 }
 
 TEST_F(HostTest, AFailedChangeKeepsThePreviousSettings) {

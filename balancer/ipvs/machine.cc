@@ -9,6 +9,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "balancer/ipvs/address_label.h"
 #include "base/os/fd.h"
 #include "base/os/run_program.h"
 #include "base/text.h"
@@ -58,6 +59,14 @@ class RealMachine : public Machine {
          !error && entry != end; entry.increment(error))
       names.push_back(entry->path().filename());
     return names;
+  }
+
+  Result<std::optional<std::uint32_t>> read_label(const Address& address) override {
+    return read_address_label(address);
+  }
+
+  Result<void> write_label(const Address& address, std::optional<std::uint32_t> label) override {
+    return write_address_label(address, label);
   }
 
   Result<std::string> run(const std::vector<std::string>& words, const std::string& input) override {

@@ -117,6 +117,19 @@ std::map<std::string, std::string> needed_sysctls(const Config& config, PresentN
   return sysctls;
 }
 
+std::set<Address> shunned_sources(const Config& config) {
+  std::set<Address> addresses;
+  for (const VirtualService& service : config.services) {
+    if (service.id.family() != Family::kIpv6 ||
+        !(uses_method(service, Method::kDirect) || uses_method(service, Method::kTunnel)))
+      continue;
+    if (service.id.protocol != Protocol::kMark) addresses.insert(service.id.endpoint.address);
+    for (const MarkRule& rule : service.mark_rules)
+      if (rule.destination.prefix == host_prefix(Family::kIpv6)) addresses.insert(rule.destination.address);
+  }
+  return addresses;
+}
+
 std::string needed_chains(const Config& config) {
   std::string marks, sources;
   for (const VirtualService& service : config.services) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,10 @@ struct PresentNeeds {
 // By path below /proc/sys. `interfaces` are the entries of net/ipv4/conf.
 std::map<std::string, std::string> needed_sysctls(const Config& config, PresentNeeds present,
                                                   const std::vector<std::string>& interfaces);
+
+// The IPv6 virtual addresses that real servers have too. A check or a tunnel packet from such an address
+// would get no answer, so the host must not choose it as a source.
+std::set<Address> shunned_sources(const Config& config);
 
 // The chains of an nftables table of the family inet. Empty if the configuration needs no rule.
 std::string needed_chains(const Config& config);

@@ -195,9 +195,7 @@ class ConfigurationCheck {
         index_.agent_part(resource, "type") != "IPaddr2")
       return;
     for (const auto& pair : index_.pairs(resource, "instance_attributes"))
-      if (is_one_of(pair.name,
-                    "arp_sender send_arp_opts run_arping lvs_ipv6_addrlabel lvs_ipv6_addrlabel_value "
-                    "flush_routes ARP_NETMASK"))
+      if (is_one_of(pair.name, "arp_sender send_arp_opts run_arping flush_routes ARP_NETMASK"))
         add(id, {ProblemKind::kNotImplemented, fmt::format("parameter {} has no effect", pair.name)});
   }
 

@@ -19,6 +19,8 @@ parts   gaps         how long echo requests, one each millisecond, get no answer
                      with a virtual server, two real servers and connection sync
         pauses       which pauses of the holder's processes pass without the backup giving it up
         load         how often the backup gives the holder up or takes the address, beside eight busy processes for each processor
+        routed       a routed address, with BIRD and with FRR, and without keepalived: how long new TCP connections, one each
+                     5 ms, are lost in a planned move, and with anycast in a planned stop and a power loss
 
 Both run with their defaults, so Systole's ring has real-time priority and keepalived has none. In the rows `daemon`,
 Systole's address stays where it is: they compare a restart with a takeover.
@@ -42,10 +44,12 @@ from lab import kernel, packages
 from lab.benchmarks.address_directors import CONNECTIONS, running_directors
 from lab.benchmarks.address_pair import CONNECTION_FAULTS, FAULTS, Pair, running_pair
 from lab.benchmarks.address_products import INTERVALS, PRODUCTS, AddressKeeper
+from lab.benchmarks.address_routed import ROWS, routed_runs
 from lab.benchmarks.address_table import Results
 from lab.client import Lab, LabError, binaries, end_orderly
+from lab.clusters.routed import DAEMONS
 
-PARTS = ("gaps", "connections", "pauses", "load")
+PARTS = ("gaps", "connections", "pauses", "load", "routed")
 # In advertisement intervals. With the backup's priority of 100, keepalived survives 2.61 to 3.61, depending on the phase.
 PAUSES = (2.3, 2.55, 2.85, 3.3)
 PAUSE_PHASES = (0.1, 0.5, 0.9)
@@ -162,6 +166,14 @@ class Benchmark:
             for pair, earlier in zip(pairs, before):
                 pair.settle()
                 self.results.load.setdefault(pair.timers, {})[pair.product.name] = pair.takeovers() - earlier
+
+    def routed(self) -> None:
+        for daemon in DAEMONS:
+            with self.attempt(f"a routed address with {daemon}"), routed_runs(daemon) as runs:
+                for row in ROWS:
+                    outages = [each for _ in range(self.options.runs) for each in runs.run(row)]
+                    self.results.routed.setdefault(row, {})[daemon] = outages
+                    self.say(f"routed {row}, {daemon}: {' '.join(f'{each.gap * 1000:.0f}' for each in outages)} ms")
 
 
 def main() -> None:

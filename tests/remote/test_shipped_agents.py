@@ -4,6 +4,7 @@ import dataclasses
 import filecmp
 import os
 import pathlib
+import shutil
 import xml.etree.ElementTree as ET
 
 from lab.clusters.remote_site import PATIENCE, Site
@@ -14,6 +15,8 @@ HAS_ADDRESS = f"ip -o address | grep -q ' {ADDRESS}/'"
 HOSTS_NETWORK = "configures a host's network and cannot run in a bundle"
 HOSTS_HEALTH = "may not change the cluster's own attributes of another"
 NO_DRIVE = "smartctl has no self-assessment of /dev/sda"  # tests/clients runs the agent with the reports of drives.
+NO_ROUTING = "neither BIRD nor FRR is installed"
+HAS_ROUTING = shutil.which("birdc") or shutil.which("vtysh")  # tests/routed installs them.
 MEMBERS_ONLY = "it runs only on members"
 DIRECTOR = f"virtual={ADDRESS}:80\n\treal=10.77.0.1:80 gate\n\tchecktype=on\n"
 BALANCES = "grep -q ^TCP /proc/net/ip_vs"
@@ -43,6 +46,7 @@ CASES = {
     "Process": Case("command=sleep arguments=600 start_wait=100ms", proof="test -e /run/resource-agents/Process-{id}"),
     "Stateful": Case(sets={"master-{id}": ["10"]}, promotes=True),
     "ping": Case("host_list=127.0.0.1 multiplier=100", {"pingd": ["100"]}),
+    "bgp": Case(sets={"bgp-ipv4": ["0"]}, not_on_remote="" if HAS_ROUTING else NO_ROUTING, not_in_bundle=NO_ROUTING),
     "HealthCPU": Case(sets={"#health-cpu": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),
     "SysInfo": Case("min_disk_free=1B", {"arch": [os.uname().machine], "#health_disk": ["green"]}, not_for_host=HOSTS_HEALTH),
     "HealthIOWait": Case(sets={"#health-iowait": ["green", "yellow", "red"]}, not_for_host=HOSTS_HEALTH),

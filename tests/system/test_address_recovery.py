@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """An address comes back without a command: after its deletion, a lost carrier, or a conflict. tests/lvs has the long cases."""
+import re
 import time
 
 from lab.clusters.address_pair import ADDRESS, PATIENCE, VIP, running_pair
 from lab.clusters.cib_file import cib_file
+from lab.files import LAB_AGENTS
 from lab.harness import expect, main
 
 
@@ -44,15 +46,52 @@ def obstacles(suite, pair):
         pair.cluster.wait_running("vip", seconds=PATIENCE)
 
 
+def proxies(suite, pair):
+    def start(address):
+        """The MAC address for which the agent refuses the address on n1, if it does."""
+        said = pair.shell("n1", f"export OCF_RESKEY_ip={address} OCF_RESKEY_nic=eth0 OCF_RESKEY_conflict_check=200\n"
+                                f"{LAB_AGENTS}/systole/IPaddr2 start 2>&1 && echo started; {LAB_AGENTS}/systole/IPaddr2 stop")
+        return "" if said.endswith("started\n") else re.search("with hardware address ([0-9a-f:]{17})", said)[1]
+
+    def both():
+        return {start("10.77.0.101"), start("fd77::101")}
+
+    mac = {node: pair.shell(node, "ip -brief link show eth0").split()[2] for node in ("host", "n2")}
+    with suite.step("the answer of a router counts as a conflict only while it is no gateway"):
+        pair.shell("host", "ip route add local 10.77.0.96/28 dev lo; ip neighbour add proxy fd77::101 dev eth0\n"
+                           "sysctl net.ipv6.conf.eth0.forwarding=1 net.ipv6.conf.eth0.proxy_ndp=1\n"
+                           "sysctl net.ipv6.neigh.eth0.proxy_delay=0")
+        expect(both() == {mac["host"]}, both())
+        for route in ("default via 10.77.0.200", "default via fd77::200",
+                      "default nexthop via 10.77.0.199 nexthop via 10.77.0.200"):
+            pair.shell("n1", f"ip route add {route}")
+            expect(both() == {""}, f"{route}: {both()}")
+            pair.shell("n1", f"ip route delete {route}")
+    with suite.step("the cluster starts an address behind a gateway that also answers for the members"):
+        pair.shell("host", "sysctl net.ipv4.conf.eth1.arp_ignore=8; ip route add local 10.77.1.0/30 dev lo")
+        pair.shell("n1", "ip route add default via 10.77.0.200; crm -w resource stop vip; crm -w resource move vip n1\n"
+                         "crm resource start vip")
+        pair.settle("n1")
+    with suite.step("the gateway's own address, and another host's beside the gateway, are still refused"):
+        expect(start("10.77.0.200") == mac["host"], start("10.77.0.200"))
+        pair.shell("n2", "ip address add 10.77.0.101/24 dev eth0; ip address add fd77::101/64 dev eth0 nodad")
+        expect(both() == {mac["n2"]}, both())
+    with suite.step("so is the address of a gateway that is a member"):
+        pair.shell("host", "ip link set eth0 down")
+        pair.shell("n1", "ip route replace default via 10.77.0.2")
+        expect(both() == {mac["n2"]}, both())
+
+
 def recovery(suite):
     with running_pair(suite) as pair:
         if pair:
             deletions(suite, pair)
             obstacles(suite, pair)
+            proxies(suite, pair)
 
 
 def warnings(suite):
-    director = "primitive web ocf:systole:LVS params ip=fd77::100 port=80 real_servers=[fd77::21] method={}"
+    director = "primitive web ocf:systole:LVS params ip={} port=80 real_servers=[fd77::21] method={}"
     address = "primitive vip ocf:systole:IPaddr2 params ip=fd77:0::100 {}"
     server = f"primitive real ocf:systole:LVSRealServer params ip={ADDRESS}\nprimitive httpd ocf:pacemaker:Dummy"
     shared = f"{VIP}\nclone vips vip meta globally-unique=true clone-max={{}} clone-node-max=2"
@@ -64,10 +103,13 @@ def warnings(suite):
                 done = cib.call("crm", "-F", "configure", "load", "update", cib.input)
                 expect(done.returncode == 0, done.stderr)
         return words in done.stderr
-    with suite.step("a commit warns of an IPv6 address from which its director may send"):
-        found = [warns("set preferred_lft=0", f"{director.format(method)}\n{address.format(option)}")
-                 for method, option in (("dr", ""), ("tun", ""), ("nat", ""), ("dr", "preferred_lft=0"))]
-        expect(found == [True, True, False, False], found)
+    with suite.step("a commit warns of an IPv6 address from which its director may send, because that knows only its network"):
+        network = "fd77::/64 fwmark=1"
+        found = [warns("set preferred_lft=0", f"{director.format(ip, method)}\n{address.format(option)}")
+                 for ip, method, option in ((network, "dr", ""), (network, "tun", ""), (network, "nat", ""),
+                                            (network, "dr", "preferred_lft=0"), (network, "dr", "lvs_ipv6_addrlabel=true"),
+                                            ("fd77::100", "dr", ""), ("fd77::100 fwmark=1", "dr", ""))]
+        expect(found == [True, True, *[False] * 5], found)
     with suite.step("it warns of a clone of LVSRealServer that nothing ties to the server"):
         found = [warns("drop its clients' packets", f"{server}\n{rest}")
                  for rest in ("clone reals real", "group both real httpd\nclone reals both",

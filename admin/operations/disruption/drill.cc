@@ -25,9 +25,9 @@ using Forecasts = std::vector<Forecast>;
 
 // These agents serve no client. The stop of most deletes a node attribute, which what-if does not foresee.
 bool only_measures(const cib::Document& document, pugi::xml_node primitive) {
-  constexpr std::array<std::string_view, 13> kAgents{
-      "ping",   "pingd",           "ethmonitor", "ifspeed",      "SysInfo",     "attribute",   "ClusterMon",
-      "MailTo", "NodeUtilization", "vrrp-track", "vrrp-preempt", "vrrp-notify", "SystemHealth"};
+  constexpr std::array<std::string_view, 14> kAgents{
+      "ping",   "pingd",           "ethmonitor", "ifspeed",      "SysInfo",     "attribute",    "ClusterMon",
+      "MailTo", "NodeUtilization", "vrrp-track", "vrrp-preempt", "vrrp-notify", "SystemHealth", "bgp"};
   const std::string type = cib::agent_part(document, primitive, "type");
   return cib::agent_part(document, primitive, "class") == "ocf" &&
          (std::ranges::count(kAgents, type) > 0 || type.starts_with("Health"));

@@ -8,6 +8,7 @@ from typing import Any
 
 from .address_pair import Run
 from .address_products import PRODUCTS
+from .address_routed import routed_lines, routed_targets
 
 Figures = dict[str, dict[str, Any]]  # By the row's name, and then by the product's.
 QUICK_ROWS = ("default script", "default notify", "default move")
@@ -43,6 +44,7 @@ class Results:
     connections: Figures = dataclasses.field(default_factory=dict)  # How many were lost.
     pauses: Figures = dataclasses.field(default_factory=dict)  # By the milliseconds, whether each was survived.
     load: Figures = dataclasses.field(default_factory=dict)  # The number of false takeovers.
+    routed: Figures = dataclasses.field(default_factory=dict)  # The outages, by the routing daemon.
     failed: list[str] = dataclasses.field(default_factory=list)
 
     def ratios(self) -> dict[str, float]:
@@ -63,7 +65,7 @@ class Results:
                                   ("Load causes no more false takeovers", self.load)):
             if counts := _complete(figures).values():
                 met[sentence] = all(ours <= theirs for ours, theirs in counts)
-        return met
+        return met | routed_targets(self.routed)
 
     def lines(self) -> Iterator[str]:
         yield "\nTimes are in milliseconds. Pairs are Systole's and keepalived's."
@@ -78,6 +80,8 @@ class Results:
             for length in sides[0]:
                 yield f"{length:<16}" + ", ".join(f"{sum(side[length])} of {len(side[length])}" for side in sides)
             yield f"{'always':16}" + ", ".join(str(always_survived(side)) for side in sides)
+        if self.routed:
+            yield from routed_lines(self.routed)
         yield ""
         yield from (f"{sentence}: {'met' if met else 'MISSED'}" for sentence, met in self.targets().items())
 

@@ -1,0 +1,218 @@
+#!/usr/bin/env python3
+"""Follows docs/guide/routed-addresses.md with BIRD and with FRR, and causes the failures of its last table."""
+import contextlib
+import json
+import os
+import time
+
+from lab.clusters.routed import (ANYCAST, DESCRIPTION, MOVING, NODES, PATIENCE, STAND_INS, install_daemons,
+                                 routed_site)
+from lab.harness import expect, main, switched_off, wait_for
+
+# What a router's restart could move would have moved by then: the dampening, and a monitor.
+QUIET = 13
+
+
+@contextlib.contextmanager
+def site_by_the_guide(suite, daemon):
+    install_daemons()
+    with suite.laboratory(len(NODES), **DESCRIPTION) as lab, routed_site(lab, daemon) as site:
+        with suite.step(f"{daemon}: the guide gives three nodes in three subnets their sessions"):
+            site.start()
+            site.follow("Watch the sessions")
+            site.settle()
+            shown = site.follow(daemon, 1)
+            expect("10.77.0.200" in shown if daemon == "FRR" else shown.count("Established") == 2, shown)
+        yield site
+
+
+def others(node):
+    return [each for each in NODES if each != node]
+
+
+def routing_findings(site, node="n1"):
+    done = site.lab.exec(node, "crm", "cluster", "health", "--skip=host,failover", "--output-as=json")
+    return [each for each in json.loads(done.stdout)["findings"] if each["area"] == "routing"]
+
+
+def wait_finding(site, grade, node, words):
+    def found():
+        return any((each["grade"], each["kind"], each["object"]) == (grade, "no-route", node) and words in each["text"]
+                   for each in routing_findings(site))
+    wait_for(found, PATIENCE, f"the finding '{words}' for {node}", 1, lambda: str(routing_findings(site)))
+
+
+def starts_and_stops(site):
+    return [line for node in NODES for line in site.lab.log(node).splitlines()
+            if any(f"{action} of {name}" in line for action in ("start", "stop") for name in ("app", "cache"))]
+
+
+def kill_routing_daemon(site, node):
+    """Nothing restarts it."""
+    files = "/run/bird/bird.pid" if site.daemon == "BIRD" else "/run/frr/watchfrr.pid /run/frr/bgpd.pid"
+    site.shell(node, f"kill -KILL $(cat {files})")
+
+
+def restart_routing_daemon(site, node):
+    site.shell(node, f"{STAND_INS}systemctl restart {site.daemon.lower()}")
+
+
+def kill_program(site, node, name):
+    site.shell(node, f"kill -KILL $(pgrep -x {name})")  # The node has its own processes.
+
+
+def start_services(suite, site):
+    with suite.step("both families reach the group on one node, and follow the guide's move"):
+        site.follow("An address that moves")
+        site.cluster.idle("n1")
+        site.shell("n1", "crm -w resource move shop n1; crm resource clear shop")
+        site.wait_served(MOVING, "n1")
+        said = site.follow("An address that moves", 1)
+        expect("BGP sessions for IPv6: 1 on n1, 1 on n2, 1 on n3" in said, said)
+        site.wait_served(MOVING, "n2")
+    with suite.step("all nodes serve the anycast addresses, and health finds nothing to say about routing"):
+        site.follow("Anycast")
+        site.wait_served(ANYCAST, *NODES)
+        site.cluster.idle("n1")
+        expect([each["grade"] for each in routing_findings(site)] == ["ok", "ok"], routing_findings(site))
+
+
+def planned_stops(suite, site):
+    for name, stop, resume in (("standby", lambda: site.shell("n1", "crm -w node standby n3"),
+                                lambda: site.shell("n1", "crm node online n3")),
+                               ("stop of Systole", lambda: site.lab.stop("n3"), lambda: site.lab.start("n3"))):
+        with suite.step(f"a {name} loses no new connection to the anycast addresses"):
+            with site.connecting(ANYCAST[0], 0.5) as old, site.connecting(ANYCAST[1], 0.5) as new:
+                stop()
+                site.wait_served(ANYCAST, "n1", "n2")
+            lost = [sum(not each.connected for each in attempts) for attempts in (old, new)]
+            expect(min(len(old), len(new)) > 100 and lost == [0, 0], f"{lost} of {len(old)} and {len(new)} are lost")
+            expect("n3" not in site.cluster.holders(ANYCAST[0]) + site.cluster.holders(ANYCAST[1]), "n3 still has an address")
+            if name == "standby":
+                wait_finding(site, "note", "n3", "while it is in standby")
+            resume()
+            site.wait_served(ANYCAST, *NODES)
+
+
+def failed_programs(suite, site):
+    with suite.step("a node withdraws the addresses of a program that has crashed and cannot start there"):
+        site.shell("n2", "chmod -x /srv/app /srv/cache")
+        kill_program(site, "n2", "app")
+        kill_program(site, "n2", "cache")
+        site.holder("n2")
+        site.wait_served(ANYCAST, "n1", "n3")
+        site.shell("n2", "chmod +x /srv/app /srv/cache; crm resource cleanup")
+        site.wait_served(ANYCAST, *NODES)
+        site.settle()
+
+
+def lost_sessions(suite, site):
+    holder = site.holder()
+    before = starts_and_stops(site)
+    with suite.step("without any session nothing is stopped, and health names each node"):
+        expect(before, "the logs have no start")
+        site.stop_router()
+        site.wait_sessions("0", *NODES)
+        wait_finding(site, "wrong", holder, "no client reaches app-ip4")
+        for node in others(holder):
+            wait_finding(site, "wrong", node, "has no BGP session for IPv6")
+        expect(starts_and_stops(site) == before, starts_and_stops(site))
+    with suite.step("the router's return moves nothing, although the holder is the last to have its sessions"):
+        site.shell("host", f"ip rule add to {site.address(holder)} iif lo blackhole")
+        site.start_router()
+        time.sleep(3)
+        site.shell("host", f"ip rule delete to {site.address(holder)} iif lo blackhole")
+        site.settle()
+        time.sleep(QUIET)
+        site.wait_served(MOVING, holder)
+        expect(starts_and_stops(site) == before, starts_and_stops(site))
+    with suite.step("a holder that has lost the sessions of one family gives the group away, and does not take it back"):
+        site.ask_router(f"disable {holder}_ipv6")
+        left, holder = holder, site.holder(holder)
+        wait_finding(site, "wrong", left, "has no BGP session for IPv6")
+        site.ask_router(f"enable {left}_ipv6")
+        site.settle()
+        site.wait_served(MOVING, holder)
+    with suite.step("when the holder's routing daemon dies, the group moves and the node gets no anycast clients"):
+        kill_routing_daemon(site, holder)
+        site.wait_served(ANYCAST, *others(holder))
+        left, holder = holder, site.holder(holder)
+        restart_routing_daemon(site, left)
+        site.wait_served(ANYCAST, *NODES)
+        site.settle()
+    with suite.step("health fails if a routing daemon does not export the addresses"):
+        conf = "/etc/bird/bird.conf" if site.daemon == "BIRD" else "/etc/frr/frr.conf"
+        site.shell(holder, f"sed -i s/routed0/routed9/ {conf}")
+        kill_routing_daemon(site, holder)
+        restart_routing_daemon(site, holder)
+        wait_finding(site, "wrong", holder, "do not announce all its IPv4 addresses")
+        expect(not switched_off(site.lab), site.lab.events())
+
+
+def lost_nodes(suite, site):
+    lab = site.lab
+
+    def part(node, verb):
+        site.shell("host", "\n".join(f"ip rule {verb} from {site.address(one)} to {site.address(other)} blackhole"
+                                     for peer in others(node) for one, other in ((node, peer), (peer, node))))
+
+    with suite.step("a holder whose daemon restarts after a crash goes on announcing"):
+        holder, before = site.holder(), starts_and_stops(site)
+        with site.connecting(MOVING[0], 0.5) as attempts:
+            lab.kill_daemon(holder)
+            time.sleep(1)
+            lab.start(holder)
+            site.settle()
+        expect(all(each.connected for each in attempts) and starts_and_stops(site) == before and not switched_off(lab),
+               f"{sum(not each.connected for each in attempts)} connections are lost\n{lab.events()}")
+    for name, strike, repair in (("whose daemon stays dead", lab.kill_daemon, lambda node: None),
+                                 ("that loses power", lab.kill, lambda node: None),
+                                 ("whose cable is cut", lab.cut, lambda node: lab.heal()),
+                                 ("that reaches only its router", lambda node: part(node, "add"),
+                                  lambda node: part(node, "delete"))):
+        with suite.step(f"the addresses leave a holder {name}, and it announces only anycast after its boot"):
+            left, began = site.holder(), time.time()
+            strike(left)
+
+            def taken_over(left=left):
+                holders = site.cluster.holders(MOVING[0])
+                # The nodes are asked one by one, so a takeover can fall between two of them.
+                expect(len(holders) <= 1 or len(site.cluster.holders(MOVING[0])) <= 1, f"{holders} hold the address")
+                return site.answer(MOVING[0]) in others(left)
+            wait_for(taken_over, PATIENCE, "an answer from another node", 0.1)
+            holder = site.holder(left)
+            expect(switched_off(lab, began) == [left], lab.events())
+            repair(left)
+            lab.start(left)
+            site.wait_served(ANYCAST, *NODES)
+            site.settle()
+            site.wait_served(MOVING, holder)
+
+
+def follow_guide(suite, daemon, *parts):
+    if os.geteuid() != 0:
+        suite.skip(f"the guide with {daemon}", "the routing daemons need root")
+        return
+    with site_by_the_guide(suite, daemon) as site:
+        for part in (start_services, *parts):
+            part(suite, site)
+
+
+def bird(suite):
+    follow_guide(suite, "BIRD", planned_stops, failed_programs, lost_sessions)
+
+
+def frr(suite):
+    follow_guide(suite, "FRR", planned_stops, failed_programs, lost_sessions)
+
+
+def bird_lost_nodes(suite):
+    follow_guide(suite, "BIRD", lost_nodes)
+
+
+def frr_lost_nodes(suite):
+    follow_guide(suite, "FRR", lost_nodes)
+
+
+if __name__ == "__main__":
+    main("routed", bird, frr, bird_lost_nodes, frr_lost_nodes)
