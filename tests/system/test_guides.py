@@ -31,7 +31,7 @@ def configuration_script(guide):
         for line in block:
             if made := re.match(r"crm configure primitive (\S+)", line):
                 script.append(f"if crm configure show {made[1]} >/dev/null 2>&1; then crm -F configure delete {made[1]}; fi")
-            if line.startswith("crm configure "):
+            if line.startswith("crm configure ") and "<<" not in line:  # The statements that follow it are loaded below.
                 script.append(line)
         if statements := [line for line in block if STATEMENT.match(line)]:
             script.append("\n".join(["crm configure load update - <<'END'", *statements, "END"]))
