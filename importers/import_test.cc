@@ -151,6 +151,22 @@ TEST_F(Import, NopreemptInOneFileProtectsOnlyTheOtherNode) {
               AllOf(HasSubstr("resource-stickiness=10000"), Not(HasSubstr("stays-on"))));
 }
 
+TEST_F(Import, AnAddressKeepsItsLabel) {
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9 label eth0:web", "")), HasSubstr(" iflabel=web"));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9 label eth1:web", "")), HasSubstr(" label=eth1:web"));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9 label vip", "")), HasSubstr(" label=vip"));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9 label eth0", "")), Not(HasSubstr("label")));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9 dev v0 label v0:web", "virtual_router_id 7\nuse_vmac v0")),
+              HasSubstr(" label=v0:web"));
+  EXPECT_THAT(keepalived(instance("A", "2001:db8::9 label vip", "")), Not(HasSubstr("label")));
+  EXPECT_THAT(reports, HasSubstr("an IPv6 address cannot have one"));
+}
+
+TEST_F(Import, TheChoiceAboutAHolderThatHangsIsNamed) {
+  keepalived(instance("A", "192.0.2.9", ""));
+  EXPECT_THAT(reports, AllOf(HasSubstr("a holder that hangs keeps"), HasSubstr("set conflict_check=0")));
+}
+
 TEST_F(Import, TrackersBecomeRules) {
   const std::string text = keepalived(
       "vrrp_script s {\nscript \"/bin/check http://h/?a=1&b=$2\"\n}\nvrrp_track_process p {\nprocess "

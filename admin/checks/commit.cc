@@ -2,6 +2,7 @@
 
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
+#include "admin/checks/address_labels.h"
 #include "admin/checks/health_checks.h"
 #include "admin/checks/remote_nodes.h"
 #include "admin/checks/validation.h"
@@ -32,8 +33,10 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
   if (!scrutiny.force) append(notes, try_health_checks(workspace, live, changed));
   // Other agents may take long to validate, or need what only their start provides.
-  if (workspace.live() && !same_tree(live.section("resources"), changed.section("resources")))
+  if (workspace.live() && !same_tree(live.section("resources"), changed.section("resources"))) {
     append(notes, validate_new_resources(workspace, live, changed, "ocf:systole:Process"));
+    if (!refuses(notes)) append(notes, validate_new_labels(workspace, live, changed));
+  }
   drop_blind_predictions(workspace, live, notes);
   append(notes, try_new_remote_nodes(workspace, live, changed));
   append(notes, new_port_collisions(live, changed, local_time(workspace.context().now())));

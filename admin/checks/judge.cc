@@ -1,5 +1,6 @@
 #include "admin/checks/judge.h"
 
+#include "admin/checks/address_labels.h"
 #include "admin/checks/addresses.h"
 #include "admin/checks/metadata.h"
 #include "admin/checks/rule_dates.h"
@@ -154,6 +155,7 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
 
   append(notes, shared_set_changes(old, after));
   append(notes, redivided_addresses(old, after));
+  append(notes, new_notes(&old, after, [&](const cib::Document& each) { return label_mistakes(each, now); }));
   append(notes,
          new_notes(&old, after, [&](const cib::Document& each) { return health_check_mistakes(each, now); }));
   if (deep) {

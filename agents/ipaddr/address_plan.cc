@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/interface_name.h"
+#include "base/net/address_label.h"
 
 namespace systole::agents {
 namespace {
@@ -77,31 +77,25 @@ bool is_macvlan_on(const Link& link, const Link& parent) {
 }
 
 Result<Placement> place(const Wish& wish, const std::vector<Link>& links, const std::vector<Route>& routes) {
-  // "eth0:1" is the old way to write a label.
-  const std::size_t colon = wish.nic.find(':');
-  const std::string nic = wish.nic.substr(0, colon);
-  const std::string label = !wish.label.empty()          ? wish.label
-                            : colon == std::string::npos ? ""
-                                                         : wish.nic.substr(colon + 1);
-  const auto found = nic.empty() ? by_route(wish, links, routes) : by_name(wish, nic, links, routes);
-  if (!found) return fail(found.error());
-  Placement placement{*found->link, found->prefix, std::nullopt, ""};
-  if (!label.empty() && !wish.ip.v6()) {
-    placement.label = placement.link.name + ":" + label;
-    if (placement.label.size() > kLongestInterfaceName)
-      return fail(Errc::kInvalidArgument, "the label {} is longer than {} characters: shorten iflabel",
-                  placement.label, kLongestInterfaceName);
-  }
-  if (!wish.ip.v6() && wish.broadcast != "-") {
-    if (wish.broadcast.empty() || wish.broadcast == "+") {
-      if (placement.prefix < 31) placement.broadcast = broadcast_of(wish.ip, placement.prefix);
-    } else if (const auto given = parse_ip(wish.broadcast); given && !given->v6()) {
-      placement.broadcast = *given;
-    } else {
+  const LabelParameters naming{wish.nic, wish.label, wish.whole_label, wish.ip.v6()};
+  if (const auto label = address_label(naming); !label) return fail(label.error());
+  const bool computes_broadcast = !wish.ip.v6() && (wish.broadcast.empty() || wish.broadcast == "+");
+  std::optional<Address> broadcast;
+  if (!wish.ip.v6() && !computes_broadcast && wish.broadcast != "-") {
+    const auto given = parse_ip(wish.broadcast);
+    if (!given || given->v6())
       return fail(Errc::kInvalidArgument, "the parameter broadcast, {}, is not an IPv4 address",
                   wish.broadcast);
-    }
+    broadcast = *given;
   }
+  const std::string nic = wish.nic.substr(0, wish.nic.find(':'));
+  const auto found = nic.empty() ? by_route(wish, links, routes) : by_name(wish, nic, links, routes);
+  if (!found) return fail(found.error());
+  const auto label = address_label(naming, found->link->name);
+  if (!label) return fail(label.error());
+  Placement placement{*found->link, found->prefix, broadcast, *label};
+  if (computes_broadcast && placement.prefix < 31)
+    placement.broadcast = broadcast_of(wish.ip, placement.prefix);
   return placement;
 }
 

@@ -49,6 +49,7 @@ struct Wish {
   std::optional<unsigned> prefix;
   std::string broadcast;  // An address, "+" or empty (computed), "-" (none).
   std::string label;      // iflabel, without the link's name.
+  std::string whole_label = {};  // The parameter label.
 };
 
 struct Placement {
@@ -59,6 +60,7 @@ struct Placement {
 };
 
 // Errors: kNotFound where no link fits, naming what was looked for; kInvalidArgument for what can never fit.
+// What is wrong on every host is told first, so that a host without the link can check the parameters.
 Result<Placement> place(const Wish& wish, const std::vector<Link>& links, const std::vector<Route>& routes);
 
 }  // namespace systole::agents

@@ -82,6 +82,25 @@ TEST(Place, ReadsALabelAlsoInTheOldNotationOfTheInterface) {
   EXPECT_FALSE(place(w, kLinks, kRoutes));
 }
 
+TEST(Place, TakesAWholeLabelAsItIs) {
+  Wish w = wish("10.77.0.100");
+  w.whole_label = "fifteen-letters";
+  EXPECT_EQ(place(w, kLinks, kRoutes)->label, "fifteen-letters");
+  w.label = "web";
+  EXPECT_FALSE(place(w, kLinks, kRoutes));
+}
+
+TEST(Place, NamesAWrongLabelOrBroadcastBeforeAMissingInterface) {
+  Wish absent = wish("10.77.0.100");
+  absent.nic = "enp0s31f6.1202";
+  EXPECT_EQ(place(absent, kLinks, kRoutes).error().code, Errc::kNotFound);
+  for (const auto field : {&Wish::label, &Wish::whole_label, &Wish::broadcast}) {
+    Wish w = absent;
+    w.*field = field == &Wish::label ? "v" : "sixteen--letters";
+    EXPECT_EQ(place(w, kLinks, kRoutes).error().code, Errc::kInvalidArgument);
+  }
+}
+
 TEST(Place, RefusesALinkLocalAddressWithoutAnInterface) {
   EXPECT_FALSE(place(wish("fe80::1"), kLinks, kRoutes));
   Wish w = wish("fe80::1");

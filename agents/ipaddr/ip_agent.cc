@@ -112,6 +112,7 @@ Result<Settings> settings() {
   if (!address) return fail(address.error());
   Settings s;
   s.wish = {*address, parameter("nic"), std::nullopt, parameter("broadcast"), parameter("iflabel")};
+  s.wish.whole_label = parameter("label");
   if (const auto prefix = parse_prefix(parameter("cidr_netmask"), address->v6())) s.wish.prefix = *prefix;
   s.network_namespace = parameter("network_namespace");
   s.options.no_prefix_route = boolean_parameter("noprefixroute", false);

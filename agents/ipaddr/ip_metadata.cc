@@ -18,7 +18,11 @@ constexpr Parameter kParameters[] = {
     {"broadcast", "string", "", "Broadcast address",
      "IPv4 broadcast address. By default, or with +, it is computed from the prefix; - sets none."},
     {"iflabel", "string", "", "Interface label",
-     "Label of an IPv4 address, shown after the interface's name."},
+     "Label of an IPv4 address, shown after the interface's name. With that name and a colon, it may have 15 "
+     "characters."},
+    {"label", "string", "", "Whole label",
+     "Instead of iflabel: the label of an IPv4 address without the interface's name before it, in at most 15 "
+     "characters."},
     {"routed", "boolean", "false", "Address that a routing daemon announces",
      "The address is set alone, without a network, on the dummy interface routed0, which the agent creates. "
      "It is neither checked for conflicts nor announced to neighbours."},

@@ -6,14 +6,17 @@ namespace {
 
 using balancer::argument;
 
+// Where iflabel gives the same label, it is preferred, because ocf:heartbeat:IPaddr2 has that too.
 void set_label(Translation& translation, const Statement& entry, const std::string& label,
                Pairs& parameters) {
-  const std::string prefix = parameters.get("nic") + ":";
-  if (label.starts_with(prefix)) return parameters.set("iflabel", label.substr(prefix.size()));
-  if (label == parameters.get("nic")) return;
-  parameters.set("iflabel", label.substr(label.find(':') + 1));
-  translation.warn(entry.place, "the label {} becomes {}", shown(label),
-                   shown(prefix + parameters.get("iflabel")));
+  const std::string nic = parameters.get("nic"), prefix = nic + ":";
+  if (parameters.get("ip").contains(':')) {
+    translation.note(entry.place, "the label {} is left out: an IPv6 address cannot have one", shown(label));
+  } else if (label.starts_with(prefix) && label != prefix) {
+    parameters.set("iflabel", label.substr(prefix.size()));
+  } else if (label != nic || !parameters.get("virtual_nic").empty()) {
+    parameters.set("label", label);
+  }
 }
 
 // An address may have a dotted netmask.
@@ -28,7 +31,7 @@ std::optional<balancer::Network> network_of(const std::string& text) {
 }  // namespace
 
 std::optional<NamedPrimitive> address_resource(Translation& translation, const Statement& entry,
-                                               const std::string& interface) {
+                                               const std::string& interface, LinkLayer& link_layer) {
   const auto network = network_of(entry.words[0]);
   if (!network) {
     translation.warn(entry.place, "{} is not an IP address and is not imported", shown(entry.words[0]));
@@ -58,12 +61,13 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
       translation.warn(entry.place, "the address option {} is not imported", shown(word));
     }
   }
-  if (!label.empty()) set_label(translation, entry, label, parameters);
   parameters.set("conflict_watch", "12");        // It outlasts failure-timeout.
   parameters.set("check_link_status", "false");  // The notifier does that, and knows when the link is back.
   Primitive primitive("ocf:systole:IPaddr2", parameters);
   // A start fails while another host holds the address, and has to be tried again.
   primitive.meta.set("failure-timeout", "10s");
+  link_layer.apply(entry, primitive);  // It may change nic.
+  if (!label.empty()) set_label(translation, entry, label, primitive.params);
   return NamedPrimitive{"ip-" + ip, entry.place, primitive};
 }
 

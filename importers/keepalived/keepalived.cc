@@ -165,8 +165,10 @@ void set_membership(Translation& translation, const std::vector<VrrpConfig>& con
   if (translation.switch_fencing_off(path))
     translation.note(
         path,
-        "fencing is off, as with keepalived; a node does not take an address while another host "
-        "answers for it, even if that host's daemon hangs, and takes it about 1 s after the answers end");
+        "fencing is off, as with keepalived. Unlike with keepalived, a holder that hangs keeps its addresses "
+        "until its kernel stops answering, because the backup cannot tell it from a blocked ring. To take "
+        "over from such a holder, add fencing, or set conflict_check=0 on the addresses and accept two "
+        "holders");
   if (!configs[0].routers.empty())
     translation.note(
         path,

@@ -253,11 +253,7 @@ class VrrpReader {
       if (list->words.size() > 1)
         translation_.warn(list->place, "{} is not imported; write it between braces", shown(list->words[1]));
       for (const Statement& entry : list->block) {
-        at(entry.place, [&] {
-          auto address = address_resource(translation_, entry, device);
-          if (address) link_layer_.apply(entry, address->primitive);
-          add(entry, std::move(address));
-        });
+        at(entry.place, [&] { add(entry, address_resource(translation_, entry, device, link_layer_)); });
       }
     }
     for (const Statement* list : block.all("virtual_routes")) {

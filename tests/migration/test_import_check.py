@@ -6,6 +6,7 @@ import pathlib
 import subprocess
 import tempfile
 
+from lab.clusters.cib_file import cib_file
 from lab.harness import expect, main
 from lab.paths import TESTS
 from offline import cluster_conf, domain, load, tool, write_program
@@ -79,8 +80,36 @@ def verdicts(suite):
             expect("error" in [report["kind"] for report in result["reports"]], result)
 
 
+def parameters(suite):
+    def conf(options):
+        return INSTANCE.format("").replace("eth0", "enp0s31f6.1202").replace("192.0.2.10", f"192.0.2.10/24 {options}")
+
+    with suite.step("a label is kept, and an interface that this host lacks is no error"):
+        text, said, _ = run("keepalived", conf("label vip"), "--nodes", "a,b")
+        expect(" label=vip" in text and said.endswith("INFO: check: the text would load on this host\n"), text + said)
+    with suite.step("a parameter that our agent refuses is an error, although this host lacks the interface"):
+        for options, reason in (("brd everyone", "broadcast"), ("preferred_lft long", "preferred_lft")):
+            _, said, result = run("keepalived", conf(options), "--nodes", "a,b", code=1)
+            [problem] = result["check"]["problems"]
+            expect(problem["object"] == "ip-192.0.2.10" and reason in problem["message"], problem)
+            expect(result["check"]["load"] == "accepted" and "would load, but not work" in said.splitlines()[-1], said)
+    with suite.step("so is one that only the second node has"):
+        route = "virtual_routes {\n@a 198.51.100.0/24 dev eth0 metric 5\n@b 198.51.100.0/24 dev eth0 metric five\n}"
+        _, said, _ = run("keepalived", INSTANCE.format(route), "--nodes", "a,b", code=1)
+        expect("would not start on b: ocf:systole:Route refuses" in said and "start on a" not in said, said)
+    with suite.step("the import and a commit refuse a label that is too long"), cib_file() as cib:
+        _, said, result = run("keepalived", conf("label enp0s31f6.1202:vip"), "--nodes", "a,b", code=1)
+        expect(result["check"]["load"] == "refused" and "longer than 15 characters" in said, said)
+        address = "property stonith-enabled=false\nprimitive ip ocf:systole:IPaddr2 params "
+        for wrong in ("nic=enp0s31f6.1202 iflabel=v", "nic=enp0s31f6.1202:v", "label=sixteen--letters", "iflabel=fourteen-chars",
+                      "iflabel=v nic=eth0 params 9: rule #uname eq n2 nic=enp0s31f6.1202"):
+            cib.load(f"{address} ip=192.0.2.10 {wrong}", fails=True, says=["ip: the label .* is longer than 15 characters"])
+        cib.load(f"{address} ip=192.0.2.10 nic=eth0 iflabel=ten-digits")
+        cib.run("crm", "resource", "param", "ip", "set", "nic", "bond0", fails=True, says=["longer than 15"])
+
+
 def side_effects(suite):
-    with suite.step("agents are asked only for metadata, and CIB_file is not used"), scratch() as directory:
+    with suite.step("other agents are asked only for metadata, and CIB_file is not used"), scratch() as directory:
         calls = directory / "calls"
         metadata = "echo '<resource-agent name=\"x\"><actions><action name=\"validate-all\"/></actions></resource-agent>'"
         write_program(directory / "fence_spy", f"echo \"fence $*$(cat)\" >>{calls}; {metadata}")
@@ -131,4 +160,4 @@ def lost_nodes(suite):
 
 if __name__ == "__main__":
     subprocess.run([TESTS / "testbeds" / "install-packages", "fence-agents", "cluster-glue"], check=True)
-    main("import-check", verdicts, side_effects, lost_nodes)
+    main("import-check", verdicts, parameters, side_effects, lost_nodes)

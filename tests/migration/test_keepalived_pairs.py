@@ -65,6 +65,26 @@ def nodes_that_differ(suite):
             expect(shell(lab, "n2", "ip route") == before, shell(lab, "n2", "ip route"))
 
 
+def labels(suite):
+    with suite.laboratory(2, start=False) as lab:
+        with suite.step("an address on an interface with a long name has the file's label"):
+            nic = "enp0s31f6.1202"
+            for node in lab.names:
+                shell(lab, node, f"ip link set eth0 down; ip link set eth0 name {nic}; ip link set {nic} up")
+            write_files(lab, ["virtual_ipaddress_excluded {\n10.77.0.101/24 label vip\n}"] * 2, interfaces=(nic, nic))
+            cluster = import_and_start(lab, *FILES, "n1,n2")
+            cluster.wait_running("ip-10.77.0.101", "n1", seconds=PATIENCE)
+            expect("10.77.0.101/24" in shell(lab, "n1", "ip -4 address show label vip"), shell(lab, "n1", "ip address"))
+        with suite.step("it takes the label to the other node"):
+            shell(lab, "n1", "crm -w node standby n1")
+            wait_for(lambda: "10.77.0.101/24" in shell(lab, "n2", "ip -4 address show label vip"), PATIENCE, "the label on n2")
+            expect(cluster.holders("10.77.0.101") == ["n2"], cluster.text("n1"))
+        with suite.step("a commit refuses an iflabel that is too long for the interface that the agent would choose"):
+            done = lab.exec("n1", "crm", "configure", "primitive", "more", "ocf:systole:IPaddr2", "params", "ip=10.77.0.102",
+                            "iflabel=vip")
+            expect(done.returncode == 1 and f"the label {nic}:vip is longer than 15" in done.stderr, done)
+
+
 def changed_trackers(suite):
     scripts = "".join(f'vrrp_script {name} {{\nscript /srv/check\ninterval 10\n{more}\n}}\n'
                       for name, more in (("plain", ""), ("weighted", "weight -60")))
@@ -228,5 +248,5 @@ def networks_without_a_link(suite):
 
 
 if __name__ == "__main__":
-    main("keepalived-pairs", nodes_that_differ, changed_trackers, route_agent, scripts_that_stop_keepalived,
+    main("keepalived-pairs", nodes_that_differ, labels, changed_trackers, route_agent, scripts_that_stop_keepalived,
          ring_on_the_instances_network, ring_with_two_links, networks_without_a_link)

@@ -3,6 +3,7 @@
 #include "admin/checks/commit.h"
 #include "admin/findings/services.h"
 #include "admin/operations/operations.h"
+#include "cli/crm/import/own_agents.h"
 #include "pengine/analysis/whatif_events.h"
 #include "report/status/resource_tree.h"
 
@@ -96,6 +97,12 @@ CheckedImport::Load CheckedImport::load() const {
                                                                            : Load::kNeedsAgents;
 }
 
+Notes CheckedImport::all_notes() const {
+  Notes all = notes;
+  append(all, of_agents);
+  return all;
+}
+
 ImportCheck::ImportCheck(const cli::Context& context)
     : context_(context_on(empty_, context)), workspace_(context_) {}
 
@@ -142,7 +149,9 @@ CheckedImport ImportCheck::run(const importers::Imported& imported) {
              return std::ranges::count(agent.resources, note.object) > 0;
            });
   });
-  if (refuses(checked.notes) || imported.has_errors()) return checked;
+  if (refuses(checked.notes)) return checked;
+  checked.of_agents = ask_own_agents(context_, copy.mine);
+  if (refuses(checked.of_agents) || imported.has_errors()) return checked;
   if (imported.quorum.nodes.empty()) {
     checked.failovers = CheckedImport::Untried::kNoNodes;
   } else {

@@ -1,5 +1,6 @@
 // Checks the text of an import before there is a cluster: it is loaded into a document in memory, where each
-// node is then lost in turn. Agents are asked for their metadata and nothing else.
+// node is then lost in turn. Systole's own agents are asked whether they accept their parameters, and
+// the others only for their metadata.
 #pragma once
 
 #include <variant>
@@ -42,8 +43,10 @@ struct CheckedImport {
   Notes notes;  // Of the load, without those about unchecked agents.
   std::vector<UncheckedAgent> unchecked_agents;
   std::variant<Untried, Failovers> failovers;
+  Notes of_agents = {};  // After an error here the text would load, but a resource would not start.
 
   Load load() const;  // On this host.
+  Notes all_notes() const;
 };
 
 class ImportCheck {

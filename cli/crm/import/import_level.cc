@@ -99,7 +99,7 @@ bool run_import(Shell& shell, const Invocation& call) {
   shell.out(options->json ? import_json(*imported, checked) : imported->configuration);
   shell.context().console->flush();
   if (!options->json) shell.context().console->err(import_messages(*imported, checked));
-  return !imported->has_errors() && (!checked || checked->load() != CheckedImport::Load::kRefused);
+  return !imported->has_errors() && (!checked || !refuses(checked->all_notes()));
 }
 
 constexpr std::string_view kImportUsage =
@@ -149,7 +149,7 @@ const Level& import_level() {
       "`crm configure load update`, and report by file and line what they do not translate.\n"
       "--corosync-conf writes the membership and quorum settings to a file.\n"
       "Unless --no-check is given, the text is checked as the load would check it, and the loss of each\n"
-      "node is simulated. Nothing is started.",
+      "node is simulated. Systole's own agents check their parameters. Nothing is started.",
       kImportCommands};
   return kImportLevel;
 }

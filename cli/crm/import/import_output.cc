@@ -37,7 +37,7 @@ class ImportMessages {
   }
 
   void add_check(const CheckedImport& checked) {
-    for (const Note& note : abridged(checked.notes)) tell(report_kind(note), note.text);
+    for (const Note& note : abridged(checked.all_notes())) tell(report_kind(note), note.text);
     for (const UncheckedAgent& agent : checked.unchecked_agents)
       warn(fmt::format("not checked: {}: {}", fmt::join(agent.resources, ", "), agent.reason));
     if (const auto* failovers = std::get_if<Failovers>(&checked.failovers)) {
@@ -53,13 +53,13 @@ class ImportMessages {
     if (checked.load() == CheckedImport::Load::kRefused) {
       tell(ReportKind::kError,
            "`crm configure load` would refuse this text; do not stop the old cluster yet");
-    } else if (imported.has_errors()) {
+    } else if (imported.has_errors() || refuses(checked.of_agents)) {
       tell(ReportKind::kError, "this text would load, but not work; do not stop the old cluster yet");
     } else if (checked.load() == CheckedImport::Load::kNeedsAgents) {
       warn(
           "`crm configure load` would refuse this text on this host, where agents are not installed; install "
           "them on every node and import again there, before you stop the old cluster");
-    } else if (!checked.unchecked_agents.empty()) {
+    } else if (!checked.unchecked_agents.empty() || !checked.of_agents.empty()) {
       warn("the text would load on this host, but not all agents could be asked");
     } else if (!all_services_start(checked)) {
       warn("the text would load on this host, but the simulation has not shown that every service starts");
@@ -147,7 +147,7 @@ cli::OrderedJson check_json(const CheckedImport& checked) {
   return {{"load", checked.load() == CheckedImport::Load::kAccepted  ? "accepted"
                    : checked.load() == CheckedImport::Load::kRefused ? "refused"
                                                                      : "needs-agents"},
-          {"problems", cli::json_array(checked.notes, note_json)},
+          {"problems", cli::json_array(checked.all_notes(), note_json)},
           {"unchecked_agents", cli::json_array(checked.unchecked_agents, agent_json)},
           {"failovers", failovers != nullptr ? failovers_json(*failovers) : cli::OrderedJson()},
           {"not_simulated",

@@ -1,0 +1,71 @@
+#include "admin/checks/address_labels.h"
+
+#include "admin/changes/patch.h"
+#include "admin/session/agent_call.h"
+#include "base/net/address_label.h"
+#include "base/ocf.h"
+#include "cib/reading/resources.h"
+#include "cib/rules/resolver.h"
+#include "report/format/output.h"
+
+namespace systole::crm {
+namespace {
+
+std::vector<pugi::xml_node> own_addresses(const cib::Document& document, cib::rules::Resolver& resolver) {
+  std::vector<pugi::xml_node> found = cib::primitives_in(document.section("resources"));
+  std::erase_if(found, [&](pugi::xml_node primitive) {
+    const pugi::xml_node agent = resolver.definition(primitive);
+    return std::string_view(agent.attribute("provider").value()) != "systole" ||
+           std::string_view(agent.attribute("type").value()) != "IPaddr2";
+  });
+  return found;
+}
+
+}  // namespace
+
+Notes label_mistakes(const cib::Document& document, LocalTime now) {
+  cib::rules::Resolver resolver(document.root(), now);
+  Notes notes;
+  const auto accepts = [&](pugi::xml_node primitive, const std::string& node) {
+    const auto given = resolver.parameters(primitive, node);
+    const auto label = address_label(
+        {given.get("nic"), given.get("iflabel"), given.get("label"), given.get("ip").contains(':')});
+    if (label) return true;
+    const std::string id = primitive.attribute("id").value();
+    notes.push_back(
+        {Note::Severity::kError, Note::Kind::kOption, id, fmt::format("{}: {}", id, label.error().message)});
+    return false;
+  };
+  for (const pugi::xml_node primitive : own_addresses(document, resolver)) {
+    if (!accepts(primitive, "")) continue;
+    for (const pugi::xml_node node : document.section("nodes").children("node"))
+      if (!resolver.met_rules() || !accepts(primitive, node.attribute("uname").value())) break;
+  }
+  return notes;
+}
+
+Notes validate_new_labels(Workspace& workspace, const cib::Document& before, const cib::Document& after) {
+  const cli::Context& context = workspace.context();
+  cib::rules::Resolver resolver(after.root(), local_time(context.now()));
+  std::vector<pugi::xml_node> added = own_addresses(after, resolver);
+  std::erase_if(added, [&](pugi::xml_node primitive) {
+    const auto given = resolver.parameters(primitive, "");
+    return given.get("iflabel").empty() || !given.get("nic").empty() ||
+           !cib::find_resource(before, primitive.attribute("id").value()).empty();
+  });
+  if (added.empty() || !would_accept(**workspace.session(), before, after)) return {};
+  const std::string here = (*workspace.session())->local_node().value_or("");
+  Notes notes;
+  for (const pugi::xml_node primitive : added) {
+    const auto call = cli::AgentCall::of(resolver, primitive, here, context.paths);
+    if (!call) continue;
+    if (const auto end = cli::run_agent(context, *call, "validate-all");
+        end && end->code == ocf::kNotConfigured)
+      notes.push_back({Note::Severity::kError, Note::Kind::kValidation, call->instance,
+                       cli::printable(fmt::format("{} would not start on {}: {}", call->instance, here,
+                                                  cli::exit_reason_of(*end)))});
+  }
+  return notes;
+}
+
+}  // namespace systole::crm
