@@ -78,6 +78,9 @@ class Pair {
     if (own.found() == Need::UNREADABLE) return unexamined(name, name + " could not be looked at");
     if (own.found() == Need::MISSING) return add_missing(model, own);
     if (model.weight() == Need::DOUBTFUL) return;
+    if (own.read_only() && !model.read_only())
+      return add(Drift::NOT_READY, name, name + " is on a file system that is read-only",
+                 fmt::format("see the kernel's log on {}, and mount it for writing", node_));
     if (own.found() == Need::MASKED)
       return add(Drift::NOT_READY, name, fmt::format("the unit {} is masked", name),
                  fmt::format("on {}, run: systemctl unmask {}", node_, shell_quoted(name)));
@@ -141,6 +144,13 @@ class Pair {
         continue;
       }
       if (problem.empty() || ++count > kMostNamed) continue;
+      // A directory of which only the owner is compared may hold the data of a running service.
+      if (path == own.name() && entries.first != nullptr && model.found() == Need::DIRECTORY &&
+          entries.first->mode() == 0) {
+        add(Drift::DIFFERS, path, problem,
+            fmt::format("on {}, give it and what is in it to {} with chown", node_, entries.first->owner()));
+        continue;
+      }
       add(Drift::DIFFERS, path, problem,
           fmt::format("crm cluster diff {0} shows the difference, and crm cluster copy {0} sends the right "
                       "version from "

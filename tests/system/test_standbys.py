@@ -19,7 +19,8 @@ APP = (f'primitive app ocf:systole:Process params command=/srv/shop/run argument
        "directory=/srv/shop start_wait=300ms op monitor interval=5s")
 INSTALL = """echo shop:x:4001:4001::/:/bin/false >>/etc/passwd; ln -s /bin/sh /srv/shell; install -d -o shop /srv/logs /srv/queue
 cd /srv/shop; chown shop .; touch main.py library.py /srv/shop.pem
-printf 'good\\ncertificate /srv/shop.pem\\ndir /srv/queue\\n' >app.cfg"""
+mkdir /srv/sites; echo certificate /srv/shop.pem >/srv/site; ln -s ../site /srv/sites/a.conf; uname -n >/srv/sites/off
+printf 'good\\ninclude /srv/sites/*.conf\\ndir /srv/queue\\n' >app.cfg"""
 AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE
 case $1 in
@@ -59,6 +60,9 @@ def files(suite, site):
                 ("chmod 744 /srv/shop/run", "chmod 755 /srv/shop/run", "/srv/shop/run is not executable for its user"),
                 ("mv /srv/shell /srv/away", "mv /srv/away /srv/shell", "/srv/shell is missing"),
                 ("mv /srv/shop/main.py /srv/away", "mv /srv/away /srv/shop/main.py", "/srv/shop/main.py is missing"),
+                ("mv /srv/shop.pem /srv/away", "mv /srv/away /srv/shop.pem", "/srv/shop.pem is missing"),
+                ("mount --bind -o ro /srv/queue /srv/queue", "umount /srv/queue",
+                 "/srv/queue is on a file system that is read-only"),
                 ("mv /srv/logs /srv/away", "mv /srv/away /srv/logs", "/srv/logs is missing"),
                 ("cp /etc/passwd /srv; grep -v ^shop: /srv/passwd >/etc/passwd", "cat /srv/passwd >/etc/passwd",
                  "the user shop is missing")):
@@ -78,10 +82,10 @@ def files(suite, site):
             expect("hunter2" not in says("n1", "crm cluster examine", "diff '/srv/shop/app.cfg'"), "it is shown")
             says("n1", "crm cluster copy /srv/shop/app.cfg n2")
     with suite.step("so are the code in its directory, and what its configuration mentions"):
-        says("n3", "echo 1 | tee /srv/shop/library.py /srv/shop.pem; chown root /srv/queue")
+        says("n3", "echo 1 | tee /srv/shop/library.py /srv/shop.pem; chown root /srv/queue; echo >>/srv/site")
         says("n1", "crm cluster examine app", "library.py has another content", "shop.pem has another content",
-             "/srv/queue belongs to root:root, and on n1 to shop:root")
-        says("n3", ": | tee /srv/shop/library.py /srv/shop.pem; chown shop /srv/queue")
+             "/srv/queue belongs to root:root, and on n1 to shop:root", "with chown", "a.conf has another content")
+        says("n3", ": | tee /srv/shop/library.py /srv/shop.pem; chown shop /srv/queue; sed -i 2d /srv/site")
         says("n1", "crm cluster copy /srv/shop.pem n1", "name another one", code=1)
     with suite.step("examine-files adds a directory, and exempts a part of it"):
         says("n1", "mkdir /srv/conf.d; cd /srv/conf.d; echo 1 >a.conf; echo 1 >local-1.conf; crm cluster copy /srv/conf.d")

@@ -1,6 +1,8 @@
 #include "cli/crm/standby/inspection.h"
 
+#include <fnmatch.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include <filesystem>
 #include <set>
@@ -19,6 +21,8 @@ namespace {
 using ipc::exam::Need;
 
 constexpr const char* kOfParent = "parent directory";
+constexpr int kMostDepth = 3;  // A parameter names a file, which includes one that names a certificate.
+constexpr std::size_t kMostNeeds = 200;
 constexpr std::size_t kMostCompared = 500;  // Entries of one directory.
 
 std::int64_t written_ms(const struct stat& status) {
@@ -64,8 +68,12 @@ class Inspection {
       all.push_back({.name = path, .key = "added " + path, .source = Named::Source::kAdded});
     for (const std::string& word : choice_.mistakes)
       doubt(fmt::format("examine-files has {}, which is no absolute path", word));
-    for (const Named& named : all) add(named);
-    for (const Named& named : std::exchange(implied_, {})) add(named);
+    std::set<std::string> keys;
+    for (int depth = 0; depth < kMostDepth; ++depth) {
+      for (const Named& named : all)
+        if (keys.insert(named.key).second && (depth == 0 || keys.size() <= kMostNeeds)) add(named);
+      all = std::exchange(implied_, {});
+    }
     return uses_storage_;
   }
 
@@ -93,7 +101,14 @@ class Inspection {
     if (!file) return {};
     look_at(*file, {.source = Named::Source::kDefault}, need);
     implied_.clear();
-    if (resource_.agent_class != "ocf" && !is_unit) add_mentioned(*file);
+    if (resource_.agent_class != "ocf" && !is_unit) {
+      add_mentioned(*file);
+      for (const char* directory : {"/etc/default/", "/etc/sysconfig/"})
+        implied_.push_back({.name = directory + resource_.type,
+                            .key = directory,
+                            .label = "config",
+                            .source = Named::Source::kDefault});
+    }
     need.set_weight(Need::REQUIRED);
     if (!is_unit) {
       need.set_mount("/");
@@ -185,8 +200,21 @@ class Inspection {
 
   // The paths are a part of its content, so they need an encrypted ring.
   void add_mentioned(const std::string& file) {
-    if (around_.task.with_sums())
+    if (around_.task.with_sums() && cli::is_regular_file(file))
       implied_.append_range(mentioned_in(cli::read_file(file, 256 << 10).value_or("")));
+  }
+
+  static bool matches(const std::string& pattern, const std::string& path) {
+    return pattern.empty() || ::fnmatch(pattern.c_str(), path.c_str(), FNM_PATHNAME) == 0;
+  }
+
+  void add_included(const Named& included, bool is_directory) {
+    if (!is_directory) return add_mentioned(included.name);
+    for (const std::string& name : cli::list_folder(included.name))
+      if (const std::string file = included.name + "/" + name; matches(included.pattern, file) &&
+                                                               !is_leftover(file) && !choice_.exempts(file) &&
+                                                               implied_.size() < kMostNeeds)
+        add_mentioned(file);
   }
 
   void add_interpreter(const Named& program) {
@@ -238,6 +266,9 @@ class Inspection {
     const bool is_program = is_file && may(status, S_IXOTH) && names_program(named);
     need.set_found(is_directory ? Need::DIRECTORY : is_program ? Need::PROGRAM : Need::PRESENT);
     if (nature == Nature::kVolatile) return;
+    if (struct statvfs disk = {};
+        is_directory && nature == Nature::kData && ::statvfs(path.c_str(), &disk) == 0)
+      need.set_read_only((disk.f_flag & ST_RDONLY) != 0);
     need.set_weight(weight_of(named, nature, is_program, status));
     const bool is_mentioned = named.source == Named::Source::kMentioned;
     if (need.weight() == Need::LEFT_OUT && is_file && nature == Nature::kData) return;
@@ -245,10 +276,12 @@ class Inspection {
     if (is_program && !is_mentioned) add_interpreter(named);
     if (is_file && nature == Nature::kSettings && !is_mentioned && may_mention_paths(path))
       add_mentioned(path);
+    if (is_mentioned && names_shared_settings(named) && !names_certificate(named))
+      add_included(named, is_directory);
     if (report_.cloned()) return;
     if (is_mentioned ? names_shared_settings(named)
                      : is_file || (is_directory && nature == Nature::kSettings))
-      add_entries(path, need);
+      add_entries(path, need, named.pattern);
     else if (is_directory)
       add_directory(path, nature == Nature::kWorkplace && !is_mentioned && resource_.type != "exportfs",
                     need);
@@ -259,7 +292,8 @@ class Inspection {
     using enum Named::Source;
     const bool is_directory = S_ISDIR(status.st_mode);
     if (named.source == kAdded) return Need::REQUIRED;
-    if (named.source == kMentioned && is_program && lower_case(named.label) == "daemon")
+    if (named.source == kMentioned && !is_generated(status) &&
+        (is_program ? lower_case(named.label) == "daemon" : !is_directory && names_certificate(named)))
       return Need::REQUIRED;
     if (named.source != kParameter)
       return (is_program || nature == Nature::kSettings) && !is_generated(status) ? Need::OPTIONAL
@@ -292,17 +326,17 @@ class Inspection {
         add_entries(file, need);
   }
 
-  void add_entries(const std::string& path, Need& need) {
+  void add_entries(const std::string& path, Need& need, const std::string& pattern = {}) {
     const auto tree = list_tree(path);
     if (!tree) return doubt(tree.error().message);
     if (tree->size() > kMostCompared)
       return doubt(fmt::format("{} has more than {} entries, and was not compared", path, kMostCompared));
     for (const TreeEntry& listed : *tree) {
       const bool is_inside = listed.role == TreeEntry::Role::kInside;
-      if (is_inside &&
-          (choice_.exempts(listed.path) || is_leftover(listed.path) || is_provided(listed.path) ||
-           nature_of(listed.path.substr(listed.path.rfind('/'))) == Nature::kVolatile ||
-           listed.kind == TreeEntry::Kind::kSpecial))
+      if (is_inside && (!matches(pattern, listed.path) || choice_.exempts(listed.path) ||
+                        is_leftover(listed.path) || is_provided(listed.path) ||
+                        nature_of(listed.path.substr(listed.path.rfind('/'))) == Nature::kVolatile ||
+                        listed.kind == TreeEntry::Kind::kSpecial))
         continue;
       Need::Entry& entry = *need.add_entries();
       entry.set_path(cli::printable(listed.path));
@@ -320,7 +354,14 @@ class Inspection {
     if (!around_.task.with_sums()) return doubt("no content is compared, because Corosync does not encrypt");
     const auto read = listed.kind == TreeEntry::Kind::kFile ? read_entry(listed) : listed;
     if (!read) return doubt(read.error().message);
-    entry.set_sum(sha256_hex(read->content).substr(0, kSumDigits));
+    std::string content = read->content;
+    // Debian enables a site by a link.
+    if (const std::string target =
+            listed.kind == TreeEntry::Kind::kLink ? cli::resolved_path(listed.path) : "";
+        !target.empty() && !is_provided(target) && !is_packaged(target) && !choice_.exempts(target) &&
+        cli::is_regular_file(target))
+      content += cli::read_file(target, 1 << 20).value_or("");
+    entry.set_sum(sha256_hex(content).substr(0, kSumDigits));
   }
 
   const Surroundings& around_;
@@ -328,7 +369,7 @@ class Inspection {
   ipc::exam::Report& report_;
   FileChoice choice_;
   std::optional<UserIds> account_;
-  std::vector<Named> implied_;  // By those that the resource names. What these imply is not followed.
+  std::vector<Named> implied_;  // By those that the resource names.
   bool uses_storage_ = false;
 };
 

@@ -120,6 +120,7 @@ std::vector<Named> mentioned_in(std::string_view file) {
         continue;
       }
       // "conf.d/*.conf" stands for the directory.
+      const std::string pattern(word.contains('*') ? word : "");
       if (const std::size_t wild = word.find_first_of("*$%{"); wild != word.npos)
         word = word.substr(0, word.rfind('/', wild));
       while (word.ends_with('/')) word.remove_suffix(1);
@@ -128,7 +129,8 @@ std::vector<Named> mentioned_in(std::string_view file) {
         all.push_back({.name = std::string(word),
                        .key = fmt::format("mentioned {}", word),
                        .label = std::string(label),
-                       .source = Named::Source::kMentioned});
+                       .source = Named::Source::kMentioned,
+                       .pattern = pattern});
     }
   }
   return all;
@@ -142,6 +144,8 @@ std::vector<Named> named_by_unit(std::string_view unit_file) {
     makes_user |= setting == "DynamicUser";
     makes_directories |= is_one_of(setting, "RuntimeDirectory StateDirectory CacheDirectory LogsDirectory");
     // With a minus sign in front, systemd does without it.
+    if (value.starts_with("-/") && setting == "EnvironmentFile")
+      add_paths(value.substr(1), {.label = "config", .source = Named::Source::kDefault}, all);
     if (value.starts_with('-')) continue;
     if (setting == "User" || setting == "Group")
       all.push_back({setting == "User" ? Named::Kind::kUser : Named::Kind::kGroup, value});
@@ -207,8 +211,10 @@ bool names_program(const Named& named) {
 bool names_given_device(const Named& named) { return mentions(named.label, "device disk"); }
 
 bool names_shared_settings(const Named& named) {
-  return mentions(named.label, "include includedir cert crt certificate");
+  return mentions(named.label, "include") || names_certificate(named);
 }
+
+bool names_certificate(const Named& named) { return mentions(named.label, "cert crt"); }
 
 bool is_code(std::string_view path) {
   return is_one_of(last_part(last_part(path, '/'), '.'), "sh py pl rb php js lua jar war");

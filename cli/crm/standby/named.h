@@ -23,6 +23,7 @@ struct Named {
   std::string key;    // As in ipc::exam::Need.
   std::string label;  // The parameter, option or variable whose value it is.
   Source source = Source::kParameter;
+  std::string pattern = {};  // Of a directory: only the files in it that match count. Empty: all.
 };
 
 // `agent` may be null. Secrets are not looked into.
@@ -50,6 +51,7 @@ Nature nature_of(std::string_view path, std::string_view label = {});
 bool names_program(const Named& named);          // It is run, and not only read, if it is executable.
 bool names_given_device(const Named& named);     // The resource uses it, and does not make it as a RAID does.
 bool names_shared_settings(const Named& named);  // It is an included file or a certificate.
+bool names_certificate(const Named& named);      // Or its key.
 bool is_code(std::string_view path);             // By its extension.
 bool may_mention_paths(std::string_view path);   // It is neither code nor a key.
 bool is_packaged(std::string_view path);         // The distribution installs programs there.

@@ -32,7 +32,8 @@ TEST(NamedThings, InAConfigurationFile) {
 TEST(NamedThings, InAUnit) {
   const std::string unit =
       "[Service]\nUser=app\nEnvironmentFile=-/etc/default/app\nExecStart=/opt/app/run -c /etc/app.ini\n";
-  EXPECT_THAT(names_in(named_by_unit(unit)), ElementsAre("app", "/opt/app/run command", "/etc/app.ini -c"));
+  EXPECT_THAT(names_in(named_by_unit(unit)),
+              ElementsAre("app", "/etc/default/app config", "/opt/app/run command", "/etc/app.ini -c"));
   EXPECT_THAT(names_in(named_by_unit("User=app\nDynamicUser=yes\n")), ElementsAre());
 }
 
