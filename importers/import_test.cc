@@ -178,6 +178,8 @@ TEST_F(Import, TrackersBecomeRules) {
                           HasSubstr("rule -inf: track-s eq 0\n"),
                           HasSubstr("rule 7: not_defined track-p or track-p eq 1\n"),
                           HasSubstr("file=/run/f weight=3"), HasSubstr("rule track-f: defined track-f\n")));
+  EXPECT_THAT(text, AllOf(HasSubstr(" 20000: A s-clone\n"), HasSubstr(" 7: A p-clone\n"),
+                          HasSubstr(" 20000: A f-clone\n"), HasSubstr("rule 254: not_defined track-f\n")));
   EXPECT_THAT(reports, HasSubstr("\"none\" is not defined"));
 }
 

@@ -8,6 +8,7 @@
 #include "cib/rules/resolver.h"
 #include "ipc/systole.pb.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/vrrp/placed.h"
 
 namespace systole::agents::vrrp {
 namespace {
@@ -40,10 +41,13 @@ bool is_in_maintenance(const cib::Document& document, const std::string& node) {
 
 struct ClusterLink::Reading {
   ipc::Status status;
-  cib::Document document;
+  std::shared_ptr<const cib::Document> whole;
 
   ClusterView view() const {
+    const cib::Document& document = *whole;
     ClusterView view;
+    view.node = status.local_node();
+    view.document = whole;
     view.in_maintenance = is_in_maintenance(document, status.local_node());
     for (const ipc::Status::Member& node : status.nodes()) {
       if (node.name() == status.local_node()) {
@@ -81,7 +85,7 @@ Result<ClusterLink::Reading> ClusterLink::read() {
   auto document = cib::Document::parse(whole->text());
   if (!document) return fail(document.error());
   rest_ = std::clamp<Duration>(kRestPerKilobyte * (whole->text().size() >> 10), kShortestRest, kLongestRest);
-  return Reading{answer->status(), std::move(*document)};
+  return Reading{answer->status(), std::make_shared<const cib::Document>(std::move(*document))};
 }
 
 Result<ClusterView> ClusterLink::next_view() {
@@ -107,9 +111,16 @@ ClusterLink::Glance ClusterLink::glance() {
   const auto reading = read();
   if (!reading) return {};
   const auto nodes =
-      pengine::cluster_status(reading->document, local_time(std::chrono::system_clock::now())).nodes;
+      pengine::cluster_status(*reading->whole, local_time(std::chrono::system_clock::now())).nodes;
   const auto own = std::ranges::find(nodes, reading->status.local_node(), &pengine::NodeStatus::name);
   return {reading->view(), own != nodes.end() && (own->standby || own->shutdown)};
+}
+
+bool ClusterLink::is_placed_here(const std::string& attribute) {
+  const auto reading = read();
+  if (!reading) return false;
+  const pengine::PlacedVrrpAgents placed(*reading->whole, local_time(std::chrono::system_clock::now()));
+  return placed.nodes_of(attribute).contains(reading->status.local_node());
 }
 
 Result<void> ClusterLink::set(const std::string& name, const std::string& value, bool is_private) {

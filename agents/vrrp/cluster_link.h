@@ -2,10 +2,12 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "base/result.h"
+#include "cib/document.h"
 #include "ipc/client.h"
 
 namespace systole::agents::vrrp {
@@ -18,6 +20,8 @@ struct ClusterView {
   bool has_joined = false;  // Until it has, `own` is what the other side of a split remembers of this node.
   std::map<std::string, Attributes> others;
   bool in_maintenance = false;  // The cluster or this node.
+  std::string node;             // This one.
+  std::shared_ptr<const cib::Document> document;
 };
 
 class ClusterLink {
@@ -30,6 +34,8 @@ class ClusterLink {
   };
   // Empty if the daemon does not answer.
   Glance glance();
+  // Whether the tracker with this attribute is to run on this node. False if the daemon does not answer.
+  bool is_placed_here(const std::string& attribute);
   // An empty value deletes it.
   Result<void> set(const std::string& name, const std::string& value, bool is_private);
 

@@ -18,6 +18,7 @@
 #include "base/os/local_socket.h"
 #include "base/os/run_program.h"
 #include "base/text.h"
+#include "pengine/analysis/vrrp/placed.h"
 
 namespace systole::agents::vrrp {
 namespace {
@@ -43,6 +44,23 @@ Tracked tracked_in(const Attributes& attributes, const Settings& settings) {
       tracked[name] = number_from<int>(value).value_or(1);
   }
   return tracked;
+}
+
+std::set<std::string> missing_in(const Attributes& attributes, const Settings& settings) {
+  std::set<std::string> names(settings.fault_attributes.begin(), settings.fault_attributes.end());
+  for (const auto& [name, weight] : settings.weights) names.insert(name);
+  std::erase_if(names, [&](const std::string& name) { return !value_in(attributes, name).empty(); });
+  return names;
+}
+
+// The trackers that have no verdict on this node, and will give none.
+std::set<std::string> idle_in(const ClusterView& view, const Settings& settings) {
+  std::set<std::string> names = missing_in(view.own, settings);
+  if (names.empty() || !view.has_joined) return {};
+  const pengine::PlacedVrrpAgents placed(*view.document, local_time(std::chrono::system_clock::now()));
+  std::erase_if(names,
+                [&](const std::string& name) { return !placed.is_idle(name, settings.name, view.node); });
+  return names;
 }
 
 // Any notifier of the node counts, because a sync group has one for each instance. Its state tells it from a
@@ -184,6 +202,10 @@ class Keeper {
     const Tracked before = std::exchange(tracked_in_cib_, tracked_in(view_->own, settings));
     for (const auto& [name, value] : tracked_in_cib_)
       if (!before.contains(name) || before.at(name) != value) router_.track(name, value, now());
+    std::set<std::string> missing = missing_in(view_->own, settings);
+    std::erase_if(withdrawn_, [&](const std::string& name) { return !tracked_in_cib_.contains(name); });
+    missing.insert(withdrawn_.begin(), withdrawn_.end());
+    router_.miss(std::move(missing), idle_);
   }
 
   void watch_cluster() {
@@ -196,6 +218,8 @@ class Keeper {
       const Lock lock(mutex_);
       const bool was_in_maintenance = view_ && view_->in_maintenance;
       view_ = std::move(*view);
+      idle_ = idle_in(*view_, router_.settings());
+      view_->document.reset();
       if (was_in_maintenance) look_at_links();
       // The cluster forgets the attributes of a node that it has lost.
       for (auto& [name, value] : written_)
@@ -322,10 +346,21 @@ class Keeper {
     const bool could_hold = router_.may_hold();
     const int value = leading_number<int>(variable_in(environment, kTrackedValue));
     foretold_.erase(variable_in(environment, kTrackedName));
+    withdrawn_.erase(variable_in(environment, kTrackedName));
+    idle_.erase(variable_in(environment, kTrackedName));
     router_.track(variable_in(environment, kTrackedName), value, now());
     step();
     // The scheduler must not learn of a recovery before it knows that this node listens.
     if (value != 0 && (!could_hold || !router_.may_hold())) await_publication(lock, kTrackerWaits);
+    return Ocf::kSuccess;
+  }
+
+  // The scheduler must not miss a failed check before it knows that this node yields.
+  Ocf withdrawn(Lock& lock, const Environment& environment) {
+    withdrawn_.insert(variable_in(environment, kTrackedName));
+    take_view();
+    step();
+    await_publication(lock, kTrackerWaits);
     return Ocf::kSuccess;
   }
 
@@ -349,6 +384,7 @@ class Keeper {
     if (has_ended_) return std::nullopt;
     if (action == "foretold") return foretold(environment);
     if (action == "tracked") return tracked(lock, environment);
+    if (action == "withdrawn") return withdrawn(lock, environment);
     if (action == "release") end(lock);
     configure(std::move(environment));
     if (action == "start") return start(lock);
@@ -385,6 +421,8 @@ class Keeper {
   std::string yielded_;
   std::optional<Time> yielded_until_;
   Tracked tracked_in_cib_;
+  std::set<std::string> withdrawn_;  // Trackers whose attribute is about to be deleted.
+  std::set<std::string> idle_;
   std::set<std::string> foretold_;                             // Trackers whose failure is on its way.
   std::map<std::string, std::optional<std::string>> written_;  // Nothing: the CIB may have another value.
   bool is_writing_ = false;

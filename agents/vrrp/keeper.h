@@ -11,8 +11,8 @@ namespace systole::agents::vrrp {
 
 // A request is the action's name and its environment, each followed by a zero byte. The answer is the exit
 // code. Besides OCF's actions there are `tracked`, with these two variables; `foretold`, which announces a
-// `tracked` with 0 and counts only if a demotion comes first; and `release`, which ends the keeper and leaves
-// its state to the agent.
+// `tracked` with 0 and counts only if a demotion comes first; `withdrawn`, which announces that the attribute
+// is deleted; and `release`, which ends the keeper and leaves its state to the agent.
 inline constexpr const char* kTrackedName = "TRACKED_NAME";
 inline constexpr const char* kTrackedValue = "TRACKED_VALUE";
 

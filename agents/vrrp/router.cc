@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "cib/reading/vrrp_track.h"
+
 namespace systole::agents::vrrp {
 namespace {
 
@@ -62,13 +64,31 @@ void Router::track(const std::string& attribute, int value, Time now) {
   if (rises && state_ == State::kBackup && has_other_master()) listens_since_ = now;
 }
 
+void Router::miss(std::set<std::string> missing, std::set<std::string> idle) {
+  missing_ = std::move(missing);
+  idle_ = std::move(idle);
+  for (const std::string& attribute : idle_) tracked_.erase(attribute);
+}
+
+// A node without a verdict takes nothing from a MASTER with a good one.
+bool Router::yields() const {
+  return !promoted_ && std::ranges::any_of(
+                           missing_, [&](const std::string& name) { return good_on_master_.contains(name); });
+}
+
 // That a node has vanished, or that its attributes have, says nothing about its addresses: only what it says
 // itself ends the listening.
 void Router::see(const std::map<std::string, Peer>& members) {
   std::map<std::string, Peer> next = members;
   const bool is_first = !yielded_;
   if (is_first) yielded_.emplace();
+  good_on_master_.clear();
   for (auto& [node, peer] : next) {
+    for (const auto& [name, value] : peer.tracked) {
+      const bool is_file = settings_.weights.contains(name) && !settings_.weights.at(name);
+      if (peer.state == State::kMaster && value >= cib::least_good_track_value(is_file))
+        good_on_master_.insert(name);
+    }
     const Peer before = peers_[node];
     if (!peer.state) peer.state = before.state;
     peer.tracked.insert(before.tracked.begin(), before.tracked.end());
@@ -101,7 +121,9 @@ State Router::due_state(Time now) const {
   const auto is_zero = [&](const std::string& name) {
     return tracked_.contains(name) && tracked_.at(name) == 0;
   };
-  const auto is_known = [&](const std::string& name) { return tracked_.contains(name); };
+  const auto is_known = [&](const std::string& name) {
+    return tracked_.contains(name) || idle_.contains(name);
+  };
   if (!links_up_ || std::ranges::any_of(settings_.fault_attributes, is_zero)) return kFault;
   if (state_ == kBackup) return promoted_ && !listens_since_ ? kMaster : kBackup;
   if (state_ == kMaster)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 
 #include "agents/vrrp/settings.h"
 
@@ -38,6 +39,8 @@ class Router {
   // Each of these takes effect at the next advance().
   void configure(Settings settings) { settings_ = std::move(settings); }
   void track(const std::string& attribute, int value, Time now);
+  // The trackers that have no verdict in the CIB, and those of them that are not to run on this node.
+  void miss(std::set<std::string> missing, std::set<std::string> idle);
   void set_links_up(bool up) { links_up_ = up; }
   void see(const std::map<std::string, Peer>& members);  // All but this node.
   void promote();
@@ -50,7 +53,9 @@ class Router {
   const Settings& settings() const { return settings_; }
   State state() const { return state_; }
   bool is_promoted() const { return promoted_; }
-  bool may_hold() const { return state_ == State::kMaster || (state_ == State::kBackup && !listens_since_); }
+  bool may_hold() const {
+    return state_ == State::kMaster || (state_ == State::kBackup && !listens_since_ && !yields());
+  }
   // Another node is MASTER, or is still running a script.
   bool is_peer_busy() const;
   // How long a backup lets pass after the master has given up (RFC 5798, 6.1).
@@ -62,6 +67,7 @@ class Router {
   int priority_with(const Tracked& tracked) const;
   Duration master_down() const { return settings_.interval * settings_.missed_adverts + skew(); }
   bool has_other_master() const;
+  bool yields() const;
   State due_state(Time now) const;
 
   Settings settings_;
@@ -70,6 +76,7 @@ class Router {
   std::optional<Time> awaits_stop_until_;
   bool promoted_, links_up_ = true, stops_ = false, outlasted_rival_ = false;
   Tracked tracked_;
+  std::set<std::string> missing_, idle_, good_on_master_;
   std::map<std::string, Peer> peers_;
   std::optional<std::map<std::string, std::string>>
       yielded_;  // Also of absent nodes. Nothing: none seen yet.

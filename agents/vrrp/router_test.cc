@@ -52,6 +52,35 @@ class RouterTest : public testing::Test {
   Router router_{settings_, kInit, now_};
 };
 
+TEST_F(RouterTest, WithoutAVerdictABackupYieldsOnlyToAMasterWithAGoodOne) {
+  become_backup();
+  router_.miss({"load"}, {"load"});
+  see(kMaster, {{"load", 1}});
+  EXPECT_FALSE(router_.may_hold());
+  see(kMaster, {{"check", 1}});
+  EXPECT_TRUE(router_.may_hold());
+  see(kMaster, {{"load", 0}});
+  EXPECT_TRUE(router_.may_hold());
+  see(kBackup, {{"load", 1}});
+  EXPECT_TRUE(router_.may_hold());
+  see(kMaster, {{"load", 1}});
+  router_.see({});
+  EXPECT_TRUE(router_.may_hold());
+}
+
+TEST_F(RouterTest, ATrackerThatIsNotToRunIsNeitherAwaitedNorRemembered) {
+  router_.miss({"check"}, {});
+  EXPECT_EQ(after(Seconds(60)), "");
+  router_.miss({"check"}, {"check"});
+  EXPECT_EQ(after({}), "BACKUP");
+  router_.miss({}, {});
+  EXPECT_EQ(track("check", 0), "FAULT");
+  router_.miss({"check"}, {});
+  EXPECT_EQ(after({}), "");
+  router_.miss({"check"}, {"check"});
+  EXPECT_EQ(after({}), "BACKUP");
+}
+
 TEST_F(RouterTest, ListensAtTheStartOnceItsTrackerHasAnswered) {
   EXPECT_EQ(after(Seconds(60)), "");
   EXPECT_FALSE(router_.may_hold());

@@ -1,13 +1,15 @@
 // systole-vrrp: the part of the agent vrrp-notify that talks to its keeper, and starts one if there is none.
 //
 //   VRRP_STATE_FILE=FILE systole-vrrp ACTION
-//   systole-vrrp tracked NAME VALUE SOCKET...
+//   systole-vrrp tracked NAME VALUE SOCKET...   An empty value announces that the attribute is deleted.
+//   systole-vrrp placed NAME                    Exits with 0 if that tracker is to run on this node.
 #include <sys/socket.h>
 
 #include <csignal>
 #include <span>
 
 #include "agents/ocf.h"
+#include "agents/vrrp/cluster_link.h"
 #include "agents/vrrp/keeper.h"
 #include "base/os/local_socket.h"
 #include "base/os/process/child.h"
@@ -103,9 +105,11 @@ Ocf run(std::span<char*> words) {
     };
     // The first keeper in FAULT has the others demoted. One that did not know why would enter BACKUP.
     if (std::string_view(words[2]) == "0") tell_all("foretold");
-    tell_all("tracked");
+    tell_all(std::string_view(words[2]).empty() ? "withdrawn" : "tracked");
     return Ocf::kSuccess;
   }
+  if (words.size() == 2 && std::string_view(words[0]) == "placed")
+    return ClusterLink().is_placed_here(words[1]) ? Ocf::kSuccess : Ocf::kNotRunning;
   const std::string state_file = variable_in(own_environment(), "VRRP_STATE_FILE");
   if (words.size() != 1 || state_file.empty())
     return refuse(Ocf::kInvalidArguments, "only the agent ocf:systole:vrrp-notify runs this program");

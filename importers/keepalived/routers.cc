@@ -6,6 +6,8 @@ namespace systole::importers {
 namespace {
 
 constexpr int kNoPreemptStickiness = 10000;  // Above any priority with its weights.
+// Of all members together. Several scores above it must still add up to less than INFINITY.
+constexpr int kMostStickiness = 5 * kNoPreemptStickiness;
 constexpr int kPreemptScore = 10 * kNoPreemptStickiness;
 
 // In the order of the nodes. Nothing: the node does not take part.
@@ -47,9 +49,13 @@ Primitive idle_tracker(const Tracker& tracker) {
   return primitive;
 }
 
+struct AddedTracker {
+  std::string attribute, clone;
+};
+
 // A tracker of a router, once it is a resource.
 struct Followed {
-  std::string name, attribute;
+  std::string name, attribute, clone;
   std::int64_t weight = 0;
   bool scales = false;  // The attribute is a score.
 };
@@ -106,8 +112,11 @@ class RouterWriter {
     members.reserve(parts.size());
     for (const NamedPrimitive& member : parts) members.push_back(add(member));
     const bool by_holder = !delays && preemption_depends_on_holder(views);
-    const int stickiness = preempts(views) || by_holder ? 0 : kNoPreemptStickiness;
+    const int size = static_cast<int>(members.size());
+    const int stickiness =
+        preempts(views) || by_holder ? 0 : std::clamp(kMostStickiness / size, 1, kNoPreemptStickiness);
     crm_.add_group(group, members, {{"resource-stickiness", std::to_string(stickiness)}});
+    const int above_stickiness = std::max(stickiness * size, kNoPreemptStickiness) + kNoPreemptStickiness;
     const Priorities priorities =
         each_node_ ? priorities_by_files(views) : priorities_by_first_file(group, views);
     place(group, priorities, 1);
@@ -117,9 +126,9 @@ class RouterWriter {
     }
     const std::vector<Followed> trackers = add_trackers(views);
     const std::string ready = add_notifiers(group, views, priorities, trackers);
-    follow(group, ready, trackers, 1);
+    follow(group, ready, trackers, 1, above_stickiness);
     if (by_holder) keep_with_holders(group, views, ready, trackers);
-    if (delays) follow(add_preempt_timer(group, views, priorities), ready, trackers, 2);
+    if (delays) follow(add_preempt_timer(group, views, priorities), ready, trackers, 2, above_stickiness);
   }
 
  private:
@@ -294,21 +303,21 @@ class RouterWriter {
                             shown(name), first.resource.place);
         }
       }
-      trackers.push_back(
-          {name, add_tracker(join_versions(translation_, versions)), first.weight, scales(first)});
+      const auto& [attribute, clone] = add_tracker(join_versions(translation_, versions));
+      trackers.push_back({name, attribute, clone, first.weight, scales(first)});
     }
     return trackers;
   }
 
-  // Routers share a tracker that has the same parameters. Returns its attribute.
-  std::string add_tracker(NamedPrimitive resource) {
+  // Routers share a tracker that has the same parameters.
+  const AddedTracker& add_tracker(NamedPrimitive resource) {
     Primitive& primitive = resource.primitive;
     const auto [known, added] =
-        attributes_.try_emplace({resource.name, primitive.params, primitive.node_params});
+        trackers_.try_emplace({resource.name, primitive.params, primitive.node_params});
     if (!added) return known->second;
-    known->second = crm_.reserve_id("track-" + resource.name, "track");
-    primitive.params.set("name", known->second);
-    crm_.add_clone(add(resource), {kProbedFirst});
+    known->second.attribute = crm_.reserve_id("track-" + resource.name, "track");
+    primitive.params.set("name", known->second.attribute);
+    known->second.clone = crm_.add_clone(add(resource), {kProbedFirst});
     return known->second;
   }
 
@@ -347,24 +356,27 @@ class RouterWriter {
   }
 
   void follow(const std::string& resource, const std::string& ready, const std::vector<Followed>& trackers,
-              int factor) {
+              int factor, int above_stickiness) {
     translation_.set_healthy_value(ready, "1");
     crm_.add_rule(resource, "needs-vrrp", fmt::format("-inf: not_defined {0} or {0} eq 0", ready));
     std::set<std::pair<std::string, std::int64_t>> seen;
-    for (const auto& [name, attribute, weight, scales] : trackers) {
+    for (const auto& [name, attribute, clone, weight, scales] : trackers) {
       if (!seen.emplace(attribute, weight).second) continue;
+      // The rules take a missing verdict for a good one, so that a tracker that is added, or stopped on all
+      // nodes, moves nothing. The colocation tells against a node where no verdict will come.
+      const bool bans = weight == 0 || scales;
+      crm_.colocate(std::to_string(bans ? above_stickiness : std::abs(weight) * factor), resource, clone);
       if (scales) {
+        crm_.add_rule(
+            resource, "awaits-" + name,
+            fmt::format("{}: not_defined {}", cib::least_good_track_value(true) * factor, attribute));
         for (int i = 0; i < factor; ++i)
           crm_.add_rule(resource, "follows-" + name, fmt::format("{0}: defined {0}", attribute));
       } else if (weight != 0) {
-        // Until its first result, a tracker leaves the priority as the file has it.
-        const std::string unknown = weight < 0 ? fmt::format("not_defined {} or ", attribute) : "";
         crm_.add_rule(resource, "follows-" + name,
-                      fmt::format("{}: {}{} eq 1", std::abs(weight) * factor, unknown, attribute));
+                      fmt::format("{0}: not_defined {1} or {1} eq 1", std::abs(weight) * factor, attribute));
       }
-      if (weight != 0 && !scales) continue;
-      // A notifier that starts waits for the first result. A tracker that is added later must not stop the
-      // addresses until it has one.
+      if (!bans) continue;
       translation_.set_healthy_value(attribute, cib::healthy_track_value(scales));
       crm_.add_rule(resource, "needs-" + name, fmt::format("-inf: {} eq 0", attribute));
     }
@@ -374,7 +386,7 @@ class RouterWriter {
   CrmText& crm_;
   bool each_node_;
   std::string director_;
-  std::map<std::tuple<std::string, Pairs, std::map<std::string, Pairs>>, std::string> attributes_;
+  std::map<std::tuple<std::string, Pairs, std::map<std::string, Pairs>>, AddedTracker> trackers_;
 };
 
 }  // namespace

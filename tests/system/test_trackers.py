@@ -37,13 +37,15 @@ class LoneTracker:
         for name in ("attrd_updater", "vrrp-notify"):
             (self.folder / name).write_text(f'#!/bin/sh\nprintf "%s\\n" "$*" >>{self.calls}\n')
             (self.folder / name).chmod(0o755)
+        (self.folder / "systole-vrrp").write_text(f'#!/bin/sh\n[ "$*" = "placed up" ] && [ -e {folder}/placed ]\n')
+        (self.folder / "systole-vrrp").chmod(0o755)
 
-    def act(self, action, **parameters):
+    def act(self, action, code=0, **parameters):
         self.calls.write_text("")
         own = {f"OCF_RESKEY_{key}": str(value) for key, value in {"name": "up", **parameters}.items()}
         own |= {"HA_RSCTMP": str(self.folder), "PATH": f"{self.folder}:{os.environ['PATH']}"}
         done = subprocess.run([self.folder / "vrrp-track", action], env=own, capture_output=True, timeout=PATIENCE, check=False)
-        expect(done.returncode == 0, done)
+        expect(done.returncode == code, done)
         return self.calls.read_text().splitlines()
 
     def expect(self, action, calls, **parameters):
@@ -78,7 +80,20 @@ def agent(suite):
         tracker.expect("monitor", ["-n up -U 1"], script=broken, fall=2)
         tracker.act("monitor", script=broken, fall=2)
         tracker.expect("reload-agent", ["-n up -U 0", reason], script="true")
-        tracker.expect("stop", ["-n up -D", "-n up-reason -D"], script="true")
+        tracker.expect("stop", ["tracked up ", "-n up -D", "-n up-reason -D"], script="true")
+    with suite.step("a restart keeps the verdict, unless a probe or another stop comes first"), lone_tracker() as tracker:
+        (placed := tracker.folder / "placed").touch()
+        tracker.act("start", script=broken)
+        tracker.expect("stop", [], script=broken)
+        expect("-n up -U 1" not in (told := tracker.act("start", script="true", rise=2)), told)
+        expect("-n up -U 1" in (told := tracker.act("monitor", script="true", rise=2)), told)
+        tracker.expect("stop", [], script="true")
+        tracker.expect("monitor", ["tracked up ", "-n up -D"], code=7, script="true")
+        tracker.expect("start", ["tracked up 0", "-n up -U 0"], script="true", init_fail="true")
+        tracker.expect("stop", [], script="true")
+        placed.unlink()
+        tracker.expect("stop", ["tracked up ", "-n up -D"], script="true")
+        tracker.expect("start", ["tracked up 1", "-n up -U 1"], script="true")
     with suite.step("a reload applies a file's new weight at once"), lone_tracker() as tracker:
         (path := tracker.folder / "number").write_text("2\n")
         tracker.expect("start", ["tracked up 274", "-n up -U 274"], file=path, weight=10)

@@ -9,6 +9,8 @@
 #include "base/text.h"
 #include "cib/reading/nodes.h"
 #include "pengine/analysis/vrrp/agents.h"
+#include "pengine/analysis/vrrp/placed.h"
+#include "pengine/analysis/vrrp/verdicts.h"
 #include "report/format/output.h"
 #include "report/status/vrrp_words.h"
 
@@ -98,6 +100,32 @@ Findings unset_attribute_findings(const cib::Document& document, const pengine::
   return findings;
 }
 
+Findings idle_tracker_findings(const cib::Document& document, LocalTime now) {
+  const std::vector<pengine::VrrpAgent> agents = pengine::vrrp_agents(document);
+  if (agents.empty()) return {};
+  const pengine::PlacedVrrpAgents placed(document, now);
+  Findings findings;
+  for (const pengine::VrrpAgent& tracker : agents) {
+    std::set<std::string> nodes;
+    for (const pengine::VrrpAgent& notifier : agents)
+      for (const std::string& node : placed.nodes_of(notifier.name))
+        if (placed.is_idle(tracker.name, notifier.name, node) &&
+            pengine::followed_attributes(notifier).contains(tracker.name))
+          nodes.insert(node);
+    if (nodes.empty()) continue;
+    const std::string text =
+        placed.nodes_of(tracker.name).empty()
+            ? fmt::format("{} is stopped on all nodes, so its check counts nowhere", tracker.resource)
+            : fmt::format("{} is stopped on {}, so nothing notices if what it checks fails there",
+                          tracker.resource, fmt::join(nodes, " and "));
+    findings.push_back(
+        {Finding::Grade::kWrong, "resource", printable(text),
+         printable(fmt::format("let it run again; crm explain {} says how", shell_quoted(tracker.resource))),
+         Finding::Kind::kVrrpFault, tracker.resource + ":stopped"});
+  }
+  return findings;
+}
+
 // The scheduler finds no way for it, or for what it needs.
 bool finds_no_way(const pengine::Outage& outage) {
   return outage.state == pengine::Outage::State::kImpossible ||
@@ -127,6 +155,7 @@ Findings vrrp_fault_findings(const cib::Document& document, const pengine::Clust
   VrrpConditions conditions = pengine::vrrp_conditions(document, status);
   std::erase_if(conditions, [](const auto& each) { return each.state == VrrpState::kListening; });
   Findings findings = unset_attribute_findings(document, status);
+  findings.append_range(idle_tracker_findings(document, status.now));
   if (conditions.empty()) return findings;
   for (const VrrpConditions& cause : by_cause(document, conditions))
     findings.push_back(vrrp_fault_finding(document, cause));

@@ -7,7 +7,7 @@
 
 namespace systole::cli {
 
-// Wrong for a node in FAULT, and a note for one whose priority is lowered.
+// Wrong for a node in FAULT and for a stopped tracker, and a note for a node whose priority is lowered.
 Findings vrrp_fault_findings(const cib::Document& document, const pengine::ClusterStatus& status);
 
 // For work that has to wait until no node is listening.

@@ -8,6 +8,7 @@
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/vrrp/agents.h"
+#include "pengine/analysis/vrrp/verdicts.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -37,6 +38,14 @@ class ImportedRouter {
            });
   }
 
+  // Whether one of its trackers has rules, but no colocation.
+  bool ignores_stopped_tracker() const {
+    return has_constraint(id_ + "-needs-vrrp") && std::ranges::any_of(agents_, [&](const VrrpAgent& each) {
+             return each.kind == VrrpAgent::Kind::kTracker && is_read(each) && is_followed(each) &&
+                    !is_colocated_with(each);
+           });
+  }
+
   // Otherwise the addresses only return sooner than keepalived's would.
   bool risks_data() const {
     const auto meta = cib::rules::Resolver::without_rules(document_.root()).meta(group_);
@@ -57,9 +66,28 @@ class ImportedRouter {
     });
   }
 
-  // Whether the agent is a notifier, and one of the group's location rules reads its attribute.
+  // A tracker that is left over from a still earlier import is not, and a new import would not change it.
+  bool is_followed(const VrrpAgent& tracker) const {
+    return std::ranges::any_of(agents_, [&](const VrrpAgent& each) {
+      return waits_for(each) && pengine::followed_attributes(each).contains(tracker.name);
+    });
+  }
+
+  bool is_colocated_with(const VrrpAgent& agent) const {
+    const std::string_view clone =
+        cib::find_resource(document_, agent.resource).parent().attribute("id").value();
+    return std::ranges::any_of(
+        document_.section("constraints").children("rsc_colocation"), [&](pugi::xml_node each) {
+          return id_ == each.attribute("rsc").value() && clone == each.attribute("with-rsc").value();
+        });
+  }
+
   bool waits_for(const VrrpAgent& agent) const {
-    if (agent.kind != VrrpAgent::Kind::kNotifier) return false;
+    return agent.kind == VrrpAgent::Kind::kNotifier && is_read(agent);
+  }
+
+  // Whether one of the group's location rules reads the agent's attribute.
+  bool is_read(const VrrpAgent& agent) const {
     for (const pugi::xml_node location : document_.section("constraints").children("rsc_location"))
       for (const pugi::xml_node rule : location.children("rule"))
         if (id_ == location.attribute("rsc").value() && agent.rules.contains(rule.attribute("id").value()))
@@ -81,19 +109,24 @@ Findings outdated_import_findings(const cib::Document& document) {
   if (agents.empty()) return findings;
   for (const pugi::xml_node group : document.section("resources").children("group")) {
     const ImportedRouter router(document, agents, group);
-    if (!router.is_outdated()) continue;
+    const bool of_030 = router.is_outdated();
+    if (!of_030 && !router.ignores_stopped_tracker()) continue;
     const std::string id = group.attribute("id").value();
     findings.push_back(
-        {.grade = router.risks_data() ? Finding::Grade::kWrong : Finding::Grade::kNote,
+        {.grade = of_030 && router.risks_data() ? Finding::Grade::kWrong : Finding::Grade::kNote,
          .area = "resource",
-         .text =
-             printable(fmt::format("{} is configured as release 0.3.0 imported it, so a node that starts or "
-                                   "recovers may take its addresses without first waiting as BACKUP",
-                                   id)),
-         .remedy = "import keepalived's files again (crm import keepalived FILE... --nodes NODE,NODE "
-                   ">cluster.crm), and repeat in cluster.crm what you have changed since, "
-                   "if anything. Then load it, which can stop the addresses for some seconds: "
-                   "crm configure load update cluster.crm",
+         .text = printable(
+             of_030 ? fmt::format("{} is configured as release 0.3.0 imported it, so a node that starts or "
+                                  "recovers may take its addresses without first waiting as BACKUP",
+                                  id)
+                    : fmt::format("{} is configured as release 0.4.0 imported it, so a node may keep its "
+                                  "addresses although a tracker is stopped there",
+                                  id)),
+         .remedy =
+             fmt::format("import keepalived's files again (crm import keepalived FILE... --nodes NODE,NODE "
+                         ">cluster.crm), and repeat in cluster.crm what you have changed since, "
+                         "if anything. Then load it{}: crm configure load update cluster.crm",
+                         of_030 ? ", which can stop the addresses for some seconds" : ""),
          .kind = Finding::Kind::kOutdatedImport,
          .object = id});
   }

@@ -9,6 +9,7 @@
 #include "cib/reading/resources.h"
 #include "cib/reading/vrrp_track.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/vrrp/verdicts.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
@@ -99,9 +100,12 @@ bool is_in_fault(const cib::Document& document, const VrrpAgent& notifier, const
 
 std::string awaited_attribute(const cib::Document& document, const VrrpAgent& notifier,
                               const std::string& node) {
-  for (std::string& name : split(notifier.parameter("fault_attributes")))
-    if (cib::transient_value(cib::node_state(document, node), name).empty()) return std::move(name);
-  return "";
+  std::vector<std::string> ready;
+  for (const pugi::xml_node state : cib::all_node_states(document))
+    if (cib::transient_value(state, notifier.name) == notifier.good_value)
+      ready.emplace_back(state.attribute("uname").value());
+  const std::string outdone = missing_verdict(document, notifier, node, ready);
+  return outdone.empty() ? untracked_attribute(document, notifier, node) : outdone;
 }
 
 std::optional<VrrpCondition> vrrp_condition(const cib::Document& document, const VrrpAgent& agent,

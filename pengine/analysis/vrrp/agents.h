@@ -44,8 +44,8 @@ std::vector<VrrpCondition> vrrp_conditions(const cib::Document& document, const 
 
 // Whether an interface or one of its trackers keeps the notifier in FAULT on the node.
 bool is_in_fault(const cib::Document& document, const VrrpAgent& notifier, const std::string& node);
-// One of the notifier's fault_attributes that is not set on the node, or nothing. A notifier that has just
-// started stays at 0 until all of them are.
+// An attribute whose absence keeps the notifier at 0 on the node, or nothing. No tracker sets it, or it has a
+// good value on a node that may hold the addresses.
 std::string awaited_attribute(const cib::Document& document, const VrrpAgent& notifier,
                               const std::string& node);
 

@@ -4,6 +4,7 @@
 
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
+#include "pengine/analysis/vrrp/verdicts.h"
 
 namespace systole::pengine {
 namespace {
@@ -15,9 +16,13 @@ bool has_listened_anywhere(const Situation& s, const VrrpAgent& notifier, const 
 }
 
 // Returns whether the attribute has changed on the node.
-bool follow_notifier(Situation& s, const VrrpAgent& notifier, const std::string& node, Delays delays) {
+bool follow_notifier(Situation& s, const VrrpAgent& notifier, const Service& service, const std::string& node,
+                     Delays delays) {
   if (is_in_fault(s.document, notifier, node)) return publish(s.document, notifier, node, "0");
-  if (delays == Delays::kGoOn || !awaited_attribute(s.document, notifier, node).empty()) return false;
+  if (!std::ranges::contains(service.promoted, node) &&
+      !missing_verdict(s.document, notifier, node, service.promoted).empty())
+    return publish(s.document, notifier, node, "0");
+  if (delays == Delays::kGoOn || !untracked_attribute(s.document, notifier, node).empty()) return false;
   if (!publish(s.document, notifier, node, notifier.good_value)) return false;
   s.assumptions.insert(fmt::format("{} sets {} to {} on {}, after it has listened for another MASTER",
                                    notifier.resource, notifier.name, notifier.good_value, node));
@@ -33,11 +38,11 @@ bool follow_attribute(Situation& s, const VrrpAgent& agent, const Service& servi
   });
   if (std::ranges::count(service.nodes, node) == 0) return stopped && publish(s.document, agent, node, "");
   const bool is_set = !cib::transient_value(cib::node_state(s.document, node), agent.name).empty();
-  if (is_set && stopped && !is_timer)
+  if (is_set && stopped && agent.kind == VrrpAgent::Kind::kNotifier)
     s.assumptions.insert(fmt::format(
         "{} sets {} on {} again before the cluster misses it; otherwise the services that need it move",
         agent.resource, agent.name, node));
-  if (agent.kind == VrrpAgent::Kind::kNotifier) return follow_notifier(s, agent, node, delays);
+  if (agent.kind == VrrpAgent::Kind::kNotifier) return follow_notifier(s, agent, service, node, delays);
   if (is_set || (is_timer && delays == Delays::kGoOn)) return false;
   s.doubts.delay |= is_timer;
   s.assumptions.insert(fmt::format("{} sets {} to {} on {}, {}", agent.resource, agent.name, agent.good_value,
@@ -68,7 +73,13 @@ std::vector<VrrpAgent> placing_vrrp_agents(const cib::Document& document) {
 
 bool follow_vrrp(Situation& s, const std::vector<VrrpAgent>& agents, LocalTime now, Delays delays) {
   bool changed = false;
-  for (const Service& service : services_of(s.document, now)) {
+  std::vector<Service> services = services_of(s.document, now);
+  // The notifiers act on what the trackers have published.
+  std::ranges::stable_partition(services, [&](const Service& service) {
+    const auto agent = std::ranges::find(agents, service.id, &VrrpAgent::resource);
+    return agent != agents.end() && agent->kind == VrrpAgent::Kind::kTracker;
+  });
+  for (const Service& service : services) {
     const auto agent = std::ranges::find(agents, service.id, &VrrpAgent::resource);
     if (agent == agents.end()) continue;
     // Without a MASTER, nothing comes to rest before the listening has ended.
