@@ -54,7 +54,7 @@ std::string reason_in(std::string_view errors) {
 std::string last_line(std::string_view text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.remove_suffix(1);
   const auto newline = text.rfind('\n');
-  return printable(newline == text.npos ? text : text.substr(newline + 1), 256);
+  return printable(beginning(newline == text.npos ? text : text.substr(newline + 1), 256), 256);
 }
 
 void judge_exit(const Operation& op, const ProcessResult& process, OpResult& result) {

@@ -48,10 +48,12 @@ Notes validate_new_labels(Workspace& workspace, const cib::Document& before, con
   const cli::Context& context = workspace.context();
   cib::rules::Resolver resolver(after.root(), local_time(context.now()));
   std::vector<pugi::xml_node> added = own_addresses(after, resolver);
+  cib::rules::Resolver former(before.root(), local_time(context.now()));
   std::erase_if(added, [&](pugi::xml_node primitive) {
     const auto given = resolver.parameters(primitive, "");
-    return given.get("iflabel").empty() || !given.get("nic").empty() ||
-           !cib::find_resource(before, primitive.attribute("id").value()).empty();
+    if (given.get("iflabel").empty() || !given.get("nic").empty()) return true;
+    const pugi::xml_node old = cib::find_resource(before, primitive.attribute("id").value());
+    return old && std::ranges::equal(former.parameters(old, ""), given);
   });
   if (added.empty() || !would_accept(**workspace.session(), before, after)) return {};
   const std::string here = (*workspace.session())->local_node().value_or("");

@@ -3,6 +3,7 @@
 #include "admin/checks/address_labels.h"
 #include "admin/checks/addresses.h"
 #include "admin/checks/metadata.h"
+#include "admin/checks/mixed_releases.h"
 #include "admin/checks/rule_dates.h"
 #include "admin/checks/shared_sets.h"
 #include "admin/findings/checks/check_mistakes.h"
@@ -155,6 +156,7 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
 
   append(notes, shared_set_changes(old, after));
   append(notes, redivided_addresses(old, after));
+  append(notes, new_notes(&old, after, parameters_too_new));
   append(notes, new_notes(&old, after, [&](const cib::Document& each) { return label_mistakes(each, now); }));
   append(notes,
          new_notes(&old, after, [&](const cib::Document& each) { return health_check_mistakes(each, now); }));

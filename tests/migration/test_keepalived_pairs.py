@@ -83,6 +83,9 @@ def labels(suite):
             done = lab.exec("n1", "crm", "configure", "primitive", "more", "ocf:systole:IPaddr2", "params", "ip=10.77.0.102",
                             "iflabel=vip")
             expect(done.returncode == 1 and f"the label {nic}:vip is longer than 15" in done.stderr, done)
+            shell(lab, "n1", "crm configure primitive more ocf:systole:IPaddr2 params ip=10.77.0.102")
+            done = lab.exec("n1", "crm", "resource", "param", "more", "set", "iflabel", "vip")
+            expect(done.returncode == 1 and "is longer than 15" in done.stderr, done)
 
 
 def changed_trackers(suite):
