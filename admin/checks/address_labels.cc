@@ -2,8 +2,10 @@
 
 #include "admin/changes/patch.h"
 #include "admin/session/agent_call.h"
+#include "admin/session/local_agents.h"
 #include "base/net/address_label.h"
 #include "base/ocf.h"
+#include "base/text.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
 #include "report/format/output.h"
@@ -11,11 +13,16 @@
 namespace systole::crm {
 namespace {
 
-std::vector<pugi::xml_node> own_addresses(const cib::Document& document, cib::rules::Resolver& resolver) {
+// Without resource-agents, our agent also answers to the provider heartbeat.
+std::vector<pugi::xml_node> own_addresses(const cib::Document& document, cib::rules::Resolver& resolver,
+                                          const Paths& paths) {
+  const bool stands_in = cli::local_agent_program(paths, "ocf", "heartbeat", "IPaddr2")
+                             .value_or("")
+                             .starts_with(paths.own_agents + "/");
   std::vector<pugi::xml_node> found = cib::primitives_in(document.section("resources"));
   std::erase_if(found, [&](pugi::xml_node primitive) {
     const pugi::xml_node agent = resolver.definition(primitive);
-    return std::string_view(agent.attribute("provider").value()) != "systole" ||
+    return !is_one_of(agent.attribute("provider").value(), stands_in ? "systole heartbeat" : "systole") ||
            std::string_view(agent.attribute("type").value()) != "IPaddr2";
   });
   return found;
@@ -23,7 +30,7 @@ std::vector<pugi::xml_node> own_addresses(const cib::Document& document, cib::ru
 
 }  // namespace
 
-Notes label_mistakes(const cib::Document& document, LocalTime now) {
+Notes label_mistakes(const cib::Document& document, LocalTime now, const Paths& paths) {
   cib::rules::Resolver resolver(document.root(), now);
   Notes notes;
   const auto accepts = [&](pugi::xml_node primitive, const std::string& node) {
@@ -36,7 +43,7 @@ Notes label_mistakes(const cib::Document& document, LocalTime now) {
         {Note::Severity::kError, Note::Kind::kOption, id, fmt::format("{}: {}", id, label.error().message)});
     return false;
   };
-  for (const pugi::xml_node primitive : own_addresses(document, resolver)) {
+  for (const pugi::xml_node primitive : own_addresses(document, resolver, paths)) {
     if (!accepts(primitive, "")) continue;
     for (const pugi::xml_node node : document.section("nodes").children("node"))
       if (!resolver.met_rules() || !accepts(primitive, node.attribute("uname").value())) break;
@@ -47,7 +54,7 @@ Notes label_mistakes(const cib::Document& document, LocalTime now) {
 Notes validate_new_labels(Workspace& workspace, const cib::Document& before, const cib::Document& after) {
   const cli::Context& context = workspace.context();
   cib::rules::Resolver resolver(after.root(), local_time(context.now()));
-  std::vector<pugi::xml_node> added = own_addresses(after, resolver);
+  std::vector<pugi::xml_node> added = own_addresses(after, resolver, context.paths);
   cib::rules::Resolver former(before.root(), local_time(context.now()));
   std::erase_if(added, [&](pugi::xml_node primitive) {
     const auto given = resolver.parameters(primitive, "");

@@ -7,7 +7,7 @@
 namespace systole::crm {
 
 // Errors for those that the configuration alone shows to be wrong, on any node.
-Notes label_mistakes(const cib::Document& document, LocalTime now);
+Notes label_mistakes(const cib::Document& document, LocalTime now, const Paths& paths);
 
 // Errors for new or changed addresses with iflabel and without nic. Their label begins with the name of the
 // interface that the agent chooses, so it is asked on this member.

@@ -157,7 +157,9 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
   append(notes, shared_set_changes(old, after));
   append(notes, redivided_addresses(old, after));
   append(notes, new_notes(&old, after, parameters_too_new));
-  append(notes, new_notes(&old, after, [&](const cib::Document& each) { return label_mistakes(each, now); }));
+  append(notes, new_notes(&old, after, [&](const cib::Document& each) {
+           return label_mistakes(each, now, workspace.context().paths);
+         }));
   append(notes,
          new_notes(&old, after, [&](const cib::Document& each) { return health_check_mistakes(each, now); }));
   if (deep) {

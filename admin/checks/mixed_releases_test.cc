@@ -13,6 +13,7 @@ TEST_F(Verdicts, AParameterThatAnOldMemberWouldIgnoreIsRefused) {
   const pugi::xml_node state = cib::node_state(document_, "n2");
   put(state, cib::kReleaseAttribute, "0.4.0");
   put(state, cib::kLevelAttribute, 5);
+  put(state, "incarnation", 1);
   const crm::Notes notes = crm::parameters_too_new(document_);
   ASSERT_EQ(notes.size(), 1U);
   EXPECT_EQ(notes.front().text, "vip: n2 would ignore the parameter routed; upgrade that node first");

@@ -70,8 +70,13 @@ class Inspection {
       doubt(fmt::format("examine-files has {}, which is no absolute path", word));
     std::set<std::string> keys;
     for (int depth = 0; depth < kMostDepth; ++depth) {
-      for (const Named& named : all)
-        if (keys.insert(named.key).second && (depth == 0 || keys.size() <= kMostNeeds)) add(named);
+      for (const Named& named : all) {
+        if (depth > 0 && keys.size() >= kMostNeeds) {
+          doubt(fmt::format("its files mention more than {} paths", kMostNeeds));
+          return uses_storage_;
+        }
+        if (keys.insert(named.key).second) add(named);
+      }
       all = std::exchange(implied_, {});
     }
     return uses_storage_;
@@ -211,27 +216,28 @@ class Inspection {
   void add_included(const Named& included, bool is_directory) {
     if (!is_directory) return add_mentioned(included.name);
     for (const std::string& name : cli::list_folder(included.name))
-      if (const std::string file = included.name + "/" + name; matches(included.pattern, file) &&
-                                                               !is_leftover(file) && !choice_.exempts(file) &&
-                                                               implied_.size() < kMostNeeds)
+      if (const std::string file = included.name + "/" + name;
+          matches(included.pattern, file) && !is_leftover(file) && !choice_.exempts(file))
         add_mentioned(file);
   }
 
   void add_interpreter(const Named& program) {
     const std::string script = cli::read_file(program.name, 1 << 20).value_or("");
     if (!script.starts_with("#!")) return;
-    if (const auto words = split(std::string_view(script).substr(2, script.find('\n') - 2)); !words.empty())
-      implied_.push_back({.name = words[0],
-                          .key = "interpreter " + words[0],
-                          .label = "interpreter",
-                          .source = program.source});
+    const auto words = split(std::string_view(script).substr(2, script.find('\n') - 2));
+    const auto imply = [&](Named::Kind kind, const std::string& name) {
+      implied_.push_back({kind, name, "interpreter " + name, "interpreter", program.source});
+    };
+    if (!words.empty()) imply(Named::Kind::kPath, words[0]);
+    if (words.size() > 1 && words[0].ends_with("/env"))
+      imply(Named::Kind::kCommand, words[words[1] == "-S" && words.size() > 2 ? 2 : 1]);
   }
 
   // A program creates its log, and hardly ever the directory.
   void add_parent(const Named& file) {
     const std::filesystem::path parent = std::filesystem::path(file.name).parent_path();
-    if (account_ && file.source == Named::Source::kParameter && !could_create(parent) &&
-        !is_below(parent.string(), "/run") && !is_below(parent.string(), "/var/run"))
+    if (account_ && file.source == Named::Source::kParameter && !is_below(parent.string(), "/run") &&
+        !is_below(parent.string(), "/var/run"))
       implied_.push_back({.name = parent, .key = "above " + file.key, .label = kOfParent});
   }
 
@@ -279,7 +285,7 @@ class Inspection {
     if (is_mentioned && names_shared_settings(named) && !names_certificate(named))
       add_included(named, is_directory);
     if (report_.cloned()) return;
-    if (is_mentioned ? names_shared_settings(named)
+    if (is_mentioned ? names_shared_settings(named) && (is_file || !names_certificate(named))
                      : is_file || (is_directory && nature == Nature::kSettings))
       add_entries(path, need, named.pattern);
     else if (is_directory)

@@ -109,12 +109,11 @@ std::vector<Named> named_by_parameters(const cib::rules::AttributeMap& parameter
 }
 
 std::vector<Named> mentioned_in(std::string_view file) {
-  constexpr std::size_t kMostMentioned = 50;
   std::vector<Named> all;
   for (const std::string_view line : split<std::string_view>(file, "\n")) {
     if (trimmed(line).starts_with(';')) continue;
     std::string_view label;
-    for (std::string_view word : split<std::string_view>(line.substr(0, line.find('#')), " \t\r\"';=()")) {
+    for (std::string_view word : split<std::string_view>(line.substr(0, line.find('#')), " \t\r\"';=()!")) {
       if (!word.starts_with('/')) {
         label = word;
         continue;
@@ -124,8 +123,7 @@ std::vector<Named> mentioned_in(std::string_view file) {
       if (const std::size_t wild = word.find_first_of("*$%{"); wild != word.npos)
         word = word.substr(0, word.rfind('/', wild));
       while (word.ends_with('/')) word.remove_suffix(1);
-      if (std::ranges::count(word, '/') > 1 && all.size() < kMostMentioned &&
-          !std::ranges::contains(all, word, &Named::name))
+      if (std::ranges::count(word, '/') > 1 && nature_of(word) != Nature::kVolatile)
         all.push_back({.name = std::string(word),
                        .key = fmt::format("mentioned {}", word),
                        .label = std::string(label),
@@ -198,7 +196,7 @@ Nature nature_of(std::string_view path, std::string_view label) {
   constexpr std::string_view kOfData =
       "log pid sock lock data state status cache spool tmp temp out db database "
       "store storage run lease backup dump upload journal queue wal";
-  if (mentions(label, "conf cfg cert script")) return Nature::kSettings;
+  if (mentions(label, "conf cfg cert script include")) return Nature::kSettings;
   if (mentions(label, kOfData) || mentions(file, kOfData) || is_below(path, "/var/lib")) return Nature::kData;
   return is_below(path, "/etc") ? Nature::kSettings : Nature::kUnknown;
 }
@@ -214,7 +212,11 @@ bool names_shared_settings(const Named& named) {
   return mentions(named.label, "include") || names_certificate(named);
 }
 
-bool names_certificate(const Named& named) { return mentions(named.label, "cert crt"); }
+// Debian makes the pair "snakeoil" on each host.
+bool names_certificate(const Named& named) {
+  return (lower_case(named.label).contains("cert") || mentions(named.label, "crt key")) &&
+         !named.name.contains("snakeoil");
+}
 
 bool is_code(std::string_view path) {
   return is_one_of(last_part(last_part(path, '/'), '.'), "sh py pl rb php js lua jar war");

@@ -29,6 +29,13 @@ TEST(NamedThings, InAConfigurationFile) {
               ElementsAre("/etc/a include", "/opt/d DAEMON"));
 }
 
+TEST(NamedThings, IncludedFilesAndKeysAreShared) {
+  for (const char* line :
+       {"!includedir /etc/mysql/mariadb.conf.d/", "SSLCertificateFile /etc/a", "ssl_key_file = '/etc/a'"})
+    EXPECT_TRUE(names_shared_settings(mentioned_in(line).at(0))) << line;
+  EXPECT_FALSE(names_shared_settings(mentioned_in("ssl_cert_file = /etc/ssl/ssl-cert-snakeoil.pem").at(0)));
+}
+
 TEST(NamedThings, InAUnit) {
   const std::string unit =
       "[Service]\nUser=app\nEnvironmentFile=-/etc/default/app\nExecStart=/opt/app/run -c /etc/app.ini\n";
