@@ -2,14 +2,18 @@
 
 #include <fmt/ranges.h>
 
+#include <map>
 #include <set>
 
 #include "admin/findings/failed_resources.h"
 #include "base/shell_quoted.h"
 #include "base/unix_time.h"
+#include "cib/reading/nodes.h"
+#include "cib/reading/resources.h"
 #include "pengine/analysis/explain.h"
 #include "report/explain_text.h"
 #include "report/format/output.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {
@@ -231,6 +235,22 @@ Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& re
                   .group = outage.group};
   if (outage.since > 0) finding.since = from_epoch_seconds(outage.since);
   return finding;
+}
+
+void quote_agent(const cib::Document& document, const pengine::Outage& outage, Finding& finding) {
+  if (outage.state != pengine::Outage::State::kNoScore) return;
+  std::map<std::string, std::set<std::string>> nodes_by_reason;
+  for (const pugi::xml_node state : cib::all_node_states(document))
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources")) {
+      if (cib::without_instance(history.attribute("id").value()) != outage.id) continue;
+      for (const pugi::xml_node op : history)
+        if (const std::string reason = op.attribute("exit-reason").value();
+            !reason.empty() && op.attribute("rc-code").as_int(-1) == 0 && !is_superseded(op) &&
+            op.attribute("last-rc-change").as_llong() >= outage.since)
+          nodes_by_reason[reason].insert(state.attribute("uname").value());
+    }
+  for (const auto& [reason, nodes] : nodes_by_reason)
+    finding.text += printable(fmt::format("; on {}, the agent says: {}", fmt::join(nodes, ", "), reason));
 }
 
 }  // namespace systole::cli

@@ -15,4 +15,8 @@ inline constexpr std::size_t kMostDetailedOutages = 100;
 Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
                        bool by_node);
 
+// An agent that allows no promotion may have given a reason in an action that succeeded. Adds those from the
+// time of the outage to the text of its finding.
+void quote_agent(const cib::Document& document, const pengine::Outage& outage, Finding& finding);
+
 }  // namespace systole::cli

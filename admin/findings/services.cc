@@ -182,6 +182,7 @@ Findings service_findings(const cib::Document& document, const pengine::ClusterS
                                       outage.of_primary ? "has no primary" : "is down",
                                       findings.size() < kMostDetailedOutages));
     findings.back().follows = nearest_cause(outage, review.reasons);
+    quote_agent(document, outage, findings.back());
   }
   trace_outages_to_vrrp(document, status, review.outages, findings);
   const auto roll = proceeding_roll(document, now);
