@@ -131,6 +131,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, crm::check_mistake_findings(document, local_time(in_.now)));
   append(findings_, missing_colocation_findings(document, local_time(in_.now)));
   append(findings_, lone_real_server_findings(document));
+  append(findings_, redis_clone_findings(document));
   append(findings_, routed_address_findings(document, status));
   append(findings_, bad_silence_findings(document, local_time(in_.now)));
   append(findings_, silenced_alert_findings(document, local_time(in_.now)));

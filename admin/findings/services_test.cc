@@ -138,6 +138,31 @@ TEST_F(Verdicts, APromotionThatIsRetriedIsWrongAtEveryStep) {
   expect_wrong({});
 }
 
+TEST_F(Verdicts, AnAgentThatAllowsNoPromotionIsQuoted) {
+  configure(kDatabase);
+  settle();
+  for (const char* node : {"n1", "n2"}) put(entry(node, "pg_monitor_12000"), "exit-reason", "no position");
+  EXPECT_THAT(text(), HasSubstr("a few monitors; on n1, n2, the agent says: no position"));
+  pass(100);
+  expect_wrong({"no-primary pg", "not-running ip"});
+  EXPECT_THAT(text(), HasSubstr("); on n1, n2, the agent says: no position"));
+  // A monitor is recorded only when its result changes, so its reason may be long out of date.
+  result("pg", "promote", "n3");
+  result("pg", "demote", "n3");
+  EXPECT_THAT(text(), AllOf(HasSubstr("pg has no primary"), Not(HasSubstr("no position"))));
+}
+
+TEST_F(Verdicts, ARedisCloneThatWouldEmptyItsReplicasIsNamed) {
+  configure("primitive redis ocf:heartbeat:redis\nclone cache redis meta promotable=true");
+  EXPECT_THAT(text(), AllOf(HasSubstr("cache lacks migration-threshold=1 failure-timeout=60s, so a Redis"),
+                            HasSubstr("crm resource meta cache set migration-threshold 1")));
+  EXPECT_TRUE(has_finding(health(), Finding::Kind::kEmptiesReplicas, "cache"));
+  configure("rsc_defaults migration-threshold=1");
+  EXPECT_THAT(text(), HasSubstr("cache lacks failure-timeout=60s, so Redis stays down"));
+  configure("rsc_defaults failure-timeout=10min");
+  EXPECT_FALSE(has_finding(health(), Finding::Kind::kEmptiesReplicas, "cache"));
+}
+
 TEST_F(Verdicts, AFirstPromotionGetsAFewMonitorsAndNoMore) {
   configure(kDatabase);
   expect_wrong({});

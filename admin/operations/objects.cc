@@ -3,6 +3,7 @@
 #include "admin/language/attributes.h"
 #include "admin/operations/marked.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/redis_options.h"
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/rules/properties.h"
@@ -120,6 +121,9 @@ Result<void> add(Workspace& workspace, const PutObjects& request, Change& change
   }
   keep_own_properties(change.configuration(), configuration);
   carry_marks(change.configuration(), configuration);
+  append(
+      change.notes,
+      RedisOptions(change.configuration()).add_to(configuration, request.from == Definitions::From::kFile));
   change.copy.mine = std::move(attempt);
   for (const auto& object : read.objects) note_origin(change.copy, object, line_of(object));
   for (const std::string& text : *also) change.tell(text);

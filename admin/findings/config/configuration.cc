@@ -1,8 +1,14 @@
 #include "admin/findings/config/configuration.h"
 
+#include <fmt/ranges.h>
+
+#include <ranges>
+
+#include "admin/edit/redis_clones.h"
 #include "admin/findings/config/alert_silences.h"
 #include "admin/findings/config/idle_constraints.h"
 #include "admin/findings/remote_calls.h"
+#include "base/shell_quoted.h"
 #include "base/text.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
@@ -204,6 +210,30 @@ Findings lone_real_server_findings(const cib::Document& document) {
   return findings;
 }
 
+Findings redis_clone_findings(const cib::Document& document) {
+  Findings findings;
+  for (const crm::RedisClone& clone : crm::redis_clones(document.root())) {
+    if (clone.lacking.empty()) continue;
+    std::vector<std::string> commands;
+    // The timeout comes first, or the threshold would ban a node for an old failure.
+    for (const auto& [name, value] : clone.lacking | std::views::reverse)
+      commands.push_back(fmt::format("crm resource meta {} set {} {}", shell_quoted(clone.id), name, value));
+    const char* harm = clone.lacks_threshold()
+                           ? "a Redis primary that crashes is restarted with the data on its disk, and its "
+                             "replicas discard their newer data"
+                           : "Redis stays down once it has crashed on every node";
+    findings.push_back(
+        {.grade = Finding::Grade::kNote,
+         .area = "config",
+         .text = printable(fmt::format("{} lacks {}, so {}", clone.id, clone.lacking_text(), harm)),
+         .remedy = printable(fmt::format("{}", fmt::join(commands, "; "))),
+         .kind = Finding::Kind::kEmptiesReplicas,
+         .object = clone.id,
+         .fixes = {{Fix::Kind::kEdit, clone.id}}});
+  }
+  return findings;
+}
+
 Findings configuration_findings(const cib::Document& document, LocalTime now) {
   Findings findings = unfenceable_node_findings(document, now);
   append(findings, missing_colocation_findings(document, now));
@@ -211,6 +241,7 @@ Findings configuration_findings(const cib::Document& document, LocalTime now) {
   append(findings, idle_constraint_findings(document, now));
   append(findings, lacking_rights_findings(document, now));
   append(findings, bad_silence_findings(document, now));
+  append(findings, redis_clone_findings(document));
   return findings;
 }
 

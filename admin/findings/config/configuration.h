@@ -14,7 +14,9 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
 Findings missing_colocation_findings(const cib::Document& document, LocalTime now);
 // Resources of LVSRealServer whose stop does not stop a service, so that the director's checks go on passing.
 Findings lone_real_server_findings(const cib::Document& document);
-// Those three, idle_constraint_findings() and lacking_rights_findings().
+// Promotable clones of Redis that lack the options of edit/redis_clones.h.
+Findings redis_clone_findings(const cib::Document& document);
+// Those four, idle_constraint_findings() and lacking_rights_findings().
 Findings configuration_findings(const cib::Document& document, LocalTime now);
 // Those of `after` that `before` does not have.
 Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now);

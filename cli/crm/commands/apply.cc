@@ -46,6 +46,7 @@ Result<ApplyRequest> parse_apply(const Invocation& call) {
 // What the difference of the objects does not tell.
 struct Remarks {
   Words kept;         // What stays although the file lacks it.
+  Words added;        // Options that a resource gets although the file lacks them.
   Words not_applied;  // Agents' state that stays although the file has another value.
   std::vector<KeptMark> marked;
   std::vector<ObjectChange> reordered;  // Sections whose sets change their order.
@@ -184,6 +185,9 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
   auto change = prepare(shell, std::move(live), operation);
   if (!change || refuses(change->notes)) return change;
   std::ranges::move(undefined_references(*change, objects), std::back_inserter(change->notes));
+  for (const Note& note : change->notes)
+    if (note.severity == Note::Severity::kInfo && note.kind == Note::Kind::kOption)
+      remarks.added.push_back(note.text);
   const Configuration before(change->copy.base.root()), after = change->configuration();
   for (const std::string& id : spared)
     if (after.find(id)) remarks.kept.push_back("set of properties " + id);
@@ -248,6 +252,7 @@ std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyReque
     return outcome_json(copy, request, remarks, has_status(copy.mine) && !partial, now, declared);
   std::string text = cli::printable_lines(difference_text(remarks.reordered));
   if (copy.changed()) text += preview_text(copy.base, copy.mine, now, partial, declared) + '\n';
+  for (const std::string& what : remarks.added) text += cli::printable(what) + '\n';
   for (const std::string& what : remarks.kept)
     text += fmt::format("Kept, although the file lacks it: {}\n", cli::printable(what));
   for (const std::string& what : remarks.not_applied)

@@ -3,6 +3,7 @@
 #include "admin/checks/metadata.h"
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
+#include "admin/operations/redis_options.h"
 #include "admin/state/running.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/options.h"
@@ -66,6 +67,7 @@ bool change_attribute(Shell& shell, const AttributeRequest& given, SetValue::Of 
       return shell.report(change.notes) &&
              shell.error(fmt::format("{}: {} is not set", given.owner, given.name));
     const Configuration configuration = change.configuration();
+    append(change.notes, RedisOptions(Configuration(change.copy.base.root())).add_to(configuration));
     if (std::string_view(element) == "instance_attributes")
       shell.report(parameter_warnings(shell, configuration, configuration.find_resource(given.owner)));
   }

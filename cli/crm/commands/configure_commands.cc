@@ -9,9 +9,11 @@
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
 #include "admin/operations/definitions.h"
+#include "admin/operations/redis_options.h"
 #include "cib/document/aliases.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
 #include "cib/rules/properties.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
@@ -22,6 +24,16 @@
 #include "cli/crm/support/tools.h"
 
 namespace systole::crm {
+namespace {
+
+Words remarks_in(const Notes& notes) {
+  Words remarks;
+  for (const Note& note : notes)
+    if (note.severity == Note::Severity::kInfo) remarks.push_back(note.text);
+  return remarks;
+}
+
+}  // namespace
 
 std::optional<Configuration> edited(Shell& shell) {
   auto copy = shell.working();
@@ -43,10 +55,7 @@ bool edit_working(Shell& shell, const Operation& operation) {
   if (loads) shell.excuse_clones();
   if (!shell.report(change.notes)) return false;
   if (!added) return shell.error(added.error());
-  Words besides;
-  for (const Note& note : change.notes)
-    if (note.severity == Note::Severity::kInfo) besides.push_back(note.text);
-  return tell_side_effects(shell, besides);
+  return tell_side_effects(shell, remarks_in(change.notes));
 }
 
 bool edit_values(Shell& shell, const std::function<Result<void>(LocalTime, Change&)>& edit) {
@@ -63,9 +72,10 @@ bool edit_values(Shell& shell, const std::function<Result<void>(LocalTime, Chang
                        fmt::format(": delete it with `crm node status-attr {} delete {}`", transient->node,
                                    transient->name)))
     return false;
+  const Notes added = RedisOptions(Configuration((*copy)->mine.root())).add_to(change.configuration());
   (*copy)->mine = std::move(change.copy.mine);
   (*copy)->index.reset();
-  return shell.report(change.notes);
+  return shell.report(change.notes) && tell_side_effects(shell, remarks_in(added));
 }
 
 bool tell_side_effects(Shell& shell, const std::vector<std::string>& notes) {
@@ -178,6 +188,8 @@ bool run_define(Shell& shell, const Invocation& call) {
     note_origin(**copy, *object, line);
     return true;
   }
+  std::optional<RedisOptions> redis;
+  if (cib::is_clone(object->node())) redis.emplace(configuration);
   if (auto put = configuration.put(*object, Configuration::Put::kCreate, *(*copy)->index); !put)
     return shell.error(put.error());
   note_origin(**copy, *object, line);
@@ -186,7 +198,8 @@ bool run_define(Shell& shell, const Invocation& call) {
         fmt::format("{} gets what its agent advises: {}", object_id(object->node()), join(monitors, " ")));
   Successors containers;
   add_members(object->node(), containers);
-  const Words notes = redirect_all(configuration.section("constraints"), containers);
+  Words notes = redirect_all(configuration.section("constraints"), containers);
+  if (redis) notes.append_range(remarks_in(redis->add_to(configuration)));
   if (!notes.empty()) (*copy)->index.reset();
   return tell_side_effects(shell, notes);
 }
