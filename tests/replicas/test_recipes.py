@@ -5,6 +5,7 @@ import time
 
 from lab.clusters import recipes
 from lab.clusters.recipes import CONFIGURE, GALERA, MARIADB, PATIENCE, PREPARE, REDIS, Site
+from lab.examination import EXAMINE, expect_no_finding
 from lab.harness import Suite, expect, main, switched_off, wait_for
 from lab.write_judge import longest_gap, lost
 from lab.writer import Writer
@@ -41,6 +42,12 @@ def last_power_off(site: Site) -> float:
 def expect_health(site: Site) -> None:
     found = [each for each in site.findings() if each["grade"] == "wrong" or each["kind"] in FALSE_ALARMS]
     expect(not found, found)
+    expect_no_finding(site.lab.exec("n1", *EXAMINE.split()), f"{site.recipe.clone}-address")
+
+
+def expect_failover(site: Site, old: str) -> None:
+    expect(switched_off(site.lab) == [old], switched_off(site.lab))
+    expect(site.primary() != old, f"the address is on {old} again")
 
 
 def switch_over(suite: Suite, site: Site, writer: Writer) -> None:
@@ -74,7 +81,7 @@ def mariadb(suite: Suite) -> None:
             site.follow("Give a replica a new copy")
             expect_rows(site, writer)
             expect_health(site)
-            expect(switched_off(site.lab) == [old], switched_off(site.lab))
+            expect_failover(site, old)
 
 
 def galera(suite: Suite) -> None:
@@ -85,7 +92,7 @@ def galera(suite: Suite) -> None:
             site.follow("Lose a server")
             expect_rows(site, writer)
             expect_health(site)
-            expect(switched_off(site.lab) == [old], switched_off(site.lab))
+            expect_failover(site, old)
 
 
 def redis(suite: Suite) -> None:
@@ -96,7 +103,7 @@ def redis(suite: Suite) -> None:
             site.follow("Lose the primary")
             expect_rows(site, writer, (last_power_off(site),))
             expect_health(site)
-            expect(switched_off(site.lab) == [old], switched_off(site.lab))
+            expect_failover(site, old)
 
 
 def crash(site: Site, node: str) -> float:
@@ -121,6 +128,64 @@ def redis_crashes(suite: Suite) -> None:
             expect(not switched_off(site.lab), switched_off(site.lab))
 
 
+def wait_for_broken(site: Site, *nodes: str) -> None:
+    """Until health fails for exactly these replicas."""
+    def named() -> list[str]:
+        texts = [each["text"] for each in site.findings() if (each["kind"], each["grade"]) == ("replication", "wrong")]
+        return [node for node in site.lab.names if any(f"on {node} does not replicate" in text for text in texts)]
+    wait_for(lambda: named() == sorted(nodes), 90, f"findings on the replicas {nodes}", every=3, last=site.findings)
+
+
+def expect_refused(site: Site, *commands: str) -> None:
+    primary = site.primary()
+    for command in commands:
+        before = site.cluster.crm(primary, "configure", "show").stdout
+        done = site.lab.exec(primary, *command.split())
+        expect(done.returncode != 0 and "--may-lose-data" in done.stderr,
+               f"{command} exited with {done.returncode}:\n{done.stdout}{done.stderr}")
+        expect(site.cluster.crm(primary, "configure", "show").stdout == before, f"{command} has changed the configuration")
+
+
+def repaired(suite: Suite, site: Site, writer: Writer, nodes: list[str], statement: str) -> None:
+    with suite.step("after the repair, health passes and no row is lost"):
+        for node in nodes:
+            site.ask(node, statement)
+        expect_rows(site, writer)
+        wait_for(lambda: all(each["kind"] != "replication" for each in site.findings()), 30, "the end of the findings", every=2,
+                 last=site.findings)
+        expect_health(site)
+
+
+def mariadb_stops_replicating(suite: Suite) -> None:
+    with recipes.running(MARIADB, suite) as site, site.writer() as writer:
+        primary, replicas = site.primary(), site.replicas()
+        with suite.step("health names the replica that has stopped, and writes go on"):
+            site.ask(replicas[0], "stop slave")
+            wait_for_broken(site, replicas[0])
+            more_rows(site, writer)
+        with suite.step("when both have stopped, commits wait, and a standby of the primary is refused"):
+            site.ask(replicas[1], "stop slave")
+            stopped = time.monotonic()
+            wait_for_broken(site, *replicas)
+            expect_refused(site, f"crm node standby {primary}", f"crm resource ban db {primary}")
+            expect(not writer.since(stopped), "a row that no replica has was acknowledged")
+        repaired(suite, site, writer, replicas, "start slave")
+
+
+def redis_stops_replicating(suite: Suite) -> None:
+    with recipes.running(REDIS, suite) as site, site.writer() as writer:
+        primary, replicas = site.primary(), site.replicas()
+        with suite.step("health names the replicas whose link is down"):
+            site.ask(primary, "acl setuser default -psync -sync\nclient kill type replica")
+            wait_for_broken(site, *replicas)
+            expect(all("master_link_status:down" in site.ask(node, "info replication") for node in replicas), "a link is up")
+        with suite.step("no planned change promotes one of them"):
+            expect_refused(site, f"crm resource move cache {replicas[0]}", f"crm resource move cache-address {replicas[1]}",
+                           f"crm_resource --move -r cache --promoted -N {replicas[0]}", f"crm node standby {primary}",
+                           f"crm_resource --move -r cache-address -N {replicas[0]}", f"crm resource ban cache {primary}")
+        repaired(suite, site, writer, [primary], "acl setuser default +psync +sync")
+
+
 def mariadb_without_a_position(suite: Suite) -> None:
     with recipes.empty(MARIADB, suite) as site, suite.step("health quotes the agent when a new database gets no primary"):
         site.follow(PREPARE, edit=lambda text: text.replace("set global gtid_slave_pos = '0-1-1';", ""))
@@ -134,4 +199,5 @@ def needs_root(suite: Suite) -> None:
 
 
 if __name__ == "__main__":
-    main("recipes", *([mariadb, galera, redis, redis_crashes, mariadb_without_a_position] if os.geteuid() == 0 else [needs_root]))
+    main("recipes", *([mariadb, galera, redis, redis_crashes, mariadb_stops_replicating, redis_stops_replicating,
+                       mariadb_without_a_position] if os.geteuid() == 0 else [needs_root]))

@@ -31,7 +31,13 @@ PASSWORD = "secret"
 PREPARE, CONFIGURE, USE = "Prepare the servers", "Configure the cluster", "Use it"
 FENCING = 'primitive fencing stonith:fence_bench params pcmk_host_list="n1 n2 n3"'
 # The lab keeps only a few folders through a loss of power, so each boot mounts the others from /srv.
-BOOT = ["sh", "-ec", 'until [ -e /run/lab/ready ]; do sleep 0.1; done; . /run/lab/mounts; exec "$@"', "boot"]
+# A lab node would be back from a fencing before the failover has begun, so it takes as long as a quick server.
+BOOT = ["sh", "-ec", """until [ -e /run/lab/ready ]; do sleep 0.1; done
+[ ! -e /srv/booted ] || [ -e /run/booted ] || sleep 30
+touch /srv/booted /run/booted
+. /run/lab/mounts
+exec "$@"
+""", "boot"]
 MOUNT = "mkdir -p /srv{0} {0}; mountpoint -q {0} || mount --bind /srv{0} {0}\n"
 
 # What Debian's package leaves behind is a new database, whose server runs. The small settings spare the machine.
@@ -197,7 +203,7 @@ def empty(recipe: Recipe, suite: Suite | None = None, product: Manager = SYSTOLE
     """The cluster with which the page begins. It needs root. A step of `suite` that fails shows the nodes' logs."""
     layers = [packages.unpacked(recipe.package_set)] if recipe.package_set else []
     with product.up(3, f"{recipe.primitive}-{product.name.lower()}-{os.getpid()}", layers, mode="root", token=TOKEN,
-                    boot_delay=5000, daemon=[*BOOT, *product.daemon()]) as lab:
+                    daemon=[*BOOT, *product.daemon()]) as lab:
         if suite:
             suite.lab = lab
         site = Site(recipe, lab, product)
