@@ -83,6 +83,7 @@ bool is_skipped(std::uint32_t former, const Forks& forks) {
 void add_debt(const Mark& mark, Record& promotion) {
   if (mark.system != promotion.system || mark.archived.timeline == 0 || mutation("archive-forgotten")) return;
   merge({mark.archived, mark.position.timeline}, mark.author, promotion);
+  promotion.debts.try_emplace(kArchiveInUse);  // The last primary may have had the agent of release 0.4.0.
 }
 
 void note_archive_mode(const Situation& at, Record& next) {

@@ -140,7 +140,7 @@ class Owing : public Deciding {
   }
   bool is_forgotten() {
     const Decision decision = after();
-    return decision.write && decision.write->debts.empty();
+    return decision.write && !decision.write->debts.contains("n1");
   }
   const std::map<std::string, std::string> segments_ = {
       {"n1", "000000030000000000000001 to 000000030000000000000002"}};
@@ -154,6 +154,17 @@ TEST_F(Owing, ADebtLastsUntilTheFormerPrimaryHasArchivedAll) {
   at_.cluster.holes_dismissed = false;
   peer().backlog.files = 0;
   EXPECT_TRUE(is_forgotten());
+}
+
+// The former primary has not noted in the record that it archives, as with the agent of release 0.4.0.
+TEST_F(Owing, ASuccessorWithoutArchiveModeLeavesAHole) {
+  peer().backlog.collected = 3;
+  confirm(after());
+  at_.server.position.lsn = 2000;
+  at_.server.archived = {4, 1792};
+  EXPECT_EQ(after().report.holes,
+            (std::map<std::string, std::string>{
+                {"n2 (without archive_mode)", "000000040000000000000003 and later segments"}}));
 }
 
 TEST_F(Owing, AWipedFormerPrimaryLeavesAHoleUntilItIsDismissed) {
